@@ -161,6 +161,9 @@ struct ImageCheck {
   enum class State { kVerified, kRefused, kError };
   State state = State::kError;
   std::string text;  // why refused, or the error
+  // Of a verified attestation: every document of its type that the attestor signed, valid until the
+  // request ends. If empty, ImageVerifier::Payload has the only one.
+  std::span<const doc::Value> payloads = {};
 };
 
 // Signatures and attestations of container images (docs/spec/kyverno-cel-policies.md 7.5). Whoever
@@ -182,6 +185,11 @@ class ImageVerifier {
   // The digest that a tag stands for now: a string.
   virtual Lookup Digest(std::string_view image, const doc::Value& credentials,
                         base::Arena& arena) const = 0;
+  // Like KyvernoContext::ImageData, with a policy's credentials. Unknown: use that instead.
+  virtual Lookup Metadata(std::string_view /*image*/, const doc::Value& /*credentials*/,
+                          base::Arena& /*arena*/) const {
+    return Lookup::Unknown();
+  }
 };
 
 // A resource as the API names it: `apps`, `v1`, `deployments`, `scale`.
@@ -202,6 +210,7 @@ struct HttpCall {
   doc::Value body;             // POST: the data as given
   doc::Value headers;          // a map of strings, or null
   std::string_view ca_bundle;  // PEM of http.Client; empty: the system's
+  bool is_api_call = false;    // a classic apiCall: the response is always under `body`
 };
 
 // What the functions `resource.*`, `http.*`, `globalContext.*` and `image.*` of Kyverno's policies
