@@ -12,7 +12,7 @@ podDisruptionBudget:
   enabled: true
 
 crds:
-  # Create the policy CRDs that the cluster lacks. The chart never changes or deletes a CRD.
+  # Create the policy CRDs, and with controllers.reports the report CRDs, that the cluster lacks. The chart never changes or deletes a CRD.
   install: true
 
 # Policy files by name, in addition to the policies in the cluster: --set-file 'policies.mine\.yaml=mine.yaml'.
@@ -29,6 +29,35 @@ native: false
 exceptionNamespaces: []
 # Take over a Kyverno installation: read the ConfigMap kyverno/kyverno, use Kyverno's webhook names, and bind the ClusterRole `view`.
 kyvernoCompat: false
+
+# Each controller is off, and has no RBAC, unless it is enabled here. `rules` are RBAC rules for the resources that your policies touch.
+# controller-rbac.yaml lists what else it is granted.
+controllers:
+  reports: {enabled: false, rules: []} # get, list, watch
+  events: {enabled: false}
+  generate: {enabled: false, rules: []} # get, list, watch, create, update, patch, delete
+  mutateExisting: {enabled: false, rules: []} # get, list, watch, update, patch
+  cleanup: {enabled: false, rules: []} # list, delete
+  ttl: {enabled: false, rules: []} # list, watch, delete
+  nativePolicies: {enabled: false}
+  # Run them in a Deployment and service account of their own, so that the webhook's Pods cannot change your resources.
+  deployment:
+    enabled: false
+    replicas: 1
+    resources: {} # if empty, `resources`
+
+# An Indexed Job that runs `portcullis scan` in shards: kubectl create job --from=cronjob/portcullis-scan NAME
+scan:
+  enabled: false
+  schedule: "" # if empty, it runs only on request
+  shards: 4
+  parallelism: 0 # if 0, all shards at once
+  arguments: []
+  rules: [] # RBAC for resources that the ClusterRole `view` does not cover
+  resources: {} # if empty, `resources`
+
+# Let the ClusterRole `view` read reports and namespaced policies, and `admin` write those policies.
+userRoles: false
 
 # Requests that are admitted without evaluation. kube-system and the release namespace are always excluded.
 excludeNamespaces: []

@@ -32,7 +32,7 @@ rules:
       - namespacedimagevalidatingpolicies/status
     verbs: [patch, update]
   - apiGroups: [kyverno.io]
-    resources: [clusterpolicies/status, policies/status]
+    resources: [clusterpolicies/status, policies/status, globalcontextentries/status]
     verbs: [patch, update]
   # What policies are evaluated with: labels of Namespaces, roles of users, kinds and their fields.
   - apiGroups: [""]

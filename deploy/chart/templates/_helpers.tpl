@@ -20,7 +20,7 @@ releases lack; tests/e2e/chart_values holds the two equal.
   verbs: [get, list, watch]
 {{- end }}
 
-{{- /* Container fields that the Deployment and the uninstall Job share. */}}
+{{- /* Container fields that Deployments and Jobs share. */}}
 {{- define "portcullis.container" -}}
 {{- $image := kindIs "map" .Values.image | ternary .Values.image (dict "repository" .Values.image) }}
 {{- $reference := list $image.registry ($image.repository | default "portcullis") | compact | join "/" }}
@@ -52,7 +52,6 @@ securityContext:
 
 {{- /* Pod fields that they share. */}}
 {{- define "portcullis.pod" -}}
-serviceAccountName: portcullis
 {{- range $field, $value := pick .Values "imagePullSecrets" "nodeSelector" "tolerations" }}
 {{- with $value }}
 {{ $field }}: {{- toYaml . | nindent 2 }}
@@ -68,6 +67,19 @@ securityContext:
   fsGroup: 65532
   seccompProfile: {type: RuntimeDefault}
   {{- end }}
+{{- end }}
+
+{{- /* Pod metadata from (list ROOT NAME). */}}
+{{- define "portcullis.podMetadata" -}}
+{{- $values := (first .).Values -}}
+labels: {{- merge (dict "app.kubernetes.io/name" (last .)) ($values.podLabels | default dict) ($values.commonLabels | default dict) | toYaml | nindent 2 }}
+{{- with $values.podAnnotations }}
+annotations: {{- toYaml . | nindent 2 }}
+{{- end }}
+{{- end }}
+
+{{- define "portcullis.resources" -}}
+{{- . | default (dict "requests" (dict "cpu" "100m" "memory" "64Mi") "limits" (dict "memory" "256Mi")) | toYaml }}
 {{- end }}
 
 {{- define "portcullis.arguments" -}}
@@ -109,6 +121,12 @@ securityContext:
 {{- end }}
 {{- if .Values.kyvernoCompat }}
 - --kyverno-compat
+{{- end }}
+{{- with include "portcullis.controllers" . }}
+- --controllers={{ . }}
+{{- if regexMatch "cleanup|ttl" . }}
+- --cleanup-account=system:serviceaccount:{{ $.Release.Namespace }}:portcullis-cleanup
+{{- end }}
 {{- end }}
 {{- range $extra }}
 - {{ . | quote }}

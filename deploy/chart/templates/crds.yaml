@@ -8,8 +8,14 @@ Renders only the CRDs that the cluster lacks. A crds/ directory would not do: Ar
 {{- $served := .Capabilities.APIVersions }}
 {{- if and (dig "crds" "install" true (merge dict .Values)) ($served.Has "apiextensions.k8s.io/v1/CustomResourceDefinition") }}
 {{- $connected := lookup "v1" "Namespace" "" "kube-system" }}
+{{- $crds := list }}
 {{- range .Files.Get "policy-crds/crds.yaml" | splitList "\n---\n" }}
-{{- $crd := fromYaml . }}
+{{- $crds = append $crds (fromYaml .) }}
+{{- end }}
+{{- if ((.Values.controllers).reports).enabled }}
+{{- $crds = concat $crds (.Files.Get "report-crds/crds.yaml" | fromYaml).items }}
+{{- end }}
+{{- range $crd := $crds }}
 {{- $present := false }}
 {{- if $connected }}
 {{- $present = lookup $crd.apiVersion $crd.kind "" $crd.metadata.name }}

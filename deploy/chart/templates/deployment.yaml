@@ -1,62 +1,61 @@
-apiVersion: v1
-kind: ServiceAccount
-metadata:
-  name: portcullis
-  namespace: {{ .Release.Namespace }}
-  labels: {{- include "portcullis.labels" . | nindent 4 }}
-  {{- with (.Values.serviceAccount).annotations }}
-  annotations: {{- toYaml . | nindent 4 }}
-  {{- end }}
-automountServiceAccountToken: true
+{{- $deployments := list "portcullis" (include "portcullis.worker" .) | compact | uniq }}
+{{- range $name := $deployments }}
+{{- with $ }}
+{{- $worker := and (ne $name "portcullis") .Values.controllers.deployment | default dict }}
+{{- $hostNetwork := and .Values.hostNetwork (not $worker) }}
 ---
 apiVersion: apps/v1
 kind: Deployment
 metadata:
-  name: portcullis
+  name: {{ $name }}
   namespace: {{ .Release.Namespace }}
   labels: {{- include "portcullis.labels" . | nindent 4 }}
 spec:
-  {{- if not (dig "autoscaling" "enabled" true (merge dict .Values)) }}
+  {{- if $worker }}
+  replicas: {{ $worker.replicas | default 1 }}
+  {{- else if not (dig "autoscaling" "enabled" true (merge dict .Values)) }}
   replicas: {{ .Values.replicas }}
   {{- end }}
-  selector: {matchLabels: {app.kubernetes.io/name: portcullis}}
+  selector: {matchLabels: {app.kubernetes.io/name: {{ $name }}}}
   {{- /* On the host network, a new Pod may have to wait for the port of an old one. */}}
-  strategy: {rollingUpdate: {maxUnavailable: {{ if .Values.hostNetwork }}1{{ else }}0{{ end }}, maxSurge: 1}}
+  strategy: {rollingUpdate: {maxUnavailable: {{ if $hostNetwork }}1{{ else }}0{{ end }}, maxSurge: 1}}
   template:
-    metadata:
-      labels: {{- merge (dict "app.kubernetes.io/name" "portcullis") (.Values.podLabels | default dict) (.Values.commonLabels | default dict) | toYaml | nindent 8 }}
-      {{- with .Values.podAnnotations }}
-      annotations: {{- toYaml . | nindent 8 }}
-      {{- end }}
+    metadata: {{- include "portcullis.podMetadata" (list . $name) | nindent 6 }}
     spec:
+      serviceAccountName: {{ $name }}
       {{- include "portcullis.pod" . | nindent 6 }}
       automountServiceAccountToken: true
       priorityClassName: {{ dig "priorityClassName" "system-cluster-critical" (merge dict .Values) | quote }}
       terminationGracePeriodSeconds: 30 # 5 s until clients have gone elsewhere, at most 10 s for what is under way
-      {{- if .Values.hostNetwork }}
+      {{- if $hostNetwork }}
       hostNetwork: true
       dnsPolicy: ClusterFirstWithHostNet
       {{- end }}
-      {{- with .Values.affinity }}
+      {{- /* Pod affinity rules are written for the webhook's replicas. */}}
+      {{- with empty $worker | ternary .Values.affinity (pick (.Values.affinity | default dict) "nodeAffinity") }}
       affinity: {{- toYaml . | nindent 8 }}
       {{- end }}
       topologySpreadConstraints:
-        {{- with .Values.topologySpreadConstraints }}
+        {{- with and (not $worker) .Values.topologySpreadConstraints }}
         {{- toYaml . | nindent 8 }}
         {{- else }}
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname
           whenUnsatisfiable: ScheduleAnyway
-          labelSelector: {matchLabels: {app.kubernetes.io/name: portcullis}}
+          labelSelector: {matchLabels: {app.kubernetes.io/name: {{ $name }}}}
         - maxSkew: 1
           topologyKey: topology.kubernetes.io/zone
           whenUnsatisfiable: ScheduleAnyway
-          labelSelector: {matchLabels: {app.kubernetes.io/name: portcullis}}
+          labelSelector: {matchLabels: {app.kubernetes.io/name: {{ $name }}}}
         {{- end }}
       containers:
         - name: portcullis
           {{- include "portcullis.container" . | nindent 10 }}
           args: {{- include "portcullis.arguments" . | nindent 12 }}
+            {{- if gt (len $deployments) 1 }}
+            - --controllers-role={{ if $worker }}worker{{ else }}webhook{{ end }}
+            - --controllers-account=system:serviceaccount:{{ .Release.Namespace }}:portcullis-controllers
+            {{- end }}
           ports: [{name: webhook, containerPort: {{ .Values.containerPort | default 9443 }}}]
           startupProbe:
             httpGet: {path: /readyz, port: webhook, scheme: HTTPS}
@@ -70,13 +69,7 @@ spec:
             httpGet: {path: /livez, port: webhook, scheme: HTTPS}
             periodSeconds: 10
             timeoutSeconds: 5
-          resources:
-            {{- with .Values.resources }}
-            {{- toYaml . | nindent 12 }}
-            {{- else }}
-            requests: {cpu: 100m, memory: 64Mi}
-            limits: {memory: 256Mi}
-            {{- end }}
+          resources: {{- include "portcullis.resources" ($worker.resources | default .Values.resources) | nindent 12 }}
           volumeMounts:
             - {name: policies, mountPath: /policies, readOnly: true}
             {{- if .Values.tlsSecret }}
@@ -93,3 +86,5 @@ spec:
         {{- with .Values.extraVolumes }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
+{{- end }}
+{{- end }}

@@ -10,21 +10,11 @@ rules:
     resources: [configmaps]
     resourceNames: [kyverno]
     verbs: [get, list, watch]
----
-apiVersion: rbac.authorization.k8s.io/v1
-kind: ClusterRoleBinding
-metadata:
-  name: portcullis-kyverno-compat
-  labels: {{- include "portcullis.labels" . | nindent 4 }}
-roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: portcullis-kyverno-compat}
-subjects: [{kind: ServiceAccount, name: portcullis, namespace: {{ .Release.Namespace }}}]
----
-# As in Kyverno, a CEL policy is ready only if the resources that it matches can be read.
-apiVersion: rbac.authorization.k8s.io/v1
-kind: ClusterRoleBinding
-metadata:
-  name: portcullis-view
-  labels: {{- include "portcullis.labels" . | nindent 4 }}
-roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: view}
-subjects: [{kind: ServiceAccount, name: portcullis, namespace: {{ .Release.Namespace }}}]
+{{- include "portcullis.binding" (list . "portcullis-kyverno-compat" "portcullis-kyverno-compat" (include "portcullis.accounts" .)) }}
+{{- /* As in Kyverno, a CEL policy is ready only if the resources that it matches can be read. */}}
+{{- include "portcullis.binding" (list . "portcullis-view" "view" "portcullis") }}
+{{- /* Only with a controller, so that an upgrade alone grants nothing. */}}
+{{- if include "portcullis.controllers" . }}
+{{- include "portcullis.aggregate" (list . "admission" "portcullis") }}
+{{- end }}
 {{- end }}

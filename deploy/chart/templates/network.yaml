@@ -1,14 +1,16 @@
 {{- if dig "networkPolicy" "enabled" true (merge dict .Values) }}
 {{- $settings := .Values.networkPolicy | default dict }}
+{{- range include "portcullis.accounts" . | splitList " " }}
+---
 # No Pod selector describes the API server, so the rules name ports only.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
-  name: portcullis
-  namespace: {{ .Release.Namespace }}
-  labels: {{- include "portcullis.labels" . | nindent 4 }}
+  name: {{ . }}
+  namespace: {{ $.Release.Namespace }}
+  labels: {{- include "portcullis.labels" $ | nindent 4 }}
 spec:
-  podSelector: {matchLabels: {app.kubernetes.io/name: portcullis}}
+  podSelector: {matchLabels: {app.kubernetes.io/name: {{ . }}}}
   policyTypes: [Ingress, Egress]
   ingress:
     - ports: [{port: webhook}]
@@ -24,4 +26,5 @@ spec:
     {{- with $settings.extraEgress }}
     {{- toYaml . | nindent 4 }}
     {{- end }}
+{{- end }}
 {{- end }}

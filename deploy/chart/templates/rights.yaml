@@ -1,8 +1,11 @@
+{{- $accounts := include "portcullis.accounts" . }}
+{{- range $account := splitList " " $accounts }}
+---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
-  name: portcullis
-  labels: {{- include "portcullis.labels" . | nindent 4 }}
+  name: {{ $account }}
+  labels: {{- include "portcullis.labels" $ | nindent 4 }}
 rules:
   - apiGroups: [policies.kyverno.io]
     resources:
@@ -21,6 +24,7 @@ rules:
   - apiGroups: [kyverno.io]
     resources: [clusterpolicies, policies, clustercleanuppolicies, cleanuppolicies, policyexceptions, globalcontextentries]
     verbs: [get, list, watch]
+  {{- if eq $account "portcullis" }}
   # Readiness of policies.
   - apiGroups: [policies.kyverno.io]
     resources:
@@ -34,8 +38,9 @@ rules:
       - namespacedimagevalidatingpolicies/status
     verbs: [patch, update]
   - apiGroups: [kyverno.io]
-    resources: [clusterpolicies/status, policies/status]
+    resources: [clusterpolicies/status, policies/status, globalcontextentries/status]
     verbs: [patch, update]
+  {{- end }}
   # What policies are evaluated with: labels of Namespaces, roles of users, kinds and their fields.
   - apiGroups: [""]
     resources: [namespaces]
@@ -50,6 +55,7 @@ rules:
   - apiGroups: [authorization.k8s.io]
     resources: [subjectaccessreviews]
     verbs: [create]
+  {{- if eq $account "portcullis" }}
   # Its own webhooks. No name can narrow the right to create.
   - apiGroups: [admissionregistration.k8s.io]
     resources: [validatingwebhookconfigurations, mutatingwebhookconfigurations]
@@ -58,7 +64,8 @@ rules:
     resources: [validatingwebhookconfigurations, mutatingwebhookconfigurations]
     resourceNames: [portcullis]
     verbs: [get, list, watch, update, delete]
-  {{- if .Values.native }}
+  {{- end }}
+  {{- if or $.Values.native (eq $account "portcullis-scan") (($.Values.controllers).reports).enabled }}
   - apiGroups: [admissionregistration.k8s.io]
     resources:
       - validatingadmissionpolicies
@@ -67,19 +74,13 @@ rules:
       - mutatingadmissionpolicybindings
     verbs: [get, list, watch]
   {{- end }}
-  {{- range concat (.Values.lookUp | default list) (.Values.parameters | default list) | uniq }}
+  {{- range concat ($.Values.lookUp | default list) ($.Values.parameters | default list) | uniq }}
   {{- if not (contains "@" .) }}
   {{- include "portcullis.reads" . | nindent 2 }}
   {{- end }}
   {{- end }}
----
-apiVersion: rbac.authorization.k8s.io/v1
-kind: ClusterRoleBinding
-metadata:
-  name: portcullis
-  labels: {{- include "portcullis.labels" . | nindent 4 }}
-roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: portcullis}
-subjects: [{kind: ServiceAccount, name: portcullis, namespace: {{ .Release.Namespace }}}]
+{{- include "portcullis.binding" (list $ $account $account $account) }}
+{{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
@@ -134,6 +135,6 @@ metadata:
   namespace: {{ $namespace | quote }}
   labels: {{- include "portcullis.labels" $ | nindent 4 }}
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: portcullis-{{ replace "/" "-" $name }}}
-subjects: [{kind: ServiceAccount, name: portcullis, namespace: {{ $.Release.Namespace }}}]
+{{ include "portcullis.subjects" (list $ $accounts) }}
 {{- end }}
 {{- end }}

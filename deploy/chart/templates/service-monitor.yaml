@@ -25,4 +25,18 @@ spec:
       {{ $field }}: {{- toYaml . | nindent 8 }}
       {{- end }}
       {{- end }}
+{{- if eq (include "portcullis.worker" .) "portcullis-controllers" }}
+---
+apiVersion: monitoring.coreos.com/v1
+kind: PodMonitor
+metadata:
+  name: portcullis-controllers
+  namespace: {{ .Release.Namespace }}
+  labels: {{- include "portcullis.labelsWith" (list . $monitor.labels) | nindent 4 }}
+spec:
+  selector: {matchLabels: {app.kubernetes.io/name: portcullis-controllers}}
+  podMetricsEndpoints:
+    # These Pods cannot read the webhook's certificate, and serve a self-signed one.
+    - {port: webhook, scheme: https, path: /metrics, interval: {{ $monitor.interval | default "30s" }}, tlsConfig: {insecureSkipVerify: true}}
+{{- end }}
 {{- end }}

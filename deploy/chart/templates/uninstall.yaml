@@ -18,6 +18,7 @@ spec:
       annotations: {{- toYaml . | nindent 8 }}
       {{- end }}
     spec:
+      serviceAccountName: portcullis
       {{- include "portcullis.pod" . | nindent 6 }}
       restartPolicy: Never
       {{- with (.Values.affinity).nodeAffinity }}
