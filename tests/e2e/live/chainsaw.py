@@ -1,6 +1,7 @@
 """Runs one suite with chainsaw and removes what it leaves behind."""
 
 import contextlib
+import pathlib
 import re
 import subprocess
 from collections.abc import Iterator
@@ -37,9 +38,15 @@ def restored(cluster: ControlPlane) -> Iterator[None]:
 
 
 def first_error(log: str) -> str:
-    error = re.search(r"\|([^|\n]*\| [A-Z]+ +)\| ERROR +\|(.*(?:\n(?!.*\| \d\d:).*){0,8})", log)
-    text = " ".join(error.groups()) if error else log[-200:]
-    return " ".join(re.sub(r"-{4,}|=== ERROR", "", text).split())[:400] or "no output"
+    """The first failed operation, with chainsaw's diff."""
+    error = re.search(r"\|([^|\n]*\| [A-Z]+ +)\| ERROR +\|(.*(?:\n(?!.*\| \d\d:).*){0,45})", log)
+    text = " ".join(error.groups()) if error else log[-600:]
+    return "\n".join(line.removeprefix(" " * 8)[:400] for line in text.splitlines() if line.strip(" -") not in ("", "=== ERROR")) or "no output"
+
+
+def shorten_sleeps(suite: pathlib.Path, seconds: float) -> None:
+    test = suite / "chainsaw-test.yaml"
+    test.write_text(re.sub(r"(sleep:\s+duration: )(\d+)s", lambda found: f"{found[1]}{min(int(found[2]), seconds)}s", test.read_text()))
 
 
 def play(cluster: ControlPlane, suite: str, timeout: int | None) -> str:
@@ -51,11 +58,14 @@ def play(cluster: ControlPlane, suite: str, timeout: int | None) -> str:
         options["config"] = config
     if timeout:
         options |= {f"{step}-timeout": f"{timeout}s" for step in ("apply", "assert", "error")}
-    log = cluster.work / "logs" / (suite.replace("/", "__") + ".log")
+    log = cluster.work.parent / (suite.replace("/", "__") + ".log")
+    server_log = cluster.work / "portcullis.log"
+    logged_before = server_log.stat().st_size
     with restored(cluster), cluster.process(["chainsaw", "test", "--no-color", *flags(options), f"suites/{suite}"], log) as process:
         try:
             process.wait(SUITE_SECONDS)
         except subprocess.TimeoutExpired:
             return f"not finished after {SUITE_SECONDS} s"
     text = log.read_text(errors="replace")
+    log.write_text(f"{text}\nThe server's log:\n{server_log.read_bytes()[logged_before:].decode(errors='replace')}")
     return "" if process.returncode == 0 and re.search(r"Passed +tests [1-9]", text) else first_error(text)

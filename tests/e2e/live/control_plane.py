@@ -47,7 +47,7 @@ def eventually(condition: Callable[[], object], seconds: float) -> bool:
         with contextlib.suppress(*NO_ANSWER):
             if condition():
                 return True
-        time.sleep(0.2)
+        time.sleep(0.1)
     return False
 
 
@@ -124,11 +124,12 @@ class ControlPlane:
     def api_server(self) -> Iterator[None]:
         pki, tokens = self.work / "pki", self.work / "users.csv"
         tokens.write_text("".join(f'{user}token,{name},{user},"{groups}"\n' for user, (name, groups) in USERS.items()))
+        os.environ["GOGC"] = self.environment["GOGC"]
         try:
             server.start(self.work, self.binaries, "TaintNodesByCondition", {
                 "advertise-address": "127.0.0.1", "endpoint-reconciler-type": "none", "service-cluster-ip-range": "10.96.0.0/16",
                 "tls-cert-file": pki / "hook.crt", "tls-private-key-file": pki / "hook.key", "client-ca-file": pki / "ca.crt",
-                "token-auth-file": tokens, "audit-log-path": ""})
+                "token-auth-file": tokens, "audit-log-path": "", "enable-priority-and-fairness": "false", "profiling": "false"})
             self.require("the API server", lambda: self.call("GET", "/readyz") and self.bind("cluster-admin", "Group", USERS["suite"][1]))
             self.write_kubeconfig("suite")
             yield

@@ -22,19 +22,22 @@ def read_table(path: pathlib.Path) -> list[dict[str, str]]:
         return list(csv.DictReader(table, delimiter="\t", quoting=csv.QUOTE_NONE))
 
 
-def select(table: pathlib.Path, prefixes: list[str], all_features: bool) -> list[Suite]:
-    """Sorted by flags, so that the server restarts seldom."""
-    suites = [
-        Suite(tuple(re.findall(r"--\S+", row["needs"])), row["suite"])
-        for row in read_table(table)
-        if row["class"] in ("run", "flags") and (all_features or set(row["features"].split(",")) <= ADMISSION)
-    ]
+def select(table: pathlib.Path, prefixes: list[str], features: set[str], without: set[str]) -> list[Suite]:
+    """The suites with one of `features`, if any are given, and none of `without`. Sorted by flags, so that the server restarts seldom."""
+    rows = [row for row in read_table(table) if row["class"] in ("run", "flags")]
     chosen: set[Suite] = set()
     for prefix in prefixes or ["."]:
-        found = [suite for suite in suites if pathlib.PurePath(suite.name).is_relative_to(prefix)]
+        found = [row for row in rows if pathlib.PurePath(row["suite"]).is_relative_to(prefix)]
         if not found:
-            raise SystemExit(f"no runnable suite in {prefix}; --all includes those that need controllers")
-        chosen.update(found)
+            raise SystemExit(f"no runnable suite in {prefix}")
+        for row in found:
+            used = set(row["features"].split(","))
+            if used <= ADMISSION:
+                used.add("admission")
+            if (not features or used & features) and not used & without:
+                chosen.add(Suite(tuple(re.findall(r"--\S+", row["needs"])), row["suite"]))
+    if not chosen:
+        raise SystemExit("no suite has these features")
     return sorted(chosen)
 
 

@@ -1,0 +1,23 @@
+# The chart's values for the suites. The rules are what Kyverno's controllers may do in its own conformance runs.
+kyvernoCompat: true
+exceptionNamespaces: ["*"]
+lookUp: [configmaps, secrets, pods, services, serviceaccounts, nodes, namespaces, apps/deployments, networking.k8s.io/ingresses]
+userRoles: true
+controllers:
+  reports: {enabled: true}
+  events: {enabled: true}
+  generate:
+    enabled: true
+    rules:
+      - apiGroups: ["*"]
+        resources: [secrets, clusterroles, clusterrolebindings, namespaces, nodes, nodes/status, pods]
+        verbs: [get, list, create, update, patch, delete]
+      - apiGroups: [kyverno.io, policies.kyverno.io]
+        resources: ["*"]
+        verbs: [get, list, watch, create, update, delete]
+  mutateExisting: {enabled: true}
+  cleanup:
+    enabled: true
+    rules: [{apiGroups: [""], resources: [pods], verbs: [list, delete]}]
+  ttl: {enabled: true}
+  nativePolicies: {enabled: true}
