@@ -31,6 +31,7 @@ void Configure(policy::RequestContext& context, const Options& options) {
   context.deadline = options.limits.deadline;
   context.interrupt = options.limits.interrupt;
   context.timer = options.limits.timer;
+  context.reconciling = options.reconciling;
 }
 
 // One request on its way. Each step of a request is one function; `Evaluate` below calls them in
@@ -164,7 +165,8 @@ class Run {
   // object, and background controllers do nothing else.
   bool IsWanted(policy::Phase phase) const {
     if (options_.part == Part::kMutation && phase != policy::Phase::kVerifyImages) return false;
-    if (options_.purpose == policy::Purpose::kReport) return true;
+    if (options_.purpose == policy::Purpose::kReport)
+      return options_.part == Part::kAll || phase != policy::Phase::kFollowUp;
     const bool background = options_.purpose == policy::Purpose::kBackground;
     return background == (phase == policy::Phase::kFollowUp);
   }

@@ -100,6 +100,8 @@ struct Options {
   policy::ExpressionObserver* observer = nullptr;  // sees the expressions of matching policies
   policy::SilenceObserver* silences = nullptr;     // learns why policies say nothing
   bool validate = false;  // the API server's own validation of the mutated object
+
+  const policy::Reconciling* reconciling = nullptr;  // borrowed; set by controllers
 };
 
 struct Answer {

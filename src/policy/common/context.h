@@ -108,6 +108,13 @@ enum class Purpose : std::uint8_t {
   kReport,
 };
 
+// A controller evaluates the follow-up phase, and compares the result with the cluster itself:
+// objects are generated even if they exist, and those generated before an error are kept.
+struct Reconciling {
+  std::string_view rule = {};  // other classic rules may be left out; empty: none
+  bool match_only = false;     // a rule that may apply passes without being run
+};
+
 class RequestContext final : public cel::EvalHost {
  public:
   // All arguments are borrowed for the life of the context. `request.object` is the current object:
@@ -148,6 +155,7 @@ class RequestContext final : public cel::EvalHost {
   ExpressionObserver* observer = nullptr;  // sees the expressions of policies that matched
   SilenceObserver* silences = nullptr;     // learns why policies say nothing
   PolicyTimer* timer = nullptr;
+  const Reconciling* reconciling = nullptr;
   // To be called by families before they evaluate a policy.
   void StartPolicy(const PolicyInfo& policy);
   // Whether the current policy ran out of steps, memory or time.

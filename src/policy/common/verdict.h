@@ -85,6 +85,9 @@ struct ProducedObject {
   const PolicyInfo* policy = nullptr;
   std::string_view rule;
   doc::Value object;
+  // Of a mutated target.
+  std::string_view subresource = {};
+  bool is_unchanged = false;
 };
 
 // What policies add to while one request is evaluated.

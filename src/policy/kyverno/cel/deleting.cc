@@ -161,6 +161,7 @@ void DeletingSet::Evaluate(Phase /*phase*/, std::span<const std::uint32_t> candi
   if (!context.request.object.is_map()) return;
   for (const std::uint32_t number : candidates) {
     const auto& policy = static_cast<const DeletingPolicy&>(*policies_[number]);
+    context.StartPolicy(policy.info);
     const Evaluation evaluation = EvaluateDeleting(policy, context);
     if (!evaluation.matched) continue;
     if (evaluation.outcome == Outcome::kPass) {

@@ -296,6 +296,10 @@ Evaluation EvaluateGenerating(const GeneratingPolicy& policy, RequestContext& co
   Evaluation out(context.arena);
   const PolicyCommon* applicable = Applicable(policy, context, out);
   if (applicable == nullptr) return out;
+  if (context.reconciling != nullptr && context.reconciling->match_only) {
+    out.Set(Outcome::kPass, "", "matched");
+    return out;
+  }
   GeneratingRun(policy, context, out).Evaluate(objects);
   return out;
 }
@@ -307,6 +311,7 @@ void GeneratingSet::Evaluate(Phase /*phase*/, std::span<const std::uint32_t> can
   for (const std::uint32_t number : candidates) {
     const auto& policy = static_cast<const GeneratingPolicy&>(*policies_[number]);
     if (policy.skip_background_requests && ByBackgroundController(context.request)) continue;
+    context.StartPolicy(policy.info);
     std::vector<doc::Value> objects;
     const Evaluation evaluation = EvaluateGenerating(policy, context, objects);
     if (!evaluation.matched) continue;

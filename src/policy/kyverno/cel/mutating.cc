@@ -230,6 +230,7 @@ void MutatingSet::Evaluate(Phase /*phase*/, std::span<const std::uint32_t> candi
   for (const std::uint32_t number : candidates) {
     const MutatingPolicy& policy = PolicyAt(policies_, number);
     if (!policy.targets.present || (by_background && policy.skip_background_requests)) continue;
+    context.StartPolicy(policy.info);
     const Evaluation evaluation = EvaluateTargets(policy, context, verdict.produced);
     if (evaluation.matched) AddRow(policy, policy.info, evaluation, verdict);
   }
@@ -280,7 +281,12 @@ std::vector<provider::ResourceName> ResourcesOf(const match::Rule& rule,
   for (const std::string& group : rule.groups) {
     for (const std::string& version : rule.versions) {
       for (const auto& pattern : rule.resources) {
-        if (pattern.subresource.empty()) out.push_back({group, version, pattern.resource, {}});
+        const auto is_same = [&](const provider::ResourceName& known) {
+          return known.group == group && known.version == version &&
+                 known.resource == pattern.resource;
+        };
+        if (std::ranges::none_of(out, is_same))
+          out.push_back({group, version, pattern.resource, {}});
       }
     }
   }
@@ -290,7 +296,7 @@ std::vector<provider::ResourceName> ResourcesOf(const match::Rule& rule,
 // Offline lookups add what a server would, such as a uid. A target is mutated as it was written.
 void UseManifest(Target& target, RequestContext& context) {
   const provider::KyvernoContext* cluster = context.providers.kyverno;
-  if (cluster == nullptr || target.resource.empty()) return;
+  if (cluster == nullptr || target.resource.empty() || context.reconciling != nullptr) return;
   const match::AdmissionRequest request = TargetRequest(target, context.request);
   provider::ResourceName resource{request.kind.group, request.kind.version, target.resource, {}};
   resource.as_written = true;

@@ -143,7 +143,15 @@ class TargetRun {
   bool Matches(Evaluation& out) {
     // Objects that an expression chose need no rules.
     if (policy_.targets.constraints.rules.empty() && policy_.targets.expression) return true;
-    const ConstraintsResult result = MatchConstraints(policy_.targets.constraints, context_);
+    ConstraintsResult result = MatchConstraints(policy_.targets.constraints, context_);
+    // A rule for `pods/resize` selects Pods, which are then written through that subresource.
+    for (const match::Rule& rule : policy_.targets.constraints.rules) {
+      for (const match::ResourcePattern& pattern : rule.resources) {
+        if (result.matched || pattern.subresource.empty() || pattern.subresource == "*") continue;
+        request_.sub_resource = pattern.subresource;
+        result = MatchConstraints(policy_.targets.constraints, context_);
+      }
+    }
     if (!result.error.empty()) {
       out.Set(Outcome::kError, "match", {"failed to execute matching: ", result.error});
     }
@@ -202,6 +210,11 @@ Evaluation EvaluateTargets(const MutatingPolicy& policy, RequestContext& context
                            base::ArenaVector<ProducedObject>& produced) {
   Evaluation out(context.arena);
   if (Applicable(policy, context, out) != &policy) return out;
+  if (context.reconciling != nullptr && context.reconciling->match_only) {
+    out.Set(Outcome::kPass, "", "matched");
+    return out;
+  }
+
   Activation activation(policy, context);
   // Kyverno selects the targets of a DELETE with the deleted object as `object`.
   if (policy.targets.expression && context.request.operation == match::Operation::kDelete) {
@@ -231,8 +244,12 @@ Evaluation EvaluateTargets(const MutatingPolicy& policy, RequestContext& context
     if (!of_target.matched) continue;
     if (of_target.outcome == Outcome::kPass && of_target.rule.empty()) {
       TellProduced(kPatchedProperty, target.object, out.properties);
-      produced.push_back(
-          {ProducedObject::Kind::kMutatedTarget, &policy.info, {}, run.request().object});
+      produced.push_back({ProducedObject::Kind::kMutatedTarget,
+                          &policy.info,
+                          {},
+                          run.request().object,
+                          run.request().sub_resource,
+                          doc::DataEqual(target.object, run.request().object)});
     }
     Summarise(of_target, name, out);
   }

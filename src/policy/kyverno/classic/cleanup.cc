@@ -160,6 +160,7 @@ void CleanupSet::Evaluate(Phase /*phase*/, std::span<const std::uint32_t> candid
   Context context(request);
   for (const std::uint32_t number : candidates) {
     const CleanupPolicy& policy = *policies_[number];
+    request.StartPolicy(policy.info);
     CleanupRun run(policy, context, request);
     std::string_view message;
     const Outcome outcome = run.Evaluate(message);

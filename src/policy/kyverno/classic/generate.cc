@@ -138,6 +138,7 @@ class Generator {
       }
     }
     const Value made = object.Build(arena);
+    if (run_.request.reconciling != nullptr) return made_.push_back(made);
     // Whoever cannot say whether the object exists does not keep it from being made.
     const provider::Lookup existing = FindObject(target, run_.request);
     if (existing.found()) {
@@ -221,6 +222,7 @@ class GenerateBody final : public RuleBody {
     if (!error.empty()) {
       out.push_back(RuleResult::Error(error));
       out.back().rule_path = "generate";
+      if (run.request.reconciling != nullptr) out.back().produced = generator.made();
       return;
     }
     RuleResult result;
@@ -247,20 +249,23 @@ class GenerateBody final : public RuleBody {
   }
 
   std::string_view MakeAll(RuleRun& run, Generator& generator) const {
+    // In a cluster, one missing source does not hold up the other objects.
+    const bool continues = run.request.reconciling != nullptr;
+    std::string_view error;
     for (const Entry& entry : loops_) {
-      std::string_view error;
       const LoopEnd end = entry.loop.Run(run, [&](const Element& element) {
-        error = element.error.empty()
-                    ? Make(entry.spec, run, generator)
-                    : run.Join({"failed to evaluate preconditions: ", element.error});
-        return error.empty();
+        const std::string_view own =
+            element.error.empty() ? Make(entry.spec, run, generator)
+                                  : run.Join({"failed to evaluate preconditions: ", element.error});
+        if (error.empty()) error = own;
+        return error.empty() || continues;
       });
       if (!end.error.empty()) {
         return run.Join({"failed to evaluate list ", entry.loop.list(), ": ", end.error});
       }
-      if (!error.empty()) return error;
+      if (!error.empty() && !continues) break;
     }
-    return {};
+    return error;
   }
 
   variables::Template spec_;

@@ -49,6 +49,7 @@ struct RuleResult {
   doc::Value object;
   // Other objects: new ones, or existing ones as the rule leaves them.
   std::span<const doc::Value> produced;
+  std::string_view subresource;  // through which an existing one is written
 
   static RuleResult Of(Outcome outcome, std::string_view message) {
     RuleResult out;

@@ -222,6 +222,9 @@ bool PolicyRun::Matches(const Rule& rule, const Subject& subject) const {
 }
 
 void PolicyRun::EvaluateRule(const Rule& rule, const Subject& subject, RuleResults& out) {
+  const bool match_only = request_.reconciling != nullptr && request_.reconciling->match_only;
+  // Its preconditions may need lookups.
+  if (match_only && !doc::Items(rule.computed.rule, "context").empty()) return out.push_back({});
   const Context::Level level(context_);
   context_.BeginRule(policy_.info, rule.name);
   context_.Register(rule.entries);
@@ -242,6 +245,7 @@ void PolicyRun::EvaluateRule(const Rule& rule, const Subject& subject, RuleResul
         RuleResult::Of(Outcome::kSkip, PreconditionsNotMet(holds.message, request_.arena)));
     return;
   }
+  if (match_only) return out.push_back({});
   RuleRun run{policy_, rule, context_, request_, {}, pass_};
   if (!Excuse(run, subject, out)) {
     rule.body->Run(run, out);

@@ -123,16 +123,19 @@ void ClassicSet::Evaluate(Phase phase, std::span<const std::uint32_t> candidates
   WebhookAnswer webhook(context, verdict);
   const auto run = [&](const Policy& policy, RuleKind kind) {
     RuleAnswers answers{base::ArenaAllocator<RuleAnswer>(context.arena)};
-    PolicyRun(policy, variables, context).Evaluate(kind, answers);
+    PolicyRun(policy, variables, context).Evaluate(kind, answers, [&](const Rule& rule) {
+      return context.reconciling == nullptr || policy.apply_one || rule.computed.generated ||
+             context.reconciling->rule.empty() || context.reconciling->rule == rule.name;
+    });
     for (const RuleAnswer& answer : answers) {
       const Action action = ActionOf(policy, *answer.rule, context);
       AddRow(policy, answer, action, context.arena, verdict);
       if (phase != Phase::kFollowUp) webhook.Add(policy, answer, action);
       for (const doc::Value& object : answer.result.produced) {
-        verdict.produced.push_back({kind == RuleKind::kGenerate
-                                        ? ProducedObject::Kind::kGenerated
-                                        : ProducedObject::Kind::kMutatedTarget,
-                                    &policy.info, answer.rule->name, object});
+        verdict.produced.push_back(
+            {kind == RuleKind::kGenerate ? ProducedObject::Kind::kGenerated
+                                         : ProducedObject::Kind::kMutatedTarget,
+             &policy.info, answer.rule->name, object, answer.result.subresource});
       }
     }
   };

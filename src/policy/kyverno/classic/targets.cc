@@ -125,6 +125,9 @@ void Targets::Visit(RuleRun& run, RuleResults& out,
         result.properties =
             OneProperty(kPatchedProperty, DescribeObject(object, run.arena()), run.arena());
         result.produced = {run.arena().New<Value>(result.object), 1};
+        const std::string_view kind = where.value.StringAt("kind");
+        if (const std::size_t slash = kind.find('/'); slash != std::string_view::npos)
+          result.subresource = kind.substr(slash + 1);
       }
       result.object = Value::Null();
       out.push_back(std::move(result));
