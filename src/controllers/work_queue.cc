@@ -15,14 +15,23 @@ WorkQueue::WorkQueue(uv_loop_t* loop, std::size_t concurrency, std::function<boo
       reconcile_(std::move(reconcile)),
       timer_(loop, [this] { Run(); }) {}
 
-void WorkQueue::Add(const std::string& key) {
+void WorkQueue::Add(const std::string& key, std::uint64_t delay) {
   const auto [item, is_new] = items_.try_emplace(key);
   item->second.is_dirty = item->second.is_running;
-  if (is_new) Schedule(key, 0);
+  if (is_new) Schedule(key, delay);
+}
+
+void WorkQueue::Hurry(const std::string& key, std::uint64_t delay) {
+  Add(key, delay);
+  const Item& item = items_.at(key);
+  if (item.is_running || item.due->first <= uv_now(loop_) + delay) return;
+  due_.erase(item.due);
+  Schedule(key, delay);
 }
 
 void WorkQueue::Schedule(const std::string& key, std::uint64_t delay) {
-  due_.emplace(uv_now(loop_) + delay, key);
+  const auto item = items_.find(key);
+  item->second.due = due_.emplace(uv_now(loop_) + delay, &item->first);
   timer_.StartWithin(delay);
 }
 
@@ -33,7 +42,7 @@ void WorkQueue::Run() {
     const std::uint64_t now = uv_now(loop_);
     if (due_.begin()->first > now) return timer_.Start(due_.begin()->first - now);
     if (started == kKeysPerTurn) return timer_.Start(1);
-    const std::string key = std::move(due_.extract(due_.begin()).mapped());
+    const std::string key = *due_.extract(due_.begin()).mapped();
     items_[key].is_running = true;
     ++running_;
     reconcile_(key, [this, key](Result result) { Finish(key, result); });

@@ -29,17 +29,21 @@ class WorkQueue {
   WorkQueue(uv_loop_t* loop, std::size_t concurrency, std::function<bool()> may_run,
             Reconcile reconcile);
 
-  // Never reconciles from here.
-  void Add(const std::string& key);
+  // Never reconciles from here. `delay`, in milliseconds, never postpones a key that is queued.
+  void Add(const std::string& key, std::uint64_t delay = 0);
+  // The same, but also ends a delay or a backoff early.
+  void Hurry(const std::string& key, std::uint64_t delay = 0);
   // `may_run` may have changed.
   void Resume() { timer_.StartWithin(0); }
   std::size_t size() const { return items_.size(); }
 
  private:
+  using Due = std::multimap<std::uint64_t, const std::string*>;  // keys of `items_`
   struct Item {
     bool is_running = false;
     bool is_dirty = false;  // added while it was running
     unsigned failures = 0;
+    Due::iterator due;  // unless it is running
   };
 
   void Schedule(const std::string& key, std::uint64_t delay);
@@ -53,7 +57,7 @@ class WorkQueue {
   net::Timer timer_;
   std::size_t running_ = 0;
   std::map<std::string, Item> items_;
-  std::multimap<std::uint64_t, std::string> due_;
+  Due due_;
 };
 
 }  // namespace portcullis::controllers

@@ -25,6 +25,16 @@
 
 namespace portcullis::kube {
 
+// Values of Accept for responses that have only the metadata of objects.
+inline constexpr std::string_view kMetadataOnly =
+    "application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1,application/json";
+inline constexpr std::string_view kMetadataListOnly =
+    "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1,application/json";
+// The same for aggregated discovery. Kubernetes before 1.30 knows only the second form.
+inline constexpr std::string_view kDiscoveryForm =
+    "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList,"
+    "application/json;g=apidiscovery.k8s.io;v=v2beta1;as=APIGroupDiscoveryList";
+
 struct ApiRequest {
   std::string_view target;  // path and query
   std::string_view method = "GET";

@@ -5,6 +5,7 @@
 
 #include <functional>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -32,6 +33,11 @@ class Informer final : public Reflector {
 
   const Entries& entries() const { return entries_; }
 
+  // Tells `observer` of each object that is added (`before` is null), changed or deleted (`after`
+  // is null), once entries() has the change. During the first list, is_synced() is false.
+  using Observer = std::function<void(const Key& key, const Stored* before, const Stored* after)>;
+  void Observe(Observer observer) { observer_ = std::move(observer); }
+
   // Also takes the response to a write, ahead of its event. Older events are then ignored.
   bool Apply(const doc::Value& object, bool deleted) override {
     const Key key = KeyOf(object);
@@ -39,8 +45,13 @@ class Informer final : public Reflector {
     if (known != entries_.end() &&
         IsOlder(MetadataField(object, "resourceVersion"), known->second.version))
       return false;
-    if (deleted) return entries_.erase(key) != 0;
-    entries_.insert_or_assign(key, EntryOf(key, object));
+    std::optional<Entry> entry;
+    if (!deleted) entry = EntryOf(key, object);
+    const auto old = entries_.extract(key);
+    if (deleted && old.empty()) return false;
+    const Stored* after =
+        entry ? &entries_.emplace(key, std::move(*entry)).first->second.stored : nullptr;
+    if (observer_) observer_(key, old.empty() ? nullptr : &old.mapped().stored, after);
     return true;
   }
 
@@ -68,9 +79,24 @@ class Informer final : public Reflector {
     const Key key = KeyOf(object);
     if (!key.second.empty()) listed_.insert_or_assign(key, EntryOf(key, object));
   }
-  void EndList() override { entries_ = std::exchange(listed_, {}); }
+  void EndList() override {
+    const Entries old = std::exchange(entries_, std::exchange(listed_, {}));
+    if (!observer_) return;
+    for (const auto& [key, entry] : old) {
+      if (!entries_.contains(key)) observer_(key, &entry.stored, nullptr);
+    }
+    for (const auto& [key, entry] : entries_) {
+      const auto before = old.find(key);
+      if (before == old.end()) {
+        observer_(key, nullptr, &entry.stored);
+      } else if (before->second.version != entry.version) {
+        observer_(key, &before->second.stored, &entry.stored);
+      }
+    }
+  }
 
   const Transform transform_;
+  Observer observer_;
   Entries entries_;
   Entries listed_;  // the pages so far
 };

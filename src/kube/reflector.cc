@@ -78,14 +78,18 @@ void Reflector::Next() {
 }
 
 std::string Reflector::Query() const {
-  if (target_.name.empty()) return target_.path + "?";
-  return target_.path + "?fieldSelector=" + go::QueryEscape("metadata.name=" + target_.name) + "&";
+  std::string out = target_.path + "?";
+  if (!target_.label_selector.empty())
+    out += "labelSelector=" + go::QueryEscape(target_.label_selector) + "&";
+  if (target_.name.empty()) return out;
+  return out + "fieldSelector=" + go::QueryEscape("metadata.name=" + target_.name) + "&";
 }
 
 void Reflector::List(const std::string& page) {
   std::string target = Query() + "limit=" + std::to_string(target_.page_size);
   if (!page.empty()) target += "&continue=" + go::QueryEscape(page);
   call_ = client_.Send({.target = target,
+                        .accept = target_.metadata_only ? kMetadataListOnly : "application/json",
                         .silence = kDeadAfter,
                         .new_connection = std::exchange(new_connection_, false)},
                        [this](const ApiAnswer& answer) { OnPage(answer); });
@@ -114,6 +118,7 @@ void Reflector::Watch() {
   scanned_ = 0;
   watch_began_ = uv_now(client_.loop());
   call_ = client_.Stream({.target = target,
+                          .accept = target_.metadata_only ? kMetadataOnly : "application/json",
                           .silence = kDeadAfter,
                           .new_connection = std::exchange(new_connection_, false)},
                          {[this](net::HttpResponse& response) { OnEvents(response); },

@@ -27,8 +27,13 @@ struct WatchTarget {
   std::string path;       // of a collection
   std::string name = {};  // only this object, for which RBAC on its name is enough
   int page_size = 500;
+  std::string label_selector = {};
+  bool metadata_only = false;
 
-  std::string Describe() const { return name.empty() ? path : path + "/" + name; }
+  std::string Describe() const {
+    return (name.empty() ? path : path + "/" + name) +
+           (label_selector.empty() ? "" : " with " + label_selector);
+  }
 };
 
 class Reflector {

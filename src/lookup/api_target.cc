@@ -27,6 +27,7 @@ base::Result<void> CheckAllowed(const world::ApiName& name,
                                 std::span<const AllowedLookUp> allowed) {
   const provider::ResourceName& resource = name.resource;
   const auto allows = [&](const AllowedLookUp& item) {
+    if (item.resource == kEveryResource) return true;
     return item.group == resource.group && item.resource == resource.resource &&
            (item.ns.empty() || item.ns == name.ns);
   };

@@ -49,8 +49,7 @@ const CachedKind* ClusterContext::Cached(const ResourceName& resource, std::stri
 
 Lookup ClusterContext::GetResource(const ResourceName& resource, std::string_view ns,
                                    std::string_view name, base::Arena& arena) const {
-  if (const auto allowed = CheckAllowed({resource, ns, name}, session_.access().allowed);
-      !allowed.ok()) {
+  if (const auto allowed = CheckAllowed({resource, ns, name}, session_.allowed()); !allowed.ok()) {
     return files_.HasAll(resource) ? files_.GetResource(resource, ns, name, arena)
                                    : Lookup::Failed(allowed.error().message);
   }
@@ -64,8 +63,7 @@ Lookup ClusterContext::GetResource(const ResourceName& resource, std::string_vie
 
 Lookup ClusterContext::ListResources(const ResourceName& resource, std::string_view ns,
                                      const Value& labels, base::Arena& arena) const {
-  if (const auto allowed = CheckAllowed({resource, ns, {}}, session_.access().allowed);
-      !allowed.ok()) {
+  if (const auto allowed = CheckAllowed({resource, ns, {}}, session_.allowed()); !allowed.ok()) {
     return files_.HasAll(resource) ? files_.ListResources(resource, ns, labels, arena)
                                    : Lookup::Failed(allowed.error().message);
   }
@@ -86,11 +84,10 @@ Lookup ClusterContext::ListResources(const ResourceName& resource, std::string_v
 Lookup ClusterContext::ApiPath(std::string_view url_path, base::Arena& arena) const {
   world::ApiName name;
   const bool is_resource = world::ReadApiPath(url_path.substr(0, url_path.find('?')), &name);
-  if (is_resource && !CheckAllowed(name, session_.access().allowed).ok() &&
-      files_.HasAll(name.resource))
+  if (is_resource && !CheckAllowed(name, session_.allowed()).ok() && files_.HasAll(name.resource))
     return files_.ApiPath(url_path, arena);
   const base::Result<std::string> target =
-      PathTarget(url_path, session_.tenant(), session_.access().allowed);
+      PathTarget(url_path, session_.tenant(), session_.allowed());
   if (!target.ok()) return Lookup::Failed(target.error().message);
   if (is_resource && Cached(name.resource, name.ns) != nullptr) {
     // It fails for queries other than label equality.

@@ -43,9 +43,8 @@ const CachedKind* ClusterProviders::ParamKind(std::string_view api_version, std:
     if (!known->is_synced && Namespaced(api_version, kind)) return nullptr;  // files stand in
     // That a cluster-wide policy has such parameters does not open them to tenants.
     const world::ApiName read{{known->group, known->version, known->resource, {}}, ns, {}};
-    return session_.tenant().empty() || CheckAllowed(read, session_.access().allowed).ok()
-               ? known.get()
-               : nullptr;
+    return session_.tenant().empty() || CheckAllowed(read, session_.allowed()).ok() ? known.get()
+                                                                                    : nullptr;
   }
   return nullptr;
 }

@@ -40,6 +40,9 @@ std::string LookUpName(std::string_view group, std::string_view resource);
 // Namespaces and RBAC objects, which are watched for all policies.
 bool IsAlwaysAllowed(std::string_view group, std::string_view resource);
 
+// As AllowedLookUp::resource, leaves the decision to RBAC. No flag can spell it.
+inline constexpr std::string_view kEveryResource = "*/*";
+
 // One that the operator allows.
 struct AllowedLookUp {
   std::string group;

@@ -64,6 +64,12 @@ class Session {
       : access_(access), memo_(memo), arena_(arena), deadline_(deadline) {}
 
   ClusterAccess& access() const { return access_; }
+  const std::vector<AllowedLookUp>& allowed() const {
+    static const std::vector<AllowedLookUp> every = {{"", std::string(kEveryResource), ""}};
+    return reads_everything_ ? every : access_.allowed;
+  }
+  // Lifts --look-up. A namespaced policy still reads only its namespace.
+  void AllowEveryResource() { reads_everything_ = true; }
   Memo& memo() const { return memo_; }
   base::Arena& arena() const { return arena_; }
 
@@ -90,6 +96,7 @@ class Session {
   const std::chrono::steady_clock::time_point deadline_;
   const policy::PolicyInfo* policy_ = nullptr;
   bool is_waiting_ = false;
+  bool reads_everything_ = false;
   std::vector<Unanswered> unanswered_;
   std::map<const net::HttpResponse*, kube::ApiAnswer> parsed_;
 };

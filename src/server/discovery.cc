@@ -77,10 +77,6 @@ void Discovery::Hurry() {
 
 void Discovery::Send() {
   constexpr std::uint64_t kPeriod = 30'000;
-  // Kubernetes before 1.30 knows only the second form.
-  constexpr std::string_view kForm =
-      "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList,"
-      "application/json;g=apidiscovery.k8s.io;v=v2beta1;as=APIGroupDiscoveryList";
   const auto on_answer = [this, epoch = wanted_epoch_](const kube::ApiAnswer& answer) {
     if (!answer.ok() || answer.object.StringAt("kind") != "APIGroupDiscoveryList") {
       complaints_.Tell("discovery",
@@ -97,7 +93,7 @@ void Discovery::Send() {
     found_();
   };
   call_ = client_.Send({.target = "/apis",
-                        .accept = kForm,
+                        .accept = kube::kDiscoveryForm,
                         .new_connection = failures_ != 0 || epoch_ != wanted_epoch_},
                        on_answer);
 }
