@@ -21,7 +21,8 @@ ClusterLink::ClusterLink(uv_loop_t* loop, kube::ApiServer server, const ServerOp
                   "a problem with registering the webhooks is resolved") {
   state.cluster->submit = std::bind_front(&lookup::Fetcher::Submit, &fetcher_);
   state.catch_up = [this] { return watch_.CatchUp(); };
-  if (options.service) StartControllers(options, state);
+  if (options.service && options.controllers.role != controllers::Role::kWorker)
+    StartControllers(options, state);
 }
 
 void ClusterLink::StartControllers(const ServerOptions& options, ServerState& state) {

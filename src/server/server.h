@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "base/error.h"
+#include "controllers/selection.h"
 #include "telemetry/log.h"
 #include "webhooks/generate.h"
 #include "webhooks/request_filter.h"
@@ -28,6 +29,8 @@ struct ServerOptions {
   bool cached_look_ups = false;       // from watches instead of from the API server
   bool kyverno_compat = false;        // follow Kyverno's ConfigMap
   webhooks::RequestFilter filter;
+  controllers::Selection controllers;
+  controllers::Tuning tuning;
   std::size_t memory_limit = 0;  // bytes; 0: that of the cgroup
   bool native = false;  // also the cluster's native policies, which its API server evaluates itself
   // The Service of this server, for which it registers webhooks in that cluster. Without a

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include <map>
+#include "controllers/selection.h"
 #include "project/git_sources.h"
 #include "project/search.h"
 
@@ -50,6 +51,10 @@ struct ServeArgs {
   std::vector<std::string> look_ups;
   bool cached_look_ups = false;
   bool kyverno_compat = false;
+  std::vector<std::string> controllers;
+  std::string controllers_role = "both";
+  std::string resync_interval = "1h";
+  controllers::Tuning tuning;
   std::string resource_filters, exclude_usernames, exclude_groups, exclude_roles,
       exclude_cluster_roles;
   std::size_t memory_limit = 0;

@@ -5,6 +5,43 @@
 namespace portcullis::cli {
 namespace {
 
+void AddControllerOptions(CLI::App* app, ServeArgs& serve) {
+  controllers::Tuning& tuning = serve.tuning;
+  app->add_option("--controllers", serve.controllers,
+                  "controllers to run: all, or any of reports, events, generate, mutate-existing, "
+                  "cleanup, ttl, native-policies (default: none)")
+      ->delimiter(',');
+  app->add_option(
+         "--controllers-role", serve.controllers_role,
+         "webhook and worker split the controllers into their own Deployment (default: both)")
+      ->check(CLI::IsMember({"both", "webhook", "worker"}));
+  app->add_option("--resync-interval,--backgroundScanInterval", serve.resync_interval,
+                  "time between full scans and synchronizations (default: 1h)");
+  app->add_flag("--open-reports,--openreportsEnabled", tuning.open_reports,
+                "write openreports.io Reports instead of PolicyReports");
+  app->add_flag("--report-native-mutations,--mutatingAdmissionPolicyReports",
+                tuning.reports_native_mutations,
+                "also scan with labelled MutatingAdmissionPolicies");
+  app->add_option("--report-results,--allowedResults", tuning.report_results,
+                  "results to store in reports (default: all)")
+      ->delimiter(',')
+      ->check(CLI::IsMember({"pass", "fail", "warn", "error", "skip"}));
+  app->add_option("--report-rule-types,--enableReporting", tuning.report_rule_types,
+                  "rule types to report (default: all)")
+      ->delimiter(',')
+      ->check(CLI::IsMember({"validate", "mutate", "mutateExisting", "generate", "imageVerify"}));
+  app->add_flag("--success-events", tuning.success_events, "also emit PolicyApplied events");
+  app->add_option("--omit-events,--omitEvents", tuning.omitted_events, "event reasons to leave out")
+      ->delimiter(',')
+      ->check(CLI::IsMember({"PolicyViolation", "PolicyApplied", "PolicyError", "PolicySkipped"}));
+  app->add_option("--cleanup-account", tuning.cleanup_account,
+                  "cleanup and ttl delete only what RBAC allows this user to delete");
+}
+
+}  // namespace
+
+namespace {
+
 constexpr const char* kConfigurations =
     "MutatingWebhookConfigurations and ValidatingWebhookConfigurations: files, directories, globs "
     "or -";
@@ -88,6 +125,7 @@ void AddServe(CLI::App& root, Args& args) {
                   "with --register: namespaces that the webhooks skip, besides kube-system, "
                   "kube-node-lease and that of the Service")
       ->delimiter(',');
+  AddControllerOptions(app, serve);
   app->add_flag("--kyverno-compat", serve.kyverno_compat,
                 "follow the ConfigMap kyverno/kyverno, and use Kyverno's webhook names");
   app->add_option(

@@ -39,6 +39,27 @@ bool ReadFilter(const ServeArgs& given, webhooks::RequestFilter* out) {
   return true;
 }
 
+bool ReadControllers(const ServeArgs& given, server::ServerOptions& options) {
+  const auto fail = [](const std::string& text) {
+    std::fprintf(stderr, "error: %s\n", text.c_str());
+    return false;
+  };
+  const auto selection = controllers::Selection::Parse(given.controllers);
+  if (!selection.ok()) return fail("--controllers: " + selection.error().message);
+  options.controllers = *selection;
+  options.tuning = given.tuning;
+  if (!given.controllers.empty() && given.service.empty())
+    return fail("--controllers requires --register, which names their namespace and Lease");
+  if (given.controllers_role != "both") {
+    if (given.controllers.empty()) return fail("--controllers-role requires --controllers");
+    options.controllers.role = given.controllers_role == "worker" ? controllers::Role::kWorker
+                                                                  : controllers::Role::kWebhook;
+  }
+  if (!ReadDuration("--resync-interval", given.resync_interval, &options.tuning.resync))
+    return false;
+  return options.tuning.resync >= std::chrono::seconds(1) || fail("--resync-interval: at least 1s");
+}
+
 }  // namespace
 
 int RunServe(const Args& args) {
@@ -83,6 +104,7 @@ int RunServe(const Args& args) {
     options.service->checks_policies = true;
     options.service->kyverno_names = given.kyverno_compat;
   }
+  if (!ReadControllers(given, options)) return kExitInput;
   std::chrono::milliseconds life;
   if (!ReadDuration("--certificate-life", given.certificate_life, &life)) return kExitInput;
   options.certificate_life = std::chrono::duration_cast<std::chrono::seconds>(life);
