@@ -249,9 +249,12 @@ Value WithEmptyMaps(Value value, base::Arena& arena, int depth = 0) {
   return map ? map->Build(arena) : list ? list->Build(arena) : value;
 }
 
-// The time that the snapshot's policies see, in RFC 3339; empty where there is no clock.
-std::string_view Now(const Snapshot& snapshot, base::Arena& arena) {
-  const provider::Clock* clock = snapshot.providers.clock;
+const provider::Providers& ProvidersOf(const Snapshot& snapshot, const ManifestOptions& options) {
+  return options.providers != nullptr ? *options.providers : snapshot.providers;
+}
+
+// The time that policies see, in RFC 3339; empty where there is no clock.
+std::string_view Now(const provider::Clock* clock, base::Arena& arena) {
   if (clock == nullptr) return {};
   return arena.CopyString(go::FormatRfc3339({clock->NowNanoseconds() / 1'000'000'000, 0}));
 }
@@ -284,10 +287,11 @@ base::Result<match::AdmissionRequest> RequestOf(const Snapshot& snapshot, const 
                          types, arena));
   SettleScope(snapshot, request);
   if (options.defaulting && request.object.is_map()) {
-    request.object = apiserver::CompleteForMutation(request, types,
-                                                    {snapshot.providers.params, snapshot.complete},
-                                                    arena, options.warnings, Now(snapshot, arena))
-                         .object;
+    const provider::Providers& providers = ProvidersOf(snapshot, options);
+    request.object =
+        apiserver::CompleteForMutation(request, types, {providers.params, snapshot.complete}, arena,
+                                       options.warnings, Now(providers.clock, arena))
+            .object;
   }
   if (!options.defaulting) {
     request.object = WithEmptyMaps(request.object, arena);
@@ -305,10 +309,11 @@ base::Result<ManifestResult> EvaluateOnce(const Snapshot& snapshot, const Value&
                                           const ManifestOptions& options) {
   PC_ASSIGN(const match::AdmissionRequest request,
             RequestOf(snapshot, object, old_object, arena, options));
-  const std::string_view now = Now(snapshot, arena);
+  const std::string_view now = Now(ProvidersOf(snapshot, options).clock, arena);
   apiserver::ServerFacts server = apiserver::OfflineFacts(request, now, arena);
   server.manager = "portcullis";
   Options admission;
+  admission.providers = options.providers;
   admission.purpose = options.purpose;
   admission.only = options.only;
   admission.first_validation = options.first_validation;
@@ -432,6 +437,7 @@ base::Result<ManifestResult> EvaluateManifest(const Snapshot& snapshot, const Va
   }
   if (options.purpose != policy::Purpose::kReport) return out;
   Options document;
+  document.providers = options.providers;
   document.only = options.only;
   document.first_validation = options.first_validation;
   document.limits = options.limits;

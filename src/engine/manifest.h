@@ -85,7 +85,8 @@ struct ManifestOptions {
   // this asks for them. Finding them takes a second evaluation.
   enum class Spelled : std::uint8_t { kNever, kIfMutated, kAlways };
   Spelled spelled_fields = Spelled::kNever;
-  bool validate = false;  // see Options
+  bool validate = false;                           // see Options
+  const provider::Providers* providers = nullptr;  // see Options
 };
 
 // The request about a manifest as the mutating phase sees it: with the defaults of its kind and

@@ -44,6 +44,7 @@ class RepeatCheck {
   // Whether the policy changes the object of the request.
   bool Mutate(const policy::PolicyInfo& only, match::AdmissionRequest& request) {
     engine::Options options;
+    options.providers = &session_.providers();
     options.part = engine::Part::kMutation;
     options.only = [&only](const policy::PolicyInfo& policy) { return &policy == &only; };
     const engine::Answer answer = engine::Evaluate(session_.snapshot(), request, options, arena_);

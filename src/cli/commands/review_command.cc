@@ -23,6 +23,18 @@
 namespace portcullis::cli {
 namespace {
 
+class UseProviders final : public webhooks::RequestSetup {
+ public:
+  explicit UseProviders(const provider::Providers& providers) : providers_(providers) {}
+  bool Prepare(const match::AdmissionRequest& /*request*/, engine::Options& options) override {
+    options.providers = &providers_;
+    return true;
+  }
+
+ private:
+  const provider::Providers& providers_;
+};
+
 using doc::Value;
 
 class ReviewRun {
@@ -100,7 +112,7 @@ class ReviewRun {
     const provider::Clock* clock = snapshot.providers.clock;
     const std::string now = go::FormatRfc3339({clock->NowNanoseconds() / 1'000'000'000, 0});
     const apiserver::ServerFacts facts = apiserver::OfflineFacts(request, now, arena);
-    policy::RequestContext context(request, snapshot.providers, snapshot.types.get(), arena);
+    policy::RequestContext context(request, session_.providers(), snapshot.types.get(), arena);
     Value members = webhooks::RequestMembers({true, request.resource, request.kind, {}},
                                              request.object, request.old_object, context);
     // Nobody is not a user without groups: policies about users say the same as in `apply`.
@@ -117,7 +129,9 @@ class ReviewRun {
   }
 
   void Answer(std::string_view body, const base::SourceSpan& place,
-              const webhooks::PostOptions& options = {}) {
+              webhooks::PostOptions options = {}) {
+    UseProviders setup(session_.providers());
+    options.setup = &setup;
     arena_.Reset();
     const webhooks::Reply reply =
         webhooks::AnswerPost(session_.snapshot(), endpoint_, body, options, arena_);

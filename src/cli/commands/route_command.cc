@@ -158,16 +158,17 @@ class RouteRun {
 
   Routed Ask(const RoutedRequest& request) {
     hooks_.BeginRequest();
-    engine::Snapshot snapshot = *snapshot_;
-    const RequestNamespaces namespaces(snapshot.providers.namespaces, request, arena_);
-    snapshot.providers.namespaces = &namespaces;
+    provider::Providers providers = inputs_.outlook().providers();
+    const RequestNamespaces namespaces(providers.namespaces, request, arena_);
+    providers.namespaces = &namespaces;
     engine::Options options;
+    options.providers = &providers;
     options.defaulting = false;
     // Policies of Kyverno are behind webhooks; those of Kubernetes are asked before them.
     options.only = [](const policy::PolicyInfo& policy) {
       return policy.type == nullptr || policy.type->family == policy::Family::kNative;
     };
-    const engine::Answer answer = engine::Evaluate(snapshot, request.request, options, arena_);
+    const engine::Answer answer = engine::Evaluate(*snapshot_, request.request, options, arena_);
     if (reads_labels_ && namespaces.guessed() &&
         told_.insert(std::string(request.request.ns)).second) {
       base::Error note(base::ErrorCode::kNotFound, "the labels of Namespace " +

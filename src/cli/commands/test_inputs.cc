@@ -226,6 +226,7 @@ void TestInputs::EvaluatePayloads(testfile::Evaluated& out) {
     for (const input::Document& document : payloads.documents()) {
       sink_.HideValuesOf(document.root);
       engine::Options options;
+      options.providers = &inputs_.outlook().providers();
       options.rows = true;
       options.places = true;
       engine::ManifestResult result;
@@ -261,6 +262,7 @@ void TestInputs::EvaluateResource(const input::Document& document, const std::st
   subject.name = document.name();
 
   engine::ManifestOptions options;
+  options.providers = &inputs_.outlook().providers();
   options.defaulting = false;
   options.facts.user_info = inputs_.user().user_info;
   options.facts.roles = inputs_.user().roles;

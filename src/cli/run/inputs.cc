@@ -288,7 +288,8 @@ std::shared_ptr<const engine::Snapshot> Inputs::Build() {
   if (resources_ != nullptr) resources_->set_rewrite({});  // evaluation takes every variant
   Report();
   RecordPolicies();
-  return outlook_.emplace(builder_, world_, sink_.secrets()).snapshot();
+  outlook_.emplace(builder_, world_, sink_.secrets());
+  return world_;
 }
 
 void Inputs::ReportDoubts(const std::vector<base::Error>& doubts) {
@@ -305,13 +306,11 @@ Outlook::Outlook(const world::Builder& builder, std::shared_ptr<const engine::Sn
 
 void Outlook::Watch(const provider::Providers& providers) {
   watch_.emplace(providers, secrets_);
-  auto watched = std::make_shared<engine::Snapshot>(*world_);
-  watched->providers = watch_->providers();
-  namespaces_.set_declared(std::exchange(watched->providers.namespaces, &namespaces_));
-  seen_ = std::move(watched);
+  seen_ = watch_->providers();
+  namespaces_.set_declared(std::exchange(seen_.namespaces, &namespaces_));
 }
 
-const std::shared_ptr<const engine::Snapshot>& Outlook::From(const input::Document& document) {
+const provider::Providers& Outlook::From(const input::Document& document) {
   const std::string_view file = document.file;
   namespaces_.set_named(document.namespace_name());
   if (view_ != nullptr && viewer_ == file) return seen_;

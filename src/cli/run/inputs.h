@@ -45,8 +45,8 @@ class Outlook {
           input::SecretMask* secrets);
 
   // From no file in particular at first. The answer before this one is used no more.
-  const std::shared_ptr<const engine::Snapshot>& From(const input::Document& document);
-  const std::shared_ptr<const engine::Snapshot>& snapshot() const { return seen_; }
+  const provider::Providers& From(const input::Document& document);
+  const provider::Providers& providers() const { return seen_; }
   // Look-ups since the last call that could not tell which object is meant.
   std::vector<base::Error> TakeDoubts();
 
@@ -60,7 +60,7 @@ class Outlook {
   BuiltInNamespaces namespaces_;
   std::string viewer_;  // the file of the view
   std::optional<world::SecretWatch> watch_;
-  std::shared_ptr<const engine::Snapshot> seen_;
+  provider::Providers seen_;
 };
 
 class Inputs {
@@ -102,7 +102,7 @@ class Inputs {
 
   // For what no file of its own holds.
   world::Builder& builder() { return builder_; }
-  // The world, whose look-ups tell the sink which Secrets policies read. It borrows from this.
+  // Evaluate it with the providers of an outlook, which tell the sink which Secrets policies read.
   std::shared_ptr<const engine::Snapshot> Build();
   // After Build: the outlook of this thread, which has the look-ups of that world, and those of
   // others, which tell `secrets`.

@@ -240,8 +240,8 @@ void Session::EvaluateAll(const Take& take, policy::ExpressionObserver* observer
     if (validate_mode() == ValidateMode::kOnly && old_object.is_map()) {
       options.facts.operation = match::Operation::kUpdate;
     }
-    auto result = values_.Evaluate(*worker.outlook.snapshot(), visit.document, old_object,
-                                   visit.arena, options);
+    options.providers = &worker.outlook.providers();
+    auto result = values_.Evaluate(*snapshot_, visit.document, old_object, visit.arena, options);
     if (!result.ok()) {
       AddError(result.TakeError(), visit);
       return;
@@ -268,13 +268,14 @@ void Session::MakeRequests(const TakeRequest& take) {
   const Work nothing = [](Visit&, Worker&) {};
   // Whoever takes a request answers it at once, in the world as this thread sees it from there.
   ForEachResource(1, nothing, [&](Visit& visit) {
-    const engine::ManifestOptions options = OptionsFor(&visit.server_warnings);
+    engine::ManifestOptions options = OptionsFor(&visit.server_warnings);
+    options.providers = &inputs_.outlook().From(visit.document);
     const bool has_old = options.facts.operation == match::Operation::kUpdate ||
                          options.facts.operation == match::Operation::kDelete;
     visit.problems.clear();  // they were told
     const Value old_object = has_old ? OldObject(visit.document, visit.problems) : Value::Null();
-    const auto request = engine::RequestOf(*inputs_.outlook().From(visit.document),
-                                           visit.document.root, old_object, visit.arena, options);
+    const auto request =
+        engine::RequestOf(*snapshot_, visit.document.root, old_object, visit.arena, options);
     if (!request.ok()) AddError(request.error(), visit);
     TellProblems(visit);
     if (!request.ok()) return;
@@ -487,10 +488,10 @@ void Session::EvaluatePayloads(const Take& take, policy::ExpressionObserver* obs
       engine::Options options;
       options.rows = true;
       options.places = true;
+      options.providers = &outlook.From(document);
       options.observer = observer;
       engine::ManifestResult result;
-      result.answer =
-          engine::EvaluateDocument(*outlook.From(document), form, document.root, options, arena_);
+      result.answer = engine::EvaluateDocument(*snapshot_, form, document.root, options, arena_);
       result.object = document.root;
       ++resources_;
       if (result.answer.rows.empty()) unread.push_back(UnreadPayload(document, form));

@@ -69,8 +69,9 @@ class Session {
   using TakeRequest = std::function<void(const input::Document&, const match::AdmissionRequest&)>;
   void MakeRequests(const TakeRequest& take);
 
-  // The world, for who takes requests: as it looks from the file of the last one.
-  const engine::Snapshot& snapshot() const { return *inputs_.outlook().snapshot(); }
+  const engine::Snapshot& snapshot() const { return *snapshot_; }
+  // Lookups as seen from the file of the last request.
+  const provider::Providers& providers() const { return inputs_.outlook().providers(); }
   // Where the policies are written.
   world::PolicySources& policies() { return inputs_.builder().policies(); }
   const engine::PolicySet& set() const { return *snapshot_->policies; }

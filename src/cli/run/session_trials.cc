@@ -30,27 +30,29 @@ engine::ManifestResult Session::Try(const input::Document& document, const Trial
   // Small, so that exceptions and schedules stay as they are.
   constexpr std::int64_t kRoundNanoseconds = 1'000'000'000;
   Outlook& outlook = inputs_.outlook();
-  engine::Snapshot snapshot = *outlook.From(document);
-  const provider::FixedClock clock(snapshot.providers.clock->NowNanoseconds() +
+  provider::Providers providers = outlook.From(document);
+  const provider::FixedClock clock(providers.clock->NowNanoseconds() +
                                    (trial.round * kRoundNanoseconds));
-  snapshot.providers.clock = &clock;
+  providers.clock = &clock;
   engine::ManifestResult result;
   result.object = document.root;
   if (payload_form_) {
     engine::Options options;
+    options.providers = &providers;
     options.rows = options.places = true;
     options.first_validation = trial.first_validation;
     result.answer =
-        engine::EvaluateDocument(snapshot, *payload_form_, document.root, options, arena);
+        engine::EvaluateDocument(*snapshot_, *payload_form_, document.root, options, arena);
   } else {
     engine::ManifestOptions options = OptionsFor(nullptr);
+    options.providers = &providers;
     options.first_validation = trial.first_validation;
     options.only = trial.only;
     if (!trial.for_output) options.spelled_fields = engine::ManifestOptions::Spelled::kNever;
     input::Diagnostics reported;  // with the resource itself, as are the doubts
     result =
         values_
-            .Evaluate(snapshot, document, OldObject(current_->document, reported), arena, options)
+            .Evaluate(*snapshot_, document, OldObject(current_->document, reported), arena, options)
             .value_or(result);
   }
   outlook.TakeDoubts();
