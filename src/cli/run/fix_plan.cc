@@ -146,12 +146,15 @@ std::optional<ManifestResult> PlanFix(Session& session, const input::Document& d
   if (const std::string error =
           NewValidationError(document.root, result.object, session.types(), arena);
       !error.empty()) {
-    // Advice, because only --validate=strict may change the exit status.
-    base::Error note(base::ErrorCode::kInvalid,
-                     "not fixed: the API server would reject the result: " + error);
-    note.span = document.Locate({});
-    sink.Advice(note);
-    return std::nullopt;
+    // With --validate=strict the invalid object is a failed result, which sets the exit status.
+    const bool has_failed =
+        session.validate_mode() == ValidateMode::kStrict &&
+        std::ranges::any_of(first.answer.rows, [](const policy::ResultRow& row) {
+          return row.policy == &ValidationPolicy() && row.outcome == policy::Outcome::kFail;
+        });
+    return report(has_failed ? input::Severity::kWarning : input::Severity::kError,
+                  "the API server would reject the result: " + error,
+                  "correct the policy, or pass --validate=off to write the result anyway");
   }
   return result;
 }
