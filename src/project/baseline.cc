@@ -3,9 +3,12 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/join.h"
 #include "doc/fields.h"
 #include "doc/path.h"
+#include "functions/crypto.h"
 #include "input/document_stream.h"
+#include "json/json.h"
 #include "yaml/yaml.h"
 
 namespace portcullis::project {
@@ -20,6 +23,7 @@ constexpr doc::Field kFinding[] = {
     {"path", doc::FieldType::kString},
     {"count", doc::FieldType::kInteger},
     {"digest", doc::FieldType::kString},
+    {"value", doc::FieldType::kString},
     {"version", doc::FieldType::kInteger},
 };
 constexpr doc::Field kFile[] = {{"findings", doc::FieldType::kObjects, kFinding},
@@ -32,6 +36,16 @@ std::int64_t VersionOf(const Value& object, std::int64_t fallback) {
 }
 
 FindingId PolicyAndResource(const FindingId& id) { return {id.policy, {}, id.resource, {}}; }
+
+// List items without a name may change places.
+FindingId WithoutIndexes(FindingId id) {
+  for (std::size_t at = id.path.find('['); at != std::string::npos;
+       at = id.path.find('[', at + 1)) {
+    const std::size_t end = id.path.find_first_not_of("0123456789", at + 1);
+    if (end != std::string::npos && id.path[end] == ']') id.path.erase(at + 1, end - at - 1);
+  }
+  return id;
+}
 
 // In flow style, where brackets and commas have a meaning.
 void AppendText(std::string& out, std::string_view text) {
@@ -86,6 +100,19 @@ std::string StablePath(const Value& object, std::string_view path) {
   return out;
 }
 
+std::string ValueDigest(const Value& object, std::string_view path) {
+  constexpr std::size_t kDigits = 12;
+  const doc::Path steps = doc::ParsePath(path).value_or({});
+  const Value* value = doc::Lookup(object, steps);
+  if (steps.empty() || value == nullptr || !(value->is_string() || value->is_number()) ||
+      object.StringAt("kind") == "Secret")
+    return {};
+  std::string text = value->is_string() ? std::string(value->as_string()) : json::ToString(*value);
+  if (steps.back().key == "image")
+    text = text.substr(0, text.find_first_of(":@", text.rfind('/') + 1));
+  return std::string(functions::Sha256(text).view().substr(0, kDigits));
+}
+
 input::Diagnostics Baseline::Read(const std::string& path) {
   input::DocumentStream stream({{.path = path}},
                                {.keep_limit = input::kKeepAll, .shape = input::Shape::kValues});
@@ -119,6 +146,12 @@ input::Diagnostics Baseline::Read(const std::string& path) {
       const FindingId id{text("policy"), text("rule"), text("resource"), text("path"),
                          text("digest")};
       if (VersionOf(item, version) < kBaselineVersion) coarse_.insert(PolicyAndResource(id));
+      for (std::string_view rest = item.StringAt("value"); !rest.empty();) {
+        const std::string value(rest.substr(0, rest.find(' ')));
+        rest.remove_prefix(std::min(value.size() + 1, rest.size()));
+        counts_[id].known_values.insert(value);
+        values_[WithoutIndexes(id)].insert(value);
+      }
       counts_[id].known +=
           count != nullptr && count->is_int() ? std::max<std::int64_t>(count->as_int(), 0) : 1;
     }
@@ -138,6 +171,20 @@ bool Baseline::Covers(const FindingId& id, bool is_detail) {
   if (!coarse_.contains(PolicyAndResource(id))) return count.found <= count.known;
   if (is_detail) ++tolerated_;
   return is_detail || count.found - count.details <= count.known;
+}
+
+bool Baseline::AcceptsValue(const FindingId& id, const std::string& value) {
+  if (!has_details_ || value.empty()) return true;
+  Count& count = counts_[id];
+  count.found_values.insert(value);
+  if (!count.known_values.empty()) return values_[WithoutIndexes(id)].contains(value);
+  if (count.known != 0) ++without_value_;
+  return true;
+}
+
+bool Baseline::CoversInVersion1(const FindingId& id) {
+  Count& count = counts_[id];
+  return ++count.found_in_version1 <= count.known;
 }
 
 std::vector<FindingId> Baseline::Outdated() const {
@@ -171,6 +218,11 @@ std::string Baseline::Text() const {
       if (text->empty()) continue;
       lines += key;
       AppendText(lines, *text);
+    }
+    if (const auto& values = IsTouched(id) ? count.found_values : count.known_values;
+        !values.empty()) {
+      lines += ", value: ";
+      AppendText(lines, base::Join(values, " "));
     }
     if (number > 1) lines += ", count: " + std::to_string(number);
     if (has_details_ && !IsTouched(id) && coarse_.contains(PolicyAndResource(id)))

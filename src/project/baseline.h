@@ -38,6 +38,10 @@ struct FindingId {
 // `spec.containers[app].image`. The order of containers says nothing.
 std::string StablePath(const doc::Value& object, std::string_view path);
 
+// A digest of the string or number at `path`; empty for other values, and for Secrets. An image
+// counts without its tag and digest, so that a version update is not a new finding.
+std::string ValueDigest(const doc::Value& object, std::string_view path);
+
 class Baseline {
  public:
   // Reads a file. What is wrong with it is told with its place, and the rest counts.
@@ -46,6 +50,15 @@ class Baseline {
   // Whether one more finding of this kind is an old one.
   // A detail (violations.h) is not counted, and version 1 entries of its rule tolerate it.
   bool Covers(const FindingId& id, bool is_detail = false);
+  // Records the ValueDigest of a finding. False if the file lists other values for its field.
+  bool AcceptsValue(const FindingId& id, const std::string& value);
+  bool HasVersion1(const std::string& policy, const std::string& resource) const {
+    return coarse_.contains({policy, {}, resource, {}});
+  }
+  // Like Covers, with a separate count for the findings as version 1 enumerates them.
+  bool CoversInVersion1(const FindingId& id);
+  // How many suppressed findings have a value that the file does not record.
+  std::size_t without_value() const { return without_value_; }
   // The caller passes details to Covers, so Text() writes version 2.
   void RecordDetails() { has_details_ = true; }
   // How many details were tolerated only because their entries are of version 1.
@@ -69,6 +82,9 @@ class Baseline {
     std::int64_t known = 0;
     std::int64_t found = 0;
     std::int64_t details = 0;  // of those found
+    std::int64_t found_in_version1 = 0;
+    std::set<std::string> known_values;
+    std::set<std::string> found_values;
   };
   bool IsTouched(const FindingId& id) const {
     return met_.contains(id.resource) && policies_.contains(id.policy);
@@ -80,6 +96,8 @@ class Baseline {
   std::size_t found_ = 0;
   std::set<FindingId> coarse_;  // policy and resource of version 1 entries
   std::size_t tolerated_ = 0;
+  std::map<FindingId, std::set<std::string>> values_;  // of the file; paths have no list indexes
+  std::size_t without_value_ = 0;
   bool has_details_ = false;
 };
 

@@ -40,10 +40,23 @@ std::string Excuses::ReasonFor(std::string_view policy, std::string_view rule,
     if (reason != nullptr) return *reason;
   }
   if (options_.baseline.empty()) return {};
-  const bool is_old = baseline_.Covers({std::string(policy), std::string(rule), resource_,
-                                        StablePath(document_.root, path), std::string(digest)},
-                                       is_detail);
+  const FindingId id{std::string(policy), std::string(rule), resource_,
+                     StablePath(document_.root, path), std::string(digest)};
+  bool is_old = baseline_.Covers(id, is_detail);
+  if (digest.empty() && !baseline_.AcceptsValue(id, ValueDigest(document_.root, path)) && is_old) {
+    is_old = false;
+    changed_values_.push_back(OutputError(
+        options_.baseline, "the baseline records a different value for " + id.ToString()));
+    changed_values_.back().hint = "fix the field, or accept its new value with --update-baseline";
+  }
   return is_old || options_.update_baseline ? "in " + options_.baseline : std::string();
+}
+
+bool Excuses::IsSuppressedInVersion1(const std::string& policy, std::string_view rule,
+                                     std::string_view path) {
+  return (options_.allow_ignores && ignores_.ReasonFor(policy, rule, path) != nullptr) ||
+         baseline_.CoversInVersion1(
+             {policy, std::string(rule), resource_, StablePath(document_.root, path)});
 }
 
 void Excuses::Finish(input::Diagnostics& problems, base::ErrorList& notes) {
@@ -64,7 +77,12 @@ void Excuses::Finish(input::Diagnostics& problems, base::ErrorList& notes) {
     notes.back().hint =
         "rewrite it with --update-baseline to make it stricter: any later violation then fails the "
         "run";
+  } else if (baseline_.without_value() != 0) {
+    notes.push_back(
+        OutputError(options_.baseline, "some baseline entries suppress any value of their field"));
+    notes.back().hint = "rewrite the file with --update-baseline to make it stricter";
   }
+  notes.insert(notes.end(), changed_values_.begin(), changed_values_.end());
   const std::vector<FindingId> outdated = baseline_.Outdated();
   if (outdated.empty()) return;
   base::Error note =

@@ -55,6 +55,14 @@ class Excuses {
   std::string ReasonFor(std::string_view policy, std::string_view rule, std::string_view path,
                         std::string_view digest = {}, bool is_detail = false);
 
+  // Whether version 1 entries decide about this policy on the current resource.
+  bool UsesVersion1(const std::string& policy) const {
+    return !options_.update_baseline && baseline_.HasVersion1(policy, resource_);
+  }
+  // Whether they, or an inline ignore, suppress one more such finding.
+  bool IsSuppressedInVersion1(const std::string& policy, std::string_view rule,
+                              std::string_view path);
+
   // Tells which excuses were of no use, and writes the baseline when asked to. What is no problem,
   // but worth knowing, goes to `notes`.
   void Finish(input::Diagnostics& problems, base::ErrorList& notes);
@@ -72,6 +80,7 @@ class Excuses {
   input::Document document_;
   std::string resource_;
   std::string confirmation_;
+  base::ErrorList changed_values_;
 };
 
 }  // namespace portcullis::project

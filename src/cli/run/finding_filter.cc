@@ -72,10 +72,45 @@ const policy::ResultRow* FindingFilter::Reevaluate(input::Document document,
   return found;
 }
 
+bool FindingFilter::CheckVersion1(const input::Document& document, const policy::ResultRow& row,
+                                  const Report& report) {
+  constexpr int kMaxItems = 100;
+  const auto validation_of = [](const policy::ResultRow& one) {
+    return IsNativeRow(one) ? 0 : ValidationOf(one);
+  };
+  Session::Trial trial = session_.TrialOf(*row.policy);
+  trial.first_validation = std::max<std::size_t>(validation_of(row), 1) - 1;
+  project::Remainder rest(document.root);
+  input::Document reduced = document;
+  policy::ResultRow current = row;
+  for (int i = 0; i <= kMaxItems; ++i) {
+    const std::string path = rest.Original(current.path);
+    if (!excuses_.IsSuppressedInVersion1(row.policy->name, row.rule, path)) {
+      current.path = path;
+      report(current);
+      return true;
+    }
+    if (!rest.Remove(current.path)) break;
+    reduced.root = rest.root();
+    arena_.Reset();
+    const auto rows = session_.Try(reduced, trial, arena_).answer.rows;
+    const auto next = std::ranges::find_if(rows, [&](const policy::ResultRow& other) {
+      return other.policy == row.policy && other.rule == row.rule &&
+             report::IsFinding(other.outcome) && other.path.find('[') != std::string_view::npos &&
+             validation_of(other) == validation_of(row);
+    });
+    if (next == rows.end()) break;
+    current = *next;
+  }
+  return false;
+}
+
 std::size_t FindingFilter::CheckHidden(const input::Document& document,
                                        const policy::ResultRow& row,
                                        std::span<const policy::ResultRow> rows, Report report) {
   if (!excuses_.is_active()) return 0;
+  if (report && excuses_.UsesVersion1(row.policy->name) && CheckVersion1(document, row, report))
+    report = nullptr;
   // The caller handles the findings that have rows of their own.
   std::set<std::string_view> visible;
   for (const policy::ResultRow& other : rows) {

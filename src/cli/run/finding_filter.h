@@ -27,6 +27,10 @@ class FindingFilter {
                           std::span<const policy::ResultRow> rows, Report report);
 
  private:
+  // Version 1 baselines hold what this simpler search finds: the first failure of the rule after
+  // each reported list item is removed. Returns whether it reported a finding that they lack.
+  bool CheckVersion1(const input::Document& document, const policy::ResultRow& row,
+                     const Report& report);
   // The row of the same rule for another form of the object; null if there is none. Valid until
   // the next call.
   const policy::ResultRow* Reevaluate(input::Document document, const doc::Value& object,
