@@ -10,6 +10,7 @@
 
 #include "go/encoding.h"
 #include "input/files.h"
+#include "input/source_names.h"
 #include "project/process.h"
 
 namespace portcullis::project {
@@ -28,9 +29,7 @@ std::size_t RepositoryEnd(const std::string& url) {
   return end;
 }
 
-// The message without the credentials that the URL may contain.
-base::Error GitSourceError(const std::string& url, const std::string& reason) {
-  std::string message = "cannot read " + url + ": " + reason;
+std::string WithoutCredentials(std::string message, const std::string& url) {
   const std::size_t host = url.find("://") + 3;
   if (const std::size_t at = url.rfind('@', url.find('/', host)); at != std::string::npos) {
     const std::string credentials = url.substr(host, at + 1 - host);
@@ -38,7 +37,11 @@ base::Error GitSourceError(const std::string& url, const std::string& reason) {
          i = message.find(credentials))
       message.erase(i, credentials.size());
   }
-  return {base::ErrorCode::kIo, std::move(message)};
+  return message;
+}
+
+base::Error GitSourceError(const std::string& url, const std::string& reason) {
+  return {base::ErrorCode::kIo, WithoutCredentials("cannot read " + url + ": " + reason, url)};
 }
 
 }  // namespace
@@ -100,6 +103,7 @@ base::Result<std::string> GitSources::Fetch(const std::string& url) {
     auto cloned = Clone(repository, branch.empty() ? "main" : branch, clone);
     if (!cloned.ok() && branch.empty()) cloned = Clone(repository, {}, clone);
     if (!cloned.ok()) return GitSourceError(url, cloned.error().message);
+    input::NameClone(clone, WithoutCredentials(repository, repository));
   }
   if (path.empty()) return clone;
   std::error_code error;

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "doc/edit.h"
+#include "input/source_names.h"
 
 namespace portcullis::project {
 
@@ -54,7 +55,7 @@ doc::Value InputRecord::ToDocument(base::Arena& arena) const {
     for (const auto& [file, entries] : files_[use]) {
       for (const Entry& entry : entries) {
         doc::MapBuilder item;
-        item.Set("file", Value::String(file));
+        item.Set("file", doc::MakeString(arena, input::WithCloneUrls(file)));
         item.Set("givenAs", Value::String(kUses[use]));
         item.Set("state", Value::String(kStates[static_cast<std::size_t>(entry.state)]));
         item.Set("count", Value::Int(static_cast<std::int64_t>(entry.count)));

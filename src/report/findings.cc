@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include "base/text.h"
+#include "input/source_names.h"
 
 namespace portcullis::report {
 
@@ -133,7 +134,7 @@ std::string WorkingPath(const std::string& file) {
 
 std::string RepositoryPaths::Of(const std::string& file) {
   if (file.empty() || file == "-") return file;
-  const fs::path path = file;
+  const fs::path path = input::LocalPathOf(file);
   const auto [at, is_new] = folders_.try_emplace(path.parent_path().string());
   if (is_new) {
     std::error_code error;
@@ -150,7 +151,7 @@ std::string RepositoryPaths::Of(const std::string& file) {
 
 base::SourceSpan RepositoryPaths::Existing(base::SourceSpan place) {
   if (place.file.ends_with(input::kRenderedMark)) {
-    const fs::path source = place.file.substr(0, place.file.size() - input::kRenderedMark.size());
+    const fs::path source = input::LocalPathOf(std::string(input::RenderedSource(place.file)));
     std::vector<fs::path> candidates = {source, source / "kustomization.yaml",
                                         source / "kustomization.yml", source / "Kustomization"};
     // Piped Helm output starts with the chart's name, not with its directory.

@@ -7,6 +7,7 @@
 
 #include <cstdint>
 #include <cstring>
+#include "input/source_names.h"
 #include "report/output.h"
 #include "report/test_report.h"
 #include "report/writers.h"
@@ -30,6 +31,11 @@ bool NeedsNoEscape(std::string_view text) {
   return text.empty() ||
          ((outside & (kEachByte << 7U)) == 0 && text.find("::") == std::string_view::npos &&
           text.find('#') == std::string_view::npos);
+}
+
+void ShowUrls(std::initializer_list<std::string*> texts) {
+  if (!input::HasClones()) return;
+  for (std::string* text : texts) *text = input::WithCloneUrls(std::move(*text));
 }
 
 void MakeLine(std::string* text) {
@@ -75,8 +81,11 @@ class GuardedWriter final : public Writer {
 
   void Add(const ResourceResults& results) override {
     const bool is_secret = results.resource.kind == "Secret";
-    if (inner_->Escapes() && mask_.empty() && !is_secret) return inner_->Add(results);
+    if (inner_->Escapes() && mask_.empty() && !is_secret && !input::HasClones())
+      return inner_->Add(results);
     ResourceResults out = results;
+    ShowUrls({&out.file});
+    for (Result& result : out.results) ShowUrls({&result.place.file, &result.policy_place.file});
     if (!mask_.empty() || is_secret || !out.produced.empty()) Mask(out);
     if (!inner_->Escapes()) MakePrintable(out);
     inner_->Add(out);
@@ -84,6 +93,7 @@ class GuardedWriter final : public Writer {
   }
   void Add(const Diagnostic& diagnostic) override {
     Diagnostic out = Masked(diagnostic, mask_);
+    ShowUrls({&out.error.span.file, &out.error.message, &out.error.hint});
     inner_->Add(inner_->Escapes() ? out : Printable(std::move(out)));
   }
   void Finish(const Summary& summary) override { inner_->Finish(summary); }
@@ -192,7 +202,9 @@ class GuardedTestWriter final : public TestWriter {
 
   void Add(const TestSuite& suite) override {
     TestSuite out = suite;
+    ShowUrls({&out.file});
     for (testfile::Row& row : out.rows) {
+      ShowUrls({&row.place.file});
       for (std::string* text : {&row.expected, &row.actual, &row.reason, &row.message}) {
         mask_.Mask(text);
         if (!inner_->Escapes()) MakeText(text);
@@ -214,6 +226,8 @@ class GuardedTestWriter final : public TestWriter {
     out.reserve(list.size());
     for (const Diagnostic& diagnostic : list) {
       out.push_back(Masked(diagnostic, mask_));
+      base::Error& error = out.back().error;
+      ShowUrls({&error.span.file, &error.message, &error.hint});
       if (!inner_->Escapes()) out.back() = Printable(std::move(out.back()));
     }
     return out;
@@ -232,6 +246,7 @@ Diagnostic Masked(Diagnostic diagnostic, const input::SecretMask& mask) {
 }
 
 Diagnostic Printable(Diagnostic diagnostic) {
+  ShowUrls({&diagnostic.error.span.file, &diagnostic.error.message, &diagnostic.error.hint});
   MakeText(&diagnostic.error.message);
   MakeText(&diagnostic.error.hint);
   MakeLine(&diagnostic.error.path);

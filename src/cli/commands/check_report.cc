@@ -5,6 +5,7 @@
 #include <string>
 
 #include "cli/commands/commands.h"
+#include "input/source_names.h"
 #include "report/output.h"
 
 namespace portcullis::cli {
@@ -32,7 +33,7 @@ void CheckReport::Print(std::initializer_list<Count> counts) {
   };
   const report::Style style(UseColor(args_, STDOUT_FILENO));
   for (const base::Error& note : notes_) {
-    const std::string text = style.Bold(note.span.ToString()) +
+    const std::string text = style.Bold(input::WithCloneUrls(note.span.ToString())) +
                              ": note: " + (note.path.empty() ? "" : note.path + ": ") +
                              report::PrintableText(note.message) + "\n    " + style.Dim(note.hint) +
                              "\n";
@@ -52,13 +53,14 @@ Value CheckReport::Document(std::initializer_list<Count> counts, base::Arena& ar
   const auto number = [](std::size_t n) { return Value::Int(static_cast<std::int64_t>(n)); };
   std::vector<Value> items;
   const auto add = [&](std::string_view severity, const base::Error& error) {
-    const doc::MapEntry entries[] = {{Value::String("severity"), Value::String(severity)},
-                                     {Value::String("file"), text(error.span.file)},
-                                     {Value::String("line"), Value::Int(error.span.line)},
-                                     {Value::String("column"), Value::Int(error.span.column)},
-                                     {Value::String("path"), text(error.path)},
-                                     {Value::String("message"), text(error.message)},
-                                     {Value::String("hint"), text(error.hint)}};
+    const doc::MapEntry entries[] = {
+        {Value::String("severity"), Value::String(severity)},
+        {Value::String("file"), text(input::WithCloneUrls(error.span.file))},
+        {Value::String("line"), Value::Int(error.span.line)},
+        {Value::String("column"), Value::Int(error.span.column)},
+        {Value::String("path"), text(error.path)},
+        {Value::String("message"), text(error.message)},
+        {Value::String("hint"), text(error.hint)}};
     items.push_back(doc::MakeMap(arena, entries));
   };
   for (const input::Diagnostic& diagnostic : collector_.list) {

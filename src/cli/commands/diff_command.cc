@@ -15,6 +15,7 @@
 #include "cli/commands/commands.h"
 #include "cli/run/session.h"
 #include "doc/edit.h"
+#include "input/source_names.h"
 #include "project/revisions.h"
 #include "project/verdicts.h"
 #include "report/findings.h"
@@ -143,7 +144,7 @@ class DiffRun {
           verdict.message = report::PrintableText(secrets.Masked(std::string(row.message)));
         }
         verdict.place = document.LocateField(row.path);
-        verdict.place.file = revisions_.Shown(verdict.place.file);
+        verdict.place.file = input::WithCloneUrls(revisions_.Shown(verdict.place.file));
         out.Add({project::PathBelow(document.file, args.resources),
                  session.IdOf(document).ToString(), row.policy->name, std::string(row.rule)},
                 std::move(verdict));

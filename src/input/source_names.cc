@@ -1,0 +1,56 @@
+#include "input/source_names.h"
+
+#include <cstddef>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "input/document.h"
+
+namespace portcullis::input {
+namespace {
+
+// Pairs of a directory and its URL with a trailing slash.
+std::vector<std::pair<std::string, std::string>>& Clones() {
+  static std::vector<std::pair<std::string, std::string>> clones;
+  return clones;
+}
+
+}  // namespace
+
+std::string RenderedName(std::string_view source, std::string_view release) {
+  std::string name(source);
+  if (!release.empty()) name.append(" [").append(release).append("]");
+  return name.append(kRenderedMark);
+}
+
+std::string_view RenderedSource(std::string_view name) {
+  if (!name.ends_with(kRenderedMark)) return name;
+  name.remove_suffix(kRenderedMark.size());
+  return name.ends_with(']') ? name.substr(0, name.rfind(" [")) : name;
+}
+
+void NameClone(const std::string& directory, const std::string& url) {
+  Clones().emplace_back(directory, url + "/");
+}
+
+bool HasClones() { return !Clones().empty(); }
+
+std::string WithCloneUrls(std::string text) {
+  for (const auto& [directory, url] : Clones()) {
+    for (std::size_t at = text.find(directory); at != std::string::npos;
+         at = text.find(directory, at + url.size()))
+      text.replace(at, directory.size(), url);
+  }
+  return text;
+}
+
+std::string LocalPathOf(const std::string& name) {
+  for (const auto& [directory, url] : Clones()) {
+    if (name.starts_with(url)) return directory + name.substr(url.size());
+  }
+  return name;
+}
+
+}  // namespace portcullis::input
