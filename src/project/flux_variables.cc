@@ -41,6 +41,14 @@ bool PatchSelects(const Value& target, const input::Document& child) {
 
 }  // namespace
 
+std::string ReleaseId(const input::Document& release) {
+  return std::string(release.input)
+      .append("\n")
+      .append(release.namespace_name())
+      .append("/")
+      .append(release.name());
+}
+
 FluxVariables::FluxVariables(GitOpsIndex& index, std::span<const std::string> overrides)
     : index_(index) {
   if (overrides.empty()) fallback_.mode = VariableScope::Mode::kTypedFields;
@@ -51,7 +59,7 @@ FluxVariables::FluxVariables(GitOpsIndex& index, std::span<const std::string> ov
 }
 
 void FluxVariables::AddHelmOutput(const std::string& name, std::span<const UnknownField> unknown) {
-  VariableScope& scope = helm_outputs_[name];
+  VariableScope& scope = helm_outputs_[name] = {};
   scope.mode = VariableScope::Mode::kListed;
   for (const UnknownField& field : unknown) scope.values[field.variable] = std::nullopt;
 }
@@ -137,10 +145,13 @@ std::vector<const VariableScope*> FluxVariables::ScopesOf(std::string_view input
   if (!is_loaded_) Load();
   if (kustomizations_.empty()) return {&fallback_};
   const std::string path = SourcePath(input);
+  const auto owners = owners_.find(input);
   // Naming one cluster's directory on the command line selects that cluster.
   for (const bool is_input : {true, false}) {
     std::vector<const VariableScope*> scopes;
     for (const Kustomization& one : kustomizations_) {
+      if (owners != owners_.end() && !owners->second.contains(ReleaseId(one.object.document)))
+        continue;
       if (one.scope != nullptr && one.object.is_input == is_input && one.paths.contains(path))
         scopes.push_back(one.scope);
     }

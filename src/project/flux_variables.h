@@ -11,6 +11,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "project/gitops_index.h"
@@ -18,6 +19,9 @@
 #include "project/substitution.h"
 
 namespace portcullis::project {
+
+// Identifies a release among the inputs.
+std::string ReleaseId(const input::Document& release);
 
 class FluxVariables {
  public:
@@ -31,6 +35,11 @@ class FluxVariables {
   void Invalidate() { is_loaded_ = false; }
   // Flux does not substitute in Helm output, but unknown variables may reach it through values.
   void AddHelmOutput(const std::string& name, std::span<const UnknownField> unknown);
+
+  // Only the variables of these Kustomizations (see ReleaseId) apply to the output of this name.
+  void SetOwners(const std::string& name, std::set<std::string> owners) {
+    owners_[name] = std::move(owners);
+  }
 
  private:
   struct Kustomization {
@@ -52,6 +61,7 @@ class FluxVariables {
   std::vector<Kustomization> kustomizations_;
   std::deque<VariableScope> scopes_;
   std::map<std::string, VariableScope, std::less<>> helm_outputs_;
+  std::map<std::string, std::set<std::string>, std::less<>> owners_;
 };
 
 }  // namespace portcullis::project

@@ -141,7 +141,7 @@ bool FoundFiles::TakeChartFile(const input::InputFile& file, InputUse use, Sorte
 void FoundFiles::SkipNamed(const input::InputFile& file, const std::string& description,
                            InputUse use, Sorted& sorted) {
   Skip(file.path, description, use);
-  if (use != InputUse::kPolicies || (renders_ && description.starts_with("patch"))) return;
+  if (use != InputUse::kPolicies || (renders_ && description.ends_with("patch"))) return;
   const std::string text = input::ReadWhole(file).value_or("");
   // A test that asserts a policy's status contains no rules.
   if (!LooksLikePolicy(text) ||

@@ -15,6 +15,7 @@
 #include "go/encoding.h"
 #include "go/text.h"
 #include "input/document_stream.h"
+#include "input/source_names.h"
 #include "project/process.h"
 #include "project/render.h"
 
@@ -52,12 +53,19 @@ doc::Value MergeValues(const doc::Value& under, const doc::Value& over, base::Ar
 }
 
 std::string SourcePath(std::string_view input) {
-  if (IsRendered(input)) input.remove_suffix(input::kRenderedMark.size());
-  return AbsolutePath(std::string(input));
+  return AbsolutePath(std::string(input::RenderedSource(input)));
 }
 
 void GitOpsIndex::AddInputs(std::span<const input::InputFile> files) {
   inputs_.insert(inputs_.end(), files.begin(), files.end());
+  kinds_.clear();
+}
+
+void GitOpsIndex::RemoveInputs(std::size_t count) {
+  if (count == 0) return;
+  ResolveInputs();
+  inputs_.resize(inputs_.size() - count);
+  resolved_ = inputs_.size();
   kinds_.clear();
 }
 
@@ -92,7 +100,7 @@ const std::vector<GitOpsIndex::Object>& GitOpsIndex::OfKind(std::string_view kin
     const auto text = input::ReadWhole(file);
     if (!text.ok() || text->find(kind) == std::string::npos) return;
     const std::string path = SourcePath(file.path);
-    if (!seen.insert(path).second) return;
+    if (!seen.insert(IsRendered(file.path) ? file.path : path).second) return;
     input::DocumentStream stream({file}, {.arena = &arena_});
     for (input::Document document; stream.Next(&document);) {
       document.file = document.input;  // other names die with the stream

@@ -46,6 +46,9 @@ class GitOpsIndex {
   // Invalidates the results of earlier calls, except for the values in them.
   void AddInputs(std::span<const input::InputFile> files);
 
+  // Removes the inputs that were added last. Their directories still count for HasInputIn.
+  void RemoveInputs(std::size_t count);
+
   const std::vector<Object>& OfKind(std::string_view kind);
   // The object that `from` refers to; of several, the one nearest to its file. May be null.
   const Object* Find(std::string_view kind, std::string_view name, const input::Document& from);

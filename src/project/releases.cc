@@ -1,12 +1,18 @@
 #include "project/releases.h"
 
+#include <algorithm>
 #include <filesystem>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
 
+#include "input/document_stream.h"
 #include "json/json.h"
+#include "project/kustomize_edits.h"
+#include "project/neighbours.h"
+#include "project/overlay.h"
 
 namespace portcullis::project {
 namespace {
@@ -14,6 +20,18 @@ namespace {
 using doc::Value;
 
 bool IsTrue(const Value& value) { return value.is_bool() && value.as_bool(); }
+
+// Whether the file has a namespaced object without a namespace.
+bool LacksNamespace(const std::string& path) {
+  if (!input::HasManifestExtension(path)) return false;
+  constexpr std::string_view kMarker = "?";
+  input::DocumentStream stream({{.path = path, .release_namespace = kMarker}});
+  for (input::Document document; stream.Next(&document);) {
+    if (document.namespace_name() == kMarker && document.role != input::DocumentRole::kToolConfig)
+      return true;
+  }
+  return false;
+}
 
 class ReleasePlanner {
  public:
@@ -24,9 +42,7 @@ class ReleasePlanner {
     if (release_.kind == "HelmRelease") {
       AddHelmRelease();
     } else if (release_.kind == "Kustomization") {
-      RequireInputs(index_.FluxDirectory(release_, FieldAt(spec_, {"sourceRef"}),
-                                         spec_.StringAt("path", ".")));
-      Unsupported(spec_, {"patches", "images"});
+      AddFluxKustomization();
     } else if (release_.kind == "ApplicationSet") {
       Unchecked("its generators are not evaluated");
     } else if (doc::Items(spec_, "sources").empty()) {
@@ -52,11 +68,54 @@ class ReleasePlanner {
     }
   }
 
-  void RequireInputs(const std::string& directory) {
-    if (directory.empty()) {
-      Unchecked("its path is not in this repository");
-    } else if (!index_.HasInputIn(directory)) {
-      Unchecked("its path is not among the inputs");
+  bool RequireInputs(const std::string& directory) {
+    if (directory.empty()) return Unchecked("its path is not in this repository");
+    return index_.HasInputIn(directory) || Unchecked("its path is not among the inputs");
+  }
+
+  std::set<std::string> PartsOf(const std::string& directory, const Value& options) {
+    std::set<std::string> parts;
+    neighbours_.CollectParts(directory, parts);
+    for (const Value& component : doc::Items(options, "components")) {
+      if (component.is_string())
+        neighbours_.CollectParts(AbsolutePath(directory + "/" + std::string(component.as_string())),
+                                 parts);
+    }
+    return parts;
+  }
+
+  void AddFluxKustomization() {
+    const std::string directory =
+        index_.FluxDirectory(release_, FieldAt(spec_, {"sourceRef"}), spec_.StringAt("path", "."));
+    if (!RequireInputs(directory)) return;
+    plan_.paths.push_back({directory, FluxEdits(spec_), {}, PartsOf(directory, spec_)});
+    if (plan_.paths.back().edits.find("${") != std::string::npos &&
+        doc::Member(spec_, "postBuild") == nullptr)
+      Unchecked("it changes them with a variable that has no value");
+  }
+
+  void AddArgoPath(const Value& source, const std::string& directory) {
+    const std::string ns(FieldAt(spec_, {"destination"}).StringAt("namespace"));
+    const Value options = FieldAt(source, {"kustomize"});
+    const std::set<std::string> parts = PartsOf(directory, options);
+    base::Arena arena;
+    if (const Value kustomization = ReadKustomizationIn(directory, arena).value_or(Value::Null());
+        kustomization.is_map()) {
+      std::string unsupported;
+      const bool needs_namespace =
+          kustomization.StringAt("namespace").empty() && std::ranges::any_of(parts, LacksNamespace);
+      plan_.paths.push_back(
+          {directory, ArgoEdits(options, unsupported), needs_namespace ? ns : "", parts});
+      if (!unsupported.empty()) Unchecked("its field kustomize." + unsupported + " is not applied");
+      return;
+    }
+    Unsupported(source, {"kustomize"});
+    const bool recurses = IsTrue(FieldAt(source, {"directory", "recurse"}));
+    for (const std::string& file : parts) {
+      if (!recurses && file.rfind('/') != directory.size()) continue;
+      if (file.ends_with(".jsonnet")) Unchecked("its Jsonnet files are not evaluated");
+      if (input::HasManifestExtension(file))
+        plan_.paths.push_back({file, {}, LacksNamespace(file) ? ns : "", {file}});
     }
   }
 
@@ -122,8 +181,7 @@ class ReleasePlanner {
     }
     if (const Value* values = doc::Member(spec_, "values"))
       options.values.push_back(json::ToString(*values));
-    Unsupported(spec_, {"postRenderers"});
-    plan_.charts.push_back({directory, std::move(options)});
+    plan_.charts.push_back({directory, std::move(options), PostRendererEdits(spec_)});
   }
 
   bool AddArgoValuesFile(const Value& source, std::string_view file, HelmOptions& options) {
@@ -146,9 +204,9 @@ class ReleasePlanner {
     }
     if (path.empty() && !source.StringAt("ref").empty()) return;  // it only provides values files
     const std::string directory = index_.LocalDirectory(release_, source.StringAt("repoURL"), path);
-    Unsupported(source, {"plugin", "kustomize"});
+    Unsupported(source, {"plugin"});
     if (!IsChart(directory)) {
-      RequireInputs(directory);
+      if (RequireInputs(directory)) AddArgoPath(source, directory);
       return;
     }
     const Value helm = FieldAt(source, {"helm"});
@@ -178,6 +236,7 @@ class ReleasePlanner {
   const input::Document& release_;
   Value spec_;
   GitOpsIndex& index_;
+  Neighbours neighbours_;
   ReleasePlan plan_;
 };
 

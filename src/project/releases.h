@@ -4,6 +4,7 @@
 // Objects that make a GitOps controller deploy other objects: Flux HelmReleases and Kustomizations,
 // Argo CD Applications and ApplicationSets (docs/gitops.md). One thread.
 
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -19,9 +20,20 @@ struct ReleasePlan {
   struct Chart {
     std::string directory;  // absolute
     HelmOptions options;
+    std::vector<std::string> post_renderers = {};  // see overlay.h
+  };
+  // Manifests among the inputs that the release deploys.
+  struct Path {
+    std::string source;           // absolute: a directory to build, or a file
+    std::string edits;            // see overlay.h
+    std::string ns;               // for objects that have none
+    std::set<std::string> parts;  // the files and directories that it includes
+
+    bool changes_objects() const { return !edits.empty() || !ns.empty(); }
   };
   std::vector<Chart> charts;  // local charts to render
   std::string unchecked;      // why the charts and the inputs do not cover what it deploys
+  std::vector<Path> paths = {};
 };
 
 ReleasePlan PlanRelease(const input::Document& release, GitOpsIndex& index);

@@ -1,6 +1,6 @@
 #include "project/repository_reader.h"
 
-#include <filesystem>
+#include <algorithm>
 #include <span>
 #include <string>
 #include <string_view>
@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "input/document_stream.h"
-#include "json/json.h"
 #include "project/file_kind.h"
+#include "project/release_renderer.h"
 
 namespace portcullis::project {
 
@@ -22,101 +22,46 @@ RepositoryReader::RepositoryReader(const SearchOptions& options)
 
 std::vector<input::InputFile> RepositoryReader::Expand(std::span<const std::string> paths,
                                                        InputUse use, input::Diagnostics& problems) {
-  Expansion expansion{use, problems};
-  expansion.files = input::ExpandPaths(paths, &problems, &filter_);
-  const FoundFiles::Sorted sorted = found_.Sort(expansion.files, use);
-  for (const std::string& directory : sorted.kustomizations)
-    AddRendered(RenderKustomization(directory), {}, expansion);
-  RenderReleases(expansion);
-  HelmOptions defaults;
-  defaults.values_files = options_.helm_values;
-  for (const std::string& assignment : options_.helm_set)
-    defaults.flags.push_back("--set=" + assignment);
-  for (const std::string& chart : sorted.charts) {
-    // A chart with a release is never deployed with its default values alone.
-    if (!expansion.released_charts.contains(AbsolutePath(chart)))
-      AddChart(chart, defaults, {}, expansion);
+  std::vector<input::InputFile> files = input::ExpandPaths(paths, &problems, &filter_);
+  const FoundFiles::Sorted sorted = found_.Sort(files, use);
+  if (options_.render) {
+    Render(sorted, use, files, problems);
+  } else if (options_.gitops) {
+    index_.AddInputs(files);
   }
-  RenderReleases(expansion);
-  Index(expansion);
-  for (const input::InputFile& file : expansion.files) found_.record().Expect(use, file.path);
+  variables_.Invalidate();
+  for (const input::InputFile& file : files) found_.record().Expect(use, file.path);
   for (const input::Diagnostic& problem : problems) {
     if (problem.severity == input::Severity::kError)
       found_.record().Add(use, problem.error.span.file, InputState::kError);
   }
   problems.insert(problems.end(), sorted.problems.begin(), sorted.problems.end());
-  return std::move(expansion.files);
+  return files;
 }
 
-void RepositoryReader::Index(Expansion& expansion) {
-  if (!options_.gitops || expansion.indexed == expansion.files.size()) return;
-  index_.AddInputs(std::span(expansion.files).subspan(expansion.indexed));
-  expansion.indexed = expansion.files.size();
-  variables_.Invalidate();
-}
-
-void RepositoryReader::AddRendered(base::Result<std::vector<RenderedText>> texts,
-                                   std::string_view ns, Expansion& expansion) {
-  if (!texts.ok()) {
-    expansion.problems.push_back({input::Severity::kError, texts.TakeError()});
-    return;
-  }
-  for (const RenderedText& text : *texts) {
-    if (HoldsNothing(text.text)) continue;
-    expansion.files.push_back(input::TextInput(text.name, arena_.CopyString(text.text)));
-    expansion.files.back().release_namespace = arena_.CopyString(ns);
-  }
-}
-
-void RepositoryReader::AddChart(const std::string& directory, const HelmOptions& options,
-                                std::span<const UnknownField> unknown, Expansion& expansion) {
-  auto texts = RenderChart(directory, options);
-  if (texts.ok()) {
-    for (const RenderedText& text : *texts) variables_.AddHelmOutput(text.name, unknown);
-    if (texts->empty() && expansion.use == InputUse::kPolicies) {
-      base::Error empty(base::ErrorCode::kNotFound,
-                        "the chart renders no objects with these values");
-      empty.span.file = directory;
-      expansion.problems.push_back({input::Severity::kWarning, std::move(empty)});
+void RepositoryReader::Render(const FoundFiles::Sorted& sorted, InputUse use,
+                              std::vector<input::InputFile>& files, input::Diagnostics& problems) {
+  for (const std::string& directory : sorted.kustomizations) {
+    auto built = RenderKustomization(directory);
+    if (!built.ok()) {
+      problems.push_back({input::Severity::kError, built.TakeError()});
+    } else if (const RenderedText& text = built->front(); !HoldsNothing(text.text)) {
+      files.push_back(input::TextInput(text.name, arena_.CopyString(text.text)));
     }
   }
-  AddRendered(std::move(texts), options.ns, expansion);
-}
-
-// A rendered chart may contain further releases (Argo CD's "app of apps").
-void RepositoryReader::RenderReleases(Expansion& expansion) {
-  constexpr int kMaxNesting = 6;
-  for (int depth = 0; options_.render && expansion.scanned < expansion.files.size(); ++depth) {
-    if (depth == kMaxNesting) {
-      base::Error error(base::ErrorCode::kResourceLimit, "releases are nested too deeply");
-      error.span.file = expansion.files.back().path;
-      expansion.problems.push_back({input::Severity::kError, std::move(error)});
-      expansion.scanned = expansion.files.size();
-      return;
-    }
-    Index(expansion);
-    const auto added = std::span(expansion.files).subspan(expansion.scanned);
-    input::DocumentStream stream({added.begin(), added.end()}, {.keep_limit = 0});
-    expansion.scanned = expansion.files.size();
-    for (input::Document release; stream.Next(&release, IsRelease);)
-      RenderRelease(release, expansion);
-  }
-}
-
-void RepositoryReader::RenderRelease(input::Document release, Expansion& expansion) {
-  std::vector<Substituted> variants = Variants(release, arena_);
-  if (variants.empty()) variants.emplace_back().object = release.root;
-  for (const Substituted& variant : variants) {
-    release.root = variant.object;
-    if (!expansion.releases.insert(std::string(release.input) + json::ToString(release.root))
-             .second)
-      continue;
-    for (const ReleasePlan::Chart& chart : PlanRelease(release, index_).charts) {
-      expansion.released_charts.insert(chart.directory);
-      const auto shown =
-          std::filesystem::path(chart.directory).lexically_proximate(AbsolutePath("."));
-      AddChart(shown.string(), chart.options, variant.unknown, expansion);
-    }
+  ReleaseRenderer::Output output =
+      ReleaseRenderer(options_, index_, variables_, arena_).Run(files, sorted.charts);
+  files = std::move(output.files);
+  for (const std::string& path : output.replaced)
+    found_.record().Add(use, path, InputState::kSkipped,
+                        "replaced by what Flux or Argo CD deploys");
+  for (base::Error& error : output.errors)
+    problems.push_back({input::Severity::kError, std::move(error)});
+  if (use != InputUse::kPolicies) return;
+  for (const std::string& chart : output.empty_charts) {
+    base::Error empty(base::ErrorCode::kNotFound, "the chart renders no objects with these values");
+    empty.span.file = chart;
+    problems.push_back({input::Severity::kWarning, std::move(empty)});
   }
 }
 
@@ -130,6 +75,9 @@ bool RepositoryReader::NoteUncheckedRelease(const input::Document& document, Inp
   if (!options_.gitops || !IsRelease(document.api_version, document.kind)) return false;
   ReleasePlan plan = PlanRelease(document, index_);
   if (!plan.charts.empty() && !options_.render) plan.unchecked = "its chart is local; use --render";
+  if (!options_.render && std::ranges::any_of(plan.paths, &ReleasePlan::Path::changes_objects))
+    plan.unchecked =
+        "it sets their namespace or patches them, and they were read as written; use --render";
   if (plan.unchecked.empty()) return false;
   found_.AddUncheckedRelease(document, use, plan.unchecked);
   return true;

@@ -5,8 +5,6 @@
 // renders kustomizations, releases and charts, and records what became of each file. Policies,
 // resources and lookup data all take this route. One thread.
 
-#include <cstddef>
-#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -37,24 +35,8 @@ class RepositoryReader {
   FoundFiles& found() { return found_; }
 
  private:
-  // The state of one Expand call.
-  struct Expansion {
-    InputUse use;
-    input::Diagnostics& problems;
-    std::vector<input::InputFile> files = {};
-    std::size_t indexed = 0;              // files that the index knows
-    std::size_t scanned = 0;              // files that were searched for releases
-    std::set<std::string> releases = {};  // as JSON
-    std::set<std::string> released_charts = {};
-  };
-
-  void Index(Expansion& expansion);
-  void AddRendered(base::Result<std::vector<RenderedText>> texts, std::string_view ns,
-                   Expansion& expansion);
-  void AddChart(const std::string& directory, const HelmOptions& options,
-                std::span<const UnknownField> unknown, Expansion& expansion);
-  void RenderReleases(Expansion& expansion);
-  void RenderRelease(input::Document release, Expansion& expansion);
+  void Render(const FoundFiles::Sorted& sorted, InputUse use, std::vector<input::InputFile>& files,
+              input::Diagnostics& problems);
 
   SearchOptions options_;
   SearchFilter filter_;

@@ -42,6 +42,28 @@ bool MentionsField(const project::RuleTerms& terms, const doc::Path& path) {
          (size > 1 && path.back().is_index() && terms.Mentions(path[size - 2].key));
 }
 
+bool MentionsPath(const project::RuleTerms& terms, doc::PathView path) {
+  return std::ranges::all_of(path, [&](const doc::PathStep& step) {
+    return step.is_index() || step.key == "spec" || step.key == "template" ||
+           step.key == "jobTemplate" || terms.Mentions(step.key);
+  });
+}
+
+// Whether the rule names the field, or iterates over the map that holds it.
+bool MayReadField(const project::RuleTerms& terms, doc::PathView path) {
+  if (path.size() == 2 && path[0].key == "metadata") {
+    const std::string& key = path[1].key;
+    return terms.Mentions("metadata." + key) || terms.Mentions("metadata " + key) ||
+           terms.Mentions("request." + key);
+  }
+  if (MentionsPath(terms, path)) return true;
+  if (path.size() < 2 || path[path.size() - 2].is_index() || path[path.size() - 2].key == "spec")
+    return false;
+  constexpr std::string_view kLoops[] = {"all", "exists", "filter", "map", "values", "items"};
+  return MentionsPath(terms, path.first(path.size() - 1)) &&
+         std::ranges::any_of(kLoops, [&](std::string_view loop) { return terms.Mentions(loop); });
+}
+
 class UnknownValues {
  public:
   UnknownValues(Session& session, const input::Document& document,
@@ -54,10 +76,7 @@ class UnknownValues {
     const bool is_finding = report::IsFinding(row.outcome);
     for (const UnknownField& field : fields_) {
       const bool is_reported = row.path == doc::RenderPath(field.path);
-      const bool names_path = std::ranges::all_of(field.path, [&](const doc::PathStep& step) {
-        return step.is_index() || step.key == "spec" || step.key == "template" ||
-               step.key == "jobTemplate" || terms.Mentions(step.key);
-      });
+      const bool names_path = MentionsPath(terms, field.path);
       // An unknown map or list cannot be probed, and `${VAR}` makes most parsers fail.
       const bool is_blind = terms.is_opaque() ||
                             doc::Lookup(document_.root, field.path)->is_null() ||
@@ -174,24 +193,36 @@ bool WithdrawUnknownResults(Session& session, const input::Document& document,
   base::ArenaVector<ResultRow> rows(result.answer.rows.begin(), result.answer.rows.end(),
                                     base::ArenaAllocator<ResultRow>(arena));
   bool any = false;
+  const auto warn = [&](const ResultRow& row, const UnknownField& field, std::string_view text) {
+    base::Error warning(base::ErrorCode::kNotFound,
+                        "policy " + row.policy->name + " was " + std::string(text),
+                        doc::RenderPath(field.path));
+    warning.span = document.Locate(field.path);
+    warning.hint = "define it in postBuild, or pass --flux-var " + field.variable + "=VALUE";
+    sink.Warning(warning);
+  };
   const auto withdraw = [&](ResultRow& row, const UnknownField& field) {
     any = true;
     if (report::IsFinding(row.outcome)) result.answer.allowed = true;  // the other rows decide
     row.outcome = policy::Outcome::kSkip;
     row.message = arena.Join({kNotChecked, "the value of ${", field.variable, "} is unknown"});
     row.path = row.value = {};
-    base::Error warning(base::ErrorCode::kNotFound,
-                        "policy " + row.policy->name + " was " + std::string(row.message),
-                        doc::RenderPath(field.path));
-    warning.span = document.Locate(field.path);
-    warning.hint = "define it in postBuild, or pass --flux-var " + field.variable + "=VALUE";
-    sink.Warning(warning);
+    warn(row, field, row.message);
   };
   std::set<const policy::PolicyInfo*> matched;
   for (ResultRow& row : rows) {
     if (row.policy == &ValidationPolicy()) continue;
     matched.insert(row.policy);
-    if (const UnknownField* field = unknown.CauseOf(row)) withdraw(row, *field);
+    if (const UnknownField* field = unknown.CauseOf(row)) {
+      withdraw(row, *field);
+      continue;
+    }
+    if (report::IsFinding(row.outcome)) continue;
+    // Samples do not prove that every value passes.
+    for (const UnknownField& field : fields) {
+      if (MayReadField(session.TermsOf(*row.policy, row.rule), field.path))
+        warn(row, field, "checked only with sample values of ${" + field.variable + "}");
+    }
   }
   for (const engine::PolicySet::Member& family : session.set().families()) {
     for (std::size_t i = 0; i < family.set->size(); ++i) {
