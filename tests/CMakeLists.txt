@@ -36,6 +36,7 @@ pc_conformance(kyverno_golden pc_json)
 pc_conformance(conditions pc_policy pc_json)
 pc_conformance(patterns pc_world pc_json)
 pc_conformance(substitution pc_policy pc_json)
+pc_conformance(sigstore pc_signature pc_functions)
 
 add_executable(pc_recorded_test conformance/recorded_test.cc)
 target_link_libraries(pc_recorded_test PRIVATE conformance_shared pc_warnings pc_test_warnings GTest::gtest_main)

@@ -31,6 +31,7 @@
 - {public: cel-spec, kind: cel}
 - {public: jmespath, kind: jmespath}
 - {public: kubernetes/defaulting, kind: defaulting}
+- {public: sigstore, kind: sigstore}
 - {public: pod-security, kind: pod-security}
 # Six because apply ends with status 2 where its input is wrong or a source is missing, and Kyverno with 0.
 - {public: kyverno-golden/kyverno-cli, kind: kyverno-golden, may_differ: 9}

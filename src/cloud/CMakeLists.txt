@@ -1,0 +1,1 @@
+pc_library(cloud DEPS pc_signature pc_functions)

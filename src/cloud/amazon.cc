@@ -1,0 +1,145 @@
+#include "cloud/amazon.h"
+
+#include <map>
+
+#include "functions/crypto.h"
+#include "go/regex.h"
+#include "go/url.h"
+#include "signature/decode.h"
+
+namespace portcullis::cloud {
+namespace {
+
+struct AwsKeys {
+  std::string id;  // empty if the workload has no identity
+  std::string secret;
+  std::string token;
+};
+
+base::Result<AwsKeys> ReadAwsKeys(const doc::Value& fields, std::string_view token_field) {
+  AwsKeys keys;
+  PC_ASSIGN(keys.id, RequiredField(fields, "AccessKeyId"));
+  PC_ASSIGN(keys.secret, RequiredField(fields, "SecretAccessKey"));
+  PC_ASSIGN(keys.token, RequiredField(fields, token_field));
+  return keys;
+}
+
+// In the order of the AWS SDKs: static keys, IAM roles for service accounts, EKS Pod Identity.
+base::Result<AwsKeys> FindAwsKeys(const std::string& sts, Exchange& exchange) {
+  AwsKeys keys = {exchange.Variable("AWS_ACCESS_KEY_ID"),
+                  exchange.Variable("AWS_SECRET_ACCESS_KEY"),
+                  exchange.Variable("AWS_SESSION_TOKEN")};
+  if (!keys.id.empty() && !keys.secret.empty()) return keys;
+
+  PC_ASSIGN(const std::string identity, exchange.TokenFile("AWS_WEB_IDENTITY_TOKEN_FILE"));
+  if (!identity.empty()) {
+    const std::string role = exchange.Variable("AWS_ROLE_ARN");
+    if (role.empty()) return signature::Unavailable("AWS_ROLE_ARN is not set");
+    const auto request = FormPost(
+        sts, {{"Action", "AssumeRoleWithWebIdentity"},
+              {"Version", "2011-06-15"},
+              {"RoleArn", role},
+              {"RoleSessionName", exchange.Variable("AWS_ROLE_SESSION_NAME", "portcullis")},
+              {"WebIdentityToken", identity}});
+    PC_ASSIGN(const doc::Value response, exchange.Call("STS", request));
+    return ReadAwsKeys(
+        signature::At(
+            response,
+            "AssumeRoleWithWebIdentityResponse.AssumeRoleWithWebIdentityResult.Credentials"),
+        "SessionToken");
+  }
+
+  signature::FetchRequest request = {.url =
+                                         exchange.Variable("AWS_CONTAINER_CREDENTIALS_FULL_URI")};
+  if (request.url.empty()) return AwsKeys();
+  PC_ASSIGN(std::string token, exchange.TokenFile("AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE"));
+  if (token.empty()) token = exchange.Variable("AWS_CONTAINER_AUTHORIZATION_TOKEN");
+  if (!token.empty()) request.headers.emplace_back("Authorization", token);
+  PC_ASSIGN(const doc::Value response, exchange.Call("the Pod Identity agent", request));
+  return ReadAwsKeys(response, "Token");
+}
+
+// GetAuthorizationToken, signed with AWS Signature Version 4.
+base::Result<signature::FetchRequest> EcrTokenRequest(const std::string& endpoint,
+                                                      const std::string& region,
+                                                      const AwsKeys& keys, std::int64_t now) {
+  PC_ASSIGN(const go::Url url, go::ParseUrl(endpoint));
+  std::string time = signature::TimeText(now);
+  std::erase_if(time, [](char c) { return c == '-' || c == ':'; });
+  std::map<std::string, std::string> headers = {
+      {"content-type", "application/x-amz-json-1.1"},
+      {"host", url.host},
+      {"x-amz-date", time},
+      {"x-amz-target", "AmazonEC2ContainerRegistry_V20150921.GetAuthorizationToken"}};
+  if (!keys.token.empty()) headers["x-amz-security-token"] = keys.token;
+
+  signature::FetchRequest request = {.url = endpoint, .body = "{}"};
+  std::string canonical = "POST\n" + url.EscapedPath() + "\n\n";
+  std::string names;
+  for (const auto& [name, value] : headers) {
+    canonical.append(name).append(":").append(value).append("\n");
+    names.append(names.empty() ? "" : ";").append(name);
+    if (name != "host") request.headers.emplace_back(name, value);
+  }
+  canonical.append("\n").append(names).append("\n").append(functions::Sha256(request.body).view());
+
+  std::string scope;
+  std::string key = "AWS4" + keys.secret;
+  for (const std::string& part :
+       {time.substr(0, 8), region, std::string("ecr"), std::string("aws4_request")}) {
+    scope.append(scope.empty() ? "" : "/").append(part);
+    key = functions::HmacSha256(key, part);
+  }
+  const std::string text = "AWS4-HMAC-SHA256\n" + time + "\n" + scope + "\n" +
+                           std::string(functions::Sha256(canonical).view());
+  request.headers.emplace_back(
+      "Authorization", "AWS4-HMAC-SHA256 Credential=" + keys.id + "/" + scope +
+                           ", SignedHeaders=" + names +
+                           ", Signature=" + signature::ToHex(functions::HmacSha256(key, text)));
+  return request;
+}
+
+}  // namespace
+
+MaybeLogin AmazonLogin(std::string_view host, Exchange& exchange) {
+  // The region is matched closely: NAME.s3.amazonaws.com belongs to whoever owns the bucket.
+  static const auto kHosts =
+      go::Regex::Compile(R"(^\d{12}\.dkr([.-])ecr(-fips)?\.([a-z]{2}(?:-[a-z]+)+-\d+)\.)"
+                         R"((amazonaws\.com(?:\.cn)?|on\.aws)$)")
+          .value();
+  std::vector<go::Group> parts;
+  if (!kHosts->FindSubmatch(host, parts) || (parts[1] == "-") != (parts[4] == "on.aws")) {
+    return std::optional<Login>();
+  }
+  const std::string region(*parts[3]);
+  const auto endpoint = [&](const char* variable, const std::string& service,
+                            const std::string& in_region) {
+    const char* domain = in_region.starts_with("cn-") ? ".amazonaws.com.cn" : ".amazonaws.com";
+    return exchange.Endpoint(variable,
+                             exchange.Variable("AWS_ENDPOINT_URL",
+                                               "https://" + service + "." + in_region + domain)) +
+           "/";
+  };
+  if (region.starts_with("cn-") != host.ends_with(".cn")) return std::optional<Login>();
+
+  PC_ASSIGN(const AwsKeys keys, FindAwsKeys(endpoint("AWS_ENDPOINT_URL_STS", "sts",
+                                                     exchange.Variable("AWS_REGION", region)),
+                                            exchange));
+  if (keys.id.empty()) return std::optional<Login>();
+  const std::string ecr =
+      endpoint("AWS_ENDPOINT_URL_ECR", parts[2] == "-fips" ? "ecr-fips" : "api.ecr", region);
+  PC_ASSIGN(const auto request, EcrTokenRequest(ecr, region, keys, exchange.now()));
+  PC_ASSIGN(const doc::Value response, exchange.Call("ECR", request));
+  const auto data = doc::Items(response, "authorizationData");
+  const std::string login =
+      data.empty() ? "" : signature::FromBase64(data[0].StringAt("authorizationToken"));
+  const std::size_t colon = login.find(':');
+  if (colon == std::string::npos) {
+    return signature::Unavailable("the response has no authorizationToken");
+  }
+  // A token lasts 12 hours. Renewing it much sooner picks up a changed identity.
+  constexpr std::int64_t kLifetime = 900;
+  return exchange.LoginFor(login.substr(0, colon), login.substr(colon + 1), kLifetime);
+}
+
+}  // namespace portcullis::cloud

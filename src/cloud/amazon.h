@@ -1,0 +1,16 @@
+#ifndef PORTCULLIS_CLOUD_AMAZON_H_
+#define PORTCULLIS_CLOUD_AMAZON_H_
+
+// Logins for Amazon ECR.
+
+#include <string_view>
+
+#include "cloud/exchange.h"
+
+namespace portcullis::cloud {
+
+MaybeLogin AmazonLogin(std::string_view host, Exchange& exchange);
+
+}  // namespace portcullis::cloud
+
+#endif  // PORTCULLIS_CLOUD_AMAZON_H_

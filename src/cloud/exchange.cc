@@ -1,0 +1,92 @@
+#include "cloud/exchange.h"
+
+#include <algorithm>
+
+#include "go/url.h"
+#include "signature/decode.h"
+
+namespace portcullis::cloud {
+namespace {
+
+// Only the error code is shown, because a description may quote the request.
+std::string ErrorCodeOf(const doc::Value& response) {
+  for (const char* path : {"error", "Error.Code", "__type"}) {
+    const std::string_view code = signature::TextAt(response, path);
+    const bool is_word = std::ranges::all_of(
+        code, [](char c) { return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '_'; });
+    if (!code.empty() && code.size() < 40 && is_word) return " (" + std::string(code) + ")";
+  }
+  return {};
+}
+
+}  // namespace
+
+signature::FetchRequest FormPost(
+    std::string url, std::initializer_list<std::pair<std::string_view, std::string_view>> fields) {
+  std::string body;
+  for (const auto& [name, value] : fields) {
+    if (!value.empty()) {
+      body.append(body.empty() ? "" : "&").append(name).append("=").append(go::QueryEscape(value));
+    }
+  }
+  return {.url = std::move(url),
+          .headers = {{"Content-Type", "application/x-www-form-urlencoded"},
+                      {"Accept", "application/json"}},
+          .body = std::move(body)};
+}
+
+base::Result<std::string> RequiredField(const doc::Value& response, std::string_view path) {
+  const std::string_view text = signature::TextAt(response, path);
+  if (text.empty()) return signature::Unavailable("the response has no " + std::string(path));
+  return std::string(text);
+}
+
+std::string Exchange::Variable(const char* name, const std::string& fallback) const {
+  const std::string value = environment_.variable(name);
+  return value.empty() ? fallback : value;
+}
+
+std::string Exchange::Endpoint(const char* name, const std::string& fallback) const {
+  std::string url = Variable(name, fallback);
+  if (url.ends_with('/')) url.pop_back();
+  return url;
+}
+
+base::Result<std::string> Exchange::TokenFile(const char* name) const {
+  const std::string path = Variable(name);
+  if (path.empty()) return std::string();
+  PC_ASSIGN(std::string token, signature::Within(name, environment_.read_file(path)));
+  token.erase(token.find_last_not_of(" \r\n") + 1);
+  if (token.empty()) return signature::Unavailable(name + (": " + path) + " is empty");
+  return token;
+}
+
+base::Result<doc::Value> Exchange::Call(const std::string& service,
+                                        const signature::FetchRequest& request) {
+  for (const auto& [name, value] : request.headers) {
+    if (std::ranges::any_of(value, [](unsigned char c) { return c < ' '; })) {
+      return signature::Unavailable(service + ": the value for " + name +
+                                    " has a control character");
+    }
+  }
+  PC_ASSIGN(const signature::FetchResponse response,
+            signature::Within(service, environment_.fetch(request)));
+  const doc::Value body =
+      signature::ParseObject(arena_.CopyString(response.body), service, arena_).value_or({});
+  if (response.status != 200) {
+    return signature::Unavailable(service + ": status " + std::to_string(response.status) +
+                                  ErrorCodeOf(body));
+  }
+  if (body.is_null()) {
+    return signature::Unavailable(service + ": the response is not a JSON object");
+  }
+  return body;
+}
+
+std::optional<Login> Exchange::LoginFor(std::string username, std::string password,
+                                        std::int64_t lifetime) const {
+  return Login{std::move(username), std::move(password),
+               now() + std::clamp<std::int64_t>(lifetime / 2, 0, 3600)};
+}
+
+}  // namespace portcullis::cloud

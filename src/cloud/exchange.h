@@ -1,0 +1,49 @@
+#ifndef PORTCULLIS_CLOUD_EXCHANGE_H_
+#define PORTCULLIS_CLOUD_EXCHANGE_H_
+
+// The steps that the providers' token exchanges share.
+
+#include <cstdint>
+#include <initializer_list>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "base/arena.h"
+#include "cloud/credentials.h"
+#include "doc/value.h"
+
+namespace portcullis::cloud {
+
+using MaybeLogin = base::Result<std::optional<Login>>;
+
+signature::FetchRequest FormPost(
+    std::string url, std::initializer_list<std::pair<std::string_view, std::string_view>> fields);
+
+// A field that must be a non-empty string.
+base::Result<std::string> RequiredField(const doc::Value& response, std::string_view path);
+
+class Exchange {
+ public:
+  explicit Exchange(const Environment& environment) : environment_(environment) {}
+
+  std::int64_t now() const { return environment_.now; }
+  std::string Variable(const char* name, const std::string& fallback = {}) const;
+  // The same without a trailing slash.
+  std::string Endpoint(const char* name, const std::string& fallback) const;
+  // The token in the file that a variable names. Empty if the variable is unset.
+  base::Result<std::string> TokenFile(const char* name) const;
+  // The JSON response, which lives as long as this object. `service` is for error messages.
+  base::Result<doc::Value> Call(const std::string& service, const signature::FetchRequest& request);
+  // A login that is reused for half of its `lifetime` in seconds, and for at most an hour.
+  std::optional<Login> LoginFor(std::string username, std::string password,
+                                std::int64_t lifetime) const;
+
+ private:
+  const Environment& environment_;
+  base::Arena arena_;
+};
+
+}  // namespace portcullis::cloud
+
+#endif  // PORTCULLIS_CLOUD_EXCHANGE_H_

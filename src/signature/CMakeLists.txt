@@ -1,0 +1,1 @@
+pc_library(signature DEPS pc_json PkgConfig::CRYPTO)

@@ -1,0 +1,20 @@
+#ifndef PORTCULLIS_SIGNATURE_TRUSTED_ROOT_H_
+#define PORTCULLIS_SIGNATURE_TRUSTED_ROOT_H_
+
+// The CAs, transparency logs and timestamp authorities that a Sigstore verifier trusts.
+
+#include <memory>
+#include <string_view>
+
+#include "base/error.h"
+
+namespace portcullis::signature {
+
+struct TrustedRoot;  // immutable, so threads may share it
+
+// Reads a trusted_root.json. Errors name the field.
+base::Result<std::shared_ptr<const TrustedRoot>> ParseTrustedRoot(std::string_view json);
+
+}  // namespace portcullis::signature
+
+#endif  // PORTCULLIS_SIGNATURE_TRUSTED_ROOT_H_

@@ -1,0 +1,41 @@
+#ifndef PORTCULLIS_SIGNATURE_TUF_H_
+#define PORTCULLIS_SIGNATURE_TUF_H_
+
+// A client for The Update Framework, through which Sigstore publishes trusted_root.json.
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include "base/error.h"
+#include "signature/fetch.h"
+
+namespace portcullis::signature {
+
+inline constexpr std::string_view kSigstoreMirror = "https://tuf-repo-cdn.sigstore.dev";
+inline constexpr std::string_view kTrustedRootTarget = "trusted_root.json";
+
+// The built-in root.json of the public Sigstore repository.
+std::string_view SigstoreTufRoot();
+
+// Verified metadata. Start with only `root`, and pass each result's state to the next update, so
+// that rollbacks are detected.
+struct TufState {
+  std::string root = {};
+  std::string timestamp = {};
+  std::string snapshot = {};
+};
+
+struct TufTarget {
+  std::string content;
+  std::int64_t expires = 0;  // when the first of the metadata expires, in seconds since 1970
+  TufState state;
+};
+
+// Updates the metadata and downloads one target of the top-level targets role.
+base::Result<TufTarget> FetchTufTarget(std::string_view mirror, const TufState& trusted,
+                                       std::string_view name, std::int64_t now, const Fetch& fetch);
+
+}  // namespace portcullis::signature
+
+#endif  // PORTCULLIS_SIGNATURE_TUF_H_

@@ -1,0 +1,140 @@
+#include "signature/verifier.h"
+
+#include "signature/decode.h"
+#include "signature/signer.h"
+
+namespace portcullis::signature {
+namespace {
+
+base::Result<TrustedRoot> GivenTrust(const Attestor& attestor) {
+  TrustedRoot given;
+  if (!attestor.roots.empty()) {
+    PC_ASSIGN(given.certificate_authorities.emplace_back().anchors,
+              Within("failed to load root certificates", CertificatesFromPem(attestor.roots)));
+  }
+  if (!attestor.tsa_chain.empty()) {
+    PC_ASSIGN(given.timestamp_authorities.emplace_back(),
+              Within("failed to load TSA certificate chain",
+                     TimestampAuthorityFromPem(attestor.tsa_chain)));
+  }
+  if (!attestor.ignore_tlog && !attestor.rekor_keys.empty()) {
+    PC_ASSIGN(given.rekor_logs,
+              Within("failed to load Rekor public keys", LogsFromPem(attestor.rekor_keys)));
+  }
+  if (!attestor.ignore_sct && !attestor.ctlog_keys.empty()) {
+    PC_ASSIGN(given.ct_logs,
+              Within("failed to load CT log public keys", LogsFromPem(attestor.ctlog_keys)));
+  }
+  return given;
+}
+
+base::Result<void> CheckAnnotations(const StringMap& required, const doc::Value& annotations) {
+  for (const auto& [name, expected] : required) {
+    const doc::Value* value = annotations.Find(name);
+    const bool present = value != nullptr && value->is_string();
+    if (!present || value->as_string() != expected) {
+      return Mismatch(
+          "annotations mismatch: " + (present ? Printable(value->as_string()) : "<nil>") +
+          " does not match expected value " + expected + " for key " + name);
+    }
+  }
+  return {};
+}
+
+// One subject must have both the digest and the annotations.
+base::Result<Verified> VerifyStatement(const CompiledAttestor& attestor, Material material,
+                                       std::string_view digest, const StringMap& annotations,
+                                       const Environment& environment) {
+  base::Arena arena;
+  PC_ASSIGN(const doc::Value statement,
+            ParseObject(material.payload, "the in-toto statement", arena));
+  const std::size_t colon = digest.find(':');
+  base::Result<void> found = Invalid("no matching subject digest found");
+  for (const doc::Value& subject : doc::Items(statement, "subject")) {
+    const std::string_view hex = At(subject, "digest").StringAt(digest.substr(0, colon));
+    if (hex.empty() || hex != digest.substr(colon + 1)) continue;
+    found = CheckAnnotations(annotations, At(subject, "annotations"));
+    if (found.ok()) break;
+  }
+  if (!found.ok() && found.error().code != base::ErrorCode::kForbidden) return found.TakeError();
+  PC_ASSIGN(Verified verified, VerifySigner(attestor, material, environment));
+  if (!found.ok()) return found.TakeError();
+  verified.predicate_type = TextAt(statement, "predicateType");
+  verified.payload = std::move(material.payload);
+  return verified;
+}
+
+}  // namespace
+
+base::Result<Verifier> Verifier::Create(const Attestor& attestor) {
+  const ErrorQueueGuard guard;
+  auto compiled = std::make_shared<CompiledAttestor>();
+  compiled->options = attestor;
+  compiled->hash = attestor.hash.empty() ? EVP_sha256() : HashNamed(attestor.hash);
+  if (compiled->hash == nullptr) {
+    return Invalid("invalid signature algorithm provided " + attestor.hash);
+  }
+  if (!attestor.key.empty()) {
+    PC_ASSIGN(const auto keys,
+              Within("failed to load public key from PEM", KeysFromPem(attestor.key)));
+    compiled->key = keys.front();
+  } else if (!attestor.certificate.empty()) {
+    const std::string decoded = FromBase64(attestor.certificate);  // Kyverno accepts both
+    PC_ASSIGN(const Certificates leaf,
+              Within("failed to load certificate",
+                     CertificatesFromPem(decoded.empty() ? attestor.certificate : decoded)));
+    compiled->certificate = leaf.front();
+  }
+  PC_ASSIGN(compiled->given, GivenTrust(attestor));
+  PC_ASSIGN(compiled->identity, IdentityMatcher::Create(attestor));
+  Verifier verifier;
+  verifier.attestor_ = std::move(compiled);
+  return verifier;
+}
+
+base::Result<Verified> Verifier::VerifyBlob(const CosignLayer& layer,
+                                            const Environment& environment) const {
+  const ErrorQueueGuard guard;
+  PC_ASSIGN(Material material, ReadSignatureLayer(layer));
+  PC_ASSIGN(Verified verified, VerifySigner(*attestor_, material, environment));
+  verified.payload = std::move(material.message);
+  return verified;
+}
+
+base::Result<Verified> Verifier::VerifySignature(const CosignLayer& layer, std::string_view digest,
+                                                 const Environment& environment) const {
+  // The claim comes first: a signature copied from another image must fail even when a service is
+  // unavailable, because failurePolicy may ignore an error.
+  base::Arena arena;
+  PC_ASSIGN(const doc::Value payload, ParseObject(layer.content, "the signed payload", arena));
+  const std::string_view claimed = TextAt(payload, "critical.image.docker-manifest-digest");
+  if (claimed.empty() || claimed != digest) {
+    return Invalid("invalid or missing digest in claim: " + Printable(claimed));
+  }
+  PC_ASSIGN(Verified verified, VerifyBlob(layer, environment));
+  PC_TRY(CheckAnnotations(attestor_->options.annotations, At(payload, "optional")));
+  return verified;
+}
+
+base::Result<Verified> Verifier::VerifyAttestation(const CosignLayer& layer,
+                                                   std::string_view digest,
+                                                   const Environment& environment) const {
+  const ErrorQueueGuard guard;
+  PC_ASSIGN(Material material, ReadAttestationLayer(layer));
+  return VerifyStatement(*attestor_, std::move(material), digest, {}, environment);
+}
+
+base::Result<Verified> Verifier::VerifyBundle(std::string_view bundle, std::string_view digest,
+                                              const Environment& environment) const {
+  const ErrorQueueGuard guard;
+  const StringMap& annotations = attestor_->options.annotations;
+  PC_ASSIGN(Material material, ReadBundle(bundle, digest));
+  if (material.is_dsse) {
+    return VerifyStatement(*attestor_, std::move(material), digest, annotations, environment);
+  }
+  PC_ASSIGN(Verified verified, VerifySigner(*attestor_, material, environment));
+  PC_TRY(CheckAnnotations(annotations, {}));
+  return verified;
+}
+
+}  // namespace portcullis::signature
