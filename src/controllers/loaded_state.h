@@ -3,6 +3,7 @@
 
 // What controllers know of the policies that a replica has loaded. Immutable once shared.
 
+#include <array>
 #include <map>
 #include <memory>
 #include <string>
@@ -21,10 +22,22 @@ struct ClusterObject {
   bool operator==(const ClusterObject&) const = default;
 };
 
+// The native policy that a Kyverno policy asks for; all empty if it asks for none.
+struct NativeForm {
+  std::array<std::string, 2> objects;  // the policy and its binding, as JSON
+  std::string problem;                 // why there is none
+  std::string revision;                // of the webhook that it replaces
+  bool is_partial = false;             // that webhook is still needed for Pod controllers
+  bool is_enforced = false;            // set by NativeController
+
+  bool operator==(const NativeForm&) const = default;
+};
+
 struct LoadedState {
   struct Policy {
     std::shared_ptr<const ClusterObject> object;
     std::string error;  // why it is not enforced as written
+    NativeForm native = {};
     bool operator==(const Policy&) const = default;
   };
 

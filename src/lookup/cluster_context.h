@@ -39,8 +39,11 @@ class ClusterContext final : public world::DocumentKyvernoContext {
   provider::Lookup ImageData(std::string_view image, base::Arena& arena) const override;
   bool HasAll(const provider::ResourceName& /*resource*/) const override { return true; }
 
+  // Makes the `apiCall` of a GlobalContextEntry now.
+  provider::Lookup CallEntry(const doc::Value& call, base::Arena& arena) const;
+
  private:
-  bool IsCluster() const override { return true; }
+  provider::Lookup EntryResponse(const std::string& call, base::Arena& arena) const override;
   // Null: the API server must be asked.
   const CachedKind* Cached(const provider::ResourceName& resource, std::string_view ns) const;
 

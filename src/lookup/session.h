@@ -20,6 +20,7 @@
 #include "lookup/access_reviews.h"
 #include "lookup/fetcher.h"
 #include "lookup/look_ups.h"
+#include "lookup/polled_entries.h"
 #include "policy/common/family.h"
 
 namespace portcullis::lookup {
@@ -33,6 +34,7 @@ struct ClusterAccess {
   std::vector<AllowedLookUp> allowed;
   bool cached = false;  // --cached-look-ups
   AccessReviews reviews;
+  std::shared_ptr<PolledEntries> polled = std::make_shared<PolledEntries>();
   base::ByteBudget memory;         // for responses
   base::ByteBudget tenant_memory;  // the same for namespaced policies
 };
@@ -42,6 +44,8 @@ struct Memo {
   std::map<std::pair<std::string, std::string>, std::shared_ptr<Fetch>> fetches;  // by target, body
   std::map<std::string, std::size_t> counts;                                      // by lane
   std::map<std::string, AccessAnswer> decisions;
+  std::map<std::string, std::shared_ptr<const PolledEntry>>
+      polled;  // as the request first saw them
 
   bool is_complete() const;
 };

@@ -54,6 +54,13 @@ bool Attempt::Prepare(const match::AdmissionRequest& request, engine::Options& o
   return true;
 }
 
+void Attempt::CheckPolicy(const doc::Value& policy, engine::Answer& answer) {
+  if (!in_.state.permissions) return;
+  session_.emplace(*in_.state.cluster, in_.review.memo, in_.arena, in_.review.deadline);
+  CheckPermissions(policy, *in_.state.permissions, *in_.generation.snapshot->types, *session_,
+                   answer);
+}
+
 bool Attempt::Includes(const policy::PolicyInfo& policy) {
   if (!policy.ns.empty() && policy.ns != namespace_) return false;
   if (in_.endpoint.route()) {

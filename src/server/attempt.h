@@ -49,6 +49,7 @@ class Attempt final : private webhooks::RequestSetup, private policy::PolicyTime
 
  private:
   bool Prepare(const match::AdmissionRequest& request, engine::Options& options) override;
+  void CheckPolicy(const doc::Value& policy, engine::Answer& answer) override;
   bool Includes(const policy::PolicyInfo& policy) override;
   void Start(const policy::PolicyInfo& policy) override;
   std::string_view Spend(std::uint32_t steps) override { return meter_.Spend(steps); }

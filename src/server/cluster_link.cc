@@ -18,7 +18,9 @@ ClusterLink::ClusterLink(uv_loop_t* loop, kube::ApiServer server, const ServerOp
                 if (status_) status_->OnPolicyChanged(path);
               }}),
       complaints_(state.log, state.registration.troubles, "the webhooks cannot be registered",
-                  "a problem with registering the webhooks is resolved") {
+                  "a problem with registering the webhooks is resolved"),
+      publisher_(state.publisher),
+      entries_(loop, state, std::bind_front(&ClusterLink::OnEntryRefreshed, this)) {
   state.cluster->submit = std::bind_front(&lookup::Fetcher::Submit, &fetcher_);
   state.catch_up = [this] { return watch_.CatchUp(); };
   if (options.service && options.controllers.role != controllers::Role::kWorker)
@@ -31,7 +33,11 @@ void ClusterLink::StartControllers(const ServerOptions& options, ServerState& st
     return [&state, epoch = state.catch_up()] { return state.epoch.load() >= epoch; };
   });
   status_.emplace(*manager_, state.log, std::bind_front(&ClusterWatch::Find, &watch_),
-                  options.kyverno_compat);
+                  options.kyverno_compat || options.controllers.reports,
+                  options.tuning.controllers_account);
+  state.permissions = {options.controllers, options.tuning, options.kyverno_compat};
+  if (options.controllers.native_policies)
+    native_.emplace(*manager_, state.log, [this] { registration_->Update(); });
 
   controllers::RegistrationOptions registration;
   registration.service_namespace = service.service_namespace;
@@ -43,17 +49,36 @@ void ClusterLink::StartControllers(const ServerOptions& options, ServerState& st
     registration.authority_file =
         (std::filesystem::path(options.certificate_file).parent_path() / "ca.crt").string();
   }
-  registration.loaded = [&state] {
-    const std::shared_ptr<const Generation> generation = state.publisher.current();
-    return generation == nullptr ? nullptr : generation->for_controllers;
+  registration.loaded = [this] {
+    if (!native_) return Loaded();
+    // A new leader may have caught up before OnLoaded() says so.
+    native_->OnLoaded(Loaded());
+    return native_->state();
   };
-  registration.registered =
-      std::bind_front(&controllers::StatusController::OnRegistered, &*status_);
+  registration.registered = [this](std::shared_ptr<const controllers::LoadedState> registered) {
+    if (native_) native_->OnRegistered(*registered);
+    status_->OnRegistered(std::move(registered));
+  };
   registration_.emplace(*manager_, std::move(registration), state.log, complaints_,
                         state.registration, state.identity);
 }
 
+std::shared_ptr<const controllers::LoadedState> ClusterLink::Loaded() const {
+  const std::shared_ptr<const Generation> generation = publisher_.current();
+  return generation == nullptr ? nullptr : generation->for_controllers;
+}
+
+void ClusterLink::OnEntryRefreshed(const std::string& name) {
+  if (!status_) return;
+  const auto loaded = Loaded();
+  const std::string place = "GlobalContextEntry " + name;
+  for (const auto& [path, entry] : loaded->policies) {
+    if (entry.object->place == place) status_->OnEntryRefreshed(path);
+  }
+}
+
 void ClusterLink::OnLoaded() {
+  entries_.OnLoaded();
   if (!manager_) return;
   manager_->OnProgress();
   registration_->Update();

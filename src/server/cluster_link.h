@@ -7,9 +7,11 @@
 #include <functional>
 #include <optional>
 
+#include "controllers/native/native_controller.h"
 #include "controllers/registration/registration.h"
 #include "lookup/fetcher.h"
 #include "server/cluster.h"
+#include "server/entry_poller.h"
 #include "server/server.h"
 #include "server/state.h"
 
@@ -33,14 +35,20 @@ class ClusterLink {
 
  private:
   void StartControllers(const ServerOptions& options, ServerState& state);
+  // Null before the first load.
+  std::shared_ptr<const controllers::LoadedState> Loaded() const;
+  void OnEntryRefreshed(const std::string& name);
 
   kube::ApiClient client_;
   lookup::Fetcher fetcher_;
   ClusterWatch watch_;
   telemetry::Complaints complaints_;
+  const Publisher& publisher_;
+  EntryPoller entries_;
   // With --register.
   std::optional<controllers::Manager> manager_;
   std::optional<controllers::StatusController> status_;
+  std::optional<controllers::NativeController> native_;
   std::optional<controllers::Registration> registration_;
 };
 

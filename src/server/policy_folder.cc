@@ -165,7 +165,11 @@ std::shared_ptr<const controllers::LoadedState> StateOf(const LoadedPolicies& lo
     errors[broken.error.span.file] = broken.error.message + "; " + std::string(InsteadText(broken));
   }
   for (const auto& object : objects) {
-    if (object->packed.empty()) out->policies[object->path] = {object, errors[object->place]};
+    if (!object->packed.empty()) continue;
+    auto& policy = out->policies[object->path] = {object, errors[object->place]};
+    const auto native = loaded.routing->native().find(object->place);
+    if (policy.error.empty() && native != loaded.routing->native().end())
+      policy.native = native->second;
   }
   return out;
 }

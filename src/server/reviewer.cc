@@ -203,10 +203,13 @@ Reviewer::Step Reviewer::Evaluate(const Attempt::Inputs& inputs,
       FreeMemory(inputs, meter, reply);
       continue;
     }
-    // The policy may name a CRD that was created just before it.
+    // The policy may need a CRD or a ClusterRole that was created just before it.
     if (!reply.answer.allowed && IsPolicyWrite(inputs.endpoint) && state_.cluster &&
         review.resume_at == Time()) {
-      review.resume_at = steady_clock::now() + std::chrono::milliseconds(200);
+      review.resume_at =
+          steady_clock::now() + std::chrono::milliseconds(review.memo.fetches.empty() ? 200 : 700);
+      review.memo.fetches.clear();
+      review.memo.counts.clear();
       return Step::kWaits;
     }
     // A message may quote a Secret. The API server gets it as it is, the log does not.

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "controllers/native/translate.h"
 #include "doc/path.h"
 #include "json/json.h"
 #include "webhooks/protected_requests.h"
@@ -31,7 +32,7 @@ Routing::Routing(world::Builder& builder, const engine::Snapshot& snapshot,
   };
   const std::vector<doc::Value> attached = builder.policies().Attached();
   input::Diagnostics ignored;
-  const std::vector<webhooks::PolicyNeed> needs =
+  std::vector<webhooks::PolicyNeed> needs =
       webhooks::NeedsOf(snapshot, document_of, attached, target ? notes : ignored);
   for (const webhooks::PolicyNeed& need : needs) {
     PolicyTraits& traits = traits_[need.policy];
@@ -41,6 +42,7 @@ Routing::Routing(world::Builder& builder, const engine::Snapshot& snapshot,
     traits.named = webhooks::ProtectedUseOf(need.rules).named;
   }
   if (!target) return;
+  if (target->generates_native) Translate(needs, attached, *snapshot.types);
   std::vector<webhooks::HookPlan> plans =
       webhooks::PlanHooks(needs, {target->timeout_seconds, target->kyverno_names}, *snapshot.types);
   webhooks::PinHooks(plans, attached);
@@ -48,12 +50,34 @@ Routing::Routing(world::Builder& builder, const engine::Snapshot& snapshot,
     for (const webhooks::PolicyNeed* need : plan.policies) {
       PolicyTraits& traits = traits_[need->policy];
       (plan.mutating ? traits.mutating_hook : traits.validating_hook) = &hooks_[plan.revision];
+      if (need->alone) native_[need->policy->span.file].revision = plan.revision;
     }
   }
   base::Arena arena;
   for (const doc::Value& configuration :
        webhooks::GenerateConfigurations(plans, *target, *snapshot.types, arena))
     configurations_.push_back(json::ToString(configuration));
+}
+
+void Routing::Translate(std::vector<webhooks::PolicyNeed>& needs,
+                        const std::vector<doc::Value>& attached, const schema::TypeTable& types) {
+  // Their webhooks must fit into one object if all hand-overs fail.
+  constexpr std::size_t kMaxTranslated = 200;
+  std::size_t translated = 0;
+  for (webhooks::PolicyNeed& need : needs) {
+    const std::string place = need.policy->kind + " " + need.policy->name;
+    // A policy in a file cannot own an object.
+    if (need.policy->span.file != place || !controllers::AsksForNativePolicy(need.document))
+      continue;
+    controllers::NativeForm& form = native_[place];
+    if (translated == kMaxTranslated) {
+      form.problem = "at most " + std::to_string(kMaxTranslated) + " native policies are generated";
+      continue;
+    }
+    form = controllers::TranslateToNative(need.document, attached, types);
+    need.alone = form.problem.empty();
+    if (need.alone) ++translated;
+  }
 }
 
 bool Routing::IsAboutGuard(const match::AdmissionRequest& request) const {

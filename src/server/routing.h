@@ -23,6 +23,7 @@
 #include <unordered_map>
 #include <vector>
 
+#include "controllers/loaded_state.h"
 #include "webhooks/generate.h"
 #include "world/builder.h"
 
@@ -54,6 +55,8 @@ class Routing {
   const std::vector<std::string>& configurations() const { return configurations_; }
   // By revision.
   const std::map<std::string, RoutedHook, std::less<>>& hooks() const { return hooks_; }
+  // By ClusterObject::place.
+  const std::map<std::string, controllers::NativeForm>& native() const { return native_; }
   // Null: the policy does nothing at admission.
   const PolicyTraits* Find(const policy::PolicyInfo& policy) const {
     const auto found = traits_.find(&policy);
@@ -63,6 +66,10 @@ class Routing {
   bool IsAboutGuard(const match::AdmissionRequest& request) const;
 
  private:
+  void Translate(std::vector<webhooks::PolicyNeed>& needs, const std::vector<doc::Value>& attached,
+                 const schema::TypeTable& types);
+
+  std::map<std::string, controllers::NativeForm> native_;
   std::vector<std::string> configurations_;
   std::map<std::string, RoutedHook, std::less<>> hooks_;
   std::unordered_map<const policy::PolicyInfo*, PolicyTraits> traits_;

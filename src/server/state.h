@@ -16,6 +16,7 @@
 #include "lookup/session.h"
 #include "server/budgets.h"
 #include "server/generation.h"
+#include "server/permission_check.h"
 #include "transport/identity_holder.h"
 
 namespace portcullis::server {
@@ -39,7 +40,8 @@ struct ServerState {
   // Set before the first loop starts.
   Workers* workers = nullptr;
   std::optional<lookup::ClusterAccess> cluster;
-  std::function<std::uint64_t()> catch_up;  // ClusterWatch::CatchUp, if there is a cluster
+  std::optional<PermissionSettings> permissions;  // with --register
+  std::function<std::uint64_t()> catch_up;        // ClusterWatch::CatchUp, if there is a cluster
   bool ignores_failures = false;
 
   // Both are updated after the generation that they describe is published.

@@ -144,6 +144,7 @@ class Generator {
       }
     }
     if (!mutating && target_.checks_policies) hooks.push_back(PolicyCheck());
+    if (!mutating && target_.checks_ttl) hooks.push_back(TtlCheck());
     if (hooks.empty()) return {};
     return LeaveNodesAlone(Document(mutating, hooks));
   }
@@ -217,23 +218,38 @@ class Generator {
     return Completed(out);
   }
 
-  // It fails open, so that policies can be written while the server is down.
   Value PolicyCheck() {
     std::set<std::string> resources = {"cleanuppolicies", "clustercleanuppolicies",
                                        "globalcontextentries", "policyexceptions"};
     for (const policy::PolicyKind& kind : policy::PolicyKinds()) {
       if (kind.family != policy::Family::kNative) resources.insert(engine::GuessPlural(kind.name));
     }
+    return WriteCheck("validate-policy.", "/policyvalidate/detailed",
+                      {"kyverno.io", "policies.kyverno.io"}, resources);
+  }
+
+  Value TtlCheck() {
+    doc::MapBuilder out(WriteCheck("validate-ttl.", "/verifyttl", {"*"}, {"*"}));
+    out.Set("namespaceSelector", NamespaceSelector({}));
+    out.Set("objectSelector",
+            *json::Parse(
+                R"({"matchExpressions":[{"key":"cleanup.kyverno.io/ttl","operator":"Exists"}]})",
+                arena_));
+    return out.Build(arena_);
+  }
+
+  // It fails open, so that these objects can be written while the server is down.
+  Value WriteCheck(const std::string& name, const std::string& path,
+                   const std::set<std::string>& groups, const std::set<std::string>& resources) {
     doc::MapBuilder rule;
-    rule.Set("apiGroups", TextList({"kyverno.io", "policies.kyverno.io"}));
+    rule.Set("apiGroups", TextList(groups));
     rule.Set("apiVersions", TextList({"*"}));
     rule.Set("resources", TextList(resources));
     rule.Set("operations", TextList({"CREATE", "UPDATE"}));
     const Value rules[] = {rule.Build(arena_)};
     doc::MapBuilder out;
-    out.Set("name",
-            Text("validate-policy." + (target_.kyverno_names ? "kyverno" : target_.name) + ".svc"));
-    out.Set("clientConfig", Client("/policyvalidate/detailed"));
+    out.Set("name", Text(name + (target_.kyverno_names ? "kyverno" : target_.name) + ".svc"));
+    out.Set("clientConfig", Client(path));
     out.Set("rules", doc::MakeList(arena_, rules));
     out.Set("failurePolicy", Value::String("Ignore"));
     out.Set("timeoutSeconds", Value::Int(target_.timeout_seconds));

@@ -31,10 +31,12 @@ struct WebhookTarget {
   std::string ca_bundle;  // base64
   std::vector<std::string> excluded_namespaces;
   int timeout_seconds = 10;
-  bool checks_policies = false;  // adds a webhook that rejects invalid policies
-  bool kyverno_names = false;    // of the webhooks, which denial messages show
-  HookFilter filter;             // applies to all webhooks; valid
-  doc::Value labels;             // of the configurations: maps of strings, or null
+  bool checks_policies = false;   // adds a webhook that rejects invalid policies
+  bool checks_ttl = false;        // adds one that warns about invalid TTL labels
+  bool generates_native = false;  // native policies may replace webhooks
+  bool kyverno_names = false;     // of the webhooks, which denial messages show
+  HookFilter filter;              // applies to all webhooks; valid
+  doc::Value labels;              // of the configurations: maps of strings, or null
   doc::Value annotations;
 };
 

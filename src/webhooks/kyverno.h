@@ -48,6 +48,8 @@ class KyvernoEndpoint {
 
   // Policies give the answer. Otherwise it is about the write of one.
   bool asks_policies() const { return work_ == Work::kNamed || work_ == Work::kClassic; }
+  // It is the endpoint that the server registers for writes of policies.
+  bool is_detailed() const { return work_ == Work::kDetailedWrites; }
   // The path should name policies and does not.
   bool names_nothing() const;
 

@@ -29,6 +29,7 @@ struct PolicyNeed {
   bool validates = false;
   bool can_deny = true;            // false: its validations only audit or warn
   bool reinvoke = false;           // it wants to see what later webhooks change
+  bool alone = false;              // it gets a webhook of its own
   std::vector<match::Rule> rules;  // the requests that it is about, names excepted
   HookFilter filter;               // not validated yet
   int timeout_seconds = 0;         // 0: it does not say

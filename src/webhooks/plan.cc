@@ -105,6 +105,7 @@ class Planner {
     hook.key += FilterText(hook.filter);
     if (hook.timeout_seconds != options_.timeout_seconds)
       hook.key += " " + std::to_string(hook.timeout_seconds) + "s";
+    if (need.alone) hook.key += " only " + need.policy->kind + " " + need.policy->name;
     if (!hook.fails_open && ReachesNodes(need)) hook.key += " nodes";
     return hook;
   }

@@ -7,6 +7,7 @@
 #include "go/text.h"
 #include "json/json.h"
 #include "patch/json_patch.h"
+#include "webhooks/write_checks.h"
 
 namespace portcullis::webhooks {
 namespace {
@@ -180,7 +181,13 @@ base::Result<engine::Answer> Ask(const engine::Snapshot& snapshot, const Endpoin
   const bool asks_policies = kyverno == nullptr || kyverno->asks_policies();
   if (asks_policies && posted.setup != nullptr && !posted.setup->Prepare(*request, options))
     return engine::Answer();
-  if (kyverno != nullptr) return kyverno->Answer(snapshot, *request, options, arena);
+  if (kyverno != nullptr) {
+    base::Result<engine::Answer> answer = kyverno->Answer(snapshot, *request, options, arena);
+    if (kyverno->is_detailed() && posted.setup != nullptr && answer.ok() && answer->allowed &&
+        !NeedsNoWriteCheck(*request))
+      posted.setup->CheckPolicy(request->object, *answer);
+    return answer;
+  }
   options.part = endpoint.part();
   options.hear_all = true;
   options.defaulting = posted.defaulting;

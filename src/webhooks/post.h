@@ -30,6 +30,8 @@ class RequestSetup {
   virtual ~RequestSetup() = default;
   // False: the request is exempt, and allowed without evaluation.
   virtual bool Prepare(const match::AdmissionRequest& request, engine::Options& options) = 0;
+  // A valid policy is being written. May deny that, or add warnings.
+  virtual void CheckPolicy(const doc::Value& /*policy*/, engine::Answer& /*answer*/) {}
 };
 
 struct PostOptions {
@@ -37,7 +39,7 @@ struct PostOptions {
   // Complete what policies changed with the defaults of its kind before the next policy sees it, as
   // an API server does between its own policies. The patch then has them, too. Only our own paths.
   bool defaulting = false;
-  RequestSetup* setup = nullptr;  // borrowed; not asked about writes of policies
+  RequestSetup* setup = nullptr;  // borrowed
   // The object was given as a file and is among those that look-ups find, though a cluster would
   // not have a new one yet.
   bool object_is_input = false;

@@ -25,28 +25,6 @@ bool HasClassicGroup(const Value& object) {
   return object.StringAt("apiVersion").starts_with("kyverno.io/");
 }
 
-// Deletions, status updates, and updates of labels or finalizers introduce no new mistake.
-bool NeedsNoWriteCheck(const match::AdmissionRequest& request) {
-  if (request.operation == match::Operation::kDelete || !request.sub_resource.empty()) return true;
-  if (request.operation != match::Operation::kUpdate || !request.old_object.is_map()) return false;
-  const auto unchanged = [&request](std::initializer_list<std::string_view> path) {
-    const Value* before = doc::LookupKeys(request.old_object, path);
-    const Value* after = doc::LookupKeys(request.object, path);
-    if (before == nullptr || after == nullptr) return before == after;
-    return doc::DataEqual(*before, *after);
-  };
-  // Not only `spec`: a field that is indented too little ends up beside it.
-  for (const Value& version : {request.object, request.old_object}) {
-    if (!version.is_map()) return false;
-    for (const doc::MapEntry& field : version.as_map()) {
-      const std::string_view name = field.key.as_string();
-      if (name != "metadata" && name != "status" && !unchanged({name})) return false;
-    }
-  }
-  return unchanged({"metadata", "annotations"}) ||
-         doc::LookupKeys(request.old_object, {"metadata", "deletionTimestamp"}) != nullptr;
-}
-
 // The server reads classic policies as v1, which has more fields and defaults than v2beta1.
 Value InWatchedVersion(const Value& object, base::Arena& arena) {
   const policy::PolicyKind* kind = policy::FindPolicyKind(object.StringAt("kind"));
@@ -140,6 +118,27 @@ std::vector<std::string> DetailedWarnings(const policy::LoadReport& compatible,
 }
 
 }  // namespace
+
+bool NeedsNoWriteCheck(const match::AdmissionRequest& request) {
+  if (request.operation == match::Operation::kDelete || !request.sub_resource.empty()) return true;
+  if (request.operation != match::Operation::kUpdate || !request.old_object.is_map()) return false;
+  const auto unchanged = [&request](std::initializer_list<std::string_view> path) {
+    const Value* before = doc::LookupKeys(request.old_object, path);
+    const Value* after = doc::LookupKeys(request.object, path);
+    if (before == nullptr || after == nullptr) return before == after;
+    return doc::DataEqual(*before, *after);
+  };
+  // Not only `spec`: a field that is indented too little ends up beside it.
+  for (const Value& version : {request.object, request.old_object}) {
+    if (!version.is_map()) return false;
+    for (const doc::MapEntry& field : version.as_map()) {
+      const std::string_view name = field.key.as_string();
+      if (name != "metadata" && name != "status" && !unchanged({name})) return false;
+    }
+  }
+  return unchanged({"metadata", "annotations"}) ||
+         doc::LookupKeys(request.old_object, {"metadata", "deletionTimestamp"}) != nullptr;
+}
 
 base::Result<engine::Answer> AnswerWrite(const schema::TypeTable& types,
                                          const match::AdmissionRequest& request,

@@ -28,6 +28,9 @@ enum class WriteEndpoint : std::uint8_t {
   kDetailed,
 };
 
+// Deletions, status updates, and updates of labels or finalizers introduce no new mistake.
+bool NeedsNoWriteCheck(const match::AdmissionRequest& request);
+
 // Error: the object is of another kind.
 base::Result<engine::Answer> AnswerWrite(const schema::TypeTable& types,
                                          const match::AdmissionRequest& request,

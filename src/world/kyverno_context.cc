@@ -237,14 +237,22 @@ Lookup DocumentKyvernoContext::Http(const provider::HttpCall& call, base::Arena&
   return Lookup::Found(answer.Build(arena));
 }
 
+std::map<std::string, std::vector<std::string>> DocumentKyvernoContext::EntryCalls() const {
+  std::map<std::string, std::vector<std::string>> out;
+  for (const auto& [name, entry] : data_->entries_) {
+    if (!entry.call.empty()) out[entry.call].push_back(name);
+  }
+  return out;
+}
+
 Lookup DocumentKyvernoContext::GlobalReference(std::string_view name, std::string_view projection,
                                                base::Arena& arena) const {
   const auto it = data_->entries_.find(name);
   if (it == data_->entries_.end()) return Lookup::NotFound();
   const GlobalEntry& entry = it->second;
   Value data = entry.data;
-  if (!entry.path.empty() && IsCluster()) {
-    const Lookup answer = ApiPath(entry.path, arena);
+  if (Lookup answer = entry.call.empty() ? Lookup::Unknown() : EntryResponse(entry.call, arena);
+      answer.state != Lookup::State::kUnknown) {
     if (!answer.found()) return answer;
     data = answer.object;
   } else if (!entry.problem.empty()) {

@@ -88,10 +88,15 @@ class DocumentKyvernoContext : public provider::KyvernoContext {
   // Whether objects of the resource are known, so that one that is not found does not exist.
   virtual bool HasAll(const provider::ResourceName& resource) const;
 
+  // The names of GlobalContextEntries, by their `apiCall` as JSON.
+  std::map<std::string, std::vector<std::string>> EntryCalls() const;
+
  protected:
-  // Whether what is here stands for the API of a cluster, so that global context entries may come
-  // from calls of it.
-  virtual bool IsCluster() const { return false; }
+  // The response to such a call. Unknown without a cluster.
+  virtual provider::Lookup EntryResponse(const std::string& /*call*/,
+                                         base::Arena& /*arena*/) const {
+    return provider::Lookup::Unknown();
+  }
 
  private:
   using ObjectName = std::pair<std::string, std::string>;  // namespace, name
@@ -109,7 +114,7 @@ class DocumentKyvernoContext : public provider::KyvernoContext {
     bool lists_objects = false;
     std::string group, version, resource, ns;
     std::vector<std::pair<std::string, jmespath::Expression>> projections;  // by name
-    std::string path;     // of the API; the answer is that of a cluster
+    std::string call;     // its `apiCall` as JSON, which needs a cluster
     std::string problem;  // why it cannot be answered elsewhere; empty: it can
   };
 

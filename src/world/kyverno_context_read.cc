@@ -2,6 +2,7 @@
 // and of the lists of test files (docs/spec/cli-and-server.md 2.7, 2.8).
 
 #include "doc/edit.h"
+#include "json/json.h"
 #include "policy/kyverno/cel/fields.h"
 #include "world/kyverno_context.h"
 
@@ -206,10 +207,7 @@ ErrorList DocumentKyvernoContext::AddGlobalContextEntry(const Value& document) {
     entry.resource = resource->StringAt("resource");
     entry.ns = resource->StringAt("namespace");
   } else {
-    const Value* call = doc::Member(*spec, "apiCall");
-    if (call != nullptr && call->StringAt("method", "GET") == "GET") {
-      entry.path = call->StringAt("urlPath");
-    }
+    if (const Value* call = doc::Member(*spec, "apiCall")) entry.call = json::ToString(*call);
     entry.problem = "global context entry \"" + std::string(name->as_string()) +
                     "\" comes from an API call, which is not available offline";
   }

@@ -34,6 +34,9 @@ void AddControllerOptions(CLI::App* app, ServeArgs& serve) {
   app->add_option("--omit-events,--omitEvents", tuning.omitted_events, "event reasons to leave out")
       ->delimiter(',')
       ->check(CLI::IsMember({"PolicyViolation", "PolicyApplied", "PolicyError", "PolicySkipped"}));
+  app->add_option(
+      "--controllers-account,--backgroundServiceAccountName", tuning.controllers_account,
+      "the user that runs the controllers, for permission checks (default: this process)");
   app->add_option("--cleanup-account", tuning.cleanup_account,
                   "cleanup and ttl delete only what RBAC allows this user to delete");
 }

@@ -94,6 +94,7 @@ int RunServe(const Args& args) {
     std::fputs("error: --context requires --kubeconfig\n", stderr);
     return kExitInput;
   }
+  if (!ReadControllers(given, options)) return kExitInput;
   if (!given.service.empty()) {
     if (!webhooks::ReadService(given.service, options.service.emplace())) {
       std::fputs("error: --register: NAMESPACE/NAME or NAMESPACE/NAME:PORT is expected\n", stderr);
@@ -102,9 +103,10 @@ int RunServe(const Args& args) {
     options.service->name = options.service->service_name;
     options.service->excluded_namespaces = args.excluded_namespaces;
     options.service->checks_policies = true;
+    options.service->checks_ttl = options.controllers.ttl;
+    options.service->generates_native = options.controllers.native_policies;
     options.service->kyverno_names = given.kyverno_compat;
   }
-  if (!ReadControllers(given, options)) return kExitInput;
   std::chrono::milliseconds life;
   if (!ReadDuration("--certificate-life", given.certificate_life, &life)) return kExitInput;
   options.certificate_life = std::chrono::duration_cast<std::chrono::seconds>(life);

@@ -7,9 +7,11 @@
 #include <string_view>
 #include <utility>
 
+#include "controllers/permissions.h"
 #include "doc/edit.h"
 #include "doc/path.h"
 #include "go/text.h"
+#include "go/time.h"
 #include "json/json.h"
 
 namespace portcullis::controllers {
@@ -26,14 +28,16 @@ constexpr std::size_t kConcurrentWrites = 4;
 }  // namespace
 
 StatusController::StatusController(Manager& manager, telemetry::Log& log, Find find,
-                                   bool checks_permissions)
+                                   bool checks_permissions, std::string account)
     : manager_(manager),
       log_(log),
       find_(std::move(find)),
       checks_permissions_(checks_permissions),
+      account_(std::move(account)),
       queue_(manager.AddQueue(
           kConcurrentWrites,
           [this](const std::string& path, const WorkQueue::Done& done) { Reconcile(path, done); })),
+      entry_queue_(manager.AddQueue(1, std::bind_front(&StatusController::WriteRefreshTime, this))),
       propagation_(manager.client().loop(), [this] { OnPropagated(); }),
       resync_(manager.client().loop(), [this] { Resync(); }),
       enforced_(std::make_shared<LoadedState>()) {}
@@ -59,6 +63,26 @@ void StatusController::OnPolicyChanged(const std::string& path) {
   if (enforced_->policies.contains(path)) queue_.Add(path);
 }
 
+void StatusController::OnEntryRefreshed(const std::string& path) {
+  refreshed_[path] = std::time(nullptr);
+  entry_queue_.Add(path);
+}
+
+void StatusController::WriteRefreshTime(const std::string& path, const WorkQueue::Done& done) {
+  const auto refreshed = refreshed_.extract(path);
+  if (refreshed.empty()) return done({});
+  manager_.client().Send(
+      {.target = path + "/status",
+       .method = "PATCH",
+       .content_type = "application/merge-patch+json",
+       .body = R"({"status":{"lastRefreshTime":")" + go::FormatRfc3339({refreshed.mapped(), 0}) +
+               "\"}}"},
+      [this, path, done, time = refreshed.mapped()](const kube::ApiAnswer& answer) {
+        if (!answer.ok() && !answer.is_refused()) refreshed_.try_emplace(path, time);
+        OnWritten("GlobalContextEntry", answer, done);
+      });
+}
+
 void StatusController::Resync() {
   permissions_.clear();
   for (const auto& [path, policy] : enforced_->policies) queue_.Add(path);
@@ -75,6 +99,8 @@ void StatusController::Reconcile(const std::string& path, const WorkQueue::Done&
   const Value policy =
       doc::WithEntry(arena, *json::Parse(stored.object->text, arena), "status", status);
   policy::kyverno::StatusFacts facts{loaded->second.error, {}, std::time(nullptr)};
+  facts.generated = loaded->second.native.is_enforced;
+  facts.not_generated = loaded->second.native.problem;
   if (checks_permissions_ && !AddMissingPermissions(policy, facts, path, done)) return;
   const std::string wanted = policy::kyverno::WantedStatus(policy, facts);
   if (wanted.empty() || doc::DataEqual(*json::Parse(wanted, arena), status)) return done({});
@@ -99,25 +125,20 @@ bool StatusController::AddMissingPermissions(const Value& policy,
   for (const auto& resource : resources) {
     resync_.StartWithin(kResync);
     for (const std::string_view verb : policy::kyverno::kReportingVerbs) {
-      const std::string review = R"({"spec":{"resourceAttributes":{"verb":)" +
-                                 go::GoJsonString(verb) + R"(,"group":)" +
-                                 go::GoJsonString(resource.group) + R"(,"resource":)" +
-                                 go::GoJsonString(resource.resource) + "}}}";
-      if (const auto known = permissions_.find(review); known != permissions_.end()) {
+      const PermissionReview review({resource, {}}, verb, account_);
+      if (const auto known = permissions_.find(review.body); known != permissions_.end()) {
         if (!known->second.allowed)
           facts.missing.push_back({std::string(verb), resource, known->second.reason});
         continue;
       }
       manager_.client().Send(
-          {.target = "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews",
-           .method = "POST",
-           .body = review},
+          {.target = review.target, .method = "POST", .body = review.body},
           [this, review, path, done](const kube::ApiAnswer& answer) {
             const Value* allowed = doc::LookupKeys(answer.object, {"status", "allowed"});
             if (!answer.ok() || allowed == nullptr || !allowed->is_bool())
               return done({true, answer.retry_after});
-            permissions_[review] = {allowed->as_bool(),
-                                    std::string(answer.object.Find("status")->StringAt("reason"))};
+            permissions_[review.body] = {
+                allowed->as_bool(), std::string(answer.object.Find("status")->StringAt("reason"))};
             Reconcile(path, done);
           });
       return false;

@@ -5,6 +5,7 @@
 // written only for the version of a policy that the registered webhooks name. Thread of the loop
 // only.
 
+#include <cstdint>
 #include <functional>
 #include <map>
 #include <memory>
@@ -29,15 +30,18 @@ class StatusController {
   using Find = std::function<StoredPolicy(const std::string& path)>;
 
   // `manager` and `log` are borrowed. `checks_permissions`: a policy is ready only if its resources
-  // can be read for reports.
-  StatusController(Manager& manager, telemetry::Log& log, Find find, bool checks_permissions);
+  // can be read for reports by `account`, or by this process if that is empty.
+  StatusController(Manager& manager, telemetry::Log& log, Find find, bool checks_permissions,
+                   std::string account);
 
   // The webhook configurations for `state` have been written.
   void OnRegistered(std::shared_ptr<const LoadedState> state);
   void OnPolicyChanged(const std::string& path);
+  // The GlobalContextEntry has been polled.
+  void OnEntryRefreshed(const std::string& path);
 
  private:
-  struct Permission {
+  struct Decision {
     bool allowed = false;
     std::string reason;
   };
@@ -48,6 +52,7 @@ class StatusController {
   // False: a review was sent, after which Reconcile runs again.
   bool AddMissingPermissions(const doc::Value& policy, policy::kyverno::StatusFacts& facts,
                              const std::string& path, const WorkQueue::Done& done);
+  void WriteRefreshTime(const std::string& path, const WorkQueue::Done& done);
   void OnWritten(const std::string& kind, const kube::ApiAnswer& answer,
                  const WorkQueue::Done& done);
 
@@ -55,14 +60,17 @@ class StatusController {
   telemetry::Log& log_;
   const Find find_;
   const bool checks_permissions_;
+  const std::string account_;
   WorkQueue& queue_;
+  WorkQueue& entry_queue_;
+  std::map<std::string, std::int64_t> refreshed_;  // seconds since 1970, by path
   net::Timer propagation_;
   net::Timer resync_;
   std::shared_ptr<const LoadedState> registered_;
   std::shared_ptr<const LoadedState> propagating_;
   std::shared_ptr<const LoadedState> enforced_;
-  std::map<std::string, Permission> permissions_;  // by the text of the review
-  std::set<std::string> warned_;                   // kinds
+  std::map<std::string, Decision> permissions_;  // by the text of the review
+  std::set<std::string> warned_;                 // kinds
 };
 
 }  // namespace portcullis::controllers

@@ -93,7 +93,7 @@ class PolicyStatusBuilder : DocumentLiterals {
                               {"verifyimages", CountRules("verifyImages")}})},
         {"autogen", enforced_ ? Autogen("rules", GeneratedRules()) : Value::EmptyMap()},
         {"validatingadmissionpolicy",
-         Object({{"generated", Value::Bool(false)}, {"message", Text("")}})},
+         Object({{"generated", Value::Bool(facts_.generated)}, {"message", NativeMessage()}})},
     });
   }
 
@@ -105,7 +105,7 @@ class PolicyStatusBuilder : DocumentLiterals {
       status.Set("autogen", generates ? Autogen("configs", GeneratedConfigs()) : Value::EmptyMap());
     }
     if (verb == Verb::kValidate || verb == Verb::kMutate) {
-      status.Set("generated", Value::Bool(false));
+      status.Set("generated", Value::Bool(facts_.generated));
     }
     return status.Build(arena());
   }
@@ -113,6 +113,13 @@ class PolicyStatusBuilder : DocumentLiterals {
  private:
   Value Message(std::string_view text) {
     return Text(text.substr(0, base::CodePointOffset(text, kMaxConditionCharacters)));
+  }
+
+  Value NativeMessage() {
+    if (facts_.not_generated.empty()) return Text("");
+    const bool mutates = policy_.StringAt("kind") == "MutatingPolicy";
+    return Message(arena().Join({"skip generating ", mutates ? "Mutating" : "Validating",
+                                 "AdmissionPolicy: ", facts_.not_generated}));
   }
 
   // `stored` holds the current `conditions`.
@@ -153,7 +160,7 @@ class PolicyStatusBuilder : DocumentLiterals {
     if (!granted) message = DescribeMissing(facts_.missing);
     conditions.Add(Condition(stored, "RBACPermissionsGranted", granted, message));
     return Object({{"conditions", conditions.Build(arena())},
-                   {"message", Message(facts_.error)},
+                   {"message", enforced_ ? NativeMessage() : Message(facts_.error)},
                    {"ready", Value::Bool(enforced_ && granted)}});
   }
 
@@ -215,12 +222,14 @@ std::vector<ReportedResource> ReportedResources(const doc::Value& policy) {
       !IsEnabled(EvaluationOf(policy), "background") || !EvaluatesKubernetesObjects(policy)) {
     return {};
   }
-  std::set<ReportedResource> found;
-  const Value constraints = ObjectAt(SpecOf(policy), "matchConstraints");
-  for (const Value& rule : doc::Items(constraints, "resourceRules")) {
-    AddReportedResources(rule, found);
-  }
-  return {found.begin(), found.end()};
+  return ResourcesOfRules(ObjectAt(SpecOf(policy), "matchConstraints"));
+}
+
+std::vector<ReportedResource> ResourcesOfRules(const Value& constraints) {
+  std::set<ReportedResource> out;
+  for (const Value& rule : doc::Items(constraints, "resourceRules"))
+    AddReportedResources(rule, out);
+  return {out.begin(), out.end()};
 }
 
 std::string WantedStatus(const doc::Value& policy, const StatusFacts& facts) {

@@ -40,7 +40,12 @@ struct StatusFacts {
   std::string error = {};                       // why the policy is not enforced; empty if it is
   std::vector<MissingPermission> missing = {};  // in any order
   std::int64_t now_seconds = 0;                 // since 1970
+  bool generated = false;                       // a native policy enforces it
+  std::string not_generated = {};               // why it lacks the native policy that it asks for
 };
+
+// What the `resourceRules` of match constraints name, sorted and distinct.
+std::vector<ReportedResource> ResourcesOfRules(const doc::Value& constraints);
 
 // The resources on which RBACPermissionsGranted needs kReportingVerbs, sorted and distinct. Empty
 // for policies that lack this condition or are not scanned in the background.

@@ -1,0 +1,135 @@
+#include "controllers/native/native_objects.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "doc/edit.h"
+#include "json/json.h"
+#include "net/backoff.h"
+#include "policy/kyverno/cel/load.h"
+
+namespace portcullis::controllers {
+namespace {
+
+using doc::Value;
+using policy::kyverno::ObjectAt;
+
+constexpr std::string_view kNativeGroup = "admissionregistration.k8s.io";
+constexpr std::string_view kNativeResources[] = {
+    "validatingadmissionpolicies", "validatingadmissionpolicybindings", "mutatingadmissionpolicies",
+    "mutatingadmissionpolicybindings"};
+
+bool IsDefaultField(std::string_view name, const Value& value) {
+  if (value.is_map() || value.is_list()) return value.size() == 0;
+  if (!value.is_string()) return value.is_null();
+  const std::string_view text = value.as_string();
+  return text.empty() || (name == "scope" && text == "*") ||
+         (name == "matchPolicy" && text == "Equivalent");
+}
+
+Value WithoutDefaults(const Value& value, base::Arena& arena) {
+  if (value.is_list()) {
+    doc::ListBuilder items;
+    for (const Value& item : value.as_list()) items.Add(WithoutDefaults(item, arena));
+    return items.Build(arena);
+  }
+  if (!value.is_map()) return value;
+  doc::MapBuilder fields;
+  for (const auto& [name, field] : value.as_map()) {
+    const Value kept = name.as_string() == "matchLabels" ? field : WithoutDefaults(field, arena);
+    if (!IsDefaultField(name.as_string(), kept)) fields.Set(name, kept);
+  }
+  return fields.Build(arena);
+}
+
+Value PolicyOwner(const Value& object) {
+  for (const Value& owner : doc::Items(ObjectAt(object, "metadata"), "ownerReferences")) {
+    const std::string_view version = owner.StringAt("apiVersion");
+    if (version.starts_with("kyverno.io/") || version.starts_with("policies.kyverno.io/"))
+      return owner;
+  }
+  return Value::EmptyMap();
+}
+
+// The collection in the preferred version; empty if the group lacks the resource.
+std::string ServedPath(const Value& group, std::string_view resource) {
+  for (const Value& version : doc::Items(group, "versions")) {
+    for (const Value& one : doc::Items(version, "resources")) {
+      if (one.StringAt("resource") == resource)
+        return kube::CollectionPath(kNativeGroup, version.StringAt("version"), resource);
+    }
+  }
+  return {};
+}
+
+}  // namespace
+
+std::string NativeEssence(const Value& object) {
+  base::Arena arena;
+  return std::string(PolicyOwner(object).StringAt("uid")) +
+         json::ToString(WithoutDefaults(ObjectAt(object, "spec"), arena), {.sort_keys = true});
+}
+
+NativeObjects::NativeObjects(kube::ApiClient& client, telemetry::Log& log,
+                             std::function<void()> changed)
+    : client_(client),
+      changed_(std::move(changed)),
+      complaints_(log, troubles_, "cannot watch generated native policies",
+                  "generated native policies are watched again"),
+      timer_(client.loop(), [this] { Discover(); }) {
+  Discover();
+}
+
+bool NativeObjects::is_decided() const {
+  return has_asked_ && std::ranges::all_of(caches_, [](const auto& cache) {
+           return !cache || cache->is_synced() || !cache->problem().empty();
+         });
+}
+
+bool NativeObjects::empty() const {
+  return std::ranges::all_of(caches_,
+                             [](const auto& cache) { return !cache || cache->entries().empty(); });
+}
+
+void NativeObjects::Discover() {
+  client_.Send({.target = "/apis", .accept = kube::kDiscoveryForm},
+               [this](const kube::ApiAnswer& answer) {
+                 // The versions change only when the cluster is upgraded.
+                 constexpr std::uint64_t kPeriod = 300'000;
+                 constexpr std::uint64_t kAfterFailure = 5'000;
+                 timer_.Start(net::Jitter(answer.ok() ? kPeriod : kAfterFailure));
+                 complaints_.Tell("discovery", answer.problem);
+                 for (const Value& group : doc::Items(answer.object, "items")) {
+                   if (kube::MetadataField(group, "name") == kNativeGroup) Watch(group);
+                 }
+                 has_asked_ = true;
+                 changed_();
+               });
+}
+
+void NativeObjects::Watch(const Value& group) {
+  const auto keep = [this](const Value& object, const NativeObject* previous) {
+    const Value owner = PolicyOwner(object);
+    NativeObject out{std::string(kube::MetadataField(object, "uid")), "", NativeEssence(object),
+                     uv_now(client_.loop())};
+    if (owner.size() != 0)
+      out.owner.append(owner.StringAt("kind")).append(" ").append(owner.StringAt("name"));
+    if (previous != nullptr && previous->uid == out.uid && previous->essence == out.essence)
+      out.since = previous->since;
+    return out;
+  };
+  for (std::size_t i = 0; i < caches_.size(); ++i) {
+    const std::string path = ServedPath(group, kNativeResources[i]);
+    if (path.empty()) continue;
+    if (!caches_[i]) {
+      caches_[i].emplace(
+          client_, complaints_,
+          kube::WatchTarget{.path = path, .label_selector = "app.kubernetes.io/managed-by=kyverno"},
+          keep, changed_);
+    } else if (caches_[i]->target().path != path) {
+      caches_[i]->Move(path);
+    }
+  }
+}
+
+}  // namespace portcullis::controllers

@@ -1,0 +1,52 @@
+#ifndef PORTCULLIS_SERVER_ENTRY_POLLER_H_
+#define PORTCULLIS_SERVER_ENTRY_POLLER_H_
+
+// Makes the `apiCall` of each GlobalContextEntry once per refreshInterval, on every replica, under
+// the same restrictions as a policy's own calls. After `retryLimit` failures in a row, policies get
+// the error instead of old data. Thread of the loop only.
+
+#include <chrono>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "net/event_loop.h"
+#include "server/state.h"
+
+namespace portcullis::server {
+
+class EntryPoller {
+ public:
+  using Refreshed = std::function<void(const std::string& name)>;
+
+  // `loop` and `state` are borrowed; `state.cluster` must exist.
+  EntryPoller(uv_loop_t* loop, ServerState& state, Refreshed refreshed);
+
+  // There may be a new generation.
+  void OnLoaded();
+
+ private:
+  struct Poll {
+    std::vector<std::string> names;  // of the entries with this call
+    std::unique_ptr<net::Timer> timer;
+    std::unique_ptr<lookup::Memo> memo;  // while a call is under way
+    std::chrono::steady_clock::time_point deadline;
+    unsigned failures = 0;
+  };
+
+  void Step(const std::string& call);
+  void Finish(const std::string& call, const doc::Value& settings, const provider::Lookup& answer);
+
+  uv_loop_t* loop_;
+  ServerState& state_;
+  const Refreshed refreshed_;
+  std::shared_ptr<const controllers::LoadedState> seen_;
+  std::map<std::string, Poll> polls_;  // by the key of PolledEntries
+};
+
+}  // namespace portcullis::server
+
+#endif  // PORTCULLIS_SERVER_ENTRY_POLLER_H_
