@@ -42,7 +42,7 @@ bool Audits(const Value& spec, const Value& check) {
 // ---- classic policies, which name kinds ---------------------------------------------------------
 
 // All `kinds` that the rules of the document match.
-std::vector<KindPattern> PatternsOf(const Value& policy) {
+std::vector<KindPattern> PatternsOf(std::span<const Value> rules) {
   std::vector<KindPattern> out;
   const auto add = [&](const Value& filter) {
     const Value* kinds = doc::LookupKeys(filter, {"resources", "kinds"});
@@ -51,9 +51,7 @@ std::vector<KindPattern> PatternsOf(const Value& policy) {
       if (kind.is_string()) out.push_back(KindPattern::Parse(kind.as_string()));
     }
   };
-  const Value* spec = doc::Member(policy, "spec");
-  if (spec == nullptr) return out;
-  for (const Value& rule : doc::Items(*spec, "rules")) {
+  for (const Value& rule : rules) {
     const Value* match = doc::Member(rule, "match");
     if (match == nullptr) continue;
     add(*match);
@@ -166,8 +164,11 @@ class KindRules {
 class Collector {
  public:
   Collector(const engine::Snapshot& snapshot, const DocumentOfPolicy& document_of,
-            input::Diagnostics& notes)
-      : types_(*snapshot.types), document_of_(document_of), notes_(notes) {}
+            input::Diagnostics& notes, bool notes_idle)
+      : types_(*snapshot.types),
+        document_of_(document_of),
+        notes_(notes),
+        notes_idle_(notes_idle) {}
 
   void Add(const policy::FamilySet& set, std::size_t number) {
     const policy::PolicyInfo& info = set.info(number);
@@ -183,29 +184,16 @@ class Collector {
     SetParts(info, spec, need);
 
     if (!need.mutates && !need.validates) {
-      Warn(info, " does nothing at admission: it gets no webhook", {});
+      if (notes_idle_) Warn(info, " does nothing at admission: it gets no webhook", {});
       return;
     }
     const IndexEntry entry = set.index_entry(number);
-    need.rules = entry.rules;
-    if (!entry.kinds.empty()) {
-      std::vector<std::string> unknown;
-      const KindRules kinds(types_, PatternsOf(document));
-      for (const IndexEntry::KindUse& use : entry.kinds) kinds.Add(use, need.rules, unknown);
-      for (const std::string& kind : unknown) {
-        Warn(info, " matches " + kind + ", an unknown kind: its resource name is guessed",
-             "add its CustomResourceDefinition (on the command line with --crd)");
-      }
+    std::vector<std::string> unknown;
+    need.rules = ResourceRulesOf(info, entry, doc::Items(spec, "rules"), types_, unknown);
+    for (const std::string& kind : unknown) {
+      Warn(info, " matches " + kind + ", an unknown kind: its resource name is guessed",
+           "add its CustomResourceDefinition (on the command line with --crd)");
     }
-    if (!info.ns.empty()) {
-      // A namespaceSelector does not keep cluster-scoped objects away.
-      std::erase_if(need.rules, [&](const Rule& rule) {
-        return rule.scope == match::Scope::kCluster || !schema::IsDns1123Label(info.ns);
-      });
-      for (Rule& rule : need.rules) rule.scope = match::Scope::kNamespaced;
-    }
-    constexpr std::size_t kMaxRules = 512;
-    need.rules = BoundedRules(std::move(need.rules), kMaxRules);
     SetFilters(spec, entry, need);
     needs_.push_back(std::move(need));
   }
@@ -286,11 +274,29 @@ class Collector {
   const schema::TypeTable& types_;
   const DocumentOfPolicy& document_of_;
   input::Diagnostics& notes_;
+  const bool notes_idle_;
 
   std::vector<PolicyNeed> needs_;
 };
 
 }  // namespace
+
+std::vector<Rule> ResourceRulesOf(const policy::PolicyInfo& policy, const IndexEntry& entry,
+                                  std::span<const Value> rules, const schema::TypeTable& types,
+                                  std::vector<std::string>& unknown) {
+  std::vector<Rule> out = entry.rules;
+  const KindRules kinds(types, PatternsOf(rules));
+  for (const IndexEntry::KindUse& use : entry.kinds) kinds.Add(use, out, unknown);
+  if (!policy.ns.empty()) {
+    // A namespaceSelector does not keep cluster-scoped objects away.
+    std::erase_if(out, [&](const Rule& rule) {
+      return rule.scope == match::Scope::kCluster || !schema::IsDns1123Label(policy.ns);
+    });
+    for (Rule& rule : out) rule.scope = match::Scope::kNamespaced;
+  }
+  constexpr std::size_t kMaxRules = 512;
+  return BoundedRules(std::move(out), kMaxRules);
+}
 
 bool SkipsAdmission(const Value& spec) {
   return IsFalse(doc::Member(spec, "admission")) ||
@@ -314,8 +320,9 @@ bool NeverDenies(const Value& spec, const Value& rule) {
 
 std::vector<PolicyNeed> NeedsOf(const engine::Snapshot& snapshot,
                                 const DocumentOfPolicy& document_of,
-                                std::span<const Value> attached, input::Diagnostics& notes) {
-  Collector collector(snapshot, document_of, notes);
+                                std::span<const Value> attached, input::Diagnostics& notes,
+                                bool notes_idle) {
+  Collector collector(snapshot, document_of, notes, notes_idle);
   for (const engine::PolicySet::Member& member : snapshot.policies->families()) {
     for (std::size_t i = 0; i < member.set->size(); ++i) collector.Add(*member.set, i);
   }

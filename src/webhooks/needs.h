@@ -27,6 +27,7 @@ struct PolicyNeed {
   doc::Value document;
   bool mutates = false;
   bool validates = false;
+  bool records = false;            // the requests trigger background work, and are not validated
   bool can_deny = true;            // false: its validations only audit or warn
   bool reinvoke = false;           // it wants to see what later webhooks change
   bool alone = false;              // it gets a webhook of its own
@@ -42,6 +43,14 @@ bool NeverDenies(const doc::Value& spec);
 // The same for a classic rule.
 bool NeverDenies(const doc::Value& spec, const doc::Value& rule);
 
+// The requests of an index entry as resource rules. `rules` are the classic rules that it was made
+// of. Unknown kinds are guessed, and added to `unknown`.
+std::vector<match::Rule> ResourceRulesOf(const policy::PolicyInfo& policy,
+                                         const policy::IndexEntry& entry,
+                                         std::span<const doc::Value> rules,
+                                         const schema::TypeTable& types,
+                                         std::vector<std::string>& unknown);
+
 // The document of a policy; null: there is none.
 using DocumentOfPolicy = std::function<const doc::Value*(const policy::PolicyInfo&)>;
 
@@ -50,7 +59,8 @@ using DocumentOfPolicy = std::function<const doc::Value*(const policy::PolicyInf
 // documents of the policies and in the snapshot.
 std::vector<PolicyNeed> NeedsOf(const engine::Snapshot& snapshot,
                                 const DocumentOfPolicy& document_of,
-                                std::span<const doc::Value> attached, input::Diagnostics& notes);
+                                std::span<const doc::Value> attached, input::Diagnostics& notes,
+                                bool notes_idle = true);
 
 }  // namespace portcullis::webhooks
 

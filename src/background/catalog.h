@@ -1,0 +1,148 @@
+#ifndef PORTCULLIS_BACKGROUND_CATALOG_H_
+#define PORTCULLIS_BACKGROUND_CATALOG_H_
+
+// What the controllers need to know about the policies of a snapshot. Immutable.
+
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "controllers/selection.h"
+#include "engine/snapshot.h"
+#include "webhooks/needs.h"
+#include "world/builder.h"
+
+namespace portcullis::background {
+
+enum class RuleType : std::uint8_t {
+  kValidate,
+  kVerifyImages,
+  kMutate,
+  kMutateExisting,
+  kGenerate,
+  kDelete
+};
+
+struct PolicyEntry {
+  const policy::PolicyInfo* info = nullptr;
+  std::string api_version;
+  std::string uid;  // empty: it is from a file
+  std::int64_t generation = 0;
+  std::int64_t digest = 0;
+  std::vector<match::Rule> resources;
+  std::map<std::string, RuleType, std::less<>> rules;  // of a classic policy, as written
+  RuleType type = RuleType::kValidate;                 // of any other
+  bool is_reported = true;
+  bool allows_scans = true;
+  std::string schedule;     // of a cleanup policy
+  std::string propagation;  // the same
+
+  // "shop/no-latest", as reports name it.
+  std::string Name() const { return info->ns.empty() ? info->name : info->ns + "/" + info->name; }
+  std::string Describe() const { return info->kind + " " + Name(); }
+  // Nullopt: it has no such rule.
+  std::optional<RuleType> TypeOf(std::string_view rule) const;
+  bool Has(RuleType wanted) const;
+  // Whether results of this type come from scans, and not from requests.
+  bool Scans(RuleType wanted) const;
+};
+
+// A generate or mutate-existing rule. A CEL policy is one rule without a name.
+struct TriggerRule {
+  const PolicyEntry* policy = nullptr;
+  std::string name;
+  std::string id;  // RuleId
+  std::int64_t digest = 0;
+  std::int64_t match_digest = 0;
+  std::vector<match::Rule> resources;
+  bool generates = false;
+  bool synchronizes = false;
+  bool orphans = false;      // downstreams outlive the rule
+  bool applies = false;      // useServerSideApply
+  bool has_sources = false;  // what it reads may be cloned
+  bool clones_list = false;
+  bool has_one_target = false;
+  bool mutates_trigger = false;  // a MutatingPolicy without targets
+  bool on_existing = false;      // triggers that are older than the rule
+  bool on_requests = true;
+  bool on_create = true;
+  bool on_delete = false;
+  bool skips_own_requests = true;
+  bool reads_requester = false;
+  bool reads_old_object = false;
+  bool is_volatile = false;  // it uses the time or random values
+
+  // Whether a watch tells all that the rule needs to know about creations and updates.
+  bool follows_watch() const {
+    return on_requests && on_create && !reads_requester && !reads_old_object;
+  }
+  // Whether such a request must be recorded for the leader.
+  bool NeedsRecord(match::Operation operation, std::string_view subresource) const;
+  // Whether a result's rule is this one, or made of it for a Pod controller.
+  bool Owns(std::string_view rule) const;
+  bool IsEnabled(const controllers::Selection& enabled) const {
+    return generates ? enabled.generate : enabled.mutate_existing;
+  }
+};
+
+// "ClusterPolicy//defaults/add-quota".
+std::string RuleId(std::string_view kind, std::string_view ns, std::string_view policy,
+                   std::string_view rule);
+// The rules of a policy document, without `policy` and `resources`.
+std::vector<TriggerRule> ReadTriggerRules(const doc::Value& policy);
+
+class Catalog {
+ public:
+  // `snapshot` is what `builder` has built; the builder is not kept.
+  Catalog(world::Builder& builder, std::shared_ptr<const engine::Snapshot> snapshot);
+  Catalog(const Catalog&) = delete;
+  Catalog& operator=(const Catalog&) = delete;
+
+  const engine::Snapshot& snapshot() const { return *snapshot_; }
+  const world::DocumentKyvernoContext& files() const { return files_; }
+  const std::deque<PolicyEntry>& policies() const { return policies_; }
+  const std::vector<TriggerRule>& rules() const { return rules_; }
+  const PolicyEntry* Find(const policy::PolicyInfo& info) const;
+  const PolicyEntry* FindReported(std::string_view source, std::string_view name) const;
+  // apiVersion and kind of the parameters of all policies.
+  const std::set<std::pair<std::string, std::string>>& param_kinds() const { return param_kinds_; }
+  // Changes with exceptions and bindings, and when an exception expires.
+  std::uint64_t AttachedDigest(std::int64_t now) const;
+  // The UID of a PolicyException, by "namespace/name".
+  std::string_view ExceptionUid(std::string_view key) const;
+
+  // The policies that need a controller that is off: "ClusterPolicy add-quota".
+  std::vector<std::string> Idle(const controllers::Selection& enabled) const;
+  // Whether the policy with such a label does nothing at admission.
+  bool IsControllersOnly(std::string_view label) const;
+  // The webhooks through which the enabled rules learn what watches do not tell.
+  std::vector<webhooks::PolicyNeed> RecordingNeeds(const controllers::Selection& enabled,
+                                                   world::Builder& builder) const;
+
+ private:
+  void AddPolicy(const policy::FamilySet& set, std::size_t number, const doc::Value& document);
+
+  const std::shared_ptr<const engine::Snapshot> snapshot_;
+  const world::DocumentKyvernoContext& files_;
+  std::deque<PolicyEntry> policies_;
+  std::vector<TriggerRule> rules_;
+  std::map<const policy::PolicyInfo*, const PolicyEntry*> by_info_;
+  std::map<std::pair<std::string_view, std::string>, const PolicyEntry*> reported_;
+  std::set<std::pair<std::string, std::string>> param_kinds_;
+  std::uint64_t attached_digest_ = 0;
+  std::vector<std::int64_t> expiries_;
+  std::map<std::string, std::string, std::less<>> exception_uids_;
+};
+
+}  // namespace portcullis::background
+
+#endif  // PORTCULLIS_BACKGROUND_CATALOG_H_

@@ -1,0 +1,83 @@
+#ifndef PORTCULLIS_BACKGROUND_CLUSTER_API_RESOURCES_H_
+#define PORTCULLIS_BACKGROUND_CLUSTER_API_RESOURCES_H_
+
+// The resources that an API server serves. Immutable once shared.
+
+#include <memory>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/arena.h"
+#include "doc/value.h"
+#include "match/request.h"
+
+namespace portcullis::background {
+
+// One version of a resource.
+struct ApiResource {
+  std::string group;
+  std::string version;
+  std::string plural;
+  std::string kind;
+  bool namespaced = false;
+  bool is_stored = false;  // it can be listed and watched
+  bool is_deletable = false;
+  bool is_preferred = false;  // among its versions
+
+  std::string api_version() const { return match::ApiVersionString(group, version); }
+  // "deployments.apps", for every version.
+  std::string name() const { return match::GroupResourceString(group, plural); }
+  std::string Path(std::string_view ns = {}) const;
+  // The object with its apiVersion and kind, which the items of a list lack.
+  doc::Value Typed(const doc::Value& object, base::Arena& arena) const;
+
+  bool operator==(const ApiResource&) const = default;
+};
+using ResourcePtr = std::shared_ptr<const ApiResource>;
+
+struct ObjectRef {
+  ResourcePtr resource;
+  std::string ns;
+  std::string name;
+
+  static ObjectRef Of(const ResourcePtr& resource, const doc::Value& object);
+  std::string Path() const;
+  // "deployments.apps/shop/web", for every version.
+  std::string Key() const { return resource->name() + "/" + ns + "/" + name; }
+  // "Deployment shop/web".
+  std::string Describe() const {
+    return resource->kind + " " + ns + (ns.empty() ? "" : "/") + name;
+  }
+  // Whether the path addresses exactly one object.
+  bool is_valid() const;
+};
+
+class ApiResources {
+ public:
+  // Adds the groups of an APIGroupDiscoveryList.
+  void Add(const doc::Value& discovery);
+
+  const std::vector<ResourcePtr>& all() const { return all_; }
+  // Null: it is not served. An empty `version` means the preferred one.
+  ResourcePtr Find(std::string_view group, std::string_view version, std::string_view plural) const;
+  // An empty `api_version` means any group.
+  ResourcePtr FindKind(std::string_view api_version, std::string_view kind) const;
+  // The stored resources that the rules name, whatever their operations, each in its best version.
+  // Wildcards leave out Events, Leases and reports, which change constantly or in response to a
+  // scan.
+  std::vector<ResourcePtr> Matching(std::span<const match::Rule> rules) const;
+
+  bool operator==(const ApiResources& other) const;
+
+ private:
+  std::vector<ResourcePtr> all_;
+};
+
+// Events, Leases and reports.
+bool IsBookkeeping(const ApiResource& resource);
+
+}  // namespace portcullis::background
+
+#endif  // PORTCULLIS_BACKGROUND_CLUSTER_API_RESOURCES_H_

@@ -1,0 +1,233 @@
+#include "background/cluster/cluster_client.h"
+
+#include <algorithm>
+#include <chrono>
+
+#include "background/cluster/objects.h"
+#include "go/url.h"
+#include "json/json.h"
+
+namespace portcullis::background {
+
+using doc::Value;
+
+base::Error ErrorOf(std::string_view action, const kube::ApiAnswer& answer) {
+  std::string text = "cannot " + std::string(action) + ": " + answer.problem;
+  if (!answer.is_refused() || answer.status == 401 || answer.status == 408 || answer.status == 410)
+    return Transient(std::move(text));
+  using enum base::ErrorCode;
+  return {answer.status == 403 ? kForbidden
+          : answer.is_absent() ? kNotFound
+                               : kInvalid,
+          std::move(text)};
+}
+
+bool IsMissing(const kube::ApiAnswer& answer) {
+  return answer.is_absent() && !MapAt(answer.object, "details").StringAt("name").empty();
+}
+
+ClusterClient::ClusterClient(kube::ApiServer server, telemetry::Log& log, std::size_t lookup_bytes)
+    : access_(log, lookup_bytes) {
+  uv_loop_init(&loop_);
+  api_.emplace(&loop_, std::move(server));
+  fetcher_.emplace(*api_, [this] {
+    const std::lock_guard lock(mutex_);
+    progress_.notify_all();
+  });
+  wakeup_.emplace(&loop_, [this] { RunPosted(); });
+  access_.submit = std::bind_front(&lookup::Fetcher::Submit, &*fetcher_);
+  thread_ = std::thread([this] { uv_run(&loop_, UV_RUN_DEFAULT); });
+}
+
+void ClusterClient::Stop() {
+  if (!thread_.joinable()) return;
+  Post([this] { uv_stop(&loop_); });
+  thread_.join();
+}
+
+ClusterClient::~ClusterClient() {
+  Stop();
+  wakeup_.reset();
+  fetcher_.reset();
+  api_.reset();
+  uv_run(&loop_, UV_RUN_DEFAULT);  // frees their handles
+  uv_loop_close(&loop_);
+}
+
+void ClusterClient::Post(std::function<void()> task) {
+  {
+    const std::lock_guard lock(mutex_);
+    posted_.push_back(std::move(task));
+  }
+  wakeup_->Send();
+}
+
+void ClusterClient::RunPosted() {
+  std::unique_lock lock(mutex_);
+  const auto tasks = std::exchange(posted_, {});
+  lock.unlock();
+  for (const auto& task : tasks) task();
+}
+
+void ClusterClient::RunOnLoop(const std::function<void()>& task) {
+  bool is_done = false;
+  Post([&] {
+    task();
+    const std::lock_guard lock(mutex_);
+    is_done = true;
+    progress_.notify_all();
+  });
+  std::unique_lock lock(mutex_);
+  progress_.wait(lock, [&] { return is_done; });
+}
+
+void ClusterClient::Interrupt() {
+  const std::lock_guard lock(mutex_);
+  interrupted_ = true;
+  progress_.notify_all();
+  for (std::condition_variable* caller : callers_) caller->notify_one();
+}
+
+net::HttpResponse ClusterClient::Exchange(const kube::ApiRequest& request) {
+  net::HttpResponse out;
+  out.error = "interrupted";
+  if (interrupted_) return out;
+  std::condition_variable ended;
+  bool is_done = false;
+  kube::ApiClient::CallId call = 0;
+  const auto on_end = [&](net::HttpResponse& response) {
+    const std::lock_guard lock(mutex_);
+    out = std::move(response);
+    is_done = true;
+    ended.notify_one();
+  };
+  Post([&] { call = api_->Stream(request, {nullptr, on_end}); });
+  std::unique_lock lock(mutex_);
+  callers_.insert(&ended);
+  ended.wait(lock, [&] { return is_done || interrupted_; });
+  callers_.erase(&ended);
+  if (is_done) return out;
+  lock.unlock();
+  RunOnLoop([&] { api_->Cancel(call); });
+  return out;
+}
+
+kube::ApiAnswer ClusterClient::Call(const kube::ApiRequest& request, base::Arena& arena) {
+  net::HttpResponse response = Exchange(request);
+  for (int retries = 0; response.status == 429 && retries < 3; ++retries) {
+    std::unique_lock lock(mutex_);
+    progress_.wait_for(
+        lock, std::chrono::milliseconds(std::max<std::uint64_t>(response.retry_after, 100)),
+        [this] { return interrupted_.load(); });
+    lock.unlock();
+    response = Exchange(request);
+  }
+  base::Arena parsed;
+  kube::ApiAnswer answer = kube::ReadAnswer(response, parsed);
+  answer.object = doc::DeepCopy(arena, answer.object);
+  return answer;
+}
+
+base::Result<Value> ClusterClient::Get(const std::string& path, base::Arena& arena) {
+  const kube::ApiAnswer answer = Call({.target = path}, arena);
+  if (IsMissing(answer)) return Value();
+  if (!answer.ok()) return ErrorOf("get " + path, answer);
+  if (doc::Member(answer.object, "metadata") == nullptr)
+    return Transient("the response for " + path + " is not an object");
+  return answer.object;
+}
+
+base::Result<void> ClusterClient::List(const ApiResource& resource, const ListOptions& options,
+                                       const std::function<bool(const Value&)>& visit) {
+  std::string first = resource.Path(options.ns) + "?limit=" + std::to_string(options.page_size);
+  if (!options.label_selector.empty())
+    first += "&labelSelector=" + go::QueryEscape(options.label_selector);
+  std::string token;
+  do {
+    base::Arena arena;
+    const kube::ApiAnswer page =
+        Call({.target = token.empty() ? first : first + "&continue=" + go::QueryEscape(token),
+              .accept = options.metadata_only ? kube::kMetadataListOnly : "application/json",
+              .silence = 60'000},
+             arena);
+    const std::string previous =
+        std::exchange(token, std::string(MetadataField(page.object, "continue")));
+    // For an expired token the server offers one that continues in its current state.
+    if (page.status == 410 && !token.empty() && token != previous) continue;
+    if (!page.ok()) return ErrorOf("list " + resource.name(), page);
+    if (page.object.Find("items") == nullptr)
+      return Transient("the response for " + resource.name() + " is not a list");
+    for (const Value& item : doc::Items(page.object, "items")) {
+      if (item.is_map() && !visit(resource.Typed(item, arena))) return {};
+    }
+  } while (!token.empty());
+  return {};
+}
+
+base::Result<std::vector<Value>> ClusterClient::History(const ObjectRef& object,
+                                                        std::string_view version,
+                                                        base::Arena& arena) {
+  const net::HttpResponse response =
+      Exchange({.target = object.resource->Path(object.ns) +
+                          "?watch=1&timeoutSeconds=1&resourceVersion=" + go::QueryEscape(version) +
+                          "&fieldSelector=" + go::QueryEscape("metadata.name=" + object.name)});
+  if (response.status != 200 || !response.error.empty())
+    return ErrorOf("watch " + object.Describe(), kube::ReadAnswer(response, arena));
+  std::vector<Value> events;
+  const std::string_view body = response.body;
+  for (std::size_t at = 0, end = 0; (end = body.find('\n', at)) != std::string_view::npos;
+       at = end + 1) {
+    PC_ASSIGN(const Value event, json::Parse(body.substr(at, end - at), arena));
+    if (event.StringAt("type") == "ERROR") {
+      return base::Error(IntegerAt(event, {"object", "code"}) == 410 ? base::ErrorCode::kNotFound
+                                                                     : base::ErrorCode::kIo,
+                         std::string(MapAt(event, "object").StringAt("message")));
+    }
+    events.push_back(event);
+  }
+  return events;
+}
+
+bool ClusterClient::WaitFor(const lookup::Memo& memo) {
+  std::unique_lock lock(mutex_);
+  progress_.wait(lock, [&] { return interrupted_ || memo.is_complete(); });
+  return !interrupted_;
+}
+
+base::Result<void> ClusterClient::Discover() {
+  auto found = std::make_shared<ApiResources>();
+  for (const std::string_view root : {"/api", "/apis"}) {
+    base::Arena arena;
+    const kube::ApiAnswer answer = Call({.target = root, .accept = kube::kDiscoveryForm}, arena);
+    if (!answer.ok()) return ErrorOf("discover resources", answer);
+    if (answer.object.StringAt("kind") != "APIGroupDiscoveryList")
+      return base::Error(base::ErrorCode::kUnsupported, "Kubernetes 1.27 or later is needed");
+    found->Add(answer.object);
+  }
+  const std::lock_guard lock(mutex_);
+  discovered_ = NowSeconds();
+  if (resources_ == nullptr || *resources_ != *found) resources_ = std::move(found);
+  return {};
+}
+
+std::shared_ptr<const ApiResources> ClusterClient::resources() const {
+  const std::lock_guard lock(mutex_);
+  return resources_;
+}
+
+base::Result<ResourcePtr> ClusterClient::ResourceOf(std::string_view api_version,
+                                                    std::string_view kind) {
+  std::unique_lock lock(mutex_);
+  ResourcePtr found = resources_ == nullptr ? nullptr : resources_->FindKind(api_version, kind);
+  if (found == nullptr && discovered_ != NowSeconds()) {
+    lock.unlock();
+    PC_TRY(Discover());
+    found = resources()->FindKind(api_version, kind);
+  }
+  if (found != nullptr) return found;
+  return base::Error(
+      base::ErrorCode::kNotFound,
+      "the API server does not serve " + std::string(api_version) + " " + std::string(kind));
+}
+
+}  // namespace portcullis::background

@@ -1,0 +1,112 @@
+#ifndef PORTCULLIS_BACKGROUND_CLUSTER_CLUSTER_CLIENT_H_
+#define PORTCULLIS_BACKGROUND_CLUSTER_CLUSTER_CLIENT_H_
+
+// Blocking calls to the API server, made by an event loop on its own thread. It shares no
+// connection and no memory budget with admission.
+
+#include <atomic>
+#include <condition_variable>
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <mutex>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <thread>
+#include <utility>
+#include <vector>
+
+#include "background/cluster/api_resources.h"
+#include "base/error.h"
+#include "kube/api_client.h"
+#include "lookup/fetcher.h"
+#include "lookup/session.h"
+
+namespace portcullis::background {
+
+// A failure that may go away by itself. It says nothing about the state of the cluster.
+inline base::Error Transient(std::string text) { return {base::ErrorCode::kIo, std::move(text)}; }
+inline bool IsTransient(const base::Error& error) { return error.code == base::ErrorCode::kIo; }
+// The error of a failed call: transient, or kForbidden, kNotFound or kInvalid.
+base::Error ErrorOf(std::string_view action, const kube::ApiAnswer& answer);
+// Whether the API server says that the object does not exist, as opposed to its resource.
+bool IsMissing(const kube::ApiAnswer& answer);
+
+struct ListOptions {
+  std::string_view ns = {};
+  std::string_view label_selector = {};
+  bool metadata_only = false;
+  int page_size = 100;
+};
+
+class ClusterClient {
+ public:
+  // `log` is borrowed. `lookup_bytes` bounds the responses that evaluations hold.
+  ClusterClient(kube::ApiServer server, telemetry::Log& log, std::size_t lookup_bytes);
+  ~ClusterClient();
+  ClusterClient(const ClusterClient&) = delete;
+  ClusterClient& operator=(const ClusterClient&) = delete;
+
+  // Runs `task` on the loop, in the order of the calls. Any thread.
+  void Post(std::function<void()> task);
+  // For the thread of the loop.
+  kube::ApiClient& api() { return *api_; }
+  // Configure it before the first evaluation.
+  lookup::ClusterAccess& access() { return access_; }
+  // Makes all blocking calls fail, now and later.
+  void Interrupt();
+  // Ends the thread of the loop after what has been posted. The caller may then destroy what lives
+  // on it.
+  void Stop();
+  const std::atomic<bool>& interrupted() const { return interrupted_; }
+
+  // The rest blocks, and is for any thread but that of the loop. Values live in `arena`.
+
+  void RunOnLoop(const std::function<void()>& task);
+  // Follows Retry-After a few times.
+  kube::ApiAnswer Call(const kube::ApiRequest& request, base::Arena& arena);
+  // Null: the object does not exist.
+  base::Result<doc::Value> Get(const std::string& path, base::Arena& arena);
+  // Visits each object, page by page, until `visit` returns false.
+  base::Result<void> List(const ApiResource& resource, const ListOptions& options,
+                          const std::function<bool(const doc::Value& object)>& visit);
+  // The watch events of one object since a resourceVersion; takes a second. Fails with kNotFound if
+  // the API server no longer has them.
+  base::Result<std::vector<doc::Value>> History(const ObjectRef& object, std::string_view version,
+                                                base::Arena& arena);
+  // False: it was interrupted.
+  bool WaitFor(const lookup::Memo& memo);
+
+  // Updates resources(). The pointer changes only if they have.
+  base::Result<void> Discover();
+  // Null before the first discovery. Does not block.
+  std::shared_ptr<const ApiResources> resources() const;
+  // Discovers again if the kind is unknown.
+  base::Result<ResourcePtr> ResourceOf(std::string_view api_version, std::string_view kind);
+
+ private:
+  net::HttpResponse Exchange(const kube::ApiRequest& request);
+  void RunPosted();
+
+  lookup::ClusterAccess access_;
+  uv_loop_t loop_{};
+  std::optional<kube::ApiClient> api_;
+  std::optional<lookup::Fetcher> fetcher_;
+  std::optional<net::Wakeup> wakeup_;
+  std::atomic<bool> interrupted_{false};
+
+  mutable std::mutex mutex_;
+  std::condition_variable progress_;  // of fetches and RunOnLoop
+  std::set<std::condition_variable*> callers_;
+  std::vector<std::function<void()>> posted_;
+  std::shared_ptr<const ApiResources> resources_;
+  std::int64_t discovered_ = 0;
+  std::thread thread_;
+};
+
+}  // namespace portcullis::background
+
+#endif  // PORTCULLIS_BACKGROUND_CLUSTER_CLUSTER_CLIENT_H_

@@ -1,0 +1,80 @@
+#ifndef PORTCULLIS_BACKGROUND_CLUSTER_OBJECTS_H_
+#define PORTCULLIS_BACKGROUND_CLUSTER_OBJECTS_H_
+
+// Reading and comparing API objects. Pure functions, apart from NowSeconds.
+
+#include <cstdint>
+#include <string_view>
+
+#include "base/arena.h"
+#include "doc/edit.h"
+#include "doc/path.h"
+#include "doc/value.h"
+#include "kube/reflector.h"
+#include "policy/kyverno/common/objects.h"
+
+namespace portcullis::background {
+
+using kube::MetadataField;
+using policy::kyverno::MapAt;
+
+inline constexpr std::string_view kManagedByLabel = "app.kubernetes.io/managed-by";
+inline constexpr std::string_view kFieldManager = "portcullis";
+
+// A field for MapOf. A null value and an empty string are left out.
+struct MapField {
+  MapField(std::string_view the_name, const doc::Value& the_value)
+      : name(the_name), value(the_value) {}
+  MapField(std::string_view the_name, std::string_view text)
+      : name(the_name), value(text.empty() ? doc::Value() : doc::Value::String(text)) {}
+
+  std::string_view name;
+  doc::Value value;
+};
+// Copies the strings among the values, but not the names.
+doc::Value MapOf(base::Arena& arena, std::initializer_list<MapField> fields);
+
+// Null if it is missing.
+doc::Value FieldAt(const doc::Value& object, std::initializer_list<std::string_view> keys);
+bool FlagAt(const doc::Value& object, std::initializer_list<std::string_view> keys,
+            bool otherwise = false);
+std::int64_t IntegerAt(const doc::Value& object, std::initializer_list<std::string_view> keys);
+inline doc::Value LabelsOf(const doc::Value& object) {
+  return MapAt(MapAt(object, "metadata"), "labels");
+}
+inline bool IsTerminating(const doc::Value& object) {
+  return !MetadataField(object, "deletionTimestamp").empty();
+}
+doc::Value WithMetadata(const doc::Value& object, std::string_view field, const doc::Value& value,
+                        base::Arena& arena);
+
+// What users write: the object without its type, its status and the metadata that the server sets.
+doc::Value ContentOf(const doc::Value& object, base::Arena& arena);
+// Independent of the order of fields, and the same in every process and release.
+std::uint64_t HashOf(const doc::Value& value);
+std::uint64_t ContentHash(const doc::Value& object);
+// Whether `whole` has every field of `part`. Empty values equal missing ones.
+bool Covers(const doc::Value& whole, const doc::Value& part);
+
+// Seconds since 1970; 0 for an invalid timestamp.
+std::int64_t SecondsOf(std::string_view timestamp);
+std::int64_t NowSeconds();
+
+// When something was written. Timestamps have whole seconds, so the resourceVersion breaks ties.
+struct Moment {
+  std::int64_t seconds = 0;
+  std::int64_t version = 0;
+
+  auto operator<=>(const Moment&) const = default;
+};
+Moment CreationOf(const doc::Value& object);
+// The last write of more than the status, according to managedFields.
+struct LastWrite {
+  std::int64_t by_anyone = 0;
+  std::int64_t by_others = 0;  // than our controllers and Kyverno's; 0: never
+};
+LastWrite LastWriteOf(const doc::Value& object);
+
+}  // namespace portcullis::background
+
+#endif  // PORTCULLIS_BACKGROUND_CLUSTER_OBJECTS_H_

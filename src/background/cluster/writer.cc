@@ -1,0 +1,119 @@
+#include "background/cluster/writer.h"
+
+#include "background/cluster/objects.h"
+#include "go/url.h"
+#include "json/json.h"
+
+namespace portcullis::background {
+namespace {
+
+using doc::Value;
+
+base::Result<void> CheckWrite(const Writer& writer, const ObjectRef& ref) {
+  if (!ref.is_valid())
+    return base::Error(base::ErrorCode::kInvalid,
+                       ref.Describe() + ": the name or namespace is missing or invalid");
+  if (!writer.tenant.empty() && (!ref.resource->namespaced || ref.ns != writer.tenant))
+    return base::Error(base::ErrorCode::kForbidden, "a policy in namespace " + writer.tenant +
+                                                        " cannot write " + ref.Describe());
+  if (writer.may_write && !writer.may_write())
+    return Transient("this replica is no longer the leader");
+  return {};
+}
+
+constexpr std::uint64_t kWriteTimeout = 40'000;  // longer than the API server's
+
+base::Result<Value> Store(const Writer& writer, const Change& change, const WriteOptions& options,
+                          base::Arena& arena) {
+  const ObjectRef& ref = change.object;
+  PC_TRY(CheckWrite(writer, ref));
+  if (writer.plan) {
+    if (!options.is_dry_run) writer.plan(change);
+    return change.after;
+  }
+  const bool creates = change.verb == Change::Verb::kCreate;
+  std::string target = creates && !options.applies ? ref.resource->Path(ref.ns) : ref.Path();
+  if (!options.subresource.empty()) target += "/" + go::PathEscape(options.subresource);
+  target.append("?fieldManager=").append(kFieldManager);
+  if (options.applies && !creates) target += "&force=true";
+  if (options.is_dry_run) target += "&dryRun=All";
+  OwnWrites* own = options.is_dry_run ? nullptr : writer.own;
+  if (own != nullptr) own->Begin(ref.Key());
+  const kube::ApiAnswer answer = writer.client.Call(
+      {.target = target,
+       .method = options.applies ? "PATCH"
+                 : creates       ? "POST"
+                                 : "PUT",
+       .content_type = options.applies ? "application/apply-patch+yaml" : "application/json",
+       .body = json::ToString(change.after),
+       .silence = kWriteTimeout},
+      arena);
+  const std::int64_t version = CreationOf(answer.object).version;
+  if (own != nullptr)
+    own->End(ref.Key(), version == CreationOf(change.before).version ? 0 : version);
+  if (!answer.ok()) return ErrorOf((creates ? "create " : "update ") + ref.Describe(), answer);
+  if (writer.writes != nullptr && !options.is_dry_run) ++*writer.writes;
+  return answer.object;
+}
+
+}  // namespace
+
+void OwnWrites::Begin(const std::string& key) {
+  const std::lock_guard lock(mutex_);
+  running_.insert(key);
+}
+
+void OwnWrites::End(const std::string& key, std::int64_t version) {
+  constexpr std::size_t kMaxRecent = 16'384;
+  const std::lock_guard lock(mutex_);
+  running_.erase(running_.find(key));
+  if (recent_.size() == kMaxRecent) recent_.erase(recent_.begin());
+  if (version != 0) recent_.emplace(version, std::hash<std::string>()(key));
+}
+
+std::optional<bool> OwnWrites::Contains(const std::string& key, std::int64_t version) const {
+  const std::lock_guard lock(mutex_);
+  if (recent_.contains({version, std::hash<std::string>()(key)})) return true;
+  return running_.contains(key) ? std::nullopt : std::optional(false);
+}
+
+base::Result<Value> Writer::Create(const ObjectRef& ref, const Value& object,
+                                   const WriteOptions& options, base::Arena& arena) const {
+  return Store(*this, {Change::Verb::kCreate, ref, {}, object}, options, arena);
+}
+
+base::Result<Value> Writer::Update(const ObjectRef& ref, const Value& live, const Value& object,
+                                   const WriteOptions& options, base::Arena& arena) const {
+  Value guarded = object;
+  for (const std::string_view field : {"uid", "resourceVersion"}) {
+    const Value value = FieldAt(live, {"metadata", field});
+    if (!value.is_string() || value.size() == 0)
+      return base::Error(base::ErrorCode::kInvalid,
+                         ref.Describe() + " has no metadata." + std::string(field));
+    guarded = WithMetadata(guarded, field, value, arena);
+  }
+  return Store(*this, {Change::Verb::kUpdate, ref, live, guarded}, options, arena);
+}
+
+base::Result<void> Writer::Delete(const ObjectRef& ref, const Value& live,
+                                  std::string_view propagation) const {
+  PC_TRY(CheckWrite(*this, ref));
+  if (IsTerminating(live)) return {};
+  if (plan) {
+    plan({Change::Verb::kDelete, ref, live, {}});
+    return {};
+  }
+  base::Arena arena;
+  const Value preconditions =
+      MapOf(arena, {{"uid", Value::String(MetadataField(live, "uid"))},
+                    {"resourceVersion", MetadataField(live, "resourceVersion")}});
+  const std::string body = json::ToString(
+      MapOf(arena, {{"preconditions", preconditions}, {"propagationPolicy", propagation}}));
+  const kube::ApiAnswer answer = client.Call(
+      {.target = ref.Path(), .method = "DELETE", .body = body, .silence = kWriteTimeout}, arena);
+  if (!answer.ok() && !IsMissing(answer)) return ErrorOf("delete " + ref.Describe(), answer);
+  if (writes != nullptr) ++*writes;
+  return {};
+}
+
+}  // namespace portcullis::background

@@ -1,0 +1,77 @@
+#ifndef PORTCULLIS_BACKGROUND_CLUSTER_WRITER_H_
+#define PORTCULLIS_BACKGROUND_CLUSTER_WRITER_H_
+
+// Every write to reports and to users' objects. Updates and deletions carry the UID and the
+// resourceVersion of the object that the decision was based on. Blocks.
+
+#include <atomic>
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <mutex>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "background/cluster/cluster_client.h"
+
+namespace portcullis::background {
+
+// A write that a plan found. Values are valid during the callback.
+struct Change {
+  enum class Verb : std::uint8_t { kCreate, kUpdate, kDelete };
+  Verb verb = Verb::kCreate;
+  ObjectRef object;
+  doc::Value before;  // null for kCreate
+  doc::Value after;   // null for kDelete
+};
+
+// Recognises our own writes among watch events. Thread-safe.
+class OwnWrites {
+ public:
+  void Begin(const std::string& key);
+  // `version` is the resourceVersion that was written, or 0.
+  void End(const std::string& key, std::int64_t version);
+  // Nullopt: not known until a write to the object has ended.
+  std::optional<bool> Contains(const std::string& key, std::int64_t version) const;
+
+ private:
+  mutable std::mutex mutex_;
+  std::multiset<std::string> running_;
+  std::set<std::pair<std::int64_t, std::size_t>> recent_;  // version, hash of the key
+};
+
+struct WriteOptions {
+  std::string_view subresource = {};
+  bool applies = false;  // server-side apply
+  bool is_dry_run = false;
+};
+
+// Pointers are borrowed, and may be null.
+struct Writer {
+  ClusterClient& client;
+  // Set: writes are told to it instead of being sent.
+  std::function<void(const Change&)> plan = {};
+  // Asked before each write: whether this replica still leads.
+  std::function<bool()> may_write = {};
+  std::atomic<std::uint64_t>* writes = nullptr;
+  OwnWrites* own = nullptr;
+  std::string tenant = {};  // if set, the only namespace that may be written
+
+  // Both return the stored object.
+  base::Result<doc::Value> Create(const ObjectRef& ref, const doc::Value& object,
+                                  const WriteOptions& options, base::Arena& arena) const;
+  // Fails with a transient error if the stored object is no longer `live`.
+  base::Result<doc::Value> Update(const ObjectRef& ref, const doc::Value& live,
+                                  const doc::Value& object, const WriteOptions& options,
+                                  base::Arena& arena) const;
+  // The same. An object that is gone already is a success.
+  base::Result<void> Delete(const ObjectRef& ref, const doc::Value& live,
+                            std::string_view propagation = {}) const;
+};
+
+}  // namespace portcullis::background
+
+#endif  // PORTCULLIS_BACKGROUND_CLUSTER_WRITER_H_

@@ -1,0 +1,68 @@
+#include "background/environment.h"
+
+#include <sys/resource.h>
+#include <unistd.h>
+
+namespace portcullis::background {
+
+void ThreadPool::Run(std::function<void()> task) {
+  std::unique_lock lock(mutex_);
+  if (is_stopped_) return;
+  tasks_.push_back(std::move(task));
+  if (tasks_.size() > idle_) threads_.emplace_back([this] { Work(); });
+  lock.unlock();
+  wake_.notify_one();
+}
+
+void ThreadPool::Stop() {
+  std::unique_lock lock(mutex_);
+  is_stopped_ = true;
+  std::vector<std::thread> threads = std::exchange(threads_, {});
+  lock.unlock();
+  wake_.notify_all();
+  for (std::thread& thread : threads) thread.join();
+}
+
+void ThreadPool::Work() {
+  // On Linux, each thread has its own priority.
+  const auto self = static_cast<id_t>(::gettid());
+  ::setpriority(PRIO_PROCESS, self, ::getpriority(PRIO_PROCESS, self) + 5);
+  for (;;) {
+    std::unique_lock lock(mutex_);
+    ++idle_;
+    wake_.wait(lock, [this] { return is_stopped_ || !tasks_.empty(); });
+    --idle_;
+    if (is_stopped_) return;
+    const std::function<void()> task = std::move(tasks_.front());
+    tasks_.pop_front();
+    lock.unlock();
+    task();
+  }
+}
+
+void Environment::Fail(Controller controller, const std::string& subject,
+                       const base::Error& error) {
+  ++counters(controller).errors;
+  log.Write(IsTransient(error) ? telemetry::Level::kWarning : telemetry::Level::kError,
+            "background work failed",
+            {{"controller", kControllerNames[static_cast<std::size_t>(controller)]},
+             {"subject", subject},
+             {"problem", error.message}});
+}
+
+void Jobs::Run(std::function<Continuation(Environment&)> job) {
+  env_.pool.Run([&env = env_, alive = std::weak_ptr(alive_), job = std::move(job)] {
+    env.client.Post([alive, next = job(env)] {
+      if (!alive.expired()) next();
+    });
+  });
+}
+
+Writer Jobs::LeaderWriter(Controller controller) const {
+  return {.client = env_.client,
+          .may_write = [&env = env_,
+                        alive = std::weak_ptr(alive_)] { return !alive.expired() && env.leads(); },
+          .writes = &env_.counters(controller).writes};
+}
+
+}  // namespace portcullis::background

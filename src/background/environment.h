@@ -1,0 +1,128 @@
+#ifndef PORTCULLIS_BACKGROUND_ENVIRONMENT_H_
+#define PORTCULLIS_BACKGROUND_ENVIRONMENT_H_
+
+// What all controllers share.
+
+#include <array>
+#include <atomic>
+#include <chrono>
+#include <condition_variable>
+#include <cstddef>
+#include <cstdint>
+#include <ctime>
+#include <deque>
+#include <functional>
+#include <memory>
+#include <mutex>
+#include <string>
+#include <string_view>
+#include <thread>
+#include <utility>
+#include <vector>
+
+#include "background/cluster/writer.h"
+#include "background/evaluator.h"
+#include "controllers/work_queue.h"
+#include "telemetry/complaints.h"
+
+namespace portcullis::background {
+
+class EventRecorder;
+
+enum class Controller : std::uint8_t {
+  kReports,
+  kEvents,
+  kGenerate,
+  kMutateExisting,
+  kCleanup,
+  kTtl
+};
+inline constexpr std::array<std::string_view, 6> kControllerNames = {
+    "reports", "events", "generate", "mutate-existing", "cleanup", "ttl"};
+
+struct Counters {
+  std::atomic<std::uint64_t> writes{0};
+  std::atomic<std::uint64_t> errors{0};
+  std::atomic<std::uint64_t> dropped{0};
+};
+
+// Threads with a lower priority than admission, started when needed. The concurrency of the work
+// queues bounds their number. Thread-safe.
+class ThreadPool {
+ public:
+  ~ThreadPool() { Stop(); }
+  void Run(std::function<void()> task);
+  // Waits for running tasks, and discards the others.
+  void Stop();
+
+ private:
+  void Work();
+
+  std::mutex mutex_;
+  std::condition_variable wake_;
+  std::deque<std::function<void()>> tasks_;
+  std::vector<std::thread> threads_;
+  std::size_t idle_ = 0;
+  bool is_stopped_ = false;
+};
+
+struct RuntimeOptions {
+  controllers::Selection enabled;
+  controllers::Tuning tuning;
+  std::string ns;                    // of the Lease and the journal
+  std::string name;                  // their prefix
+  bool has_native_policies = false;  // the views have those of the cluster
+};
+
+// It outlives all controllers and their jobs.
+struct Environment : RuntimeOptions {
+  // Failures that are not transient are retried this often, for about 20 seconds.
+  static constexpr unsigned kMaxAttempts = 12;
+
+  Environment(RuntimeOptions options, ClusterClient& the_client, telemetry::Log& the_log)
+      : RuntimeOptions(std::move(options)), client(the_client), log(the_log) {}
+
+  uv_loop_t* loop() const { return client.api().loop(); }
+  Counters& counters(Controller controller) {
+    return all_counters[static_cast<std::size_t>(controller)];
+  }
+  bool leads() const { return std::chrono::steady_clock::now() < leads_until.load(); }
+  // Logs and counts a failure.
+  void Fail(Controller controller, const std::string& subject, const base::Error& error);
+
+  // Any thread.
+  ClusterClient& client;
+  telemetry::Log& log;
+  telemetry::Troubles troubles;
+  telemetry::Complaints complaints{log, troubles, "a controller cannot do its work",
+                                   "a controller has recovered"};
+  std::array<Counters, kControllerNames.size()> all_counters;
+  std::atomic<std::chrono::steady_clock::time_point> leads_until;
+  const std::int64_t started = std::time(nullptr);
+  OwnWrites own_writes;
+  ThreadPool pool;
+
+  // Thread of the loop only.
+  ViewPtr view;
+  EventRecorder* events = nullptr;
+};
+
+// Controllers keep their state on the loop, without locks. What blocks runs as a job: in the pool,
+// on copies, returning a function that continues on the loop unless this has been destroyed.
+class Jobs {
+ public:
+  using Continuation = std::function<void()>;
+
+  explicit Jobs(Environment& env) : env_(env) {}
+  void Run(std::function<Continuation(Environment& env)> job);
+  // It writes only while this exists and the replica leads.
+  Writer LeaderWriter(Controller controller) const;
+
+ private:
+  Environment& env_;
+  const std::shared_ptr<const bool> alive_ = std::make_shared<bool>();
+};
+
+}  // namespace portcullis::background
+
+#endif  // PORTCULLIS_BACKGROUND_ENVIRONMENT_H_

@@ -1,0 +1,143 @@
+#include "background/evaluator.h"
+
+#include <algorithm>
+#include <chrono>
+#include <string_view>
+#include <utility>
+
+#include "background/cluster/objects.h"
+#include "lookup/cluster_providers.h"
+#include "match/match_resources.h"
+#include "world/secret_watch.h"
+
+namespace portcullis::background {
+namespace {
+
+// Tells the session which policy is asking, and keeps namespaced policies in their namespace.
+class PolicyScope final : public policy::PolicyTimer {
+ public:
+  PolicyScope(lookup::Session& session, const match::AdmissionRequest& request)
+      : session_(session),
+        ns_(request.resource.group.empty() && request.resource.resource == "namespaces"
+                ? ""
+                : request.ns) {}
+
+  bool Includes(const policy::PolicyInfo& policy) override {
+    return policy.ns.empty() || policy.ns == ns_;
+  }
+  void Start(const policy::PolicyInfo& policy) override { session_.SetPolicy(&policy); }
+  void Stop() override { session_.SetPolicy(nullptr); }
+
+ private:
+  lookup::Session& session_;
+  const std::string_view ns_;
+};
+
+}  // namespace
+
+match::AdmissionRequest RequestFor(const ApiResource& resource, const doc::Value& object,
+                                   match::Operation operation) {
+  match::AdmissionRequest out;
+  out.request_kind = out.kind = {resource.group, resource.version, resource.kind};
+  out.request_resource = out.resource = {resource.group, resource.version, resource.plural};
+  out.name = MetadataField(object, "name");
+  out.ns = resource.group.empty() && resource.plural == "namespaces"
+               ? out.name
+               : MetadataField(object, "namespace");
+  out.operation = operation;
+  out.user_info = doc::Value::EmptyMap();
+  out.object = object;
+  if (operation == match::Operation::kUpdate) out.old_object = object;
+  return out;
+}
+
+Evaluator::Evaluator(ClusterClient& client, const PolicyView& view, Use use)
+    : client_(client), view_(view), use_(use) {
+  if (view.cache != nullptr) cache_ = *view.cache;
+  if (use == Use::kWrite) cache_.look_ups.clear();
+  // A kind without cached objects is read live.
+  for (const auto& [api_version, kind] : view.catalog->param_kinds()) {
+    const ResourcePtr resource = client.resources()->FindKind(api_version, kind);
+    if (resource == nullptr) continue;
+    auto live = std::make_shared<lookup::CachedKind>();
+    live->group = resource->group;
+    live->version = resource->version;
+    live->resource = resource->plural;
+    live->kind = kind;
+    cache_.params.push_back(std::move(live));
+  }
+}
+
+base::Result<engine::Answer> Evaluator::Evaluate(const match::AdmissionRequest& request,
+                                                 engine::Options options) {
+  constexpr std::size_t kMaxShared = 32;
+  constexpr std::int64_t kShareSeconds = 3;
+  if (memo_.fetches.size() > kMaxShared || NowSeconds() - memo_since_ > kShareSeconds) {
+    memo_ = {};
+    memo_since_ = NowSeconds();
+  }
+  const engine::Snapshot& snapshot = view_.catalog->snapshot();
+  const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(30);
+  if (view_.types_for && options.part == engine::Part::kMutation) {
+    types_ = view_.types_for(request.resource);
+    options.types = types_.get();
+  }
+  options.rows = true;
+  options.defaulting = false;
+  options.limits.steps = 20'000'000;
+  options.limits.memory = view_.memory;
+  options.limits.interrupt = &client_.interrupted();
+  do {
+    scratch_.Reset();
+    secrets_.Forget();
+    secrets_.Learn(request.object);
+    secrets_.Learn(request.old_object);
+    lookup::Session session(client_.access(), memo_, scratch_, deadline);
+    if (use_ == Use::kWrite) session.AllowEveryResource();
+    const lookup::ClusterProviders cluster(snapshot.providers, view_.catalog->files(), cache_,
+                                           session);
+    provider::Providers providers = cluster.providers();
+    providers.settings = view_.settings;
+    const world::SecretWatch watch(providers, &secrets_);
+    PolicyScope scope(session, request);
+    options.providers = &watch.providers();
+    options.limits.timer = &scope;
+    const engine::Answer answer = engine::Evaluate(snapshot, request, options, scratch_);
+    if (session.is_waiting() || client_.interrupted()) continue;
+    bool is_transient = false;
+    for (const auto& [key, fetch] : memo_.fetches) {
+      // Registries and services that fail are results of the policy.
+      const bool has_failed = lookup::IsTransient(fetch->response);
+      is_transient = is_transient || (has_failed && fetch->target.starts_with('/'));
+      if (has_failed && use_ == Use::kWrite && session.unanswered().empty())
+        return Transient("a lookup of the policy failed");
+    }
+    for (const lookup::Unanswered& item : session.unanswered()) {
+      if (use_ == Use::kReport && item.was_error && !is_transient) continue;
+      memo_since_ = 0;
+      return base::Error(is_transient ? base::ErrorCode::kIo : base::ErrorCode::kForbidden,
+                         secrets_.Masked(item.why));
+    }
+    return answer;
+  } while (client_.WaitFor(memo_));
+  return Transient("interrupted");
+}
+
+base::Result<bool> Evaluator::IsExempt(const match::AdmissionRequest& request) {
+  if (std::ranges::count(view_.excluded_namespaces, request.ns) != 0 ||
+      (view_.filter != nullptr && view_.filter->Exempts(request, nullptr)))
+    return true;
+  const auto excludes = [](const doc::Value& selector, const doc::Value& object) {
+    return selector.is_map() && !match::LabelSelector::Compile(selector).Matches(LabelsOf(object));
+  };
+  if (excludes(view_.selectors.object_selector, request.object)) return true;
+  const doc::Value& selector = view_.selectors.namespace_selector;
+  if (request.ns.empty() || !selector.is_map()) return false;
+  if (MetadataField(request.object, "namespace").empty()) return excludes(selector, request.object);
+  base::Arena arena;
+  PC_ASSIGN(const doc::Value ns,
+            client_.Get("/api/v1/namespaces/" + std::string(request.ns), arena));
+  return excludes(selector, ns);
+}
+
+}  // namespace portcullis::background
