@@ -1,0 +1,180 @@
+#include "background/reports/events.h"
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include "background/cluster/objects.h"
+#include "go/time.h"
+#include "json/json.h"
+#include "net/backoff.h"
+
+namespace portcullis::background {
+namespace {
+
+constexpr std::size_t kEventsPerSecond = 50;
+constexpr std::size_t kEventBurst = 200;
+constexpr std::size_t kMaxQueuedEvents = 3000;
+constexpr std::size_t kMaxSeries = 2 * kMaxQueuedEvents;
+constexpr std::uint64_t kSeriesUpdate = 10'000;  // milliseconds between two writes of a count
+constexpr std::uint64_t kSeriesLife = 600'000;
+
+}  // namespace
+
+EventRecorder::EventRecorder(Environment& env)
+    : env_(env),
+      tokens_(kEventBurst),
+      refill_(env.loop(), [this] { Refill(); }),
+      queue_(
+          env.loop(), 2, [this] { return tokens_ != 0; },
+          std::bind_front(&EventRecorder::Send, this)) {}
+
+void EventRecorder::Refill() {
+  tokens_ = std::min(tokens_ + kEventsPerSecond, kEventBurst);
+  queue_.Resume();
+  const std::uint64_t life = series_.size() >= kMaxSeries ? kSeriesUpdate : kSeriesLife;
+  std::erase_if(series_, [&](const auto& item) {
+    return item.second.unsent == nullptr && uv_now(env_.loop()) - item.second.last > life;
+  });
+  if (!series_.empty()) refill_.Start(tokens_ == kEventBurst ? kSeriesLife : 1000);
+}
+
+void EventRecorder::Record(Event event) {
+  if (!env_.enabled.events || env_.view == nullptr ||
+      std::ranges::count(env_.tuning.omitted_events, event.reason) != 0)
+    return;
+  const std::string& actions = env_.view->success_actions;
+  if (event.reason == "PolicyApplied" &&
+      (!env_.view->success_events ||
+       (!actions.empty() && actions.find(event.action) == std::string::npos)))
+    return;
+  event.note = Shortened(std::move(event.note), 1024);
+  // Each attempt to create a denied object has another UID, so that of `related` does not count.
+  const std::string key = std::to_string(std::hash<std::string>()(
+      (event.regarding.Describe() + event.regarding.uid + event.related.Describe() + event.note)
+          .append(event.component)));
+  if (queue_.size() >= kMaxQueuedEvents) {
+    ++env_.counters(Controller::kEvents).dropped;
+    return;
+  }
+  Series& series = series_[key];
+  series.unsent = std::make_unique<Event>(std::move(event));
+  series.last = uv_now(env_.loop());
+  ++series.count;
+  queue_.Add(key, series.name.empty() ? 0 : kSeriesUpdate);
+}
+
+void EventRecorder::Send(const std::string& key, const controllers::WorkQueue::Done& done) {
+  using doc::Value;
+  const Series& series = series_.at(key);
+  const Event& event = *series.unsent;
+  --tokens_;
+  refill_.StartWithin(1000);
+  base::Arena arena;
+  std::string now = go::FormatRfc3339({NowSeconds(), 0, 0});
+  now.insert(now.size() - 1, ".000000");
+  const Value repeats =
+      series.count < 2
+          ? Value()
+          : MapOf(arena, {{"count", Value::Int(series.count)}, {"lastObservedTime", now}});
+  const bool is_new = series.name.empty();
+  const std::string name =
+      is_new ? "portcullis." + std::to_string(functions::RandomSource()()) : series.name;
+  const bool warns = event.reason == "PolicyViolation" || event.reason == "PolicyError";
+  const Value body =
+      !is_new
+          ? MapOf(arena, {{"series", repeats}})
+          : MapOf(arena, {{"metadata", MapOf(arena, {{"name", name}})},
+                          {"eventTime", now},
+                          {"series", repeats},
+                          {"reportingController", event.component},
+                          {"reportingInstance", env_.name},
+                          {"type", warns ? "Warning" : "Normal"},
+                          {"reason", event.reason},
+                          {"action", event.action},
+                          {"note", event.note},
+                          {"regarding", event.regarding.ToValue(arena)},
+                          {"related",
+                           event.related.kind.empty() ? Value() : event.related.ToValue(arena)}});
+  const std::string path = kube::CollectionPath(
+      "events.k8s.io", "v1", "events", event.regarding.ns.empty() ? "default" : event.regarding.ns);
+  const auto on_answer = [this, key, name, done,
+                          count = series.count](const kube::ApiAnswer& answer) {
+    Series& sent = series_.at(key);
+    Counters& counters = env_.counters(Controller::kEvents);
+    // Not that of a namespace that is being deleted.
+    const bool is_forbidden =
+        answer.status == 403 && doc::Items(MapAt(answer.object, "details"), "causes").empty();
+    if (answer.ok() || is_forbidden)
+      env_.complaints.Tell(
+          "events",
+          is_forbidden ? "RBAC does not allow creating and patching events.events.k8s.io" : "");
+    if (answer.ok() || answer.is_absent()) sent.name = answer.ok() ? name : "";
+    if (!answer.ok() && ++sent.failures < 3) return done({true, answer.retry_after});
+    ++(answer.ok() ? counters.writes : counters.dropped);
+    sent.failures = 0;
+    if (sent.count == count) sent.unsent.reset();
+    done({sent.unsent != nullptr, kSeriesUpdate});
+  };
+  env_.client.api().Send(
+      {.target = is_new ? path : path + "/" + name,
+       .method = is_new ? "POST" : "PATCH",
+       .accept = kube::kMetadataOnly,
+       .content_type = is_new ? "application/json" : "application/merge-patch+json",
+       .body = json::ToString(body)},
+      on_answer);
+}
+
+void EventRecorder::RecordFindings(std::string_view component, const Catalog& catalog,
+                                   const Subject& object, std::span<const Finding> findings,
+                                   bool is_blocked) {
+  using policy::Outcome;
+  if (!env_.enabled.events) return;
+  const auto violates = [](const Finding& one) {
+    return one.outcome != Outcome::kPass && one.outcome != Outcome::kSkip;
+  };
+  std::set<const PolicyEntry*> told;
+  for (const Finding& finding : findings) {
+    if (violates(finding)) told.insert(finding.policy);
+  }
+  for (const Finding& finding : findings) {
+    if (finding.outcome == Outcome::kPass && finding.exceptions.empty() &&
+        (env_.view == nullptr || !env_.view->success_events))
+      continue;
+    const Subject policy = Subject::Of(*finding.policy);
+    const std::string rule = policy.name + (finding.rule.empty() ? "" : "/" + finding.rule);
+    if (violates(finding)) {
+      const std::string outcome = finding.outcome == Outcome::kError ? "error" : "fail";
+      Record({component, "PolicyViolation", is_blocked ? "Resource Blocked" : "Resource Passed",
+              policy, object,
+              object.Describe() + ": " + (finding.rule.empty() ? "" : "[" + finding.rule + "] ") +
+                  outcome + (is_blocked ? " (blocked)" : "") + "; " + finding.message});
+      if (!is_blocked)
+        Record({component,
+                "PolicyViolation",
+                "Resource Passed",
+                object,
+                {},
+                "policy " + rule + " " + outcome + ": " + finding.message});
+    } else if (finding.outcome == Outcome::kPass && !is_blocked &&
+               told.insert(finding.policy).second) {
+      const bool mutated = finding.type == RuleType::kMutate && component == "kyverno-admission";
+      Record({component, "PolicyApplied", mutated ? "Resource Mutated" : "Resource Passed", policy,
+              object, object.Describe() + (mutated ? " is successfully mutated" : ": pass")});
+    }
+    for (const std::string& key : finding.exceptions) {
+      const std::size_t slash = key.find('/');
+      const Subject exception{
+          finding.policy->info->type->has_rules ? "kyverno.io/v2" : policy.api_version,
+          "PolicyException", key.substr(0, slash), key.substr(slash + 1),
+          std::string(catalog.ExceptionUid(key))};
+      const std::string skipped = "resource " + object.Describe() + " was skipped from ";
+      Record({component, "PolicySkipped", "Resource Passed", policy, object,
+              skipped + "rule " + finding.rule + " due to policy exceptions " + key});
+      Record({component, "PolicySkipped", "Resource Passed", exception, object,
+              skipped + "policy rule " + rule});
+    }
+  }
+}
+
+}  // namespace portcullis::background

@@ -1,0 +1,60 @@
+#ifndef PORTCULLIS_BACKGROUND_REPORTS_EVENTS_H_
+#define PORTCULLIS_BACKGROUND_REPORTS_EVENTS_H_
+
+// Writes Kyverno's events. Repeats raise the count of one Event, and both the rate and the queue
+// are limited. Thread of the loop only; destroy it together with the client.
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <span>
+#include <string>
+#include <string_view>
+
+#include "background/environment.h"
+#include "background/reports/results.h"
+
+namespace portcullis::background {
+
+struct Event {
+  std::string_view component;  // these three are literals
+  std::string_view reason;
+  std::string_view action;
+  Subject regarding;
+  Subject related;
+  std::string note;
+};
+
+class EventRecorder {
+ public:
+  explicit EventRecorder(Environment& env);
+
+  // Does nothing unless such events are enabled.
+  void Record(Event event);
+  // The events for the results of a request or a scan.
+  void RecordFindings(std::string_view component, const Catalog& catalog, const Subject& object,
+                      std::span<const Finding> findings, bool is_blocked);
+
+ private:
+  struct Series {
+    std::unique_ptr<Event> unsent;  // the latest occurrence
+    std::string name;               // empty: the Event does not exist yet
+    std::int64_t count = 0;
+    std::uint64_t last = 0;
+    unsigned failures = 0;
+  };
+
+  void Send(const std::string& key, const controllers::WorkQueue::Done& done);
+  void Refill();
+
+  Environment& env_;
+  std::map<std::string, Series> series_;
+  std::size_t tokens_;
+  net::Timer refill_;
+  controllers::WorkQueue queue_;
+};
+
+}  // namespace portcullis::background
+
+#endif  // PORTCULLIS_BACKGROUND_REPORTS_EVENTS_H_

@@ -1,0 +1,39 @@
+#ifndef PORTCULLIS_BACKGROUND_REPORTS_NATIVE_POLICIES_H_
+#define PORTCULLIS_BACKGROUND_REPORTS_NATIVE_POLICIES_H_
+
+// The ValidatingAdmissionPolicies and MutatingAdmissionPolicies that ask for reports. The API
+// server enforces them, so the webhook does not load them. Thread of the loop only.
+
+#include <deque>
+#include <functional>
+#include <memory>
+#include <string>
+
+#include "background/environment.h"
+#include "kube/informer.h"
+
+namespace portcullis::background {
+
+class NativePolicies {
+ public:
+  // `changed` runs when catalog() or is_ready() may have changed.
+  NativePolicies(Environment& env, std::function<void()> changed);
+
+  bool is_ready() const { return is_ready_; }
+  // Null: there are none.
+  const std::shared_ptr<const Catalog>& catalog() const { return catalog_; }
+
+ private:
+  void Load();
+
+  const std::function<void()> changed_;
+  std::deque<kube::Informer<std::string>> informers_;  // JSON
+  std::string loaded_;
+  std::shared_ptr<const Catalog> catalog_;
+  bool is_ready_ = false;
+  Jobs jobs_;
+};
+
+}  // namespace portcullis::background
+
+#endif  // PORTCULLIS_BACKGROUND_REPORTS_NATIVE_POLICIES_H_

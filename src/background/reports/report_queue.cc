@@ -1,0 +1,131 @@
+#include "background/reports/report_queue.h"
+
+#include <utility>
+
+#include "background/cluster/objects.h"
+#include "background/reports/events.h"
+
+namespace portcullis::background {
+
+ReportQueue::ReportQueue(Environment& env)
+    : env_(env),
+      jobs_(env),
+      queue_(
+          env.loop(), 3,
+          [this] {
+            return env_.view != nullptr && (scanner_ == nullptr || scanner_->is_settled());
+          },
+          std::bind_front(&ReportQueue::Reconcile, this)) {}
+
+void ReportQueue::Scan(const ObjectRef& object, const std::string& uid, std::uint64_t delay) {
+  const std::string key = object.Key();
+  Item& item = items_[key];
+  item.object = object;
+  item.uid = uid;
+  queue_.Add(key, delay);
+}
+
+bool ReportQueue::Expects(const std::string& uid, std::uint64_t digest) {
+  const auto written = written_.extract(uid);
+  return !written.empty() && written.mapped() == digest;
+}
+
+void ReportQueue::Observe(const ObjectRef& object, Observation observation) {
+  constexpr std::size_t kMaxFindings = 10'000;
+  constexpr std::uint64_t kUntilStored = 250;
+  if (!env_.enabled.reports || !object.is_valid() || !object.resource->is_stored ||
+      IsBookkeeping(*object.resource))
+    return;
+  std::erase_if(observation.findings, [&](const Finding& one) {
+    return one.policy->Scans(one.type) || !IsReported(*one.policy, one.type, env_.tuning);
+  });
+  if (observation.findings.empty()) return;
+  if (findings_ >= kMaxFindings) {
+    ++env_.counters(Controller::kReports).dropped;
+    return;
+  }
+  findings_ += observation.findings.size();
+  Item& item = items_[object.Key()];
+  if (item.object.resource == nullptr) item.object = object;
+  item.observations.push_back(std::move(observation));
+  queue_.Add(object.Key(), kUntilStored);
+}
+
+ReportQueue::Outcome ReportQueue::Write(const Item& item, ReportSync& sync, ClusterClient& client,
+                                        ReportSync::Hints hints) {
+  constexpr std::int64_t kLongestAdmission = 10;
+  base::Arena arena;
+  const base::Result<doc::Value> object = client.Get(item.object.Path(), arena);
+  if (!object.ok()) return {object.error(), {}, {}, item.observations};
+  Outcome out;
+  std::vector<Observation> confirmed;
+  for (const Observation& one : item.observations) {
+    if (one.IsAbout(*object)) {
+      confirmed.push_back(one);
+    } else if (NowSeconds() - one.time < kLongestAdmission &&
+               (object->is_null() || CreationOf(*object).version == one.replaces_version)) {
+      out.unwritten.push_back(one);
+    }
+  }
+  // The garbage collector deletes a report with its object.
+  if (object->is_null() || IsTerminating(*object) || (hints.only_observations && confirmed.empty()))
+    return out;
+  out.object = Subject::Of(*object);
+  if (out.object.uid != item.uid) hints.digest.reset();
+  base::Result<std::vector<Finding>> news =
+      sync.Sync(*item.object.resource, *object, confirmed, hints);
+  if (!news.ok()) return {news.error(), out.object, {}, item.observations};
+  out.news = std::move(*news);
+  return out;
+}
+
+void ReportQueue::Reconcile(const std::string& key, const controllers::WorkQueue::Done& done) {
+  Item item = std::move(items_.extract(key).mapped());
+  if (scanner_ == nullptr && item.observations.empty()) return done({});
+  ReportSync::Hints hints{scanner_ != nullptr && item.attempts == 0 && !written_.contains(item.uid)
+                              ? scanner_->DigestOf(item.object.ns, item.uid)
+                              : std::nullopt,
+                          scanner_ == nullptr};
+  if (scanner_ != nullptr) {
+    hints.will_write = [this, &client = env_.client](const std::string& uid, std::uint64_t digest) {
+      client.Post([this, uid, digest] { written_[uid] = digest; });
+    };
+  }
+  Writer writer = jobs_.LeaderWriter(Controller::kReports);
+  if (scanner_ == nullptr) writer.may_write = nullptr;
+  jobs_.Run(
+      [this, key, done, hints, writer, item = std::move(item),
+       views = scanner_ != nullptr ? scanner_->views() : std::vector{env_.view}](Environment& env) {
+        ReportSync sync(writer, views, env.tuning);
+        return [this, key, done, item, views, outcome = Write(item, sync, env.client, hints)] {
+          env_.events->RecordFindings("kyverno-scan", *views.front()->catalog, outcome.object,
+                                      outcome.news, /*is_blocked=*/false);
+          done({Finish(key, item, outcome)});
+        };
+      });
+}
+
+bool ReportQueue::Finish(const std::string& key, const Item& item, const Outcome& outcome) {
+  constexpr unsigned kLoggedAttempt = 2;  // conflicts and deleted namespaces are routine
+  for (const Observation& one : item.observations) findings_ -= one.findings.size();
+  if (outcome.error) {
+    written_.erase(outcome.object.uid);
+    if (item.attempts == kLoggedAttempt)
+      env_.Fail(Controller::kReports, item.object.Describe(), *outcome.error);
+    if (!IsTransient(*outcome.error) && item.attempts >= kLoggedAttempt) {
+      ++env_.counters(Controller::kReports).dropped;
+      return false;
+    }
+  } else if (outcome.unwritten.empty()) {
+    return false;
+  }
+  Item& again = items_[key];
+  again.object = item.object;
+  again.attempts = outcome.error ? item.attempts + 1 : 0;
+  again.observations.insert(again.observations.begin(), outcome.unwritten.begin(),
+                            outcome.unwritten.end());
+  for (const Observation& one : outcome.unwritten) findings_ += one.findings.size();
+  return true;
+}
+
+}  // namespace portcullis::background

@@ -1,0 +1,79 @@
+#ifndef PORTCULLIS_BACKGROUND_REPORTS_REPORT_QUEUE_H_
+#define PORTCULLIS_BACKGROUND_REPORTS_REPORT_QUEUE_H_
+
+// The objects whose reports may be out of date. Every replica writes the results of its own
+// admission requests; the leader adds scans. Thread of the loop only.
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "background/environment.h"
+#include "background/reports/report_sync.h"
+
+namespace portcullis::background {
+
+class ReportQueue {
+ public:
+  // What the leader's scanner knows.
+  struct Scanner {
+    virtual ~Scanner() = default;
+    // False while policies are changing, so that a report is written once for all of them.
+    virtual bool is_settled() const = 0;
+    virtual std::vector<ViewPtr> views() const = 0;
+    // ReportSync::Hints::digest for the object with this UID.
+    virtual std::optional<std::uint64_t> DigestOf(const std::string& ns,
+                                                  const std::string& uid) const = 0;
+  };
+
+  explicit ReportQueue(Environment& env);
+
+  // Borrowed; null while this replica does not lead.
+  void SetScanner(const Scanner* scanner) {
+    scanner_ = scanner;
+    written_.clear();
+    Resume();
+  }
+  void Resume() { queue_.Resume(); }
+  void Scan(const ObjectRef& object, const std::string& uid, std::uint64_t delay);
+  void Observe(const ObjectRef& object, Observation observation);
+  // Whether a watch event shows what this has written last. Each write is expected once.
+  bool Expects(const std::string& uid, std::uint64_t digest);
+  bool IsWriting(const std::string& uid) const { return written_.contains(uid); }
+  std::size_t size() const { return queue_.size(); }
+
+ private:
+  struct Item {
+    ObjectRef object;
+    std::string uid;  // as it was last seen
+    std::vector<Observation> observations;
+    unsigned attempts = 0;
+  };
+  struct Outcome {
+    std::optional<base::Error> error;
+    Subject object;
+    std::vector<Finding> news;
+    std::vector<Observation> unwritten;
+  };
+
+  static Outcome Write(const Item& item, ReportSync& sync, ClusterClient& client,
+                       ReportSync::Hints hints);
+  void Reconcile(const std::string& key, const controllers::WorkQueue::Done& done);
+  // Returns whether to try again.
+  bool Finish(const std::string& key, const Item& item, const Outcome& outcome);
+
+  Environment& env_;
+  const Scanner* scanner_ = nullptr;
+  std::map<std::string, Item> items_;             // by ObjectRef::Key
+  std::size_t findings_ = 0;                      // in all observations
+  std::map<std::string, std::uint64_t> written_;  // by UID, until the watch shows it
+  Jobs jobs_;
+  controllers::WorkQueue queue_;
+};
+
+}  // namespace portcullis::background
+
+#endif  // PORTCULLIS_BACKGROUND_REPORTS_REPORT_QUEUE_H_

@@ -1,0 +1,191 @@
+#include "background/reports/report_scanner.h"
+
+#include <algorithm>
+#include <deque>
+#include <utility>
+
+#include "background/cluster/objects.h"
+
+namespace portcullis::background {
+namespace {
+
+// Milliseconds. The replica that admitted an object writes its report first, if it has results of
+// its own.
+constexpr std::uint64_t kScanDelay = 750;
+constexpr std::uint64_t kPolicyQuiet = 1000;
+constexpr std::uint64_t kLongestUnsettled = 10'000;
+
+}  // namespace
+
+ReportScanner::ReportScanner(Environment& env, ReportQueue& queue)
+    : env_(env),
+      queue_(queue),
+      native_(env, [this] { Update(); }),
+      unsettled_since_(uv_now(env.loop())),
+      settle_(env.loop(), [this] { Settle(); }),
+      jobs_(env),
+      passes_(
+          env.loop(), 1, [this] { return is_settled_; },
+          std::bind_front(&ReportScanner::ScanAll, this)) {
+  queue_.SetScanner(this);
+  Update();
+}
+
+std::vector<ViewPtr> ReportScanner::views() const {
+  if (native_.catalog() == nullptr) return {env_.view};
+  auto native = std::make_shared<PolicyView>(*env_.view);
+  native->catalog = native_.catalog();
+  return {env_.view, native};
+}
+
+std::optional<std::uint64_t> ReportScanner::DigestOf(const std::string& ns,
+                                                     const std::string& uid) const {
+  const auto& reports = reports_[ns.empty() ? 0 : 1];
+  if (!reports || !reports->is_synced()) return std::nullopt;
+  const auto found = reports->entries().find({ns, uid});
+  return found == reports->entries().end() ? 0 : found->second.stored.digest;
+}
+
+void ReportScanner::WatchReports() {
+  const auto store = [this](const doc::Value& report, const Report*) {
+    const doc::Value scope = MapAt(report, "scope");
+    return Report{ResultsDigest(doc::Items(report, "results")),
+                  resources_->FindKind(scope.StringAt("apiVersion"), scope.StringAt("kind")),
+                  std::string(scope.StringAt("name"))};
+  };
+  for (std::size_t i = 0; i < reports_.size(); ++i) {
+    const ResourcePtr resource = ReportResource(*resources_, env_.tuning, i == 1);
+    if (resource == nullptr || reports_[i]) continue;
+    reports_[i].emplace(
+        env_.client.api(), env_.complaints,
+        kube::WatchTarget{.path = resource->Path(),
+                          .page_size = 100,
+                          .label_selector = std::string(kManagedByLabel) + "=kyverno"},
+        store, [] {});
+    reports_[i]->Observe([this, i](const auto& key, const Report* before, const Report* after) {
+      const Report& report = after != nullptr ? *after : *before;
+      if (report.resource == nullptr || !reports_[i]->is_synced()) return;
+      // Another replica has written it, or somebody has edited or deleted it.
+      if (!queue_.Expects(key.second, after != nullptr ? after->digest : 0))
+        queue_.Scan({report.resource, key.first, report.name}, key.second, 4 * kScanDelay);
+    });
+  }
+  env_.complaints.Tell("reports",
+                       reports_[0] && reports_[1] ? "" : "the CRDs of reports are not installed");
+}
+
+void ReportScanner::Update() {
+  std::uint64_t digest = resyncs_;
+  for (const ViewPtr& view : views()) {
+    digest += view->catalog->AttachedDigest(NowSeconds());
+    for (const PolicyEntry& policy : view->catalog->policies())
+      digest += static_cast<std::uint64_t>(policy.digest);
+  }
+  if (digest == digest_ && resources_ == env_.client.resources()) return;
+  digest_ = digest;
+  resources_ = env_.client.resources();
+  WatchReports();
+  const std::uint64_t now = uv_now(env_.loop());
+  if (std::exchange(is_settled_, false)) unsettled_since_ = now;
+  if (now - unsettled_since_ < kLongestUnsettled) settle_.Start(kPolicyQuiet);
+}
+
+void ReportScanner::Resync() {
+  if (passes_.size() != 0 || !is_settled_) return;
+  ++resyncs_;
+  Update();
+  settle_.Start(0);
+}
+
+void ReportScanner::Settle() {
+  if (!native_.is_ready() ||
+      !std::ranges::all_of(reports_, [](const auto& one) { return one && one->is_synced(); }))
+    return settle_.Start(kPolicyQuiet / 4);
+  std::map<std::string, ResourcePtr> wanted;
+  std::map<std::string, std::uint64_t> digests;
+  for (const ViewPtr& view : views()) {
+    const std::uint64_t attached = view->catalog->AttachedDigest(NowSeconds());
+    for (const PolicyEntry& policy : view->catalog->policies()) {
+      if (!policy.is_reported) continue;
+      for (const ResourcePtr& resource : resources_->Matching(policy.resources)) {
+        digests[resource->name()] +=
+            static_cast<std::uint64_t>(policy.digest) + attached + resyncs_;
+        if (IsScanned(policy, env_.tuning) && !IsBookkeeping(*resource))
+          wanted.try_emplace(resource->name(), resource);
+      }
+    }
+  }
+  std::erase_if(watched_, [&](const auto& item) {
+    return !wanted.contains(item.first) || *wanted[item.first] != *item.second.resource;
+  });
+  for (const auto& [name, resource] : wanted) {
+    Watched& watched = watched_[name];
+    if (!watched.objects) Watch(resource, watched);
+    if (std::exchange(watched.policies, digests[name]) != digests[name]) passes_.Hurry(name);
+  }
+  // Results disappear with their policy, also where nothing is scanned.
+  for (const auto& reports : reports_) {
+    for (const auto& [key, entry] : reports->entries()) {
+      const Report& report = entry.stored;
+      if (report.resource != nullptr && !watched_.contains(report.resource->name()))
+        queue_.Scan({report.resource, key.first, report.name}, key.second, 0);
+    }
+  }
+  is_settled_ = true;
+  passes_.Resume();
+  queue_.Resume();
+}
+
+void ReportScanner::Watch(const ResourcePtr& resource, Watched& watched) {
+  watched.resource = resource;
+  watched.objects.emplace(
+      env_.client.api(), env_.complaints,
+      kube::WatchTarget{.path = resource->Path(), .page_size = 100},
+      [](const doc::Value& object, const Object*) {
+        return Object{std::string(MetadataField(object, "uid")), ContentHash(object)};
+      },
+      [this, &watched, was_synced = false]() mutable {
+        if (watched.objects->is_synced() && !std::exchange(was_synced, true))
+          passes_.Hurry(watched.resource->name());
+      });
+  watched.objects->Observe(
+      [this, &watched](const auto& key, const Object* before, const Object* after) {
+        if (after == nullptr || !watched.objects->is_synced() ||
+            (before != nullptr && before->uid == after->uid && before->content == after->content))
+          return;
+        queue_.Scan({watched.resource, key.first, key.second}, after->uid, kScanDelay);
+      });
+}
+
+// Lists the objects after the watch has begun, so that no change falls between the two.
+void ReportScanner::ScanAll(const std::string& name, const controllers::WorkQueue::Done& done) {
+  const auto watched = watched_.find(name);
+  if (watched == watched_.end() || !watched->second.objects->is_synced()) return done({});
+  jobs_.Run([this, done, resource = watched->second.resource, all = views()](Environment& env) {
+    const Writer unused{env.client};
+    ReportSync sync(unused, all, env.tuning);
+    auto found = std::make_shared<std::deque<Scanned>>();
+    const base::Result<void> listed = env.client.List(*resource, {}, [&](const doc::Value& object) {
+      Scanned& scanned = found->emplace_back(
+          Scanned{ObjectRef::Of(resource, object), std::string(MetadataField(object, "uid")), {}});
+      if (const auto findings = sync.Scan(*resource, object); findings.ok()) {
+        base::Arena arena;
+        std::vector<doc::Value> results;
+        for (const Finding& finding : *findings) results.push_back(finding.ToValue(arena));
+        scanned.digest = ResultsDigest(results);
+      }
+      return true;
+    });
+    if (!listed.ok()) env.Fail(Controller::kReports, resource->name(), listed.error());
+    return [this, done, found, failed = !listed.ok()] {
+      for (; !found->empty(); found->pop_front()) {
+        const Scanned& one = found->front();
+        if (one.digest != DigestOf(one.object.ns, one.uid) || queue_.IsWriting(one.uid))
+          queue_.Scan(one.object, one.uid, 0);
+      }
+      done({failed});
+    };
+  });
+}
+
+}  // namespace portcullis::background

@@ -1,0 +1,80 @@
+#ifndef PORTCULLIS_BACKGROUND_REPORTS_REPORT_SCANNER_H_
+#define PORTCULLIS_BACKGROUND_REPORTS_REPORT_SCANNER_H_
+
+// Finds the reports that are out of date, on the leader. It keeps a hash of each object and of each
+// report, and reads objects only to evaluate them. Thread of the loop only.
+
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "background/reports/native_policies.h"
+#include "background/reports/report_queue.h"
+
+namespace portcullis::background {
+
+class ReportScanner final : private ReportQueue::Scanner {
+ public:
+  // Both are borrowed.
+  ReportScanner(Environment& env, ReportQueue& queue);
+  ~ReportScanner() override { queue_.SetScanner(nullptr); }
+
+  // Policies or resources may have changed, or an exception may have expired.
+  void Update();
+  // Scans everything again.
+  void Resync();
+  std::size_t queued() const { return passes_.size() + (is_settled_ ? 0 : 1); }
+
+ private:
+  struct Object {
+    std::string uid;
+    std::uint64_t content = 0;
+  };
+  struct Report {
+    std::uint64_t digest = 0;
+    ResourcePtr resource;  // of its object; null: not served
+    std::string name;
+  };
+  struct Watched {
+    ResourcePtr resource;
+    std::uint64_t policies = 0;  // a digest of those that it was last scanned with
+    std::optional<kube::Informer<Object>> objects;
+  };
+  struct Scanned {
+    ObjectRef object;
+    std::string uid;
+    std::optional<std::uint64_t> digest;  // nullopt: the scan failed
+  };
+
+  bool is_settled() const override { return is_settled_; }
+  std::vector<ViewPtr> views() const override;
+  std::optional<std::uint64_t> DigestOf(const std::string& ns,
+                                        const std::string& uid) const override;
+  void WatchReports();
+  void Watch(const ResourcePtr& resource, Watched& watched);
+  void Settle();
+  void ScanAll(const std::string& name, const controllers::WorkQueue::Done& done);
+
+  Environment& env_;
+  ReportQueue& queue_;
+  NativePolicies native_;
+  std::array<std::optional<kube::Informer<Report>>, 2> reports_;  // cluster-scoped, namespaced
+  std::map<std::string, Watched> watched_;                        // by ApiResource::name
+  std::shared_ptr<const ApiResources> resources_;
+  std::uint64_t digest_ = 0;  // of all reported policies
+  std::uint64_t resyncs_ = 1;
+  bool is_settled_ = false;
+  std::uint64_t unsettled_since_ = 0;
+  net::Timer settle_;
+  Jobs jobs_;
+  controllers::WorkQueue passes_;
+};
+
+}  // namespace portcullis::background
+
+#endif  // PORTCULLIS_BACKGROUND_REPORTS_REPORT_SCANNER_H_

@@ -1,0 +1,169 @@
+#include "background/reports/report_sync.h"
+
+#include <algorithm>
+#include <cstddef>
+#include <map>
+#include <string_view>
+#include <tuple>
+#include <utility>
+
+#include "background/cluster/objects.h"
+
+namespace portcullis::background {
+namespace {
+
+using doc::Value;
+
+auto ResultKey(const Value& result) {
+  return std::tuple(result.StringAt("policy"), result.StringAt("rule"), result.StringAt("source"));
+}
+
+// The results of a CEL policy have other rule names for exceptions and errors.
+bool Replaces(const Finding& finding, const Value& result) {
+  const policy::PolicyKind& kind = *finding.policy->info->type;
+  return result.StringAt("source") == kind.source &&
+         result.StringAt("policy") == finding.policy->Name() &&
+         (!kind.has_rules || result.StringAt("rule") == finding.rule);
+}
+
+Value ReportOf(const ObjectRef& ref, const Value& stored, const Value& object,
+               std::span<const Value> results, base::Arena& arena) {
+  doc::MapBuilder summary;
+  for (const std::string_view outcome : {"pass", "fail", "warn", "error", "skip"}) {
+    summary.Set(outcome, Value::Int(std::ranges::count_if(results, [outcome](const Value& result) {
+                  return result.StringAt("result") == outcome;
+                })));
+  }
+  const Value scope = Subject::Of(object).ToValue(arena);
+  const Value owner = doc::WithoutEntry(arena, scope, "namespace");
+  const Value metadata = MapOf(
+      arena, {{"name", ref.name},
+              {"namespace", ref.ns},
+              {"labels",
+               doc::WithEntry(arena, LabelsOf(stored), kManagedByLabel, Value::String("kyverno"))},
+              {"annotations", FieldAt(stored, {"metadata", "annotations"})},
+              {"finalizers", FieldAt(stored, {"metadata", "finalizers"})},
+              {"ownerReferences", doc::MakeList(arena, {&owner, 1})}});
+  return ref.resource->Typed(MapOf(arena, {{"metadata", metadata},
+                                           {"scope", scope},
+                                           {"results", doc::MakeList(arena, results)},
+                                           {"summary", summary.Build(arena)}}),
+                             arena);
+}
+
+}  // namespace
+
+bool Observation::IsAbout(const Value& stored) const {
+  constexpr std::int64_t kClockSkew = 2;
+  const Moment created = CreationOf(stored);
+  if (stored.is_null() ||
+      (uid.empty() ? created.seconds < time - kClockSkew : uid != MetadataField(stored, "uid")))
+    return false;
+  return replaces_version == 0 ||
+         (created.version != replaces_version && (content == 0 || content == ContentHash(stored)));
+}
+
+ResourcePtr ReportResource(const ApiResources& served, const controllers::Tuning& tuning,
+                           bool namespaced) {
+  if (tuning.open_reports)
+    return served.Find("openreports.io", "v1alpha1", namespaced ? "reports" : "clusterreports");
+  return served.Find("wgpolicyk8s.io", "v1alpha2",
+                     namespaced ? "policyreports" : "clusterpolicyreports");
+}
+
+ReportSync::ReportSync(const Writer& writer, std::vector<ViewPtr> views,
+                       const controllers::Tuning& tuning)
+    : writer_(writer), views_(std::move(views)), tuning_(tuning) {
+  for (const ViewPtr& view : views_)
+    evaluators_.emplace_back(writer.client, *view, Evaluator::Use::kReport);
+}
+
+base::Result<std::vector<Finding>> ReportSync::Scan(const ApiResource& resource,
+                                                    const Value& object) {
+  std::vector<Finding> out;
+  for (Evaluator& evaluator : evaluators_)
+    PC_TRY(ScanObject(evaluator, tuning_, resource, object, out));
+  std::erase_if(out, [&](const Finding& finding) {
+    return !IsStored(policy::OutcomeName(finding.outcome), tuning_);
+  });
+  return out;
+}
+
+bool ReportSync::OutlivesScan(const Value& result) const {
+  for (const ViewPtr& view : views_) {
+    const PolicyEntry* policy =
+        view->catalog->FindReported(result.StringAt("source"), result.StringAt("policy"));
+    const std::optional<RuleType> type =
+        policy == nullptr ? std::nullopt : policy->TypeOf(result.StringAt("rule"));
+    if (type)
+      return !policy->Scans(*type) && IsReported(*policy, *type, tuning_) &&
+             IsStored(result.StringAt("result"), tuning_);
+  }
+  return false;
+}
+
+base::Result<std::vector<Finding>> ReportSync::Sync(const ApiResource& resource,
+                                                    const Value& object,
+                                                    std::span<const Observation> observations,
+                                                    const Hints& hints) {
+  const ObjectRef ref{ReportResource(*writer_.client.resources(), tuning_, resource.namespaced),
+                      std::string(MetadataField(object, "namespace")),
+                      std::string(MetadataField(object, "uid"))};
+  if (ref.resource == nullptr)
+    return base::Error(base::ErrorCode::kNotFound, "the CRDs of reports are not installed");
+  base::Arena arena;
+  PC_ASSIGN(const std::vector<Finding> scanned, Scan(resource, object));
+  std::vector<Value> results;
+  for (const Finding& finding : scanned) results.push_back(finding.ToValue(arena));
+  std::vector<Finding> news;
+  if (observations.empty() && hints.digest == ResultsDigest(results)) return news;
+
+  Value stored;
+  if (hints.digest != 0U) {
+    PC_ASSIGN(stored, writer_.client.Get(ref.Path(), arena));
+  }
+  if (!stored.is_null() && LabelsOf(stored).StringAt(kManagedByLabel) != "kyverno")
+    return base::Error(base::ErrorCode::kForbidden, ref.Describe() + " belongs to another tool");
+  const std::span<const Value> old = doc::Items(stored, "results");
+  std::map<std::uint64_t, Value> timestamped;
+  for (const Value& result : old) timestamped[ResultsDigest({&result, 1})] = result;
+  if (hints.only_observations && !stored.is_null()) {
+    results.assign(old.begin(), old.end());
+  } else {
+    for (std::size_t i = 0; i < scanned.size(); ++i) {
+      if (!timestamped.contains(ResultsDigest({&results[i], 1}))) news.push_back(scanned[i]);
+    }
+    for (const Value& result : old) {
+      if (OutlivesScan(result)) results.push_back(result);
+    }
+  }
+  for (const Observation& observation : observations) {
+    for (const Finding& finding : observation.findings)
+      std::erase_if(results, [&](const Value& result) { return Replaces(finding, result); });
+    for (const Finding& finding : observation.findings) {
+      if (const Value result = finding.ToValue(arena); OutlivesScan(result))
+        results.push_back(result);
+    }
+  }
+  if (ResultsDigest(results) == ResultsDigest(old)) return news;
+
+  const Value now = MapOf(arena, {{"seconds", Value::Int(NowSeconds())}, {"nanos", Value::Int(0)}});
+  for (Value& result : results) {
+    const auto known = timestamped.find(ResultsDigest({&result, 1}));
+    result = known != timestamped.end() ? known->second
+                                        : doc::WithEntry(arena, result, "timestamp", now);
+  }
+  std::ranges::stable_sort(results, {}, ResultKey);
+  if (hints.will_write) hints.will_write(ref.name, ResultsDigest(results));
+  const Value report = ReportOf(ref, stored, object, results, arena);
+  if (results.empty()) {
+    PC_TRY(writer_.Delete(ref, stored));
+  } else if (stored.is_null()) {
+    PC_TRY(writer_.Create(ref, report, {}, arena));
+  } else {
+    PC_TRY(writer_.Update(ref, stored, report, {}, arena));
+  }
+  return news;
+}
+
+}  // namespace portcullis::background

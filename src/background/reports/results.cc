@@ -1,0 +1,205 @@
+#include "background/reports/results.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "background/cluster/objects.h"
+#include "json/json.h"
+
+namespace portcullis::background {
+
+using doc::Value;
+using policy::Outcome;
+
+Subject Subject::Of(const Value& object) {
+  return {std::string(object.StringAt("apiVersion")), std::string(object.StringAt("kind")),
+          std::string(MetadataField(object, "namespace")),
+          std::string(MetadataField(object, "name")), std::string(MetadataField(object, "uid"))};
+}
+
+Subject Subject::Of(const PolicyEntry& policy) {
+  const policy::PolicyInfo& info = *policy.info;
+  // The versions that Kyverno's events name.
+  const std::string version = info.type->has_rules ? "kyverno.io/v1"
+                              : info.type->family == policy::Family::kKyvernoCel
+                                  ? "policies.kyverno.io/v1beta1"
+                                  : policy.api_version;
+  return {version, info.kind, info.ns, info.name, policy.uid};
+}
+
+Value Subject::ToValue(base::Arena& arena) const {
+  return MapOf(arena, {{"apiVersion", api_version},
+                       {"kind", kind},
+                       {"namespace", ns},
+                       {"name", name},
+                       {"uid", uid}});
+}
+
+std::string Shortened(std::string text, std::size_t size) {
+  if (text.size() <= size) return text;
+  size -= 3;
+  while (size > 0 && (static_cast<unsigned char>(text[size]) & 0xC0U) == 0x80) --size;
+  return text.substr(0, size) + "...";
+}
+
+Finding Finding::Of(const PolicyEntry& policy, const policy::ResultRow& row,
+                    const input::SecretMask& secrets) {
+  // One policy must not make a report too large for the others.
+  constexpr std::size_t kMaxText = 8192;
+  Finding out;
+  out.policy = &policy;
+  out.type = policy.TypeOf(row.rule).value_or(RuleType::kValidate);
+  out.rule = row.rule;
+  out.outcome = row.outcome;
+  out.message = Shortened(secrets.Masked(std::string(row.message)), kMaxText);
+  std::size_t size = 0;
+  for (const auto& [key, value] : row.properties) {
+    std::string text = Shortened(secrets.Masked(std::string(value)), kMaxText);
+    size += key.size() + text.size();
+    if (size <= 2 * kMaxText || key == "process")
+      out.properties[std::string(key)] = std::move(text);
+  }
+  std::string names;
+  for (const std::string_view key : row.exceptions) {
+    out.exceptions.emplace_back(key);
+    names.append(names.empty() ? "" : ",").append(key.substr(key.find('/') + 1));
+  }
+  if (!names.empty()) out.properties["exceptions"] = names;
+  if (policy.info->type->family == policy::Family::kNative) {
+    out.rule = policy.info->name;
+    out.properties["process"] = "background scan";
+    if (!row.binding.empty())
+      out.properties[out.type == RuleType::kMutate ? "mapBinding" : "binding"] = row.binding;
+  }
+  return out;
+}
+
+Value Finding::ToValue(base::Arena& arena) const {
+  const policy::PolicyInfo& info = *policy->info;
+  doc::MapBuilder pairs;
+  for (const auto& [key, value] : properties) pairs.Set(key, Value::String(value));
+  // The CRD rejects a report with any other.
+  constexpr std::string_view kSeverities[] = {"critical", "high", "medium", "low", "info"};
+  const std::string_view severity =
+      std::ranges::count(kSeverities, info.severity) != 0 ? info.severity : std::string_view();
+  return MapOf(arena, {{"source", info.type->source},
+                       {"policy", policy->Name()},
+                       {"rule", rule},
+                       {"result", policy::OutcomeName(outcome)},
+                       {"message", message},
+                       {"scored", info.scored ? Value::Bool(true) : Value()},
+                       {"category", Shortened(info.category, 1024)},
+                       {"severity", severity},
+                       {"properties", properties.empty() ? Value() : pairs.Build(arena)}});
+}
+
+bool IsReported(const PolicyEntry& policy, RuleType type, const controllers::Tuning& tuning) {
+  constexpr std::string_view kTypeNames[] = {"validate",       "imageVerify", "mutate",
+                                             "mutateExisting", "generate",    "delete"};
+  const std::vector<std::string>& types = tuning.report_rule_types;
+  if (policy.info->type->family == policy::Family::kNative && type == RuleType::kMutate &&
+      !tuning.reports_native_mutations)
+    return false;
+  return policy.is_reported &&
+         (types.empty() ||
+          std::ranges::count(types, kTypeNames[static_cast<std::size_t>(type)]) != 0);
+}
+
+bool IsStored(std::string_view outcome, const controllers::Tuning& tuning) {
+  return tuning.report_results.empty() || std::ranges::count(tuning.report_results, outcome) != 0;
+}
+
+namespace {
+
+bool ScansType(const PolicyEntry& policy, RuleType type, const controllers::Tuning& tuning) {
+  return policy.Scans(type) && policy.Has(type) && IsReported(policy, type, tuning);
+}
+
+// Mutations and classic image rules are evaluated in the mutating phase, each policy on the stored
+// object.
+bool IsScannedAlone(const PolicyEntry& policy, RuleType type) {
+  return type == RuleType::kMutate ||
+         (type == RuleType::kVerifyImages && policy.info->type->has_rules);
+}
+
+base::Result<void> ScanAlone(Evaluator& evaluator, const PolicyEntry& policy,
+                             match::AdmissionRequest request, std::vector<Finding>& out) {
+  engine::Options options;
+  options.purpose = policy::Purpose::kReport;
+  options.part = engine::Part::kMutation;
+  options.reinvoke = false;
+  options.only = [&](const policy::PolicyInfo& info) { return &info == policy.info; };
+  PC_ASSIGN(const engine::Answer answer, evaluator.Evaluate(request, options));
+  for (const policy::ResultRow& row : answer.rows) {
+    Finding finding = Finding::Of(policy, row, evaluator.secrets());
+    if (!policy.Scans(finding.type)) continue;
+    if (finding.type == RuleType::kMutate && row.exceptions.empty()) {
+      // A native policy skips an object that it would not change.
+      if (row.outcome == Outcome::kSkip && policy.info->type->family == policy::Family::kNative &&
+          row.object.is_map()) {
+        finding.outcome = Outcome::kPass;
+        finding.message = "mutation is successfully applied";
+      }
+      if (finding.outcome == Outcome::kSkip) continue;
+      if (row.outcome == Outcome::kPass && answer.mutated) {
+        finding.outcome = policy.info->scored ? Outcome::kFail : Outcome::kWarn;
+        finding.message = "mutation is not applied";
+      }
+    }
+    out.push_back(std::move(finding));
+  }
+  return {};
+}
+
+}  // namespace
+
+bool IsScanned(const PolicyEntry& policy, const controllers::Tuning& tuning) {
+  return ScansType(policy, RuleType::kValidate, tuning) ||
+         ScansType(policy, RuleType::kVerifyImages, tuning) ||
+         ScansType(policy, RuleType::kMutate, tuning);
+}
+
+base::Result<void> ScanObject(Evaluator& evaluator, const controllers::Tuning& tuning,
+                              const ApiResource& resource, const Value& object,
+                              std::vector<Finding>& out) {
+  const Catalog& catalog = *evaluator.view().catalog;
+  const match::AdmissionRequest request = RequestFor(resource, object);
+  engine::Options options;
+  options.purpose = policy::Purpose::kReport;
+  options.part = engine::Part::kValidation;
+  options.only = [&](const policy::PolicyInfo& info) {
+    const PolicyEntry* policy = catalog.Find(info);
+    return policy != nullptr && IsScanned(*policy, tuning);
+  };
+  PC_ASSIGN(const engine::Answer answer, evaluator.Evaluate(request, options));
+  for (const policy::ResultRow& row : answer.rows) {
+    const PolicyEntry& policy = *catalog.Find(*row.policy);
+    Finding finding = Finding::Of(policy, row, evaluator.secrets());
+    if (IsReported(policy, finding.type, tuning) && !IsScannedAlone(policy, finding.type))
+      out.push_back(std::move(finding));
+  }
+  for (const PolicyEntry& policy : catalog.policies()) {
+    const RuleType type =
+        policy.info->type->has_rules ? RuleType::kVerifyImages : RuleType::kMutate;
+    if (ScansType(policy, type, tuning)) PC_TRY(ScanAlone(evaluator, policy, request, out));
+  }
+  return {};
+}
+
+std::uint64_t ResultsDigest(std::span<const Value> results) {
+  const auto hash = [](const auto& self, const Value& value) -> std::uint64_t {
+    if (value.is_string()) return std::hash<std::string_view>()(value.as_string());
+    if (!value.is_map()) return std::hash<std::string>()(json::ToString(value));
+    std::uint64_t sum = 0;
+    for (const auto& [key, field] : value.as_map()) {
+      if (key.as_string() != "timestamp" || !field.is_map())
+        sum += base::HashMix(self(self, key), self(self, field) + 1);
+    }
+    return base::HashMix(sum, 0x9E3779B97F4A7C15);
+  };
+  std::uint64_t out = 0;
+  for (const Value& result : results) out += hash(hash, result);
+  return out;
+}
+
+}  // namespace portcullis::background
