@@ -1,0 +1,59 @@
+#include "background/triggers/checkpoint.h"
+
+#include "json/json.h"
+
+namespace portcullis::background {
+
+using doc::Value;
+
+base::Result<Checkpoint> Checkpoint::Parse(std::string_view text) {
+  base::Arena arena;
+  PC_ASSIGN(const Value root, json::Parse(text, arena));
+  if (IntegerAt(root, {"version"}) != 1)
+    return base::Error(base::ErrorCode::kUnsupported, "unknown format version");
+  const auto moment = [](const Value& value) {
+    return Moment{IntegerAt(value, {"time"}), IntegerAt(value, {"resourceVersion"})};
+  };
+  Checkpoint out;
+  out.start = IntegerAt(root, {"start"});
+  for (const auto& [id, rule] : MapAt(root, "rules").as_map()) {
+    out.rules[std::string(id.as_string())] = {std::string(rule.StringAt("apiVersion")),
+                                              moment(MapAt(rule, "since")),
+                                              IntegerAt(rule, {"resourceVersion"}),
+                                              IntegerAt(rule, {"digest"}),
+                                              IntegerAt(rule, {"matchDigest"}),
+                                              FlagAt(rule, {"deletes"}),
+                                              FlagAt(rule, {"clonesList"}),
+                                              std::string(rule.StringAt("uid"))};
+  }
+  for (const auto& [name, mark] : MapAt(root, "handled").as_map())
+    out.handled[std::string(name.as_string())] = moment(mark);
+  return out;
+}
+
+std::string Checkpoint::ToJson() const {
+  base::Arena arena;
+  const auto moment = [&](const Moment& at) {
+    return MapOf(arena,
+                 {{"time", Value::Int(at.seconds)}, {"resourceVersion", Value::Int(at.version)}});
+  };
+  doc::MapBuilder records;
+  for (const auto& [id, rule] : rules) {
+    records.Set(id, MapOf(arena, {{"apiVersion", rule.api_version},
+                                  {"uid", rule.policy_uid},
+                                  {"since", moment(rule.since)},
+                                  {"resourceVersion", Value::Int(rule.version)},
+                                  {"digest", Value::Int(rule.digest)},
+                                  {"matchDigest", Value::Int(rule.match_digest)},
+                                  {"deletes", Value::Bool(rule.deletes)},
+                                  {"clonesList", Value::Bool(rule.clones_list)}}));
+  }
+  doc::MapBuilder marks;
+  for (const auto& [name, mark] : handled) marks.Set(name, moment(mark));
+  return json::ToString(MapOf(arena, {{"version", Value::Int(1)},
+                                      {"start", Value::Int(start)},
+                                      {"rules", records.Build(arena)},
+                                      {"handled", marks.Build(arena)}}));
+}
+
+}  // namespace portcullis::background

@@ -1,0 +1,41 @@
+#ifndef PORTCULLIS_BACKGROUND_TRIGGERS_CHECKPOINT_H_
+#define PORTCULLIS_BACKGROUND_TRIGGERS_CHECKPOINT_H_
+
+// How far the leader has come, so that the next one neither misses nor repeats triggers.
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <string_view>
+
+#include "background/cluster/objects.h"
+#include "base/error.h"
+
+namespace portcullis::background {
+
+struct RuleRecord {
+  std::string api_version;   // of the policy; empty: it is from a file
+  Moment since;              // older triggers are existing ones
+  std::int64_t version = 0;  // a resourceVersion of the policy that had the rule
+  std::int64_t digest = 0;   // of the rule that all existing triggers have seen; 0: none
+  std::int64_t match_digest = 0;
+  bool deletes = false;  // its downstreams go with it
+  bool clones_list = false;
+  std::string policy_uid;
+
+  bool operator==(const RuleRecord&) const = default;
+};
+
+struct Checkpoint {
+  std::int64_t start = 0;  // of the first leader; earlier requests were not ours to handle
+  std::map<std::string, RuleRecord> rules;  // by RuleId
+  std::map<std::string, Moment> handled;    // by collection path: all changes up to here
+
+  static base::Result<Checkpoint> Parse(std::string_view text);
+  std::string ToJson() const;
+  bool operator==(const Checkpoint&) const = default;
+};
+
+}  // namespace portcullis::background
+
+#endif  // PORTCULLIS_BACKGROUND_TRIGGERS_CHECKPOINT_H_

@@ -1,0 +1,165 @@
+#include "background/triggers/downstream.h"
+
+#include <algorithm>
+
+#include "background/cluster/objects.h"
+#include "go/encoding.h"
+#include "patch/json_patch.h"
+#include "schema/names.h"
+#include "schema/schema.h"
+
+namespace portcullis::background {
+namespace {
+
+using doc::Value;
+
+constexpr std::string_view kGeneratePrefix = "generate.kyverno.io/";
+
+// Controllers of Kubernetes write these, and would write them again if they were removed. Not
+// pod-security.kubernetes.io or ingress annotations, which users set.
+bool IsControllerKey(std::string_view key) {
+  constexpr std::string_view kPrefixes[] = {
+      "kubernetes.io/metadata.name", "kubernetes.io/service-account.",
+      "kubernetes.io/legacy-token-", "deployment.kubernetes.io/",
+      "deprecated.daemonset.",       "batch.kubernetes.io/",
+      "pv.kubernetes.io/",           "volume.kubernetes.io/",
+      "volume.beta.kubernetes.io/",  "generate.kyverno.io/clone-source"};
+  return std::ranges::any_of(kPrefixes,
+                             [key](std::string_view prefix) { return key.starts_with(prefix); });
+}
+
+}  // namespace
+
+std::string_view GenerateLabel(const Value& object, std::string_view name) {
+  return LabelsOf(object).StringAt(std::string(kGeneratePrefix).append(name));
+}
+
+Owner Owner::Of(const Value& object, const Catalog& catalog) {
+  const std::string_view policy = GenerateLabel(object, "policy-name");
+  const std::string_view rule = GenerateLabel(object, "rule-name");
+  const std::string_view ns = GenerateLabel(object, "policy-namespace");
+  const std::string_view own = MetadataField(object, "namespace");
+  if (policy.empty() || (!ns.empty() && ns != own)) return {};
+  Owner out{{}, std::string(GenerateLabel(object, "trigger-uid"))};
+  if (!rule.empty()) {
+    out.rule = RuleId(ns.empty() ? "ClusterPolicy" : "Policy", ns, policy, rule);
+    return out;
+  }
+  // Kyverno's labels do not tell the two CEL kinds apart.
+  const auto exists = [&](const std::string& id) {
+    return std::ranges::count(catalog.rules(), id, &TriggerRule::id) != 0;
+  };
+  const std::string cluster_wide = RuleId("GeneratingPolicy", {}, policy, {});
+  const std::string namespaced = RuleId("NamespacedGeneratingPolicy", own, policy, {});
+  out.rule =
+      !ns.empty() || (!exists(cluster_wide) && exists(namespaced)) ? namespaced : cluster_wide;
+  return out;
+}
+
+Value WithGenerateLabels(const Value& object, const policy::PolicyInfo& policy,
+                         const Value& trigger, const Value& source, base::Arena& arena) {
+  doc::MapBuilder labels;
+  for (const auto& [key, value] : LabelsOf(object).as_map()) {
+    if (key.is_string() && !key.as_string().starts_with(kGeneratePrefix)) labels.Set(key, value);
+  }
+  const auto set = [&](std::string_view name, std::string_view value) {
+    labels.Set(arena.Join({kGeneratePrefix, name}), Value::String(value));
+  };
+  const schema::GroupVersion version = schema::ParseApiVersion(trigger.StringAt("apiVersion"));
+  labels.Set(kManagedByLabel, Value::String("kyverno"));
+  set("policy-name", policy.name);
+  if (!policy.ns.empty()) set("policy-namespace", policy.ns);
+  set("trigger-group", version.group);
+  set("trigger-version", version.version);
+  set("trigger-kind", trigger.StringAt("kind"));
+  set("trigger-namespace", MetadataField(trigger, "namespace"));
+  set("trigger-uid", MetadataField(trigger, "uid"));
+  if (schema::IsLabelValue(MetadataField(trigger, "name")))
+    set("trigger-name", MetadataField(trigger, "name"));
+  if (!source.is_null()) set("source-uid", MetadataField(source, "uid"));
+  return WithMetadata(object, "labels", labels.Build(arena), arena);
+}
+
+Value Storable(const ApiResource& resource, const Value& generated, base::Arena& arena) {
+  Value out = resource.Typed(ContentOf(generated, arena), arena);
+  out = WithMetadata(out, "name", FieldAt(generated, {"metadata", "name"}), arena);
+  if (resource.namespaced)
+    out = WithMetadata(out, "namespace", FieldAt(generated, {"metadata", "namespace"}), arena);
+  const Value plain = MapAt(out, "stringData");
+  if (resource.name() != "secrets" || plain.size() == 0) return out;
+  doc::MapBuilder data(MapAt(out, "data"));
+  for (const auto& [key, value] : plain.as_map()) {
+    if (!value.is_string()) return out;  // for the API server to reject
+    data.Set(key, doc::MakeString(arena, go::Base64Encode(value.as_string())));
+  }
+  return doc::WithEntry(arena, doc::WithoutEntry(arena, out, "stringData"), "data",
+                        data.Build(arena));
+}
+
+Value Replacement(const Value& live, const Value& wanted, base::Arena& arena) {
+  Value out = doc::WithEntry(arena, wanted, "metadata", MapAt(live, "metadata"));
+  for (const std::string_view field : {"labels", "annotations"}) {
+    doc::MapBuilder pairs(MapAt(MapAt(wanted, "metadata"), field));
+    for (const auto& [key, value] : MapAt(MapAt(live, "metadata"), field).as_map()) {
+      if (IsControllerKey(key.as_string())) pairs.Set(key, value);
+    }
+    out = WithMetadata(out, field, pairs.size() == 0 ? Value() : pairs.Build(arena), arena);
+  }
+  if (const Value owners = FieldAt(wanted, {"metadata", "ownerReferences"}); !owners.is_null())
+    out = WithMetadata(out, "ownerReferences", owners, arena);
+  const auto keep = [&](std::string_view field) {
+    if (const Value* value = doc::Member(live, field);
+        value != nullptr && doc::Member(out, field) == nullptr)
+      out = doc::WithEntry(arena, out, field, *value);
+  };
+  keep("status");
+  if (live.StringAt("kind") == "Secret") keep("type");
+  if (live.StringAt("kind") == "ServiceAccount") keep("secrets");
+  if (live.StringAt("type") == "kubernetes.io/service-account-token") keep("data");
+  if (doc::Member(wanted, "aggregationRule") != nullptr) keep("rules");
+  return out;
+}
+
+base::Result<bool> Synchronize(const Writer& writer, const ObjectRef& ref, const Value& live,
+                               const Value& wanted, bool applies, base::Arena& arena) {
+  const Value before = ContentOf(live, arena);
+  const auto differs = [&](const Value& object) {
+    return !doc::DataEqual(ContentOf(object, arena), before);
+  };
+  const auto is_invalid = [](const base::Result<Value>& result) {
+    return !result.ok() && result.error().code == base::ErrorCode::kInvalid;
+  };
+  const Value replacement = Replacement(live, wanted, arena);
+  if (!differs(replacement)) return false;
+  const Value merged = patch::ApplyMergePatch(arena, live, replacement);
+  const Value object = !applies ? replacement : writer.plan ? merged : wanted;
+  if (Covers(before, ContentOf(replacement, arena))) {
+    // Only the API server knows whether the other fields are defaults or were added. A plan cannot
+    // ask it.
+    if (writer.plan && (applies || doc::Member(live, "data") == nullptr)) return false;
+    const base::Result<Value> tried =
+        writer.Update(ref, live, object, {.applies = applies, .is_dry_run = true}, arena);
+    if (is_invalid(tried)) return false;
+    if (!tried.ok()) return tried.error();
+    if (!differs(*tried)) return false;
+  }
+  base::Result<Value> stored = writer.Update(ref, live, object, {.applies = applies}, arena);
+  // A controller may have filled in an immutable field, such as the volume of a claim.
+  if (is_invalid(stored) && !applies) stored = writer.Update(ref, live, merged, {}, arena);
+  if (!stored.ok()) return stored.error();
+  return differs(*stored);
+}
+
+base::Result<std::string> FindByUid(ClusterClient& client, const ApiResource& resource,
+                                    std::string_view ns, std::string_view uid) {
+  std::string name;
+  const auto visit = [&](const Value& object) {
+    if (MetadataField(object, "uid") == uid) name = MetadataField(object, "name");
+    return name.empty();
+  };
+  const ListOptions options{.ns = ns, .metadata_only = true, .page_size = 500};
+  PC_TRY(client.List(resource, options, visit));
+  return name;
+}
+
+}  // namespace portcullis::background

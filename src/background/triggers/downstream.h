@@ -1,0 +1,57 @@
+#ifndef PORTCULLIS_BACKGROUND_TRIGGERS_DOWNSTREAM_H_
+#define PORTCULLIS_BACKGROUND_TRIGGERS_DOWNSTREAM_H_
+
+// Generated objects. Kyverno's labels are their only link to policy, trigger and source.
+
+#include <string>
+#include <string_view>
+
+#include "background/catalog.h"
+#include "background/cluster/writer.h"
+
+namespace portcullis::background {
+
+inline constexpr std::string_view kPolicyNameLabel = "generate.kyverno.io/policy-name";
+
+// A generated object as it was last seen.
+struct Downstream {
+  ObjectRef ref;
+  std::string uid;
+};
+
+// What the labels of a generated object say about its origin.
+struct Owner {
+  std::string rule;  // RuleId; empty: it is not a generated object
+  std::string trigger_uid;
+
+  // A namespaced policy owns nothing outside its namespace, whatever the labels say.
+  static Owner Of(const doc::Value& object, const Catalog& catalog);
+  auto operator<=>(const Owner&) const = default;
+};
+
+// The label generate.kyverno.io/NAME.
+std::string_view GenerateLabel(const doc::Value& object, std::string_view name);
+
+// Adds the labels for a GeneratingPolicy. `source` is null for inline data.
+doc::Value WithGenerateLabels(const doc::Value& object, const policy::PolicyInfo& policy,
+                              const doc::Value& trigger, const doc::Value& source,
+                              base::Arena& arena);
+
+// What a rule has made, as the API server would store it: without status, server metadata and
+// stringData.
+doc::Value Storable(const ApiResource& resource, const doc::Value& generated, base::Arena& arena);
+
+// `wanted`, with the parts of `live` that belong to Kubernetes and other controllers.
+doc::Value Replacement(const doc::Value& live, const doc::Value& wanted, base::Arena& arena);
+
+// Updates `live` in place if it differs from `wanted`. Returns whether it did. Blocks.
+base::Result<bool> Synchronize(const Writer& writer, const ObjectRef& ref, const doc::Value& live,
+                               const doc::Value& wanted, bool applies, base::Arena& arena);
+
+// The name of the object with this UID; empty: there is none. Blocks.
+base::Result<std::string> FindByUid(ClusterClient& client, const ApiResource& resource,
+                                    std::string_view ns, std::string_view uid);
+
+}  // namespace portcullis::background
+
+#endif  // PORTCULLIS_BACKGROUND_TRIGGERS_DOWNSTREAM_H_

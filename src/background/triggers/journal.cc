@@ -1,0 +1,89 @@
+#include "background/triggers/journal.h"
+
+#include <utility>
+
+#include "background/cluster/objects.h"
+#include "go/encoding.h"
+#include "json/json.h"
+
+namespace portcullis::background {
+
+using doc::Value;
+
+std::size_t ShardOf(std::span<const std::size_t> shards, std::string_view digest, bool is_tenant) {
+  return is_tenant ? shards.back()
+                   : shards[static_cast<unsigned char>(digest.front()) % (shards.size() - 1)];
+}
+
+std::string JournalName(const RuntimeOptions& options, std::size_t shard) {
+  return options.name + "-journal-" + std::to_string(shard);
+}
+
+std::string PackEntry(std::string_view text) { return go::Base64Encode(go::GzipCompress(text)); }
+
+base::Result<std::map<std::string, std::string>> ReadJournal(Environment& env, std::size_t shard,
+                                                             std::string_view prefix) {
+  constexpr std::size_t kMaxEntry = std::size_t{16} << 20;
+  base::Arena arena;
+  PC_ASSIGN(const Value secret, env.client.Get(kube::CollectionPath("", "v1", "secrets", env.ns) +
+                                                   "/" + JournalName(env, shard),
+                                               arena));
+  std::map<std::string, std::string> out;
+  for (const auto& [key, value] : MapAt(secret, "data").as_map()) {
+    if (!key.as_string().starts_with(prefix) || !value.is_string()) continue;
+    base::Result<std::string> text = go::Base64Decode(value.as_string());
+    if (text.ok()) text = go::GzipDecompress(*text, kMaxEntry);
+    out.emplace(key.as_string(), text.ok() ? *text : "");
+  }
+  return out;
+}
+
+JournalWriter::~JournalWriter() {
+  for (const Shard& shard : shards_) env_.client.api().Cancel(shard.call);
+}
+
+void JournalWriter::Set(std::size_t shard, const std::string& key, std::string packed, Done done) {
+  shards_[shard].next.entries[key] = std::move(packed);
+  shards_[shard].next.waiting.push_back(std::move(done));
+  Flush(shard);
+}
+
+void JournalWriter::Flush(std::size_t shard) {
+  Shard& own = shards_[shard];
+  if (own.call != 0 || own.next.entries.empty()) return;
+  own.sent = std::exchange(own.next, {});
+  Send(shard, /*creates=*/false);
+}
+
+void JournalWriter::Send(std::size_t shard, bool creates) {
+  base::Arena arena;
+  doc::MapBuilder data;
+  for (const auto& [key, packed] : shards_[shard].sent.entries) {
+    if (!creates || !packed.empty())
+      data.Set(key, packed.empty() ? Value() : Value::String(packed));
+  }
+  const std::string name = JournalName(env_, shard);
+  const std::string path = kube::CollectionPath("", "v1", "secrets", env_.ns);
+  const Value metadata = MapOf(
+      arena,
+      {{"name", name}, {"labels", MapOf(arena, {{"app.kubernetes.io/part-of", "portcullis"}})}});
+  const auto on_answer = [this, shard, creates, name](const kube::ApiAnswer& answer) {
+    if (creates ? answer.is_conflict() : IsMissing(answer)) return Send(shard, !creates);
+    env_.complaints.Tell("write the Secret " + name, answer.problem);
+    const Batch sent = std::exchange(shards_[shard].sent, {});
+    shards_[shard].call = 0;
+    for (const Done& done : sent.waiting) done(answer.ok());
+    Flush(shard);
+  };
+  shards_[shard].call = env_.client.api().Send(
+      {.target = creates ? path : path + "/" + name,
+       .method = creates ? "POST" : "PATCH",
+       .accept = kube::kMetadataOnly,
+       .content_type = creates ? "application/json" : "application/merge-patch+json",
+       .body = json::ToString(
+           MapOf(arena, {{"metadata", creates ? metadata : Value()}, {"data", data.Build(arena)}})),
+       .silence = 5'000},
+      on_answer);
+}
+
+}  // namespace portcullis::background

@@ -1,0 +1,68 @@
+#ifndef PORTCULLIS_BACKGROUND_TRIGGERS_JOURNAL_H_
+#define PORTCULLIS_BACKGROUND_TRIGGERS_JOURNAL_H_
+
+// The little that the controllers cannot derive from the cluster, kept as keys of eight Secrets
+// (docs/controller-internals.md). Their size limit bounds it.
+
+#include <array>
+#include <cstddef>
+#include <functional>
+#include <map>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "background/environment.h"
+
+namespace portcullis::background {
+
+inline constexpr std::size_t kCheckpointShard = 0;
+// In both lists the last is for namespaced policies, so that tenants cannot fill the others.
+inline constexpr std::array<std::size_t, 4> kOriginShards = {1, 2, 3, 6};
+inline constexpr std::array<std::size_t, 3> kRequestShards = {4, 5, 7};
+
+// One of `shards`, by a hexadecimal digest.
+std::size_t ShardOf(std::span<const std::size_t> shards, std::string_view digest, bool is_tenant);
+std::string JournalName(const RuntimeOptions& options, std::size_t shard);
+// A value as the Secret holds it: gzip, then base64.
+std::string PackEntry(std::string_view text);
+
+// The entries whose keys start with `prefix`, unpacked; one that is damaged is empty. Blocks.
+base::Result<std::map<std::string, std::string>> ReadJournal(Environment& env, std::size_t shard,
+                                                             std::string_view prefix = {});
+
+// Changes that arrive during a write share the next one. Thread of the loop only.
+class JournalWriter {
+ public:
+  using Done = std::function<void(bool is_stored)>;
+
+  explicit JournalWriter(Environment& env) : env_(env) {}
+  ~JournalWriter();
+  JournalWriter(const JournalWriter&) = delete;
+  JournalWriter& operator=(const JournalWriter&) = delete;
+
+  // `packed` is from PackEntry; empty removes the entry. `done` is never called from here.
+  void Set(std::size_t shard, const std::string& key, std::string packed, Done done);
+
+ private:
+  struct Batch {
+    std::map<std::string, std::string> entries;
+    std::vector<Done> waiting;
+  };
+  struct Shard {
+    Batch next;
+    Batch sent;
+    kube::ApiClient::CallId call = 0;
+  };
+
+  void Flush(std::size_t shard);
+  void Send(std::size_t shard, bool creates);
+
+  Environment& env_;
+  std::array<Shard, 8> shards_;
+};
+
+}  // namespace portcullis::background
+
+#endif  // PORTCULLIS_BACKGROUND_TRIGGERS_JOURNAL_H_

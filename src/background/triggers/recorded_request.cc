@@ -1,0 +1,140 @@
+#include "background/triggers/recorded_request.h"
+
+#include <algorithm>
+#include <chrono>
+#include <string_view>
+
+#include "background/cluster/objects.h"
+#include "background/triggers/journal.h"
+#include "json/json.h"
+#include "webhooks/route.h"
+
+namespace portcullis::background {
+namespace {
+
+using doc::Value;
+using match::Operation;
+
+base::Result<Fate> FateOfUpdate(ClusterClient& client, const match::AdmissionRequest& request,
+                                const ObjectRef& ref, const Value& stored) {
+  const std::string_view version = MetadataField(request.old_object, "resourceVersion");
+  if (MetadataField(stored, "resourceVersion") == version) return Fate::kUndecided;
+  base::Arena arena;
+  const auto part = [&](const Value& object) {
+    return request.sub_resource == "status" ? MapAt(object, "status") : ContentOf(object, arena);
+  };
+  const auto fate = [&](const Value& object) {
+    return object.is_map() &&
+                   HasChanges(part(object), part(request.old_object), part(request.object))
+               ? Fate::kStored
+               : Fate::kRejected;
+  };
+  if (request.sub_resource == "scale") {
+    PC_ASSIGN(const Value scale, client.Get(ref.Path() + "/scale", arena));
+    return fate(scale);
+  }
+  if (doc::DataEqual(part(stored), part(request.object))) return fate(stored);
+  // It has changed again. Only one update can have followed the version that this one replaces.
+  const auto history = client.History(ref, version, arena);
+  if (!history.ok() && IsTransient(history.error())) return history.error();
+  return fate(history.ok() && !history->empty() ? MapAt(history->front(), "object") : stored);
+}
+
+}  // namespace
+
+JournalEntry EntryFor(const match::AdmissionRequest& request,
+                      std::span<const TriggerRule* const> rules) {
+  base::Arena arena;
+  const auto lean = [&](const Value& object) {
+    return doc::Member(object, "metadata") == nullptr
+               ? object
+               : WithMetadata(object, "managedFields", {}, arena);
+  };
+  // Deleting a collection names no object.
+  const std::string_view name =
+      request.name.empty()
+          ? MetadataField(request.object.is_null() ? request.old_object : request.object, "name")
+          : request.name;
+  const Value kind = MapOf(arena, {{"group", Value::String(request.kind.group)},
+                                   {"version", request.kind.version},
+                                   {"kind", request.kind.kind}});
+  const Value resource = MapOf(arena, {{"group", Value::String(request.resource.group)},
+                                       {"version", request.resource.version},
+                                       {"resource", request.resource.resource}});
+  const Value recorded = MapOf(arena, {{"uid", request.uid},
+                                       {"kind", kind},
+                                       {"resource", resource},
+                                       {"subResource", request.sub_resource},
+                                       {"name", name},
+                                       {"namespace", request.ns},
+                                       {"operation", match::OperationName(request.operation)},
+                                       {"userInfo", request.user_info},
+                                       {"options", request.options},
+                                       {"object", lean(request.object)},
+                                       {"oldObject", lean(request.old_object)}});
+  doc::ListBuilder ids;
+  for (const TriggerRule* rule : rules) ids.Add(Value::String(rule->id));
+  const std::string text = json::ToString(MapOf(arena, {{"version", Value::Int(1)},
+                                                        {"time", Value::Int(NowSeconds())},
+                                                        {"rules", ids.Build(arena)},
+                                                        {"request", recorded}}));
+  const std::string object =
+      webhooks::ShortDigest(arena.Join({request.resource.group, "/", request.resource.resource, "/",
+                                        request.ns, "/", name}),
+                            16);
+  const auto now = std::chrono::duration_cast<std::chrono::microseconds>(
+      std::chrono::system_clock::now().time_since_epoch());
+  return {ShardOf(kRequestShards, object, !rules.front()->policy->info->ns.empty()),
+          object + "." + std::to_string(now.count()) + "." + webhooks::ShortDigest(text, 8),
+          PackEntry(text)};
+}
+
+std::string OriginOf(const std::string& request, const TriggerRule& rule) {
+  base::Arena arena;
+  const base::Result<Value> parsed = json::Parse(request, arena);
+  if (!rule.synchronizes || !parsed.ok() || parsed->StringAt("operation") == "DELETE" ||
+      parsed->Find("subResource") != nullptr)
+    return {};
+  if (rule.reads_old_object) return request;
+  return json::ToString(
+      doc::WithoutEntry(arena, doc::WithoutEntry(arena, *parsed, "object"), "oldObject"));
+}
+
+bool HasChanges(const Value& after, const Value& from, const Value& to) {
+  if (doc::DataEqual(from, to) || doc::DataEqual(after, to)) return true;
+  if (!(to.is_map() || to.is_null()) || !(from.is_map() || from.is_null())) return false;
+  const auto holds = [&](const doc::MapEntry& entry) {
+    const std::string_view key = entry.key.as_string();
+    return HasChanges(FieldAt(after, {key}), FieldAt(from, {key}), FieldAt(to, {key}));
+  };
+  return (to.is_null() || std::ranges::all_of(to.as_map(), holds)) &&
+         (from.is_null() || std::ranges::all_of(from.as_map(), holds));
+}
+
+base::Result<Fate> FateOf(ClusterClient& client, const PolicyView& view,
+                          const match::AdmissionRequest& request, std::int64_t admitted,
+                          const ObjectRef& ref, const Value& stored) {
+  const auto once = [](bool is_stored) { return is_stored ? Fate::kStored : Fate::kUndecided; };
+  const auto has = [&](const Value& object, std::string_view field) {
+    return MetadataField(stored, field) == MetadataField(object, field);
+  };
+  if (request.operation == Operation::kUpdate) return FateOfUpdate(client, request, ref, stored);
+  if (request.operation == Operation::kDelete)
+    return once(!has(request.old_object, "uid") || IsTerminating(stored));
+  if (request.sub_resource.empty() && ref.resource->is_stored)
+    return once(!stored.is_null() && has(request.object, "uid"));
+  if (request.sub_resource == "binding")
+    return once(doc::DataEqual(FieldAt(stored, {"spec", "nodeName"}),
+                               FieldAt(request.object, {"target", "name"})));
+  if (request.sub_resource == "eviction")
+    return once(stored.is_null() || IsTerminating(stored) ||
+                CreationOf(stored).seconds >= admitted);
+  // Such a request leaves no trace, so only our own denial can be known.
+  Evaluator evaluator(client, view, Evaluator::Use::kReport);
+  engine::Options options;
+  options.part = engine::Part::kValidation;
+  PC_ASSIGN(const engine::Answer answer, evaluator.Evaluate(request, options));
+  return answer.allowed ? Fate::kStored : Fate::kRejected;
+}
+
+}  // namespace portcullis::background

@@ -1,0 +1,42 @@
+#ifndef PORTCULLIS_BACKGROUND_TRIGGERS_RECORDED_REQUEST_H_
+#define PORTCULLIS_BACKGROUND_TRIGGERS_RECORDED_REQUEST_H_
+
+// Requests that trigger rules in a way that no watch shows. A webhook records one before it
+// answers, and so before anybody knows whether the API server will store it.
+
+#include <cstddef>
+#include <cstdint>
+#include <span>
+#include <string>
+
+#include "background/evaluator.h"
+
+namespace portcullis::background {
+
+struct JournalEntry {
+  std::size_t shard = 0;
+  std::string key;  // OBJECT.TIME.REQUEST: those of one object sort by time
+  std::string packed;
+};
+
+// The entry for a request that triggers `rules`, which are not empty.
+JournalEntry EntryFor(const match::AdmissionRequest& request,
+                      std::span<const TriggerRule* const> rules);
+// What a synchronized rule needs of a request to generate the same again; empty if it is not
+// repeatable.
+std::string OriginOf(const std::string& request, const TriggerRule& rule);
+
+enum class Fate : std::uint8_t { kStored, kRejected, kUndecided };
+
+// Whether `after` has every change that leads from `from` to `to`.
+bool HasChanges(const doc::Value& after, const doc::Value& from, const doc::Value& to);
+
+// What has become of an admitted request. `stored` is the object that it is about, read afterwards;
+// null if there is none. Blocks.
+base::Result<Fate> FateOf(ClusterClient& client, const PolicyView& view,
+                          const match::AdmissionRequest& request, std::int64_t admitted,
+                          const ObjectRef& ref, const doc::Value& stored);
+
+}  // namespace portcullis::background
+
+#endif  // PORTCULLIS_BACKGROUND_TRIGGERS_RECORDED_REQUEST_H_

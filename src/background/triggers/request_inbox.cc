@@ -1,0 +1,197 @@
+#include "background/triggers/request_inbox.h"
+
+#include <algorithm>
+#include <cstdint>
+#include <string_view>
+#include <utility>
+
+#include "background/cluster/objects.h"
+#include "background/triggers/recorded_request.h"
+#include "engine/review.h"
+#include "json/json.h"
+
+namespace portcullis::background {
+namespace {
+
+using doc::Value;
+
+// The API server gives up on a write after 34 seconds.
+constexpr std::int64_t kLongestRequest = 40;
+
+struct Record {
+  Value entry;
+  match::AdmissionRequest request;
+};
+
+base::Result<Record> ParseRecord(const std::string& text, base::Arena& arena) {
+  PC_ASSIGN(const Value entry, json::Parse(text, arena));
+  if (IntegerAt(entry, {"version"}) != 1)
+    return base::Error(base::ErrorCode::kUnsupported, "unknown format version");
+  PC_ASSIGN(const match::AdmissionRequest request, engine::ReadRequest(MapAt(entry, "request")));
+  return Record{entry, request};
+}
+
+// Equal for requests of which at most one can have been stored. That is taken to be the last.
+std::string RivalKey(const match::AdmissionRequest& request) {
+  if (request.operation == match::Operation::kUpdate)
+    return std::string(MetadataField(request.old_object, "resourceVersion")) + "/" +
+           std::to_string(ContentHash(request.object));
+  if (request.operation == match::Operation::kDelete)
+    return std::string(MetadataField(request.old_object, "uid")) + "/delete";
+  if (request.sub_resource == "eviction") return "eviction";
+  const std::string_view uid = MetadataField(request.object, "uid");
+  return std::string(uid.empty() ? request.uid : uid).append(request.sub_resource);
+}
+
+base::Result<bool> IsOwnRequest(ClusterClient& client, const match::AdmissionRequest& request) {
+  const std::string_view user = request.user_info.StringAt("username");
+  const bool may_be =
+      request.operation == match::Operation::kDelete
+          ? !FieldAt(request.options, {"preconditions", "resourceVersion"}).is_null()
+          : request.options.StringAt("fieldManager") == kFieldManager;
+  if (!may_be) return false;
+  base::Arena arena;
+  const kube::ApiAnswer self =
+      client.Call({.target = "/apis/authentication.k8s.io/v1/selfsubjectreviews",
+                   .method = "POST",
+                   .body = "{}"},
+                  arena);
+  if (self.is_absent()) return true;  // Kubernetes 1.27
+  if (!self.ok()) return ErrorOf("identify our account", self);
+  return FieldAt(self.object, {"status", "userInfo"}).StringAt("username") == user;
+}
+
+}  // namespace
+
+RequestInbox::RequestInbox(Environment& env, Handler handler)
+    : env_(env),
+      handler_(std::move(handler)),
+      journal_(env),
+      jobs_(env),
+      queue_(env.loop(), 2, [] { return true; }, std::bind_front(&RequestInbox::Reconcile, this)) {
+  for (const std::size_t shard : kRequestShards) {
+    const auto store = [this, shard](const Value& secret, const std::set<std::string>* known) {
+      constexpr std::uint64_t kUntilStored = 20;
+      std::set<std::string> keys;
+      for (const doc::MapEntry& entry : MapAt(secret, "data").as_map()) {
+        const std::string& key = *keys.emplace(entry.key.as_string()).first;
+        if (known == nullptr || !known->contains(key))
+          queue_.Hurry(std::to_string(shard) + key.substr(0, key.find('.')), kUntilStored);
+      }
+      return keys;
+    };
+    shards_.emplace_back(env.client.api(), env.complaints,
+                         kube::WatchTarget{kube::CollectionPath("", "v1", "secrets", env.ns),
+                                           JournalName(env, shard)},
+                         store, [] {});
+  }
+}
+
+base::Result<void> RequestInbox::Read(Environment& env, const PolicyView& view,
+                                      const std::string& object, Batch& batch) {
+  PC_ASSIGN(const auto entries, ReadJournal(env, batch.shard, object));
+  base::Arena arena;
+  std::map<std::string, Value> stored;  // by path, read once for all entries
+  std::set<std::string> handled;
+  for (auto item = entries.rbegin(); item != entries.rend(); ++item) {
+    const base::Result<Record> record = ParseRecord(item->second, arena);
+    if (!record.ok()) {
+      env.Fail(Controller::kGenerate,
+               "the key " + item->first + " of " + JournalName(env, batch.shard), record.error());
+      continue;
+    }
+    const match::AdmissionRequest& request = record->request;
+    const std::int64_t time = IntegerAt(record->entry, {"time"});
+    const auto rules = doc::Items(record->entry, "rules");
+    // The replica that recorded it may have newer policies and CRDs.
+    const bool is_loaded = std::ranges::all_of(rules, [&](const Value& id) {
+      return id.is_string() &&
+             std::ranges::count(view.catalog->rules(), id.as_string(), &TriggerRule::id) != 0;
+    });
+    const bool is_recent = NowSeconds() - time < kLongestRequest;
+    ObjectRef ref{env.client.resources()->Find(request.resource.group, request.resource.version,
+                                               request.resource.resource),
+                  {},
+                  std::string(request.name)};
+    Fate fate = Fate::kUndecided;
+    if (ref.resource != nullptr && (is_loaded || !is_recent)) {
+      if (ref.resource->namespaced) ref.ns = request.ns;
+      if (ref.resource->is_stored && ref.is_valid() && !stored.contains(ref.Path())) {
+        PC_ASSIGN(stored[ref.Path()], env.client.Get(ref.Path(), arena));
+      }
+      PC_ASSIGN(fate, FateOf(env.client, view, request, time, ref, stored[ref.Path()]));
+    }
+    if (fate == Fate::kUndecided && is_recent) {
+      batch.waits = true;
+      continue;
+    }
+    batch.decided.push_back(item->first);
+    if (fate != Fate::kStored) continue;
+    PC_ASSIGN(const bool is_own, IsOwnRequest(env.client, request));
+    const Value trigger = !request.sub_resource.empty() ? stored[ref.Path()]
+                          : request.object.is_null()    ? request.old_object
+                                                        : request.object;
+    for (auto id = rules.rbegin(); id != rules.rend(); ++id) {
+      if (!id->is_string() || !handled.insert(RivalKey(request).append(id->as_string())).second)
+        continue;
+      batch.accepted.push_front({ref, std::string(MetadataField(trigger, "uid")),
+                                 std::string(id->as_string()),
+                                 json::ToString(MapAt(record->entry, "request")), is_own});
+    }
+  }
+  if (batch.accepted.empty()) return {};
+  // What looks stored may be the work of a request that was recorded since.
+  PC_ASSIGN(const auto now, ReadJournal(env, batch.shard, object));
+  for (const auto& [key, text] : now) {
+    if (entries.contains(key)) continue;
+    const base::Result<Record> late = ParseRecord(text, arena);
+    const auto rival = late.ok() ? handled.lower_bound(RivalKey(late->request)) : handled.end();
+    if (rival != handled.end() && rival->starts_with(RivalKey(late->request)))
+      batch = {batch.shard, {}, {}, true};
+  }
+  return {};
+}
+
+void RequestInbox::Reconcile(const std::string& key, const controllers::WorkQueue::Done& done) {
+  if (const auto open = open_.find(key); open != open_.end())
+    return open->second->accepted.empty() ? Remove(key, done) : done({});
+  jobs_.Run([this, key, done, view = env_.view](Environment& env) {
+    auto batch = std::make_shared<Batch>();
+    batch->shard = static_cast<std::size_t>(key.front() - '0');
+    if (const base::Result<void> read = Read(env, *view, key.substr(1), *batch); !read.ok()) {
+      env.Fail(Controller::kGenerate, "a recorded request", read.error());
+      *batch = {batch->shard, {}, {}, true};
+    }
+    return [this, key, done, batch] {
+      if (batch->decided.empty()) return done({batch->waits});
+      open_[key] = batch;
+      done({});
+      Handle(key);
+    };
+  });
+}
+
+void RequestInbox::Handle(const std::string& key) {
+  const std::shared_ptr<Batch> batch = open_.at(key);
+  if (batch->accepted.empty()) return queue_.Add(key);
+  handler_(AcceptedRequest(batch->accepted.front()), [this, key, batch] {
+    batch->accepted.pop_front();
+    Handle(key);
+  });
+}
+
+void RequestInbox::Remove(const std::string& key, const controllers::WorkQueue::Done& done) {
+  const std::shared_ptr<Batch> batch = open_.at(key);
+  const auto left = std::make_shared<std::size_t>(batch->decided.size());
+  for (const std::string& entry : std::exchange(batch->decided, {})) {
+    journal_.Set(batch->shard, entry, {}, [this, key, done, batch, left, entry](bool is_removed) {
+      if (!is_removed) batch->decided.push_back(entry);
+      if (--*left != 0) return;
+      if (batch->decided.empty()) open_.erase(key);
+      queue_.Add(key);  // for entries that have arrived meanwhile
+      done({!batch->decided.empty()});
+    });
+  }
+}
+
+}  // namespace portcullis::background

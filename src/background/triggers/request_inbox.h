@@ -1,0 +1,64 @@
+#ifndef PORTCULLIS_BACKGROUND_TRIGGERS_REQUEST_INBOX_H_
+#define PORTCULLIS_BACKGROUND_TRIGGERS_REQUEST_INBOX_H_
+
+// Takes recorded requests from the journal, on the leader: in order for each object, and only those
+// that were not rejected. An entry is removed after it has been handled. Thread of the loop only.
+
+#include <cstddef>
+#include <deque>
+#include <functional>
+#include <map>
+#include <memory>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "background/triggers/journal.h"
+#include "kube/informer.h"
+
+namespace portcullis::background {
+
+// A recorded request that the API server has accepted, for one of the rules that it triggers.
+struct AcceptedRequest {
+  ObjectRef trigger;
+  std::string uid;
+  std::string rule;
+  std::string request;  // JSON
+  bool is_own = false;  // a controller sent it
+};
+
+class RequestInbox {
+ public:
+  // Calls `done` once the request needs no further attempt.
+  using Handler = std::function<void(const AcceptedRequest& request, std::function<void()> done)>;
+
+  RequestInbox(Environment& env, Handler handler);
+  std::size_t size() const { return queue_.size(); }
+
+ private:
+  // The entries of one object.
+  struct Batch {
+    std::size_t shard = 0;
+    std::deque<AcceptedRequest> accepted;
+    std::vector<std::string> decided;  // keys
+    bool waits = false;
+  };
+
+  static base::Result<void> Read(Environment& env, const PolicyView& view,
+                                 const std::string& object, Batch& batch);
+  void Reconcile(const std::string& key, const controllers::WorkQueue::Done& done);
+  void Handle(const std::string& key);
+  void Remove(const std::string& key, const controllers::WorkQueue::Done& done);
+
+  Environment& env_;
+  const Handler handler_;
+  JournalWriter journal_;
+  std::deque<kube::Informer<std::set<std::string>>> shards_;  // their keys
+  std::map<std::string, std::shared_ptr<Batch>> open_;        // being handled or removed
+  Jobs jobs_;
+  controllers::WorkQueue queue_;  // by shard and object
+};
+
+}  // namespace portcullis::background
+
+#endif  // PORTCULLIS_BACKGROUND_TRIGGERS_REQUEST_INBOX_H_

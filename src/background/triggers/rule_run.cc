@@ -1,0 +1,331 @@
+#include "background/triggers/rule_run.h"
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <span>
+#include <string_view>
+#include <utility>
+
+#include "engine/review.h"
+#include "go/url.h"
+#include "json/json.h"
+#include "world/api_path.h"
+
+namespace portcullis::background {
+namespace {
+
+using doc::Value;
+using match::Operation;
+using policy::Outcome;
+
+class RuleRun {
+ public:
+  RuleRun(const Writer& writer, const PolicyView& view, const RuleTask& task,
+          const std::string& uid, RuleOutcome& out)
+      : writer_(writer),
+        view_(view),
+        task_(task),
+        rule_(*task.rule),
+        owner_{rule_.id, uid},
+        out_(out),
+        evaluator_(writer.client, view, Evaluator::Use::kWrite) {}
+
+  base::Result<void> Run(const ObjectRef& trigger, const Value& object) {
+    if (task_.request.empty()) {
+      if (object.is_null())
+        return rule_.synchronizes && !rule_.on_delete ? Prune(Pruning::kAll) : base::Result<void>();
+      if (IsTerminating(object) && rule_.generates) return {};
+      PC_ASSIGN(const bool is_exempt, evaluator_.IsExempt(RequestFor(*trigger.resource, object)));
+      if (is_exempt) return {};
+    }
+    PC_ASSIGN(const bool is_known, Evaluate(trigger, object));
+    if (!is_known) return {};
+    ReadLookups();
+    // Random values differ each time, and so may names. Then only what is missing is created.
+    keeps_values_ = rule_.is_volatile && !IsFresh() && !Has(kDrifted | kRedefined) &&
+                    !task_.downstreams.empty();
+    if (rule_.mutates_trigger && answer_.mutated && !out_.error)
+      return Mutate({.policy = rule_.policy->info, .rule = {}, .object = answer_.object});
+    const bool has_failed = out_.error.has_value();
+    for (const policy::ProducedObject& produced : answer_.produced) {
+      if (!rule_.Owns(produced.rule)) continue;
+      const base::Result<void> written =
+          rule_.generates ? Generate(produced.object) : Mutate(produced);
+      if (!written.ok() && (!out_.error || IsTransient(written.error())))
+        out_.error = written.error();
+    }
+    if (has_failed)
+      return rule_.synchronizes && misses_object_ ? Prune(Pruning::kWithoutSource)
+                                                  : base::Result<void>();
+    if (!rule_.synchronizes || out_.error || is_excepted_ ||
+        (out_.matched ? rule_.has_one_target : !task_.request.empty()))
+      return {};
+    if (request_.operation == Operation::kDelete || !request_.sub_resource.empty()) return {};
+    // A condition such as "no such object exists yet" turns false by generating.
+    if (IsFresh() || Has(kRedefined) || (!has_lookups_ && !rule_.is_volatile))
+      return Prune(Pruning::kAll);
+    return out_.matched && Has(kDrifted) ? Prune(Pruning::kClones) : Prune(Pruning::kWithoutSource);
+  }
+
+  std::string Masked(std::string text) { return evaluator_.secrets().Masked(std::move(text)); }
+
+ private:
+  enum class Pruning : std::uint8_t { kAll, kClones, kWithoutSource };
+
+  bool Has(unsigned causes) const { return (task_.causes & causes) != 0; }
+  bool IsFresh() const { return Has(kCreated | kUpdated) || !task_.request.empty(); }
+
+  // False: the request that the rule depends on is not known.
+  base::Result<bool> Evaluate(const ObjectRef& trigger, const Value& object) {
+    if (const std::string& recorded = task_.request.empty() ? task_.origin : task_.request;
+        !recorded.empty()) {
+      PC_ASSIGN(const Value parsed, json::Parse(recorded, arena_));
+      PC_ASSIGN(request_, engine::ReadRequest(parsed));
+      if (request_.object.is_null() && request_.operation != Operation::kDelete)
+        request_.object = object;
+      PC_TRY(EvaluateRequest());
+      return true;
+    }
+    const bool has_downstreams = !task_.downstreams.empty();
+    if ((rule_.reads_requester || rule_.reads_old_object) && (has_downstreams || !Has(kExisting)))
+      return false;
+    bool as_created = has_downstreams || Has(kCreated | kExisting | kOnceCreated);
+    bool as_updated = has_downstreams || Has(kUpdated | kOnceUpdated);
+    if (!as_created && !as_updated) as_created = as_updated = only_adopts_ = true;
+    for (const Operation operation : {Operation::kCreate, Operation::kUpdate}) {
+      if (out_.matched || !(operation == Operation::kCreate ? as_created : as_updated)) continue;
+      request_ = RequestFor(*trigger.resource, object, operation);
+      PC_TRY(EvaluateRequest());
+    }
+    // Its downstreams may stem from a request that no stored object stands for.
+    return out_.matched || (!rule_.on_delete && (rule_.on_create || !out_.findings.empty()));
+  }
+
+  base::Result<void> EvaluateRequest() {
+    const policy::Reconciling reconciling{rule_.name};
+    engine::Options options;
+    options.purpose =
+        rule_.mutates_trigger ? policy::Purpose::kReport : policy::Purpose::kBackground;
+    if (rule_.mutates_trigger) options.part = engine::Part::kMutation;
+    options.reinvoke = false;
+    options.reconciling = &reconciling;
+    options.only = [this](const policy::PolicyInfo& info) { return &info == rule_.policy->info; };
+    PC_ASSIGN(answer_, evaluator_.Evaluate(request_, options));
+    out_.findings.clear();
+    out_.trigger = Subject::Of(TriggerObject());
+    for (const policy::ResultRow& row : answer_.rows) {
+      if (!rule_.Owns(row.rule)) continue;
+      out_.findings.push_back(Finding::Of(*rule_.policy, row, evaluator_.secrets()));
+      is_excepted_ = is_excepted_ || !row.exceptions.empty();
+      out_.matched = out_.matched || row.outcome != Outcome::kSkip;
+      if (row.outcome == Outcome::kError || row.outcome == Outcome::kFail)
+        out_.error.emplace(base::ErrorCode::kInvalid, std::string(row.message));
+    }
+    return {};
+  }
+
+  const Value& TriggerObject() const {
+    return request_.object.is_null() ? request_.old_object : request_.object;
+  }
+
+  void ReadLookups() {
+    for (const auto& [key, fetch] : evaluator_.memo().fetches) {
+      const std::string_view path =
+          std::string_view(fetch->target).substr(0, fetch->target.find('?'));
+      if (path == "/api/v1/namespaces/" + std::string(request_.ns)) continue;
+      has_lookups_ = true;
+      world::ApiName name;
+      if (!rule_.has_sources || !world::ReadApiPath(path, &name)) continue;
+      const ResourcePtr resource = writer_.client.resources()->Find(
+          name.resource.group, name.resource.version, name.resource.resource);
+      const base::Result<std::string> object = go::PathUnescape(name.name);
+      if (resource == nullptr || !resource->is_stored || !object.ok()) continue;
+      out_.sources.push_back({resource, std::string(name.ns), *object});
+      misses_object_ = misses_object_ || fetch->response.status == 404;
+      if (!rule_.name.empty() || fetch->response.status != 200) continue;
+      const Value read = kube::ReadAnswer(fetch->response, arena_).object;
+      for (const Value& item : name.name.empty() ? doc::Items(read, "items") : std::span(&read, 1))
+        read_.emplace_back(resource, item);
+    }
+  }
+
+  // The object that a GeneratingPolicy has read and copies to `target`, or null.
+  Value SourceOf(const ObjectRef& target) const {
+    for (const auto& [resource, object] : read_) {
+      if (resource->name() == target.resource->name() &&
+          MetadataField(object, "name") == target.name &&
+          MetadataField(object, "namespace") != target.ns &&
+          Owner::Of(object, *view_.catalog).rule != rule_.id)
+        return object;
+    }
+    return {};
+  }
+
+  // Whether an object that exists is this rule's to write, for this trigger.
+  base::Result<bool> MayOverwrite(const ObjectRef& ref, const Value& live) const {
+    const Owner owner = Owner::Of(live, *view_.catalog);
+    if (owner.rule == rule_.id) {
+      // Of several triggers with one downstream, the one that changed last has it.
+      return owner == owner_ || IsFresh() ||
+             (task_.lost_triggers != nullptr && task_.lost_triggers->contains(owner.trigger_uid));
+    }
+    // An edit has removed or changed its labels.
+    if (std::ranges::count(task_.downstreams, MetadataField(live, "uid"), &Downstream::uid) != 0)
+      return true;
+    if (only_adopts_) return false;
+    const bool is_abandoned =
+        !owner.rule.empty() &&
+        std::ranges::count(view_.catalog->rules(), owner.rule, &TriggerRule::id) == 0;
+    if (view_.kyverno_compat && is_abandoned && !rule_.name.empty()) return true;
+    return base::Error(
+        base::ErrorCode::kDuplicate,
+        ref.Describe() +
+            " already exists and was not generated by this rule, so it is left unchanged");
+  }
+
+  base::Result<void> Generate(Value wanted) {
+    PC_ASSIGN(const ResourcePtr resource,
+              writer_.client.ResourceOf(wanted.StringAt("apiVersion"), wanted.StringAt("kind")));
+    const ObjectRef ref = ObjectRef::Of(resource, wanted);
+    if (!ref.is_valid())
+      return base::Error(
+          base::ErrorCode::kInvalid,
+          "cannot generate " + ref.Describe() + ": the name or namespace is missing or invalid");
+    if (!wanted_.insert(ref.Key()).second) return {};
+    if (rule_.name.empty())
+      wanted =
+          WithGenerateLabels(wanted, *rule_.policy->info, TriggerObject(), SourceOf(ref), arena_);
+    wanted = Storable(*resource, wanted, arena_);
+    PC_ASSIGN(Value live, writer_.client.Get(ref.Path(), arena_));
+    bool has_written = false;
+    if (live.is_null()) {
+      const auto is_it = [&](const Downstream& known) { return known.ref.Key() == ref.Key(); };
+      if (only_adopts_ || (keeps_values_ && std::ranges::none_of(task_.downstreams, is_it)))
+        return {};
+      PC_ASSIGN(live, writer_.Create(ref, wanted, {.applies = rule_.applies}, arena_));
+      has_written = true;
+    } else if ((rule_.synchronizes && !keeps_values_) ||
+               (rule_.applies && rule_.name.empty() && IsFresh())) {
+      PC_ASSIGN(const bool is_ours, MayOverwrite(ref, live));
+      if (!is_ours) return {};
+      if (IsTerminating(live)) return Transient(ref.Describe() + " is still being deleted");
+      PC_ASSIGN(has_written, Synchronize(writer_, ref, live, wanted, rule_.applies, arena_));
+    }
+    out_.objects.push_back({ref, std::string(MetadataField(live, "uid"))});
+    if (has_written) Written(live);
+    return {};
+  }
+
+  base::Result<void> Mutate(const policy::ProducedObject& produced) {
+    Value object = produced.object;
+    PC_ASSIGN(const ResourcePtr resource,
+              writer_.client.ResourceOf(object.StringAt("apiVersion"), object.StringAt("kind")));
+    const Downstream target{ObjectRef::Of(resource, object),
+                            std::string(MetadataField(object, "uid"))};
+    const bool is_done = std::ranges::count(task_.mutated, target.uid, &Downstream::uid) != 0;
+    if (!produced.is_unchanged && !is_done) {
+      // It has the UID and resourceVersion of what the rule has read.
+      Value live = object;
+      if (writer_.plan) {
+        PC_ASSIGN(live, writer_.client.Get(target.ref.Path(), arena_));
+      } else if (produced.subresource == "scale") {
+        object =
+            MapOf(arena_,
+                  {{"apiVersion", "autoscaling/v1"},
+                   {"kind", "Scale"},
+                   {"metadata", MapOf(arena_, {{"name", target.ref.name}})},
+                   {"spec", MapOf(arena_, {{"replicas", FieldAt(object, {"spec", "replicas"})}})}});
+      }
+      PC_TRY(
+          writer_.Update(target.ref, live, object, {.subresource = produced.subresource}, arena_));
+      Written(live);
+    }
+    out_.objects.push_back(target);
+    return {};
+  }
+
+  void Written(const Value& object) {
+    out_.has_written = true;
+    out_.written.push_back(Subject::Of(object));
+  }
+
+  // Deletes downstreams that the rule no longer generates.
+  base::Result<void> Prune(Pruning which) {
+    for (const Downstream& downstream : task_.downstreams) {
+      if (wanted_.contains(downstream.ref.Key())) continue;
+      PC_ASSIGN(const Value live, writer_.client.Get(downstream.ref.Path(), arena_));
+      if (live.is_null() || Owner::Of(live, *view_.catalog) != owner_) continue;
+      const std::string_view source = GenerateLabel(live, "source-uid");
+      if (which != Pruning::kAll && source.empty()) continue;
+      if (which == Pruning::kWithoutSource) {
+        PC_ASSIGN(const std::string name,
+                  FindByUid(writer_.client, *downstream.ref.resource,
+                            GenerateLabel(live, "source-namespace"), source));
+        if (!name.empty()) continue;
+      }
+      PC_TRY(writer_.Delete(downstream.ref, live, "Background"));
+      out_.has_written = true;
+    }
+    return {};
+  }
+
+  const Writer& writer_;
+  const PolicyView& view_;
+  const RuleTask& task_;
+  const TriggerRule& rule_;
+  const Owner owner_;
+  RuleOutcome& out_;
+  base::Arena arena_;
+  Evaluator evaluator_;
+  match::AdmissionRequest request_;
+  engine::Answer answer_;
+  std::vector<std::pair<ResourcePtr, Value>> read_;
+  std::set<std::string> wanted_;  // ObjectRef::Key
+  bool only_adopts_ = false;      // the trigger is older than the rule
+  bool is_excepted_ = false;
+  bool keeps_values_ = false;
+  bool has_lookups_ = false;
+  bool misses_object_ = false;
+};
+
+}  // namespace
+
+RuleOutcome RunRule(Writer writer, const PolicyView& view, const RuleTask& task,
+                    const ObjectRef& trigger, const std::string& uid, const Value& object) {
+  writer.tenant = task.rule->policy->info->ns;
+  RuleOutcome out;
+  RuleRun run(writer, view, task, uid, out);
+  if (const base::Result<void> ended = run.Run(trigger, object); !ended.ok())
+    out.error = ended.error();
+  if (!out.error) return out;
+  out.error->message = Shortened(run.Masked(out.error->message), 4096);
+  out.findings.resize(std::min<std::size_t>(out.findings.size(), IsTransient(*out.error) ? 0 : 1));
+  for (Finding& finding : out.findings) {
+    finding.outcome = Outcome::kError;
+    finding.message = out.error->message;
+    std::erase_if(finding.properties, [](const auto& item) { return item.first != "process"; });
+  }
+  return out;
+}
+
+base::Result<std::optional<ObjectRef>> LocateTrigger(ClusterClient& client,
+                                                     const Downstream& downstream,
+                                                     const std::string& uid) {
+  base::Arena arena;
+  PC_ASSIGN(const Value live, client.Get(downstream.ref.Path(), arena));
+  std::optional<ObjectRef> out;
+  if (uid.empty() || GenerateLabel(live, "trigger-uid") != uid) return out;
+  const ResourcePtr resource =
+      client.resources()->FindKind(match::ApiVersionString(GenerateLabel(live, "trigger-group"),
+                                                           GenerateLabel(live, "trigger-version")),
+                                   GenerateLabel(live, "trigger-kind"));
+  if (resource == nullptr || !resource->is_stored) return out;
+  out = {resource,
+         std::string(resource->namespaced ? GenerateLabel(live, "trigger-namespace") : ""),
+         {}};
+  PC_ASSIGN(out->name, FindByUid(client, *resource, out->ns, uid));
+  return out;
+}
+
+}  // namespace portcullis::background

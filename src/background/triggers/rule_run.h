@@ -1,0 +1,70 @@
+#ifndef PORTCULLIS_BACKGROUND_TRIGGERS_RULE_RUN_H_
+#define PORTCULLIS_BACKGROUND_TRIGGERS_RULE_RUN_H_
+
+// Runs one generate or mutate-existing rule for one trigger. Blocks.
+//
+// - An object is overwritten or deleted only if its labels, read just before, name the rule.
+// - Nothing is deleted after a failed read or an evaluation error, except a clone whose source is
+// gone.
+
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "background/cluster/objects.h"
+#include "background/reports/results.h"
+#include "background/triggers/downstream.h"
+
+namespace portcullis::background {
+
+// Why a rule looks at a trigger; a set of bits.
+enum Cause : unsigned {
+  kCreated = 1,
+  kUpdated = 2,
+  kExisting = 4,  // generateExisting, mutateExistingOnPolicyUpdate
+  // The rest are for synchronized rules.
+  kResync = 8,      // nothing is known to have changed
+  kDrifted = 16,    // a source or a downstream has changed
+  kRedefined = 32,  // the rule or the trigger has changed
+  // The trigger was created or updated at some time since the rule exists.
+  kOnceCreated = 64,
+  kOnceUpdated = 128,
+};
+
+struct RuleTask {
+  const TriggerRule* rule = nullptr;
+  unsigned causes = 0;
+  std::vector<Downstream> downstreams = {};  // of this rule and trigger
+  std::vector<Downstream> mutated = {};      // targets that an earlier attempt has finished
+  std::string request = {};  // a recorded AdmissionRequest that triggers the rule now, as JSON
+  std::string origin = {};   // the one that triggered it last
+  // UIDs of triggers that seem to be gone. Others may take their downstreams over.
+  std::shared_ptr<const std::set<std::string>> lost_triggers = {};
+};
+
+struct RuleOutcome {
+  std::optional<base::Error> error;
+  bool matched = false;
+  bool has_written = false;
+  Subject trigger;
+  std::vector<Finding> findings;
+  std::vector<Downstream> objects;  // that it generates or mutates
+  std::vector<Subject> written;
+  std::vector<ObjectRef> sources;  // without a name: a whole collection
+};
+
+// `object` is the trigger as it is stored now; null if the API server says that `uid` is gone.
+RuleOutcome RunRule(Writer writer, const PolicyView& view, const RuleTask& task,
+                    const ObjectRef& trigger, const std::string& uid, const doc::Value& object);
+
+// Finds the trigger that the labels of a downstream name. Its name is empty if it is gone. Nullopt:
+// the labels prove nothing.
+base::Result<std::optional<ObjectRef>> LocateTrigger(ClusterClient& client,
+                                                     const Downstream& downstream,
+                                                     const std::string& uid);
+
+}  // namespace portcullis::background
+
+#endif  // PORTCULLIS_BACKGROUND_TRIGGERS_RULE_RUN_H_
