@@ -1,0 +1,139 @@
+#include "background/cleanup/cleanup_controller.h"
+
+#include <algorithm>
+#include <cstddef>
+#include <optional>
+#include <utility>
+
+#include "background/cleanup/deletion.h"
+#include "background/cluster/objects.h"
+#include "background/reports/events.h"
+#include "go/time.h"
+
+namespace portcullis::background {
+namespace {
+
+using doc::Value;
+
+// Fails if the run should be repeated.
+base::Result<void> CleanUp(Environment& env, const Writer& writer, const PolicyView& view,
+                           const PolicyEntry& policy) {
+  constexpr std::size_t kMaxLoggedFailures = 10;
+  const auto record = [&](Event event) {
+    env.client.Post([&env, event = std::move(event)] { env.events->Record(event); });
+  };
+  std::size_t deleted = 0;
+  std::size_t failed = 0;
+  std::optional<base::Error> outage;
+  Deleter::Callbacks callbacks;
+  callbacks.deleted = [&](const Value& object) {
+    ++deleted;
+    const Subject gone = Subject::Of(object);
+    record({"kyverno-cleanup", "PolicyApplied", "Resource Cleaned Up", Subject::Of(policy), gone,
+            "successfully cleaned up the target resource " + gone.kind + "/" + gone.ns + "/" +
+                gone.name});
+  };
+  callbacks.failed = [&](const base::Error& error) {
+    if (IsTransient(error)) {
+      outage = error;
+    } else if (++failed <= kMaxLoggedFailures) {
+      env.Fail(Controller::kCleanup, policy.Describe(), error);
+      record({"kyverno-cleanup",
+              "PolicyError",
+              "None",
+              Subject::Of(policy),
+              {},
+              "policy " + policy.Name() + " error: " + error.message});
+    }
+  };
+  Deleter deleter(writer, view, env.tuning.cleanup_account);
+  deleter.RunPolicy(policy, callbacks);
+  env.log.Write(telemetry::Level::kInfo, "a cleanup policy ran",
+                {{"policy", policy.Describe()},
+                 {"deleted", deleted},
+                 {"failed", failed},
+                 {"excluded", deleter.exempted()}});
+  if (outage) return *outage;
+  if (!writer.may_write()) return Transient("the policy or the leader has changed");
+  return {};
+}
+
+// Runs the policy if it is due, and updates `last`.
+base::Result<void> RunIfDue(Environment& env, const Writer& writer, const PolicyView& view,
+                            const PolicyEntry& policy, std::int64_t& last) {
+  base::Arena arena;
+  ObjectRef ref{nullptr, policy.info->ns, policy.info->name};
+  Value stored;
+  if (!policy.uid.empty()) {
+    PC_ASSIGN(ref.resource, env.client.ResourceOf(policy.api_version, policy.info->kind));
+    PC_ASSIGN(stored, env.client.Get(ref.Path(), arena));
+    if (MetadataField(stored, "uid") != policy.uid ||
+        IntegerAt(stored, {"metadata", "generation"}) != policy.generation || IsTerminating(stored))
+      return Transient("the stored policy is not the one that is loaded");
+    last = std::max({last, CreationOf(stored).seconds,
+                     SecondsOf(MapAt(stored, "status").StringAt("lastExecutionTime"))});
+  }
+  const std::int64_t now = NowSeconds();
+  if (NextRun(policy, last).value_or(now + 1) > now) return {};
+  PC_TRY(CleanUp(env, writer, view, policy));
+  last = now;
+  if (stored.is_null()) return {};
+  const Value status = doc::WithEntry(arena, MapAt(stored, "status"), "lastExecutionTime",
+                                      doc::MakeString(arena, go::FormatRfc3339({now, 0, 0})));
+  PC_TRY(writer.Update(ref, stored, doc::WithEntry(arena, stored, "status", status),
+                       {.subresource = "status"}, arena));
+  return {};
+}
+
+}  // namespace
+
+CleanupController::CleanupController(Environment& env)
+    : env_(env),
+      jobs_(env),
+      queue_(
+          env.loop(), 2, [] { return true; },
+          std::bind_front(&CleanupController::Reconcile, this)) {
+  Update();
+}
+
+void CleanupController::Update() {
+  std::map<std::string, Schedule> old = std::exchange(schedules_, {});
+  for (const PolicyEntry& policy : env_.view->catalog->policies()) {
+    if (policy.type != RuleType::kDelete) continue;
+    Schedule& schedule = schedules_[policy.Describe()] = old[policy.Describe()];
+    const std::int64_t digest =
+        policy.digest ^ static_cast<std::int64_t>(env_.view->catalog->AttachedDigest(0));
+    if (schedule.token != nullptr && schedule.digest == digest) continue;
+    schedule = {digest, schedule.last == 0 && policy.uid.empty() ? NowSeconds() : schedule.last,
+                std::make_shared<bool>()};
+    queue_.Hurry(policy.Describe());
+  }
+}
+
+void CleanupController::Reconcile(const std::string& key,
+                                  const controllers::WorkQueue::Done& done) {
+  const auto& policies = env_.view->catalog->policies();
+  const auto found = std::ranges::find(policies, key, &PolicyEntry::Describe);
+  if (found == policies.end()) return done({});
+  const Schedule& schedule = schedules_.at(key);
+  Writer writer = jobs_.LeaderWriter(Controller::kCleanup);
+  writer.may_write = [leads = writer.may_write, token = std::weak_ptr(schedule.token)] {
+    return leads() && !token.expired();
+  };
+  jobs_.Run([this, key, done, writer, view = env_.view, policy = &*found,
+             last = schedule.last](Environment& env) mutable {
+    const base::Result<void> ran = RunIfDue(env, writer, *view, *policy, last);
+    if (!ran.ok()) env.Fail(Controller::kCleanup, key, ran.error());
+    return [this, key, done, last, failed = !ran.ok(), next = NextRun(*policy, last)] {
+      if (schedules_.contains(key)) schedules_[key].last = last;
+      done({failed, 2000});
+      // The wall clock can jump, so long waits are taken in parts.
+      if (next)
+        queue_.Add(key, static_cast<std::uint64_t>(
+                            std::clamp<std::int64_t>(*next - NowSeconds(), 1, 3600)) *
+                            1000);
+    };
+  });
+}
+
+}  // namespace portcullis::background

@@ -1,0 +1,40 @@
+#ifndef PORTCULLIS_BACKGROUND_CLEANUP_CLEANUP_CONTROLLER_H_
+#define PORTCULLIS_BACKGROUND_CLEANUP_CLEANUP_CONTROLLER_H_
+
+// Runs cleanup policies on their schedules, on the leader. `status.lastExecutionTime` carries the
+// schedule over a restart; missed times lead to one run. Thread of the loop only.
+
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <string>
+
+#include "background/environment.h"
+
+namespace portcullis::background {
+
+class CleanupController {
+ public:
+  explicit CleanupController(Environment& env);
+  // Policies may have changed.
+  void Update();
+
+ private:
+  struct Schedule {
+    std::int64_t digest = 0;
+    std::int64_t last = 0;  // the last run of this process, or when it loaded a policy from a file
+    // A run stops when this is replaced, with any change of the policy or of exceptions.
+    std::shared_ptr<const bool> token;
+  };
+
+  void Reconcile(const std::string& key, const controllers::WorkQueue::Done& done);
+
+  Environment& env_;
+  std::map<std::string, Schedule> schedules_;  // by PolicyEntry::Describe
+  Jobs jobs_;
+  controllers::WorkQueue queue_;
+};
+
+}  // namespace portcullis::background
+
+#endif  // PORTCULLIS_BACKGROUND_CLEANUP_CLEANUP_CONTROLLER_H_

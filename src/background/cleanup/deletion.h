@@ -1,0 +1,62 @@
+#ifndef PORTCULLIS_BACKGROUND_CLEANUP_DELETION_H_
+#define PORTCULLIS_BACKGROUND_CLEANUP_DELETION_H_
+
+// Deletions by cleanup policies and by the TTL label. Blocks; one thread.
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "background/cluster/writer.h"
+#include "background/evaluator.h"
+
+namespace portcullis::background {
+
+class Deleter {
+ public:
+  // `view` is borrowed. `account` is --cleanup-account.
+  Deleter(Writer writer, const PolicyView& view, std::string account)
+      : writer_(std::move(writer)), view_(view), account_(std::move(account)) {}
+
+  struct Callbacks {
+    // Asked before an object is evaluated.
+    std::function<bool(const doc::Value& object)> includes;
+    std::function<void(const doc::Value& object)> deleted;
+    // The object or resource is kept.
+    std::function<void(const base::Error& error)> failed;
+  };
+  // Deletes what a cleanup policy selects now.
+  void RunPolicy(const PolicyEntry& policy, const Callbacks& callbacks);
+
+  // Deletes the object if its TTL has passed.
+  base::Result<void> Expire(const ResourcePtr& resource, const doc::Value& object);
+
+  // How many selected objects were kept for a resource filter or an excluded namespace.
+  std::size_t exempted() const { return exempted_; }
+
+ private:
+  base::Result<bool> Consider(Evaluator& evaluator, const PolicyEntry& policy,
+                              const ResourcePtr& resource, const doc::Value& object);
+  base::Result<void> Delete(const ObjectRef& ref, const doc::Value& object,
+                            std::string_view propagation);
+
+  Writer writer_;
+  const PolicyView& view_;
+  std::string account_;
+  bool knows_account_ = false;
+  std::size_t exempted_ = 0;
+  std::map<std::string, bool> allowed_;  // by collection path
+};
+
+// When the object's TTL ends; nullopt if it has none, or an invalid one.
+std::optional<std::int64_t> ExpiryOf(const doc::Value& object);
+// The first time of the policy's schedule after `last`; nullopt: there is none.
+std::optional<std::int64_t> NextRun(const PolicyEntry& policy, std::int64_t last);
+
+}  // namespace portcullis::background
+
+#endif  // PORTCULLIS_BACKGROUND_CLEANUP_DELETION_H_

@@ -1,0 +1,94 @@
+#include "background/cleanup/ttl_controller.h"
+
+#include <algorithm>
+#include <cstddef>
+#include <vector>
+
+#include "background/cleanup/deletion.h"
+#include "background/cluster/objects.h"
+#include "background/cluster/permissions.h"
+#include "policy/kyverno/common/ttl.h"
+
+namespace portcullis::background {
+
+TtlController::TtlController(Environment& env)
+    : env_(env),
+      survey_(env.loop(), [this] { Survey(); }),
+      jobs_(env),
+      queue_(env.loop(), 2, [] { return true; }, std::bind_front(&TtlController::Reconcile, this)) {
+  Survey();
+}
+
+void TtlController::Survey() {
+  jobs_.Run([this](Environment& env) {
+    const auto found = DeletableResources(env.client);
+    env.complaints.Tell("find the resources for TTL labels",
+                        found.ok() ? "" : found.error().message);
+    return [this, ok = found.ok(), all = found.ok() ? *found : std::vector<ResourcePtr>()] {
+      survey_.StartWithin(ok ? 60'000 : 2000);
+      if (!ok) return;
+      std::erase_if(watched_, [&](const auto& item) {
+        return std::ranges::none_of(
+            all, [&](const ResourcePtr& one) { return *one == *item.second.resource; });
+      });
+      for (const ResourcePtr& resource : all) Watch(resource);
+    };
+  });
+}
+
+void TtlController::Watch(const ResourcePtr& resource) {
+  using Expiry = std::optional<std::int64_t>;
+  Watched& watched = watched_[resource->name()];
+  if (watched.expiries) return;
+  watched.resource = resource;
+  watched.expiries.emplace(
+      env_.client.api(), env_.complaints,
+      kube::WatchTarget{.path = resource->Path(),
+                        .label_selector = std::string(policy::kyverno::kTtlLabel),
+                        .metadata_only = true},
+      [](const doc::Value& object, const Expiry*) { return ExpiryOf(object); }, [] {});
+  watched.expiries->Observe(
+      [this, resource](const auto& key, const Expiry* before, const Expiry* after) {
+        if (after != nullptr && *after &&
+            (before == nullptr || *before != *after || **after <= NowSeconds()))
+          Schedule(ObjectRef{resource, key.first, key.second}.Key(), **after);
+      });
+}
+
+// Long waits are taken in parts, so that deleted objects leave the queue.
+void TtlController::Schedule(const std::string& key, std::int64_t expiry) {
+  queue_.Hurry(
+      key,
+      static_cast<std::uint64_t>(std::clamp<std::int64_t>(expiry - NowSeconds(), 0, 600)) * 1000);
+}
+
+void TtlController::Reconcile(const std::string& key, const controllers::WorkQueue::Done& done) {
+  const std::size_t ns = key.find('/') + 1;
+  const std::size_t name = key.find('/', ns) + 1;
+  const auto watched = watched_.find(key.substr(0, ns - 1));
+  if (watched == watched_.end()) return done({});
+  const ObjectRef ref{watched->second.resource, key.substr(ns, name - ns - 1), key.substr(name)};
+  const auto& entries = watched->second.expiries->entries();
+  const auto entry = entries.find({ref.ns, ref.name});
+  if (entry == entries.end() || !entry->second.stored) return done({});
+  if (*entry->second.stored > NowSeconds()) {
+    done({});
+    return Schedule(key, *entry->second.stored);
+  }
+  jobs_.Run([ref, done, view = env_.view,
+             writer = jobs_.LeaderWriter(Controller::kTtl)](Environment& env) {
+    base::Arena arena;
+    const base::Result<doc::Value> object = env.client.Get(ref.Path(), arena);
+    const base::Result<void> expired =
+        object.ok()
+            ? Deleter(writer, *view, env.tuning.cleanup_account).Expire(ref.resource, *object)
+            : object.error();
+    if (!expired.ok()) env.Fail(Controller::kTtl, ref.Describe(), expired.error());
+    return [done, result = controllers::WorkQueue::Result{
+                      !expired.ok(), expired.ok() || IsTransient(expired.error()) ? 0U : 60'000U}] {
+      done(result);
+    };
+  });
+}
+
+}  // namespace portcullis::background

@@ -1,0 +1,164 @@
+#include "background/plan.h"
+
+#include <algorithm>
+#include <map>
+#include <memory>
+#include <set>
+#include <string_view>
+#include <vector>
+
+#include "background/cleanup/deletion.h"
+#include "background/triggers/rule_life.h"
+#include "background/triggers/rule_run.h"
+#include "background/triggers/trigger_watches.h"
+#include "policy/kyverno/common/ttl.h"
+
+namespace portcullis::background {
+namespace {
+
+using doc::Value;
+
+class Planner {
+ public:
+  Planner(ClusterClient& client, const PolicyView& view, const PlanSink& sink)
+      : client_(client), view_(view), sink_(sink), served_(client.resources()) {}
+
+  void FindDownstreams() {
+    cause_ = "generated objects";
+    ListLabelled(kPolicyNameLabel, [&](const ResourcePtr& resource, const Value& object) {
+      downstreams_[Owner::Of(object, *view_.catalog)].push_back(
+          {ObjectRef::Of(resource, object), std::string(MetadataField(object, "uid"))});
+    });
+  }
+
+  void PlanRule(const TriggerRule& rule) {
+    cause_ = rule.policy->Describe() + (rule.name.empty() ? "" : ", rule " + rule.name);
+    RuleRecord record;
+    if (!rule.policy->uid.empty()) record.api_version = rule.policy->api_version;
+    const base::Result<Moment> since = WrittenAt(client_, rule.id, record);
+    if (!since.ok()) return sink_.problem(cause_, since.error());
+    const auto list = [&](bool metadata_only, const Visitor& visit) {
+      for (const ResourcePtr& resource : served_->Matching(rule.resources))
+        List(resource, {.ns = rule.policy->info->ns, .metadata_only = metadata_only}, visit);
+    };
+    auto lost = std::make_shared<std::set<std::string>>();
+    for (const auto& [owner, objects] : downstreams_) {
+      if (owner.rule == rule.id && rule.synchronizes) lost->insert(owner.trigger_uid);
+    }
+    if (!lost->empty())
+      list(true, [&](const ResourcePtr&, const Value& object) {
+        lost->erase(std::string(MetadataField(object, "uid")));
+      });
+
+    std::set<std::string> claimed;
+    list(false, [&](const ResourcePtr& resource, const Value& object) {
+      const Trigger trigger = TriggerOf(object);
+      RuleTask task{.rule = &rule,
+                    .causes = rule.synchronizes ? StandingCauses(trigger, rule, *since) : kExisting,
+                    .lost_triggers = lost};
+      if (const auto found = downstreams_.find({rule.id, trigger.uid});
+          found != downstreams_.end() && rule.synchronizes)
+        task.downstreams = found->second;
+      is_shown_ = Includes(object);
+      if (lost->empty() && (!is_shown_ || (task.causes == 0 && task.downstreams.empty()))) return;
+      for (const Downstream& one :
+           Run(task, ObjectRef::Of(resource, object), trigger.uid, object).objects)
+        claimed.insert(one.uid);
+    });
+    is_shown_ = true;
+    for (const std::string& uid : *lost) {
+      for (const Downstream& downstream : downstreams_[{rule.id, uid}]) {
+        if (claimed.contains(downstream.uid)) continue;
+        const auto trigger = LocateTrigger(client_, downstream, uid);
+        if (!trigger.ok()) {
+          sink_.problem(cause_, trigger.error());
+        } else if (*trigger && (*trigger)->name.empty()) {
+          is_lost_ = true;
+          Run({&rule, kResync, {downstream}}, **trigger, uid, {});
+          is_lost_ = false;
+        }
+      }
+    }
+  }
+
+  void PlanCleanup(const PolicyEntry& policy) {
+    cause_ = policy.Describe();
+    Deleter(writer_, view_, {})
+        .RunPolicy(policy,
+                   {sink_.includes, [](const Value&) {}, std::bind_front(sink_.problem, cause_)});
+  }
+
+  void PlanTtl() {
+    cause_ = "the label " + std::string(policy::kyverno::kTtlLabel);
+    ListLabelled(policy::kyverno::kTtlLabel, [&](const ResourcePtr& resource, const Value& object) {
+      if (Includes(object)) Check(Deleter(writer_, view_, {}).Expire(resource, object));
+    });
+  }
+
+ private:
+  using Visitor = std::function<void(const ResourcePtr&, const Value&)>;
+
+  bool Includes(const Value& object) const { return !sink_.includes || sink_.includes(object); }
+
+  void Check(const base::Result<void>& result) const {
+    if (!result.ok()) sink_.problem(cause_, result.error());
+  }
+
+  void List(const ResourcePtr& resource, const ListOptions& options, const Visitor& visit) {
+    Check(client_.List(*resource, options, [&](const Value& object) {
+      visit(resource, object);
+      return true;
+    }));
+  }
+
+  void ListLabelled(std::string_view label, const Visitor& visit) {
+    for (const ResourcePtr& one : served_->all()) {
+      if (one->is_preferred && one->is_stored && one->is_deletable && !IsBookkeeping(*one))
+        List(one, {.label_selector = label}, visit);
+    }
+  }
+
+  RuleOutcome Run(const RuleTask& task, const ObjectRef& trigger, const std::string& uid,
+                  const Value& object) {
+    RuleOutcome outcome = RunRule(writer_, view_, task, trigger, uid, object);
+    if (outcome.error && is_shown_)
+      sink_.problem(cause_ + ", for " + trigger.Describe(), *outcome.error);
+    return outcome;
+  }
+
+  void Show(const Change& change) {
+    if (!is_shown_ || (is_lost_ && !Includes(change.before))) return;
+    // The second trigger of one object would find that it exists.
+    if (change.verb != Change::Verb::kCreate || created_.insert(change.object.Key()).second)
+      sink_.change(cause_, change);
+  }
+
+  ClusterClient& client_;
+  const PolicyView& view_;
+  const PlanSink& sink_;
+  const std::shared_ptr<const ApiResources> served_;
+  const Writer writer_{client_, [this](const Change& change) { Show(change); }};
+  std::string cause_;
+  bool is_shown_ = true;  // the current trigger belongs to the plan
+  bool is_lost_ = false;  // it is gone, so its downstream decides that
+  std::map<Owner, std::vector<Downstream>> downstreams_;
+  std::set<std::string> created_;
+};
+
+}  // namespace
+
+void PlanChanges(ClusterClient& client, const PolicyView& view,
+                 const controllers::Selection& enabled, const PlanSink& sink) {
+  Planner planner(client, view, sink);
+  if (enabled.generate && std::ranges::any_of(view.catalog->rules(), &TriggerRule::synchronizes))
+    planner.FindDownstreams();
+  for (const TriggerRule& rule : view.catalog->rules()) {
+    if (rule.IsEnabled(enabled) && (rule.synchronizes || rule.on_existing)) planner.PlanRule(rule);
+  }
+  for (const PolicyEntry& policy : view.catalog->policies()) {
+    if (enabled.cleanup && policy.type == RuleType::kDelete) planner.PlanCleanup(policy);
+  }
+  if (enabled.ttl) planner.PlanTtl();
+}
+
+}  // namespace portcullis::background

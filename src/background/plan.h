@@ -1,0 +1,30 @@
+#ifndef PORTCULLIS_BACKGROUND_PLAN_H_
+#define PORTCULLIS_BACKGROUND_PLAN_H_
+
+// Runs the controllers' own reconciliation without writing. Only reads; blocks.
+
+#include <functional>
+#include <string>
+
+#include "background/cluster/writer.h"
+#include "background/evaluator.h"
+
+namespace portcullis::background {
+
+struct PlanSink {
+  // `cause` is the policy and rule, or the TTL label.
+  std::function<void(const std::string& cause, const Change& change)> change;
+  // The plan is incomplete, or a rule would fail.
+  std::function<void(const std::string& cause, const base::Error& error)> problem;
+  // Whether this trigger or candidate for deletion belongs to the plan; unset: all do.
+  std::function<bool(const doc::Value& object)> includes = {};
+};
+
+// What the enabled controllers would write when they first start, and what cleanup policies would
+// delete if they were due now. `client` has discovered its resources.
+void PlanChanges(ClusterClient& client, const PolicyView& view,
+                 const controllers::Selection& enabled, const PlanSink& sink);
+
+}  // namespace portcullis::background
+
+#endif  // PORTCULLIS_BACKGROUND_PLAN_H_
