@@ -1,2 +1,2 @@
-pc_library(server DEPS pc_controllers pc_lookup)
+pc_library(server DEPS pc_background)
 target_compile_definitions(pc_server PRIVATE PORTCULLIS_VERSION="${PROJECT_VERSION}")

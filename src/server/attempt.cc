@@ -45,6 +45,11 @@ bool Attempt::Prepare(const match::AdmissionRequest& request, engine::Options& o
   is_late_ = review.generation != nullptr &&
              std::chrono::steady_clock::now() > review.begun + (review.deadline - review.begun) / 2;
   options.ignore_errors = in_.state.ignores_failures;
+  if (in_.records()) {
+    static constexpr policy::Reconciling kMatchOnly{.match_only = true};
+    options.purpose = policy::Purpose::kBackground;
+    options.reconciling = &kMatchOnly;
+  }
   if (in_.hook != nullptr) options.only = nullptr;  // Includes knows better
   if (!request.resource.group.empty() || request.resource.resource != "namespaces")
     namespace_ = request.ns;
@@ -63,7 +68,10 @@ void Attempt::CheckPolicy(const doc::Value& policy, engine::Answer& answer) {
 
 bool Attempt::Includes(const policy::PolicyInfo& policy) {
   if (!policy.ns.empty() && policy.ns != namespace_) return false;
-  if (in_.endpoint.route()) {
+  if (in_.records()) {
+    const RoutedHook* hook = in_.generation.routing->RecordingHook(policy);
+    if (hook == nullptr || (in_.hook != nullptr && hook != in_.hook)) return false;
+  } else if (in_.endpoint.route()) {
     const PolicyTraits* traits = in_.generation.routing->Find(policy);
     if (traits == nullptr || (protected_class_ & ~traits->named) != 0) return false;
     if (in_.hook != nullptr && traits->validating_hook != in_.hook &&

@@ -32,6 +32,9 @@ class Attempt final : private webhooks::RequestSetup, private policy::PolicyTime
     input::SecretMask& secrets;  // learns what policies see, if the review asks for it
     std::uint64_t cpu_start;
     std::optional<std::size_t> timed_by;  // the thread whose counters get each policy's time
+
+    // The request is only matched against the rules that it may trigger.
+    bool records() const { return endpoint.route() && endpoint.route()->records(); }
   };
 
   explicit Attempt(const Inputs& inputs)

@@ -29,9 +29,8 @@ ClusterLink::ClusterLink(uv_loop_t* loop, kube::ApiServer server, const ServerOp
 
 void ClusterLink::StartControllers(const ServerOptions& options, ServerState& state) {
   const webhooks::WebhookTarget& service = *options.service;
-  manager_.emplace(client_, complaints_, service.service_namespace, service.service_name, [&state] {
-    return [&state, epoch = state.catch_up()] { return state.epoch.load() >= epoch; };
-  });
+  manager_.emplace(client_, complaints_, service.service_namespace, service.service_name,
+                   [&state] { return state.StartCatchUp(); });
   status_.emplace(*manager_, state.log, std::bind_front(&ClusterWatch::Find, &watch_),
                   options.kyverno_compat || options.controllers.reports,
                   options.tuning.controllers_account);

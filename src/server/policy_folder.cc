@@ -119,20 +119,6 @@ std::vector<std::string> FoldersOf(const std::vector<std::string>& paths) {
   return out;
 }
 
-// Whether admission can do what the policy is for.
-bool IsIdle(const Value& policy) {
-  const policy::PolicyKind* kind = policy::FindPolicyKind(policy.StringAt("kind"));
-  if (kind == nullptr) return policy.StringAt("kind").ends_with("CleanupPolicy");
-  if (kind->verb == policy::Verb::kGenerate || kind->verb == policy::Verb::kDelete) return true;
-  const Value* rules = doc::LookupKeys(policy, {"spec", "rules"});
-  if (rules == nullptr || !rules->is_list()) return false;
-  const auto rule_list = rules->as_list();
-  return std::any_of(rule_list.begin(), rule_list.end(), [](const Value& rule) {
-    return rule.is_map() && (rule.Find("generate") != nullptr ||
-                             doc::LookupKeys(rule, {"mutate", "targets"}) != nullptr);
-  });
-}
-
 // Whether the document is a policy of Kyverno's that has a failurePolicy.
 bool MayIgnoreFailures(const Document& document) {
   const policy::PolicyKind* kind = policy::FindPolicyKind(document.kind);
@@ -387,7 +373,7 @@ bool PolicyFolder::Build(const std::vector<Document>& documents, const ClusterOb
   }
   bool is_final = true;
   Versions good;
-  loaded.idle.clear();
+
   loaded.unreported.clear();
   for (const world::PolicySource& source : builder.policies().all()) {
     const Document& document = source.document;
@@ -402,9 +388,7 @@ bool PolicyFolder::Build(const std::vector<Document>& documents, const ClusterOb
         labels != nullptr && labels->is_map() && labels->Find(kUnreported) != nullptr) {
       loaded.unreported.insert(key.substr(key.find('\n') + 1));
     }
-    if (IsIdle(document.root)) {
-      loaded.idle.push_back(std::string(document.kind) + " " + std::string(document.name()));
-    }
+
     if (!attempt.replaced.contains(key)) {
       good[std::move(key)] = {json::ToString(document.root), std::string(document.file)};
     }
@@ -419,10 +403,16 @@ bool PolicyFolder::Build(const std::vector<Document>& documents, const ClusterOb
     loaded.diagnostics.push_back(
         {input::Severity::kWarning, base::Error(base::ErrorCode::kNotFound, std::move(problem))});
   }
+  loaded.catalog = std::make_shared<background::Catalog>(builder, loaded.snapshot);
+  loaded.idle = loaded.catalog->Idle(options_.controllers);
+  // --look-up does not apply to them.
+  std::erase_if(wanted_.refused, [&](const lookup::Unreadable& item) {
+    return loaded.catalog->IsControllersOnly(item.reader);
+  });
   loaded.routing = std::make_shared<Routing>(
       builder, *loaded.snapshot,
       options_.target ? std::optional(loaded.settings->Completed(*options_.target)) : std::nullopt,
-      loaded.diagnostics);
+      loaded.diagnostics, loaded.catalog->RecordingNeeds(options_.controllers, builder));
   // What is replaced by its last version may be so again.
   for (const auto& [key, version] : attempt.replaced) {
     if (const auto old = good_.find(key); old != good_.end()) good.insert(*old);

@@ -27,6 +27,7 @@
 #include <string_view>
 #include <vector>
 
+#include "background/catalog.h"
 #include "base/error.h"
 #include "engine/policy_set.h"
 #include "engine/snapshot.h"
@@ -64,6 +65,7 @@ struct ServedPolicies {
   std::shared_ptr<const engine::Snapshot> snapshot;
   const world::DocumentKyvernoContext* files = nullptr;  // the lookups of the snapshot
   std::shared_ptr<const Routing> routing;
+  std::shared_ptr<const background::Catalog> catalog;
   std::shared_ptr<const Settings> settings;
   bool has_secrets = false;  // policies may read Secrets
   // Null without a cluster.
@@ -75,9 +77,7 @@ struct ServedPolicies {
 struct LoadedPolicies : ServedPolicies {
   std::vector<BrokenPolicy> broken;
   input::Diagnostics diagnostics;  // all that there is to say, also about those above
-  // Policies that do something an admission webhook cannot: generate, change existing objects,
-  // remove. "ClusterPolicy add-network-policy"
-  std::vector<std::string> idle;
+  std::vector<std::string> idle;   // Catalog::Idle
   // Policies whose label asks for no reports: "ClusterPolicy\n\nadd-network-policy".
   std::set<std::string, std::less<>> unreported;
   std::vector<std::string> folders;  // in which a change may change what is loaded
@@ -100,6 +100,7 @@ struct FolderOptions {
   std::optional<webhooks::WebhookTarget> target = {};
   bool cached_look_ups = false;
   webhooks::RequestFilter filter = {};
+  controllers::Selection controllers = {};
 };
 
 class PolicyFolder {

@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "background/receipt.h"
 #include "lookup/session.h"
 #include "server/budgets.h"
 #include "server/generation.h"
@@ -37,6 +38,7 @@ struct Review {
   std::uint64_t epoch = 0;  // the catch-up that it has asked for
   Time resume_at;           // it waits until then
   lookup::Memo memo;
+  std::shared_ptr<const background::Receipt> receipt;  // once it is being recorded
 
   // Set once the evaluation is suspended: the policies below belong to it.
   std::shared_ptr<const Generation> generation;

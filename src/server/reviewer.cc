@@ -1,4 +1,5 @@
 #include "server/reviewer.h"
+#include "background/runtime.h"
 
 #include <malloc.h>
 
@@ -112,7 +113,9 @@ void Reviewer::Release() {
 
 bool Reviewer::CanResume(const Review& review) const {
   const Time now = steady_clock::now();
-  return now >= review.deadline || (now >= review.resume_at && review.memo.is_complete());
+  return now >= review.deadline ||
+         (now >= review.resume_at && review.memo.is_complete() &&
+          (review.receipt == nullptr || *review.receipt != background::Recording::kPending));
 }
 
 bool Reviewer::IsBehind(const webhooks::Endpoint& endpoint, Review& review) {
@@ -212,9 +215,11 @@ Reviewer::Step Reviewer::Evaluate(const Attempt::Inputs& inputs,
       review.memo.counts.clear();
       return Step::kWaits;
     }
+    if (inputs.records()) return Record(inputs, reply, answer);
     // A message may quote a Secret. The API server gets it as it is, the log does not.
-    const bool is_logged =
-        !review.undecided.empty() || std::ranges::any_of(reply.answer.rows, Failed);
+    const bool is_logged = !review.undecided.empty() ||
+                           std::ranges::any_of(reply.answer.rows, Failed) ||
+                           (state_.background != nullptr && !reply.answer.rows.empty());
     const bool has_secrets = reply.request.kind.kind == "Secret" || inputs.generation.has_secrets;
     if (is_logged && has_secrets && !std::exchange(review.masks_secrets, true)) continue;
     answer = Conclude(inputs, attempt, reply, request.traceparent);
@@ -259,10 +264,36 @@ transport::HttpAnswer Reviewer::Conclude(const Attempt::Inputs& inputs, const At
     return NoVerdict(Refusal::kLookUp, report(*cause->policy, cause->why));
   }
   Count(inputs.generation, reply, traceparent);
+  if (state_.background != nullptr)
+    state_.background->OnAdmission(inputs.generation.catalog, reply.request, reply.answer,
+                                   inputs.endpoint.part() == engine::Part::kMutation, secrets_);
   return {.status = reply.http_status,
           .content_type = reply.content_type,
           .headers = inputs.generation.header,
           .body = reply.body};
+}
+
+// The request is allowed only once it is in the journal, so that no crash can lose it.
+Reviewer::Step Reviewer::Record(const Attempt::Inputs& inputs, const webhooks::Reply& reply,
+                                transport::HttpAnswer& answer) {
+  using background::Recording;
+  Review& review = inputs.review;
+  const bool can_record = state_.background != nullptr && review.undecided.empty();
+  if (can_record && review.receipt == nullptr)
+    review.receipt =
+        state_.background->Record(*inputs.generation.catalog, reply.request, reply.answer.rows);
+  const Recording state = review.receipt != nullptr  ? review.receipt->load()
+                          : review.undecided.empty() ? Recording::kStored
+                                                     : Recording::kFailed;
+  if (state == Recording::kPending && steady_clock::now() < review.deadline) return Step::kWaits;
+  answer = state == Recording::kStored
+               ? transport::HttpAnswer{.status = reply.http_status,
+                                       .content_type = reply.content_type,
+                                       .body = reply.body}
+               : NoVerdict(Refusal::kLookUp,
+                           "the request triggers a generate or mutate-existing rule, and could not "
+                           "be recorded");
+  return Step::kAnswered;
 }
 
 void Reviewer::Count(const Generation& generation, const webhooks::Reply& reply,

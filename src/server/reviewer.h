@@ -46,6 +46,8 @@ class Reviewer {
                 transport::HttpAnswer& answer);
   transport::HttpAnswer Conclude(const Attempt::Inputs& inputs, const Attempt& attempt,
                                  const webhooks::Reply& reply, std::string_view traceparent);
+  Step Record(const Attempt::Inputs& inputs, const webhooks::Reply& reply,
+              transport::HttpAnswer& answer);
   void Count(const Generation& generation, const webhooks::Reply& reply,
              std::string_view traceparent);
   void LogResult(const webhooks::Reply& reply, const policy::ResultRow& row,

@@ -25,15 +25,16 @@ bool MentionsRoles(const doc::Value& value) {
 }  // namespace
 
 Routing::Routing(world::Builder& builder, const engine::Snapshot& snapshot,
-                 const std::optional<webhooks::WebhookTarget>& target, input::Diagnostics& notes) {
+                 const std::optional<webhooks::WebhookTarget>& target, input::Diagnostics& notes,
+                 std::vector<webhooks::PolicyNeed> recordings) {
   const auto document_of = [&builder](const policy::PolicyInfo& policy) -> const doc::Value* {
     const world::PolicySource* source = builder.policies().Find(policy.span);
     return source == nullptr ? nullptr : &source->document.root;
   };
   const std::vector<doc::Value> attached = builder.policies().Attached();
   input::Diagnostics ignored;
-  std::vector<webhooks::PolicyNeed> needs =
-      webhooks::NeedsOf(snapshot, document_of, attached, target ? notes : ignored);
+  std::vector<webhooks::PolicyNeed> needs = webhooks::NeedsOf(
+      snapshot, document_of, attached, target ? notes : ignored, /*notes_idle=*/false);
   for (const webhooks::PolicyNeed& need : needs) {
     PolicyTraits& traits = traits_[need.policy];
     traits.enforces = need.mutates || need.can_deny;
@@ -43,11 +44,16 @@ Routing::Routing(world::Builder& builder, const engine::Snapshot& snapshot,
   }
   if (!target) return;
   if (target->generates_native) Translate(needs, attached, *snapshot.types);
+  std::ranges::move(recordings, std::back_inserter(needs));
   std::vector<webhooks::HookPlan> plans =
       webhooks::PlanHooks(needs, {target->timeout_seconds, target->kyverno_names}, *snapshot.types);
   webhooks::PinHooks(plans, attached);
   for (const webhooks::HookPlan& plan : plans) {
     for (const webhooks::PolicyNeed* need : plan.policies) {
+      if (need->records) {
+        recording_hooks_[need->policy] = &hooks_[plan.revision];
+        continue;
+      }
       PolicyTraits& traits = traits_[need->policy];
       (plan.mutating ? traits.mutating_hook : traits.validating_hook) = &hooks_[plan.revision];
       if (need->alone) native_[need->policy->span.file].revision = plan.revision;

@@ -47,7 +47,8 @@ class Routing {
  public:
   // For the policies that `builder` has built. Without `target` there are no webhooks.
   Routing(world::Builder& builder, const engine::Snapshot& snapshot,
-          const std::optional<webhooks::WebhookTarget>& target, input::Diagnostics& notes);
+          const std::optional<webhooks::WebhookTarget>& target, input::Diagnostics& notes,
+          std::vector<webhooks::PolicyNeed> recordings = {});
   Routing(const Routing&) = delete;
   Routing& operator=(const Routing&) = delete;
 
@@ -62,6 +63,11 @@ class Routing {
     const auto found = traits_.find(&policy);
     return found == traits_.end() ? nullptr : &found->second;
   }
+  // The webhook that records requests for the policy, or null.
+  const RoutedHook* RecordingHook(const policy::PolicyInfo& policy) const {
+    const auto found = recording_hooks_.find(&policy);
+    return found == recording_hooks_.end() ? nullptr : found->second;
+  }
   // Whether the request is about a policy that itself restricts changes of policies.
   bool IsAboutGuard(const match::AdmissionRequest& request) const;
 
@@ -73,6 +79,7 @@ class Routing {
   std::vector<std::string> configurations_;
   std::map<std::string, RoutedHook, std::less<>> hooks_;
   std::unordered_map<const policy::PolicyInfo*, PolicyTraits> traits_;
+  std::unordered_map<const policy::PolicyInfo*, const RoutedHook*> recording_hooks_;
 };
 
 // The revisions that this replica is known to have reached. Thread-safe.

@@ -25,6 +25,7 @@
 #include "base/cgroup.h"
 #include "base/processors.h"
 #include "kube/config.h"
+#include "server/background_link.h"
 #include "server/cluster_link.h"
 #include "server/identity.h"
 #include "server/loader.h"
@@ -156,7 +157,8 @@ class Server {
   IdentityFiles files_;
   std::vector<std::unique_ptr<Loop>> loops_;
   std::unique_ptr<Workers> workers_;
-  std::unique_ptr<ClusterLink> cluster_;  // if there is one
+  std::unique_ptr<ClusterLink> cluster_;        // if there is one
+  std::unique_ptr<BackgroundLink> background_;  // with --controllers
   std::unique_ptr<Loader> loader_;
 
   uv_loop_t loop_{};
@@ -195,10 +197,17 @@ base::Result<void> Server::Run() {
     PC_TRY(files_.Load());
   }
   std::optional<kube::ApiServer> api_server;
-  if (!options_.kubeconfig.empty()) {
-    PC_ASSIGN(api_server, kube::ReadKubeconfig(options_.kubeconfig, options_.context));
-  } else if (options_.in_cluster) {
-    PC_ASSIGN(api_server, kube::InClusterServer());
+  std::optional<kube::ApiServer> background_server;  // credentials belong to one thread
+  if (!options_.kubeconfig.empty() || options_.in_cluster) {
+    const auto read = [this] {
+      return options_.kubeconfig.empty()
+                 ? kube::InClusterServer()
+                 : kube::ReadKubeconfig(options_.kubeconfig, options_.context);
+    };
+    PC_ASSIGN(api_server, read());
+    if (options_.controllers.has_background_work()) {
+      PC_ASSIGN(background_server, read());
+    }
   }
   PC_ASSIGN(std::vector<lookup::AllowedLookUp> look_ups, lookup::ParseLookUps(options_.look_ups));
   if (options_.service && !api_server) {
@@ -237,11 +246,14 @@ base::Result<void> Server::Run() {
     state_.cluster.emplace(log_, state_.budgets.look_ups);
     state_.cluster->allowed = look_ups;
     state_.cluster->cached = options_.cached_look_ups;
+    const auto resume = [this] {
+      for (const auto& loop : loops_) loop->Refresh();
+    };
     cluster_ = std::make_unique<ClusterLink>(
-        &loop_, std::move(*api_server), options_, state_, [this] { OnChange(); },
-        [this] {
-          for (const auto& loop : loops_) loop->Refresh();
-        });
+        &loop_, std::move(*api_server), options_, state_, [this] { OnChange(); }, resume);
+    if (background_server)
+      background_ = std::make_unique<BackgroundLink>(&loop_, std::move(*background_server),
+                                                     options_, state_, resume);
   }
   for (std::size_t i = 0; i < state_.budgets.loops; ++i) {
     loops_.push_back(std::make_unique<Loop>(state_, i, limits, options_.max_wait));
@@ -262,7 +274,8 @@ base::Result<void> Server::Run() {
                                              .look_ups = std::move(look_ups),
                                              .target = options_.service,
                                              .cached_look_ups = options_.cached_look_ups,
-                                             .filter = options_.filter},
+                                             .filter = options_.filter,
+                                             .controllers = options_.controllers},
                                             cluster_ == nullptr ? nullptr : &cluster_->source()),
                                on_loaded);
   ResumeAccepting();
@@ -328,6 +341,7 @@ void Server::Accept() {
 
 void Server::OnLoaded() {
   if (cluster_ != nullptr) cluster_->OnLoaded();
+  if (background_ != nullptr) background_->runtime().OnLoaded();
   WatchFolders();
 }
 
@@ -424,6 +438,7 @@ void Server::OnSignal(int signal) {
   stopping_ = true;
   state_.draining.store(true);
   if (cluster_ != nullptr) cluster_->Release();
+  if (background_ != nullptr) background_->runtime().Release();
   // Somebody at a terminal does not want to wait.
   const auto delay =
       signal == SIGINT ? 0 : static_cast<std::uint64_t>(options_.shutdown_delay.count());
@@ -451,7 +466,8 @@ void Server::OnDrainTick() {
   drain_->Start(kDrainTick);
   const bool is_empty =
       std::all_of(loops_.begin(), loops_.end(), [](const auto& loop) { return loop->size() == 0; });
-  const bool is_released = cluster_ == nullptr || cluster_->released();
+  const bool is_released = (cluster_ == nullptr || cluster_->released()) &&
+                           (background_ == nullptr || background_->runtime().released());
   if ((is_empty && is_released) || uv_now(&loop_) >= drain_end_) Stop();
 }
 
@@ -462,6 +478,7 @@ void Server::Stop() {
   workers_->Stop();
   for (const auto& loop : loops_) loop->Stop();
   loops_.clear();
+  background_.reset();
   cluster_.reset();
   for (auto* timer : {&resume_, &quiet_, &check_, &goodbye_, &stop_accepting_, &drain_})
     timer->reset();

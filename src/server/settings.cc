@@ -34,10 +34,13 @@ bool Settings::Read(std::string_view key, std::string_view text) {
   doc::Value value = parsed.ok() ? *parsed : doc::Value();
   if (key == "defaultRegistry") {
     kyverno_.default_registry = text;
-  } else if (key == "enableDefaultRegistryMutation") {
+  } else if (key == "successEventActions") {
+    success_actions_ = text;
+  } else if (key == "enableDefaultRegistryMutation" || key == "generateSuccessEvents") {
     const std::string word = go::ToLower(text);
     if (word != "true" && word != "false") return false;
-    kyverno_.default_registry_mutation = word == "true";
+    (key == "generateSuccessEvents" ? success_events_ : kyverno_.default_registry_mutation) =
+        word == "true";
   } else if (key == "maxContextSize") {
     schema::Quantity size;
     if (!schema::Quantity::Parse(text, size) || size.Value() < 0) return false;

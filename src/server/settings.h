@@ -20,6 +20,8 @@ class Settings {
 
   const webhooks::RequestFilter& filter() const { return filter_; }
   const provider::KyvernoSettings& kyverno() const { return kyverno_; }
+  bool success_events() const { return success_events_; }
+  std::string_view success_actions() const { return success_actions_; }
   // With the configured selectors, conditions and metadata, which borrow from this.
   webhooks::WebhookTarget Completed(webhooks::WebhookTarget target) const;
 
@@ -32,6 +34,8 @@ class Settings {
   webhooks::HookFilter hooks_;
   doc::Value labels_;
   doc::Value annotations_;
+  bool success_events_ = false;
+  std::string_view success_actions_;
 };
 
 }  // namespace portcullis::server

@@ -19,6 +19,10 @@
 #include "server/permission_check.h"
 #include "transport/identity_holder.h"
 
+namespace portcullis::background {
+class Runtime;
+}  // namespace portcullis::background
+
 namespace portcullis::server {
 
 class Workers;
@@ -30,6 +34,11 @@ struct ServerState {
       loops.push_back(std::make_unique<telemetry::LoopCounters>());
   }
 
+  // As controllers::Manager::CatchUp.
+  std::function<bool()> StartCatchUp() {
+    return [this, wanted = catch_up()] { return epoch.load() >= wanted; };
+  }
+
   telemetry::Log& log;
   const Budgets budgets;
   base::ByteBudget bodies;
@@ -39,6 +48,7 @@ struct ServerState {
 
   // Set before the first loop starts.
   Workers* workers = nullptr;
+  background::Runtime* background = nullptr;  // with --controllers
   std::optional<lookup::ClusterAccess> cluster;
   std::optional<PermissionSettings> permissions;  // with --register
   std::function<std::uint64_t()> catch_up;        // ClusterWatch::CatchUp, if there is a cluster

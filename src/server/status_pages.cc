@@ -1,4 +1,5 @@
 #include "server/status_pages.h"
+#include "background/runtime.h"
 
 #include <cstddef>
 #include <set>
@@ -44,6 +45,7 @@ std::string ReadyText(const ServerState& state, const Generation* generation, bo
   if (!verbose) return out;
   if (registration.is_off) out += "the webhooks are switched off: no API server asks\n";
   if (generation != nullptr) AppendPolicies(*generation, out);
+  if (state.background != nullptr) out += state.background->Problems();
   return out + state.sources.Text() + registration.troubles.Text();
 }
 
@@ -83,7 +85,7 @@ std::string MetricsPage(const ServerState& state, const Generation* generation) 
       out.Sample({{"instead", label}}, count);
     }
     out.Single("portcullis_idle_policies", "gauge",
-               "Generate, mutate-existing and cleanup policies, which have no effect.",
+               "Generate, mutate-existing and cleanup policies whose controller is off.",
                static_cast<double>(generation->idle.size()));
     out.Single("portcullis_unreadable_resources", "gauge",
                "Resources that policies need but the server cannot read.",
@@ -95,6 +97,7 @@ std::string MetricsPage(const ServerState& state, const Generation* generation) 
   out.Single("portcullis_source_problems", "gauge",
              "Errors reading policy sources; the loaded policies stay in force.",
              static_cast<double>(state.sources.count()));
+  if (state.background != nullptr) state.background->AddMetrics(out);
   if (const controllers::RegistrationStatus& registration = state.registration;
       registration.wanted) {
     out.Single("portcullis_registration_leader", "gauge",

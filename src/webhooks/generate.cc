@@ -95,7 +95,11 @@ std::vector<HookPart> PartsOf(const HookPlan& plan) {
 std::string PathOf(const HookPlan& plan, bool fails_open,
                    std::span<const HookPlan* const> siblings) {
   const std::string kind = go::ToLower(plan.policies.front()->policy->kind);
-  const Route route{plan.revision, plan.mutating ? std::string_view(kind) : "any", plan.once};
+  const Route route{plan.revision,
+                    plan.mutating    ? std::string_view(kind)
+                    : plan.records() ? kRecordingKind
+                                     : "any",
+                    plan.once};
   bool needs_route = route.is_pinned() || route.once;
   std::set<std::string> names;
   for (const PolicyNeed* need : plan.policies) {
@@ -173,10 +177,13 @@ class Generator {
   }
 
   std::string UniqueName(const HookPlan& plan) {
-    std::string name = std::string(plan.mutating ? "mutate" : "validate") +
+    std::string name = std::string(plan.mutating    ? "mutate"
+                                   : plan.records() ? "record"
+                                                    : "validate") +
                        (plan.fails_open ? "-ignore" : "-fail");
     if (!plan.key.empty()) name += "-" + ShortHash(plan.key);
-    if (target_.kyverno_names) name = KyvernoName(plan);
+    if (target_.kyverno_names)
+      name = plan.records() ? "record." + KyvernoName(plan) : KyvernoName(plan);
     const std::string plain = name;
     for (int number = 2; !names_.insert(name).second; ++number)
       name = plain + "-" + std::to_string(number);
@@ -215,7 +222,7 @@ class Generator {
     out.Set("timeoutSeconds", Value::Int(plan.timeout_seconds));
     if (plan.mutating)
       out.Set("reinvocationPolicy", Value::String(part.reinvoke ? "IfNeeded" : "Never"));
-    return Completed(out);
+    return Completed(out, plan.records() ? "NoneOnDryRun" : "None");
   }
 
   Value PolicyCheck() {
@@ -256,8 +263,8 @@ class Generator {
     return Completed(out);
   }
 
-  Value Completed(doc::MapBuilder& hook) {
-    hook.Set("sideEffects", Value::String("None"));
+  Value Completed(doc::MapBuilder& hook, std::string_view side_effects = "None") {
+    hook.Set("sideEffects", Value::String(side_effects));
     hook.Set("admissionReviewVersions", TextList({"v1"}));
     return hook.Build(arena_);
   }
@@ -313,10 +320,7 @@ class Generator {
 
   // The selector of the policies, and not the excluded namespaces.
   Value NamespaceSelector(const HookPlan& plan) {
-    std::set<std::string> names(target_.excluded_namespaces.begin(),
-                                target_.excluded_namespaces.end());
-    if (!target_.service_namespace.empty()) names.insert(target_.service_namespace);
-    names.insert({"kube-node-lease", "kube-system"});
+    const std::set<std::string> names = ExcludedNamespaces(target_);
     std::vector<Value> more = {Requirement(kNameLabel, "NotIn", names)};
     if (!plan.tenants.empty()) more.push_back(Requirement(kNameLabel, "In", plan.tenants));
     return Both(plan.filter.namespace_selector, target_.filter.namespace_selector, more);
@@ -362,6 +366,13 @@ class Generator {
 };
 
 }  // namespace
+
+std::set<std::string> ExcludedNamespaces(const WebhookTarget& target) {
+  std::set<std::string> names(target.excluded_namespaces.begin(), target.excluded_namespaces.end());
+  if (!target.service_namespace.empty()) names.insert(target.service_namespace);
+  names.insert({"kube-node-lease", "kube-system"});
+  return names;
+}
 
 bool ReadService(std::string_view text, WebhookTarget& target) {
   const std::size_t slash = text.find('/');

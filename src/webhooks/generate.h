@@ -40,6 +40,9 @@ struct WebhookTarget {
   doc::Value annotations;
 };
 
+// The namespaces that no webhook sees.
+std::set<std::string> ExcludedNamespaces(const WebhookTarget& target);
+
 // Reads `NAMESPACE/NAME` or `NAMESPACE/NAME:PORT` into `target`; false for other texts.
 bool ReadService(std::string_view text, WebhookTarget& target);
 

@@ -97,6 +97,7 @@ class Planner {
     if (options_.split_by_kind) hook.key = need.policy->kind;
     // However long they take, they must not make an enforcing webhook time out.
     if (!mutating_ && !need.can_deny) hook.key += " audit";
+    if (need.records) hook.key += " records";
     if (!need.policy->ns.empty()) {
       hook.tenants = {need.policy->ns};
       return hook;
@@ -248,7 +249,7 @@ void PinHooks(std::vector<HookPlan>& hooks, std::span<const Value> attached) {
   for (const std::string& digest : digests) common += digest;
   common = ShortDigest(common, 32);
   for (HookPlan& hook : hooks) {
-    std::string text = common + (hook.mutating ? "m" : "v");
+    std::string text = common + (hook.mutating ? "m" : hook.records() ? "r" : "v");
     for (const PolicyNeed* need : hook.policies) text += DigestOf(need->document);
     hook.revision = ShortDigest(text, 24);
   }

@@ -39,6 +39,8 @@ struct HookPlan {
   std::set<std::string> no_reinvoke_in;
   bool once = false;           // see Route
   std::string revision = "0";  // see Route
+
+  bool records() const { return policies.front()->records; }
 };
 
 struct PlanOptions {

@@ -13,6 +13,9 @@
 
 namespace portcullis::webhooks {
 
+// As Route::kind: the webhook records requests for the controllers, and validates nothing.
+inline constexpr std::string_view kRecordingKind = "record";
+
 struct Route {
   // A digest of the webhook's policies as the writer of the configuration had them; "0" in a
   // configuration that does not follow its policies.
@@ -23,6 +26,7 @@ struct Route {
   // Borrows from `segment`. Nullopt: it is the name of a policy.
   static std::optional<Route> Parse(std::string_view segment);
   std::string Segment() const;
+  bool records() const { return kind == kRecordingKind; }
   bool is_pinned() const { return revision != "0"; }
   // Whether the policy belongs to a webhook with this route, followed by `names`.
   bool Selects(const policy::PolicyInfo& policy, std::string_view names) const;

@@ -1,0 +1,268 @@
+#include "background/runtime.h"
+
+#include <malloc.h>
+
+#include <algorithm>
+#include <chrono>
+#include <cstdint>
+#include <optional>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "background/cleanup/cleanup_controller.h"
+#include "background/cleanup/ttl_controller.h"
+#include "background/reports/events.h"
+#include "background/reports/report_scanner.h"
+#include "background/triggers/recorded_request.h"
+#include "background/triggers/trigger_controller.h"
+
+namespace portcullis::background {
+
+struct Runtime::Parts {
+  explicit Parts(Runtime& runtime)
+      : events(runtime.env_),
+        reports(runtime.env_),
+        journal(runtime.env_),
+        jobs(runtime.env_),
+        tick(runtime.env_.loop(), [&runtime] { runtime.Tick(); }),
+        discovery(runtime.env_.loop(), [&runtime] { runtime.Discover(); }) {}
+
+  // What only the leader runs. The next one starts from the state of the cluster.
+  struct Leader {
+    std::optional<ReportScanner> scanner;
+    std::optional<TriggerController> triggers;
+    std::optional<CleanupController> cleanup;
+    std::optional<TtlController> ttl;
+  };
+
+  EventRecorder events;
+  ReportQueue reports;
+  JournalWriter journal;
+  Jobs jobs;
+  net::Timer tick;
+  net::Timer discovery;
+  std::optional<controllers::Manager> manager;
+  std::unique_ptr<Leader> leader;
+  std::shared_ptr<const ApiResources> resources;
+  std::uint64_t last_resync = 0;
+  std::uint64_t release_by = 0;  // 0: it is not stopping
+  std::size_t peak_queued = 0;
+};
+
+Runtime::Runtime(RuntimeOptions options, std::unique_ptr<ClusterClient> client, telemetry::Log& log,
+                 controllers::Manager::CatchUp catch_up, std::function<ViewPtr()> current,
+                 std::function<void()> recorded)
+    : client_(std::move(client)),
+      env_(std::move(options), *client_, log),
+      current_(std::move(current)),
+      recorded_(std::move(recorded)) {
+  client_->RunOnLoop([&] {
+    parts_ = std::make_unique<Parts>(*this);
+    env_.events = &parts_->events;
+    if (env_.enabled.role != controllers::Role::kWebhook) {
+      parts_->manager.emplace(client_->api(), env_.complaints, env_.ns, env_.name + "-controllers",
+                              std::move(catch_up));
+    }
+    Discover();
+    Tick();
+  });
+}
+
+Runtime::~Runtime() {
+  client_->Interrupt();
+  env_.pool.Stop();
+  client_->Stop();
+  parts_.reset();
+}
+
+void Runtime::Discover() {
+  parts_->jobs.Run([this](Environment& env) {
+    const base::Result<void> found = env.client.Discover();
+    env.complaints.Tell("discovery", found.ok() ? "" : found.error().message);
+    return [this, ok = found.ok()] {
+      parts_->discovery.StartWithin(ok ? 30'000 : 1000);
+      Refresh();
+    };
+  });
+}
+
+void Runtime::OnLoaded() {
+  client_->Post([this] { Refresh(); });
+}
+
+void Runtime::Refresh() {
+  const std::shared_ptr<const ApiResources> resources = client_->resources();
+  const ViewPtr view = current_();
+  if (resources == nullptr || view == nullptr) return;
+  const ViewPtr old = std::exchange(env_.view, view);
+  const bool has_new_resources = std::exchange(parts_->resources, resources) != resources;
+  const bool has_new_policies = old == nullptr || old->catalog != view->catalog;
+  wants_successes_ = env_.enabled.events && view->success_events;
+  parts_->reports.Resume();
+  if (parts_->manager) parts_->manager->OnProgress();
+  // They are also loaded again when a CRD changes.
+  if (has_new_policies) parts_->discovery.StartWithin(500);
+  Parts::Leader* leader = parts_->leader.get();
+  if (leader == nullptr) return;
+  if (leader->ttl && (has_new_resources || old->cache->roles != view->cache->roles))
+    leader->ttl->Update();
+  if (!has_new_policies && !has_new_resources) return;
+  if (leader->scanner) leader->scanner->Update();
+  if (leader->triggers) leader->triggers->Update();
+  if (leader->cleanup) leader->cleanup->Update();
+}
+
+void Runtime::Tick() {
+  Parts& parts = *parts_;
+  const std::uint64_t now = uv_now(env_.loop());
+  parts.tick.Start(parts.release_by != 0 ? 20 : 250);
+  if (parts.release_by != 0) {
+    const bool is_drained =
+        !parts.leader || !parts.leader->triggers || parts.leader->triggers->Drain();
+    if (parts.manager && (is_drained || now >= parts.release_by))
+      parts.manager->election().Release();
+    released_ = !parts.manager || parts.manager->election().released();
+  }
+  const bool leads = parts.manager && parts.manager->may_write() && env_.view != nullptr;
+  // Within the five seconds by which the Lease outlasts Election::leads.
+  env_.leads_until = std::chrono::steady_clock::now() + std::chrono::seconds(leads ? 3 : 0);
+  if (!leads) {
+    parts.leader.reset();
+  } else if (!parts.leader) {
+    Refresh();  // the policies that it has caught up with
+    env_.log.Write(telemetry::Level::kInfo, "this replica runs the controllers");
+    parts.leader = std::make_unique<Parts::Leader>();
+    parts.last_resync = now;
+    if (env_.enabled.reports) parts.leader->scanner.emplace(env_, parts.reports);
+    if (env_.enabled.has_triggers()) parts.leader->triggers.emplace(env_, parts.reports);
+    if (env_.enabled.cleanup) parts.leader->cleanup.emplace(env_);
+    if (env_.enabled.ttl) parts.leader->ttl.emplace(env_);
+  }
+  const bool resyncs = std::chrono::milliseconds(now - parts.last_resync) >= env_.tuning.resync;
+  if (resyncs) parts.last_resync = now;
+  std::size_t queued = parts.reports.size();
+  if (leads && parts.leader->scanner) {
+    resyncs ? parts.leader->scanner->Resync() : parts.leader->scanner->Update();
+    queued += parts.leader->scanner->queued();
+  }
+  if (leads && parts.leader->triggers) {
+    if (resyncs) parts.leader->triggers->Resync();
+    queued += parts.leader->triggers->queued();
+  }
+  queued_ = queued;
+  parts.peak_queued = std::max(parts.peak_queued, queued);
+  if (queued == 0 && std::exchange(parts.peak_queued, 0) > 100) ::malloc_trim(0);
+}
+
+void Runtime::Release() {
+  client_->Post([this] {
+    if (parts_->release_by == 0) parts_->release_by = uv_now(env_.loop()) + 2000;
+    Tick();
+  });
+}
+
+void Runtime::OnAdmission(const std::shared_ptr<const Catalog>& catalog,
+                          const match::AdmissionRequest& request, const engine::Answer& answer,
+                          bool is_mutation, const input::SecretMask& secrets) {
+  using match::Operation;
+  constexpr std::size_t kMaxPosted = 1000;
+  // Events about events would never end.
+  if (request.dry_run || request.resource.resource == "events") return;
+  const bool is_reported = env_.enabled.reports && answer.allowed && request.sub_resource.empty() &&
+                           request.operation != Operation::kDelete;
+  Observation observation;
+  for (const policy::ResultRow& row : answer.rows) {
+    const PolicyEntry* policy = catalog->Find(*row.policy);
+    if (policy == nullptr) continue;
+    const RuleType type = policy->TypeOf(row.rule).value_or(RuleType::kValidate);
+    const bool is_plain =
+        row.exceptions.empty() && (row.outcome == policy::Outcome::kSkip ||
+                                   (row.outcome == policy::Outcome::kPass && !wants_successes_));
+    // A mutation that finds its own work done does not take its result back.
+    if (is_plain && row.outcome == policy::Outcome::kSkip && is_mutation) continue;
+    if ((env_.enabled.events && !is_plain) ||
+        (is_reported && policy->is_reported && !policy->Scans(type)))
+      observation.findings.push_back(Finding::Of(*policy, row, secrets));
+  }
+  if (observation.findings.empty()) return;
+  if (posted_ >= kMaxPosted) {
+    ++env_.counters(is_reported ? Controller::kReports : Controller::kEvents).dropped;
+    return;
+  }
+  Subject object = Subject::Of(request.object.is_null() ? request.old_object : request.object);
+  if (object.name.empty()) {
+    object.name = request.name;
+    object.ns = request.ns;
+  }
+  observation.catalog = catalog;
+  observation.uid = object.uid;
+  observation.time = NowSeconds();
+  if (is_reported && request.operation == Operation::kUpdate) {
+    observation.replaces_version = CreationOf(request.old_object).version;
+    if (!is_mutation) observation.content = ContentHash(request.object);
+  }
+  ++posted_;
+  client_->Post([this, is_reported, is_blocked = !answer.allowed, object = std::move(object),
+                 observation = std::move(observation)] {
+    --posted_;
+    if (env_.view == nullptr) return;
+    parts_->events.RecordFindings("kyverno-admission", *observation.catalog, object,
+                                  observation.findings, is_blocked);
+    const ResourcePtr resource =
+        is_reported ? parts_->resources->FindKind(object.api_version, object.kind) : nullptr;
+    if (resource != nullptr)
+      parts_->reports.Observe({resource, object.ns, object.name}, observation);
+  });
+}
+
+std::shared_ptr<const Receipt> Runtime::Record(const Catalog& catalog,
+                                               const match::AdmissionRequest& request,
+                                               std::span<const policy::ResultRow> rows) {
+  std::vector<const TriggerRule*> rules;
+  for (const TriggerRule& rule : catalog.rules()) {
+    const auto names_it = [&](const policy::ResultRow& row) {
+      return row.policy == rule.policy->info && rule.Owns(row.rule) &&
+             row.outcome != policy::Outcome::kSkip;
+    };
+    if (rule.IsEnabled(env_.enabled) && rule.NeedsRecord(request.operation, request.sub_resource) &&
+        std::ranges::any_of(rows, names_it))
+      rules.push_back(&rule);
+  }
+  // The kubelet deletes a Pod a second time when it has stopped.
+  const bool is_repeated =
+      request.operation == match::Operation::kDelete && IsTerminating(request.old_object);
+  if (rules.empty() || request.dry_run || is_repeated) return nullptr;
+  auto receipt = std::make_shared<Receipt>(Recording::kPending);
+  client_->Post([this, receipt, entry = EntryFor(request, rules)] {
+    parts_->journal.Set(entry.shard, entry.key, entry.packed, [this, receipt](bool is_stored) {
+      *receipt = is_stored ? Recording::kStored : Recording::kFailed;
+      recorded_();
+    });
+  });
+  return receipt;
+}
+
+void Runtime::AddMetrics(telemetry::MetricsText& out) const {
+  const auto add = [&](std::string_view name, std::string_view help,
+                       std::atomic<std::uint64_t> Counters::* counter) {
+    out.Begin(name, "counter", help);
+    for (std::size_t i = 0; i < kControllerNames.size(); ++i)
+      out.Sample({{"controller", kControllerNames[i]}},
+                 static_cast<double>((env_.all_counters[i].*counter).load()));
+  };
+  add("portcullis_controller_writes_total", "Objects created, updated or deleted.",
+      &Counters::writes);
+  add("portcullis_controller_errors_total", "Failures of background work.", &Counters::errors);
+  add("portcullis_controller_dropped_total", "Work given up after retries, or for a full queue.",
+      &Counters::dropped);
+  out.Single("portcullis_controller_leader", "gauge", "Whether this replica runs the controllers.",
+             env_.leads() ? 1 : 0);
+  out.Single("portcullis_controller_queued", "gauge", "Reports and triggers that wait.",
+             static_cast<double>(queued_.load()));
+  out.Single("portcullis_controller_problems", "gauge",
+             "Watches and calls of the controllers that keep failing.",
+             static_cast<double>(env_.troubles.count()));
+}
+
+}  // namespace portcullis::background

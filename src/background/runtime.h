@@ -1,0 +1,71 @@
+#ifndef PORTCULLIS_BACKGROUND_RUNTIME_H_
+#define PORTCULLIS_BACKGROUND_RUNTIME_H_
+
+// Runs the background controllers of a replica on threads of their own, with their own leader
+// election. Thread-safe.
+
+#include <atomic>
+#include <cstddef>
+#include <functional>
+#include <memory>
+#include <span>
+#include <string>
+
+#include "background/environment.h"
+#include "background/receipt.h"
+#include "controllers/manager.h"
+#include "telemetry/metrics.h"
+
+namespace portcullis::background {
+
+class Runtime {
+ public:
+  // `log` is borrowed. `recorded` runs whenever a Receipt has changed.
+  Runtime(RuntimeOptions options, std::unique_ptr<ClusterClient> client, telemetry::Log& log,
+          controllers::Manager::CatchUp catch_up, std::function<ViewPtr()> current,
+          std::function<void()> recorded);
+  ~Runtime();
+  Runtime(const Runtime&) = delete;
+  Runtime& operator=(const Runtime&) = delete;
+
+  // `current` has something new.
+  void OnLoaded();
+
+  // Takes the results of an admission request for reports and events. Never waits.
+  void OnAdmission(const std::shared_ptr<const Catalog>& catalog,
+                   const match::AdmissionRequest& request, const engine::Answer& answer,
+                   bool is_mutation, const input::SecretMask& secrets);
+
+  // Records a request for the rules that `rows` name. Null: none of them needs it.
+  std::shared_ptr<const Receipt> Record(const Catalog& catalog,
+                                        const match::AdmissionRequest& request,
+                                        std::span<const policy::ResultRow> rows);
+
+  // Finishes what is running, and lets another replica lead.
+  void Release();
+  bool released() const { return released_; }
+
+  void AddMetrics(telemetry::MetricsText& out) const;
+  std::string Problems() const { return env_.troubles.Text(); }
+
+ private:
+  struct Parts;
+
+  void Refresh();
+  void Discover();
+  void Tick();
+
+  const std::unique_ptr<ClusterClient> client_;
+  Environment env_;
+  const std::function<ViewPtr()> current_;
+  const std::function<void()> recorded_;
+  std::unique_ptr<Parts> parts_;  // thread of the loop only
+  std::atomic<bool> wants_successes_{false};
+  std::atomic<bool> released_{false};
+  std::atomic<std::size_t> posted_{0};
+  std::atomic<std::size_t> queued_{0};
+};
+
+}  // namespace portcullis::background
+
+#endif  // PORTCULLIS_BACKGROUND_RUNTIME_H_
