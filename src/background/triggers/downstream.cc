@@ -4,6 +4,7 @@
 
 #include "background/cluster/objects.h"
 #include "go/encoding.h"
+#include "json/json.h"
 #include "patch/json_patch.h"
 #include "schema/names.h"
 #include "schema/schema.h"
@@ -85,6 +86,15 @@ Value Storable(const ApiResource& resource, const Value& generated, base::Arena&
   out = WithMetadata(out, "name", FieldAt(generated, {"metadata", "name"}), arena);
   if (resource.namespaced)
     out = WithMetadata(out, "namespace", FieldAt(generated, {"metadata", "namespace"}), arena);
+  // A variable such as `{{elementIndex}}` keeps its type.
+  for (const std::string_view field : {"labels", "annotations"}) {
+    doc::MapBuilder pairs;
+    for (const auto& [key, value] : MapAt(MapAt(out, "metadata"), field).as_map())
+      pairs.Set(key, value.is_number() || value.is_bool()
+                         ? doc::MakeString(arena, json::ToString(value))
+                         : value);
+    if (pairs.size() != 0) out = WithMetadata(out, field, pairs.Build(arena), arena);
+  }
   const Value plain = MapAt(out, "stringData");
   if (resource.name() != "secrets" || plain.size() == 0) return out;
   doc::MapBuilder data(MapAt(out, "data"));

@@ -65,7 +65,8 @@ class RuleRun {
     // A condition such as "no such object exists yet" turns false by generating.
     if (IsFresh() || Has(kRedefined) || (!has_lookups_ && !rule_.is_volatile))
       return Prune(Pruning::kAll);
-    return out_.matched && Has(kDrifted) ? Prune(Pruning::kClones) : Prune(Pruning::kWithoutSource);
+    return out_.matched && (Has(kDrifted) || rule_.clones_list) ? Prune(Pruning::kClones)
+                                                                : Prune(Pruning::kWithoutSource);
   }
 
   std::string Masked(std::string text) { return evaluator_.secrets().Masked(std::move(text)); }
@@ -258,6 +259,14 @@ class RuleRun {
       if (live.is_null() || Owner::Of(live, *view_.catalog) != owner_) continue;
       const std::string_view source = GenerateLabel(live, "source-uid");
       if (which != Pruning::kAll && source.empty()) continue;
+      // A classic rule that was edited to clone something else leaves its old clones behind.
+      const auto is_read = [&](const ObjectRef& read) {
+        return read.resource->name() == downstream.ref.resource->name() &&
+               read.ns == GenerateLabel(live, "source-namespace");
+      };
+      if (out_.matched && !rule_.name.empty() && !source.empty() && !IsFresh() &&
+          std::ranges::none_of(out_.sources, is_read))
+        continue;
       if (which == Pruning::kWithoutSource) {
         PC_ASSIGN(const std::string name,
                   FindByUid(writer_.client, *downstream.ref.resource,

@@ -253,8 +253,8 @@ bool HasWildcard(const std::vector<std::string>& patterns) {
 
 bool NamesResource(const match::Rule& rule, std::string_view plural) {
   return std::any_of(rule.resources.begin(), rule.resources.end(), [&](const auto& pattern) {
-    return pattern.subresource.empty() &&
-           (pattern.resource == kWildcard || pattern.resource == plural);
+    return pattern.resource == plural ||
+           (pattern.resource == kWildcard && pattern.subresource.empty());
   });
 }
 

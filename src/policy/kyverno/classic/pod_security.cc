@@ -2,8 +2,10 @@
 
 #include <utility>
 
+#include "functions/image_reference.h"
 #include "podsecurity/kyverno.h"
 #include "policy/kyverno/classic/validate.h"
+#include "policy/kyverno/common/objects.h"
 
 namespace portcullis::policy::kyverno::classic {
 namespace {
@@ -49,12 +51,37 @@ class PodSecurityCheck final : public Check {
     properties.emplace_back("version", version_);
     if (out.outcome == Outcome::kFail) {
       properties.emplace_back("controls", arena.CopyString(podsecurity::Controls(*found)));
+      if (run.request.purpose == Purpose::kReport) {
+        const auto image_of = [&](std::string_view container) {
+          return ImageOf(*pod, container, run);
+        };
+        properties.emplace_back("controlsJSON",
+                                arena.CopyString(podsecurity::ControlsJson(*found, image_of)));
+      }
     }
     out.properties = properties;
     return out;
   }
 
  private:
+  // The full name of the container's image, or else the container's name.
+  static std::string ImageOf(const Value& pod, std::string_view container, const RuleRun& run) {
+    for (const std::string_view list : {"initContainers", "containers", "ephemeralContainers"}) {
+      for (const Value& item : doc::Items(MapAt(pod, "spec"), list)) {
+        functions::CanonicalImage image;
+        std::string error;
+        if (item.StringAt("name") != container ||
+            !functions::ParseCanonicalImage(item.StringAt("image"), image, error,
+                                            run.request.providers.settings->image_registry()))
+          continue;
+        const bool is_pinned = !image.digest.empty();
+        return std::string(run.Join({image.registry, image.registry.empty() ? "" : "/", image.path,
+                                     is_pinned ? "@" : ":", is_pinned ? image.digest : image.tag}));
+      }
+    }
+    return std::string(container);
+  }
+
   base::Result<std::span<const Violation>> Ask(const Value& pod,
                                                std::span<const Exclusion> exclusions,
                                                base::Arena& arena) const {
