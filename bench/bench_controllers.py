@@ -1,0 +1,95 @@
+#!/usr/bin/env python3
+"""Writes, CPU time and memory of the controllers, with a real API server.
+
+  bench_controllers.py [reports] [clones] [memory]
+
+Takes the binary that PORTCULLIS names, and the API server of `./dev e2e`.
+"""
+import collections
+import contextlib
+import importlib
+import os
+import pathlib
+import sys
+from collections.abc import Iterator
+from typing import Any
+
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "tests/e2e"))
+# Test code, which has no type annotations.
+common, objects = (importlib.import_module(name) for name in ("background.common", "safety.objects"))
+
+
+def cpu_seconds(pid: int) -> float:
+    fields = pathlib.Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()
+    return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
+
+
+@contextlib.contextmanager
+def measured(what: str, site: Any, replica: Any) -> Iterator[None]:
+    api = int(pathlib.Path(site.work, "api.pid").read_text())
+    before = {pid: cpu_seconds(pid) for pid in (replica.process.pid, api)}
+    replica.proxy.calls.clear()
+    yield
+    common.settle(replica, 3)
+    ours, theirs = (cpu_seconds(pid) - before.get(pid, 0) for pid in (replica.process.pid, api))
+    kinds = ("reports", "events", "configmaps", "secrets", "status", "leases", "webhookconfigurations", "reviews")
+    counts = collections.Counter(next((kind for kind in kinds if kind in target), target) for method, target in replica.proxy.calls if method != "GET")
+    print(f"{what}: CPU {ours:.2f} s, API server {theirs:.2f} s; writes {dict(counts)}", flush=True)
+
+
+def label_policy(name: str, kind: str) -> Any:
+    check = {"failureAction": "Audit", "pattern": {"metadata": {"labels": {name: "?*"}}}}
+    return objects.classic(name, check, match={"kinds": [kind]}, spec={"background": True})
+
+
+def reports(site: Any) -> None:
+    site.put(common.account("default", "default"))
+    for i in range(1000):
+        labels = {f"label-{n}": "set" for n in range(1 if i % 4 else 2, 10)}
+        site.put(objects.thing("Pod", f"pod-{i}", "default", labels=labels, spec={"containers": [{"name": "app", "image": "app:1"}]}))
+    replica = common.start(site)
+    with measured("1,000 Pods, 10 new policies, 1,250 failures", site, replica):
+        site.enact(*(label_policy(f"label-{n}", "Pod") for n in range(10)))
+    with measured("restart and rescan", site, replica):
+        common.stop(replica)
+        replica.start()
+
+
+def clones(site: Any) -> None:
+    source = objects.thing("ConfigMap", "source", "default", data={"v": "1"})
+    site.put(source)
+    replica = common.start(site)
+    with measured("clone into 200 new Namespaces", site, replica):
+        site.enact(common.generates("clone", "team-*", match={"kinds": ["Namespace"]}, name="clone", namespace=common.TRIGGER_NAME,
+                                    clone={"namespace": "default", "name": "source"}))
+        for i in range(200):
+            site.put(objects.thing("Namespace", f"team-{i}"))
+    with measured("change the source", site, replica):
+        site.patch(source, {"data": {"v": "2"}})
+
+
+def memory(site: Any) -> None:
+    replica = site.replica("--controllers=all")
+    made = 0
+    for count in (0, 2000, 20000):
+        for i in range(made, count):
+            site.must_create(objects.thing("ConfigMap", f"application-settings-{i}", "default", labels={"team": "a"}, data=objects.entries(20)))
+        if count and not made:
+            site.enact(label_policy("team", "ConfigMap"))
+        made = count
+        common.settle(replica, 3, 1200)
+        resident = replica.metric("process_resident_memory_bytes") / 2**20
+        print(f"{count} objects, each with a report: {resident:.1f} MiB resident, {replica.peak_mib():.1f} MiB at peak", flush=True)
+
+
+def main() -> None:
+    benchmarks = {"reports": reports, "clones": clones, "memory": memory}
+    if not set(sys.argv[1:]) <= benchmarks.keys():
+        sys.exit(__doc__)
+    for name in sys.argv[1:] or benchmarks:
+        with common.installed() as site:
+            benchmarks[name](site)
+
+
+if __name__ == "__main__":
+    main()

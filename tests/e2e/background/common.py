@@ -1,0 +1,127 @@
+"""An installation with all controllers, and builders of their policies."""
+
+import contextlib
+import sys
+import time
+import traceback
+
+import stage
+from safety import installation
+from safety.installation import eventually
+from safety.objects import CEL, RBAC, binding, rules, thing
+
+ALL = "--controllers=reports,events,generate,mutate-existing,cleanup,ttl"
+LEASE = installation.LEASE + "-controllers"
+TRIGGER_NAME = "{{request.object.metadata.name}}"
+LABEL = "generate.kyverno.io/"
+
+
+@contextlib.contextmanager
+def installed():
+    """The chart's narrower RBAC is tested by the live suites."""
+    with installation.installed() as site:
+        for file in (stage.ROOT / "deploy/chart/report-crds").glob("*.yaml"):
+            site.kubectl("apply", "--server-side", "--validate=false", "-f", file)
+        site.kubectl("wait", "--for=condition=Established", "crd", "--all")
+        site.api.discover()
+        groups = ["wgpolicyk8s.io", "openreports.io", "events.k8s.io", "coordination.k8s.io"]
+        site.must_create(thing("ClusterRole", "controllers", version=RBAC + "/v1", rules=[
+            {"apiGroups": ["*"], "resources": ["*"], "verbs": ["get", "list", "watch"]},
+            {"apiGroups": ["*"], "resources": ["*/status", "*/resize", "*/scale"], "verbs": ["update"]},
+            {"apiGroups": groups, "resources": ["*"], "verbs": ["*"]},
+            {"apiGroups": [""], "resources": ["configmaps", "secrets", "pods", "services", "persistentvolumeclaims"], "verbs": ["*"]}]))
+        site.must_create(binding("controllers", "controllers", {"kind": "ServiceAccount", "name": "portcullis", "namespace": "portcullis"}))
+        yield site
+
+
+def run_tests(*modules):
+    """Each test gets a namespace of its own. Arguments select tests by a part of their names."""
+    with installed() as site:
+        for module in modules:
+            for name, test in list(vars(module).items()):
+                if not name.startswith("test_") or not any(part in name for part in sys.argv[1:] or [""]):
+                    continue
+                print(name, flush=True)
+                namespace = name.removeprefix("test_").replace("_", "-")
+                site.namespace(namespace)
+                try:
+                    test(site, namespace)
+                except (Exception, SystemExit):
+                    stage.check(name, False, traceback.format_exc()[-1500:] + site.webhooks[-1].log()[-1500:])
+                site.reset()
+                site.api.req("DELETE", LEASE)
+                for shard in range(8):
+                    site.remove(thing("Secret", f"portcullis-journal-{shard}", "portcullis"))
+    stage.finish()
+
+
+def settle(replica, quiet=0.6, patience=180):
+    """Waits until the replica leads and has had nothing to do for `quiet` seconds."""
+    last, since = None, 0
+
+    def is_idle():
+        nonlocal last, since
+        now = [replica.metric(f"portcullis_controller_{name}") for name in ("leader", "queued", "writes_total")]
+        if now != last:
+            last, since = now, time.monotonic()
+        time.sleep(0.1)
+        return now[:2] == [1, 0] and time.monotonic() - since > quiet + 0.1
+
+    assert eventually(is_idle, patience), f"the controllers stay busy: {last}"
+
+
+def start(site, *flags):
+    replica = site.replica(ALL, "--shutdown-delay=0s", *flags)
+    settle(replica, 0)
+    return replica
+
+
+def stop(replica):
+    replica.process.send_signal(stage.signal.SIGTERM)
+    assert replica.process.wait(stage.PATIENCE) == 0
+
+
+def writes(replica, part):
+    return [call for call in replica.proxy.calls if call[0] != "GET" and part in call[1] and "dryRun" not in call[1]]
+
+
+def stored(site, o):
+    status, _, found = site.api.req("GET", site.api.obj_path(o))
+    assert status in (200, 404), found
+    return found if status == 200 else None
+
+
+def data_of(site, name, namespace):
+    """Of a ConfigMap; None if it does not exist."""
+    found = stored(site, thing("ConfigMap", name, namespace))
+    return found and found.get("data", {})
+
+
+def becomes(what, read, wanted):
+    assert stage.check(what, eventually(lambda: read() == wanted), f"{read()} instead of {wanted}")
+
+
+def account(name, namespace, **labels):
+    """The usual trigger."""
+    return thing("ServiceAccount", name, namespace, labels=labels)
+
+
+def rule_policy(name, namespace, match=None, **rule):
+    resources = {"kinds": ["ServiceAccount"], "namespaces": [namespace]} | (match or {})
+    return thing("ClusterPolicy", name, version="kyverno.io/v1",
+                 spec={"background": False, "rules": [{"name": "r", "match": {"any": [{"resources": resources}]}} | rule]})
+
+
+def generates(name, namespace, /, values=None, match=None, rule=None, **generate):
+    """A synchronized ConfigMap NAME-TRIGGER."""
+    target = {"apiVersion": "v1", "kind": "ConfigMap", "name": f"{name}-{TRIGGER_NAME}", "namespace": namespace, "synchronize": True}
+    return rule_policy(name, namespace, match, generate=target | ({"data": {"data": values}} if values else {}) | generate, **(rule or {}))
+
+
+def generating(name, namespace, data):
+    """The same as a GeneratingPolicy; `data` is CEL."""
+    made = f"{{'apiVersion': dyn('v1'), 'kind': dyn('ConfigMap'), 'metadata': dyn({{'name': '{name}-' + object.metadata.name}}), 'data': dyn({data})}}"
+    return thing("GeneratingPolicy", name, version=CEL, spec={
+        "evaluation": {"synchronize": {"enabled": True}}, "matchConstraints": rules("serviceaccounts", operations=("CREATE", "UPDATE")),
+        "matchConditions": [{"name": "here", "expression": f"object.metadata.namespace == '{namespace}'"}],
+        "generate": [{"expression": f"generator.Apply('{namespace}', [{made}])"}]})

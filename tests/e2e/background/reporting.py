@@ -1,0 +1,109 @@
+"""Reports, events and deletions."""
+
+import datetime
+import json
+
+from background.common import ALL, becomes, data_of, settle, start, stop, writes
+from safety.installation import eventually
+from safety.objects import CEL, NOT_BAD, classic, deny, rules, thing, validating
+from stage import check
+
+TTL = "cleanup.kyverno.io/ttl"
+
+
+def items(site, ns, resource="policyreports", version="wgpolicyk8s.io/v1alpha2"):
+    return site.api.req("GET", f"/apis/{version}/namespaces/{ns}/{resource}")[2]["items"]
+
+
+def results(site, ns, *kind):
+    return {report["scope"]["name"]: [result["result"] for result in report["results"]] for report in items(site, ns, *kind)}
+
+
+def audit(ns):
+    return validating("audit", NOT_BAD, match={"namespaceSelector": {"matchLabels": {"kubernetes.io/metadata.name": ns}}}, validationActions=["Audit"])
+
+
+def test_reports_are_written_once(site, ns):
+    site.put(thing("ConfigMap", "good", ns), thing("ConfigMap", "bad", ns, labels={"bad": ""}), audit(ns))
+    replica = start(site, "--resync-interval=2s", "--exception-namespace=*")
+    wanted = {"good": ["pass"], "bad": ["fail"]}
+    becomes("existing objects are scanned", lambda: results(site, ns), wanted)
+    stop(replica)
+    replica.start()
+    seen = len(replica.proxy.calls)
+    assert eventually(lambda: replica.proxy.calls[seen:].count(("GET", "/api/v1/configmaps?limit=100")) >= 3)
+    check("a restart and a rescan write nothing", len(writes(replica, f"{ns}/policyreports")) == 2, writes(replica, "reports"))
+    stop(replica)
+
+    replica = start(site, "--exception-namespace=*")
+    expiry = datetime.datetime.now(datetime.UTC) + datetime.timedelta(seconds=10)
+    site.put(thing("PolicyException", "brief", ns, CEL, spec={
+        "policyRefs": [{"name": "audit", "kind": "ValidatingPolicy"}], "expiresAt": expiry.strftime("%FT%TZ"),
+        "matchConditions": [{"name": "bad", "expression": "object.metadata.name == 'bad'"}]}))
+    becomes("an exception counts", lambda: results(site, ns), wanted | {"bad": ["skip"]})
+    site.api.req("DELETE", f"/apis/wgpolicyk8s.io/v1alpha2/namespaces/{ns}/policyreports")
+    becomes("it expires, and deleted reports return", lambda: results(site, ns), wanted)
+    site.remove(audit(ns))
+    becomes("reports go with their last policy", lambda: results(site, ns), {})
+
+
+def test_admission_results_of_any_replica(site, ns):
+    kind = ("reports", "openreports.io/v1alpha1")
+    site.replica(ALL, "--open-reports", "--controllers-role=webhook")
+    site.replica(ALL, "--open-reports", "--controllers-role=worker", asked=False)
+    quotes = {"failureAction": "Audit", "message": "it is {{ base64_decode(request.object.data.key) }}"} | deny(1, "Equals", 1)
+    here = {"kinds": ["Secret"], "namespaces": [ns]}
+    site.enact(classic("at-admission", quotes, match=here), classic("in-scans", quotes, match=here, spec={"background": True}),
+               validating("guard", NOT_BAD, ns, rules("secrets")))
+    for _ in range(5):
+        site.create(thing("Secret", "denied", ns, labels={"bad": ""}, stringData={"key": "other"}), dry=False)
+    site.put(thing("Secret", "stored", ns, stringData={"key": "hunter2-hunter2"}))
+    becomes("both kinds of results share a report", lambda: results(site, ns, *kind), {"stored": ["pass", "fail", "fail"]})
+
+    def events():
+        return items(site, ns, "events", "events.k8s.io/v1")
+
+    becomes("repeated denials are one event", lambda: [e.get("series", {}).get("count") for e in events() if e["action"] == "Resource Blocked"], [5])
+    for what, text in (("reports", json.dumps(items(site, ns, *kind))), ("events", json.dumps(events()))):
+        check(f"{what} mask Secrets", "it is ***" in text and "hunter2" not in text, text)
+
+
+def cleanup(ns):
+    return thing("CleanupPolicy", "stale", ns, "kyverno.io/v2", spec={
+        "schedule": "@every 1s", "match": {"any": [{"resources": {"kinds": ["ConfigMap"]}}]},
+        "conditions": {"all": [{"key": "{{target.data.state}}", "operator": "Equals", "value": "stale"}]}})
+
+
+def test_deletes_only_when_named_and_what_was_evaluated(site, ns):
+    stale, fresh = {"state": "stale"}, {"state": "fresh"}
+    goes = [thing("ConfigMap", "stale", ns, data=stale), thing("ConfigMap", "expired", ns, labels={TTL: "1s"}, data=fresh)]
+    replaced = [thing("ConfigMap", "replaced-1", ns, data=stale), thing("ConfigMap", "replaced-2", ns, labels={TTL: "2020-01-01"}, data=fresh)]
+    stays = [thing("ConfigMap", "filtered", ns, data=stale), thing("ConfigMap", "elsewhere", "default", data=stale), thing("ConfigMap", "error", ns),
+             *(thing("ConfigMap", f"ttl-{ttl}", ns, labels={TTL: ttl}, data=fresh) for ttl in ("3d", "soon", "99999999999999999999d"))]
+
+    def present(objects):
+        return [data_of(site, o["metadata"]["name"], o["metadata"]["namespace"]) is not None for o in objects]
+
+    site.put(*goes, *replaced, *stays, cleanup(ns))
+    replica = site.replica("--controllers=reports,events,generate", "--shutdown-delay=0s")
+    settle(replica)
+    check("an idle policy is shown", replica.metric("portcullis_idle_policies") == 1)
+    stop(replica)
+    replica = start(site, "--cleanup-account=nobody")
+    assert eventually(lambda: all(f"nobody may not delete ConfigMap {ns}/{name}" in replica.log() for name in ("stale", "expired")))
+    stop(replica)
+    check("nothing is deleted without the controller or the permission", all(present(goes + replaced)))
+
+    proxy = replica.proxy
+    held = {site.api.obj_path(o) for o in replaced}
+    proxy.fault = lambda target: "hang" if target in held and ("DELETE", target) in proxy.calls else None
+    site.replica(ALL, f"--resource-filters=[ConfigMap,{ns},filtered]", proxy=proxy)
+    assert eventually(lambda: all(("DELETE", path) in proxy.calls for path in held))
+    for o in replaced:
+        site.remove(o)
+        site.put(thing("ConfigMap", o["metadata"]["name"], ns, data=fresh))
+    proxy.heal()
+    becomes("selected objects go", lambda: present(goes), [False, False])
+    last = site.get(cleanup(ns))["status"]["lastExecutionTime"]
+    check("the status follows the schedule", eventually(lambda: site.get(cleanup(ns))["status"]["lastExecutionTime"] > last))
+    check("a new object of the same name stays, and so do the others", all(present(replaced + stays)), present(replaced + stays))
