@@ -43,6 +43,8 @@ pc_fuzz(http pc_transport)
 pc_fuzz(review pc_webhooks pc_json)
 pc_fuzz(webhooks pc_webhooks pc_yaml)
 pc_fuzz(kubeconfig pc_kube)
+pc_fuzz(sigstore pc_signature)
+pc_fuzz(notary pc_signature)
 
 # Evaluation is compared with the naive walker of the test tree.
 foreach(executable cel_eval_fuzz cel_eval_replay)
@@ -51,3 +53,10 @@ foreach(executable cel_eval_fuzz cel_eval_replay)
     target_include_directories(${executable} PRIVATE ${PROJECT_SOURCE_DIR}/tests/oracle)
   endif()
 endforeach()
+
+# libcbor is the oracle for our CBOR reader.
+if(TARGET notary_fuzz)
+  pkg_check_modules(CBOR REQUIRED IMPORTED_TARGET libcbor)
+  target_link_libraries(notary_fuzz PRIVATE PkgConfig::CBOR)
+  target_compile_definitions(notary_fuzz PRIVATE PORTCULLIS_HAS_LIBCBOR)
+endif()

@@ -14,9 +14,10 @@ std::string_view SctField(const SCT* sct, std::size_t (*get)(const SCT*, unsigne
 }
 
 // RFC 6962, 3.2. SCT_validate would do this, but takes its logs only from a file.
-std::string SignedPrecertificate(const SCT* sct, const X509* leaf, const X509* issuer) {
+base::Result<std::string> SignedPrecertificate(const SCT* sct, const X509* leaf,
+                                               const X509* issuer) {
   const Owned<X509> copy(X509_dup(leaf), X509_free);
-  PC_CHECK(copy != nullptr);
+  if (!copy) return Invalid("x509: malformed certificate");
   X509_EXTENSION_free(
       X509_delete_ext(copy.get(), X509_get_ext_by_NID(copy.get(), NID_ct_precert_scts, -1)));
   const std::string tbs = ToDer(copy.get(), i2d_re_X509_tbs);
@@ -47,10 +48,11 @@ base::Result<void> VerifySct(const Certificates& chain, std::span<const Log> log
     const auto time = static_cast<std::int64_t>(SCT_get_timestamp(sct) / 1000);
     for (const Log& log : logs) {
       if (log.id != SctField(sct, SCT_get0_log_id)) continue;
+      PC_ASSIGN(const std::string message,
+                SignedPrecertificate(sct, chain[0].get(), chain[1].get()));
       if (!log.period.Contains(time)) {
         problem = "the certificate transparency log was not trusted at " + TimeText(time);
-      } else if (log.Signed(SignedPrecertificate(sct, chain[0].get(), chain[1].get()),
-                            SctField(sct, SCT_get0_signature))) {
+      } else if (log.Signed(message, SctField(sct, SCT_get0_signature))) {
         return {};
       } else {
         problem = "error verifying embedded SCT: invalid signature";
