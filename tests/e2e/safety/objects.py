@@ -62,3 +62,9 @@ def entries(count):
 
 def binding(name, role, subject):
     return thing("ClusterRoleBinding", name, version=RBAC + "/v1", roleRef={"apiGroup": RBAC, "kind": "ClusterRole", "name": role}, subjects=[subject])
+
+
+def grant(name, group, resource, verbs, subject=None):
+    """A ClusterRole and its binding, by default for the server."""
+    role = thing("ClusterRole", name, version=RBAC + "/v1", rules=[{"apiGroups": [group], "resources": [resource], "verbs": verbs.split()}])
+    return role, binding(name, name, subject or {"kind": "ServiceAccount", "name": "portcullis", "namespace": "portcullis"})

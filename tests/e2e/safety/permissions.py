@@ -1,0 +1,57 @@
+"""A policy that the controllers could not carry out is denied, or gets a warning, when it is written."""
+
+from safety.installation import eventually
+from safety.objects import CEL, grant, rules, thing
+from stage import check, config_map
+
+SELF = "system:serviceaccount:portcullis:portcullis"
+DEPLOYMENT = {"apiVersion": "apps/v1", "kind": "Deployment", "name": "d", "namespace": "shop"}
+
+
+def matching(kind):
+    return {"match": {"any": [{"resources": {"kinds": [kind]}}]}}
+
+
+def policy(trigger="Namespace", **rule):
+    return thing("ClusterPolicy", "p", version="kyverno.io/v1", spec={"rules": [{"name": "r"} | matching(trigger) | rule]})
+
+
+GENERATE = policy(generate=DEPLOYMENT | {"synchronize": True, "data": {"spec": {}}})
+CLEANUP = thing("ClusterCleanupPolicy", "p", version="kyverno.io/v2", spec=matching("Deployment") | {"schedule": "0 0 1 1 *"})
+
+
+def warns(site, o, text):
+    def found():
+        answer = site.create(o)
+        return answer.allowed and text in str(answer.warnings)
+
+    check(f"it is admitted with the warning '{text}'", eventually(found, 5), site.create(o).warnings)
+
+
+def test_permissions_of_controllers(site):
+    site.put(*grant("leases", "coordination.k8s.io", "leases", "get update"), *grant("journal", "", "secrets", "create patch"))
+    replica = site.replica("--controllers=generate,mutate-existing,cleanup,ttl", "--cleanup-account=system:serviceaccount:janitors:one")
+    warns(site, config_map("c", labels={"cleanup.kyverno.io/ttl": "10ay"}), "10ay")
+    check("a valid TTL gets no warning", not site.create(config_map("c", labels={"cleanup.kyverno.io/ttl": "2d"})).warnings)
+    site.put(*grant("get", "apps", "deployments", "get"))
+    site.expect("generate", GENERATE, f"{SELF} requires permissions create,update,delete for resource apps/v1/Deployment in namespace shop")
+    site.expect("every kind of a cloneList", policy(generate={"namespace": "shop", "cloneList": {"namespace": "a", "kinds": ["v1/Secret", "v1/Pod"]}}),
+                "get,create for resource v1/Pod")
+    mutate = {"targets": [DEPLOYMENT], "patchStrategicMerge": {"metadata": {"labels": {"a": "b"}}}}
+    site.expect("mutate existing", policy(mutate=mutate), "requires permissions update for resource apps/v1/Deployment")
+    warns(site, thing("DeletingPolicy", "p", version=CEL, spec={"schedule": "0 0 1 1 *", "matchConstraints": rules("pods")}), "to delete kind pods")
+    replica.proxy.fail("accessreviews", 500)
+    warns(site, GENERATE, "cannot check the permissions")
+    replica.proxy.heal()
+    site.put(*grant("manage", "apps", "deployments", "list create update delete"))
+    site.expect("a new role counts at once", GENERATE)
+    warns(site, policy("Pod", mutate=mutate), "get,list,watch for resource Pod")
+    site.expect("cleanup cannot use that role", CLEANUP, "cleanup controller has no permission to delete kind Deployment")
+    site.put(*grant("janitors", "apps", "deployments", "list delete", {"kind": "Group", "name": "system:serviceaccounts:janitors"}))
+    site.expect("the groups of its account count", CLEANUP)
+
+
+def test_controllers_that_are_off(site):
+    site.replica()
+    warns(site, GENERATE, "generate controller, which is not enabled")
+    warns(site, CLEANUP, "cleanup controller, which is not enabled")
