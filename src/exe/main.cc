@@ -1,3 +1,7 @@
 #include "cli/main.h"
+#include "functions/crypto.h"
 
-int main(int argc, char** argv) { return portcullis::cli::Main(argc, argv); }
+int main(int argc, char** argv) {
+  portcullis::functions::IgnoreOpenSslConfig();
+  return portcullis::cli::Main(argc, argv);
+}

@@ -1,13 +1,14 @@
-// The block functions of OpenSSL are called directly. Its newer interfaces, EVP and HMAC, and every
-// function that can report an error, bring the whole library into the executable, which is 3.6 MB
-// (docs/decisions/018-own-code.md).
+// Digests use OpenSSL's block functions, which need no allocation or provider start-up.
 #define OPENSSL_SUPPRESS_DEPRECATED
 
 #include "functions/crypto.h"
 
 #include <openssl/crypto.h>
+#include <openssl/hmac.h>
 #include <openssl/md5.h>
 #include <openssl/sha.h>
+
+#include "base/error.h"
 
 namespace portcullis::functions {
 namespace {
@@ -54,57 +55,29 @@ HexDigest<32> Sha256(std::string_view data) {
 
 namespace {
 
-using Digest = std::string (*)(std::string_view);
-
-std::string Sha256Bytes(std::string_view data) {
-  std::string out(SHA256_DIGEST_LENGTH, '\0');
-  SHA256_CTX context;
-  SHA256_Init(&context);
-  SHA256_Update(&context, data.data(), data.size());
-  SHA256_Final(reinterpret_cast<unsigned char*>(out.data()), &context);
-  return out;
-}
-std::string Sha384Bytes(std::string_view data) {
-  std::string out(SHA384_DIGEST_LENGTH, '\0');
-  SHA512_CTX context;
-  SHA384_Init(&context);
-  SHA384_Update(&context, data.data(), data.size());
-  SHA384_Final(reinterpret_cast<unsigned char*>(out.data()), &context);
-  return out;
-}
-std::string Sha512Bytes(std::string_view data) {
-  std::string out(SHA512_DIGEST_LENGTH, '\0');
-  SHA512_CTX context;
-  SHA512_Init(&context);
-  SHA512_Update(&context, data.data(), data.size());
-  SHA512_Final(reinterpret_cast<unsigned char*>(out.data()), &context);
-  return out;
-}
-
-// RFC 2104 on top of the digests.
-std::string Hmac(Digest digest, std::size_t block, std::string_view key, std::string_view data) {
-  constexpr char kInner = 0x36;
-  constexpr char kOuter = 0x5c;
-  std::string padded = key.size() > block ? digest(key) : std::string(key);
-  padded.resize(block, '\0');
-  std::string inner = padded;
-  std::string outer = padded;
-  for (char& c : inner) c = static_cast<char>(c ^ kInner);
-  for (char& c : outer) c = static_cast<char>(c ^ kOuter);
-  return digest(outer + digest(inner.append(data)));
+std::string Hmac(const EVP_MD* hash, std::string_view key, std::string_view data) {
+  unsigned char code[EVP_MAX_MD_SIZE];
+  unsigned size = 0;
+  const std::string secret(key);  // never a null pointer, which means "no key" to OpenSSL
+  PC_CHECK(HMAC(hash, secret.data(), static_cast<int>(secret.size()),
+                reinterpret_cast<const unsigned char*>(data.data()), data.size(), code,
+                &size) != nullptr);
+  return {reinterpret_cast<const char*>(code), size};
 }
 
 }  // namespace
 
 std::string HmacSha256(std::string_view key, std::string_view data) {
-  return Hmac(Sha256Bytes, SHA256_CBLOCK, key, data);
+  return Hmac(EVP_sha256(), key, data);
 }
 std::string HmacSha384(std::string_view key, std::string_view data) {
-  return Hmac(Sha384Bytes, SHA512_CBLOCK, key, data);
+  return Hmac(EVP_sha384(), key, data);
 }
 std::string HmacSha512(std::string_view key, std::string_view data) {
-  return Hmac(Sha512Bytes, SHA512_CBLOCK, key, data);
+  return Hmac(EVP_sha512(), key, data);
 }
+
+void IgnoreOpenSslConfig() { OPENSSL_init_crypto(OPENSSL_INIT_NO_LOAD_CONFIG, nullptr); }
 
 bool EqualInConstantTime(std::string_view a, std::string_view b) {
   return a.size() == b.size() && CRYPTO_memcmp(a.data(), b.data(), a.size()) == 0;

@@ -6,7 +6,7 @@
 //   functions::Sha256("abc").view()        "ba7816bf...", 64 lower-case hexadecimal digits
 //   functions::HmacSha256(secret, text)    32 bytes, not digits
 //
-// All functions are pure and thread-safe.
+// All functions are thread-safe.
 
 #include <array>
 #include <string>
@@ -29,6 +29,10 @@ HexDigest<32> Sha256(std::string_view data);
 std::string HmacSha256(std::string_view key, std::string_view data);
 std::string HmacSha384(std::string_view key, std::string_view data);
 std::string HmacSha512(std::string_view key, std::string_view data);
+
+// Keeps the host's openssl.cnf from changing verdicts, or from loading modules into the static
+// executable. It affects the whole process, so only main() calls it.
+void IgnoreOpenSslConfig();
 
 // Compares codes. It takes equally long wherever they differ, so that nobody can find a code out by
 // measuring time.

@@ -1,7 +1,12 @@
 #include "functions/x509.h"
 
+#include <openssl/err.h>
+#include <openssl/x509.h>
+
 #include <array>
+#include <ctime>
 #include <initializer_list>
+#include <memory>
 #include <string>
 #include <vector>
 
@@ -354,27 +359,27 @@ base::Result<Value> DecodeX509(std::string_view pem, X509Members members, base::
   return invalid("PEM block neither contains a CERTIFICATE or CERTIFICATE REQUEST");
 }
 
-bool HasCertificate(std::string_view pem) {
-  while (const std::optional<PemBlock> block = DecodePem(pem, &pem)) {
-    if (block->type == "CERTIFICATE" && ParseCertificate(block->bytes).ok()) return true;
-  }
-  return false;
-}
+bool HasCertificate(std::string_view pem) { return !CertificatesOf(pem).empty(); }
 
 std::vector<CertificateFacts> CertificatesOf(std::string_view pem) {
   std::vector<CertificateFacts> out;
   while (const std::optional<PemBlock> block = DecodePem(pem, &pem)) {
     if (block->type != "CERTIFICATE") continue;
-    const auto certificate = ParseCertificate(block->bytes);
-    if (!certificate.ok()) continue;
-    CertificateFacts& facts = out.emplace_back();
-    facts.not_before = certificate->not_before.seconds;
-    facts.not_after = certificate->not_after.seconds;
-    static const der::Oid kCommonName = {2, 5, 4, 3};
-    for (const NameAttribute& attribute : certificate->subject) {
-      if (attribute.type == kCommonName) facts.name = attribute.value;
+    const auto* der = reinterpret_cast<const unsigned char*>(block->bytes.data());
+    const std::unique_ptr<X509, decltype(&X509_free)> certificate(
+        d2i_X509(nullptr, &der, static_cast<long>(block->bytes.size())), X509_free);
+    std::tm start = {};
+    std::tm end = {};
+    if (!certificate || ASN1_TIME_to_tm(X509_get0_notBefore(certificate.get()), &start) != 1 ||
+        ASN1_TIME_to_tm(X509_get0_notAfter(certificate.get()), &end) != 1) {
+      continue;
     }
+    char name[256] = {};
+    X509_NAME_get_text_by_NID(X509_get_subject_name(certificate.get()), NID_commonName, name,
+                              sizeof name);
+    out.push_back({name, timegm(&start), timegm(&end)});
   }
+  ERR_clear_error();
   return out;
 }
 

@@ -1,1 +1,1 @@
-pc_library(policy SUBDIRS common native/common native/validating native/mutating kyverno/common kyverno/cel kyverno/classic kyverno/crds kyverno/status DEPS pc_guide pc_apiserver pc_autogen pc_variables pc_pattern pc_podsecurity)
+pc_library(policy SUBDIRS common native/common native/validating native/mutating kyverno/common kyverno/cel kyverno/classic kyverno/crds kyverno/status DEPS pc_signature pc_guide pc_apiserver pc_autogen pc_variables pc_pattern pc_podsecurity)

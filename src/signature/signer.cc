@@ -84,8 +84,11 @@ class SignerCheck {
   base::Result<std::vector<LogEntry>> FindEntries() const {
     if (attestor_.options.ignore_tlog) return std::vector<LogEntry>();
     if (!material_.entries.empty()) return material_.entries;
-    if (material_.is_bundle || attestor_.options.rekor_url.empty() || !environment_.fetch) {
+    if (material_.is_bundle || attestor_.options.rekor_url.empty()) {
       return Invalid("the signature has no transparency log entry");
+    }
+    if (!environment_.fetch) {
+      return Unavailable("the signature has no stored log entry, and network access is disabled");
     }
     PC_ASSIGN(LogEntry entry,
               SearchLog(attestor_.options.rekor_url, material_, signing_, environment_.fetch));

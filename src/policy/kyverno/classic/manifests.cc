@@ -9,9 +9,9 @@
 #include "apiserver/defaulting/defaulting.h"
 #include "base/text.h"
 #include "doc/edit.h"
-#include "functions/ecdsa.h"
 #include "go/encoding.h"
 #include "policy/kyverno/classic/attestors.h"
+#include "policy/kyverno/classic/manifest_signatures.h"
 #include "policy/kyverno/classic/validate.h"
 #include "yaml/yaml.h"
 
@@ -22,7 +22,6 @@ using doc::Value;
 using provider::ImageCheck;
 
 constexpr std::string_view kDomain = "cosign.sigstore.dev";
-constexpr std::size_t kLongestManifest = std::size_t{4} * 1024 * 1024;
 constexpr std::string_view kGzip = "\x1f\x8b";
 // Written by kubectl and by controllers after a manifest was signed.
 constexpr std::string_view kBookkeepingAnnotations[] = {
@@ -54,46 +53,6 @@ std::string FilesOf(std::string_view archive) {
     size = std::min(size, archive.size());
     out.append("---\n").append(archive.substr(0, size)).append("\n");
     archive.remove_prefix(std::min((size + kBlock - 1) / kBlock * kBlock, archive.size()));
-  }
-  return out;
-}
-
-// What an object says about its origin.
-struct SignedManifest {
-  std::string message;                  // what was signed
-  std::vector<std::string> signatures;  // each of the whole message
-  std::string error;
-};
-
-SignedManifest ReadAnnotations(const Value& object, const std::string& domain) {
-  SignedManifest out;
-  const Value* metadata = doc::Member(object, "metadata");
-  const Value* annotations = metadata == nullptr ? nullptr : doc::Member(*metadata, "annotations");
-  const auto text = [&](const std::string& name) {
-    return annotations == nullptr ? std::string_view() : annotations->StringAt(domain + name);
-  };
-  const std::string_view message = text("/message");
-  if (message.empty()) {
-    out.error = "YAML manifest not found for this resource: message not found";
-    return out;
-  }
-  const auto packed = go::Base64Decode(message);
-  const auto plain = packed.ok() ? go::GzipDecompress(*packed, kLongestManifest)
-                                 : base::Result<std::string>(packed.error());
-  if (!plain.ok()) {
-    out.error = "failed to decode message: " + plain.error().message;
-    return out;
-  }
-  out.message = *plain;
-  std::string name = "/signature";
-  for (int i = 1; !text(name).empty(); ++i) {
-    // One that cannot be read verifies nothing.
-    const auto signature = go::Base64Decode(text(name));
-    out.signatures.push_back(signature.ok() ? *signature : std::string());
-    name = "/signature_" + std::to_string(i);
-  }
-  if (out.signatures.empty()) {
-    out.error = "YAML manifest not found for this resource: signature not found";
   }
   return out;
 }
@@ -199,13 +158,18 @@ class ManifestCheck final : public Check {
     if (!settings.ok()) {
       return RuleResult::Error(run.Join({"variable substitution failed: ", settings.error}));
     }
-    const SignedManifest signed_manifest = ReadAnnotations(subject, domain_);
+    const SignedManifest signed_manifest = ReadSignedManifest(subject, domain_);
+    std::vector<std::string> signers;
     AttestorDefaults defaults;
     defaults.separator = ",";
     const AttestorAnswer answer = CheckAttestors(
         doc::Items(settings.value, "attestors"), ".attestors", defaults,
         [&](const Value& attestor) {
-          return CheckAttestor(attestor, signed_manifest, subject, run);
+          ImageCheck signer =
+              VerifyManifestSigner(signed_manifest, attestor, run.request.providers, run.arena());
+          if (signer.state != ImageCheck::State::kVerified) return signer;
+          signers.push_back(signer.text);
+          return CompareWithManifest(signed_manifest, subject, run);
         },
         run.arena());
     if (answer.state == ImageCheck::State::kError) {
@@ -220,6 +184,7 @@ class ManifestCheck final : public Check {
     if (!good) text += answer.text;
     for (std::size_t i = 0; good && i < answer.verified; ++i) {
       text += i == 0 ? "singed by a valid signer: " : ",singed by a valid signer: ";
+      text += signers[signers.size() - answer.verified + i];
     }
     RuleResult out =
         RuleResult::Of(good ? Outcome::kPass : Outcome::kFail, run.arena().CopyString(text));
@@ -232,31 +197,6 @@ class ManifestCheck final : public Check {
     std::vector<std::string> fields;  // "spec.replicas", also what is below
     std::vector<Value> objects;       // {kind, name ...}; none: all
   };
-
-  ImageCheck CheckAttestor(const Value& attestor, const SignedManifest& manifest,
-                           const Value& object, RuleRun& run) const {
-    if (!manifest.error.empty()) return {ImageCheck::State::kRefused, manifest.error};
-    const Value* key = doc::LookupKeys(attestor, {"cosign", "key", "data"});
-    if (key == nullptr || !key->is_string()) {
-      return {ImageCheck::State::kError,
-              "manifests can be verified only with public keys given in the policy"};
-    }
-    std::string trials;
-    for (std::size_t i = 0; i < manifest.signatures.size(); ++i) {
-      const auto good =
-          functions::VerifyEcdsa(key->as_string(), manifest.message, manifest.signatures[i]);
-      if (!good.ok()) return {ImageCheck::State::kError, good.error().message};
-      if (*good) return CompareWithManifest(manifest, object, run);
-      trials += (i == 0 ? "\"" : " \"");
-      trials += "[publickey 1/1] [signature " + std::to_string(i + 1) + "/" +
-                std::to_string(manifest.signatures.size()) +
-                "] error: cosign.VerifyBlobCmd.Exec() returned an error: invalid signature when "
-                "validating ASN.1 encoded signature\"";
-    }
-    return {ImageCheck::State::kError, "failed to verify signature: verification failed for " +
-                                           std::to_string(manifest.signatures.size()) +
-                                           " signature. all trials: [" + trials + "]"};
-  }
 
   ImageCheck CompareWithManifest(const SignedManifest& manifest, const Value& object,
                                  RuleRun& run) const {

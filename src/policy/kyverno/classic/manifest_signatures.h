@@ -1,0 +1,41 @@
+#ifndef PORTCULLIS_POLICY_KYVERNO_CLASSIC_MANIFEST_SIGNATURES_H_
+#define PORTCULLIS_POLICY_KYVERNO_CLASSIC_MANIFEST_SIGNATURES_H_
+
+// Reads and verifies the signatures in the annotations of a signed manifest.
+
+#include <cstddef>
+#include <string>
+#include <vector>
+
+#include "base/arena.h"
+#include "doc/value.h"
+#include "provider/providers.h"
+
+namespace portcullis::policy::kyverno::classic {
+
+inline constexpr std::size_t kLongestManifest = std::size_t{4} * 1024 * 1024;
+
+struct ManifestSignature {
+  std::string signature;    // base64
+  std::string certificate;  // PEM, or empty
+  std::string bundle;       // the Rekor entry, or empty
+};
+
+struct SignedManifest {
+  doc::Value annotations;
+  std::string message;  // what was signed
+  std::vector<ManifestSignature> signatures;
+  std::string error;
+};
+
+SignedManifest ReadSignedManifest(const doc::Value& object, const std::string& domain);
+
+// Whether an attestor from CheckAttestors signed the message. If so, the text is the subject of
+// the signer's certificate.
+provider::ImageCheck VerifyManifestSigner(const SignedManifest& manifest,
+                                          const doc::Value& attestor,
+                                          const provider::Providers& providers, base::Arena& arena);
+
+}  // namespace portcullis::policy::kyverno::classic
+
+#endif  // PORTCULLIS_POLICY_KYVERNO_CLASSIC_MANIFEST_SIGNATURES_H_
