@@ -24,6 +24,12 @@ def copy_manifests(folder):
     return folder
 
 
+def code_block(page, heading, language):
+    """The first one after the heading."""
+    text = (stage.ROOT / "docs" / page).read_text()
+    return re.search(rf"^##+ {heading}\n.*?^```{language}\n(.*?)^```", text, re.M | re.S).group(1)
+
+
 class Kubectl:
     """kubectl as an operator of this cluster has it."""
 
@@ -45,25 +51,44 @@ class Kubectl:
     def __call__(self, *arguments, text=""):
         return run(["kubectl", *map(str, arguments)], text, env=self.environment)
 
-    def documented(self, heading):
-        """Runs the commands that docs/deploy.md has under a heading, where `copy_manifests` may have put deploy/."""
-        text = (stage.ROOT / "docs/deploy.md").read_text()
-        block = re.search(rf"^##+ {heading}\n.*?^```sh\n(.*?)^```", text, re.M | re.S).group(1)
+    def documented(self, heading, page="deploy.md"):
+        """Runs the commands that a page of docs/ has under a heading, where `copy_manifests` may have put deploy/."""
+        block = code_block(page, heading, "sh")
         return run(["bash", "-euo", "pipefail", "-c", block], env=self.environment, cwd=self.home)
 
 
 class Account:
     """The service account that deploy/cluster makes, for processes outside of Pods."""
 
-    def __init__(self, cluster, kubectl):
-        self.token = kubectl("create", "token", "portcullis", "-n", "portcullis")[1].strip()
+    def __init__(self, cluster, kubectl, name="portcullis"):
+        self.token = kubectl("create", "token", name, "-n", "portcullis")[1].strip()
         self.authority = stage.pathlib.Path(cluster.work) / "pki/apiserver.crt"
         config = json.loads(kubectl.config.read_text())
         certificate = base64.b64encode(self.authority.read_bytes()).decode()
         config["clusters"][0]["cluster"] = {"server": f"https://127.0.0.1:{server.PORTS.api}", "certificate-authority-data": certificate}
         config["users"][0]["user"] = {"token": self.token}
-        self.config = cluster.folder / "account"
+        self.config = cluster.folder / f"account-{name}"
         self.config.write_text(json.dumps(config))
+
+
+class ChartReplica(stage.Webhook):
+    """A process with the arguments and the service account of an installed Deployment."""
+
+    def __init__(self, cluster, kubectl, name="portcullis", port=None):
+        self.folder, self.port = cluster.folder / f"{name}-{len(cluster.webhooks)}", port or stage.free_port()
+        (self.folder / "policies").mkdir(parents=True)
+        pod = cluster.api.req("GET", f"/apis/apps/v1/namespaces/portcullis/deployments/{name}")[2]["spec"]["template"]["spec"]
+        local = {"--in-cluster": f"--kubeconfig={Account(cluster, kubectl, pod['serviceAccountName']).config}",
+                 "--listen": f"--listen=127.0.0.1:{self.port}", "--register": f"--register=portcullis/portcullis:{self.port}",
+                 "--policies": f"--policies={self.folder}/policies"}
+        self.command = [stage.BINARY, *(local.get(text.split("=")[0], text) for text in pod["containers"][0]["args"])]
+        cluster.patch({"apiVersion": "v1", "kind": "Service", "metadata": {"name": "portcullis", "namespace": "portcullis"}},
+                      {"spec": {"type": "ExternalName", "externalName": "localhost"}})
+        self.start()
+        cluster.webhooks.append(self)
+
+    def trust(self):
+        return stage.probe_trust()
 
 
 def find_helm():
