@@ -60,6 +60,7 @@ def memory(site: Any) -> None:
     site.put(*map(bounded.large_crd, range(400)))
     site.put(*(objects.validating(f"cel-{i}", objects.NOT_BAD) for i in range(50)))
     site.put(*(objects.classic(f"classic-{i}", {"pattern": {"metadata": {"labels": {"team": "?*"}}}}, match={"kinds": ["Pod"]}) for i in range(49)))
+    installation.stage.PATIENCE = 300  # the first list of the CRDs is 70 MB
     replica = site.replica()
     site.enact(objects.validating("last", objects.NOT_BAD))
     resident = replica.metric("process_resident_memory_bytes") / 2**20

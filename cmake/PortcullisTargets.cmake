@@ -39,6 +39,58 @@ if(CMAKE_CXX_FLAGS_${build_type} MATCHES "-O[123]" AND NOT PORTCULLIS_FUZZ)
   set(PC_TEST_OPTIONS -O0 -U_FORTIFY_SOURCE)
 endif()
 
+# pc_precompile(target std|gtest): the target, which must be unoptimised, shares a precompiled header.
+function(pc_precompile target kind)
+  if(NOT PORTCULLIS_PCH)
+    return()
+  endif()
+  # The flags must match those of the header. Where they do not, g++ parses it again.
+  target_compile_options(${target} PRIVATE -fPIC -pthread -Wno-error=invalid-pch)
+  target_precompile_headers(${target} REUSE_FROM pch_${kind})
+endfunction()
+
+if(PORTCULLIS_PCH)
+  file(CONFIGURE OUTPUT pch.cc CONTENT "")
+  foreach(kind std gtest)
+    add_library(pch_${kind} OBJECT EXCLUDE_FROM_ALL ${PROJECT_BINARY_DIR}/pch.cc)
+    set_target_properties(pch_${kind} PROPERTIES CXX_COMPILER_LAUNCHER "")
+    target_link_libraries(pch_${kind} PRIVATE pc_warnings)  # -Wpedantic changes a predefined macro
+    target_compile_options(pch_${kind} PRIVATE -pthread ${PC_TEST_OPTIONS})
+    target_precompile_headers(pch_${kind} PRIVATE ${CMAKE_CURRENT_LIST_DIR}/standard_headers.h)
+  endforeach()
+  if(PORTCULLIS_TESTS)
+    target_link_libraries(pch_gtest PRIVATE GTest::gtest)
+    target_precompile_headers(pch_gtest PRIVATE <gtest/gtest.h>)
+  endif()
+endif()
+
+if(PORTCULLIS_TESTS AND NOT CMAKE_CROSSCOMPILING)
+  include(CheckLinkerFlag)
+  check_linker_flag(CXX -fuse-ld=mold PC_HAS_MOLD)
+endif()
+
+# Makes the given test programs and their helper libraries quick to build.
+function(pc_test_code)
+  foreach(target ${ARGN})
+    target_compile_options(${target} PRIVATE ${PC_TEST_OPTIONS})
+    if(PC_HAS_MOLD)
+      target_link_options(${target} PRIVATE -fuse-ld=mold)
+    endif()
+    get_target_property(libraries ${target} LINK_LIBRARIES)
+    if(GTest::gtest_main IN_LIST libraries)
+      pc_precompile(${target} gtest)
+    else()
+      pc_precompile(${target} std)
+    endif()
+  endforeach()
+endfunction()
+
+# The same for all targets of the current directory.
+function(pc_test_directory)
+  get_directory_property(targets BUILDSYSTEM_TARGETS)
+  pc_test_code(${targets})
+endfunction()
+
 # Joins sources into files of at most `batch` each, which are compiled in their place: a library of
 # forty files then reads its headers four times and not forty. The joined files name sources by their
 # path below src/, so that a compiler cache knows them again in another checkout.
@@ -95,12 +147,17 @@ function(pc_library name)
   if(ARG_HOT)
     target_compile_options(pc_${name} PRIVATE $<$<CONFIG:Release>:-O3>)
   endif()
+  if(PORTCULLIS_HOT_OPTIONS AND (ARG_HOT OR name MATCHES "^(yaml|schema)$"))
+    target_compile_options(pc_${name} PRIVATE ${PORTCULLIS_HOT_OPTIONS})
+  elseif(NOT PC_TEST_OPTIONS)
+    pc_precompile(pc_${name} std)
+  endif()
   if(PORTCULLIS_TESTS AND tests)
     pc_join(tests ${name}_test ${PORTCULLIS_UNITY_BATCH} ${tests})
     add_executable(pc_${name}_test ${tests})
     target_link_libraries(pc_${name}_test PRIVATE pc_${name} pc_warnings pc_test_warnings
                           GTest::gtest_main)
-    target_compile_options(pc_${name}_test PRIVATE ${PC_TEST_OPTIONS})
+    pc_test_code(pc_${name}_test)
     add_test(NAME pc_${name}_test COMMAND pc_${name}_test
              WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
   endif()

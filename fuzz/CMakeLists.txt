@@ -1,6 +1,6 @@
 # A fuzz target is TARGET_fuzz.cc with its past inputs in regressions/TARGET. With PORTCULLIS_FUZZ
 # it becomes a libFuzzer binary; in the test build the same file replays the inputs.
-add_compile_options(${PC_TEST_OPTIONS})
+cmake_language(DEFER CALL pc_test_directory)
 if(PORTCULLIS_TESTS)
   add_library(replay_main OBJECT replay_main.cc)
   target_link_libraries(replay_main PRIVATE pc_warnings)

@@ -1,6 +1,6 @@
 # Data-driven runners and end-to-end tests; unit tests stand beside their sources in src/.
 
-add_compile_options(${PC_TEST_OPTIONS})
+cmake_language(DEFER CALL pc_test_directory)
 
 # What all runners share.
 add_library(conformance_shared STATIC conformance/reporter.cc conformance/differences.cc conformance/recorded.cc conformance/process.cc)

@@ -1,9 +1,10 @@
 #!/usr/bin/env python3
-"""Prints the man page, built from the executable's --help output.
+"""Writes the man page, built from the executable's --help output.
 
-  tools/gen_manual.py build/release/bin/portcullis > docs/portcullis.1
+  tools/gen_manual.py OUTPUT [EMULATOR] EXECUTABLE
 """
 
+import pathlib
 import re
 import subprocess
 import sys
@@ -71,8 +72,8 @@ def entries(lines: list[str]) -> Iterator[tuple[str, str]]:
         yield name.strip(), " ".join(description.split())
 
 
-def describe(binary: str, command: list[str]) -> Iterator[str]:
-    text = subprocess.run([binary, *command, "--help"], capture_output=True, text=True, check=True).stdout
+def describe(binary: list[str], command: list[str]) -> Iterator[str]:
+    text = subprocess.run([*binary, *command, "--help"], capture_output=True, text=True, check=True).stdout
     summary, usage = text.splitlines()[:2]
     groups = {title: body.splitlines() for title, body in re.findall(r"^(\S.*):\n((?:  .*\n)+)", text, re.M)}
     groups.pop("Examples", None)
@@ -91,6 +92,6 @@ def describe(binary: str, command: list[str]) -> Iterator[str]:
 
 
 if __name__ == "__main__":
-    if len(sys.argv) != 2:
+    if len(sys.argv) < 3:
         sys.exit(__doc__)
-    print(HEAD, *describe(sys.argv[1], []), TAIL, sep="\n")
+    pathlib.Path(sys.argv[1]).write_text("\n".join([HEAD, *describe(sys.argv[2:], []), TAIL, ""]))

@@ -15,8 +15,8 @@ jobs:
     container: debian:12
     timeout-minutes: 90
     env:
-      # Converted and recorded suites that `./dev suites` cannot download (tests/data/README.md).
-      PORTCULLIS_MAY_SKIP: 'no (cel-spec|kubernetes/defaulting|kyverno-golden/\S+|manifests) in |Oracle.SpecificationExpressions'
+      # Recordings that `./dev suites` cannot download (tests/data/README.md).
+      PORTCULLIS_MAY_SKIP: 'no (kubernetes/defaulting|kyverno-golden/\S+) in '
     steps:
       - name: Install what the actions need
         run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git unzip bzip2

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "base/simd.h"
+#include "base/work_meter.h"
 
 namespace portcullis::base {
 namespace {
@@ -198,6 +199,8 @@ bool WildcardMatch(std::string_view pattern, std::string_view text) {
   std::size_t t = 0;
   std::size_t star = kNone;
   std::size_t retry = 0;
+  constexpr std::size_t kMeteredBytes = 16 << 10;
+  std::size_t repeated = 0;  // bytes that are compared again
   while (t < text.size()) {
     if (p < pattern.size() && pattern[p] == '*') {
       star = ++p;
@@ -210,6 +213,11 @@ bool WildcardMatch(std::string_view pattern, std::string_view text) {
       ++p;
       ++t;
     } else if (star != kNone) {
+      repeated += t - retry;
+      if (repeated > kMeteredBytes) {
+        if (!MayWork(repeated)) return false;
+        repeated = 0;
+      }
       p = star;
       retry += DecodeRune(text, retry).size;
       t = retry;

@@ -2,9 +2,12 @@
 
 #include <algorithm>
 #include <iterator>
+#include <optional>
 
 #include "base/error.h"
 #include "doc/edit.h"
+#include "go/regex_budget.h"
+#include "policy/common/kinds.h"
 #include "policy/kyverno/cel/family.h"
 #include "policy/kyverno/classic/family.h"
 #include "policy/native/mutating/family.h"
@@ -42,6 +45,51 @@ std::string NameOf(const doc::Value& document) {
     out += metadata->StringAt(name);
   }
   return out;
+}
+
+struct SpecSize {
+  void Add(const doc::Value& value) {
+    ++values;
+    if (value.is_string()) bytes += value.size();
+    if (value.is_list()) {
+      for (const doc::Value& item : value.as_list()) Add(item);
+    }
+    if (!value.is_map()) return;
+    for (const doc::MapEntry& entry : value.as_map()) {
+      if (entry.key.is_string()) bytes += entry.key.size();
+      Add(entry.value);
+    }
+  }
+  std::size_t values = 0;
+  std::size_t bytes = 0;
+};
+
+// Tenants write namespaced policies, and one thread loads those of all tenants.
+void LoadWithinLimits(policy::FamilyLoader& loader, const policy::SourceDocument& document,
+                      SetDocument& out) {
+  const auto reject = [&](const std::string& why) {
+    base::Error error(base::ErrorCode::kResourceLimit, "too large for a namespaced policy: " + why,
+                      "spec");
+    error.hint = "split it, or make it a cluster-wide policy";
+    error.span = document.span;
+    out.report.errors.insert(out.report.errors.begin(), error);
+    policy::Status& status = out.report.refusal.emplace();
+    status.code = 400;
+    status.has_details = false;
+    status.message = out.arena.CopyString(error.message);
+  };
+  std::optional<go::RegexBudget> regexes;
+  if (const policy::PolicyKind* kind = policy::FindPolicyKind(document.value.StringAt("kind"));
+      kind != nullptr && kind->namespaced) {
+    SpecSize size;
+    if (const doc::Value* spec = doc::Member(document.value, "spec")) size.Add(*spec);
+    if (size.values > 10'000) return reject("more than 10,000 values");
+    if (size.bytes > 256 << 10) return reject("more than 256 KiB of text");
+    regexes.emplace(250'000);
+  }
+  out.loaded = loader.Add(document, out.mode, out.arena, out.report);
+  if (out.loaded == nullptr && regexes && regexes->is_exceeded())
+    reject("its regular expressions compile to more than 250,000 instructions");
 }
 
 }  // namespace
@@ -170,9 +218,11 @@ policy::LoadReport PolicySetBuilder::Add(const policy::SourceDocument& document,
   }
   if (known_ != nullptr) {
     if (std::shared_ptr<const SetDocument> known = known_->Find(document, mode)) {
-      (*loader)->Take(*known->loaded, document.span);
+      if (known->loaded != nullptr) (*loader)->Take(*known->loaded, document.span);
       set_->documents_.push_back(known);
-      return known->report;
+      policy::LoadReport report = known->report;
+      for (base::Error& error : report.errors) error.span = document.span;
+      return report;
     }
   }
   auto out = std::make_shared<SetDocument>();
@@ -181,11 +231,14 @@ policy::LoadReport PolicySetBuilder::Add(const policy::SourceDocument& document,
   out->types_state = document.types_state;
   policy::SourceDocument copy = document;
   copy.value = out->value;
-  out->loaded = (*loader)->Add(copy, mode, out->arena, out->report);
+  LoadWithinLimits(**loader, copy, *out);
   set_->documents_.push_back(out);
   if (known_ != nullptr) {
     ++known_->compiled_;
-    if (out->loaded != nullptr) known_->Add(out);
+    // The native loaders must see an invalid document again, to pair policies and bindings.
+    const bool stays_invalid =
+        !out->report.errors.empty() && !api_version.starts_with("admissionregistration.k8s.io/");
+    if (out->loaded != nullptr || stays_invalid) known_->Add(out);
   }
   return out->report;
 }

@@ -9,11 +9,10 @@
 
 #include "base/hash.h"
 #include "base/text.h"
+#include "base/work_meter.h"
 
 namespace portcullis::go {
 namespace {
-
-constexpr std::int64_t kMaxMemory = std::int64_t{32} << 20;  // program and automaton cache
 
 re2::StringPiece Piece(std::string_view text) {
   // RE2 reports an absent group by a null pointer: an empty text needs an address.
@@ -77,6 +76,21 @@ std::string OriginalFragment(std::string_view argument, std::string_view pattern
   return std::string(argument);
 }
 
+// Only repeat counts and Unicode classes make a short pattern costly. Compiling with little memory
+// finds out quickly.
+bool MayCompile(std::string_view pattern) {
+  constexpr std::uint64_t kUnitsPerByte = 100;
+  constexpr std::int64_t kSmallMemory = 128 << 10;
+  constexpr std::uint64_t kLargestProgramUnits = 100'000'000;
+  if (base::WorkMeter::current == nullptr) return true;
+  if (!base::MayWork(pattern.size() * kUnitsPerByte)) return false;
+  const auto has = [pattern](const char* part) { return pattern.find(part) != pattern.npos; };
+  if (!has("{") && !has("\\p") && !has("\\P")) return true;
+  const auto small = Regex::Compile(pattern, kSmallMemory);
+  return small.ok() || small.error().code != base::ErrorCode::kResourceLimit ||
+         base::MayWork(kLargestProgramUnits);
+}
+
 }  // namespace
 
 struct Regex::Engine {
@@ -88,7 +102,8 @@ struct Regex::Engine {
 Regex::Regex() = default;
 Regex::~Regex() = default;
 
-base::Result<std::shared_ptr<const Regex>> Regex::Compile(std::string_view pattern) {
+base::Result<std::shared_ptr<const Regex>> Regex::Compile(std::string_view pattern,
+                                                          std::int64_t max_memory) {
   std::shared_ptr<Regex> out(new Regex);
   out->pattern_ = pattern;
   if (std::optional<PlainText> plain = AsPlainText(pattern)) {
@@ -100,17 +115,21 @@ base::Result<std::shared_ptr<const Regex>> Regex::Compile(std::string_view patte
   const Translated translated = Translate(pattern);
   RE2::Options options;
   options.set_log_errors(false);
-  options.set_max_mem(kMaxMemory);
+  options.set_max_mem(max_memory);
   auto engine = std::make_unique<Engine>(translated.pattern, options);
   if (!engine->re.ok()) {
     const std::string_view argument = engine->re.error_code() == RE2::ErrorBadUTF8 ||
                                               engine->re.error_code() == RE2::ErrorPatternTooLarge
                                           ? std::string_view(translated.pattern)
                                           : std::string_view(engine->re.error_arg());
-    return GoError(GoReason(engine->re.error_code()),
-                   OriginalFragment(argument, pattern, translated));
+    base::Error error =
+        GoError(GoReason(engine->re.error_code()), OriginalFragment(argument, pattern, translated));
+    if (engine->re.error_code() == RE2::ErrorPatternTooLarge)
+      error.code = base::ErrorCode::kResourceLimit;
+    return error;
   }
   if (translated.has_any_byte) return GoError(GoReason(RE2::ErrorBadEscape), "\\C");
+  out->instructions_ = engine->re.ProgramSize();
   out->group_count_ = engine->re.NumberOfCapturingGroups();
   out->group_names_.resize(static_cast<std::size_t>(out->group_count_));
   for (const auto& [number, name] : engine->re.CapturingGroupNames()) {
@@ -118,6 +137,10 @@ base::Result<std::shared_ptr<const Regex>> Regex::Compile(std::string_view patte
   }
   out->engine_ = std::move(engine);
   return std::shared_ptr<const Regex>(std::move(out));
+}
+
+bool Regex::MayScan(std::size_t bytes) const {
+  return base::MayWork(bytes * static_cast<std::size_t>(instructions_));
 }
 
 bool Regex::PartialMatch(std::string_view text) const {
@@ -133,12 +156,14 @@ bool Regex::PartialMatch(std::string_view text) const {
     case Literal::kNone:
       break;
   }
-  return engine_->re.Match(Piece(text), 0, text.size(), RE2::UNANCHORED, nullptr, 0);
+  return MayScan(text.size()) &&
+         engine_->re.Match(Piece(text), 0, text.size(), RE2::UNANCHORED, nullptr, 0);
 }
 
 bool Regex::FullMatch(std::string_view text) const {
   if (literal_kind_ != Literal::kNone) return text == literal_;
-  return engine_->re.Match(Piece(text), 0, text.size(), RE2::ANCHOR_BOTH, nullptr, 0);
+  return MayScan(text.size()) &&
+         engine_->re.Match(Piece(text), 0, text.size(), RE2::ANCHOR_BOTH, nullptr, 0);
 }
 
 bool Regex::MatchAt(std::string_view text, std::size_t start, std::vector<Group>& groups) const {
@@ -164,7 +189,8 @@ bool Regex::MatchAt(std::string_view text, std::size_t start, std::vector<Group>
     large.resize(count);
     pieces = large.data();
   }
-  if (!engine_->re.Match(Piece(text), start, text.size(), RE2::UNANCHORED, pieces,
+  if (!MayScan(text.size() - start) ||
+      !engine_->re.Match(Piece(text), start, text.size(), RE2::UNANCHORED, pieces,
                          static_cast<int>(count))) {
     return false;
   }
@@ -235,6 +261,11 @@ const base::Result<std::shared_ptr<const Regex>>& Cached(std::string_view patter
       return entry.result;
     }
     if (entry.used < oldest->used) oldest = &entry;
+  }
+  if (!MayCompile(pattern)) {
+    // The evaluation is void. Not an error, which callers with a constant pattern do not expect.
+    static const auto placeholder = Regex::Compile("^interrupted$");
+    return placeholder;
   }
   oldest->pattern = pattern;
   oldest->used = ++tick;

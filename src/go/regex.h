@@ -12,6 +12,7 @@
 // searched for without RE2.
 
 #include <cstddef>
+#include <cstdint>
 #include <memory>
 #include <optional>
 #include <string>
@@ -28,13 +29,16 @@ using Group = std::optional<std::string_view>;
 class Regex {
  public:
   // The error message is Go's: "error parsing regexp: missing closing ): `a(b`".
-  static base::Result<std::shared_ptr<const Regex>> Compile(std::string_view pattern);
+  // `max_memory` is for the program and the automaton's cache; a larger program is kResourceLimit.
+  static base::Result<std::shared_ptr<const Regex>> Compile(std::string_view pattern,
+                                                            std::int64_t max_memory = 32 << 20);
 
   ~Regex();
   Regex(const Regex&) = delete;
   Regex& operator=(const Regex&) = delete;
 
   const std::string& pattern() const { return pattern_; }
+  int instructions() const { return instructions_; }
 
   // Does it match anywhere (Go's MatchString) / the whole text?
   bool PartialMatch(std::string_view text) const;
@@ -66,11 +70,13 @@ class Regex {
   struct Engine;
 
   Regex();
+  bool MayScan(std::size_t bytes) const;  // base/work_meter.h
   // One match at or after `start`; fills groups[0..n).
   bool MatchAt(std::string_view text, std::size_t start, std::vector<Group>& groups) const;
 
   std::string pattern_;
   std::unique_ptr<const Engine> engine_;
+  int instructions_ = 0;
   int group_count_ = 0;
   std::vector<std::string> group_names_;
   Literal literal_kind_ = Literal::kNone;

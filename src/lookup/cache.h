@@ -26,11 +26,12 @@ struct CachedObject {
 struct CachedKind {
   std::string group;
   std::string version;
-  std::string resource;    // "deployments"
-  std::string kind;        // "Deployment"
-  std::string ns;          // the only namespace that is watched; empty: all
-  bool is_synced = false;  // `objects` has been listed
-  std::string problem;     // why the last list or watch failed
+  std::string resource;       // "deployments"
+  std::string kind;           // "Deployment"
+  std::string ns;             // the only namespace that is watched; empty: all
+  bool is_synced = false;     // `objects` has been listed
+  bool is_too_large = false;  // for the cache: every read goes to the API server
+  std::string problem;        // why the last list or watch failed
   std::vector<std::shared_ptr<const CachedObject>> objects;  // by namespace and name
 
   const CachedObject* Find(std::string_view in, std::string_view name) const;

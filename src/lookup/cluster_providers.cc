@@ -40,7 +40,8 @@ const CachedKind* ClusterProviders::ParamKind(std::string_view api_version, std:
   for (const auto& known : cache_.params) {
     if (known->kind != kind || known->group != name.group || known->version != name.version)
       continue;
-    if (!known->is_synced && Namespaced(api_version, kind)) return nullptr;  // files stand in
+    if (!known->is_synced && !known->is_too_large && Namespaced(api_version, kind))
+      return nullptr;  // files stand in
     // That a cluster-wide policy has such parameters does not open them to tenants.
     const world::ApiName read{{known->group, known->version, known->resource, {}}, ns, {}};
     return session_.tenant().empty() || CheckAllowed(read, session_.allowed()).ok() ? known.get()

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <span>
 
+#include "base/work_meter.h"
 #include "doc/edit.h"
 #include "doc/path.h"
 
@@ -47,7 +48,7 @@ const net::HttpResponse* Session::Call(const std::string& target, const std::str
                        : is_tenant                     ? policy_->ns
                                                        : policy_->kind + "/" + policy_->name;
     const auto now = std::chrono::steady_clock::now();
-    if (now >= deadline_) return &too_late;
+    if (now >= deadline_ || base::WasWorkRefused()) return &too_late;
     if (target.size() + body.size() > kMaxCallSize || ++memo_.counts[lane] > kMaxCallsPerLane)
       return &too_many;
     auto fetch = std::make_shared<Fetch>(is_tenant ? access_.tenant_memory : access_.memory);

@@ -16,7 +16,10 @@ webhooks::Reply Attempt::Run(std::string_view body) {
   options.limits.interrupt = &in_.state.stopped;
   options.limits.timer = this;
   options.setup = this;
-  return webhooks::AnswerPost(*in_.generation.snapshot, in_.endpoint, body, options, in_.arena);
+  webhooks::Reply reply =
+      webhooks::AnswerPost(*in_.generation.snapshot, in_.endpoint, body, options, in_.arena);
+  Stop();  // what follows must not be metered
+  return reply;
 }
 
 bool Attempt::Prepare(const match::AdmissionRequest& request, engine::Options& options) {

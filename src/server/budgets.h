@@ -24,6 +24,7 @@ struct TierBudget {
   std::size_t max_body = 0;          // larger requests skip the tier
   std::chrono::milliseconds cpu{0};  // for a request; 0: until its deadline
   std::size_t memory = 0;            // for a request
+  std::uint64_t max_work = 0;        // of a call that cannot be interrupted (base/work_meter.h)
 };
 
 struct Budgets {
@@ -36,15 +37,18 @@ struct Budgets {
         heavy_workers(std::clamp<std::size_t>(limit / (1024 * kMiB), 1, threads)),
         bodies(std::max(limit / 8, 2 * max_body)),
         look_ups(limit / 8),
+        cache(limit / 16 * 3),
         heavy_memory(std::min(limit / 8 * 3 / (heavy_workers + 1), 384 * kMiB)),
         policy_memory(heavy_memory / 3 * 2),
         light_memory(std::min(limit / 8 / (2 * threads + 1), policy_memory / 2)) {}
 
   TierBudget Of(Tier tier) const {
     using std::chrono::milliseconds;
-    if (tier == Tier::kLoop) return {light_memory / 32, milliseconds(10), light_memory};
-    if (tier == Tier::kMedium) return {light_memory / 8, milliseconds(100), light_memory};
-    return {std::numeric_limits<std::size_t>::max(), milliseconds(0), heavy_memory};
+    if (tier == Tier::kLoop) return {light_memory / 32, milliseconds(10), light_memory, 2'000'000};
+    if (tier == Tier::kMedium)
+      return {light_memory / 8, milliseconds(100), light_memory, 20'000'000};
+    return {std::numeric_limits<std::size_t>::max(), milliseconds(0), heavy_memory,
+            std::numeric_limits<std::uint64_t>::max()};
   }
   // Loops and workers. Each worker tier has one more thread, for namespaced and Audit policies.
   std::size_t threads() const { return 2 * loops + heavy_workers + 2; }
@@ -54,6 +58,7 @@ struct Budgets {
   std::size_t heavy_workers;
   std::size_t bodies;    // of requests that are incomplete or waiting
   std::size_t look_ups;  // responses of the API server
+  std::size_t cache;     // objects that are watched because policies read them
   std::size_t heavy_memory;
   std::size_t policy_memory;
   std::size_t light_memory;

@@ -31,9 +31,11 @@ bool IsUnavailable(const kube::Reflector& informer) {
 ClusterWatch::ClusterWatch(kube::ApiClient& client, telemetry::Log& log,
                            telemetry::Troubles& troubles, ClusterOptions options)
     : client_(client),
+      log_(log),
       options_(std::move(options)),
+      cache_budget_(std::make_shared<base::ByteBudget>(options_.cache_bytes)),
       complaints_(log, troubles, "a read from the API server failed",
-                  "the API server answers again"),
+                  "a read from the API server succeeded again"),
       discovery_(client, complaints_, options_.native, [this] { OnDiscovered(); }),
       wakeup_(client.loop(), [this] { OnWakeup(); }),
       next_epoch_(client.loop(), [this] { BeginEpoch(); }) {
@@ -129,6 +131,12 @@ void ClusterWatch::OnDiscovered() {
 }
 
 void ClusterWatch::OnWakeup() {
+  for (const std::string& key : too_large_) {
+    if (std::exchange(data_.at(key), nullptr) == nullptr) continue;
+    log_.Write(telemetry::Level::kWarning,
+               "a resource is too large to cache and is read from the API server for each request",
+               {{"resource", key}, {"hint", "raise the memory limit"}});
+  }
   WatchData();
   const std::lock_guard lock(mutex_);
   if (wants_epoch_)
@@ -142,26 +150,45 @@ void ClusterWatch::WatchData() {
   };
   std::erase_if(data_, is_unwanted);
   std::erase_if(cached_, is_unwanted);
+  std::erase_if(too_large_, [this](const std::string& key) { return !data_.contains(key); });
   for (const auto* wanted : {&always_, &read_}) {
     for (const auto& item : *wanted) {
       const std::string& key = item.first;
       const lookup::ClusterResource& resource = item.second;
       if (data_.contains(key)) continue;
       const bool whole = wanted == &read_ || resource.kind == "Namespace";
-      const auto changed = [this, key, resource] {
-        auto kind = CachedKindOf(resource, data_[key].get());
-        {
-          const std::lock_guard cache_lock(mutex_);
-          cached_[key].swap(kind);
+      const auto budget = wanted == &read_ ? cache_budget_ : nullptr;
+      using Stored = std::shared_ptr<const lookup::CachedObject>;
+      const auto store = [this, key, resource, whole, budget](const doc::Value& object,
+                                                              const Stored* previous) {
+        if (too_large_.contains(key)) return Stored();
+        Stored stored = StoreData(resource, whole, budget, object, previous);
+        if (stored == nullptr) {
+          too_large_.insert(key);
+          OnData(key, resource);
+          wakeup_.Send();  // an informer cannot be destroyed from its own callback
         }
-        policies_ ? options_.changed() : Publish();
+        return stored;
       };
-      data_[key] = std::make_unique<DataInformer>(
-          client_, complaints_,
-          kube::WatchTarget{resource.path, resource.is_probe ? "portcullis-permission-check" : ""},
-          std::bind_front(StoreData, resource, whole), changed);
+      kube::WatchTarget target{resource.path,
+                               resource.is_probe ? "portcullis-permission-check" : ""};
+      if (budget != nullptr) target.page_size = 50;  // an object can take a megabyte
+      data_[key] = std::make_unique<DataInformer>(client_, complaints_, std::move(target), store,
+                                                  [this, key, resource] { OnData(key, resource); });
     }
   }
+}
+
+void ClusterWatch::OnData(const std::string& key, const lookup::ClusterResource& resource) {
+  const bool is_too_large = too_large_.contains(key);
+  const auto made = CachedKindOf(resource, is_too_large ? nullptr : data_[key].get());
+  made->is_too_large = is_too_large;
+  std::shared_ptr<const lookup::CachedKind> kind = made;
+  {
+    const std::lock_guard lock(mutex_);
+    cached_[key].swap(kind);
+  }
+  policies_ ? options_.changed() : Publish();
 }
 
 void ClusterWatch::BeginEpoch() {

@@ -9,10 +9,12 @@
 
 #include <cstdint>
 #include <functional>
+#include <limits>
 #include <map>
 #include <memory>
 #include <mutex>
 #include <optional>
+#include <set>
 #include <string>
 
 #include "controllers/status/status_controller.h"
@@ -26,7 +28,8 @@ struct ClusterOptions {
   bool native = false;          // also native policies, which the API server evaluates itself
   bool kyverno_config = false;  // also the ConfigMap kyverno/kyverno
   std::function<void()> changed;
-  std::function<void(const std::string& path)> policy_changed;  // also for its status alone
+  std::function<void(const std::string& path)> policy_changed;        // also for its status alone
+  std::size_t cache_bytes = std::numeric_limits<std::size_t>::max();  // Budgets::cache
 };
 
 class ClusterWatch final : public ClusterSource {
@@ -55,6 +58,7 @@ class ClusterWatch final : public ClusterSource {
   void OnDiscovered();
   void OnWakeup();
   void WatchData();
+  void OnData(const std::string& key, const lookup::ClusterResource& resource);
   void BeginEpoch();
   bool AwaitsKinds();
   bool IsComplete() const;
@@ -62,7 +66,9 @@ class ClusterWatch final : public ClusterSource {
   std::uint64_t Now() const { return uv_now(client_.loop()); }
 
   kube::ApiClient& client_;
+  telemetry::Log& log_;
   const ClusterOptions options_;
+  const std::shared_ptr<base::ByteBudget> cache_budget_;
   telemetry::Complaints complaints_;
   Discovery discovery_;
   net::Wakeup wakeup_;
@@ -71,6 +77,8 @@ class ClusterWatch final : public ClusterSource {
   std::uint64_t awaiting_since_ = 0;
   std::map<std::string, DocumentKind> documents_;  // by QualifiedName
   std::map<std::string, std::unique_ptr<DataInformer>> data_;
+  std::set<std::string>
+      too_large_;  // keys of data_ that outgrew the budget and lose their informer
   std::optional<kube::Informer<std::string>> config_;
 
   std::mutex mutex_;  // for all below; the loop's thread reads what it alone writes without it

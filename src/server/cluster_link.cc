@@ -16,7 +16,8 @@ ClusterLink::ClusterLink(uv_loop_t* loop, kube::ApiServer server, const ServerOp
              {options.native, options.kyverno_compat, std::move(changed),
               [this](const std::string& path) {
                 if (status_) status_->OnPolicyChanged(path);
-              }}),
+              },
+              state.budgets.cache}),
       complaints_(state.log, state.registration.troubles, "the webhooks cannot be registered",
                   "a problem with registering the webhooks is resolved"),
       publisher_(state.publisher),

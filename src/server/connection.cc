@@ -185,7 +185,7 @@ void Connection::Park(std::shared_ptr<Job> job) {
     transport::AppendAnswer(answer, {.status = 503,
                                      .content_type = "text/plain; charset=utf-8",
                                      .headers = "Retry-After: 1\r\n",
-                                     .body = "too many requests wait\n",
+                                     .body = "too many requests are queued\n",
                                      .keep_alive = false});
     tls_.Write(answer, &room_.answers);
     last_answer_ = true;

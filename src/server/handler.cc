@@ -38,9 +38,9 @@ std::shared_ptr<Job> Handler::AnswerPost(const HttpRequest& request, std::uint64
     return nullptr;
   }
   if (const bool is_loaded = reviewer_.Current() != nullptr; !is_loaded || !guard_.Admits()) {
-    answer =
-        reviewer_.NoVerdict(telemetry::Refusal::kOverload,
-                            is_loaded ? "too many requests wait" : "no policies are loaded yet");
+    answer = reviewer_.NoVerdict(telemetry::Refusal::kOverload, is_loaded
+                                                                    ? "too many requests are queued"
+                                                                    : "no policies are loaded yet");
     return nullptr;
   }
   const bool is_json = endpoint->kyverno() != nullptr

@@ -29,8 +29,7 @@ base::Result<void> IdentityFiles::Load() {
   const bool is_first = seen_.empty();
   seen_ = std::move(text);
   state_.identity.Set(std::move(identity).value());
-  if (!is_first)
-    state_.log.Write(telemetry::Level::kInfo, "new connections see the new certificate");
+  if (!is_first) state_.log.Write(telemetry::Level::kInfo, "loaded the new certificate");
   return {};
 }
 

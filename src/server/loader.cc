@@ -75,7 +75,7 @@ bool Loader::Load() {
   state_.sources.Set("--policies",
                      loaded.missing.empty()
                          ? std::string()
-                         : loaded.missing + " does not exist: what was loaded stays in force");
+                         : loaded.missing + " does not exist: keeping the loaded policies");
   const std::size_t compiled = loaded.compiled;
   const std::uint64_t epoch = loaded.epoch;
   const std::shared_ptr<const Generation> current = state_.publisher.current();
@@ -122,7 +122,7 @@ void Loader::Tell(const LoadedPolicies& loaded) {
     const std::string place = broken.error.span.ToString();
     broken_at.insert(place);
     if (!is_new(broken.kind + broken.ns + broken.name + place + broken.error.message)) continue;
-    state_.log.Write(telemetry::Level::kError, "a policy cannot be used",
+    state_.log.Write(telemetry::Level::kError, "invalid policy",
                      {{"policyKind", broken.kind},
                       {"policyNamespace", broken.ns},
                       {"policy", broken.name},
@@ -152,12 +152,12 @@ void Loader::Tell(const LoadedPolicies& loaded) {
   for (const lookup::Unreadable& item : loaded.unreadable) {
     if (!is_new("unreadable " + item.what + "\n" + item.why + "\n" + item.reader)) continue;
     state_.log.Write(telemetry::Level::kError,
-                     "policies read what the server cannot: their failurePolicy decides",
+                     "cannot read a resource that a policy needs; its failurePolicy applies",
                      {{"resource", item.what}, {"problem", item.why}, {"policy", item.reader}});
   }
   if (!loaded.missing.empty() && is_new("missing " + loaded.missing)) {
     state_.log.Write(telemetry::Level::kError,
-                     "the policies are gone; what was loaded stays in force",
+                     "the policy path is missing; keeping the loaded policies",
                      {{"place", loaded.missing}});
   }
   told_ = std::move(present);

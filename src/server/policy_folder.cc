@@ -186,7 +186,7 @@ std::string_view InsteadText(const BrokenPolicy& broken) {
     case BrokenPolicy::Instead::kNothing:
       break;
   }
-  return broken.kind == "PolicyException" ? "it exempts nobody" : "requests pass without it";
+  return broken.kind == "PolicyException" ? "it is ignored" : "requests pass without it";
 }
 
 // One way to put the set together. Policies that turn out to be of no use are replaced in the next.
@@ -483,8 +483,9 @@ LoadedPolicies PolicyFolder::Read(const ClusterPolicies& cluster) {
     // With a cluster, an empty directory is normal.
     if (cluster_ != nullptr) {
       std::erase_if(out.diagnostics, [](const input::Diagnostic& one) {
+        std::error_code ignored;
         return one.error.code == base::ErrorCode::kNotFound &&
-               one.error.message.find(".yaml, .yml") != std::string::npos;
+               fs::is_directory(one.error.span.file, ignored);
       });
     }
     for (const auto& object : objects) {
@@ -514,7 +515,7 @@ LoadedPolicies PolicyFolder::Read(const ClusterPolicies& cluster) {
   for (const Document& document : documents) {
     if (IsGranted(document)) continue;
     base::Error note(base::ErrorCode::kForbidden,
-                     "PolicyException " + std::string(document.name()) + " exempts nobody");
+                     "PolicyException " + std::string(document.name()) + " is ignored");
     note.hint = "add its namespace to --exception-namespace";
     note.span = document.Locate({});
     out.diagnostics.push_back({input::Severity::kWarning, std::move(note)});
@@ -542,8 +543,8 @@ LoadedPolicies PolicyFolder::Read(const ClusterPolicies& cluster) {
   KeepUnreadable(readable, hiding, attempt);
   LeaveOutNamesakes(documents, attempt);
   const std::size_t compiled = known_.compiled();
-  while (!Build(documents, objects, attempt, out)) {
-  }
+  const auto last_drafts = std::exchange(drafts_, {});
+  while (!Build(documents, objects, attempt, out)) drafts_.push_back(out.snapshot->policies);
   out.compiled = known_.compiled() - compiled;
   for (auto& [key, broken] : attempt.broken) out.broken.push_back(std::move(broken));
   return out;

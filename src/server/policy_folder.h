@@ -140,6 +140,8 @@ class PolicyFolder {
   std::vector<std::string> stamps_;  // of the files that were loaded
   Versions good_;                    // by world::KeyOfPolicy
   engine::KnownDocuments known_;
+  // The discarded sets of the last load, which keep its invalid documents in `known_`.
+  std::vector<std::shared_ptr<const engine::PolicySet>> drafts_;
 
   // Of the cluster: policies stay compiled while only what they read changes.
   ClusterPolicies policies_;

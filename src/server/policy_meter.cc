@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 #include <ctime>
+#include <limits>
 #include <utility>
 
 namespace portcullis::server {
@@ -13,6 +14,7 @@ constexpr std::uint32_t kStepsPerCall = 8;  // for the work that no step counts
 constexpr std::uint64_t kStepsPerCheck = 256;
 // A policy gets these whatever the others have left of the time.
 constexpr std::uint64_t kGuaranteedSteps = 20'000;
+constexpr std::uint64_t kLongCall = 1'000'000;  // units of work; such a call is not guaranteed
 constexpr std::string_view kInterrupted = "operation interrupted";
 
 }  // namespace
@@ -25,6 +27,7 @@ std::uint64_t ThreadCpuTime() {
 }
 
 void PolicyMeter::Start(const policy::PolicyInfo& policy) {
+  current = this;
   if (overrun_ != Overrun::kNone) return arena_.set_limit(1);
   policy_ = &policy;
   steps_ = 0;
@@ -60,13 +63,31 @@ std::string_view PolicyMeter::Spend(std::uint32_t steps) {
   return is_late_ || overrun_ != Overrun::kNone ? kInterrupted : std::string_view();
 }
 
+bool PolicyMeter::Allows(std::uint64_t units) {
+  if (overrun_ != Overrun::kNone) return false;
+  const bool fits = units <= tier_.max_work;
+  // The bound is usually far too high, so it only decides when to look at the clock.
+  if (fits && Spend(static_cast<std::uint32_t>(std::min(units / 64, kStepsPerCheck))).empty() &&
+      (units < kLongCall || review_.tier != Tier::kHeavy ||
+       std::chrono::steady_clock::now() < deadline_)) {
+    return true;
+  }
+  if (!fits || review_.tier == Tier::kHeavy) {
+    costliest_ = policy_;
+    highest_cost_ = std::numeric_limits<std::uint64_t>::max();
+  }
+  overrun_ = review_.tier == Tier::kHeavy ? Overrun::kDeadline : Overrun::kTime;
+  return false;
+}
+
 void PolicyMeter::Stop() {
+  if (overrun_ == Overrun::kNone) current = nullptr;
   const policy::PolicyInfo* policy = std::exchange(policy_, nullptr);
   if (policy == nullptr) return;
   const bool is_exhausted = arena_.exhausted();
   const std::size_t bytes = arena_.bytes_used() - first_byte_;
   std::uint64_t cost = steps_ + bytes / 16;
-  if (is_exhausted && !has_full_budget_) {
+  if (is_exhausted && !has_full_budget_ && overrun_ != Overrun::kDeadline) {
     overrun_ = Overrun::kMemory;
     cost += arena_.Room(ceiling_) / 16;  // it asked for more than was left
   }

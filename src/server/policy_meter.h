@@ -9,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/work_meter.h"
 #include "server/review.h"
 
 namespace portcullis::server {
@@ -16,12 +17,13 @@ namespace portcullis::server {
 // CPU time of this thread in nanoseconds: what other programs take is not the request's cost.
 std::uint64_t ThreadCpuTime();
 
-class PolicyMeter {
+class PolicyMeter final : private base::WorkMeter {
  public:
   enum class Overrun : std::uint8_t {
     kNone,
-    kTime,    // of the tier
-    kMemory,  // of the tier
+    kTime,      // of the tier
+    kMemory,    // of the tier
+    kDeadline,  // of the policy costliest(), inside a function call
   };
   // A policy that took much memory in the heavy tier.
   struct Consumer {
@@ -38,6 +40,9 @@ class PolicyMeter {
         review_(review),
         arena_(arena),
         cpu_start_(cpu_start) {}
+  ~PolicyMeter() { current = nullptr; }
+  PolicyMeter(const PolicyMeter&) = delete;
+  PolicyMeter& operator=(const PolicyMeter&) = delete;
 
   // As in policy::PolicyTimer.
   void Start(const policy::PolicyInfo& policy);
@@ -50,6 +55,9 @@ class PolicyMeter {
   const std::vector<Consumer>& consumers() const { return consumers_; }
 
  private:
+  bool Allows(std::uint64_t units) override;
+  bool has_refused() const override { return overrun_ != Overrun::kNone; }
+
   const Budgets& budgets_;
   const TierBudget tier_;
   const Review& review_;

@@ -201,6 +201,10 @@ Reviewer::Step Reviewer::Evaluate(const Attempt::Inputs& inputs,
           (!review.costliest->ns.empty() || !Enforces(inputs.generation, *review.costliest));
       return Step::kOutgrown;
     }
+    if (meter.overrun() == PolicyMeter::Overrun::kDeadline) {
+      review.undecided.push_back({meter.costliest(), "it ran out of time", Refusal::kOverload});
+      continue;
+    }
     if (AddUndecided(attempt.unanswered(), review)) continue;
     if (is_overrun) {
       FreeMemory(inputs, meter, reply);
@@ -301,7 +305,7 @@ void Reviewer::Count(const Generation& generation, const webhooks::Reply& reply,
   if (!reply.problem.empty()) {
     counters_.refusal(telemetry::Refusal::kMalformed).Add();
     state_.log.Write(
-        telemetry::Level::kWarning, "a request cannot be judged",
+        telemetry::Level::kWarning, "invalid admission request",
         {{"problem", reply.problem}, {"uid", reply.request.uid}, {"traceparent", traceparent}});
     return;
   }
@@ -326,7 +330,7 @@ void Reviewer::LogResult(const webhooks::Reply& reply, const policy::ResultRow& 
       secrets_.empty() ? std::string() : secrets_.Masked(std::string(row.message));
   const std::string_view user =
       request.user_info.is_map() ? request.user_info.StringAt("username") : std::string_view();
-  state_.log.Write(telemetry::Level::kInfo, "a policy objects",
+  state_.log.Write(telemetry::Level::kInfo, "policy violation",
                    {{"allowed", allowed},
                     {"action", row.action},
                     {"policyKind", row.policy->kind},

@@ -312,7 +312,7 @@ void Server::Accept() {
     const int socket = ::accept4(listener_, nullptr, nullptr, SOCK_NONBLOCK | SOCK_CLOEXEC);
     if (socket < 0) {
       if (errno == EMFILE || errno == ENFILE || errno == ENOBUFS || errno == ENOMEM) {
-        log_.Write(telemetry::Level::kError, "connections wait",
+        log_.Write(telemetry::Level::kError, "cannot accept connections",
                    {{"problem", std::strerror(errno)}});
         PauseAccepting();
       }
@@ -389,7 +389,7 @@ void Server::WatchFolders() {
         },
         folder.c_str(), 0);
     if (result != 0) {
-      log_.Write(telemetry::Level::kWarning, "a folder is looked at now and then only",
+      log_.Write(telemetry::Level::kWarning, "cannot watch a directory; polling it instead",
                  {{"folder", folder}, {"problem", uv_strerror(result)}});
     }
     watches_.emplace(key, std::move(watch));

@@ -43,7 +43,7 @@ std::string ReadyText(const ServerState& state, const Generation* generation, bo
                         ? "the webhooks are not registered yet\n"
                         : "ok\n";
   if (!verbose) return out;
-  if (registration.is_off) out += "the webhooks are switched off: no API server asks\n";
+  if (registration.is_off) out += "the webhooks are switched off: the emergency stop is on\n";
   if (generation != nullptr) AppendPolicies(*generation, out);
   if (state.background != nullptr) out += state.background->Problems();
   return out + state.sources.Text() + registration.troubles.Text();

@@ -1,6 +1,7 @@
 #include "server/stored_objects.h"
 
 #include <algorithm>
+#include <optional>
 #include <string_view>
 #include <utility>
 
@@ -49,6 +50,11 @@ bool DefinesPolicies(const Value& crd) {
          std::ranges::any_of(doc::Items(spec, "versions"), is_evaluated);
 }
 
+struct ChargedObject : lookup::CachedObject {
+  std::shared_ptr<base::ByteBudget> budget;
+  std::optional<base::ByteBudget::Share> share;
+};
+
 std::string PluralOf(const lookup::ClusterResource& resource) {
   return resource.path.substr(resource.path.rfind('/') + 1);
 }
@@ -83,7 +89,8 @@ StoredDocument StoreDocument(const lookup::ClusterResource& resource, const Valu
 }
 
 std::shared_ptr<const lookup::CachedObject> StoreData(
-    const lookup::ClusterResource& resource, bool whole, const Value& object,
+    const lookup::ClusterResource& resource, bool whole,
+    const std::shared_ptr<base::ByteBudget>& budget, const Value& object,
     const std::shared_ptr<const lookup::CachedObject>* previous) {
   base::Arena arena;
   const Value kept = whole ? Typed(resource, object, {"managedFields"}, arena)
@@ -92,15 +99,19 @@ std::shared_ptr<const lookup::CachedObject> StoreData(
                                     "resourceVersion", "creationTimestamp"},
                                    arena);
   if (previous != nullptr && doc::DataEqual((*previous)->value, kept)) return *previous;
-  auto out = std::make_shared<lookup::CachedObject>();
+  auto out = std::make_shared<ChargedObject>();
   out->ns = kube::MetadataField(object, "namespace");
   out->name = kube::MetadataField(object, "name");
   out->value = doc::DeepCopy(out->memory, kept);
-  return out;
+  if (budget == nullptr) return out;
+  out->budget = budget;
+  // The informer's entry takes about as much as the object's own fields.
+  const std::size_t bytes = out->memory.bytes_reserved() + 2 * sizeof(ChargedObject);
+  return out->share.emplace(*budget).Resize(bytes) ? out : nullptr;
 }
 
-std::shared_ptr<const lookup::CachedKind> CachedKindOf(const lookup::ClusterResource& resource,
-                                                       const DataInformer* informer) {
+std::shared_ptr<lookup::CachedKind> CachedKindOf(const lookup::ClusterResource& resource,
+                                                 const DataInformer* informer) {
   auto out = std::make_shared<lookup::CachedKind>();
   const schema::GroupVersion version = schema::ParseApiVersion(resource.api_version);
   out->group = version.group;

@@ -6,6 +6,7 @@
 #include <memory>
 #include <string>
 
+#include "base/byte_budget.h"
 #include "controllers/loaded_state.h"
 #include "kube/informer.h"
 #include "lookup/cache.h"
@@ -26,13 +27,15 @@ StoredDocument StoreDocument(const lookup::ClusterResource& resource, const doc:
                              const StoredDocument* previous);
 
 // Of an object that policies read. Unless `whole`, the metadata has only names and labels.
+// Null if there is a `budget` and it has no room. The object keeps its share until it is destroyed.
 std::shared_ptr<const lookup::CachedObject> StoreData(
-    const lookup::ClusterResource& resource, bool whole, const doc::Value& object,
+    const lookup::ClusterResource& resource, bool whole,
+    const std::shared_ptr<base::ByteBudget>& budget, const doc::Value& object,
     const std::shared_ptr<const lookup::CachedObject>* previous);
 
 // What the informer has now; it may be null.
-std::shared_ptr<const lookup::CachedKind> CachedKindOf(const lookup::ClusterResource& resource,
-                                                       const DataInformer* informer);
+std::shared_ptr<lookup::CachedKind> CachedKindOf(const lookup::ClusterResource& resource,
+                                                 const DataInformer* informer);
 
 }  // namespace portcullis::server
 

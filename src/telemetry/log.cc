@@ -104,8 +104,8 @@ void Log::Write(Level level, std::string_view message, std::initializer_list<Fac
     return;
   }
   if (dropped_here_ != 0) {
-    waiting_ += Line(format_, Level::kWarning, "lines of this log were dropped",
-                     {{"count", dropped_here_}});
+    waiting_ +=
+        Line(format_, Level::kWarning, "log lines were dropped", {{"count", dropped_here_}});
     dropped_here_ = 0;
   }
   const bool was_empty = waiting_.empty();

@@ -31,6 +31,8 @@ std::optional<Endpoint> Endpoint::Parse(std::string_view target) {
 }
 
 bool Endpoint::Concerns(const policy::PolicyInfo& policy) const {
+  // Kyverno evaluates such a policy when its path names it.
+  if (policy.background_only && !kyverno_) return false;
   const bool validates = part_ == engine::Part::kValidation;
   // Policies move between webhooks. Without knowing the revision, only all of them leave no gap;
   // but a mutation must not run twice.

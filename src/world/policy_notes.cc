@@ -9,6 +9,7 @@
 #include "doc/path.h"
 #include "json/json.h"
 #include "policy/common/kinds.h"
+#include "world/scopes.h"
 
 namespace portcullis::world {
 namespace {
@@ -279,7 +280,6 @@ std::vector<RuleChecker::Finding> RuleChecker::Check(const policy::IndexEntry& e
   std::vector<Finding> out;
   // Hints are not worth stalling the load of other policies.
   constexpr std::size_t kMaxFindings = 32;
-  constexpr std::size_t kMaxPairs = 2048;
   for (const match::Rule& rule : entry.rules) {
     for (const auto* names : {&rule.groups, &rule.versions}) {
       for (const std::string& name : *names) {
@@ -292,7 +292,7 @@ std::vector<RuleChecker::Finding> RuleChecker::Check(const policy::IndexEntry& e
                        std::string(meant.version) + "]";
       }
     }
-    if (rule.groups.size() * rule.resources.size() > kMaxPairs) continue;
+    if (IsTooBroad(rule)) continue;
     for (const std::string& group : rule.groups) {
       if (group == "*") continue;
       const std::set<std::string_view>& plurals = ResourcesOf(group);

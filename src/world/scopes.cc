@@ -13,10 +13,7 @@ std::set<std::string> ClusterResources(const engine::PolicySet& set) {
   for (const engine::PolicySet::Member& member : set.families()) {
     for (std::size_t i = 0; i < member.set->size(); ++i) {
       for (const match::Rule& rule : member.set->index_entry(i).rules) {
-        if (rule.scope != match::Scope::kCluster) continue;
-        // A larger rule says nothing about any one resource.
-        constexpr std::size_t kMaxPairs = 2048;
-        if (rule.groups.size() * rule.resources.size() > kMaxPairs) continue;
+        if (rule.scope != match::Scope::kCluster || IsTooBroad(rule)) continue;
         for (const std::string& group : rule.groups) {
           for (const match::ResourcePattern& pattern : rule.resources) {
             out.insert(match::GroupResourceString(group, pattern.resource));

@@ -11,6 +11,11 @@
 
 namespace portcullis::world {
 
+// Whether the rule names too many groups and resources to look at each pair.
+inline bool IsTooBroad(const match::Rule& rule) {
+  return rule.groups.size() * rule.resources.size() > 2048;
+}
+
 // As "globalsets.example.com".
 std::set<std::string> ClusterResources(const engine::PolicySet& set);
 

@@ -1,12 +1,13 @@
 """What every scenario stands on: a real API server, `portcullis serve` in front of it, clients, and checks.
 
-A scenario is a program: `with stage.api_server() as cluster:`, then requests and `check`, last `stage.finish()`. It uses the API
-server of ./run where that is running, or starts one for itself.
+A scenario is a program: `with stage.api_server() as cluster:`, then requests and `check`, last `stage.finish()`. Each
+starts its own API server.
 """
 
 import base64
 import contextlib
 import http.client
+import itertools
 import json
 import os
 import pathlib
@@ -30,10 +31,11 @@ from cluster import ADM, FAMILIES, Cluster  # noqa: E402
 BINARY = os.environ.get("PORTCULLIS", str(ROOT / "build/release/bin/portcullis"))
 CACHE = pathlib.Path(os.environ.get("XDG_CACHE_HOME", pathlib.Path.home() / ".cache")) / "portcullis"
 PATIENCE = 30  # seconds for what takes milliseconds on an idle machine
-SHARED = "PORTCULLIS_E2E"  # how ./run tells its scenarios about the API server
+PORTS = range(*map(int, os.environ.get("PORTCULLIS_E2E_PORTS", "20000-32000").split("-")))  # ./run gives each scenario its own
 SERVICE = "e2e/webhook"
 DISABLED = "ServiceAccount,NamespaceLifecycle"  # nobody makes accounts here
 
+port_order = itertools.cycle(random.sample(PORTS[::2], len(PORTS[::2])))  # even ones, because etcd also takes the next
 counts = {"passed": 0, "failed": 0}
 signal.signal(signal.SIGTERM, lambda *_: sys.exit("told to stop"))  # through all blocks, which stop what they started
 
@@ -59,16 +61,16 @@ def leave_out(reason):
 def free_port(neighbours=1):
     """Below 32768: above, other programs' outgoing connections take ports."""
     while True:
-        port = random.randrange(20000, 32000)
+        port = next(port_order)
         with contextlib.ExitStack() as probes, contextlib.suppress(OSError):
             for offset in range(neighbours):
                 probes.enter_context(socket.socket()).bind(("127.0.0.1", port + offset))
             return port
 
 
-def wait_for(condition, patience=PATIENCE):
+def wait_for(condition, patience=None):
     """The first value of `condition` that is true, or None."""
-    end = time.monotonic() + patience
+    end = time.monotonic() + (PATIENCE if patience is None else patience)
     while time.monotonic() < end:
         value = condition()
         if value:
@@ -98,6 +100,10 @@ def shared_server():
         server.start(work, place, DISABLED)
         yield {"work": work, "binaries": place, "ports": ports}
     finally:
+        # The data is discarded, and a graceful stop would wait for open watches.
+        for name in ("api.pid", "etcd.pid"):
+            if pid := server.alive(os.path.join(work, name)):
+                os.kill(pid, signal.SIGKILL)
         server.stop(work)
         shutil.rmtree(work, ignore_errors=True)
 
@@ -108,16 +114,11 @@ def use_ports(ports):
 
 @contextlib.contextmanager
 def api_server():
-    """The cluster, without policies and webhooks of earlier scenarios."""
+    """An empty cluster."""
     if not os.access(BINARY, os.X_OK):
         sys.exit(f"no executable at {BINARY}: run ./dev build, or name one in PORTCULLIS")
     with contextlib.ExitStack() as stack:
-        if SHARED in os.environ:
-            shared = json.loads(os.environ[SHARED])
-            use_ports(shared["ports"])
-        else:
-            shared = stack.enter_context(shared_server())
-        cluster = Stage(shared)
+        cluster = Stage(stack.enter_context(shared_server()))
         stack.callback(cluster.close)
         cluster.world([{"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "oracle-probe"}}])  # `settle` asks there
         yield cluster
@@ -125,7 +126,7 @@ def api_server():
 
 def probe_trust():
     """As a node's probes have it, which look at no certificate."""
-    context = ssl.create_default_context()
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
     return context
 

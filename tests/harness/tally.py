@@ -13,6 +13,7 @@ CACHE = pathlib.Path(os.environ.get("XDG_CACHE_HOME") or pathlib.Path.home() / "
 CORPUS = pathlib.Path(os.environ.get("PORTCULLIS_CORPUS") or CACHE / "corpus").resolve()
 CLOSING = re.compile(r"^(\d+) passed, (\d+) failed(?:, (\d+) skipped)?$", re.M)
 SKIP = re.compile(r"^(?:---- |left out: )(.*)$", re.M)
+running = set()
 
 
 @dataclasses.dataclass
@@ -32,11 +33,13 @@ def run(command, timeout=1200):
                                        env={**os.environ, "PORTCULLIS_CORPUS": str(CORPUS)})
         except OSError as error:
             return 127, str(error)
+        running.add(process)
         try:
             status, ending = process.wait(timeout), ""
         except subprocess.TimeoutExpired:
             status, ending = 124, f"\ntimed out after {timeout} seconds"
         finally:
+            running.remove(process)
             process.terminate()
             with contextlib.suppress(subprocess.TimeoutExpired):
                 process.wait(30)
@@ -44,6 +47,14 @@ def run(command, timeout=1200):
                 os.killpg(process.pid, signal.SIGKILL)
         log.seek(0)
         return status, log.read().decode(errors="replace") + ending
+
+
+def stop(pool):
+    """Ends the commands of a thread pool. They have their own sessions, so Ctrl-C does not reach them."""
+    pool.shutdown(wait=False, cancel_futures=True)
+    for process in list(running):
+        process.terminate()
+    pool.shutdown()
 
 
 def step(command):

@@ -143,7 +143,7 @@ def stop(work, pidfiles=("api.pid", "etcd.pid")):
 
 class Api:
     def __init__(self):
-        self.ctx = ssl.create_default_context()
+        self.ctx = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
         self.ctx.check_hostname = False
         self.ctx.verify_mode = ssl.CERT_NONE
         self.conn = None

@@ -10,7 +10,7 @@
 #include "cel/check/checker.h"
 #include "cel/check/checker_impl.h"
 #include "cel/lib/format.h"
-#include "go/regex.h"
+#include "go/regex_budget.h"
 
 namespace portcullis::cel {
 
@@ -126,7 +126,7 @@ class Validator {
   void CheckRegex(const Expr& call) {
     const Expr* literal = FirstLiteral(call);
     if (literal == nullptr) return;
-    if (literal->value.is_string() && go::Regex::Compile(literal->value.as_string()).ok()) {
+    if (literal->value.is_string() && go::RegexBudget::Compile(literal->value.as_string()).ok()) {
       return;
     }
     issues_.Add(literal->position, "invalid matches argument");

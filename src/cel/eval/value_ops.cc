@@ -3,6 +3,7 @@
 #include <cmath>
 #include <limits>
 
+#include "base/work_meter.h"
 #include "cel/check/env.h"
 #include "cel/eval/program.h"
 #include "cel/eval/value_json.h"
@@ -164,7 +165,8 @@ Value EqualMaps(CallContext& context, const Value& a, const Value& b, std::size_
 }
 
 Value EqualWithin(CallContext& context, const Value& a, const Value& b, std::size_t& left) {
-  if (left != 0) --left;
+  constexpr std::size_t kMeteredValues = 1024;
+  if (left != 0 && --left % kMeteredValues == 0 && !base::MayWork(kMeteredValues)) left = 0;
   if (a.is_null() || b.is_null()) return Value::Bool(a.is_null() && b.is_null());
   switch (a.tag()) {
     case Tag::kInt:

@@ -4,6 +4,7 @@
 #include <string>
 
 #include "base/sort.h"
+#include "base/work_meter.h"
 #include "cel/eval/value_ops.h"
 #include "cel/lib/call_support.h"
 #include "cel/lib/format.h"
@@ -175,6 +176,7 @@ doc::Value Distinct(CallContext& context, Args args) noexcept {
   auto* kept = context.arena.AllocateArray<Value>(items.size());
   std::size_t count = 0;
   for (const Value& item : items) {
+    if (!base::MayWork(count)) break;
     bool seen = false;
     for (std::size_t i = 0; i < count && !seen; ++i) seen = IsEqual(context, item, kept[i]);
     if (!seen) kept[count++] = item;
@@ -300,6 +302,7 @@ namespace {
 using doc::Value;
 
 bool Holds(CallContext& context, const Value& list, const Value& element) {
+  if (!base::MayWork(list.size())) return false;
   for (const Value& item : list.as_list()) {
     if (IsEqual(context, element, item)) return true;
   }

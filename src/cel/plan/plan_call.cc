@@ -14,7 +14,7 @@
 #include "cel/eval/value_json.h"
 #include "cel/eval/value_ops.h"
 #include "cel/plan/planner_internal.h"
-#include "go/regex.h"
+#include "go/regex_budget.h"
 
 namespace portcullis::cel {
 namespace {
@@ -286,7 +286,7 @@ NodeId Planner::PlanFunction(ExprId id) {
   const std::size_t pattern_at = 1;
   if ((name == "matches" || name == "find" || name == "findAll") && children.size() >= 2 &&
       IsConst(children[pattern_at]) && ConstOf(children[pattern_at]).is_string() && folds) {
-    auto compiled = go::Regex::Compile(ConstOf(children[pattern_at]).as_string());
+    auto compiled = go::RegexBudget::Compile(ConstOf(children[pattern_at]).as_string());
     if (!compiled.ok()) return Fail(compiled.error().message);
     if (name == "matches" && children.size() == 2) {
       node.op = Op::kMatches;

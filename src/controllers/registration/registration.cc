@@ -71,7 +71,7 @@ void Registration::OnSecret() {
     certificates_ = found;
   } else if (auto made = transport::TlsIdentity::FromPem(found.shown.certificate, found.shown.key);
              made.ok()) {
-    log_.Write(telemetry::Level::kInfo, "new connections see the certificate of the Secret",
+    log_.Write(telemetry::Level::kInfo, "loaded the certificate from the Secret",
                {{"expires", (*made)->expires()}});
     identity_.Set(std::move(made).value());
     has_identity_ = true;
@@ -129,7 +129,7 @@ void Registration::Report() {
   status_.leads = led_;
   if (election_.is_off() == status_.is_off.exchange(election_.is_off())) return;
   log_.Write(telemetry::Level::kWarning,
-             election_.is_off() ? "the webhooks are switched off: no API server asks"
+             election_.is_off() ? "the webhooks are switched off: the emergency stop is on"
                                 : "the webhooks are switched on again",
              {{"annotation", kube::kSwitch}});
 }
@@ -301,7 +301,7 @@ void Registration::OnWritten(Written& to, const std::string& path, std::string_v
     to.watch->Refresh();
     return;
   }
-  log_.Write(telemetry::Level::kInfo, "the API server has taken a change",
+  log_.Write(telemetry::Level::kInfo, "wrote a managed object",
              {{"method", method}, {"path", path}});
   to.watch->Put(method == "DELETE" ? Value() : answer.object);
   if (&to == &secret_) {

@@ -82,9 +82,10 @@ struct PolicyInfo {
   base::SourceSpan span;
   std::string category;
   std::string severity;
-  bool bound = true;        // false: no binding names this policy
-  bool scored = true;       // false: reports count its failures as warnings
-  bool fails_open = false;  // failurePolicy: Ignore. Kyverno has an endpoint for each kind
+  bool bound = true;             // false: no binding names this policy
+  bool scored = true;            // false: reports count its failures as warnings
+  bool fails_open = false;       // failurePolicy: Ignore. Kyverno has an endpoint for each kind
+  bool background_only = false;  // spec.evaluation.admission.enabled is false
 };
 
 // Matching for the index: a superset of what the policy matches. Rules with no groups match any.

@@ -5,7 +5,7 @@ import os
 
 import server
 from safety.installation import eventually
-from safety.objects import NOT_BAD, classic, deny, entries, quadratic, slow, validating
+from safety.objects import NOT_BAD, classic, deny, entries, quadratic, rules, slow, thing, validating
 from stage import check, config_map, definition
 
 IGNORE = {"failurePolicy": "Ignore"}
@@ -70,6 +70,31 @@ def test_ignore_failures(site):
                classic("variable", deny("{{ request.object.data.size }}", "Equals", "huge")))
     site.expect("errors do not deny", config_map("c"))
     site.expect("violations do", config_map("c", size="large"), "missing says no")
+
+
+def test_cache_overflow_reads_live(site):
+    replica = site.replica("--look-up=configmaps", "--cached-look-ups", memory="64MiB")
+    site.namespace("bulk")
+    site.namespace("small")
+
+    def with_param(name, /, **ref):
+        cel = {"paramKind": {"apiVersion": "v1", "kind": "ConfigMap"}, "paramRef": ref | {"parameterNotFoundAction": "Allow"},
+               "expressions": [{"expression": "params.data.open == 'yes'", "message": f"{name} says no"}]}
+        return classic(name, {"cel": cel}, match={"kinds": ["Secret"]})
+
+    limits, secret = config_map("limits", "small", {"a": "b"}, open="yes"), thing("Secret", "s", "small")
+    site.put(limits)
+    site.enact(with_param("named", name="limits"), with_param("labelled", selector={"matchLabels": {"a": "b"}}),
+               validating("listed", "resource.List('v1', 'configmaps', 'small').items.all(c, c.data.open == 'yes')", match=rules("secrets")))
+    before = replica.peak_mib()
+    site.put(*(config_map(f"large-{i}", "bulk", text="x" * 1_000_000) for i in range(40)))
+    check("the overflow is logged", eventually(lambda: "too large to cache" in replica.log()), replica.log())
+    site.enact(validating("later", "true"))
+    site.expect("policies still allow", secret)
+    site.patch(limits, {"data": {"open": "no"}})
+    for name in ("named", "labelled", "listed"):
+        site.expect(f"{name} sees a later change", secret, f"{name} says no")
+    check_memory(replica, before + 36)
 
 
 def test_large_crds(site):

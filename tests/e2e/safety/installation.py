@@ -36,7 +36,7 @@ class Replica(stage.Webhook):
                                             "tls-server-name": "localhost"}
         (self.folder / "config").write_text(json.dumps(config))
         self.command = [stage.BINARY, "serve", f"--kubeconfig={self.folder}/config", f"--listen=127.0.0.1:{port}", "--threads=2",
-                        f"--register=portcullis/portcullis:{site.port}", "--memory-limit=256MiB", *options]
+                        f"--register=portcullis/portcullis:{site.port}", *options]
         site.webhooks.append(self)
         self.start()
 
@@ -68,9 +68,9 @@ class Site(stage.Stage):
         self.kubectl("wait", "--for=condition=Established", "crd", "--all")
         self.api.discover()
 
-    def replica(self, *options, asked=True, proxy=None):
+    def replica(self, *options, asked=True, proxy=None, memory="256MiB"):
         """`asked`: the Service leads to it."""
-        return Replica(self, self.port if asked else stage.free_port(), options, proxy or FaultProxy(self.work))
+        return Replica(self, self.port if asked else stage.free_port(), [f"--memory-limit={memory}", *options], proxy or FaultProxy(self.work))
 
     def put(self, *objects):
         for o in objects:
@@ -130,6 +130,3 @@ def installed():
         finally:
             for replica in site.webhooks:
                 replica.kill()
-            # Its data is discarded, and a graceful stop would wait for the proxies' watches.
-            if pid := server.alive(f"{site.work}/api.pid"):
-                stage.os.kill(pid, stage.signal.SIGKILL)

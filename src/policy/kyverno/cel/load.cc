@@ -46,6 +46,7 @@ void LoadMode(const doc::Value& spec, PolicyCommon& policy) {
   const doc::Value* evaluation = doc::Member(spec, "evaluation");
   if (evaluation == nullptr) return;
   policy.admission = IsEnabled(*evaluation, "admission");
+  policy.info.background_only = !policy.admission;
   policy.background = IsEnabled(*evaluation, "background");
   policy.mode_name = evaluation->StringAt("mode");
   // Other kinds have no modes, whatever the field says.

@@ -1,0 +1,40 @@
+#ifndef PORTCULLIS_BASE_WORK_METER_H_
+#define PORTCULLIS_BASE_WORK_METER_H_
+
+// Lets the server interrupt a function whose time is not linear in its input, such as a regular
+// expression match. The function asks before each piece of work:
+//
+//   if (!base::MayWork(text.size() * program_size)) return false;
+//
+// After a refusal its result is meaningless, so whoever installs a meter must discard the whole
+// evaluation. A meter belongs to one thread; without one, everything is allowed.
+
+#include <cstdint>
+
+namespace portcullis::base {
+
+class WorkMeter {
+ public:
+  // `units` is an upper bound, in operations of about ten nanoseconds.
+  virtual bool Allows(std::uint64_t units) = 0;
+  virtual bool has_refused() const = 0;
+
+  static inline thread_local WorkMeter* current = nullptr;
+
+ protected:
+  ~WorkMeter() = default;
+};
+
+inline bool MayWork(std::uint64_t units) {
+  constexpr std::uint64_t kNegligible = 512;
+  return units < kNegligible || WorkMeter::current == nullptr || WorkMeter::current->Allows(units);
+}
+
+// Whether values may be meaningless, and so must not cause a network call.
+inline bool WasWorkRefused() {
+  return WorkMeter::current != nullptr && WorkMeter::current->has_refused();
+}
+
+}  // namespace portcullis::base
+
+#endif  // PORTCULLIS_BASE_WORK_METER_H_
