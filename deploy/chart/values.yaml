@@ -30,6 +30,25 @@ exceptionNamespaces: []
 # Take over a Kyverno installation: read the ConfigMap kyverno/kyverno, use Kyverno's webhook names, and bind the ClusterRole `view`.
 kyvernoCompat: false
 
+# Image verification and image metadata. For registries on ports other than 443, add networkPolicy.extraEgress.
+registry:
+  enabled: true
+  hosts: [] # if not empty, the only hosts that may be contacted: [registry.example.com, "*.example.net"]
+  pullSecrets: [] # for all policies, as NAME in the release namespace or NAMESPACE/NAME
+  secrets: [] # pull secrets and public keys that policies name. The chart grants the RBAC for both lists
+  secretNamespace: "" # of names without a namespace; if empty, the release namespace
+  providers: [] # amazon, azure, github, google
+  allowInsecure: false
+  cacheTTL: "" # if empty, 60m
+  tufMirror: ""
+  # File contents: --set-file registry.ca=ca.pem
+  ca: ""
+  trustedRoot: ""
+  tufRoot: ""
+# Hosts that apiCall.service and CEL http may call: [inventory.tools.svc:8443].
+allowHTTP: []
+allowHTTPInNamespacedPolicies: false
+
 # Each controller is off, and has no RBAC, unless it is enabled here. `rules` are RBAC rules for the resources that your policies touch.
 # controller-rbac.yaml lists what else it is granted.
 controllers:

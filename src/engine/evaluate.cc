@@ -164,7 +164,7 @@ class Run {
   // Phases of the policies' purpose: admission does not wait for what follows the storing of the
   // object, and background controllers do nothing else.
   bool IsWanted(policy::Phase phase) const {
-    if (options_.part == Part::kMutation && phase != policy::Phase::kVerifyImages) return false;
+    if (options_.part == Part::kMutation) return false;
     if (options_.purpose == policy::Purpose::kReport)
       return options_.part == Part::kAll || phase != policy::Phase::kFollowUp;
     const bool background = options_.purpose == policy::Purpose::kBackground;

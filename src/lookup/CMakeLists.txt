@@ -1,1 +1,1 @@
-pc_library(lookup DEPS pc_kube pc_world)
+pc_library(lookup DEPS pc_kube pc_world pc_registry)

@@ -116,8 +116,10 @@ Lookup ClusterContext::PostResource(const ResourceName& resource, std::string_vi
 }
 
 Lookup ClusterContext::Http(const provider::HttpCall& call, base::Arena& arena) const {
-  if (call.method != "POST" || call.url != kAccessReviewPath)
-    return Lookup::Failed("calls to services are not supported: " + std::string(call.url));
+  if (!call.url.starts_with('/')) return Lookup::Failed("calls to services need --allow-http");
+  if (call.method != "POST" || call.url != kAccessReviewPath || !session_.tenant().empty())
+    return Lookup::Failed("only SubjectAccessReviews can be posted to the API server: " +
+                          std::string(call.url));
   Lookup answer = AnswerAccessReview(call.body, authorizer_, arena);
   if (!answer.found()) return answer;
   doc::MapBuilder out;
@@ -127,7 +129,7 @@ Lookup ClusterContext::Http(const provider::HttpCall& call, base::Arena& arena) 
 }
 
 Lookup ClusterContext::ImageData(std::string_view image, base::Arena& /*arena*/) const {
-  return Lookup::Failed("registry access is not supported: " + std::string(image));
+  return Lookup::Failed("registry access needs --registry: " + std::string(image));
 }
 
 }  // namespace portcullis::lookup

@@ -32,7 +32,7 @@ class ClusterContext final : public world::DocumentKyvernoContext {
   provider::Lookup ApiPath(std::string_view url_path, base::Arena& arena) const override;
   provider::Lookup GlobalReference(std::string_view name, std::string_view projection,
                                    base::Arena& arena) const override;
-  // Of all writes and HTTP calls, only SubjectAccessReviews are supported.
+  // The only write is a SubjectAccessReview. RemoteProviders adds services and registries.
   provider::Lookup PostResource(const provider::ResourceName& resource, std::string_view ns,
                                 const doc::Value& payload, base::Arena& arena) const override;
   provider::Lookup Http(const provider::HttpCall& call, base::Arena& arena) const override;

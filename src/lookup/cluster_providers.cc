@@ -17,6 +17,8 @@ provider::Providers ClusterProviders::providers() const {
   out.params = this;
   out.authorizer = this;
   out.kyverno = &context_;
+  remote_.AddTo(out);
+  session_.FreezeClock(out);
   return out;
 }
 

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "lookup/cluster_context.h"
+#include "lookup/remote_providers.h"
 
 namespace portcullis::lookup {
 
@@ -20,7 +21,11 @@ class ClusterProviders final : private provider::Namespaces,
   // All are borrowed. `files` and `context` are those of the snapshot.
   ClusterProviders(const provider::Providers& files, const world::DocumentKyvernoContext& context,
                    const Cache& cache, Session& session)
-      : files_(files), cache_(cache), session_(session), context_(context, cache, *this, session) {}
+      : files_(files),
+        cache_(cache),
+        session_(session),
+        context_(context, cache, *this, session),
+        remote_(context_, session) {}
 
   // They borrow from this.
   provider::Providers providers() const;
@@ -59,6 +64,7 @@ class ClusterProviders final : private provider::Namespaces,
   const Cache& cache_;
   Session& session_;
   ClusterContext context_;
+  RemoteProviders remote_;
   bool sends_reviews_ = true;
 };
 

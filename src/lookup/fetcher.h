@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_LOOKUP_FETCHER_H_
 #define PORTCULLIS_LOOKUP_FETCHER_H_
 
-// Makes the API calls that admission requests wait for. A GET is retried after a transient failure;
-// a POST is sent once. Thread of the client's loop, except for Submit.
+// Makes the API calls and starts the tasks that admission requests wait for. A GET is retried after
+// a transient failure; a POST is sent once. Thread of the client's loop, except for Submit.
 
 #include <atomic>
 #include <chrono>
@@ -11,7 +11,6 @@
 #include <functional>
 #include <map>
 #include <memory>
-#include <mutex>
 #include <set>
 #include <string>
 #include <vector>
@@ -19,6 +18,7 @@
 #include "base/byte_budget.h"
 #include "kube/api_client.h"
 #include "net/event_loop.h"
+#include "net/task_pool.h"
 
 namespace portcullis::lookup {
 
@@ -35,6 +35,10 @@ struct Fetch {
   std::string body;  // not empty: a POST
   std::string lane;  // calls of one lane queue behind each other, and behind no others
   std::chrono::steady_clock::time_point deadline;
+  // If set, `task` runs there in place of an API call. Its result is a response with the status
+  // 200, 403 for a refusal, or an error.
+  net::TaskPool* pool = nullptr;
+  net::Task task;
 
   std::atomic<bool> done{false};
   net::HttpResponse response;  // immutable once `done`
@@ -45,6 +49,8 @@ class Fetcher {
  public:
   // `client` is borrowed. `finished` runs on its loop whenever a fetch is done.
   Fetcher(kube::ApiClient& client, std::function<void()> finished);
+  // For tasks only.
+  Fetcher(uv_loop_t* loop, std::function<void()> finished);
   ~Fetcher();
   Fetcher(const Fetcher&) = delete;
   Fetcher& operator=(const Fetcher&) = delete;
@@ -54,25 +60,27 @@ class Fetcher {
 
  private:
   struct Call;
+  struct Mailbox;
   struct Lane {
     std::size_t running = 0;
     std::set<std::uint64_t> queued;
   };
 
   void TakeSubmitted();
+  void StartTask(Call& call);
   void StartQueued(const std::string& name);
   void Send(Call& call);
   void OnResponse(Call& call, net::HttpResponse& response);
   void Finish(std::uint64_t id, net::HttpResponse response);
 
-  kube::ApiClient& client_;
+  uv_loop_t* const loop_;
+  kube::ApiClient* client_ = nullptr;
   const std::function<void()> finished_;
   net::Wakeup wakeup_;
   std::uint64_t last_id_ = 0;
   std::map<std::uint64_t, std::unique_ptr<Call>> calls_;
   std::map<std::string, Lane> lanes_;
-  std::mutex mutex_;
-  std::vector<std::shared_ptr<Fetch>> submitted_;
+  const std::shared_ptr<Mailbox> mailbox_;
 };
 
 // Whether the response says nothing about what was asked, so that another attempt may succeed.

@@ -6,6 +6,9 @@
 #include "base/work_meter.h"
 #include "doc/edit.h"
 #include "doc/path.h"
+#include "lookup/api_target.h"
+#include "registry/service.h"
+#include "schema/names.h"
 
 namespace portcullis::lookup {
 namespace {
@@ -35,36 +38,110 @@ bool Memo::is_complete() const {
   return std::ranges::all_of(fetches, [](const auto& item) { return item.second->done.load(); });
 }
 
-const net::HttpResponse* Session::Call(const std::string& target, const std::string& body,
-                                       bool is_shared) {
+const net::HttpResponse* Session::Start(const std::string& target, const std::string& body,
+                                        bool is_shared, net::Task* task) {
   static const net::HttpResponse too_many{
       0, 0, {}, "the policy makes too many or too large API calls"};
   static const net::HttpResponse too_late{0, 0, {}, "no time is left for another API call"};
   constexpr std::size_t kMaxCallSize = std::size_t{64} << 10;
-  auto known = memo_.fetches.find({target, body});
-  if (known == memo_.fetches.end()) {
-    const bool is_tenant = !is_shared && !tenant().empty();
-    std::string lane = is_shared || policy_ == nullptr ? ""
-                       : is_tenant                     ? policy_->ns
-                                                       : policy_->kind + "/" + policy_->name;
-    const auto now = std::chrono::steady_clock::now();
-    if (now >= deadline_ || base::WasWorkRefused()) return &too_late;
-    if (target.size() + body.size() > kMaxCallSize || ++memo_.counts[lane] > kMaxCallsPerLane)
-      return &too_many;
-    auto fetch = std::make_shared<Fetch>(is_tenant ? access_.tenant_memory : access_.memory);
-
-    fetch->target = target;
-    fetch->body = body;
-    if (!fetch->Reserve(0)) return &too_many;
-    fetch->lane = std::move(lane);
-    // A call that hangs leaves time for the other policies.
-    fetch->deadline = now + (deadline_ - now) * 2 / 3;
-    known = memo_.fetches.emplace(std::pair(target, body), fetch).first;
-    access_.submit(std::move(fetch));
+  const bool is_tenant = !is_shared && !tenant().empty();
+  std::string lane = is_shared || policy_ == nullptr ? ""
+                     : is_tenant                     ? policy_->ns
+                                                     : policy_->kind + "/" + policy_->name;
+  const auto now = std::chrono::steady_clock::now();
+  if (now >= deadline_ || base::WasWorkRefused()) return &too_late;
+  if ((task == nullptr && target.size() + body.size() > kMaxCallSize) ||
+      ++memo_.counts[lane] > kMaxCallsPerLane)
+    return &too_many;
+  auto fetch = std::make_shared<Fetch>(is_tenant ? access_.tenant_memory : access_.memory);
+  fetch->target = target;
+  fetch->body = body;
+  if (!fetch->Reserve(0)) return &too_many;
+  fetch->lane = std::move(lane);
+  if (task != nullptr) {
+    fetch->lane = task->lane;
+    fetch->pool = &access_.remote->pool();
+    fetch->task = std::move(*task);
+    if (is_tenant) {
+      // However many hosts a tenant names, it has one lane, and nobody else waits in it.
+      fetch->task.lane = "a host of namespace " + policy_->ns;
+      if (!fetch->task.key.empty()) fetch->task.key.insert(0, policy_->ns + ":");
+    }
   }
-  if (known->second->done.load()) return &known->second->response;
+  // A call that hangs leaves time for the other policies.
+  fetch->deadline = now + (deadline_ - now) * 2 / 3;
+  memo_.fetches.emplace(std::pair(target, body), fetch);
+  access_.submit(std::move(fetch));
+  return nullptr;
+}
+
+const net::HttpResponse* Session::Call(const std::string& target, const std::string& body,
+                                       bool is_shared) {
+  const std::pair key(target, body);
+  if (!memo_.fetches.contains(key)) {
+    if (const net::HttpResponse* problem = Start(target, body, is_shared, nullptr)) return problem;
+  }
+  const Fetch& fetch = *memo_.fetches[key];
+  if (fetch.done.load()) return &fetch.response;
   is_waiting_ = true;
   return nullptr;
+}
+
+// In the memo, a task has no target, and its key in place of a body.
+std::optional<TaskAnswer> Session::FindTask(const std::string& key) {
+  using State = TaskAnswer::State;
+  if (memo_.fetches.empty() || !memo_.fetches.contains({"", key})) return std::nullopt;
+  const net::HttpResponse* response = Call("", key);
+  if (response == nullptr) return TaskAnswer();
+  // Results may outlive the memo, but not the arena.
+  if (!response->error.empty())
+    return TaskAnswer{State::kUndecided, arena_.CopyString(response->error)};
+  return TaskAnswer{response->status == 200 ? State::kDone : State::kRefused,
+                    arena_.CopyString(response->body)};
+}
+
+TaskAnswer Session::StartTask(const std::string& key, net::Task task) {
+  const net::HttpResponse* problem = Start("", key, /*is_shared=*/false, &task);
+  return problem == nullptr ? *FindTask(key)
+                            : TaskAnswer{TaskAnswer::State::kUndecided, problem->error};
+}
+
+void Session::NoteUndecided(std::string_view why) {
+  // The CEL kinds deny on an error even under Ignore, which is meant for exactly this case.
+  const bool is_ignored = policy_ != nullptr && policy_->fails_open &&
+                          policy_->type->family == policy::Family::kKyvernoCel;
+  NoteUnanswered(std::string(why), /*was_error=*/!is_ignored);
+}
+
+provider::Lookup Session::ReadSecret(std::string_view ns, std::string_view name, SecretUser user) {
+  using provider::Lookup;
+  if (!access_.has_api_server) return Lookup::Unknown();
+  const auto unusable = [](std::string why) {
+    return Lookup{Lookup::State::kNotFound, {}, std::move(why)};
+  };
+  const world::ApiName secret{{"", "v1", "secrets", {}}, ns, name};
+  // Policies never see these Secrets, so RBAC alone limits what administrators name.
+  const bool is_trusted =
+      user == SecretUser::kOperator || (user == SecretUser::kPolicy && tenant().empty());
+  if (!is_trusted && !CheckAllowed(secret, access_.allowed).ok()) return unusable(kNotAllowed);
+  const base::Result<std::string> target = ResourceTarget(secret, {});
+  if (!target.ok() || ns.empty() || !schema::IsDns1123Subdomain(name))
+    return unusable("invalid name");
+  const net::HttpResponse* response = Call(*target, {});
+  if (response != nullptr && response->status == 404) return unusable("not found");
+  if (response != nullptr && response->status == 403)
+    return unusable("RBAC does not allow reading it");
+  return Get(*target);
+}
+
+void Session::FreezeClock(provider::Providers& providers) {
+  if (providers.clock != nullptr && providers.clock != this)
+    clock_ = std::exchange(providers.clock, static_cast<const Clock*>(this));
+}
+
+std::int64_t Session::NowNanoseconds() const {
+  if (!memo_.now) memo_.now = clock_->NowNanoseconds();
+  return *memo_.now;
 }
 
 provider::Lookup Session::Get(const std::string& target, bool is_context) {

@@ -21,6 +21,7 @@
 #include "lookup/fetcher.h"
 #include "lookup/look_ups.h"
 #include "lookup/polled_entries.h"
+#include "lookup/task_runner.h"
 #include "policy/common/family.h"
 
 namespace portcullis::lookup {
@@ -32,7 +33,9 @@ struct ClusterAccess {
 
   std::function<void(std::shared_ptr<Fetch>)> submit;  // Fetcher::Submit
   std::vector<AllowedLookUp> allowed;
-  bool cached = false;  // --cached-look-ups
+  bool cached = false;                        // --cached-look-ups
+  bool has_api_server = true;                 // false: `submit` takes only tasks
+  std::shared_ptr<registry::Service> remote;  // registries and services; may be null
   AccessReviews reviews;
   std::shared_ptr<PolledEntries> polled = std::make_shared<PolledEntries>();
   base::ByteBudget memory;         // for responses
@@ -46,6 +49,8 @@ struct Memo {
   std::map<std::string, AccessAnswer> decisions;
   std::map<std::string, std::shared_ptr<const PolledEntry>>
       polled;  // as the request first saw them
+  // Fixed at its first use, or a call that contains the time would be a new one in each evaluation.
+  std::optional<std::int64_t> now;
 
   bool is_complete() const;
 };
@@ -60,7 +65,7 @@ struct Unanswered {
 };
 
 // One evaluation of a request.
-class Session {
+class Session final : public TaskRunner, private provider::Clock {
  public:
   // All are borrowed; responses are parsed into `arena`.
   Session(ClusterAccess& access, Memo& memo, base::Arena& arena,
@@ -75,11 +80,13 @@ class Session {
   // Lifts --look-up. A namespaced policy still reads only its namespace.
   void AllowEveryResource() { reads_everything_ = true; }
   Memo& memo() const { return memo_; }
-  base::Arena& arena() const { return arena_; }
+  base::Arena& arena() const override { return arena_; }
 
   // The policy that asks from now on; null: none.
   void SetPolicy(const policy::PolicyInfo* policy) { policy_ = policy; }
-  std::string_view tenant() const { return policy_ == nullptr ? std::string_view() : policy_->ns; }
+  std::string_view tenant() const override {
+    return policy_ == nullptr ? std::string_view() : policy_->ns;
+  }
 
   // The response, or null if the call is still under way. `is_shared`: all policies need it.
   const net::HttpResponse* Call(const std::string& target, const std::string& body,
@@ -90,10 +97,25 @@ class Session {
   void NoteUnanswered(std::string why, bool was_error, bool is_access_review = false);
 
   // The evaluation is void: wait until the memo is complete, and evaluate again.
-  bool is_waiting() const { return is_waiting_; }
+  bool is_waiting() const override { return is_waiting_; }
   const std::vector<Unanswered>& unanswered() const { return unanswered_; }
 
+  // Gives `providers` a clock that shows the same time in all evaluations of the request.
+  void FreezeClock(provider::Providers& providers);
+
+  registry::Service* service() const override { return access_.remote.get(); }
+  std::optional<TaskAnswer> FindTask(const std::string& key) override;
+  TaskAnswer StartTask(const std::string& key, net::Task task) override;
+  void NoteUndecided(std::string_view why) override;
+  provider::Lookup ReadSecret(std::string_view ns, std::string_view name, SecretUser user) override;
+
  private:
+  std::int64_t NowNanoseconds() const override;
+  // Starts a fetch, or a `task` if that is not null. Returns why it cannot, or null.
+  const net::HttpResponse* Start(const std::string& target, const std::string& body, bool is_shared,
+                                 net::Task* task);
+
+  const provider::Clock* clock_ = nullptr;
   ClusterAccess& access_;
   Memo& memo_;
   base::Arena& arena_;

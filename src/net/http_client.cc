@@ -11,6 +11,7 @@
 
 #include "go/text.h"
 #include "transport/tls.h"
+#include "transport/trust_store.h"
 
 namespace portcullis::net {
 namespace {
@@ -27,12 +28,36 @@ void SetPem(CURL* easy, CURLoption option, const std::string& pem) {
   curl_easy_setopt(easy, option, &blob);
 }
 
-// As in client-go, an HTTPS proxy is verified like the server behind it.
-void SetTls(CURL* easy, const TlsOptions& tls) {
+void ClearSystemCas(CURL* easy) {
   for (const CURLoption system :
        {CURLOPT_CAINFO, CURLOPT_CAPATH, CURLOPT_PROXY_CAINFO, CURLOPT_PROXY_CAPATH}) {
     curl_easy_setopt(easy, system, static_cast<const char*>(nullptr));
   }
+}
+
+void SetTrust(CURL* easy, transport::TrustStore* trust) {
+  ClearSystemCas(easy);
+  const curl_ssl_ctx_callback install = [](CURL*, void* context, void* store) {
+    return static_cast<transport::TrustStore*>(store)->Install(context) ? CURLE_OK
+                                                                        : CURLE_SSL_CACERT_BADFILE;
+  };
+  curl_easy_setopt(easy, CURLOPT_SSL_CTX_FUNCTION, install);
+  curl_easy_setopt(easy, CURLOPT_SSL_CTX_DATA, trust);
+}
+
+void KeepHeader(std::string_view line, HttpResponse& response) {
+  for (const auto& [name, kept] :
+       {std::pair<std::string_view, std::string*>{"location:", &response.location},
+        {"www-authenticate:", &response.challenges},
+        {"link:", &response.links}}) {
+    if (!go::EqualFold(line.substr(0, name.size()), name)) continue;
+    kept->append(kept->empty() ? "" : ", ").append(go::TrimSpace(line.substr(name.size())));
+  }
+}
+
+// As in client-go, an HTTPS proxy is verified like the server behind it.
+void SetTls(CURL* easy, const TlsOptions& tls) {
+  ClearSystemCas(easy);
   SetPem(easy, CURLOPT_CAINFO_BLOB, tls.ca);
   SetPem(easy, CURLOPT_PROXY_CAINFO_BLOB, tls.ca);
   SetPem(easy, CURLOPT_SSLCERT_BLOB, tls.certificate);
@@ -76,22 +101,33 @@ struct HttpClient::Transfer {
   Transfer(const Transfer&) = delete;
   Transfer& operator=(const Transfer&) = delete;
 
-  static std::size_t OnHeader(char* /*data*/, std::size_t /*one*/, std::size_t size,
-                              void* transfer) {
+  void OnProgress() {
+    idle.Start(request.idle_timeout);
+    if (callbacks.on_data) client.with_data_.insert(id);
+  }
+
+  static std::size_t OnHeader(char* data, std::size_t /*one*/, std::size_t size, void* transfer) {
+    constexpr std::size_t kMaxHeaderBytes = std::size_t{300} << 10;  // older libcurls have no limit
     auto& self = *static_cast<Transfer*>(transfer);
-    self.idle.Start(self.request.idle_timeout);
-    if (self.callbacks.on_data) self.client.with_data_.insert(self.id);
+    self.header_bytes += size;
+    if (self.header_bytes > kMaxHeaderBytes) {
+      self.response.error = "the response headers are too large";
+      return 0;
+    }
+    KeepHeader({data, size}, self.response);
+    self.OnProgress();
     return size;
   }
 
-  static std::size_t OnBody(char* data, std::size_t one, std::size_t size, void* transfer) {
+  static std::size_t OnBody(char* data, std::size_t /*one*/, std::size_t size, void* transfer) {
     auto& self = *static_cast<Transfer*>(transfer);
     if (self.response.body.size() + size > self.request.max_buffered) {
       self.response.error = "the response is too large";
       return 0;
     }
     self.response.body.append(data, size);
-    return OnHeader(data, one, size, transfer);
+    self.OnProgress();
+    return size;
   }
 
   void Configure() {
@@ -125,6 +161,8 @@ struct HttpClient::Transfer {
     if (!request.connect_to.empty()) Append(connect_to, "::" + request.connect_to);
     curl_easy_setopt(easy, CURLOPT_CONNECT_TO, connect_to.get());
     if (request.tls != nullptr) SetTls(easy, *request.tls);
+    if (request.trust != nullptr) SetTrust(easy, request.trust.get());
+    curl_easy_setopt(easy, CURLOPT_CONNECTTIMEOUT_MS, static_cast<long>(request.connect_timeout));
   }
 
   void ReadHead() {
@@ -158,6 +196,7 @@ struct HttpClient::Transfer {
   CurlList headers{nullptr, curl_slist_free_all};
   CurlList connect_to{nullptr, curl_slist_free_all};
   std::array<char, CURL_ERROR_SIZE> details{};
+  std::size_t header_bytes = 0;
   HttpResponse response;
 };
 
@@ -250,7 +289,12 @@ void HttpClient::Drive(int socket, int events) {
   while (const CURLMsg* message = curl_multi_info_read(multi_, &count)) {
     Transfer* transfer = nullptr;
     curl_easy_getinfo(message->easy_handle, CURLINFO_PRIVATE, &transfer);
-    Finish(transfer->id, transfer->ErrorOf(message->data.result));
+    const CURLcode code = message->data.result;
+    long sent = 0;
+    curl_easy_getinfo(transfer->easy, CURLINFO_REQUEST_SIZE, &sent);
+    transfer->response.is_unreachable =
+        sent == 0 && (code == CURLE_COULDNT_CONNECT || code == CURLE_OPERATION_TIMEDOUT);
+    Finish(transfer->id, transfer->ErrorOf(code));
   }
   // libuv's clock is coarser than libcurl's, which does not ask again for a timer that fired early.
   long milliseconds = -1;

@@ -18,6 +18,10 @@
 
 #include "net/event_loop.h"
 
+namespace portcullis::transport {
+class TrustStore;
+}
+
 namespace portcullis::net {
 
 // PEM texts.
@@ -38,13 +42,21 @@ struct HttpRequest {
   std::uint64_t idle_timeout = 10'000;    // milliseconds without a byte from the server
   bool new_connection = false;            // do not use a pooled one, which may be dead
   std::size_t max_buffered = std::size_t{256} << 20;  // of the response body
+  std::shared_ptr<transport::TrustStore> trust =
+      {};                             // in place of the system's CAs; one per client
+  std::uint64_t connect_timeout = 0;  // milliseconds; 0: only `idle_timeout` applies
 };
 
 struct HttpResponse {
   int status = 0;                 // 0: no response
   std::uint64_t retry_after = 0;  // milliseconds
   std::string body;
-  std::string error;  // why the response is missing or incomplete
+  std::string error;            // why the response is missing or incomplete
+  bool is_unreachable = false;  // no connection was made, so nothing was sent
+  // Headers; repeated ones are joined by commas.
+  std::string location = {};
+  std::string challenges = {};  // WWW-Authenticate
+  std::string links = {};
 };
 
 struct HttpCallbacks {

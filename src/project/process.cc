@@ -7,6 +7,8 @@
 #include <unistd.h>
 #include <array>
 #include <cerrno>
+#include <climits>
+#include <csignal>
 #include <cstring>
 
 namespace portcullis::project {
@@ -37,12 +39,15 @@ class Pipe {
 };
 
 // Reads both until the program has closed them: it could wait for ever if one of them was full.
-void ReadBoth(const Pipe& out, std::string& out_text, const Pipe& err, std::string& err_text) {
+// False: the deadline passed.
+bool ReadBoth(const Pipe& out, std::string& out_text, const Pipe& err, std::string& err_text,
+              const ProgramOptions& options) {
   std::array<pollfd, 2> open = {{{out.reader(), POLLIN, 0}, {err.reader(), POLLIN, 0}}};
   std::array<std::string*, 2> texts = {&out_text, &err_text};
   std::vector<char> buffer(std::size_t{1} << 16);
   while (open[0].fd >= 0 || open[1].fd >= 0) {
-    if (::poll(open.data(), open.size(), -1) < 0 && errno != EINTR) return;
+    if (options.deadline && std::chrono::steady_clock::now() >= *options.deadline) return false;
+    if (::poll(open.data(), open.size(), options.deadline ? 50 : -1) < 0 && errno != EINTR) break;
     for (std::size_t i = 0; i < open.size(); ++i) {
       if (open[i].fd < 0 || open[i].revents == 0) continue;
       const ssize_t got = ::read(open[i].fd, buffer.data(), buffer.size());
@@ -53,6 +58,7 @@ void ReadBoth(const Pipe& out, std::string& out_text, const Pipe& err, std::stri
       }
     }
   }
+  return true;
 }
 
 std::string LastLine(std::string text) {
@@ -68,18 +74,23 @@ std::string LastLine(std::string text) {
 }  // namespace
 
 base::Result<std::string> RunProgram(const std::vector<std::string>& words,
-                                     std::vector<std::string> environment) {
+                                     std::vector<std::string> environment,
+                                     const ProgramOptions& options) {
   const std::string& name = words.front();
   const auto fail = [&name](int number) {
     return base::Error(number == ENOENT ? base::ErrorCode::kNotFound : base::ErrorCode::kIo,
                        "cannot run " + name + ": " + std::strerror(number));
   };
+  Pipe in;
   Pipe out;
   Pipe err;
-  if (!out.ok() || !err.ok()) return fail(errno);
+  if (!in.ok() || !out.ok() || !err.ok()) return fail(errno);
+  if (options.input.size() > PIPE_BUF) return fail(E2BIG);
+  if (::write(in.writer(), options.input.data(), options.input.size()) < 0) return fail(errno);
+  in.CloseWriter();
   posix_spawn_file_actions_t actions;
   ::posix_spawn_file_actions_init(&actions);
-  ::posix_spawn_file_actions_addopen(&actions, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
+  ::posix_spawn_file_actions_adddup2(&actions, in.reader(), STDIN_FILENO);
   ::posix_spawn_file_actions_adddup2(&actions, out.writer(), STDOUT_FILENO);
   ::posix_spawn_file_actions_adddup2(&actions, err.writer(), STDERR_FILENO);
   std::vector<std::string> copies = words;
@@ -99,7 +110,7 @@ base::Result<std::string> RunProgram(const std::vector<std::string>& words,
   err.CloseWriter();
   std::string text;
   std::string problem;
-  ReadBoth(out, text, err, problem);
+  if (!ReadBoth(out, text, err, problem, options)) ::kill(child, SIGKILL);
   int status = 0;
   while (::waitpid(child, &status, 0) < 0 && errno == EINTR) {
   }

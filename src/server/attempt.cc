@@ -31,6 +31,10 @@ bool Attempt::Prepare(const match::AdmissionRequest& request, engine::Options& o
                      *session_);
     if (request.resource.group == "authorization.k8s.io") cluster_->AvoidAccessReviews();
     providers_ = cluster_->providers();
+  } else if (in_.state.standalone) {
+    session_.emplace(*in_.state.standalone, in_.review.memo, in_.arena, in_.review.deadline);
+    remote_.emplace(*providers_.kyverno, *session_).AddTo(providers_);
+    session_->FreezeClock(providers_);
   }
   if (generation.settings->filter().Exempts(request, providers_.authorizer)) return false;
   providers_.settings = &generation.settings->kyverno();
@@ -98,8 +102,8 @@ bool Attempt::Includes(const policy::PolicyInfo& policy) {
 
 void Attempt::Start(const policy::PolicyInfo& policy) {
   meter_.Start(policy);
-  if (session_) {
-    session_->SetPolicy(&policy);
+  if (session_) session_->SetPolicy(&policy);
+  if (cluster_) {
     const std::string& problem = in_.generation.cache->roles_problem;
     const PolicyTraits* traits = problem.empty() ? nullptr : in_.generation.routing->Find(policy);
     if (traits != nullptr && traits->uses_roles)

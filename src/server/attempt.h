@@ -62,6 +62,7 @@ class Attempt final : private webhooks::RequestSetup, private policy::PolicyTime
   PolicyMeter meter_;
   std::optional<lookup::Session> session_;
   std::optional<lookup::ClusterProviders> cluster_;
+  std::optional<lookup::RemoteProviders> remote_;  // without a cluster
   std::optional<world::SecretWatch> watch_;
   std::shared_ptr<const schema::TypeTable> types_;
   provider::Providers providers_;

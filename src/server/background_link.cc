@@ -38,6 +38,7 @@ std::unique_ptr<background::ClusterClient> NewBackgroundClient(kube::ApiServer s
   access.allowed = state.cluster->allowed;
   access.cached = state.cluster->cached;
   access.polled = state.cluster->polled;
+  access.remote = state.cluster->remote;
   return client;
 }
 

@@ -37,7 +37,8 @@ Routing::Routing(world::Builder& builder, const engine::Snapshot& snapshot,
       snapshot, document_of, attached, target ? notes : ignored, /*notes_idle=*/false);
   for (const webhooks::PolicyNeed& need : needs) {
     PolicyTraits& traits = traits_[need.policy];
-    traits.enforces = need.mutates || need.can_deny;
+    traits.enforces =
+        need.can_deny || (need.mutates && need.policy->type->verb != policy::Verb::kVerifyImages);
     traits.uses_roles = need.policy->type->family == policy::Family::kKyvernoClassic &&
                         MentionsRoles(need.document);
     traits.named = webhooks::ProtectedUseOf(need.rules).named;

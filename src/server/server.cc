@@ -25,6 +25,7 @@
 #include "base/cgroup.h"
 #include "base/processors.h"
 #include "kube/config.h"
+#include "registry/service.h"
 #include "server/background_link.h"
 #include "server/cluster_link.h"
 #include "server/identity.h"
@@ -158,6 +159,7 @@ class Server {
   std::vector<std::unique_ptr<Loop>> loops_;
   std::unique_ptr<Workers> workers_;
   std::unique_ptr<ClusterLink> cluster_;        // if there is one
+  std::optional<lookup::Fetcher> fetcher_;      // otherwise
   std::unique_ptr<BackgroundLink> background_;  // with --controllers
   std::unique_ptr<Loader> loader_;
 
@@ -214,6 +216,8 @@ base::Result<void> Server::Run() {
     return base::Error(base::ErrorCode::kInvalid,
                        "--register requires --in-cluster or --kubeconfig");
   }
+  PC_ASSIGN(const auto remote,
+            registry::Service::Create(options_.registry, state_.budgets.look_ups));
   PC_ASSIGN(listener_, Listen(address, options_.listen));
 
   uv_loop_init(&loop_);
@@ -242,18 +246,26 @@ base::Result<void> Server::Run() {
   state_.ignores_failures = options_.ignore_failures;
   workers_ = std::make_unique<Workers>(state_);
   state_.workers = workers_.get();
+  const auto on_fetched = [this] {
+    for (const auto& loop : loops_) loop->Refresh();
+  };
   if (api_server) {
     state_.cluster.emplace(log_, state_.budgets.look_ups);
+    state_.cluster->remote = remote;
     state_.cluster->allowed = look_ups;
     state_.cluster->cached = options_.cached_look_ups;
-    const auto resume = [this] {
-      for (const auto& loop : loops_) loop->Refresh();
-    };
+
     cluster_ = std::make_unique<ClusterLink>(
-        &loop_, std::move(*api_server), options_, state_, [this] { OnChange(); }, resume);
+        &loop_, std::move(*api_server), options_, state_, [this] { OnChange(); }, on_fetched);
     if (background_server)
       background_ = std::make_unique<BackgroundLink>(&loop_, std::move(*background_server),
-                                                     options_, state_, resume);
+                                                     options_, state_, on_fetched);
+  } else {
+    state_.standalone.emplace(log_, state_.budgets.look_ups);
+    state_.standalone->has_api_server = false;
+    state_.standalone->remote = remote;
+    state_.standalone->submit =
+        std::bind_front(&lookup::Fetcher::Submit, &fetcher_.emplace(&loop_, on_fetched));
   }
   for (std::size_t i = 0; i < state_.budgets.loops; ++i) {
     loops_.push_back(std::make_unique<Loop>(state_, i, limits, options_.max_wait));
@@ -480,6 +492,7 @@ void Server::Stop() {
   loops_.clear();
   background_.reset();
   cluster_.reset();
+  fetcher_.reset();
   for (auto* timer : {&resume_, &quiet_, &check_, &goodbye_, &stop_accepting_, &drain_})
     timer->reset();
   if (listener_ >= 0) {

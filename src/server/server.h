@@ -13,6 +13,7 @@
 
 #include "base/error.h"
 #include "controllers/selection.h"
+#include "registry/options.h"
 #include "telemetry/log.h"
 #include "webhooks/generate.h"
 #include "webhooks/request_filter.h"
@@ -26,8 +27,9 @@ struct ServerOptions {
   std::string context;  // of that file; empty: the current one
   bool in_cluster = false;
   std::vector<std::string> look_ups;  // what policies may look up there (look_ups.h)
-  bool cached_look_ups = false;       // from watches instead of from the API server
-  bool kyverno_compat = false;        // follow Kyverno's ConfigMap
+  registry::Options registry;
+  bool cached_look_ups = false;  // from watches instead of from the API server
+  bool kyverno_compat = false;   // follow Kyverno's ConfigMap
   webhooks::RequestFilter filter;
   controllers::Selection controllers;
   controllers::Tuning tuning;

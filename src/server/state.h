@@ -50,8 +50,9 @@ struct ServerState {
   Workers* workers = nullptr;
   background::Runtime* background = nullptr;  // with --controllers
   std::optional<lookup::ClusterAccess> cluster;
-  std::optional<PermissionSettings> permissions;  // with --register
-  std::function<std::uint64_t()> catch_up;        // ClusterWatch::CatchUp, if there is a cluster
+  std::optional<lookup::ClusterAccess> standalone;  // without a cluster: registries and services
+  std::optional<PermissionSettings> permissions;    // with --register
+  std::function<std::uint64_t()> catch_up;          // ClusterWatch::CatchUp, if there is a cluster
   bool ignores_failures = false;
 
   // Both are updated after the generation that they describe is published.

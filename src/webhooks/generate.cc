@@ -41,7 +41,7 @@ std::string KyvernoName(const HookPlan& plan) {
   const policy::PolicyKind& kind = *first.policy->type;
   std::string out = plan.mutating ? "mutate" : "validate";
   if (kind.verb == policy::Verb::kVerifyImages) {
-    out = "ivpol.validate";
+    out = "ivpol." + out;
   } else if (kind.family == policy::Family::kKyvernoCel) {
     out = std::string(kind.namespaced ? "n" : "") + (plan.mutating ? "m" : "v") + "pol.validate";
   }

@@ -211,9 +211,13 @@ class Collector {
   static void SetParts(const policy::PolicyInfo& info, const Value& spec, PolicyNeed& need) {
     using policy::Verb;
     const Verb verb = info.type->verb;
-    need.mutates = verb == Verb::kMutate;
+    const Value* pins = doc::LookupKeys(spec, {"validationConfigurations", "mutateDigest"});
+    need.mutates =
+        verb == Verb::kMutate ||
+        (verb == Verb::kVerifyImages && (pins == nullptr || !pins->is_bool() || pins->as_bool()));
     need.validates = verb == Verb::kValidate || verb == Verb::kVerifyImages;
-    need.reinvoke = verb == Verb::kRules || spec.StringAt("reinvocationPolicy") == "IfNeeded";
+    need.reinvoke = verb == Verb::kRules || verb == Verb::kVerifyImages ||
+                    spec.StringAt("reinvocationPolicy") == "IfNeeded";
     need.can_deny = verb != Verb::kRules && !NeverDenies(spec);
     if (verb != Verb::kRules) return;
     for (const Value& rule : doc::Items(spec, "rules")) {

@@ -471,7 +471,9 @@ bool Builder::Keep(const Document& document, Given given) {
     AddGlobalEntry(document);
     return true;
   }
-  if (!reads_.looks_up_objects() || document.role == DocumentRole::kToolConfig) return used;
+  const bool is_read =
+      reads_.looks_up_objects() || (reads_.uses_secrets() && document.kind == "Secret");
+  if (!is_read || document.role == DocumentRole::kToolConfig) return used;
   if (IsWanted(document, given)) {
     state_->kyverno.AddResource(Stored(document.root), SpanOf(document));
   }

@@ -40,6 +40,17 @@ void AddReader(std::vector<std::string>& readers, const std::string& reader) {
   if (readers.empty() || readers.back() != reader) readers.push_back(reader);
 }
 
+bool VerifiesOrReadsImages(const Value& value) {
+  if (value.is_string())
+    return value.as_string().find("etMetadata(") != std::string_view::npos;  // Get or get
+  if (value.is_list()) return std::ranges::any_of(value.as_list(), VerifiesOrReadsImages);
+  if (!value.is_map()) return false;
+  for (const char* field : {"verifyImages", "attestors", "imageRegistry"}) {
+    if (value.Find(field) != nullptr) return true;
+  }
+  return std::ranges::any_of(value.as_map(), VerifiesOrReadsImages, &doc::MapEntry::value);
+}
+
 }  // namespace
 
 void PolicyReads::AddResource(ResourceRead read, const std::string& reader) {
@@ -88,6 +99,7 @@ void PolicyReads::AddPolicy(const input::Document& document, const policy::LoadR
     any_param_ = any_param_ || name.empty();
     if (!name.empty()) param_names_.emplace(name);
   }
+  uses_secrets_ = uses_secrets_ || VerifiesOrReadsImages(document.root);
   if (!report.looks_up_objects) return;
   looks_up_objects_ = true;
   AddText(document.root, NameOfReader(document));

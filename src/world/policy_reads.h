@@ -39,6 +39,8 @@ class PolicyReads {
   void AddGlobalEntry(const doc::Value& entry);
 
   bool looks_up_objects() const { return looks_up_objects_; }
+  // Whether a policy may use pull secrets or keys in Secrets.
+  bool uses_secrets() const { return uses_secrets_; }
   bool has_params() const { return !param_kinds_.empty(); }
   bool IsParam(std::string_view api_version, std::string_view kind) const;
   // Whether a binding asks for a parameter of this name, or for any that has some labels.
@@ -68,6 +70,7 @@ class PolicyReads {
   void AddExpression(std::string_view source, const std::string& reader);
   void AddText(const doc::Value& value, const std::string& reader);
 
+  bool uses_secrets_ = false;
   bool looks_up_objects_ = false;
   std::set<std::pair<std::string, std::string>> param_kinds_;  // group, kind
   std::set<std::string, std::less<>> param_names_;             // that bindings ask for

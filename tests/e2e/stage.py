@@ -28,6 +28,7 @@ sys.dont_write_bytecode = True
 import server  # noqa: E402
 from cluster import ADM, FAMILIES, Cluster  # noqa: E402
 
+os.environ["PORTCULLIS_REGISTRY_HOSTS"] = "127.0.0.1,localhost"  # servers contact no public registry
 BINARY = os.environ.get("PORTCULLIS", str(ROOT / "build/release/bin/portcullis"))
 CACHE = pathlib.Path(os.environ.get("XDG_CACHE_HOME", pathlib.Path.home() / ".cache")) / "portcullis"
 PATIENCE = 30  # seconds for what takes milliseconds on an idle machine

@@ -113,6 +113,16 @@ annotations: {{- toYaml . | nindent 2 }}
 {{- with .Values.resourceFilters }}
 - {{ printf "--resource-filters=%s" (join "" .) | quote }}
 {{- end }}
+{{- if eq (toString (.Values.registry).enabled) "false" }}
+- --registry=false
+{{- end }}
+{{- with (.Values.registry).secretNamespace }}
+- --secret-namespace={{ . }}
+{{- end }}
+{{- with (.Values.registry).cacheTTL }}
+- --image-cache-ttl={{ . }}
+{{- end }}
+{{- include "portcullis.registryArguments" . }}
 {{- if .Values.cachedLookUps }}
 - --cached-look-ups
 {{- end }}

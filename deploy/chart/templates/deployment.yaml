@@ -72,6 +72,9 @@ spec:
           resources: {{- include "portcullis.resources" ($worker.resources | default .Values.resources) | nindent 12 }}
           volumeMounts:
             - {name: policies, mountPath: /policies, readOnly: true}
+            {{- if include "portcullis.registryFiles" . }}
+            - {name: portcullis-registry, mountPath: /registry, readOnly: true}
+            {{- end }}
             {{- if .Values.tlsSecret }}
             - {name: tls, mountPath: /tls, readOnly: true}
             {{- end }}
@@ -80,6 +83,9 @@ spec:
             {{- end }}
       volumes:
         - {name: policies, configMap: {name: portcullis-policies}}
+        {{- if include "portcullis.registryFiles" . }}
+        - {name: portcullis-registry, configMap: {name: portcullis-registry}}
+        {{- end }}
         {{- if .Values.tlsSecret }}
         - {name: tls, secret: {secretName: {{ .Values.tlsSecret }}, defaultMode: 0440}}
         {{- end }}

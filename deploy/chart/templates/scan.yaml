@@ -42,18 +42,29 @@ spec:
                 - /policies
                 - --cluster-policies
                 {{- end }}
+                {{- if (.Values.registry).enabled }}
+                - --registry
+                - --secret-namespace={{ .Values.registry.secretNamespace | default .Release.Namespace }}
+                {{- end }}
+                {{- include "portcullis.registryArguments" . | indent 16 }}
                 {{- range $scan.arguments }}
                 - {{ . | quote }}
                 {{- end }}
               resources: {{- include "portcullis.resources" ($scan.resources | default .Values.resources) | nindent 16 }}
               volumeMounts:
                 - {name: policies, mountPath: /policies, readOnly: true}
+                {{- if include "portcullis.registryFiles" . }}
+                - {name: portcullis-registry, mountPath: /registry, readOnly: true}
+                {{- end }}
                 - {name: scan-output, mountPath: /tmp}
                 {{- with .Values.extraVolumeMounts }}
                 {{- toYaml . | nindent 16 }}
                 {{- end }}
           volumes:
             - {name: policies, configMap: {name: portcullis-policies}}
+            {{- if include "portcullis.registryFiles" . }}
+            - {name: portcullis-registry, configMap: {name: portcullis-registry}}
+            {{- end }}
             - {name: scan-output, emptyDir: {}}
             {{- with .Values.extraVolumes }}
             {{- toYaml . | nindent 12 }}

@@ -91,6 +91,10 @@ class ImageSession {
   // The payload of an attestation that was verified in the same policy, or an error value.
   virtual doc::Value Payload(std::string_view image, std::string_view attestation,
                              base::Arena& arena) = 0;
+  // Image data, read with the policy's credentials. Unknown: there is no registry access.
+  virtual provider::Lookup Metadata(std::string_view /*image*/, base::Arena& /*arena*/) {
+    return provider::Lookup::Unknown();
+  }
 };
 
 }  // namespace portcullis::cel

@@ -150,8 +150,11 @@ Value ImageData(CallContext& context, Args args) noexcept {
   constexpr std::string_view kFailed = "failed to get imagedata";
   const std::string_view image = args[0].as_string();
   const provider::KyvernoContext* outside = kyverno::Outside(context);
-  const provider::Lookup answer =
-      outside != nullptr ? outside->ImageData(image, context.arena) : provider::Lookup::Unknown();
+  ImageSession* session = SessionOf(context);
+  provider::Lookup answer =
+      session != nullptr ? session->Metadata(image, context.arena) : provider::Lookup::Unknown();
+  if (answer.state == provider::Lookup::State::kUnknown && outside != nullptr)
+    answer = outside->ImageData(image, context.arena);
   if (answer.found()) return answer.object;
   if (!answer.error.empty()) return kyverno::Failure(context, kFailed, answer.error);
   return kyverno::Failure(context, kFailed,

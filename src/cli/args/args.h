@@ -13,6 +13,7 @@
 #include "controllers/selection.h"
 #include "project/git_sources.h"
 #include "project/search.h"
+#include "registry/options.h"
 
 namespace portcullis::cli {
 
@@ -50,6 +51,7 @@ struct ServeArgs {
   bool in_cluster = false;
   std::vector<std::string> look_ups;
   bool cached_look_ups = false;
+  registry::Options registry;
   bool kyverno_compat = false;
   std::vector<std::string> controllers;
   std::string controllers_role = "both";
@@ -124,7 +126,6 @@ struct TestArgs {
   std::string case_selector = "policy=*,rule=*,resource=*";
   bool fail_only = false;
   bool require_tests = false;
-  bool registry = false;
 };
 
 struct CelArgs {
@@ -199,6 +200,7 @@ struct Args {
   std::string output_path;               // Kyverno's -o PATH: file or folder for mutated objects
   std::size_t threads = 0;               // also `test`; 0: one for each processor
   ColorMode color = ColorMode::kAuto;
+  registry::Options registry;
   project::GitOptions git;        // for URLs among the paths
   project::SearchOptions search;  // of folders
   std::string config_file;        // the portcullis.yaml that was read; empty: none

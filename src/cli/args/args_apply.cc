@@ -15,7 +15,6 @@ struct Outside {
 };
 
 constexpr const char* kCluster = "needs a cluster, which this command does not support";
-constexpr const char* kRegistry = "needs a registry, which this version does not support";
 
 constexpr Outside kOutside[] = {
     {"-c,--cluster", false, kCluster},
@@ -23,7 +22,6 @@ constexpr Outside kOutside[] = {
     {"--context", true, kCluster},
     {"-n,--namespace", true, kCluster},
     {"--cluster-wide-resources", false, kCluster},
-    {"--registry", false, kRegistry},
 };
 
 // They are known, so that scripts written for Kyverno are told what is missing.
@@ -101,6 +99,7 @@ void AddEvaluation(CLI::App* app, Parsed& parsed) {
       ->check(CLI::IsMember({"on", "off"}));
   app->add_flag("--show-secrets", args.show_secrets, kShowSecrets);
   AddSearch(app, parsed);
+  AddRegistry(app, args.registry);
 }
 
 std::string IsPodSecurity(const std::string& word) {

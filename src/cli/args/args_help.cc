@@ -54,6 +54,7 @@ std::string Near(const std::string& word, const std::vector<std::string>& known)
 
 void GroupOptions(CLI::App& apply) {
   for (CLI::Option* option : apply.get_options()) {
+    if (option->get_group() == kRegistryGroup) continue;
     if (!option->get_positional() && !option->get_group().empty()) option->group("Results");
   }
   for (const Group& group : GroupsOfApply()) {

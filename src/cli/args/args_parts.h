@@ -39,6 +39,8 @@ inline constexpr const char* kShowSecrets =
 void AddOutput(CLI::App* app, Parsed& parsed, const char* formats = "text, json or yaml");
 // Resources, and everything that evaluating policies on them may look up.
 void AddEvaluation(CLI::App* app, Parsed& parsed);
+inline constexpr const char* kRegistryGroup = "Registries and services";
+void AddRegistry(CLI::App* app, registry::Options& options);
 void AddValidateMode(CLI::App* app, Parsed& parsed);
 void AddThreads(CLI::App* app, Args& args);
 

@@ -21,7 +21,7 @@ void AddTest(CLI::App& root, Parsed& parsed) {
   app->add_flag("--require-tests", args.test.require_tests, "fail if no test file is found");
   app->add_flag("--strict", args.strict, "fail test cases that check nothing");
   app->add_flag("--allow-empty", args.allow_empty, "succeed when there is nothing to test");
-  app->add_flag("--registry", args.test.registry, "ignored: no registry is contacted");
+  AddRegistry(app, args.registry);
   app->add_option("--now", args.now, "time seen by policies, such as 2026-01-31T12:00:00Z");
   app->add_option("--color", parsed.color, "auto, always or never")
       ->check(CLI::IsMember({"auto", "always", "never"}));

@@ -108,6 +108,12 @@ void AddServe(CLI::App& root, Args& args) {
                   "resources that policies may read in the cluster, such as "
                   "configmaps,apps/deployments,secrets@NAMESPACE (default: none)")
       ->delimiter(',');
+  serve.registry.enabled = true;
+  AddRegistry(app, serve.registry);
+  app->add_option("--image-cache-ttl", serve.registry.cache_ttl,
+                  "how long a verified digest is remembered")
+      ->capture_default_str()
+      ->group(kRegistryGroup);
   app->add_flag("--cached-look-ups", serve.cached_look_ups,
                 "answer lookups from watches: no API call, but they may miss recent writes");
   app->add_option(

@@ -120,6 +120,9 @@ int RunServe(const Args& args) {
   options.context = given.context;
   options.in_cluster = given.in_cluster;
   options.look_ups = given.look_ups;
+  options.registry = given.registry;
+  if (options.service && options.registry.secret_namespace.empty())
+    options.registry.secret_namespace = options.service->service_namespace;
   options.cached_look_ups = given.cached_look_ups;
   options.kyverno_compat = given.kyverno_compat;
   options.memory_limit = given.memory_limit;

@@ -57,11 +57,6 @@ class TestRun {
     for (const std::string& text : messages) {
       sink_.Error({base::ErrorCode::kInvalid, text});
     }
-    if (args_.test.registry) {
-      sink_.Warning(
-          {base::ErrorCode::kUnsupported,
-           "--registry: registries are not contacted; supply image data in a Context file"});
-    }
     std::vector<std::string> paths = args_.test.paths;
     if (paths.empty()) paths.emplace_back(".");
     for (const std::string& path : paths) Find(path);
@@ -330,6 +325,7 @@ SuiteOutcome RunTestDocument(const Args& args, const TestSource& source,
   }
   const std::string folder = std::filesystem::path(source.path()).parent_path().string();
   TestInputs inputs(test, document, folder, RunTime(args), sink);
+  inputs.UseRegistry(args.registry);
   inputs.Load();
   inputs.Evaluate();
   testfile::Rows rows = testfile::MatchExpectations(

@@ -29,6 +29,7 @@ class TestInputs final : public testfile::ExpectedObjects {
   TestInputs(const testfile::TestFile& test, const TestSource::Document& document,
              std::string folder, std::int64_t now_ns, DiagnosticSink& sink);
 
+  void UseRegistry(const registry::Options& options) { inputs_.UseRegistry(options); }
   void Load();
   // Evaluates the default run and one for every operation that an expectation asks for.
   void Evaluate();

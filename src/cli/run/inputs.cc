@@ -288,8 +288,14 @@ std::shared_ptr<const engine::Snapshot> Inputs::Build() {
   if (resources_ != nullptr) resources_->set_rewrite({});  // evaluation takes every variant
   Report();
   RecordPolicies();
-  outlook_.emplace(builder_, world_, sink_.secrets());
+  outlook_.emplace(builder_, world_, sink_.secrets(), remote_.get());
   return world_;
+}
+
+void Inputs::UseRegistry(const registry::Options& options) {
+  const auto service = lookup::NewCommandService(options);
+  if (!service.ok()) return sink_.Error(service.error());
+  if (*service != nullptr) remote_ = std::make_unique<lookup::BlockingRunner>(*service);
 }
 
 void Inputs::ReportDoubts(const std::vector<base::Error>& doubts) {
@@ -299,12 +305,14 @@ void Inputs::ReportDoubts(const std::vector<base::Error>& doubts) {
 }
 
 Outlook::Outlook(const world::Builder& builder, std::shared_ptr<const engine::Snapshot> world,
-                 input::SecretMask* secrets)
+                 input::SecretMask* secrets, const lookup::BlockingRunner* remote)
     : builder_(builder), world_(std::move(world)), secrets_(secrets) {
+  if (remote != nullptr) runner_ = remote->Fork();
   Watch(world_->providers);
 }
 
-void Outlook::Watch(const provider::Providers& providers) {
+void Outlook::Watch(provider::Providers providers) {
+  if (runner_ != nullptr) remote_.emplace(*providers.kyverno, *runner_).AddTo(providers);
   watch_.emplace(providers, secrets_);
   seen_ = watch_->providers();
   namespaces_.set_declared(std::exchange(seen_.namespaces, &namespaces_));

@@ -23,6 +23,8 @@
 #include "doc/value.h"
 #include "engine/snapshot.h"
 #include "input/document_stream.h"
+#include "lookup/blocking_runner.h"
+#include "lookup/remote_providers.h"
 #include "project/repository_reader.h"
 #include "project/revisions.h"
 #include "project/search.h"
@@ -42,16 +44,20 @@ class Outlook {
  public:
   // All is borrowed. `secrets` learns which Secrets policies read, and may be null.
   Outlook(const world::Builder& builder, std::shared_ptr<const engine::Snapshot> world,
-          input::SecretMask* secrets);
+          input::SecretMask* secrets, const lookup::BlockingRunner* remote = nullptr);
 
   // From no file in particular at first. The answer before this one is used no more.
   const provider::Providers& From(const input::Document& document);
   const provider::Providers& providers() const { return seen_; }
   // Look-ups since the last call that could not tell which object is meant.
   std::vector<base::Error> TakeDoubts();
+  // BlockingRunner::Prefetch, if registries or services may be contacted.
+  void Prefetch(absl::FunctionRef<void()> evaluate) {
+    if (runner_ != nullptr) runner_->Prefetch(evaluate);
+  }
 
  private:
-  void Watch(const provider::Providers& providers);
+  void Watch(provider::Providers providers);
 
   const world::Builder& builder_;
   std::shared_ptr<const engine::Snapshot> world_;
@@ -59,6 +65,8 @@ class Outlook {
   std::unique_ptr<world::View> view_;
   BuiltInNamespaces namespaces_;
   std::string viewer_;  // the file of the view
+  std::unique_ptr<lookup::BlockingRunner> runner_;
+  std::optional<lookup::RemoteProviders> remote_;
   std::optional<world::SecretWatch> watch_;
   provider::Providers seen_;
 };
@@ -69,6 +77,8 @@ class Inputs {
   // passes over.
   Inputs(world::Options options, DiagnosticSink& sink, const project::SearchOptions& search = {});
 
+  // Allows the network access that the flags ask for. Before Build.
+  void UseRegistry(const registry::Options& options);
   // Files and folders with policies, bindings and exceptions.
   void AddPolicies(std::span<const std::string> paths);
   // Policies of the program itself, which stand in no file.
@@ -108,7 +118,9 @@ class Inputs {
   // others, which tell `secrets`.
   Outlook& outlook() { return *outlook_; }
   const Outlook& outlook() const { return *outlook_; }
-  Outlook NewOutlook(input::SecretMask* secrets) const { return {builder_, world_, secrets}; }
+  Outlook NewOutlook(input::SecretMask* secrets) const {
+    return {builder_, world_, secrets, remote_.get()};
+  }
   // Warns of doubts that an outlook had, of each once.
   void ReportDoubts(const std::vector<base::Error>& doubts);
   // Hands the problems that the builder found since the last call to the sink.
@@ -143,6 +155,7 @@ class Inputs {
   input::DocumentStream* resources_ = nullptr;
   world::Builder builder_;
   std::shared_ptr<const engine::Snapshot> world_;
+  std::unique_ptr<lookup::BlockingRunner> remote_;
   std::optional<Outlook> outlook_;
   std::set<std::string> doubts_;  // that were told, with their places
   std::size_t reported_ = 0;

@@ -123,6 +123,7 @@ Session::Session(const Args& args, DiagnosticSink& sink)
     : args_(args), sink_(sink), inputs_(OptionsOf(args), sink, args.search) {}
 
 void Session::Load() {
+  inputs_.UseRegistry(args_.registry);
   inputs_.AddPolicies(Concat(args_.policies, args_.exceptions));
   if (const auto standard = PodSecurityOf(args_)) {
     inputs_.AddPolicyText(podsecurity::PolicyText(*standard));
@@ -241,6 +242,12 @@ void Session::EvaluateAll(const Take& take, policy::ExpressionObserver* observer
       options.facts.operation = match::Operation::kUpdate;
     }
     options.providers = &worker.outlook.providers();
+    worker.outlook.Prefetch([&] {
+      engine::ManifestOptions quiet = OptionsFor(nullptr);
+      quiet.providers = options.providers;
+      base::Arena discarded;
+      static_cast<void>(values_.Evaluate(*snapshot_, visit.document, old_object, discarded, quiet));
+    });
     auto result = values_.Evaluate(*snapshot_, visit.document, old_object, visit.arena, options);
     if (!result.ok()) {
       AddError(result.TakeError(), visit);

@@ -67,6 +67,7 @@ class ControlPlane:
         self.trust = stage.probe_trust()
         # Nothing else is inherited: no proxy, no credentials, no other cluster.
         self.environment = {"PATH": f"{binaries}:{os.environ['PATH']}", "HOME": str(work), "KUBECONFIG": str(work / "suite.kubeconfig"),
+                            "PORTCULLIS_REGISTRY_HOSTS": os.environ["PORTCULLIS_REGISTRY_HOSTS"],
                             "KUBERC": str(work / "kuberc"), "GOGC": "400"}
         (work / "kuberc").write_text(json.dumps(KUBERC))
 

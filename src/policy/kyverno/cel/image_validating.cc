@@ -11,6 +11,7 @@
 #include "policy/common/field_errors.h"
 #include "policy/kyverno/cel/evaluate.h"
 #include "policy/kyverno/cel/load.h"
+#include "policy/kyverno/common/image_access.h"
 #include "policy/kyverno/common/images.h"
 
 namespace portcullis::policy::kyverno {
@@ -86,6 +87,18 @@ void LoadAttestorExpressions(const doc::Value& item, const std::string& path, co
         {std::string(place.what), std::move(member),
          scope.Compile(source, ResultType::kString, Child(where, "expression"), errors)});
   }
+  const auto identities = doc::Items(ObjectAt(ObjectAt(item, "cosign"), "keyless"), "identities");
+  for (std::size_t i = 0; i < identities.size(); ++i) {
+    const std::string_view source = identities[i].StringAt("subjectExpression");
+    if (source.empty()) continue;
+    const std::string where = Index(path + ".cosign.keyless.identities", i) + ".subjectExpression";
+    if (!identities[i].StringAt("subjectRegExp").empty())
+      errors.Forbidden(where, "may not be set together with subjectRegExp");
+    attestor.expressions.push_back({"subject",
+                                    {"cosign", "keyless", "identities"},
+                                    scope.Compile(source, ResultType::kString, where, errors),
+                                    i});
+  }
 }
 
 void LoadAttestors(const doc::Value& spec, const Scope& scope, ImageValidatingPolicy& policy,
@@ -101,6 +114,8 @@ void LoadAttestors(const doc::Value& spec, const Scope& scope, ImageValidatingPo
     if (cosign == notary) {
       errors.Invalid(path, attestor.name, "exactly one of cosign and notary must be set");
     }
+    CheckKeyReference(ObjectAt(ObjectAt(items[i], "cosign"), "key").StringAt("kms"),
+                      path + ".cosign.key.kms", errors);
     LoadAttestorExpressions(items[i], path, scope, attestor, errors);
     policy.attestors.push_back(std::move(attestor));
   }
@@ -249,7 +264,7 @@ class ImageValidatingRun {
       : policy_(policy),
         context_(context),
         activation_(policy, context),
-        session_(policy.images, context, record),
+        session_(policy.images, context, record, &policy.info),
         out_(out) {
     context_.image_session = &session_;
   }
@@ -259,25 +274,80 @@ class ImageValidatingRun {
 
   void Evaluate() {
     if (context_.observer != nullptr) Show();
-    using State = ConditionsResult::State;
-    const ConditionsResult conditions = activation_.EvaluateConditions(policy_.match_conditions);
-    if (conditions.state == State::kError && policy_.fail) return Error(conditions.error);
-    if (conditions.state != State::kTrue) return;
-    const Grants grants = GrantsOf(policy_, {.fail = policy_.fail, .partial = false}, activation_,
-                                   context_, out_.evaluation);
-    if (grants.full) return Exempt(grants, out_.evaluation);
-    if (!grants.error.empty()) return Error(grants.error);
-
+    if (!Applies()) return;
     const FoundImages images = FindImages(policy_, activation_, context_);
     if (!images.error.empty()) return Error(images.error);
     if (policy_.verify_digest && !AllHaveDigests(images)) return;
     activation_.Bind("images", images.images);
-    if (!BindAttestors()) return;
     activation_.BindVariables();
+    if (!BindAttestors()) return;
     Validate(images);
   }
 
+  // Writes digests into the object. The evaluation says something only if a tag cannot be resolved.
+  void Pin() {
+    const bool applies = Applies();
+    out_.evaluation.matched = false;  // the validating phase reports skips and errors
+    if (!applies) return;
+    std::string error;
+    for (const ImageCategory& category : ContainerImages(context_.request, error)) {
+      for (const ImageAtPath& image : category.images) {
+        if (policy_.images.Cover(image.image, context_.arena, error)) Pin(image);
+      }
+    }
+  }
+
+  ImageVerification& session() { return session_; }
+
  private:
+  bool Applies() {
+    using State = ConditionsResult::State;
+    const ConditionsResult conditions = activation_.EvaluateConditions(policy_.match_conditions);
+    if (conditions.state == State::kError && policy_.fail) Error(conditions.error);
+    if (conditions.state != State::kTrue) return false;
+    const Grants grants = GrantsOf(policy_, {.fail = policy_.fail, .partial = false}, activation_,
+                                   context_, out_.evaluation);
+    if (grants.full) {
+      Exempt(grants, out_.evaluation);
+    } else if (!grants.error.empty()) {
+      Error(grants.error);
+    }
+    return !grants.full && grants.error.empty();
+  }
+
+  provider::Lookup DigestOf(std::string_view image) {
+    if (!policy_.mutate_digest || context_.providers.images == nullptr)
+      return provider::Lookup::Unknown();
+    return context_.providers.images->Digest(image, session_.Credentials(), context_.arena);
+  }
+
+  void Pin(const ImageAtPath& image) {
+    base::Arena& arena = context_.arena;
+    functions::CanonicalImage parts;
+    std::string error;
+    if (image.image.find('@') != std::string_view::npos ||
+        !functions::ParseCanonicalImage(image.image, parts, error,
+                                        context_.providers.settings->image_registry()))
+      return;
+    const std::string_view name =
+        arena.Join({parts.registry, parts.registry.empty() ? "" : "/", parts.path, ":", parts.tag});
+    const provider::Lookup digest = DigestOf(name);
+    if (!digest.found()) {
+      out_.evaluation.Set(Outcome::kError, "mutateDigest",
+                          {"failed to update digest: failed to resolve digest for image ",
+                           image.image, ": ", digest.error});
+      return Blame(image);
+    }
+    // Pinning must not take the image out of the policy's own patterns, or it would go unverified.
+    for (const std::string_view spelling : {name, image.image}) {
+      const std::string_view pinned = arena.Join({spelling, "@", digest.object.as_string()});
+      if (!policy_.images.Cover(pinned, arena, error)) continue;
+      doc::Value& object = context_.request.object;
+      object = doc::SetAt(arena, object, image.path, doc::Value::String(pinned)).value_or(object);
+      return context_.ForgetRequestValue();
+    }
+  }
+
   void Show() {
     const Grants none(context_.arena);
     ExpressionDisplay display(policy_, none, context_);
@@ -291,6 +361,13 @@ class ImageValidatingRun {
         Fail(context_.arena.Join({"failed to parse image reference ", image.image,
                                   ": could not parse reference: ", image.image}));
       } else if (reference.digest.empty()) {
+        // If an unavailable registry kept it from being pinned, failurePolicy decides.
+        if (const provider::Lookup digest = DigestOf(image.image);
+            digest.state == provider::Lookup::State::kError) {
+          Error(context_.arena.Join(
+              {"image ", image.image, " does not have a digest: ", digest.error}));
+          return false;
+        }
         Fail(context_.arena.Join({"image ", image.image, " does not have a digest"}));
       } else {
         continue;
@@ -313,7 +390,10 @@ class ImageValidatingRun {
           return false;
         }
         doc::Path path(given.member.begin(), given.member.end());
-        path.emplace_back(given.what == "key" ? "data" : "value");
+        if (given.identity) path.emplace_back(static_cast<std::int64_t>(*given.identity));
+        path.emplace_back(given.identity        ? "subjectRegExp"
+                          : given.what == "key" ? "data"
+                                                : "value");
         if (auto set = doc::SetAt(context_.arena, document, path, value); set.ok()) {
           document = set.value();
         }
@@ -371,7 +451,43 @@ class ImageValidatingRun {
   ImageEvaluation& out_;
 };
 
+ImageEvaluation EvaluateImageRule(const ImageValidatingPolicy& rule, RequestContext& context,
+                                  VerificationRecord& record) {
+  for (bool is_fresh = false;; is_fresh = true) {
+    ImageEvaluation out(context.arena);
+    ImageValidatingRun run(rule, context, record, out);
+    if (is_fresh) run.session().BypassCache();
+    run.Evaluate();
+    // A cached attestation that fails may have been replaced since.
+    if (is_fresh || out.evaluation.outcome != Outcome::kFail || !run.session().has_payloads())
+      return out;
+  }
+}
+
 }  // namespace
+
+bool ImageValidatingSet::Mutate(std::span<const std::uint32_t> candidates, int pass,
+                                MutationState* /*state*/, RequestContext& context,
+                                Verdict& verdict) const {
+  if (context.providers.images == nullptr || !context.request.object.is_map()) return false;
+  WebhookAnswer answer(context, verdict);
+  VerificationRecord record;
+  for (const std::uint32_t number : candidates) {
+    const auto& policy = static_cast<const ImageValidatingPolicy&>(*policies_[number]);
+    if (policy.mode != Mode::kKubernetes || !policy.mutate_digest || !policy.admission) continue;
+    context.StartPolicy(policy.info);
+    ImageEvaluation out(context.arena);
+    const PolicyCommon* rule = Applicable(policy, context, out.evaluation);
+    if (rule == nullptr) continue;
+    ImageValidatingRun(static_cast<const ImageValidatingPolicy&>(*rule), context, record, out)
+        .Pin();
+    if (!out.evaluation.matched || pass != 0) continue;
+    answer.Add(policy, out.evaluation);
+    AddRow(policy, policy.info, out.evaluation, verdict);
+  }
+  answer.Finish();
+  return false;
+}
 
 ImageEvaluation EvaluateImages(const ImageValidatingPolicy& policy, RequestContext& context,
                                VerificationRecord& record) {
@@ -382,16 +498,14 @@ ImageEvaluation EvaluateImages(const ImageValidatingPolicy& policy, RequestConte
   if (rule.group == autogen::Group::kExtract) {
     TextList images{base::ArenaAllocator<std::string_view>(context.arena)};
     out.evaluation = EvaluatePodTemplates(context, [&](RequestContext& pod) {
-      ImageEvaluation result(pod.arena);
-      ImageValidatingRun(rule, pod, record, result).Evaluate();
+      ImageEvaluation result = EvaluateImageRule(rule, pod, record);
       images.insert(images.end(), result.images.begin(), result.images.end());
       return std::move(result.evaluation);
     });
     if (out.evaluation.outcome == Outcome::kPass) out.images = std::move(images);
     return out;
   }
-  ImageValidatingRun(rule, context, record, out).Evaluate();
-  return out;
+  return EvaluateImageRule(rule, context, record);
 }
 
 // `answer` may be null: rows only.

@@ -6,6 +6,7 @@
 // results with expressions such as `verifyImageSignatures(image, [attestors.a]) > 0`.
 
 #include <memory>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -25,6 +26,7 @@ struct AttestorExpression {
   std::string what;                 // as Kyverno's errors call it
   std::vector<std::string> member;  // the member that the value replaces
   Expression expression;
+  std::optional<std::size_t> identity = {};  // its index, if the value is a subjectRegExp
 };
 
 struct Attestor {
@@ -62,6 +64,10 @@ class ImageValidatingSet final : public KindSet {
   explicit ImageValidatingSet(PolicyList policies)
       : KindSet(std::move(policies), Phase::kVerifyImages) {}
 
+  bool mutates() const override { return !policies_.empty(); }
+  // Pins tags to their digests (`mutateDigest`). Does nothing without registry access.
+  bool Mutate(std::span<const std::uint32_t> candidates, int pass, MutationState* state,
+              RequestContext& context, Verdict& verdict) const override;
   void Evaluate(Phase phase, std::span<const std::uint32_t> candidates, RequestContext& context,
                 Verdict& verdict) const override;
   void ValidateDocument(DocumentForm form, RequestContext& context,

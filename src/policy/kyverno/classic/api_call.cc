@@ -142,6 +142,7 @@ ApiCall::Response ApiCall::Call(std::string_view url, const Value& service,
   provider::HttpCall call;
   call.method = method_;
   call.url = url;
+  call.is_api_call = true;
   call.ca_bundle = service.StringAt("caBundle");
   call.headers =
       BodyOf(service.is_map() && service.Find("headers") != nullptr ? *service.Find("headers")

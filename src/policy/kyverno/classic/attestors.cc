@@ -49,9 +49,12 @@ std::vector<Value> ExpandKeys(std::span<const Value> entries, base::Arena& arena
   return out;
 }
 
-Value KeyOf(const Value& keys, base::Arena& arena) {
+Value KeyOf(const Value& keys, std::string_view algorithm, base::Arena& arena) {
   doc::MapBuilder key;
   Rename(keys, {{"kms", "kms"}, {"signatureAlgorithm", "hashAlgorithm"}}, key);
+  // Both the entry and its keys default to sha256.
+  if (!algorithm.empty() && algorithm != "sha256")
+    key.Set("hashAlgorithm", Value::String(algorithm));
   if (const std::string_view text = keys.StringAt("publicKeys"); !text.empty()) {
     // What is no key is the address of one.
     const bool is_key = text.find(kPemBegin) != std::string_view::npos;
@@ -109,7 +112,7 @@ Attestor ReadAttestor(const Value& entry, const AttestorDefaults& defaults, std:
   if (doc::Member(entry, "keys") != nullptr) {
     out.member = ".keys";
     who = MapAt(entry, "keys");
-    cosign.Set("key", KeyOf(who, arena));
+    cosign.Set("key", KeyOf(who, entry.StringAt("signatureAlgorithm"), arena));
   } else if (doc::Member(entry, "certificates") != nullptr) {
     out.member = ".certificates";
     who = MapAt(entry, "certificates");
@@ -121,6 +124,7 @@ Attestor ReadAttestor(const Value& entry, const AttestorDefaults& defaults, std:
   }
   doc::MapBuilder attestor;
   attestor.Set("name", Value::String(name));
+  attestor.Set("classic", defaults.format);
   if (defaults.notary) {
     const std::string_view certs =
         arena.Join({who.StringAt("cert"), "\n", who.StringAt("certChain")});
@@ -139,7 +143,8 @@ Attestor ReadAttestor(const Value& entry, const AttestorDefaults& defaults, std:
           {"tsaCertChain", "tsaCertChain"}},
          log);
   if (log.size() != 0) cosign.Set("ctlog", log.Build(arena));
-  const std::string_view repository = entry.StringAt("repository", defaults.repository);
+  std::string_view repository = entry.StringAt("repository");
+  if (repository.empty()) repository = defaults.repository;
   if (!repository.empty()) {
     const doc::MapEntry source[] = {{Value::String("repository"), Value::String(repository)}};
     cosign.Set("source", doc::MakeMap(arena, source));
@@ -164,7 +169,7 @@ AttestorAnswer CheckSet(const Value& set, const std::string& path, const Attesto
                      ? static_cast<std::size_t>(count->as_int())
                      : entries.size();
   TextList problems{base::ArenaAllocator<std::string_view>(arena)};
-  bool known = true;
+  std::size_t unknown = 0;
   for (std::size_t i = 0; i < entries.size() && out.verified < out.required; ++i) {
     const std::string place = Index(path + ".entries", i);
     ImageCheck::State state = ImageCheck::State::kError;
@@ -185,10 +190,12 @@ AttestorAnswer CheckSet(const Value& set, const std::string& path, const Attesto
       problems.pop_back();
       ++out.verified;
     }
-    known = known && state != ImageCheck::State::kError;
+    if (state == ImageCheck::State::kError) ++unknown;
   }
   // A set without entries verifies nothing, which is not the same as being content.
   if (out.required != 0 && out.verified >= out.required) return out;
+  // Entries without an answer matter only if they could make up the count.
+  const bool known = unknown == 0 || out.verified + unknown < out.required;
   out.state = known ? ImageCheck::State::kRefused : ImageCheck::State::kError;
   out.text = problems.empty() ? arena.Join({path, ": too few entries are verified"})
                               : arena.JoinAll(problems, defaults.separator);
@@ -202,8 +209,9 @@ AttestorAnswer CheckAttestors(std::span<const Value> sets, std::string_view path
                               base::Arena& arena) {
   AttestorAnswer out;
   for (std::size_t i = 0; i < sets.size(); ++i) {
-    out = CheckSet(sets[i], Index(path, i), defaults, 0, check, arena);
-    if (out.state != ImageCheck::State::kVerified) break;
+    const AttestorAnswer answer = CheckSet(sets[i], Index(path, i), defaults, 0, check, arena);
+    if (answer.state == ImageCheck::State::kRefused) return answer;
+    if (out.state == ImageCheck::State::kVerified) out = answer;
   }
   return out;
 }

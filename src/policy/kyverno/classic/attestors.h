@@ -28,7 +28,8 @@ struct AttestorDefaults {
   bool notary = false;  // certificates are those of Notary
   std::string_view repository;
   doc::Value annotations;
-  std::string_view separator = "; ";  // between the reasons of several entries
+  std::string_view separator = "; ";           // between the reasons of several entries
+  doc::Value format = doc::Value::EmptyMap();  // `type` and `cosignOCI11`
 };
 
 struct AttestorAnswer {

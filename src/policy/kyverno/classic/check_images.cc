@@ -5,6 +5,8 @@
 #include "doc/value.h"
 #include "policy/kyverno/classic/policy_checks.h"
 #include "policy/kyverno/classic/shown_value.h"
+#include "policy/kyverno/common/image_access.h"
+#include "policy/kyverno/common/objects.h"
 
 namespace portcullis::policy::kyverno::classic {
 namespace {
@@ -12,6 +14,20 @@ namespace {
 using doc::Value;
 
 constexpr int kMaxAttestorDepth = 16;
+
+void CheckKeys(const Value& keys, const std::string& path, FieldErrors& errors) {
+  for (const char* field : {"publicKeys", "kms"})
+    CheckKeyReference(keys.StringAt(field), Child(path, field), errors);
+}
+
+void CheckManifestKeys(const Value& set, const std::string& path, int depth, FieldErrors& errors) {
+  const std::span<const Value> entries = doc::Items(set, "entries");
+  for (std::size_t i = 0; i < entries.size() && depth <= kMaxAttestorDepth; ++i) {
+    const std::string entry = Index(path + ".entries", i);
+    CheckKeys(MapAt(entries[i], "keys"), entry + ".keys", errors);
+    CheckManifestKeys(MapAt(entries[i], "attestor"), entry + ".attestor", depth + 1, errors);
+  }
+}
 
 class ImageChecker {
  public:
@@ -31,6 +47,7 @@ class ImageChecker {
       Sets(attestations[i], Index(path + ".attestations", i));
     }
     Sets(check, path);
+    CheckKeyReference(check.StringAt("key"), rule_.PathOf(path + ".key"), errors_);
     if (check.StringAt("type") != "Notary") return;
     for (const Value& set : doc::Items(check, "attestors")) {
       for (const Value& attestor : doc::Items(set, "entries")) {
@@ -110,6 +127,7 @@ class ImageChecker {
         doc::Member(keys, "secret") == nullptr) {
       Say(path, shown, "A public key, kms key or secret is required");
     }
+    CheckKeys(keys, rule_.PathOf(path), errors_);
     constexpr std::string_view kAlgorithms[] = {"", "sha224", "sha256", "sha384", "sha512"};
     if (!keys.StringAt("publicKeys").empty() &&
         std::find(std::begin(kAlgorithms), std::end(kAlgorithms), algorithm) ==
@@ -166,6 +184,10 @@ void CheckImages(const CheckedRule& rule, FieldErrors& errors) {
     const std::string_view action = checks[i].StringAt("failureAction");
     if (!action.empty()) audits = !enforces(action);
     checker.Check(checks[i], Index("verifyImages", i), audits);
+  }
+  const auto signers = doc::Items(MapAt(MapAt(rule.rule(), "validate"), "manifests"), "attestors");
+  for (std::size_t i = 0; i < signers.size(); ++i) {
+    CheckManifestKeys(signers[i], rule.PathOf(Index("validate.manifests.attestors", i)), 0, errors);
   }
 }
 

@@ -7,6 +7,8 @@
 #include "doc/go_text.h"
 #include "policy/kyverno/classic/api_call.h"
 #include "policy/kyverno/classic/context.h"
+#include "policy/kyverno/common/image_access.h"
+#include "policy/kyverno/common/objects.h"
 #include "provider/providers.h"
 #include "variables/query.h"
 
@@ -273,7 +275,13 @@ Value ClassicImageData(const Value& data, base::Arena& arena) {
   const std::string_view digest = data.StringAt("digest");
   const std::string_view identifier = digest.empty() ? data.StringAt("tag") : digest;
   for (const char* name : {"digest", "tag"}) out.Remove(name);
-  if (!identifier.empty()) out.Set("identifier", Value::String(identifier));
+  if (data.Find("identifier") != nullptr) {  // from a registry
+    out.Set("resolvedImage", Value::String(arena.Join({data.StringAt("registry"), "/",
+                                                       data.StringAt("repository"), "@", digest})));
+    if (out.Find("manifestList") == nullptr) out.Set("manifestList", Value::Null());
+  } else if (!identifier.empty()) {
+    out.Set("identifier", Value::String(identifier));
+  }
   return out.Build(arena);
 }
 
@@ -282,7 +290,8 @@ class ImageDataEntry final : public ContextEntry {
   ImageDataEntry(std::string name, const Value& image, base::Arena& arena)
       : ContextEntry(std::move(name)),
         reference_(image, "reference", arena),
-        query_(QueryOf(image)) {}
+        query_(QueryOf(image)),
+        credentials_(MapAt(image, "imageRegistryCredentials")) {}
 
   Answer Load(Context& context, const RuleName& /*rule*/) const override {
     base::Arena& arena = context.arena();
@@ -298,7 +307,13 @@ class ImageDataEntry final : public ContextEntry {
     }
     const std::string_view image = reference.value.as_string();
     const provider::KyvernoContext* world = context.request().providers.kyverno;
-    const Lookup found = world == nullptr ? Lookup::Unknown() : world->ImageData(image, arena);
+    const provider::ImageVerifier* registry = context.request().providers.images;
+    Lookup found =
+        registry == nullptr
+            ? Lookup::Unknown()
+            : registry->Metadata(image, CredentialsFor(credentials_, context.request()), arena);
+    if (found.state == Lookup::State::kUnknown && world != nullptr)
+      found = world->ImageData(image, arena);
     if (!found.found()) {
       return FailedEntry(arena.Join({"failed to fetch image descriptor: ", image,
                                      ", error: ", ProblemOf(found, "no such image", arena)}));
@@ -317,6 +332,7 @@ class ImageDataEntry final : public ContextEntry {
  private:
   EntryText reference_;
   Query query_;
+  Value credentials_;
 };
 
 // ---- globalReference: {name, jmesPath} ----------------------------------------------------------

@@ -4,9 +4,11 @@
 #include <span>
 #include <utility>
 
+#include "json/json.h"
 #include "pattern/operators.h"
 #include "policy/common/field_errors.h"
 #include "policy/kyverno/classic/validate.h"
+#include "policy/kyverno/common/image_access.h"
 #include "policy/kyverno/common/objects.h"
 
 namespace portcullis::policy::kyverno::classic {
@@ -38,11 +40,12 @@ Value OneAttestor(const Value& attestor, base::Arena& arena) {
   return doc::MakeList(arena, sets);
 }
 
-// Old policies give the one attestor with members of the entry itself.
-Value AttestorsOf(const Value& entry, base::Arena& arena) {
-  if (const Value* attestors = doc::Member(entry, "attestors")) return *attestors;
+// The `attestors` of `holder`, and the one that the deprecated fields of `entry` describe.
+Value AttestorsOf(const Value& holder, const Value& entry, base::Arena& arena) {
+  doc::ListBuilder sets;
+  for (const Value& set : doc::Items(holder, "attestors")) sets.Add(set);
   const std::string_view key = entry.StringAt("key");
-  if (key.empty() && entry.StringAt("issuer").empty()) return Value::Null();
+  if (key.empty() && entry.StringAt("issuer").empty()) return sets.Build(arena);
   doc::MapBuilder who;
   if (key.empty()) {
     for (const std::string_view name : {"issuer", "subject", "roots", "additionalExtensions"}) {
@@ -53,7 +56,8 @@ Value AttestorsOf(const Value& entry, base::Arena& arena) {
   }
   doc::MapBuilder attestor;
   attestor.Set(key.empty() ? "keyless" : "keys", who.Build(arena));
-  return OneAttestor(attestor.Build(arena), arena);
+  sets.Add(OneAttestor(attestor.Build(arena), arena).as_list().front());
+  return sets.Build(arena);
 }
 
 // An attestation as policies of policies.kyverno.io write it.
@@ -69,6 +73,31 @@ Value AttestationDocument(std::string_view name, std::string_view type, bool not
 // What nobody could find out is an error, and all else that is not verified a failure.
 Outcome OutcomeOf(const AttestorAnswer& answer) {
   return answer.state == ImageCheck::State::kRefused ? Outcome::kFail : Outcome::kError;
+}
+
+// What conditions see of an attested document.
+Value PredicateOf(const Value& payload, bool is_notary, base::Arena& arena) {
+  if (is_notary) return payload;
+  const Value predicate = MapAt(payload, "predicate");
+  if (payload.StringAt("predicateType") != "https://cosign.sigstore.dev/attestation/v1")
+    return predicate;
+  // Cosign wraps a custom predicate in a string.
+  const auto data = json::Parse(predicate.StringAt("Data"), arena);
+  return data.ok() && data->is_map() ? doc::WithEntry(arena, predicate, "Data", *data) : predicate;
+}
+
+// Asks about a signature if `attestation` is null. A verified attestation has payloads.
+ImageCheck AskVerifier(RuleRun& run, std::string_view image, const Value& attestation,
+                       const Value& attestor, const Value& credentials) {
+  const provider::ImageVerifier* verifier = run.request.providers.images;
+  if (verifier == nullptr) return {ImageCheck::State::kError, std::string(kNoRegistry)};
+  ImageCheck check = attestation.is_null() ? verifier->VerifySignature(image, attestor, credentials)
+                                           : CheckAttestation(*verifier, image, attestation,
+                                                              attestor, credentials, run.arena());
+  if (run.pass == Pass::kMutating)
+    ExplainAttestor(run.request, run.policy.info, image, attestor,
+                    attestation.is_null() ? "" : "an attestation", check);
+  return check;
 }
 
 }  // namespace
@@ -87,12 +116,20 @@ ImageEntry::ImageEntry(const Value& entry, const std::string& path, base::Arena&
   mutate_digest_ = flag("mutateDigest");
   verify_digest_ = flag("verifyDigest");
   required_ = flag("required");
+  uses_cache_ = flag("useCache");
+  doc::MapBuilder format;
+  for (const std::string_view name : {"type", "cosignOCI11"}) {
+    if (const Value* field = doc::Member(entry, name)) format.Set(name, *field);
+  }
+  format_ = format.Build(arena);
   doc::MapBuilder who;
   for (const std::string_view name :
        {"type", "repository", "annotations", "imageRegistryCredentials"}) {
     if (const Value* member = doc::Member(entry, name)) who.Set(name, *member);
   }
-  const Value attestors = AttestorsOf(entry, arena);
+  // With attestations, the deprecated fields say who signs those.
+  const Value attestors = AttestorsOf(
+      entry, doc::Items(entry, "attestations").empty() ? entry : Value::EmptyMap(), arena);
   if (attestors.is_list() && attestors.size() != 0) who.Set("attestors", attestors);
   ReadAttestations(entry, who, arena);
   verifies_ = who.Find("attestors") != nullptr || !attestations_.empty();
@@ -111,14 +148,14 @@ void ImageEntry::ReadAttestations(const Value& entry, doc::MapBuilder& who, base
   for (std::size_t i = 0; i < items.size(); ++i) {
     Attestation rule;
     rule.name = items[i].StringAt("name");
-    rule.type = items[i].StringAt("type", items[i].StringAt("predicateType"));
     const std::string path = Child(Index(path_ + ".attestations", i), "conditions");
     const auto blocks = doc::Items(items[i], "conditions");
     for (std::size_t k = 0; k < blocks.size(); ++k) {
       rule.conditions.push_back(Conditions::Compile(blocks[k], Index(path, k), arena));
     }
     attestations_.push_back(std::move(rule));
-    others.push_back(doc::WithoutEntry(arena, items[i], "conditions"));
+    others.push_back(doc::WithEntry(arena, doc::WithoutEntry(arena, items[i], "conditions"),
+                                    "attestors", AttestorsOf(items[i], entry, arena)));
   }
   if (!items.empty()) who.Set("attestations", doc::MakeList(arena, others));
 }
@@ -126,60 +163,68 @@ void ImageEntry::ReadAttestations(const Value& entry, doc::MapBuilder& who, base
 bool ImageEntry::Names(std::string_view image) const { return IsAmong(references_, image); }
 bool ImageEntry::Skips(std::string_view image) const { return IsAmong(skipped_, image); }
 
+Value ImageEntry::Credentials(RuleRun& run, const Value& who) const {
+  const Value credentials = CredentialsFor(MapAt(who, "imageRegistryCredentials"), run.request);
+  return uses_cache_ ? credentials : WithoutCache(credentials, run.arena());
+}
+
 RuleResult ImageEntry::Verify(RuleRun& run, const Value& who, std::string_view image) const {
-  const AttestorDefaults defaults{who.StringAt("type") == "Notary", who.StringAt("repository"),
-                                  MapAt(who, "annotations")};
-  const provider::ImageVerifier* verifier = run.request.providers.images;
+  AttestorDefaults defaults{who.StringAt("type") == "Notary", who.StringAt("repository"),
+                            MapAt(who, "annotations")};
+  defaults.format = format_;
+  const Value credentials = Credentials(run, who);
   const AttestorAnswer answer = CheckAttestors(
       doc::Items(who, "attestors"), ".attestors", defaults,
       [&](const Value& attestor) {
-        if (verifier == nullptr) {
-          return ImageCheck{ImageCheck::State::kError, std::string(kNoRegistry)};
-        }
-        return verifier->VerifySignature(image, attestor, MapAt(who, "imageRegistryCredentials"));
+        return AskVerifier(run, image, Value::Null(), attestor, credentials);
       },
       run.arena());
   if (answer.state != ImageCheck::State::kVerified) {
     return RuleResult::Of(OutcomeOf(answer),
                           run.Join({"failed to verify image ", image, ": ", answer.text}));
   }
-  if (!attestations_.empty()) return VerifyAttestations(run, who, defaults, image);
+  if (!attestations_.empty()) {
+    const RuleResult cached = VerifyAttestations(run, who, defaults, image, credentials);
+    if (cached.outcome != Outcome::kFail) return cached;
+    // The attestation that failed may have been replaced since. No answer leaves it failed.
+    const RuleResult fresh =
+        VerifyAttestations(run, who, defaults, image, WithoutCache(credentials, run.arena()));
+    return fresh.outcome == Outcome::kError ? cached : fresh;
+  }
   return RuleResult::Of(Outcome::kPass, run.Join({"verified image signatures for ", image}));
 }
 
 RuleResult ImageEntry::VerifyAttestations(RuleRun& run, const Value& who,
-                                          const AttestorDefaults& defaults,
-                                          std::string_view image) const {
+                                          const AttestorDefaults& defaults, std::string_view image,
+                                          const Value& credentials) const {
   base::Arena& arena = run.arena();
-  const provider::ImageVerifier* verifier = run.request.providers.images;
-  const Value credentials = MapAt(who, "imageRegistryCredentials");
-  // Without attestors any signature will do.
-  const Value anybody = OneAttestor(Value::EmptyMap(), arena);
+  // Without attestors any keyless identity will do.
+  const Value anybody =
+      OneAttestor(doc::WithEntry(arena, Value::EmptyMap(), "keyless", Value::EmptyMap()), arena);
   const auto items = doc::Items(who, "attestations");
   const Context::Level level(run.context);
   for (std::size_t i = 0; i < attestations_.size() && i < items.size(); ++i) {
     const Attestation& rule = attestations_[i];
     const std::string path = Index(".attestations", i);
-    if (rule.type.empty()) {
+    const std::string_view type =
+        items[i].StringAt(items[i].StringAt("type").empty() ? "predicateType" : "type");
+    if (type.empty()) {
       return RuleResult::Of(Outcome::kFail, run.Join({path, ": missing type"}));
     }
-    const Value document = AttestationDocument(rule.name, rule.type, defaults.notary, arena);
+    const Value document = AttestationDocument(rule.name, type, defaults.notary, arena);
     const auto sets = doc::Items(items[i], "attestors");
     Value payload;
     const AttestorAnswer answer = CheckAttestors(
         sets.empty() ? anybody.as_list() : sets, Child(path, "attestors"), defaults,
         [&](const Value& attestor) {
-          if (verifier == nullptr) {
-            return ImageCheck{ImageCheck::State::kError, std::string(kNoRegistry)};
+          ImageCheck check = AskVerifier(run, image, document, attestor, credentials);
+          for (const Value& signed_document : check.payloads) {
+            const Value predicate = PredicateOf(signed_document, defaults.notary, arena);
+            ImageCheck holds = Conditional(run, rule, type, image, predicate);
+            if (holds.state != ImageCheck::State::kVerified) return holds;
+            if (payload.is_null()) payload = predicate;
           }
-          ImageCheck check = verifier->VerifyAttestation(image, document, attestor, credentials);
-          if (check.state != ImageCheck::State::kVerified) return check;
-          const provider::Lookup found = verifier->Payload(image, document, arena);
-          if (!found.found()) {
-            return ImageCheck{ImageCheck::State::kError, "failed to get payload: " + found.error};
-          }
-          payload = found.object;
-          return Conditional(run, rule, image, payload);
+          return check;
         },
         arena);
     if (answer.state != ImageCheck::State::kVerified) {
@@ -195,10 +240,10 @@ RuleResult ImageEntry::VerifyAttestations(RuleRun& run, const Value& who,
 }
 
 // Whether the conditions on a signed attestation hold. The members of its predicate are variables.
-ImageCheck ImageEntry::Conditional(RuleRun& run, const Attestation& rule, std::string_view image,
-                                   const Value& payload) {
+ImageCheck ImageEntry::Conditional(RuleRun& run, const Attestation& rule, std::string_view type,
+                                   std::string_view image, const Value& predicate) {
   const Context::Level level(run.context);
-  for (const doc::MapEntry& member : MapAt(payload, "predicate").as_map()) {
+  for (const doc::MapEntry& member : predicate.as_map()) {
     if (member.key.is_string()) run.context.Set(member.key.as_string(), member.value);
   }
   for (const Conditions& conditions : rule.conditions) {
@@ -206,8 +251,8 @@ ImageCheck ImageEntry::Conditional(RuleRun& run, const Attestation& rule, std::s
     if (holds.error.empty() && holds.holds) continue;
     const std::string_view why = holds.error.empty() ? holds.message : holds.error;
     return {ImageCheck::State::kRefused,
-            std::string(run.Join({"attestation checks failed for ", image, " and predicate ",
-                                  rule.type, ": ", why}))};
+            std::string(run.Join(
+                {"attestation checks failed for ", image, " and predicate ", type, ": ", why}))};
   }
   return {ImageCheck::State::kVerified, {}};
 }

@@ -32,6 +32,7 @@ class ImageEntry {
   bool Names(std::string_view image) const;
   // Whether it leaves the image alone, though it names it.
   bool Skips(std::string_view image) const;
+  bool has_skips() const { return !skipped_.empty(); }
 
   bool verifies() const { return verifies_; }  // signatures or attestations
   bool mutate_digest() const { return mutate_digest_; }
@@ -43,19 +44,22 @@ class ImageEntry {
   const variables::Template& who() const { return who_; }
   // `who` is who() with its variables filled. An error never lets an image pass.
   RuleResult Verify(RuleRun& run, const doc::Value& who, std::string_view image) const;
+  doc::Value Credentials(RuleRun& run, const doc::Value& who) const;
+  bool has_attestations() const { return !attestations_.empty(); }
 
  private:
   struct Attestation {
     std::string name;
-    std::string type;
     std::vector<Conditions> conditions;  // each must hold
   };
 
   void ReadAttestations(const doc::Value& entry, doc::MapBuilder& who, base::Arena& arena);
   RuleResult VerifyAttestations(RuleRun& run, const doc::Value& who,
-                                const AttestorDefaults& defaults, std::string_view image) const;
+                                const AttestorDefaults& defaults, std::string_view image,
+                                const doc::Value& credentials) const;
   static provider::ImageCheck Conditional(RuleRun& run, const Attestation& rule,
-                                          std::string_view image, const doc::Value& payload);
+                                          std::string_view type, std::string_view image,
+                                          const doc::Value& predicate);
   RuleResult Validate(RuleRun& run) const;
 
   std::string path_;
@@ -65,6 +69,8 @@ class ImageEntry {
   variables::Template who_;
   std::optional<Conditions> deny_;  // `validate`
   variables::Template message_;
+  doc::Value format_;
+  bool uses_cache_ = true;
   bool verifies_ = false;
   bool mutate_digest_ = true;
   bool verify_digest_ = true;

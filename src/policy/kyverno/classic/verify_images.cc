@@ -18,7 +18,7 @@ namespace {
 using doc::Value;
 
 // What the entries of a rule say of an image; of several the last one of this list counts.
-enum class ImageStatus : std::uint8_t { kNone, kSkipped, kVerified, kRefused, kUnknown };
+enum class ImageStatus : std::uint8_t { kNone, kSkipped, kVerified, kUnknown, kRefused };
 
 struct RuleImage {
   // As references of policies are written: "docker.io/nginx:latest",
@@ -27,6 +27,7 @@ struct RuleImage {
   std::string_view digest;
   std::string_view pointer;  // of the member that names it: "/spec/containers/0/image"
   std::string_view pinned;   // `name` with the digest that was written into the object
+  FoundImage found;
   ImageStatus status = ImageStatus::kNone;
 
   std::string_view current_name() const { return pinned.empty() ? name : pinned; }
@@ -60,14 +61,14 @@ class ImagesRun {
       const std::string_view name = image.Reference(run_.arena());
       if (std::any_of(entries_.begin(), entries_.end(),
                       [&](const ImageEntry& entry) { return entry.Names(name); })) {
-        images_.push_back({name, image.parts.digest, image.pointer, {}});
+        images_.push_back({name, image.parts.digest, image.pointer, {}, image});
       }
     }
     return !images_.empty();
   }
 
   // The mutating pass: verifies signatures and attestations, writes digests, and notes in the
-  // object what came of it, where the validating pass finds it.
+  // object what came of it, for later updates.
   void Verify() {
     const Value before = ReadImageNotes(run_.request.request.old_object, run_);
     bool verifies = false;
@@ -95,7 +96,6 @@ class ImagesRun {
 
   // The validating pass: every image has a digest and was verified, where the rule asks for it.
   void Check() {
-    const Value notes = ReadImageNotes(object_, run_);
     TextList skipped{base::ArenaAllocator<std::string_view>(run_.arena())};
     bool checks = false;
     bool verified = false;
@@ -105,13 +105,19 @@ class ImagesRun {
       for (const RuleImage& image : images_) {
         if (!entry.Names(image.name)) continue;
         if (entry.verify_digest() && image.digest.empty()) {
-          return Add(entry, image, Outcome::kFail, {"missing digest for ", image.name});
+          const std::string_view problem = PinningProblem(entry, image);
+          if (problem.empty())
+            return Add(entry, image, Outcome::kFail, {"missing digest for ", image.name});
+          Undecided(entry, image, run_.Join({"missing digest for ", image.name, ": ", problem}));
+          continue;
         }
         if (!entry.required()) continue;
-        const std::string_view note = notes.StringAt(image.name);
-        if (note == "skip") {
+        const RuleResult result = Recheck(image);
+        if (result.outcome == Outcome::kError) {
+          Undecided(entry, image, result.message);
+        } else if (result.outcome == Outcome::kSkip) {
           skipped.push_back(image.name);
-        } else if (note == "pass") {
+        } else if (result.outcome == Outcome::kPass) {
           verified = true;
         } else {
           return Add(entry, image, Outcome::kFail, {"unverified image ", image.name});
@@ -119,6 +125,7 @@ class ImagesRun {
       }
     }
     if (!checks) return;
+    if (undecided_) return out_.push_back(*undecided_);
     const bool passes = verified || skipped.empty();
     std::string_view text = passes ? "image verified" : "image skipped";
     if (!skipped.empty()) {
@@ -128,6 +135,66 @@ class ImagesRun {
   }
 
  private:
+  // Reported only if no other image fails, which would deny whatever the failurePolicy.
+  void Undecided(const ImageEntry& entry, const RuleImage& image, std::string_view why) {
+    if (!undecided_) undecided_ = Placed(entry, image, RuleResult::Error(why));
+  }
+
+  // Not empty: the tag would have been pinned if its registry were available.
+  std::string_view PinningProblem(const ImageEntry& entry, const RuleImage& image) const {
+    if (!entry.mutate_digest() || run_.request.providers.images == nullptr) return {};
+    const provider::Lookup digest =
+        FindDigest(entry, entry.who().Render(run_.context, run_.arena()).value, image);
+    return digest.state == provider::Lookup::State::kError ? run_.arena().CopyString(digest.error)
+                                                           : std::string_view();
+  }
+
+  // Whether the image counts as verified. The new object's annotation proves nothing, because the
+  // mutating webhook may have been skipped, so the verifier is asked again, and answers from its
+  // cache.
+  RuleResult Recheck(const RuleImage& image) {
+    if (run_.request.providers.images == nullptr) {
+      const std::string_view note = ReadImageNotes(object_, run_).StringAt(image.name);
+      return RuleResult::Of(note == "pass"   ? Outcome::kPass
+                            : note == "skip" ? Outcome::kSkip
+                                             : Outcome::kFail,
+                            {});
+    }
+    if (IsVerified(image, ReadImageNotes(run_.request.request.old_object, run_)))
+      return RuleResult::Of(Outcome::kPass, {});
+    const bool verifies = std::ranges::any_of(entries_, &ImageEntry::verifies);
+    RuleResult worst = RuleResult::Of(verifies ? Outcome::kSkip : Outcome::kFail, {});
+    for (const ImageEntry& entry : entries_) {
+      if (!entry.verifies() || !entry.Names(image.name) || IsSkipped(entry, image)) continue;
+      const variables::Rendered who = entry.who().Render(run_.context, run_.arena());
+      if (!who.ok()) return RuleResult::Of(Outcome::kFail, {});
+      const RuleResult result = VerifyWith(entry, who.value, image);
+      if (result.outcome == Outcome::kFail) return result;
+      if (worst.outcome != Outcome::kError) worst = result;
+    }
+    return worst;
+  }
+
+  // A skipped tag stays skipped once it is pinned, but only with the digest that it really has.
+  bool IsSkipped(const ImageEntry& entry, const RuleImage& image) const {
+    if (entry.Skips(image.name)) return true;
+    if (!entry.has_skips() || image.found.parts.digest.empty() || image.found.parts.tag.empty())
+      return false;
+    RuleImage tagged = image;
+    tagged.found.parts.digest = {};
+    tagged.name = tagged.found.Reference(run_.arena());
+    if (!entry.Skips(tagged.name) || run_.request.providers.images == nullptr) return false;
+    const provider::Lookup digest =
+        FindDigest(entry, entry.who().Render(run_.context, run_.arena()).value, tagged);
+    return digest.found() && digest.object.as_string() == image.digest;
+  }
+
+  RuleResult VerifyWith(const ImageEntry& entry, const Value& who, const RuleImage& image) {
+    const Context::Level level(run_.context);
+    if (entry.has_attestations()) run_.context.Set("image", image.found.Variable(run_.arena()));
+    return entry.Verify(run_, who, image.name);
+  }
+
   // An image that an update leaves as it was verified before needs no new look.
   bool IsVerified(const RuleImage& image, const Value& notes) const {
     const match::AdmissionRequest& request = run_.request.request;
@@ -138,23 +205,25 @@ class ImagesRun {
   }
 
   void Verify(const ImageEntry& entry, const Value& who, RuleImage& image) {
-    if (!entry.Names(image.name) || entry.Skips(image.name)) {
-      if (!entry.verifies()) return;
-      Note(image, ImageStatus::kSkipped);
-      return Add(entry, image, Outcome::kSkip,
-                 {"skipping image reference image ", image.name, ", policy ", run_.policy.info.name,
-                  " ruleName ", run_.rule.name});
-    }
+    const bool is_skipped = !entry.Names(image.name) || IsSkipped(entry, image);
     std::optional<RuleResult> result;
-    if (entry.verifies()) {
-      result = entry.Verify(run_, who, image.name);
+    if (entry.verifies() && is_skipped) {
+      Note(image, ImageStatus::kSkipped);
+      result = RuleResult::Of(Outcome::kSkip,
+                              run_.Join({"skipping image reference image ", image.name, ", policy ",
+                                         run_.policy.info.name, " ruleName ", run_.rule.name}));
+    } else if (entry.verifies()) {
+      result = VerifyWith(entry, who, image);
       // What nobody could find out leaves the image unverified.
       Note(image, result->outcome == Outcome::kPass    ? ImageStatus::kVerified
                   : result->outcome == Outcome::kError ? ImageStatus::kUnknown
                                                        : ImageStatus::kRefused);
     }
-    if (entry.mutate_digest() && image.digest.empty()) {
-      const provider::Lookup digest = FindDigest(who, image);
+    // Skipped images are pinned too, where that is possible.
+    const bool pins =
+        !is_skipped || (entry.Names(image.name) && run_.request.providers.images != nullptr);
+    if (pins && entry.mutate_digest() && image.digest.empty()) {
+      const provider::Lookup digest = FindDigest(entry, who, image);
       if (!digest.found()) {
         Add(entry, image, Outcome::kError,
             {"failed to update digest: failed to fetch image reference: ", image.name,
@@ -167,11 +236,11 @@ class ImagesRun {
   }
 
   // From the registry, or from what files say about the image.
-  provider::Lookup FindDigest(const Value& who, const RuleImage& image) const {
+  provider::Lookup FindDigest(const ImageEntry& entry, const Value& who,
+                              const RuleImage& image) const {
     const provider::Providers& providers = run_.request.providers;
     if (providers.images != nullptr) {
-      return providers.images->Digest(image.name, MapAt(who, "imageRegistryCredentials"),
-                                      run_.arena());
+      return providers.images->Digest(image.name, entry.Credentials(run_, who), run_.arena());
     }
     const Value* written = AtPointer(object_, image.pointer);
     for (const std::string_view name :
@@ -218,7 +287,10 @@ class ImagesRun {
            std::initializer_list<std::string_view> message) {
     Add(entry, image, RuleResult::Of(outcome, run_.Join(message)));
   }
-  void Add(const ImageEntry& entry, const RuleImage& image, RuleResult result) {
+  void Add(const ImageEntry& entry, const RuleImage& image, const RuleResult& result) {
+    out_.push_back(Placed(entry, image, result));
+  }
+  RuleResult Placed(const ImageEntry& entry, const RuleImage& image, RuleResult result) const {
     result.rule_path = entry.path();
     const Value* written = AtPointer(object_, image.pointer);
     if (result.outcome != Outcome::kPass && run_.request.explain_failures && written != nullptr) {
@@ -226,7 +298,7 @@ class ImagesRun {
       result.path = run_.arena().CopyString(doc::RenderPath(doc::PointerToPath(object_, *tokens)));
       result.value = Shown(*written, run_.arena());
     }
-    out_.push_back(result);
+    return result;
   }
 
   std::span<const ImageEntry> entries_;
@@ -234,6 +306,7 @@ class ImagesRun {
   RuleResults& out_;
   Value object_;  // as the rule leaves it
   base::ArenaVector<RuleImage> images_;
+  std::optional<RuleResult> undecided_;
 };
 
 class VerifyImagesBody final : public RuleBody {

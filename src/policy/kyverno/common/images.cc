@@ -4,6 +4,7 @@
 #include <array>
 #include <string>
 
+#include "policy/kyverno/common/image_access.h"
 #include "provider/providers.h"
 
 namespace portcullis::policy::kyverno {
@@ -140,22 +141,38 @@ const Attestation* ImageVerification::Find(std::string_view name) const {
   return at == rules_.attestations.end() ? nullptr : &*at;
 }
 
+doc::Value ImageVerification::Credentials() const {
+  const doc::Value credentials = CredentialsFor(rules_.credentials, context_);
+  return uses_cache_ ? credentials : WithoutCache(credentials, context_.arena);
+}
+
+provider::Lookup ImageVerification::Metadata(std::string_view image, base::Arena& arena) {
+  const provider::ImageVerifier* verifier = context_.providers.images;
+  return verifier == nullptr ? provider::Lookup::Unknown()
+                             : verifier->Metadata(image, Credentials(), arena);
+}
+
 template <typename Check>
-doc::Value ImageVerification::Count(std::string_view image, std::span<const doc::Value> attestors,
-                                    base::Arena& arena, Check&& check) {
+doc::Value ImageVerification::Count(std::string_view image, std::string_view attestation,
+                                    std::span<const doc::Value> attestors, base::Arena& arena,
+                                    Check&& check) {
   std::string error;
   if (!rules_.Cover(image, arena, error)) {
     return error.empty() ? doc::Value::Int(0) : Failure(arena, error);
   }
   if (context_.providers.images == nullptr) return Failure(arena, Offline(image));
   std::int64_t count = 0;
+  std::string problem;
   for (const doc::Value& attestor : attestors) {
     const ImageCheck result = check(*context_.providers.images, attestor);
-    if (result.state == ImageCheck::State::kError) {
-      return Failure(arena, "failed to get imagedata: " + result.text);
-    }
+    if (policy_ != nullptr)
+      ExplainAttestor(context_, *policy_, image, attestor, attestation, result);
+    // The others are still asked, so that they are fetched in parallel.
+    if (result.state == ImageCheck::State::kError && problem.empty())
+      problem = "failed to get imagedata: " + result.text;
     if (result.state == ImageCheck::State::kVerified) ++count;
   }
+  if (count == 0 && !problem.empty()) return Failure(arena, problem);
   record_.Note(image, count != 0);
   return doc::Value::Int(count);
 }
@@ -163,9 +180,9 @@ doc::Value ImageVerification::Count(std::string_view image, std::span<const doc:
 doc::Value ImageVerification::VerifySignatures(std::string_view image,
                                                std::span<const doc::Value> attestors,
                                                base::Arena& arena) {
-  return Count(image, attestors, arena,
+  return Count(image, {}, attestors, arena,
                [&](const provider::ImageVerifier& verifier, const doc::Value& attestor) {
-                 return verifier.VerifySignature(image, attestor, rules_.credentials);
+                 return verifier.VerifySignature(image, attestor, Credentials());
                });
 }
 
@@ -177,20 +194,21 @@ doc::Value ImageVerification::VerifyAttestations(std::string_view image,
   if (known == nullptr) {
     return Failure(arena, "attestation not found in policy: " + std::string(attestation));
   }
-  const doc::Value count = Count(
-      image, attestors, arena,
+  return Count(
+      image, attestation, attestors, arena,
       [&](const provider::ImageVerifier& verifier, const doc::Value& attestor) {
         if (attestor.is_map() && attestor.Find("notary") != nullptr &&
             known->document.Find("referrer") == nullptr) {
           return ImageCheck{ImageCheck::State::kError,
                             "notary verifier only supports oci 1.1 referrers as attestations"};
         }
-        return verifier.VerifyAttestation(image, known->document, attestor, rules_.credentials);
+        ImageCheck check =
+            CheckAttestation(verifier, image, known->document, attestor, Credentials(), arena);
+        // Of several, Kyverno keeps the last.
+        if (!check.payloads.empty())
+          attested_[{std::string(image), known->name}] = check.payloads.back();
+        return check;
       });
-  if (count.is_int() && count.as_int() > 0) {
-    attested_.emplace_back(std::string(image), std::string(attestation));
-  }
-  return count;
 }
 
 doc::Value ImageVerification::Payload(std::string_view image, std::string_view attestation,
@@ -204,14 +222,10 @@ doc::Value ImageVerification::Payload(std::string_view image, std::string_view a
     return Failure(
         arena, std::string(kFailed) + std::string(image) + ": no registry access in offline mode");
   }
-  const std::pair<std::string, std::string> wanted(image, attestation);
-  if (std::ranges::find(attested_, wanted) == attested_.end()) {
-    return Failure(arena, std::string(kFailed) + "the attestation " + std::string(attestation) +
-                              " of " + std::string(image) + " was not verified");
-  }
-  const provider::Lookup found = context_.providers.images->Payload(image, known->document, arena);
-  if (found.found()) return found.object;
-  return Failure(arena, std::string(kFailed) + (found.error.empty() ? "not found" : found.error));
+  const auto found = attested_.find({std::string(image), known->name});
+  if (found != attested_.end()) return found->second;
+  return Failure(arena, std::string(kFailed) + "the attestation " + std::string(attestation) +
+                            " of " + std::string(image) + " was not verified");
 }
 
 namespace {

@@ -93,8 +93,15 @@ class VerificationRecord {
 // rules are written in. Everything is borrowed. Used by one thread.
 class ImageVerification final : public cel::ImageSession {
  public:
-  ImageVerification(const ImageRules& rules, RequestContext& context, VerificationRecord& record)
-      : rules_(rules), context_(context), record_(record) {}
+  ImageVerification(const ImageRules& rules, RequestContext& context, VerificationRecord& record,
+                    const PolicyInfo* policy = nullptr)
+      : rules_(rules), context_(context), record_(record), policy_(policy) {}
+
+  // From now on, results of earlier requests are not used.
+  void BypassCache() { uses_cache_ = false; }
+  bool has_payloads() const { return !attested_.empty(); }
+  doc::Value Credentials() const;
+  provider::Lookup Metadata(std::string_view image, base::Arena& arena) override;
 
   doc::Value VerifySignatures(std::string_view image, std::span<const doc::Value> attestors,
                               base::Arena& arena) override;
@@ -106,13 +113,15 @@ class ImageVerification final : public cel::ImageSession {
  private:
   const Attestation* Find(std::string_view name) const;
   template <typename Check>
-  doc::Value Count(std::string_view image, std::span<const doc::Value> attestors,
-                   base::Arena& arena, Check&& check);
+  doc::Value Count(std::string_view image, std::string_view attestation,
+                   std::span<const doc::Value> attestors, base::Arena& arena, Check&& check);
 
   const ImageRules& rules_;
   RequestContext& context_;
   VerificationRecord& record_;
-  std::vector<std::pair<std::string, std::string>> attested_;  // image, attestation
+  const PolicyInfo* policy_;
+  bool uses_cache_ = true;
+  std::map<std::pair<std::string, std::string>, doc::Value> attested_;  // by image and attestation
 };
 
 }  // namespace portcullis::policy::kyverno

@@ -1,0 +1,48 @@
+#ifndef PORTCULLIS_LOOKUP_BLOCKING_RUNNER_H_
+#define PORTCULLIS_LOOKUP_BLOCKING_RUNNER_H_
+
+// Runs registry and service tasks for a command, which waits for each. Results are kept for the
+// whole run, so a tag has one digest in all resources.
+
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "lookup/task_runner.h"
+#include "registry/options.h"
+
+namespace portcullis::lookup {
+
+// The service for a command's flags; null if they allow no network access.
+base::Result<std::shared_ptr<registry::Service>> NewCommandService(
+    const registry::Options& options);
+
+class BlockingRunner final : public TaskRunner {
+ public:
+  explicit BlockingRunner(std::shared_ptr<registry::Service> service);
+  // A runner for another thread, which shares the results.
+  std::unique_ptr<BlockingRunner> Fork() const;
+
+  // Calls `evaluate` without blocking in it, so that the tasks it needs run in parallel. The caller
+  // discards what it computes.
+  void Prefetch(absl::FunctionRef<void()> evaluate);
+
+  registry::Service* service() const override { return service_.get(); }
+  base::Arena& arena() const override { return arena_; }
+  bool is_waiting() const override { return is_prefetching_; }
+  std::optional<TaskAnswer> FindTask(const std::string& key) override;
+  TaskAnswer StartTask(const std::string& key, net::Task task) override;
+
+ private:
+  struct Results;
+
+  std::shared_ptr<registry::Service> service_;
+  std::shared_ptr<Results> results_;
+  mutable base::Arena arena_;
+  bool is_prefetching_ = false;
+  std::vector<std::string> pending_;  // keys
+};
+
+}  // namespace portcullis::lookup
+
+#endif  // PORTCULLIS_LOOKUP_BLOCKING_RUNNER_H_

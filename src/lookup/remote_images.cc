@@ -1,0 +1,252 @@
+#include "lookup/remote_images.h"
+
+#include <utility>
+#include <vector>
+
+#include "doc/edit.h"
+#include "json/json.h"
+#include "registry/service.h"
+
+namespace portcullis::lookup {
+namespace {
+
+using doc::Value;
+using provider::ImageCheck;
+using provider::Lookup;
+using registry::ObjectField;
+using TaskState = TaskAnswer::State;
+
+constexpr TaskAnswer kSucceeded{TaskState::kDone, {}};
+
+std::vector<std::string> StringsIn(const Value& object, std::string_view field) {
+  std::vector<std::string> out;
+  for (const Value& item : doc::Items(object, field))
+    out.emplace_back(item.is_string() ? item.as_string() : item.StringAt("name"));
+  return out;
+}
+
+}  // namespace
+
+Lookup ParseResult(std::string_view json, base::Arena& arena) {
+  if (!arena.Fits(json.size(), json.size()))
+    return Lookup::Failed("the response exceeds the policy's memory budget");
+  const auto parsed = json::Parse(json, arena, {.input_outlives = true});
+  if (parsed.ok()) return Lookup::Found(*parsed);
+  return {Lookup::State::kNotFound, {}, "the response is not JSON: " + parsed.error().message};
+}
+
+TaskAnswer RemoteImages::LoadSecret(std::string_view name, SecretUser user, Value& out) const {
+  std::string_view ns = user == SecretUser::kOperator ? std::string_view() : runner_.tenant();
+  if (ns.empty()) ns = runner_.service()->options().secret_namespace;
+  if (ns.empty()) ns = "kyverno";
+  if (const std::size_t slash = name.find('/'); slash != name.npos) {
+    ns = name.substr(0, slash);
+    name.remove_prefix(slash + 1);
+  }
+  base::Arena& arena = runner_.arena();
+  const std::string_view shown = arena.Join({"Secret ", ns, "/", name});
+  if (user != SecretUser::kOperator && !runner_.tenant().empty() && ns != runner_.tenant()) {
+    return {TaskState::kRefused, arena.Join({shown, " (outside the policy's namespace)"})};
+  }
+  Lookup found = runner_.ReadSecret(ns, name, user);
+  if (found.state == Lookup::State::kError) {
+    if (runner_.is_waiting()) return {};
+    return {TaskState::kUndecided, arena.Join({shown, " cannot be read: ", found.error})};
+  }
+  if (found.state == Lookup::State::kUnknown) {
+    if (files_ != nullptr) found = files_->GetResource({"", "v1", "secrets", {}}, ns, name, arena);
+    found.error = "not among the inputs";
+  }
+  if (!found.found()) return {TaskState::kRefused, arena.Join({shown, " (", found.error, ")"})};
+  out = found.object;
+  return {TaskState::kDone, shown};
+}
+
+TaskAnswer RemoteImages::LoadCredentials(const registry::ImageName& image, const Value& given,
+                                         registry::Credentials& out) const {
+  const registry::Options& options = runner_.service()->options();
+  const bool is_trusted = runner_.tenant().empty();
+  // A tenant must neither enable the server's cloud identity nor expose its logins over HTTP.
+  out.allow_insecure =
+      options.allow_insecure || (is_trusted && registry::IsTrue(given, "allowInsecureRegistry"));
+  if (is_trusted) out.providers = StringsIn(given, "providers");
+  if (out.providers.empty()) out.providers = options.providers;
+  TaskAnswer result = kSucceeded;
+  for (const auto& [names, user] : {std::pair(StringsIn(given, "PullSecrets"), SecretUser::kPolicy),
+                                    std::pair(StringsIn(given, "secrets"), SecretUser::kPolicy),
+                                    std::pair(StringsIn(given, "podSecrets"), SecretUser::kPod),
+                                    std::pair(options.pull_secrets, SecretUser::kOperator)}) {
+    for (const std::string& name : names) {
+      Value secret;
+      const TaskAnswer read = LoadSecret(name, user, secret);
+      const std::string source(read.text);
+      if (read.is_done()) {
+        const std::vector<registry::Login> logins = registry::LoginsInSecret(secret, image, source);
+        if (logins.empty()) out.unusable.push_back(source + " (no login for this repository)");
+        out.logins.insert(out.logins.end(), logins.begin(), logins.end());
+      } else if (read.state == TaskState::kRefused) {
+        out.unusable.push_back(source);
+      } else {
+        result = read;
+      }
+    }
+  }
+  return result;
+}
+
+TaskAnswer RemoteImages::LoadKey(Value& attestor) const {
+  constexpr std::string_view kScheme = "k8s://";
+  const Value cosign = ObjectField(attestor, "cosign");
+  Value key = ObjectField(cosign, "key");
+  const std::string_view reference = key.StringAt(key.StringAt("data").empty() ? "kms" : "data");
+  if (!reference.starts_with(kScheme)) return kSucceeded;
+  base::Arena& arena = runner_.arena();
+  Value secret;
+  const TaskAnswer read = LoadSecret(reference.substr(kScheme.size()), SecretUser::kPolicy, secret);
+  if (read.state == TaskState::kUndecided) runner_.NoteUndecided(read.text);
+  if (!read.is_done()) return {read.state, arena.Join({"failed to load public key: ", read.text})};
+  const std::string pem = registry::SecretValue(secret, "cosign.pub");
+  if (pem.empty()) return Refused(std::string(read.text) + " has no key cosign.pub");
+  key = doc::WithEntry(arena, doc::WithoutEntry(arena, key, "kms"), "data",
+                       doc::MakeString(arena, pem));
+  attestor = doc::WithEntry(arena, attestor, "cosign", doc::WithEntry(arena, cosign, "key", key));
+  return kSucceeded;
+}
+
+TaskAnswer RemoteImages::Ask(const registry::ImageName& image,
+                             std::initializer_list<Value> question, const Value& credentials,
+                             bool is_cached, MakeTask make) const {
+  registry::Service& service = *runner_.service();
+  // It has the names of Secrets and not their content, so that a hit needs no API call.
+  base::Scratch key;
+  key->append(runner_.tenant())
+      .append(" ")
+      .append(image.host)
+      .append("/")
+      .append(image.repository)
+      .append(" ")
+      .append(image.reference())
+      .append(" ");
+  for (const Value& part : question) json::Write(part, &*key);
+  for (const char* field : {"allowInsecureRegistry", "providers", "secrets", "podSecrets"}) {
+    if (const Value* value = credentials.Find(field)) json::Write(*value, &key->append(field));
+  }
+  std::optional<TaskAnswer> answer = runner_.FindTask(*key);
+  if (!answer && is_cached &&
+      (credentials.Find("useCache") == nullptr || registry::IsTrue(credentials, "useCache"))) {
+    if (const auto kept = service.FindCached(*key))
+      return {TaskState::kDone, runner_.arena().CopyString(*kept)};
+  }
+  if (!answer) {
+    registry::Credentials loaded;
+    answer = LoadCredentials(image, credentials, loaded);
+    if (answer->is_done())
+      answer =
+          runner_.StartTask(*key, is_cached ? service.Cached(make(loaded), *key) : make(loaded));
+  }
+  if (answer->state == TaskState::kUndecided) runner_.NoteUndecided(answer->text);
+  return *answer;
+}
+
+TaskAnswer RemoteImages::AskDigest(const registry::ImageName& image,
+                                   const Value& credentials) const {
+  return Ask(image, {}, credentials, /*is_cached=*/!image.digest.empty(),
+             [&](const registry::Credentials& loaded) {
+               return runner_.service()->Resolve(image, loaded);
+             });
+}
+
+TaskAnswer RemoteImages::Resolve(std::string_view image, const Value& credentials,
+                                 registry::ImageName& out) const {
+  auto parsed = registry::ParseImageName(image);
+  if (!parsed.ok()) return Refused(parsed.error().message);
+  out = std::move(parsed).value();
+  if (!out.digest.empty()) return kSucceeded;
+  const TaskAnswer answer = AskDigest(out, credentials);
+  if (answer.is_done())
+    out.digest = digests_.try_emplace(out.Name() + ":" + out.tag, answer.text).first->second;
+  return answer;
+}
+
+TaskAnswer RemoteImages::Verify(registry::ImageName image, const Value& attestation, Value attestor,
+                                Value credentials) const {
+  if (!attestor.is_map()) return Refused("the attestor is not an object");
+  if (const TaskAnswer key = LoadKey(attestor); !key.is_done()) return key;
+  base::Arena& arena = runner_.arena();
+  const Value cosign = ObjectField(attestor, "cosign");
+  if (!runner_.tenant().empty() &&
+      !ObjectField(ObjectField(cosign, "tuf"), "root").StringAt("path").empty()) {
+    return Refused("tuf.root.path is not allowed in namespaced policies");
+  }
+  const Value source = ObjectField(cosign, "source");
+  if (const std::string_view repository = source.StringAt("repository"); !repository.empty()) {
+    auto parsed = registry::ParseImageName(repository);
+    if (!parsed.ok()) return Refused("invalid signature repository: " + parsed.error().message);
+    image.host = std::move(parsed->host);
+    image.repository = std::move(parsed->repository);
+  }
+  if (const Value* secrets = doc::Member(source, "PullSecrets")) {
+    credentials = doc::WithEntry(arena, credentials.is_map() ? credentials : Value::EmptyMap(),
+                                 "PullSecrets", *secrets);
+  }
+  attestor = doc::WithoutEntry(arena, attestor, "name");
+  return Ask(image, {attestor, attestation}, credentials, /*is_cached=*/true,
+             [&](const registry::Credentials& loaded) {
+               return runner_.service()->Verify(
+                   {image, loaded, json::ToString(attestor), json::ToString(attestation)});
+             });
+}
+
+ImageCheck RemoteImages::VerifyAttestation(std::string_view image, const Value& attestation,
+                                           const Value& attestor, const Value& credentials) const {
+  const auto error = [](std::string_view why) {
+    return ImageCheck{ImageCheck::State::kError, std::string(why)};
+  };
+  const bool is_blob = attestation.Find("blob") != nullptr;
+  registry::ImageName name;
+  TaskAnswer answer = is_blob ? kSucceeded : Resolve(image, credentials, name);
+  // An image that cannot be read fails a classic rule, and is an error in CEL.
+  const bool must_exist = !is_blob && attestor.Find("classic") == nullptr;
+  if (!answer.is_done() && must_exist) return error(answer.text);
+  if (answer.is_done()) answer = Verify(name, attestation, attestor, credentials);
+  if (answer.state == TaskState::kRefused) {
+    const TaskAnswer exists = must_exist ? AskDigest(name, credentials) : kSucceeded;
+    if (!exists.is_done()) return error(exists.text);
+    return {ImageCheck::State::kRefused, std::string(answer.text)};
+  }
+  if (!answer.is_done()) return error(answer.text);
+  if (is_blob || answer.text.empty())
+    return {ImageCheck::State::kVerified, std::string(answer.text)};
+  const Lookup payloads = ParseResult(answer.text, runner_.arena());
+  if (!payloads.found()) return error(payloads.error);
+  return {ImageCheck::State::kVerified, {}, payloads.object.as_list()};
+}
+
+Lookup RemoteImages::Digest(std::string_view image, const Value& credentials,
+                            base::Arena& arena) const {
+  registry::ImageName name;
+  const TaskAnswer answer = Resolve(image, credentials, name);
+  if (answer.is_done()) return Lookup::Found(doc::MakeString(arena, name.digest));
+  return {answer.state == TaskState::kRefused ? Lookup::State::kNotFound : Lookup::State::kError,
+          {},
+          std::string(answer.text)};
+}
+
+Lookup RemoteImages::Metadata(std::string_view image, const Value& credentials,
+                              base::Arena& arena) const {
+  if (files_ != nullptr) {
+    if (Lookup given = files_->ImageData(image, arena); given.found()) return given;
+  }
+  registry::ImageName name;
+  TaskAnswer answer = Resolve(image, credentials, name);
+  if (answer.is_done()) {
+    answer = Ask(name, {Value::String(image)}, credentials, /*is_cached=*/true,
+                 [&](const registry::Credentials& loaded) {
+                   return runner_.service()->Metadata(name, loaded, std::string(image));
+                 });
+  }
+  return answer.is_done() ? ParseResult(answer.text, arena)
+                          : Lookup::Failed(std::string(answer.text));
+}
+
+}  // namespace portcullis::lookup

@@ -1,0 +1,65 @@
+#ifndef PORTCULLIS_LOOKUP_TASK_RUNNER_H_
+#define PORTCULLIS_LOOKUP_TASK_RUNNER_H_
+
+// How one evaluation gets the results of registry and service tasks: a server's request suspends
+// (Session), and a command blocks (BlockingRunner). One thread.
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "net/task_pool.h"
+#include "provider/providers.h"
+
+namespace portcullis::registry {
+class Service;
+}
+
+namespace portcullis::lookup {
+
+struct TaskAnswer {
+  enum class State : std::uint8_t { kDone, kRefused, kUndecided, kWaiting };
+  State state = State::kWaiting;
+  std::string_view text =
+      "waiting for a response";  // the result or the reason; outlives the evaluation
+
+  bool is_done() const { return state == State::kDone; }
+  static State StateOf(const net::TaskResult& result) {
+    if (result.ok()) return State::kDone;
+    return result.error().code == base::ErrorCode::kIo ? State::kUndecided : State::kRefused;
+  }
+};
+
+// Who named a Secret, which decides whether it may be read.
+enum class SecretUser : std::uint8_t { kOperator, kPolicy, kPod };
+
+class TaskRunner {
+ public:
+  virtual ~TaskRunner() = default;
+
+  // Null: nothing outside the cluster can be reached.
+  virtual registry::Service* service() const = 0;
+  // Lives as long as the results of the evaluation.
+  virtual base::Arena& arena() const = 0;
+  // The namespace of the current policy, if it is confined to one.
+  virtual std::string_view tenant() const { return {}; }
+  // Whether the result of this evaluation will be discarded.
+  virtual bool is_waiting() const = 0;
+
+  // The task that was started under `key`, if any.
+  virtual std::optional<TaskAnswer> FindTask(const std::string& key) = 0;
+  virtual TaskAnswer StartTask(const std::string& key, net::Task task) = 0;
+  // The current policy got a kUndecided answer.
+  virtual void NoteUndecided(std::string_view /*why*/) {}
+
+  // Unknown: there is no cluster. NotFound: `error` says why. Failed: no answer, or none yet.
+  virtual provider::Lookup ReadSecret(std::string_view /*ns*/, std::string_view /*name*/,
+                                      SecretUser /*user*/) {
+    return provider::Lookup::Unknown();
+  }
+};
+
+}  // namespace portcullis::lookup
+
+#endif  // PORTCULLIS_LOOKUP_TASK_RUNNER_H_

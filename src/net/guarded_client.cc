@@ -1,0 +1,233 @@
+#include "net/guarded_client.h"
+
+#include <netdb.h>
+#include <netinet/in.h>
+
+#include <algorithm>
+#include <csignal>
+#include <cstring>
+#include <future>
+#include <optional>
+#include <thread>
+#include <utility>
+
+#include "net/backoff.h"
+#include "net/http_proxy.h"
+
+namespace portcullis::net {
+namespace {
+
+constexpr int kMaxRedirects = 5;
+constexpr std::chrono::seconds kAddressLife(30);
+constexpr std::chrono::milliseconds kDeadlinePoll(100);  // a task's deadline can move
+
+std::vector<go::IpAddress> SystemAddresses(const std::string& host, int flags) {
+  addrinfo hints{};
+  hints.ai_socktype = SOCK_STREAM;
+  hints.ai_flags = flags;
+  addrinfo* found = nullptr;
+  std::vector<go::IpAddress> out;
+  if (::getaddrinfo(host.c_str(), nullptr, &hints, &found) != 0) return out;
+  for (const addrinfo* item = found; item != nullptr; item = item->ai_next) {
+    go::IpAddress& address = out.emplace_back();
+    address.v6 = item->ai_family == AF_INET6;
+    if (address.v6) {
+      std::memcpy(address.bytes.data(), &reinterpret_cast<sockaddr_in6*>(item->ai_addr)->sin6_addr,
+                  16);
+    } else {
+      std::memcpy(address.bytes.data(), &reinterpret_cast<sockaddr_in*>(item->ai_addr)->sin_addr,
+                  4);
+    }
+  }
+  ::freeaddrinfo(found);
+  return out;
+}
+
+bool IsRedirect(const HttpResponse& response) {
+  return response.status / 100 == 3 && !response.location.empty();
+}
+
+base::Result<HttpResponse> Completed(HttpResponse response) {
+  if (response.error.empty()) return response;
+  return base::Error(base::ErrorCode::kIo, std::move(response.error));
+}
+
+}  // namespace
+
+// An HttpClient on a thread of its own.
+class GuardedClient::Loop {
+ public:
+  Loop() {
+    uv_loop_init(&loop_);
+    client_.emplace(&loop_);
+    wakeup_.emplace(&loop_, [this] { RunPosted(); });
+    thread_ = std::thread([this] {
+      sigset_t blocked;
+      sigemptyset(&blocked);
+      sigaddset(&blocked, SIGPIPE);
+      pthread_sigmask(SIG_BLOCK, &blocked, nullptr);
+      uv_run(&loop_, UV_RUN_DEFAULT);
+      client_.reset();
+      wakeup_.reset();
+      uv_run(&loop_, UV_RUN_DEFAULT);
+    });
+  }
+  ~Loop() {
+    Post([this] { uv_stop(&loop_); });
+    thread_.join();
+    uv_loop_close(&loop_);
+  }
+
+  HttpResponse Transfer(const HttpRequest& request, TaskBudget& budget) {
+    const auto call = std::make_shared<Call>();
+    std::future<HttpResponse> future = call->response.get_future();
+    const auto on_data = [this, call, &budget](HttpResponse& response) {
+      const std::size_t before = std::exchange(call->charged, response.body.size());
+      const auto charged = budget.Charge(response.body.size() - before);
+      if (!charged.ok()) Finish(*call, {response.status, 0, {}, charged.error().message});
+    };
+    const auto on_end = [this, call](HttpResponse& response) {
+      Finish(*call, std::move(response));
+    };
+    Post([&] { call->id = client_->Start(request, {on_data, on_end}); });
+    while (!budget.is_late()) {
+      if (future.wait_for(std::min(budget.TimeLeft(), kDeadlinePoll)) == std::future_status::ready)
+        return future.get();
+    }
+    Post([this, call] { Finish(*call, {0, 0, {}, "the server did not respond in time"}); });
+    return future.get();
+  }
+
+ private:
+  struct Call {
+    HttpClient::CallId id = 0;  // 0 once it has finished
+    std::size_t charged = 0;
+    std::promise<HttpResponse> response;
+  };
+
+  void Finish(Call& call, HttpResponse response) {
+    if (call.id == 0) return;
+    client_->Cancel(std::exchange(call.id, 0));
+    call.response.set_value(std::move(response));
+  }
+
+  void Post(std::function<void()> action) {
+    const std::lock_guard lock(mutex_);
+    posted_.push_back(std::move(action));
+    wakeup_->Send();
+  }
+
+  void RunPosted() {
+    std::unique_lock lock(mutex_);
+    const auto actions = std::exchange(posted_, {});
+    lock.unlock();
+    for (const auto& action : actions) action();
+  }
+
+  uv_loop_t loop_{};
+  std::optional<HttpClient> client_;
+  std::optional<Wakeup> wakeup_;
+  std::mutex mutex_;
+  std::vector<std::function<void()>> posted_;
+  std::thread thread_;
+};
+
+GuardedClient::GuardedClient(std::shared_ptr<transport::TrustStore> trust, Resolver resolver)
+    : trust_(std::move(trust)), resolver_(std::move(resolver)) {}
+
+GuardedClient::~GuardedClient() = default;
+
+std::vector<go::IpAddress> GuardedClient::AddressesOf(const std::string& host) {
+  if (auto known = addresses_.Find(host)) return std::move(*known);
+  std::vector<go::IpAddress> found = resolver_ ? resolver_(host) : SystemAddresses(host, 0);
+  if (!found.empty()) addresses_.Put(host, found, kAddressLife, found.size() * sizeof(found[0]));
+  return found;
+}
+
+base::Result<HttpResponse> GuardedClient::SendTo(const Endpoint& endpoint, HttpRequest request,
+                                                 const Guard& guard, TaskBudget& budget) {
+  PC_TRY(guard.CheckName(endpoint));
+  if (budget.is_late()) return base::Error(base::ErrorCode::kIo, "no time is left");
+  // Before any name is resolved, because it configures the resolver.
+  std::call_once(started_, [this] { loop_ = std::make_unique<Loop>(); });
+  request.url = endpoint.url.ToString();
+  if (request.tls == nullptr) request.trust = trust_;
+  if (endpoint.is_tls()) {
+    PC_ASSIGN(request.proxy, ProxyFromEnvironment(endpoint.host, endpoint.port));
+  }
+  std::vector<go::IpAddress> addresses = SystemAddresses(endpoint.host, AI_NUMERICHOST);
+  if (addresses.empty() && request.proxy.empty()) addresses = AddressesOf(endpoint.host);
+  for (const go::IpAddress& address : addresses) PC_TRY(guard.CheckAddress(endpoint, address));
+  if (addresses.empty() && guard.hosts != nullptr && !guard.hosts->HasName(endpoint))
+    return guard.NotListed(endpoint);
+  if (!request.proxy.empty()) return Completed(loop_->Transfer(request, budget));
+
+  constexpr std::uint64_t kConnectTimeout = 2'000;  // while there are other addresses to try
+  HttpResponse response{0, 0, {}, "cannot resolve the host " + endpoint.host};
+  for (auto address = addresses.begin(); address != addresses.end() && !budget.is_late();
+       ++address) {
+    request.connect_to = (address->v6 ? "[" + address->ToString() + "]" : address->ToString()) +
+                         ":" + std::to_string(endpoint.port);
+    request.connect_timeout = address + 1 == addresses.end() ? 0 : kConnectTimeout;
+    response = loop_->Transfer(request, budget);
+    if (response.is_unreachable) continue;
+    if (address != addresses.begin()) {
+      std::iter_swap(address, addresses.begin());
+      addresses_.Put(endpoint.host, addresses, kAddressLife, addresses.size() * sizeof(*address));
+    }
+    break;
+  }
+  return Completed(std::move(response));
+}
+
+base::Result<HttpResponse> GuardedClient::Send(HttpRequest request, const Guard& guard,
+                                               TaskBudget& budget) {
+  PC_ASSIGN(Endpoint endpoint, ParseEndpoint(request.url));
+  const std::string shown = request.method + " " + endpoint.Shown() + ": ";
+  const auto broken = [&](const std::string& why) {
+    return base::Error(base::ErrorCode::kIo, shown + why);
+  };
+  bool left_origin = false;
+  for (int redirects = 0; redirects <= kMaxRedirects; ++redirects) {
+    base::Result<HttpResponse> response = SendTo(endpoint, request, guard, budget);
+    if (!response.ok()) return base::Error(response.error().code, shown + response.error().message);
+    if (left_origin) response->challenges.clear();
+    if (!IsRedirect(*response) || guard.hosts == nullptr) return response;
+    base::Result<Endpoint> next = ResolveLocation(endpoint, response->location);
+    if (!next.ok()) return broken("redirect to an " + next.error().message);
+    if (endpoint.is_tls() && !next->is_tls()) return broken("redirect from HTTPS to HTTP");
+    if (response->status < 307) {
+      request.method = "GET";
+      request.body.clear();
+    }
+    if (next->host != endpoint.host || next->port != endpoint.port) {
+      if (!request.body.empty()) return broken("redirect of a POST to another host");
+      std::erase_if(request.headers,
+                    [](const std::string& line) { return !line.starts_with("Accept:"); });
+      left_origin = true;
+    }
+    endpoint = std::move(next).value();
+  }
+  return broken("too many redirects");
+}
+
+base::Result<HttpResponse> GuardedClient::SendWithRetries(HttpRequest request, const Guard& guard,
+                                                          TaskBudget& budget) {
+  constexpr unsigned kRetries = 2;
+  for (unsigned failures = 0;; ++failures) {
+    const std::size_t charged = budget.bytes;
+    base::Result<HttpResponse> response = Send(request, guard, budget);
+    // A download that broke off late, or was too large, is not repeated.
+    const bool is_transient = response.ok() ? response->status == 429 || response->status >= 500
+                                            : response.error().code == base::ErrorCode::kIo &&
+                                                  budget.bytes - charged < request.max_buffered / 2;
+    if (!is_transient || failures == kRetries) return response;
+    const std::chrono::milliseconds pause(
+        std::max(Backoff(failures) / 3, response.ok() ? response->retry_after : 0));
+    if (2 * pause >= budget.TimeLeft()) return response;
+    std::this_thread::sleep_for(pause);
+    request.new_connection = !response.ok();
+  }
+}
+
+}  // namespace portcullis::net

@@ -1,0 +1,54 @@
+#ifndef PORTCULLIS_NET_GUARDED_CLIENT_H_
+#define PORTCULLIS_NET_GUARDED_CLIENT_H_
+
+// A blocking HTTP client for tasks, and for URLs that the operator did not choose. It resolves each
+// name itself, checks the addresses, and connects to exactly those, on every redirect too. All
+// callers share one connection pool. Thread-safe.
+
+#include <functional>
+#include <memory>
+#include <mutex>
+#include <string>
+#include <vector>
+
+#include "net/destinations.h"
+#include "net/expiring_cache.h"
+#include "net/http_client.h"
+#include "net/task_pool.h"
+
+namespace portcullis::net {
+
+// The addresses of a host name, best first. Empty: there are none.
+using Resolver = std::function<std::vector<go::IpAddress>(const std::string& host)>;
+
+class GuardedClient {
+ public:
+  // Without a `resolver`, the system's is used.
+  explicit GuardedClient(std::shared_ptr<transport::TrustStore> trust, Resolver resolver = {});
+  ~GuardedClient();
+
+  // A complete response of any status, or an error: kIo if none came, otherwise the request is not
+  // allowed. Follows redirects, but not from HTTPS to HTTP. Another origin gets no body and no
+  // header except Accept, and its login challenges are dropped.
+  base::Result<HttpResponse> Send(HttpRequest request, const Guard& guard, TaskBudget& budget);
+  // The same, with retries after 429, 5xx and connection failures.
+  base::Result<HttpResponse> SendWithRetries(HttpRequest request, const Guard& guard,
+                                             TaskBudget& budget);
+
+ private:
+  class Loop;
+
+  base::Result<HttpResponse> SendTo(const Endpoint& endpoint, HttpRequest request,
+                                    const Guard& guard, TaskBudget& budget);
+  std::vector<go::IpAddress> AddressesOf(const std::string& host);
+
+  const std::shared_ptr<transport::TrustStore> trust_;
+  const Resolver resolver_;
+  ExpiringCache<std::vector<go::IpAddress>> addresses_{std::size_t{64} << 10};
+  std::once_flag started_;
+  std::unique_ptr<Loop> loop_;
+};
+
+}  // namespace portcullis::net
+
+#endif  // PORTCULLIS_NET_GUARDED_CLIENT_H_

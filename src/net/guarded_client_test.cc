@@ -1,0 +1,149 @@
+#include "net/guarded_client.h"
+
+#include <gtest/gtest.h>
+#include <netinet/in.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include <atomic>
+#include <cstring>
+#include <latch>
+#include <string>
+#include <thread>
+
+namespace portcullis::net {
+namespace {
+
+// Gives every connection the same response.
+class LoopbackServer {
+ public:
+  explicit LoopbackServer(const std::string& head) {
+    sockaddr_in address{AF_INET, 0, {htonl(INADDR_LOOPBACK)}, {}};
+    socklen_t size = sizeof address;
+    PC_CHECK(::bind(socket_, reinterpret_cast<sockaddr*>(&address), size) == 0 &&
+             ::listen(socket_, 8) == 0);
+    ::getsockname(socket_, reinterpret_cast<sockaddr*>(&address), &size);
+    port = std::to_string(ntohs(address.sin_port));
+    thread_ = std::thread([this, text = "HTTP/1.0 " + head + "\r\n\r\n"] {
+      for (int client = 0; (client = ::accept(socket_, nullptr, nullptr)) >= 0; ::close(client)) {
+        ++connections;
+        char request[4096];
+        if (::read(client, request, sizeof request) > 0)
+          ::send(client, text.data(), text.size(), MSG_NOSIGNAL);
+      }
+    });
+  }
+  ~LoopbackServer() {
+    ::shutdown(socket_, SHUT_RDWR);
+    thread_.join();
+    ::close(socket_);
+  }
+
+  std::string port;
+  std::atomic<int> connections{0};
+
+ private:
+  const int socket_ = ::socket(AF_INET, SOCK_STREAM, 0);
+  std::thread thread_;
+};
+
+Deadline InAMinute() { return Deadline::clock::now() + std::chrono::minutes(1); }
+
+class Guarded : public testing::Test {
+ protected:
+  // The status, or the error.
+  std::string Get(const std::string& url, const std::string& allowed,
+                  const std::string& origin = "") {
+    const HostList hosts = *HostList::Parse({allowed});
+    base::ByteBudget memory(1 << 20);
+    TaskBudget budget(InAMinute(), memory);
+    HttpRequest request;
+    request.url = url;
+    const auto response = client_.Send(request, {&hosts, "--flag", origin}, budget);
+    return response.ok() ? std::to_string(response->status) : response.error().message;
+  }
+
+  LoopbackServer server_{"200 OK"};
+  const std::string url_ = "http://inner.test:" + server_.port;
+  int resolutions_ = 0;
+  GuardedClient client_{nullptr, [this](const std::string&) {
+                          ++resolutions_;
+                          return std::vector{*go::ParseIpAddress("127.0.0.1")};
+                        }};
+};
+
+TEST_F(Guarded, DoesNotResolveForbiddenNames) {
+  for (const char* allowed : {"test", "ner.test", "*.inner.test", "inner.test:1"}) {
+    EXPECT_NE(Get(url_, allowed).find("--flag does not allow"), std::string::npos) << allowed;
+  }
+  EXPECT_EQ(resolutions_, 0);
+}
+
+TEST_F(Guarded, ChecksTheResolvedAddress) {
+  EXPECT_TRUE(Get(url_, "inner.test").ends_with("blocked address 127.0.0.1"));
+  EXPECT_TRUE(Get("http://2130706433:" + server_.port, "*").ends_with("blocked address 127.0.0.1"));
+  EXPECT_NE(Get(url_, "10.0.0.0/8").find("does not allow"), std::string::npos);
+  EXPECT_EQ(server_.connections, 0);
+  EXPECT_EQ(Get(url_, "127.0.0.0/8"), "200");
+}
+
+TEST_F(Guarded, ChecksEveryRedirect) {
+  const LoopbackServer registry("302 Found\r\nLocation: " + url_);
+  const std::string url = "http://registry.test:" + registry.port;
+  EXPECT_TRUE(
+      Get(url, "*", "registry.test").ends_with("inner.test has the blocked address 127.0.0.1"));
+  EXPECT_EQ(server_.connections, 0);
+  EXPECT_EQ(Get(url, "127.0.0.1/32"), "200");
+}
+
+// Classification only: nothing connects.
+TEST(Destinations, ReservedAddressesCannotBeAllowed) {
+  const HostList all = *HostList::Parse({"*", "0.0.0.0/0", "::/0"});
+  const auto allows = [&](const char* address) {
+    return Guard{&all, "", "a.test"}
+        .CheckAddress(*ParseEndpoint("http://a.test"), *go::ParseIpAddress(address))
+        .ok();
+  };
+  for (const char* address : {"169.254.0.1", "::ffff:169.254.0.1", "64:ff9b::a9fe:1", "fe80::1",
+                              "0.0.0.0", "::", "224.0.0.1"}) {
+    EXPECT_FALSE(allows(address)) << address;
+  }
+  EXPECT_TRUE(allows("192.0.2.1"));
+}
+
+TEST(Destinations, AmbiguousUrlsAreRejected) {
+  for (const char* url : {"file:///a", "http://a@b", "http://a\\b", "http:a", "http://",
+                          "http://a:99999", "http://[::1%25lo]"}) {
+    EXPECT_FALSE(ParseEndpoint(url).ok()) << url;
+  }
+}
+
+TEST(TaskPool, SharesOnlyTasksWithOneKey) {
+  std::atomic<int> runs = 0;
+  std::latch submitted(1);
+  std::latch answered(5);
+  TaskPool pool(1);
+  const auto run = [&](TaskBudget&) -> TaskResult {
+    submitted.wait();
+    return std::to_string(++runs);
+  };
+  for (const char* key : {"a", "a", "b", "", ""}) {
+    pool.Submit({key, "host", run}, InAMinute(), [&](const TaskResult&) { answered.count_down(); });
+  }
+  submitted.count_down();
+  answered.wait();
+  EXPECT_EQ(runs, 4);
+}
+
+TEST(ExpiringCache, EvictsTheLeastRecentlyUsed) {
+  ExpiringCache<int> cache(25'000);
+  for (const char* key : {"a", "b", "c"}) {
+    cache.Put(key, 1, std::chrono::hours(1), 10'000);
+    EXPECT_TRUE(cache.Find("a"));
+  }
+  EXPECT_FALSE(cache.Find("b"));
+}
+
+}  // namespace
+
+}  // namespace portcullis::net

@@ -1,0 +1,100 @@
+#include "net/task_pool.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace portcullis::net {
+namespace {
+
+constexpr std::size_t kMaxTaskThreads = 128;
+constexpr std::size_t kThreadsPerLane = 16;
+// Later callers start afresh, so that a stream of them cannot keep a stuck task alive.
+constexpr std::chrono::seconds kSharedFor(2);
+
+}  // namespace
+
+base::Result<void> TaskBudget::Charge(std::size_t more) {
+  if (!memory.Resize(bytes + more)) {
+    return base::Error(base::ErrorCode::kIo,
+                       "the response does not fit into the memory for lookups");
+  }
+  bytes += more;
+  return {};
+}
+
+struct TaskPool::Job {
+  Job(Task what, Deadline deadline, base::ByteBudget& memory)
+      : task(std::move(what)), budget(deadline, memory) {}
+
+  const Task task;
+  const Deadline created = Deadline::clock::now();
+  TaskBudget budget;
+  std::vector<Done> waiters;
+};
+
+TaskPool::~TaskPool() {
+  std::unique_lock lock(mutex_);
+  for (const auto& job : queued_) job->budget.deadline = Deadline();
+  for (const auto& [lane, job] : running_) job->budget.deadline = Deadline();
+  idle_.wait(lock, [this] { return threads_.empty(); });
+  if (ended_.joinable()) ended_.join();
+}
+
+void TaskPool::Submit(Task task, Deadline deadline, Done done) {
+  const std::lock_guard lock(mutex_);
+  if (const auto known = shared_.find(task.key); known != shared_.end()) {
+    Job& job = *known->second;
+    if (!job.budget.is_late() && Deadline::clock::now() < job.created + kSharedFor) {
+      job.budget.deadline = std::max(job.budget.deadline.load(), deadline);
+      job.waiters.push_back(std::move(done));
+      return;
+    }
+  }
+  auto job = std::make_shared<Job>(std::move(task), deadline, memory_);
+  job->waiters.push_back(std::move(done));
+  if (!job->task.key.empty()) shared_[job->task.key] = job;
+  if (threads_.size() == kMaxTaskThreads || running_.count(job->task.lane) == kThreadsPerLane) {
+    queued_.push_back(std::move(job));
+    return;
+  }
+  running_.emplace(job->task.lane, job);
+  const auto thread = threads_.emplace(threads_.end());
+  *thread = std::thread(&TaskPool::Work, this, std::move(job), thread);
+}
+
+std::shared_ptr<TaskPool::Job> TaskPool::TakeRunnable() {
+  const auto next = std::ranges::find_if(queued_, [this](const auto& job) {
+    return running_.count(job->task.lane) < kThreadsPerLane;
+  });
+  if (next == queued_.end()) return nullptr;
+  std::shared_ptr<Job> job = std::move(*next);
+  queued_.erase(next);
+  running_.emplace(job->task.lane, job);
+  return job;
+}
+
+void TaskPool::Work(std::shared_ptr<Job> job, std::list<std::thread>::iterator self) {
+  std::thread previous;
+  while (job != nullptr) {
+    const TaskResult result =
+        job->budget.is_late() ? TaskResult(base::Error(base::ErrorCode::kIo,
+                                                       job->task.lane + " did not respond in time"))
+                              : job->task.run(job->budget);
+    job->budget.memory.Resize(0);
+    std::unique_lock lock(mutex_);
+    if (const auto own = shared_.find(job->task.key); own != shared_.end() && own->second == job)
+      shared_.erase(own);
+    lock.unlock();
+    for (const Done& done : job->waiters) done(result);
+    lock.lock();
+    std::erase_if(running_, [&](const auto& item) { return item.second == job; });
+    job = TakeRunnable();
+    if (job != nullptr) continue;
+    previous = std::exchange(ended_, std::move(*self));
+    threads_.erase(self);
+    idle_.notify_all();
+  }
+  if (previous.joinable()) previous.join();
+}
+
+}  // namespace portcullis::net

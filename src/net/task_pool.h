@@ -1,0 +1,82 @@
+#ifndef PORTCULLIS_NET_TASK_POOL_H_
+#define PORTCULLIS_NET_TASK_POOL_H_
+
+// Runs tasks that block on the network, such as verifying an image, off the threads that evaluate
+// policies. Threads exist only while there is work. Thread-safe.
+
+#include <atomic>
+#include <chrono>
+#include <condition_variable>
+#include <cstddef>
+#include <functional>
+#include <list>
+#include <map>
+#include <memory>
+#include <mutex>
+#include <string>
+#include <thread>
+#include <vector>
+
+#include "base/byte_budget.h"
+#include "base/error.h"
+
+namespace portcullis::net {
+
+using Deadline = std::chrono::steady_clock::time_point;
+
+// What a running task may use.
+struct TaskBudget {
+  TaskBudget(Deadline until, base::ByteBudget& budget) : deadline(until), memory(budget) {}
+
+  std::chrono::milliseconds TimeLeft() const {
+    return std::chrono::ceil<std::chrono::milliseconds>(deadline.load() - Deadline::clock::now());
+  }
+  bool is_late() const { return TimeLeft().count() <= 0; }
+  // Charges memory until the task ends.
+  base::Result<void> Charge(std::size_t more);
+
+  std::atomic<Deadline> deadline;  // the latest of all who wait for the task
+  base::ByteBudget::Share memory;
+  std::size_t bytes = 0;
+};
+
+// An error with the code kIo means "undecided". Any other is a definite answer.
+using TaskResult = base::Result<std::string>;
+
+struct Task {
+  std::string key;   // concurrent tasks with one key run once; empty: never shared
+  std::string lane;  // usually a host; one lane cannot take all threads
+  std::function<TaskResult(TaskBudget&)> run;
+};
+
+class TaskPool {
+ public:
+  using Done = std::function<void(const TaskResult&)>;
+
+  explicit TaskPool(std::size_t memory) : memory_(memory) {}
+  // Expires all tasks and waits for them.
+  ~TaskPool();
+
+  // `done` runs once, on a thread of the pool. Name resolution cannot be interrupted, so that may
+  // be after `deadline`.
+  void Submit(Task task, Deadline deadline, Done done);
+
+ private:
+  struct Job;
+
+  void Work(std::shared_ptr<Job> job, std::list<std::thread>::iterator self);
+  std::shared_ptr<Job> TakeRunnable();
+
+  base::ByteBudget memory_;
+  std::mutex mutex_;  // for all below
+  std::condition_variable idle_;
+  std::list<std::shared_ptr<Job>> queued_;
+  std::multimap<std::string, std::shared_ptr<Job>> running_;  // by lane
+  std::map<std::string, std::shared_ptr<Job>> shared_;        // by key
+  std::list<std::thread> threads_;
+  std::thread ended_;  // joined by the next one that ends
+};
+
+}  // namespace portcullis::net
+
+#endif  // PORTCULLIS_NET_TASK_POOL_H_

@@ -1,0 +1,119 @@
+#include "registry/client.h"
+
+#include <chrono>
+#include <cstdlib>
+#include <filesystem>
+#include <optional>
+
+#include "base/small_file.h"
+#include "cloud/credentials.h"
+#include "json/json.h"
+#include "project/process.h"
+
+namespace portcullis::registry {
+namespace {
+
+std::string EnvironmentVariable(const char* name) {
+  const char* value = std::getenv(name);
+  return value == nullptr ? "" : value;
+}
+
+// Errors quote nothing that the helper printed.
+base::Result<Login> RunHelper(const std::string& program, const std::string& host,
+                              const net::TaskBudget& budget) {
+  const std::string server = host == kDockerHub ? "https://" + host + "/v1/" : host;
+  const auto output = project::RunProgram({program, "get"}, {}, {server, budget.deadline.load()});
+  if (!output.ok() && output.error().code == base::ErrorCode::kNotFound)
+    return base::Error(base::ErrorCode::kNotFound, "not installed");
+  base::Arena arena;
+  const doc::Value answer = json::Parse(output.value_or(""), arena).value_or({});
+  const std::string username(answer.StringAt("Username"));
+  const std::string secret(answer.StringAt("Secret"));
+  if (secret.empty()) return base::Error(base::ErrorCode::kNotFound, "returned no login");
+  return username == "<token>" ? Login{.source = program, .identity_token = secret}
+                               : Login{program, username, secret};
+}
+
+void AddDockerLogins(Client& client, const ImageName& image, Credentials& out,
+                     const net::TaskBudget& budget) {
+  const std::string directory = EnvironmentVariable("DOCKER_CONFIG");
+  const std::string path =
+      (directory.empty() ? EnvironmentVariable("HOME") + "/.docker" : directory) + "/config.json";
+  if (std::error_code error; !std::filesystem::exists(path, error)) return;
+  base::Arena arena;
+  const auto config = json::Parse(base::ReadSmallFile(path).value_or(""), arena);
+  if (!config.ok()) return out.unusable.push_back(path + " (not readable as JSON)");
+  if (const std::string helper = HelperFor(*config, image); !helper.empty()) {
+    const std::string program = "docker-credential-" + helper;
+    const std::string key = program + " " + image.host;
+    if (const auto known = client.logins.Find(key)) {
+      out.logins.push_back(*known);
+    } else if (const auto login = RunHelper(program, image.host, budget); login.ok()) {
+      client.logins.Put(key, *login, std::chrono::minutes(1), login->password.size());
+      out.logins.push_back(*login);
+    } else {
+      out.unusable.push_back(program + " (" + login.error().message + ")");
+    }
+  }
+  const std::vector<Login> logins = LoginsFor(ObjectField(*config, "auths"), image, path);
+  if (logins.empty()) out.unusable.push_back(path + " (no login for this repository)");
+  out.logins.insert(out.logins.end(), logins.begin(), logins.end());
+}
+
+}  // namespace
+
+std::int64_t UnixTime() {
+  return std::chrono::system_clock::to_time_t(std::chrono::system_clock::now());
+}
+
+std::string Credentials::Fingerprint() const {
+  std::string out = allow_insecure ? "insecure" : "";
+  for (const Login& login : logins)
+    out.append(" ").append(login.source).append(login.Fingerprint());
+  for (const std::string& source : unusable) out.append("\t").append(source);
+  for (const std::string& provider : providers) out.append("\n").append(provider);
+  return out;
+}
+
+signature::Fetch Client::Fetcher(net::Guard guard, net::TaskBudget& budget) {
+  return [this, rules = std::move(guard), &budget](
+             const signature::FetchRequest& wanted) -> base::Result<signature::FetchResponse> {
+    net::HttpRequest request;
+    request.url = wanted.url;
+    request.method = wanted.body.empty() ? "GET" : "POST";
+    request.body = wanted.body;
+    request.max_buffered = wanted.max_bytes;
+    for (const auto& [name, value] : wanted.headers) request.headers.push_back(name + ": " + value);
+    PC_ASSIGN(net::HttpResponse response, http.SendWithRetries(std::move(request), rules, budget));
+    return signature::FetchResponse{response.status, std::move(response.body)};
+  };
+}
+
+void Client::AddAmbientLogins(const ImageName& image, Credentials& credentials,
+                              net::TaskBudget& budget) {
+  AddDockerLogins(*this, image, credentials, budget);
+  for (const std::string& provider : credentials.providers) {
+    if (provider == "default") continue;
+    const std::string source = "provider " + provider;
+    const std::string key = source + " " + image.host;
+    if (const auto known = logins.Find(key)) {
+      credentials.logins.push_back(*known);
+      continue;
+    }
+    const auto found = cloud::RegistryLogin(
+        provider, image.host,
+        {UnixTime(), EnvironmentVariable, base::ReadSmallFile, Fetcher({}, budget)});
+    if (!found.ok() || !found->has_value()) {
+      credentials.unusable.push_back(
+          source + " (" + (found.ok() ? "no identity for this registry" : found.error().message) +
+          ")");
+      continue;
+    }
+    const cloud::Login& login = **found;
+    credentials.logins.push_back({source, login.username, login.password});
+    logins.Put(key, credentials.logins.back(), std::chrono::seconds(login.expires - UnixTime()),
+               login.password.size());
+  }
+}
+
+}  // namespace portcullis::registry

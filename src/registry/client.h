@@ -1,0 +1,60 @@
+#ifndef PORTCULLIS_REGISTRY_CLIENT_H_
+#define PORTCULLIS_REGISTRY_CLIENT_H_
+
+// What all registry tasks share: connections, logins, tokens and what is known about each host.
+// Thread-safe.
+
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "net/guarded_client.h"
+#include "registry/docker_config.h"
+#include "signature/fetch.h"
+
+namespace portcullis::registry {
+
+// What one policy may use to reach one repository.
+struct Credentials {
+  std::vector<Login> logins;           // from pull secrets
+  std::vector<std::string> unusable;   // sources without a login, and why
+  std::vector<std::string> providers;  // cloud identities
+  bool allow_insecure = false;
+
+  std::string Fingerprint() const;
+};
+
+// Where a registry can keep signatures.
+enum class Storage : std::uint8_t { kReferrersApi, kCosignTag, kReferrersTag };
+
+struct Client {
+  Client(net::GuardedClient& client, net::HostList allowed)
+      : http(client), hosts(std::move(allowed)) {}
+
+  net::Guard GuardFor(std::string origin) const {
+    return {&hosts, "--registry-hosts", std::move(origin)};
+  }
+  // HTTP for the libraries that do no I/O themselves. Borrows `budget`.
+  signature::Fetch Fetcher(net::Guard guard, net::TaskBudget& budget);
+  // Appends the logins of the Docker configuration, its helpers and the cloud providers.
+  void AddAmbientLogins(const ImageName& image, Credentials& credentials, net::TaskBudget& budget);
+
+  static constexpr std::size_t kHostBytes = std::size_t{128} << 10;
+  net::GuardedClient& http;
+  const net::HostList hosts;
+  net::ExpiringCache<std::string> schemes{kHostBytes};  // of hosts that may use plain HTTP
+  net::ExpiringCache<Challenge> challenges{kHostBytes};
+  net::ExpiringCache<Storage> storage{kHostBytes};  // of the last signature that was verified
+  net::ExpiringCache<Login> logins{kHostBytes};     // from helpers and providers
+  // These are keyed by repository and credentials.
+  net::ExpiringCache<std::string> authorizations{8 * kHostBytes};
+  net::ExpiringCache<std::string> contents{8 * kHostBytes};  // and by digest
+};
+
+std::int64_t UnixTime();
+
+}  // namespace portcullis::registry
+
+#endif  // PORTCULLIS_REGISTRY_CLIENT_H_

@@ -1,0 +1,88 @@
+#include "registry/docker_config.h"
+
+#include <algorithm>
+#include <functional>
+#include <map>
+#include <utility>
+
+#include "base/text.h"
+#include "go/encoding.h"
+#include "go/text.h"
+#include "json/json.h"
+
+namespace portcullis::registry {
+namespace {
+
+bool ConfigKeyMatches(std::string_view key, const ImageName& image) {
+  if (const std::size_t scheme = key.find("://"); scheme != key.npos) key.remove_prefix(scheme + 3);
+  const std::size_t slash = std::min(key.find('/'), key.size());
+  std::string host = go::ToLower(key.substr(0, slash));
+  if (host == "docker.io" || host == "registry-1.docker.io") host = kDockerHub;
+  std::string path(key.substr(slash));
+  if (!path.ends_with('/')) path += '/';
+  if (path.starts_with("/v1/") || path.starts_with("/v2/")) path.erase(0, 3);
+  const auto same_count = [&](char c) {
+    return std::ranges::count(host, c) == std::ranges::count(image.host, c);
+  };
+  return same_count('.') && same_count(':') && base::WildcardMatch(host, image.host) &&
+         ("/" + image.repository + "/").starts_with(path);
+}
+
+}  // namespace
+
+std::string Login::Fingerprint() const {
+  std::string all;
+  for (const std::string* part : {&username, &password, &identity_token, &registry_token})
+    all.append(std::to_string(part->size())).append(":").append(*part);
+  return DigestOf(all);
+}
+
+std::vector<Login> LoginsFor(const doc::Value& auths, const ImageName& image,
+                             const std::string& source) {
+  std::vector<Login> out;
+  if (!auths.is_map()) return out;
+  std::map<std::string_view, doc::Value, std::greater<>> matching;
+  for (const auto& [key, entry] : auths.as_map()) {
+    if (key.is_string() && ConfigKeyMatches(key.as_string(), image))
+      matching[key.as_string()] = entry;
+  }
+  for (const auto& [key, entry] : matching) {
+    Login login{
+        source, std::string(entry.StringAt("username")), std::string(entry.StringAt("password")),
+        std::string(entry.StringAt("identitytoken")), std::string(entry.StringAt("registrytoken"))};
+    const std::string_view auth = entry.StringAt("auth");
+    const std::string pair =
+        go::Base64Decode(auth.substr(0, auth.find('=')), go::Base64::kRawStd).value_or("");
+    if (const std::size_t colon = pair.find(':'); colon != pair.npos) {
+      login.username = pair.substr(0, colon);
+      login.password = pair.substr(colon + 1);
+    }
+    if (login.Fingerprint() != Login().Fingerprint()) out.push_back(std::move(login));
+  }
+  return out;
+}
+
+std::vector<Login> LoginsInSecret(const doc::Value& secret, const ImageName& image,
+                                  const std::string& source) {
+  base::Arena arena;
+  const auto config = json::Parse(SecretValue(secret, ".dockerconfigjson"), arena);
+  return LoginsFor(config.ok() ? ObjectField(*config, "auths")
+                               : json::Parse(SecretValue(secret, ".dockercfg"), arena).value_or({}),
+                   image, source);
+}
+
+std::string HelperFor(const doc::Value& config, const ImageName& image) {
+  for (const auto& [key, name] : ObjectField(config, "credHelpers").as_map()) {
+    if (key.is_string() && name.is_string() && ConfigKeyMatches(key.as_string(), image))
+      return std::string(name.as_string());
+  }
+  return std::string(config.StringAt("credsStore"));
+}
+
+std::string SecretValue(const doc::Value& secret, std::string_view key) {
+  const std::string_view plain = ObjectField(secret, "stringData").StringAt(key);
+  if (!plain.empty()) return std::string(plain);
+  return go::Base64Decode(ObjectField(secret, "data").StringAt(key)).value_or("");
+}
+
+}  // namespace portcullis::registry

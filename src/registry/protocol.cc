@@ -1,0 +1,127 @@
+#include "registry/protocol.h"
+
+#include <algorithm>
+
+#include "functions/crypto.h"
+#include "functions/image_reference.h"
+#include "go/text.h"
+#include "json/json.h"
+
+namespace portcullis::registry {
+namespace {
+
+// Removes and returns a token or a quoted string.
+std::string TakeHeaderWord(std::string_view& text) {
+  std::string out;
+  std::size_t end = 1;
+  if (text.starts_with('"')) {
+    for (; end < text.size() && text[end] != '"'; ++end) {
+      if (text[end] == '\\' && end + 1 < text.size()) ++end;
+      out += text[end];
+    }
+    ++end;
+  } else {
+    end = text.find_first_of(" \t,=");
+    out = text.substr(0, end);
+  }
+  text.remove_prefix(std::min(end, text.size()));
+  return out;
+}
+
+void SkipAny(std::string_view& text, std::string_view characters) {
+  text.remove_prefix(std::min(text.find_first_not_of(characters), text.size()));
+}
+
+}  // namespace
+
+base::Result<ImageName> ParseImageName(std::string_view image) {
+  const auto invalid = [&] {
+    return base::Error(base::ErrorCode::kInvalid,
+                       "could not parse reference: " + std::string(image));
+  };
+  functions::ImageReference parts;
+  if (!functions::ParseImageReference(image, parts)) return invalid();
+  ImageName out{go::ToLower(parts.registry),
+                (parts.implied_namespace ? "library/" : "") + std::string(parts.repository),
+                std::string(parts.tag), std::string(parts.digest)};
+  // A server would resolve dot segments, and answer for another repository than the policy matched.
+  if (out.repository.starts_with('.') || out.repository.starts_with('/') ||
+      out.repository.find("/.") != std::string::npos ||
+      out.repository.find("//") != std::string::npos || out.tag.starts_with('.') ||
+      out.host.find_first_of("@?#%\\ ") != std::string::npos ||
+      (!out.digest.empty() && !IsDigest(out.digest))) {
+    return invalid();
+  }
+  return out;
+}
+
+bool IsDigest(std::string_view text) {
+  constexpr std::string_view kPrefix = "sha256:";
+  return text.size() == kPrefix.size() + 64 && text.starts_with(kPrefix) &&
+         std::ranges::all_of(text.substr(kPrefix.size()), [](char c) {
+           return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'f');
+         });
+}
+
+std::string DigestOf(std::string_view content) {
+  return std::string("sha256:").append(functions::Sha256(content).view());
+}
+
+Challenge ParseChallenge(std::string_view headers) {
+  Challenge out;
+  for (SkipAny(headers, " \t,"); !headers.empty(); SkipAny(headers, " \t,")) {
+    const std::string name = go::ToLower(TakeHeaderWord(headers));
+    SkipAny(headers, " \t");
+    if (!headers.starts_with('=')) {
+      if (out.is_bearer) break;
+      out.is_bearer = name == "bearer";
+      continue;
+    }
+    SkipAny(headers, "= \t");
+    const std::string value = TakeHeaderWord(headers);
+    if (out.is_bearer && name == "realm") out.realm = value;
+    if (out.is_bearer && name == "service") out.service = value;
+  }
+  return out;
+}
+
+std::string NextLink(std::string_view headers) {
+  for (std::size_t open = headers.find('<'); open != headers.npos;) {
+    const std::size_t close = headers.find('>', open);
+    if (close == headers.npos) break;
+    const std::size_t following = headers.find('<', close);
+    if (headers.substr(close, following - close).find("next") != headers.npos)
+      return std::string(headers.substr(open + 1, close - open - 1));
+    open = following;
+  }
+  return {};
+}
+
+std::string DescribeFailure(int status, std::string_view body) {
+  constexpr std::size_t kMaxErrorBody = 16 << 10;
+  constexpr std::string_view kCodes[] = {"BLOB_UNKNOWN",     "DENIED",           "DIGEST_INVALID",
+                                         "MANIFEST_INVALID", "MANIFEST_UNKNOWN", "NAME_INVALID",
+                                         "NAME_UNKNOWN",     "TOOMANYREQUESTS",  "UNAUTHORIZED",
+                                         "UNAVAILABLE",      "UNSUPPORTED"};
+  base::Arena arena;
+  const auto errors =
+      doc::Items(json::Parse(body.substr(0, kMaxErrorBody), arena).value_or({}), "errors");
+  const std::string code(errors.empty() ? "" : errors.front().StringAt("code"));
+  if (std::ranges::count(kCodes, code) == 0)
+    return "unexpected status code " + std::to_string(status);
+  std::string words = go::ToLower(code);
+  std::ranges::replace(words, '_', ' ');
+  return code + ": " + words;
+}
+
+doc::Value ObjectField(const doc::Value& object, std::string_view name) {
+  const doc::Value* field = doc::Member(object, name);
+  return field != nullptr && field->is_map() ? *field : doc::Value::EmptyMap();
+}
+
+bool IsTrue(const doc::Value& object, std::string_view name) {
+  const doc::Value* field = doc::Member(object, name);
+  return field != nullptr && field->is_bool() && field->as_bool();
+}
+
+}  // namespace portcullis::registry

@@ -1,0 +1,290 @@
+#include "registry/repository.h"
+
+#include <algorithm>
+#include <chrono>
+#include <optional>
+#include <utility>
+
+#include "doc/edit.h"
+#include "go/encoding.h"
+#include "json/json.h"
+
+namespace portcullis::registry {
+namespace {
+
+constexpr std::size_t kMaxManifest = std::size_t{4} << 20;
+constexpr std::size_t kMaxBlob = std::size_t{32} << 20;
+constexpr std::size_t kMaxTokenResponse = std::size_t{256} << 10;
+constexpr int kMaxReferrerPages = 20;
+constexpr std::chrono::minutes kRemembered(5);
+constexpr const char* kAcceptManifests =
+    "Accept: application/vnd.oci.image.manifest.v1+json,application/vnd.oci.image.index.v1+json,"
+    "application/vnd.docker.distribution.manifest.v2+json,"
+    "application/vnd.docker.distribution.manifest.list.v2+json,*/*;q=0.1";
+
+base::Error Broken(std::string why) { return {base::ErrorCode::kIo, std::move(why)}; }
+
+bool IsDenied(const net::HttpResponse& response) {
+  return response.status == 401 || response.status == 403;
+}
+
+base::Error StatusError(const std::string& request, const net::HttpResponse& response) {
+  const int status = response.status;
+  const bool is_definite = status / 100 == 4 && status != 408 && status != 429;
+  return {!is_definite    ? base::ErrorCode::kIo
+          : status == 404 ? base::ErrorCode::kNotFound
+                          : base::ErrorCode::kForbidden,
+          request + ": " + DescribeFailure(status, response.body)};
+}
+
+base::Result<std::string> DigestIn(const doc::Value& descriptor) {
+  const std::string_view digest = descriptor.StringAt("digest");
+  if (IsDigest(digest)) return std::string(digest);
+  return base::Error(base::ErrorCode::kInvalid, "a descriptor has no valid sha256 digest");
+}
+
+std::string BasicAuthorization(const Login& login) {
+  if (login.username.empty() && login.password.empty()) return {};
+  return "Authorization: Basic " + go::Base64Encode(login.username + ":" + login.password);
+}
+
+std::string SourcesTried(const Credentials& credentials) {
+  std::string out;
+  for (const std::string& source : credentials.unusable) out.append(", ").append(source);
+  for (const Login& login : credentials.logins) out.append(", ").append(login.source);
+  return out.substr(2);
+}
+
+bool IsDefaultPlatform(const doc::Value& descriptor) {
+  const doc::Value platform = ObjectField(descriptor, "platform");
+  return platform.StringAt("os", "linux") == "linux" &&
+         platform.StringAt("architecture", "amd64") == "amd64";
+}
+
+}  // namespace
+
+struct Repository::Authorization {
+  std::string header;  // empty: anonymous
+  std::chrono::seconds life{60};
+};
+
+Repository::Repository(Client& client, ImageName image, Credentials credentials,
+                       net::TaskBudget& budget)
+    : client_(client),
+      image_(std::move(image)),
+      credentials_(std::move(credentials)),
+      budget_(budget),
+      host_(image_.host == kDockerHub ? "registry-1.docker.io" : image_.host),
+      cache_key_(image_.Name() + " " + DigestOf(credentials_.Fingerprint())) {
+  const auto endpoint = net::ParseEndpoint("https://" + host_);
+  guard_ = client.GuardFor(endpoint.ok() ? endpoint->host : "");
+  allows_http_ = credentials_.allow_insecure || net::IsLoopbackHost(guard_.origin);
+  scheme_ = allows_http_ ? client.schemes.Find(host_).value_or("") : "https";
+}
+
+std::string Repository::PathOf(std::string_view kind, const std::string& reference) const {
+  return "/v2/" + image_.repository + "/" + std::string(kind) + "/" + reference;
+}
+
+base::Error Repository::Failure(const std::string& path, const net::HttpResponse& response) const {
+  return StatusError("GET " + Origin() + path.substr(0, path.find('?')), response);
+}
+
+base::Result<net::HttpResponse> Repository::Send(const std::string& path, std::size_t max_bytes,
+                                                 const std::string& authorization) {
+  net::HttpRequest request;
+  request.headers = {kAcceptManifests};
+  request.max_buffered = max_bytes;
+  if (scheme_.empty()) {
+    request.url = "https://" + host_ + "/v2/";
+    auto secure = client_.http.Send(request, guard_, budget_);
+    if (!secure.ok()) {
+      request.url = "http://" + host_ + "/v2/";
+      const auto plain = client_.http.SendWithRetries(request, guard_, budget_);
+      // A TLS server answers plain HTTP with 400.
+      if (!plain.ok() || plain->status == 400) return secure;
+    }
+    scheme_ = secure.ok() ? "https" : "http";
+    client_.schemes.Put(host_, scheme_, kRemembered);
+  }
+  request.url = Origin() + path;
+  if (!authorization.empty()) request.headers.push_back(authorization);
+  return client_.http.SendWithRetries(std::move(request), guard_, budget_);
+}
+
+base::Result<Repository::Authorization> Repository::Authorize(const Challenge& challenge,
+                                                              const Login& login) {
+  const std::string bearer = "Authorization: Bearer ";
+  if (!login.registry_token.empty()) return Authorization{bearer + login.registry_token};
+  const std::string basic = BasicAuthorization(login);
+  if (!challenge.is_bearer) return Authorization{basic};
+  const auto realm = net::ParseEndpoint(challenge.realm);
+  if (!realm.ok() || (!realm->is_tls() && !credentials_.allow_insecure &&
+                      !(allows_http_ && net::IsLoopbackHost(realm->host)))) {
+    return Broken("the token service of " + host_ + " has no valid HTTPS URL");
+  }
+  const std::string query =
+      "scope=" + go::QueryEscape("repository:" + image_.repository + ":pull") +
+      "&service=" + go::QueryEscape(challenge.service);
+  net::HttpRequest request;
+  request.url = challenge.realm;
+  request.max_buffered = kMaxTokenResponse;
+  if (login.identity_token.empty()) {
+    request.url += (request.url.find('?') == std::string::npos ? "?" : "&") + query;
+    if (!basic.empty()) request.headers = {basic};
+  } else {
+    request.method = "POST";
+    request.body = query + "&client_id=portcullis&grant_type=refresh_token&refresh_token=" +
+                   go::QueryEscape(login.identity_token);
+  }
+  PC_ASSIGN(const net::HttpResponse response,
+            client_.http.SendWithRetries(request, guard_, budget_));
+  if (response.status != 200) return StatusError(request.method + " " + realm->Shown(), response);
+  const doc::Value answer = Parse(response.body, "the token").value_or({});
+  std::string token(answer.StringAt("token"));
+  if (token.empty()) token = answer.StringAt("access_token");
+  if (token.empty()) return Broken(realm->Shown() + " returned no token");
+  Authorization out{bearer + token};
+  if (const doc::Value* life = answer.Find("expires_in"); life != nullptr && life->is_int()) {
+    out.life = std::chrono::seconds(std::clamp<std::int64_t>(life->as_int(), 60, 3600) - 10);
+  }
+  return out;
+}
+
+base::Result<net::HttpResponse> Repository::Get(const std::string& path, std::size_t max_bytes) {
+  const std::optional<std::string> known = client_.authorizations.Find(cache_key_);
+  std::optional<Challenge> challenge = client_.challenges.Find(Origin());
+  if (known || !challenge) {
+    PC_ASSIGN(net::HttpResponse response, Send(path, max_bytes, known.value_or("")));
+    if (!IsDenied(response)) return response;
+    if (!challenge || !response.challenges.empty()) challenge = ParseChallenge(response.challenges);
+  }
+  Credentials all = credentials_;
+  client_.AddAmbientLogins(image_, all, budget_);
+  all.logins.push_back({"anonymous access"});
+  std::string denial;
+  for (const Login& login : all.logins) {
+    auto authorization = Authorize(*challenge, login);
+    if (!authorization.ok()) {
+      client_.challenges.Erase(Origin());  // it may be outdated
+      if (authorization.error().code == base::ErrorCode::kIo) return authorization.TakeError();
+      denial = authorization.error().message;
+      continue;
+    }
+    const std::string& header = authorization->header;
+    PC_ASSIGN(net::HttpResponse response, Send(path, max_bytes, header));
+    if (!IsDenied(response)) {
+      client_.challenges.Put(Origin(), *challenge, kRemembered,
+                             challenge->realm.size() + challenge->service.size());
+      client_.authorizations.Put(cache_key_, header, authorization->life, header.size());
+      return response;
+    }
+    client_.challenges.Erase(Origin());
+    denial = Failure(path, response).message;
+  }
+  return base::Error(base::ErrorCode::kForbidden, denial + "; tried " + SourcesTried(all));
+}
+
+base::Result<std::string> Repository::GetContent(std::string_view kind,
+                                                 const std::string& reference) {
+  const std::string key = cache_key_ + std::string(kind);
+  if (auto known = client_.contents.Find(key + reference)) {
+    PC_TRY(budget_.Charge(known->size()));
+    return std::move(*known);
+  }
+  const std::string path = PathOf(kind, reference);
+  PC_ASSIGN(net::HttpResponse response, Get(path, kind == "blobs" ? kMaxBlob : kMaxManifest));
+  if (response.status != 200) return Failure(path, response);
+  const std::string digest = DigestOf(response.body);
+  if (IsDigest(reference) && digest != reference)
+    return Broken("GET " + Origin() + path + ": the content has the digest " + digest);
+  client_.contents.Put(key + digest, response.body, kRemembered, response.body.size());
+  return std::move(response.body);
+}
+
+base::Result<doc::Value> Repository::Parse(std::string_view text, std::string_view what) {
+  // Charged in advance: each value follows one of these characters.
+  const auto values =
+      std::ranges::count_if(text, [](char c) { return c == ',' || c == ':' || c == '['; });
+  PC_TRY(budget_.Charge(text.size() + static_cast<std::size_t>(values) * sizeof(doc::Value)));
+  const auto parsed = json::Parse(text, arena_, {.max_depth = 200});
+  if (parsed.ok() && parsed->is_map()) return *parsed;
+  return Broken(std::string(what) + " from " + image_.Name() + " is not a JSON object");
+}
+
+base::Result<Manifest> Repository::GetManifest(const std::string& reference) {
+  PC_ASSIGN(const std::string text,
+            GetContent("manifests", IsDigest(reference) ? reference : go::PathEscape(reference)));
+  PC_ASSIGN(const doc::Value document, Parse(text, "the manifest"));
+  return Manifest{document, DigestOf(text), text.size()};
+}
+
+base::Result<Manifest> Repository::GetChild(const doc::Value& descriptor) {
+  PC_ASSIGN(const std::string digest, DigestIn(descriptor));
+  return GetManifest(digest);
+}
+
+base::Result<std::string> Repository::GetBlob(const doc::Value& descriptor) {
+  PC_ASSIGN(const std::string digest, DigestIn(descriptor));
+  return GetContent("blobs", digest);
+}
+
+base::Result<std::vector<doc::Value>> Repository::GetReferrers(const std::string& digest) {
+  std::vector<doc::Value> out;
+  std::string path = PathOf("referrers", digest);
+  for (int page = 0; page < kMaxReferrerPages; ++page) {
+    auto response = Get(path, kMaxManifest);
+    if (response.ok() && response->status != 200) response = Failure(path, *response);
+    if (!response.ok()) {
+      // Registries without this API answer with 404, but also with 400, 401, 405 or 406.
+      if (page == 0 && response.error().code != base::ErrorCode::kIo) return out;
+      return Broken(response.error().message);
+    }
+    PC_ASSIGN(const doc::Value index, Parse(response->body, "the list of referrers"));
+    for (const doc::Value& descriptor : doc::Items(index, "manifests")) out.push_back(descriptor);
+    const std::string link = NextLink(response->links);
+    if (link.empty()) return out;
+    PC_ASSIGN(const net::Endpoint current, net::ParseEndpoint(Origin() + path));
+    const auto next = net::ResolveLocation(current, link);
+    if (!next.ok() || next->host != current.host)
+      return Broken("the list of referrers continues on another host");
+    path = next->url.EscapedPath() + "?" + next->url.raw_query;
+  }
+  return Broken("the list of referrers has too many pages");
+}
+
+base::Result<std::string> Repository::GetMetadata(std::string_view written) {
+  PC_ASSIGN(const ImageName given, ParseImageName(written));
+  PC_ASSIGN(Manifest manifest, GetManifest(image_.digest));
+  doc::MapBuilder out;
+  const auto set = [&](std::string_view name, std::string_view text) {
+    if (!text.empty()) out.Set(name, doc::MakeString(arena_, text));
+  };
+  set("image", written);
+  set("resolvedImage",
+      given.Name() + (given.tag.empty() ? "" : ":" + given.tag) + "@" + image_.digest);
+  set("registry", given.host);
+  set("repository", given.repository);
+  set("identifier", given.reference());
+  set("tag", given.tag);
+  set("digest", image_.digest);
+  constexpr int kMaxIndexDepth = 4;
+  for (int depth = 0; depth < kMaxIndexDepth && manifest.document.Find("manifests") != nullptr;
+       ++depth) {
+    if (depth == 0) out.Set("imageIndex", manifest.document);
+    const auto children = doc::Items(manifest.document, "manifests");
+    const auto child = std::ranges::find_if(children, IsDefaultPlatform);
+    if (child == children.end()) {
+      return base::Error(base::ErrorCode::kNotFound,
+                         "no child with platform linux/amd64 in index " + std::string(written));
+    }
+    PC_ASSIGN(manifest, GetChild(*child));
+  }
+  PC_ASSIGN(const std::string text, GetBlob(ObjectField(manifest.document, "config")));
+  PC_ASSIGN(const doc::Value config, Parse(text, "the image configuration"));
+  out.Set("manifest", manifest.document);
+  out.Set("config", config);
+  return json::ToString(out.Build(arena_));
+}
+
+}  // namespace portcullis::registry

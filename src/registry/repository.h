@@ -1,0 +1,71 @@
+#ifndef PORTCULLIS_REGISTRY_REPOSITORY_H_
+#define PORTCULLIS_REGISTRY_REPOSITORY_H_
+
+// Reads one repository of a registry, for one task. Digests are computed from the bytes received.
+//
+// Error codes: kNotFound for 404, kForbidden if access is denied, and kIo if the registry is slow
+// or broken, so that nothing is known.
+
+#include <cstddef>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/arena.h"
+#include "registry/client.h"
+
+namespace portcullis::registry {
+
+struct Manifest {
+  doc::Value document;
+  std::string digest;
+  std::size_t size = 0;
+};
+
+class Repository {
+ public:
+  // Documents that it returns live as long as it does.
+  Repository(Client& client, ImageName image, Credentials credentials, net::TaskBudget& budget);
+
+  // By tag or digest.
+  base::Result<Manifest> GetManifest(const std::string& reference);
+  // The manifest or blob that an OCI descriptor names.
+  base::Result<Manifest> GetChild(const doc::Value& descriptor);
+  base::Result<std::string> GetBlob(const doc::Value& descriptor);
+  // Descriptors from the referrers API; none if the registry lacks it.
+  base::Result<std::vector<doc::Value>> GetReferrers(const std::string& digest);
+  // What `image.GetMetadata` returns, as JSON. `written` is the image as the policy gave it.
+  base::Result<std::string> GetMetadata(std::string_view written);
+
+  // Parses a JSON object within the task's memory budget.
+  base::Result<doc::Value> Parse(std::string_view text, std::string_view what);
+  const ImageName& image() const { return image_; }
+  const net::Guard& guard() const { return guard_; }
+
+ private:
+  std::string Origin() const { return scheme_ + "://" + host_; }
+  std::string PathOf(std::string_view kind, const std::string& reference) const;
+  base::Error Failure(const std::string& path, const net::HttpResponse& response) const;
+  base::Result<std::string> GetContent(std::string_view kind, const std::string& reference);
+  // Logs in if needed.
+  base::Result<net::HttpResponse> Get(const std::string& path, std::size_t max_bytes);
+  base::Result<net::HttpResponse> Send(const std::string& path, std::size_t max_bytes,
+                                       const std::string& authorization);
+  struct Authorization;
+  base::Result<Authorization> Authorize(const Challenge& challenge, const Login& login);
+
+  Client& client_;
+  const ImageName image_;
+  const Credentials credentials_;
+  net::TaskBudget& budget_;
+  const std::string host_;
+  const std::string cache_key_;
+  net::Guard guard_;
+  bool allows_http_ = false;
+  std::string scheme_;  // empty: not known yet
+  base::Arena arena_;
+};
+
+}  // namespace portcullis::registry
+
+#endif  // PORTCULLIS_REGISTRY_REPOSITORY_H_

@@ -1,0 +1,228 @@
+#include "registry/service.h"
+
+#include <algorithm>
+#include <utility>
+#include <vector>
+
+#include "base/small_file.h"
+#include "doc/edit.h"
+#include "go/encoding.h"
+#include "go/time.h"
+#include "json/json.h"
+#include "registry/signature_search.h"
+#include "signature/attestor_document.h"
+#include "transport/trust_store.h"
+
+namespace portcullis::registry {
+namespace {
+
+template <typename T>
+base::Result<T> OfFlag(const std::string& flag, base::Result<T> result) {
+  if (result.ok()) return result;
+  return base::Error(base::ErrorCode::kInvalid, flag + ": " + result.error().message);
+}
+
+// OpenSSL takes longer to parse a key than to verify a signature.
+template <typename T, typename Create>
+base::Result<T> Compiled(net::ExpiringCache<T>& cache, const std::string& key,
+                         const Create& create) {
+  if (auto known = cache.Find(key)) return std::move(*known);
+  base::Result<T> made = create();
+  if (made.ok()) cache.Put(key, *made, std::chrono::hours(1), 8 * key.size());
+  return made;
+}
+
+// The short names of `cosign attest --type`.
+std::string_view PredicateType(std::string_view name) {
+  constexpr std::pair<std::string_view, std::string_view> kTypes[] = {
+      {"custom", "https://cosign.sigstore.dev/attestation/v1"},
+      {"vuln", "https://cosign.sigstore.dev/attestation/vuln/v1"},
+      {"slsaprovenance", "https://slsa.dev/provenance/v0.2"},
+      {"slsaprovenance02", "https://slsa.dev/provenance/v0.2"},
+      {"slsaprovenance1", "https://slsa.dev/provenance/v1"},
+      {"spdx", "https://spdx.dev/Document"},
+      {"spdxjson", "https://spdx.dev/Document"},
+      {"cyclonedx", "https://cyclonedx.org/bom"},
+      {"link", "https://in-toto.io/Link/v1"},
+      {"openvex", "https://openvex.dev/ns"}};
+  for (const auto& [known, type] : kTypes) {
+    if (known == name) return type;
+  }
+  return name;
+}
+
+// What to look for, without the verifier.
+base::Result<Search> PlanSearch(const doc::Value& attestor, const doc::Value& attestation) {
+  const doc::Value cosign = ObjectField(attestor, "cosign");
+  const doc::Value* classic = doc::Member(attestor, "classic");
+  const bool is_notary = doc::Member(attestor, "notary") != nullptr;
+  Search out;
+  out.tag_prefix = ObjectField(cosign, "source").StringAt("tagPrefix");
+  if (is_notary) {
+    out.formats = {Format::kNotary};
+  } else if (classic == nullptr) {
+    out.formats = {Format::kBundle};
+    // An attestation under a tag has no signed annotations.
+    if (attestation.is_null() || ObjectField(cosign, "annotations").size() == 0)
+      out.formats.push_back(Format::kCosignTag);
+  } else {
+    out.formats = {classic->StringAt("type") == "SigstoreBundle" ? Format::kBundle
+                                                                 : Format::kCosignTag};
+    if (IsTrue(*classic, "cosignOCI11") && out.formats[0] == Format::kCosignTag)
+      out.formats.push_back(Format::kCosignReferrer);
+  }
+  if (attestation.is_null() || doc::Member(attestation, "blob") != nullptr) return out;
+  const std::string field = is_notary ? "referrer" : "intoto";
+  const std::string_view type = ObjectField(attestation, field).StringAt("type");
+  if (type.empty())
+    return base::Error(base::ErrorCode::kRefused,
+                       "this attestor needs an attestation with " + field + ".type");
+  out.attestation_type = is_notary || classic != nullptr ? type : PredicateType(type);
+  return out;
+}
+
+net::TaskResult VerifyBlob(const doc::Value& blob, const Search& search) {
+  PC_ASSIGN(const std::string content, go::Base64Decode(blob.StringAt("content")));
+  const signature::CosignLayer layer{content,
+                                     blob.StringAt("signature"),
+                                     blob.StringAt("certificate"),
+                                     blob.StringAt("chain"),
+                                     blob.StringAt("bundle"),
+                                     blob.StringAt("timestamp")};
+  PC_ASSIGN(const signature::Verified verified,
+            search.cosign->VerifyBlob(layer, search.environment));
+  return verified.subject;
+}
+
+}  // namespace
+
+struct Service::Settings {
+  net::HostList hosts;
+  net::HostList http_hosts;
+  std::int64_t cache_ttl = 0;
+  std::shared_ptr<transport::TrustStore> trust;
+  net::Resolver resolver;
+};
+
+Service::Service(Options options, Settings settings, std::size_t memory)
+    : options_(std::move(options)),
+      http_hosts_(std::move(settings.http_hosts)),
+      cache_ttl_(settings.cache_ttl),
+      http_(std::move(settings.trust), std::move(settings.resolver)),
+      client_(http_, std::move(settings.hosts)),
+      roots_(options_, client_, pool_),
+      results_(memory / 4),
+      pool_(memory) {}
+
+base::Result<std::shared_ptr<Service>> Service::Create(const Options& options, std::size_t memory,
+                                                       net::Resolver resolver) {
+  Settings settings;
+  settings.resolver = std::move(resolver);
+  PC_ASSIGN(settings.hosts,
+            OfFlag("--registry-hosts",
+                   net::HostList::Parse(options.hosts.empty() ? std::vector<std::string>{"*"}
+                                                              : options.hosts)));
+  PC_ASSIGN(settings.http_hosts, OfFlag("--allow-http", net::HostList::Parse(options.http_hosts)));
+  PC_ASSIGN(settings.cache_ttl,
+            OfFlag("--image-cache-ttl", go::ParseGoDuration(options.cache_ttl)));
+  if (settings.cache_ttl < 0 ||
+      std::chrono::nanoseconds(settings.cache_ttl) > std::chrono::hours(8760)) {
+    return base::Error(base::ErrorCode::kInvalid,
+                       "--image-cache-ttl: must be between 0s and 8760h");
+  }
+  PC_ASSIGN(settings.trust,
+            OfFlag("--registry-ca", transport::TrustStore::Create(options.ca_files)));
+  if (!options.tuf_mirror.empty())
+    PC_TRY(OfFlag("--tuf-mirror", net::ParseEndpoint(options.tuf_mirror)));
+  if (!options.tuf_root.empty())
+    PC_TRY(OfFlag("--tuf-root", base::ReadSmallFile(options.tuf_root)));
+  std::shared_ptr<Service> out(new Service(options, std::move(settings), memory));
+  if (!options.trusted_root.empty())
+    PC_TRY(OfFlag("--trusted-root", out->roots_.FromFile(options.trusted_root)));
+  return out;
+}
+
+net::Task Service::Resolve(const ImageName& image, const Credentials& credentials) {
+  return {"resolve " + image.Name() + ":" + image.reference() + " " + credentials.Fingerprint(),
+          image.host, [=, this](net::TaskBudget& budget) -> net::TaskResult {
+            Repository repository(client_, image, credentials, budget);
+            PC_ASSIGN(const Manifest manifest, repository.GetManifest(image.reference()));
+            return manifest.digest;
+          }};
+}
+
+net::Task Service::Metadata(const ImageName& image, const Credentials& credentials,
+                            const std::string& written) {
+  return {"metadata " + written + " " + image.digest + credentials.Fingerprint(), image.host,
+          [=, this](net::TaskBudget& budget) {
+            return Repository(client_, image, credentials, budget).GetMetadata(written);
+          }};
+}
+
+net::Task Service::Verify(const Verification& verification) {
+  const ImageName& image = verification.image;
+  return {"verify " + image.Name() + "@" + image.digest + verification.attestor +
+              verification.attestation + verification.credentials.Fingerprint(),
+          image.host.empty() ? "Sigstore" : image.host,
+          [=, this](net::TaskBudget& budget) { return RunVerification(verification, budget); }};
+}
+
+net::Task Service::Call(const net::HttpRequest& request, const std::string& lane) {
+  return {{}, lane, [=, this](net::TaskBudget& budget) -> net::TaskResult {
+            PC_ASSIGN(const net::HttpResponse response,
+                      http_.Send(request, {&http_hosts_, "--allow-http"}, budget));
+            return std::to_string(std::clamp(response.status, 100, 999)) + response.body;
+          }};
+}
+
+net::Task Service::Cached(net::Task task, const std::string& key) {
+  task.run = [this, key, run = std::move(task.run)](net::TaskBudget& budget) {
+    net::TaskResult result = run(budget);
+    if (result.ok()) {
+      results_.Put(key, std::make_shared<const std::string>(*result), cache_ttl_, result->size());
+    } else if (result.error().code != base::ErrorCode::kIo) {
+      results_.Erase(key);
+    }
+    return result;
+  };
+  return task;
+}
+
+net::TaskResult Service::RunVerification(const Verification& verification,
+                                         net::TaskBudget& budget) {
+  base::Arena arena;
+  PC_ASSIGN(const doc::Value attestor, json::Parse(verification.attestor, arena));
+  PC_ASSIGN(const doc::Value attestation, json::Parse(verification.attestation, arena));
+  PC_ASSIGN(Search search, PlanSearch(attestor, attestation));
+  Repository repository(client_, verification.image, verification.credentials, budget);
+  const doc::Value cosign = ObjectField(attestor, "cosign");
+  search.digest = verification.image.digest;
+  search.environment = {UnixTime(), [&] { return roots_.Find(cosign, budget); },
+                        client_.Fetcher(repository.guard(), budget)};
+
+  if (const doc::Value* notary = doc::Member(attestor, "notary")) {
+    const auto create = [&] {
+      return signature::NotaryVerifier::Create(ObjectField(*notary, "certs").StringAt("value"),
+                                               ObjectField(*notary, "tsaCerts").StringAt("value"));
+    };
+    PC_ASSIGN(const auto verifier, Compiled(notary_verifiers_, verification.attestor, create));
+    search.notary = &verifier;
+    return FindVerified(search, repository, client_);
+  }
+  const bool is_classic = doc::Member(attestor, "classic") != nullptr;
+  // Classic rules apply annotations to signatures only.
+  const bool skips_annotations = is_classic && !attestation.is_null();
+  const auto create = [&]() -> base::Result<signature::Verifier> {
+    PC_ASSIGN(signature::Attestor read, signature::ReadAttestor(cosign, is_classic));
+    if (skips_annotations) read.annotations.clear();
+    return signature::Verifier::Create(read);
+  };
+  PC_ASSIGN(
+      const auto verifier,
+      Compiled(cosign_verifiers_, verification.attestor + (skips_annotations ? "-" : ""), create));
+  search.cosign = &verifier;
+  if (const doc::Value* blob = doc::Member(attestation, "blob")) return VerifyBlob(*blob, search);
+  return FindVerified(search, repository, client_);
+}
+
+}  // namespace portcullis::registry

@@ -1,0 +1,36 @@
+#ifndef PORTCULLIS_REGISTRY_SIGNATURE_SEARCH_H_
+#define PORTCULLIS_REGISTRY_SIGNATURE_SEARCH_H_
+
+// Finds the signatures and attestations of one digest in a repository, and verifies them.
+//
+// One good signature is enough, whatever else is there. Attestations are judged by their content,
+// so all of them must be readable: a lost one might be the one that fails a condition.
+
+#include <cstdint>
+#include <string>
+
+#include "registry/repository.h"
+#include "signature/notary.h"
+#include "signature/verifier.h"
+
+namespace portcullis::registry {
+
+enum class Format : std::uint8_t { kCosignTag, kCosignReferrer, kBundle, kNotary, kOther };
+
+struct Search {
+  std::string digest;
+  std::vector<Format> formats;  // that count
+  std::string tag_prefix;
+  std::string attestation_type;  // empty: a signature is wanted
+  // The one that `formats` needs.
+  const signature::Verifier* cosign = nullptr;
+  const signature::NotaryVerifier* notary = nullptr;
+  signature::Environment environment;
+};
+
+// Returns a JSON list of the attested documents, or an empty string for a signature.
+net::TaskResult FindVerified(const Search& search, Repository& repository, Client& client);
+
+}  // namespace portcullis::registry
+
+#endif  // PORTCULLIS_REGISTRY_SIGNATURE_SEARCH_H_

@@ -1,0 +1,60 @@
+#include "transport/trust_store.h"
+
+#include <openssl/err.h>
+#include <openssl/ssl.h>
+
+#include <cstdlib>
+#include <filesystem>
+
+#include "transport/tls.h"
+
+namespace portcullis::transport {
+namespace {
+
+bool IsHashedDirectory(const char* path) {
+  std::error_code error;
+  for (std::filesystem::directory_iterator file(path, error), end; file != end;
+       file.increment(error)) {
+    if (file->path().extension() == ".0") return true;
+  }
+  return false;
+}
+
+}  // namespace
+
+base::Result<std::shared_ptr<TrustStore>> TrustStore::Create(
+    const std::vector<std::string>& files) {
+  InitializeTls();
+  auto out = std::make_shared<TrustStore>();
+  out->store_.reset(X509_STORE_new(), X509_STORE_free);
+  X509_STORE_set_flags(out->store_.get(), X509_V_FLAG_PARTIAL_CHAIN);
+  for (const std::string& file : files) {
+    if (X509_STORE_load_file(out->store_.get(), file.c_str()) == 1) continue;
+    ERR_clear_error();
+    return base::Error(base::ErrorCode::kInvalid, file + ": cannot read PEM certificates");
+  }
+  return out;
+}
+
+void TrustStore::AddSystemCas() {
+  X509_STORE* store = store_.get();
+  if (const char* file = std::getenv("SSL_CERT_FILE")) X509_STORE_load_file(store, file);
+  if (const char* directory = std::getenv("SSL_CERT_DIR")) X509_STORE_load_path(store, directory);
+  // OpenSSL reads a hashed directory on demand, but a bundle all at once.
+  if (IsHashedDirectory("/etc/ssl/certs")) {
+    X509_STORE_load_path(store, "/etc/ssl/certs");
+  } else {
+    for (const char* bundle : {"/etc/ssl/certs/ca-certificates.crt",
+                               "/etc/pki/tls/certs/ca-bundle.crt", "/etc/ssl/cert.pem"}) {
+      if (X509_STORE_load_file(store, bundle) == 1) break;
+    }
+  }
+  ERR_clear_error();
+}
+
+bool TrustStore::Install(void* ssl_context) {
+  std::call_once(has_system_cas_, [this] { AddSystemCas(); });
+  return SSL_CTX_set1_verify_cert_store(static_cast<SSL_CTX*>(ssl_context), store_.get()) == 1;
+}
+
+}  // namespace portcullis::transport
