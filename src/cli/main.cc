@@ -94,6 +94,12 @@ int Main(int argc, char** argv) {
     case Command::kApply:
       status = RunApply(args);
       break;
+    case Command::kScanPlan:
+      status = RunScanPlan(args);
+      break;
+    case Command::kScanCompare:
+      status = RunScanCompare(args);
+      break;
     case Command::kTest:
       status = RunTest(args);
       break;

@@ -65,8 +65,10 @@ ReleaseRenderer::Output ReleaseRenderer::Run(const std::vector<input::InputFile>
       return a.first == b.first && a.second.owners == b.second.owners;
     };
     if (std::ranges::equal(round.builds, last.builds, is_same) &&
-        (round.changed.empty() || round.unchanged == last.unchanged))
+        (round.changed.empty() || round.unchanged == last.unchanged)) {
+      output.unapplied = FindUnapplied(round);
       return output;
+    }
     index_.RemoveInputs(output.files.size());
     output = Assemble(sources, round);
     index_.AddInputs(output.files);
@@ -75,6 +77,30 @@ ReleaseRenderer::Output ReleaseRenderer::Run(const std::vector<input::InputFile>
   output.errors.emplace_back(base::ErrorCode::kResourceLimit,
                              "releases are nested too deeply, or keep changing each other");
   return output;
+}
+
+base::ErrorList ReleaseRenderer::FindUnapplied(const Round& round) {
+  base::ErrorList warnings;
+  // A path that a release among the inputs deploys belongs to the selected cluster.
+  const auto is_missed = [&](const ReleasePlan::Path& path) {
+    return path.changes_objects() && !round.changed.contains(path.source) &&
+           !round.unchanged.contains(path.source);
+  };
+  for (const char* kind : {"Kustomization", "Application"}) {
+    for (const GitOpsIndex::Object& object : index_.OfKind(kind)) {
+      const input::Document& release = object.document;
+      if (object.is_input || !IsRelease(release.api_version, kind) ||
+          std::ranges::none_of(PlanRelease(release, index_).paths, is_missed))
+        continue;
+      base::Error& warning = warnings.emplace_back(
+          base::ErrorCode::kNotFound,
+          "this " + std::string(kind) +
+              " sets the namespace of manifests or patches them, which was not applied");
+      warning.span = release.Locate({});
+      warning.hint = "add this file to the resources";
+    }
+  }
+  return warnings;
 }
 
 void ReleaseRenderer::AddRelease(input::Document release, Round& round) {

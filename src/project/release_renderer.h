@@ -28,6 +28,7 @@ class ReleaseRenderer {
     std::vector<std::string> replaced;  // sources that are not deployed as written
     std::vector<std::string> empty_charts;
     base::ErrorList errors;
+    base::ErrorList unapplied;  // releases outside the inputs that would change them
   };
   // `charts` that no release installs get their default values. Adds the output to the index.
   Output Run(const std::vector<input::InputFile>& sources, const std::set<std::string>& charts);
@@ -53,6 +54,7 @@ class ReleaseRenderer {
   void AddRelease(input::Document release, Round& round);
   Build& AddChart(const ReleasePlan::Chart& chart, const std::string& shown, Round& round);
   Build& AddPath(const ReleasePlan::Path& path, const std::string& shown, Round& round);
+  base::ErrorList FindUnapplied(const Round& round);
   Output Assemble(const std::vector<input::InputFile>& sources, const Round& round);
 
   const SearchOptions& options_;

@@ -88,6 +88,12 @@ class ReleasePlanner {
     const std::string directory =
         index_.FluxDirectory(release_, FieldAt(spec_, {"sourceRef"}), spec_.StringAt("path", "."));
     if (!RequireInputs(directory)) return;
+    // The root of any repository exists here too, and moving all of this one is hardly meant.
+    if (spec_.StringAt("path").find_first_not_of("./") == std::string_view::npos &&
+        !spec_.StringAt("targetNamespace").empty()) {
+      Unchecked("it deploys a whole repository to one namespace");
+      return;
+    }
     plan_.paths.push_back({directory, FluxEdits(spec_), {}, PartsOf(directory, spec_)});
     if (plan_.paths.back().edits.find("${") != std::string::npos &&
         doc::Member(spec_, "postBuild") == nullptr)

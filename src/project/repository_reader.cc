@@ -41,6 +41,7 @@ std::vector<input::InputFile> RepositoryReader::Expand(std::span<const std::stri
 
 void RepositoryReader::Render(const FoundFiles::Sorted& sorted, InputUse use,
                               std::vector<input::InputFile>& files, input::Diagnostics& problems) {
+  if (files.empty() && sorted.kustomizations.empty() && sorted.charts.empty()) return;
   for (const std::string& directory : sorted.kustomizations) {
     auto built = RenderKustomization(directory);
     if (!built.ok()) {
@@ -57,6 +58,10 @@ void RepositoryReader::Render(const FoundFiles::Sorted& sorted, InputUse use,
                         "replaced by what Flux or Argo CD deploys");
   for (base::Error& error : output.errors)
     problems.push_back({input::Severity::kError, std::move(error)});
+  if (use == InputUse::kResources) {
+    for (base::Error& warning : output.unapplied)
+      problems.push_back({input::Severity::kWarning, std::move(warning)});
+  }
   if (use != InputUse::kPolicies) return;
   for (const std::string& chart : output.empty_charts) {
     base::Error empty(base::ErrorCode::kNotFound, "the chart renders no objects with these values");

@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include "base/text.h"
+#include "input/files.h"
 #include "input/source_names.h"
 
 namespace portcullis::report {
@@ -161,6 +162,14 @@ base::SourceSpan RepositoryPaths::Existing(base::SourceSpan place) {
     for (fs::path at = source; at.has_relative_path(); at = at.parent_path())
       candidates.push_back(at / "Chart.yaml");
     std::error_code error;
+    // Flux also builds directories without a kustomization.
+    fs::path first;
+    for (fs::recursive_directory_iterator at(source, error);
+         !error && at != fs::recursive_directory_iterator(); at.increment(error)) {
+      if (input::HasManifestExtension(at->path().string()) && (first.empty() || at->path() < first))
+        first = at->path();
+    }
+    candidates.push_back(first);
     const auto found = std::ranges::find_if(
         candidates, [&](const fs::path& path) { return fs::is_regular_file(path, error); });
     place = {(found == candidates.end() ? source : *found).string(), 1, 0};

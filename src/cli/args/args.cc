@@ -157,6 +157,8 @@ std::optional<std::int64_t> ParseNow(const std::string& text) {
 
 // `check` needs no more of a configuration than which policies there are.
 bool ReadsConfig(const Args& args) {
+  if (args.scan.enabled) return false;  // the configuration describes a repository
+
   return args.command == Command::kApply || args.command == Command::kDiff ||
          args.command == Command::kExplain ||
          (args.command == Command::kCheck && args.policies.empty());
@@ -205,20 +207,23 @@ std::string OneValue(std::string value) {
   return value;
 }
 
-std::unique_ptr<CLI::App> MakeApp(Parsed& parsed) {
+std::unique_ptr<CLI::App> MakeApp(Parsed& parsed, bool only_apply) {
   auto app = std::make_unique<CLI::App>(kDescription, "portcullis");
   app->set_version_flag("--version", std::string("portcullis ") + PORTCULLIS_VERSION);
   app->require_subcommand(0, 1);
   app->get_formatter()->column_width(34);
   app->footer(kExitStatuses);
   AddApply(*app, parsed);
-  AddValidate(*app, parsed);
-  AddDiff(*app, parsed);
-  AddPolicyCommands(*app, parsed);
-  AddExpressionCommands(*app, parsed);
-  AddWebhookCommands(*app, parsed);
-  AddCreate(*app, parsed.args);
-  AddOwnCommands(*app, parsed);
+  if (!only_apply) {
+    AddValidate(*app, parsed);
+    AddScan(*app, parsed);
+    AddDiff(*app, parsed);
+    AddPolicyCommands(*app, parsed);
+    AddExpressionCommands(*app, parsed);
+    AddWebhookCommands(*app, parsed);
+    AddCreate(*app, parsed.args);
+    AddOwnCommands(*app, parsed);
+  }
   Settle(*app);
   return app;
 }
@@ -255,7 +260,8 @@ bool ParseWords(CLI::App& app, std::vector<std::string> words, Parsed& parsed) {
 
 Args ParseArgs(int argc, char** argv) {
   Parsed parsed;
-  std::unique_ptr<CLI::App> app = MakeApp(parsed);
+  const bool only_apply = argc > 1 && std::string_view(argv[1]) == "apply";
+  std::unique_ptr<CLI::App> app = MakeApp(parsed, only_apply);
   bool verbose = false;
   std::vector<std::string> words = Words(argc, argv, &verbose);
   // `help apply` is `apply --help`.
@@ -281,7 +287,7 @@ Args ParseArgs(int argc, char** argv) {
       // The last word is the first one, the command.
       words.insert(words.end() - 1, project.words.rbegin(), project.words.rend());
       parsed = Parsed();
-      app = MakeApp(parsed);
+      app = MakeApp(parsed, only_apply);
       if (!ParseWords(*app, words, parsed)) return parsed.args;
     }
     parsed.args.config_file = project.file;

@@ -42,6 +42,8 @@ enum class Command : std::uint8_t {
   kVersion,
   kCompletion,
   kCreate,
+  kScanPlan,
+  kScanCompare,
 };
 
 // Of `serve`; texts of durations are as Go writes them: 500ms, 1m30s.
@@ -106,6 +108,23 @@ struct ApplyArgs {
   bool update_baseline = false;
   bool allow_ignores = false;  // comments and annotations in manifests may excuse findings
   bool show_ignored = false;
+};
+
+// Of `scan` and `apply --cluster`. The flags that `serve` has too are in ServeArgs.
+struct ScanArgs {
+  bool enabled = false;
+  bool as_admission = false;  // `apply`: policies validate the mutated object, and rules generate
+  bool cluster_policies = false;
+  bool cluster_scoped_only = false;
+  std::vector<std::string> namespaces;
+  std::vector<std::string> names;
+  std::string selector;
+  std::uint32_t shard = 0;
+  std::uint32_t shards = 1;
+  std::string shard_by = "object";
+  int page_size = 100;
+  bool plan = false;
+  bool compare_reports = false;
 };
 
 struct CreateArgs {
@@ -216,6 +235,7 @@ struct Args {
   std::vector<std::string> excluded_namespaces;   // beside those that are always left out
 
   ApplyArgs apply;
+  ScanArgs scan;
   DiffArgs diff;
   CreateArgs create;
   TestArgs test;

@@ -14,15 +14,7 @@ struct Outside {
   const char* why;
 };
 
-constexpr const char* kCluster = "needs a cluster, which this command does not support";
-
-constexpr Outside kOutside[] = {
-    {"-c,--cluster", false, kCluster},
-    {"--kubeconfig", true, kCluster},
-    {"--context", true, kCluster},
-    {"-n,--namespace", true, kCluster},
-    {"--cluster-wide-resources", false, kCluster},
-};
+constexpr Outside kOutside[] = {};
 
 // They are known, so that scripts written for Kyverno are told what is missing.
 void AddOutside(CLI::App* app, Parsed& parsed) {
@@ -119,13 +111,8 @@ void AddThreads(CLI::App* app, Args& args) {
       ->check(CLI::Range(1, 256));
 }
 
-void AddApply(CLI::App& root, Parsed& parsed) {
+void AddResultOptions(CLI::App* app, Parsed& parsed) {
   Args& args = parsed.args;
-  CLI::App* app = root.add_subcommand("apply", "Evaluate policies against manifests");
-  app->add_option("policies", args.policies,
-                  "policies and bindings: files, directories, globs or -");
-  AddPodSecurity(app, parsed);
-  AddEvaluation(app, parsed);
   AddOutput(
       app, parsed,
       "text, table, json, yaml, report, sarif, junit, github, markdown or html. FORMAT=FILE, or a "
@@ -140,12 +127,6 @@ void AddApply(CLI::App& root, Parsed& parsed) {
                   "minimum policy severity to report (policies default to medium)")
       ->check(CLI::IsMember({"critical", "high", "medium", "low", "info"}));
   app->add_option("--only", args.only, "report only these policies (wildcards allowed)")
-      ->delimiter(',');
-  app->add_option("--json", args.payloads, "JSON or YAML payloads for policies in JSON mode")
-      ->delimiter(',');
-  app->add_option("--http-payload", args.http_payloads, "requests for policies in HTTP mode")
-      ->delimiter(',');
-  app->add_option("--envoy-payload", args.envoy_payloads, "requests for policies in Envoy mode")
       ->delimiter(',');
   app->add_flag("-t,--table", parsed.table, "same as -o table");
   app->add_flag("-p,--policy-report", parsed.policy_report, "same as -o report");
@@ -165,6 +146,35 @@ void AddApply(CLI::App& root, Parsed& parsed) {
                   "exit status when there are warnings but no failures");
   app->add_flag("--warn-no-pass", args.apply.warn_no_pass,
                 "also use --warn-exit-code when nothing passed");
+  app->add_flag_callback(
+      "--warnings-as-errors",
+      [&args] {
+        if (args.apply.warn_exit_code == 0) args.apply.warn_exit_code = 1;
+      },
+      "exit 1 if any result is a warning");
+  app->add_flag("--generate-exceptions", args.apply.generate_exceptions,
+                "print a PolicyException for each failure instead of the results");
+  app->add_option("--generated-exception-ttl", args.apply.exception_ttl,
+                  "lifetime of those exceptions; 0 for none (default: 720h)")
+      ->check([](const std::string& word) {
+        return go::ParseGoDuration(word).ok() ? "" : "expected a duration such as 48h";
+      });
+}
+
+void AddApply(CLI::App& root, Parsed& parsed) {
+  Args& args = parsed.args;
+  CLI::App* app = root.add_subcommand("apply", "Evaluate policies against manifests");
+  app->add_option("policies", args.policies,
+                  "policies and bindings: files, directories, globs or -");
+  AddPodSecurity(app, parsed);
+  AddEvaluation(app, parsed);
+  AddResultOptions(app, parsed);
+  app->add_option("--json", args.payloads, "JSON or YAML payloads for policies in JSON mode")
+      ->delimiter(',');
+  app->add_option("--http-payload", args.http_payloads, "requests for policies in HTTP mode")
+      ->delimiter(',');
+  app->add_option("--envoy-payload", args.envoy_payloads, "requests for policies in Envoy mode")
+      ->delimiter(',');
   CLI::Option* fix = app->add_flag("--fix", args.apply.fix,
                                    "write mutations back to the manifests, preserving formatting");
   app->add_flag("--dry-run", args.apply.dry_run,
@@ -174,21 +184,8 @@ void AddApply(CLI::App& root, Parsed& parsed) {
                 "print all manifests with mutations applied, or nothing if a policy denies one; "
                 "reads standard input unless -r is given")
       ->excludes(fix);
-  app->add_flag_callback(
-      "--warnings-as-errors",
-      [&args] {
-        if (args.apply.warn_exit_code == 0) args.apply.warn_exit_code = 1;
-      },
-      "exit 1 if any result is a warning");
-  app->add_flag("--generate-exceptions", args.apply.generate_exceptions,
-                "print a PolicyException for each failure instead of the results")
-      ->excludes(fix)
-      ->excludes("--post-renderer");
-  app->add_option("--generated-exception-ttl", args.apply.exception_ttl,
-                  "lifetime of those exceptions; 0 for none (default: 720h)")
-      ->check([](const std::string& word) {
-        return go::ParseGoDuration(word).ok() ? "" : "expected a duration such as 48h";
-      });
+  app->get_option("--generate-exceptions")->excludes(fix)->excludes("--post-renderer");
+  AddClusterOptions(app, parsed);
   AddValidateMode(app, parsed);
   AddProject(app, parsed);
   AddThreads(app, args);
@@ -197,12 +194,13 @@ void AddApply(CLI::App& root, Parsed& parsed) {
                 "print mutated and generated objects only");
   app->add_flag("--continue-on-fail,--continue-on-error,--show-performance", parsed.ignored_flag,
                 "ignored: evaluation always continues");
-  app->add_option("--concurrent,--batch-size", parsed.ignored_word,
-                  "ignored: only relevant to cluster scans")
+  app->add_option("--concurrent", parsed.ignored_word,
+                  "ignored: a cluster is listed one page at a time")
       ->take_last();
   GroupOptions(*app);
-  app->callback([&args] {
+  app->callback([&args, &parsed, app] {
     args.command = Command::kApply;
+    CheckClusterOptions(*app, parsed);
     if (!args.apply.post_renderer) return;
     args.search.gitops = false;  // the output goes to the cluster without substitution
     if (args.resources.empty()) args.resources.emplace_back("-");

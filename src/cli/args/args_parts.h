@@ -42,6 +42,12 @@ void AddEvaluation(CLI::App* app, Parsed& parsed);
 inline constexpr const char* kRegistryGroup = "Registries and services";
 void AddRegistry(CLI::App* app, registry::Options& options);
 void AddValidateMode(CLI::App* app, Parsed& parsed);
+// What `apply` and `scan` share: which results count, and how they are shown.
+void AddResultOptions(CLI::App* app, Parsed& parsed);
+void AddBaseline(CLI::App* app, Args& args);
+// `apply --cluster`. CheckClusterOptions runs after parsing.
+void AddClusterOptions(CLI::App* apply, Parsed& parsed);
+void CheckClusterOptions(const CLI::App& apply, Parsed& parsed);
 void AddThreads(CLI::App* app, Args& args);
 
 // --pss, where the Pod Security Standards may stand beside policies or in their place.
@@ -72,6 +78,7 @@ ProjectWords ReadProjectWords(const CLI::App& command, const Parsed& parsed);
 
 // One function for each group of commands.
 void AddApply(CLI::App& root, Parsed& parsed);
+void AddScan(CLI::App& root, Parsed& parsed);
 void AddValidate(CLI::App& root, Parsed& parsed);
 void AddDiff(CLI::App& root, Parsed& parsed);
 void AddCreate(CLI::App& root, Args& args);
@@ -100,7 +107,8 @@ std::vector<std::string> FormatsOf(Command command);
 std::string OneValue(std::string value);
 
 // The whole command line. `parsed` is borrowed and is filled when words are parsed.
-std::unique_ptr<CLI::App> MakeApp(Parsed& parsed);
+// `only_apply` saves the time to define the other commands.
+std::unique_ptr<CLI::App> MakeApp(Parsed& parsed, bool only_apply = false);
 
 }  // namespace portcullis::cli
 

@@ -48,15 +48,19 @@ void AddConfig(CLI::App* app, Parsed& parsed) {
   app->add_flag("--no-config", parsed.no_config, "ignore portcullis.yaml");
 }
 
-void AddProject(CLI::App* app, Parsed& parsed) {
-  Args& args = parsed.args;
-  AddConfig(app, parsed);
+void AddBaseline(CLI::App* app, Args& args) {
   app->add_option("--baseline", args.apply.baseline, "file of known findings to suppress");
   app->add_flag("--update-baseline", args.apply.update_baseline,
                 "write the current findings to the baseline");
   app->add_flag("--allow-ignores", args.apply.allow_ignores,
                 "honour ignore comments and annotations in manifests");
   app->add_flag("--show-ignored", args.apply.show_ignored, "list suppressed findings");
+}
+
+void AddProject(CLI::App* app, Parsed& parsed) {
+  Args& args = parsed.args;
+  AddConfig(app, parsed);
+  AddBaseline(app, args);
   app->add_option("--changed-since", args.changed_since,
                   "evaluate only files that have changed since this git revision");
 }

@@ -61,6 +61,7 @@ std::vector<std::string> ValuesOf(const CLI::Option& option) {
 std::vector<std::string> FormatsAt(const std::string& path) {
   static const std::map<std::string, Command> kCommands = {
       {"apply", Command::kApply},
+      {"scan", Command::kApply},
       {"test", Command::kTest},
       {"review", Command::kReview},
       {"cel functions", Command::kCelFunctions},

@@ -26,6 +26,7 @@
 #include "cli/run/result_outputs.h"
 #include "cli/run/session.h"
 #include "cli/run/validation_results.h"
+#include "cli/scan/live_cluster.h"
 #include "doc/path.h"
 #include "engine/policy_set.h"
 #include "policy/common/kinds.h"
@@ -157,10 +158,15 @@ class ApplyRun {
     summary_.resources = session_.resources();
     summary_.unchecked = session_.record().Count(project::InputState::kUnchecked);
     if (args_.verbose) summary_.inputs = session_.record().ToDocument(arena_);
+    if (LiveCluster* cluster = session_.cluster()) {
+      for (const background::PolicyEntry& entry : cluster->view().catalog->policies()) {
+        if (!cluster->Evaluates(entry)) uses_.Exclude(*entry.info);
+      }
+    }
     std::string reason;
-    if (summary_.resources != 0 && !session_.is_narrowed() && !OnlyValidates()) {
-      reason =
-          uses_.WarnUnused(session_.set(), session_.policies(), !args_.resources.empty(), sink_);
+    if (summary_.resources != 0 && !IsPartial() && !OnlyValidates()) {
+      reason = uses_.WarnUnused(session_.set(), session_.policies(),
+                                !args_.resources.empty() || args_.scan.enabled, sink_);
       if (!session_.has_user()) uses_.WarnOfUsers(session_.set(), session_.policies(), sink_);
     }
     validation_.Finish();
@@ -282,7 +288,7 @@ class ApplyRun {
       out.patched = true;
       out.object =
           session_.variables().scope == nullptr
-              ? result.object
+              ? ForOutput(result.object)
               : engine::RelativeToWritten(written.root, document.root, result.object, arena_);
       ++summary_.patched;
       if (writer_->WantsChanges()) {
@@ -321,6 +327,17 @@ class ApplyRun {
     }
   }
 
+  // Whether the run sees only a part of the resources, which may well be empty.
+  bool IsPartial() {
+    return session_.is_narrowed() ||
+           (session_.cluster() != nullptr && session_.cluster()->is_one_of_shards());
+  }
+
+  // The Secrets of a cluster are not in files that the reader of the output already has.
+  doc::Value ForOutput(const doc::Value& object) {
+    return args_.scan.enabled ? secrets_.MaskObject(object, arena_) : object;
+  }
+
   bool OnlyValidates() const { return args_.apply.validate == ValidateMode::kOnly; }
 
   void Write(const input::Document& document, report::ResourceResults& out) {
@@ -356,9 +373,10 @@ class ApplyRun {
     sink_.Warning(warning);
   }
 
-  void AddProduced(const policy::ProducedObject& produced, report::ResourceResults& out) {
+  void AddProduced(policy::ProducedObject produced, report::ResourceResults& out) {
     using Kind = policy::ProducedObject::Kind;
     secrets_.Learn(produced.object);
+    produced.object = ForOutput(produced.object);
     const std::string& policy = produced.policy->name;
     out.produced.push_back({produced.kind, policy, produced.policy->kind,
                             std::string(produced.rule), produced.object});
@@ -444,7 +462,7 @@ class ApplyRun {
 
   // `reason`: why most of the policies matched nothing.
   void ReportNothing(std::string reason) {
-    if (args_.allow_empty) return;
+    if (args_.allow_empty || (args_.scan.enabled && (IsPartial() || sink_.errors() != 0))) return;
     if (session_.is_narrowed()) {
       if (!uses_.empty() || validation_.checked_any()) return;
       sink_.Advice({base::ErrorCode::kNotFound,
@@ -473,7 +491,7 @@ class ApplyRun {
     outcome.input_errors = sink_.errors() + session_.record().Count(project::InputState::kError);
     outcome.failures = summary_.fail + summary_.error;
     outcome.nothing_evaluated =
-        (OnlyValidates() ? !validation_.checked_any() : uses_.empty()) && !session_.is_narrowed();
+        (OnlyValidates() ? !validation_.checked_any() : uses_.empty()) && !IsPartial();
     outcome.warnings = sink_.warnings() + summary_.unchecked;
     outcome.warned = summary_.warn;
     outcome.passed = summary_.pass;

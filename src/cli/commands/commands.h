@@ -42,6 +42,8 @@ int RunTest(const Args& args);
 int RunCheck(const Args& args);
 int RunCreate(const Args& args);
 int RunDiff(const Args& args);
+int RunScanPlan(const Args& args);
+int RunScanCompare(const Args& args);
 int RunExplain(const Args& args);
 int RunAutogen(const Args& args);
 int RunPss(const Args& args);

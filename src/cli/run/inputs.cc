@@ -1,5 +1,6 @@
 #include "cli/run/inputs.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "base/join.h"
@@ -215,14 +216,32 @@ void Inputs::RecordPolicies() {
                     base::JoinSome(extras, 3)});
 }
 
-void Inputs::AddPolicyText(std::string text) {
+input::DocumentStream& Inputs::OpenText(std::string name, std::string text) {
   texts_.push_back(std::make_unique<const std::string>(std::move(text)));
   std::vector<input::InputFile> files;
-  files.push_back(input::TextInput("", *texts_.back()));
+  files.push_back(input::TextInput(std::move(name), *texts_.back()));
   streams_.push_back(std::make_unique<input::DocumentStream>(
       std::move(files), input::StreamOptions{input::kKeepAll}));
-  input::Document document;
-  while (streams_.back()->Next(&document)) builder_.Add(document, Given::kPolicy);
+  return *streams_.back();
+}
+
+void Inputs::AddPolicyText(std::string text) {
+  input::DocumentStream& stream = OpenText("", std::move(text));
+  for (input::Document document; stream.Next(&document);) builder_.Add(document, Given::kPolicy);
+}
+
+void Inputs::AddClusterText(std::string name, std::string text) {
+  input::DocumentStream& stream = OpenText(std::move(name), std::move(text));
+  for (input::Document document; stream.Next(&document);) {
+    const auto replaces = [&](const auto& local) {
+      return local.first.name() == document.name() &&
+             world::KeyOfPolicy(local.first) == world::KeyOfPolicy(document);
+    };
+    if (std::ranges::none_of(policy_documents_, replaces))
+      builder_.Add(document, input::IsPolicyRole(document.role) ? Given::kPolicy : Given::kObject);
+  }
+  std::size_t seen = 0;
+  sink_.Take(stream.diagnostics(), &seen);
 }
 
 void Inputs::AddAll(std::span<const std::string> paths, DocumentRole role, std::string_view name) {

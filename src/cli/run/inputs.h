@@ -83,6 +83,9 @@ class Inputs {
   void AddPolicies(std::span<const std::string> paths);
   // Policies of the program itself, which stand in no file.
   void AddPolicyText(std::string text);
+  // A policy or CRD of a cluster, under the name `name`. A local policy of the same name replaces
+  // it.
+  void AddClusterText(std::string name, std::string text);
   // Definitions of kinds; Namespaces; any objects that policies may look up. What is of another
   // kind than the option is for is told.
   void AddCrds(std::span<const std::string> paths);
@@ -142,6 +145,7 @@ class Inputs {
   std::vector<input::Document> ReadAs(std::span<const std::string> paths, project::InputUse use);
   void SubstituteOnce(input::Document& document, base::Arena& arena, bool warns);
   void RecordPolicies();
+  input::DocumentStream& OpenText(std::string name, std::string text);
   void AddAll(std::span<const std::string> paths, input::DocumentRole role, std::string_view name);
 
   DiagnosticSink& sink_;

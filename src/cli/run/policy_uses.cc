@@ -209,7 +209,7 @@ std::string PolicyUses::WarnUnused(const engine::PolicySet& set, world::PolicySo
     for (std::size_t i = 0; i < member.set->size(); ++i) {
       const policy::PolicyInfo& info = member.set->info(i);
       // Nobody wrote the program's own policies for just these resources.
-      if (info.span.file.empty()) continue;
+      if (info.span.file.empty() || excluded_.contains(&info)) continue;
       const std::string title = info.kind + " " + info.name;
       if (const auto ignored = ignored_.find(&info); ignored != ignored_.end()) {
         const Ignored& errors = ignored->second;

@@ -33,6 +33,8 @@ class PolicyUses final : public policy::SilenceObserver {
   void Note(const policy::ProducedObject& produced) { policies_.insert(produced.policy); }
   // Some result is about the policy.
   void NoteResult(const policy::PolicyInfo& policy) { policies_.insert(&policy); }
+  // The policy took no part in the run, so it is not reported as unused.
+  void Exclude(const policy::PolicyInfo& policy) { excluded_.insert(&policy); }
   bool empty() const { return policies_.empty(); }
   // Whether Meet was told of the part.
   bool HasMet(const policy::PolicyInfo& policy, const policy::PolicyPart& part);
@@ -84,6 +86,7 @@ class PolicyUses final : public policy::SilenceObserver {
   };
 
   std::unordered_set<const policy::PolicyInfo*> policies_;
+  std::unordered_set<const policy::PolicyInfo*> excluded_;
   std::set<std::string, std::less<>> exceptions_;             // "namespace/name"
   std::map<std::string, std::string, std::less<>> withheld_;  // the same -> why, the first time
   std::unordered_map<const policy::PolicyInfo*, std::pair<policy::Silence, std::string>> silences_;

@@ -13,6 +13,7 @@
 #include "cli/run/parallel_read.h"
 #include "cli/run/unknown_values.h"
 #include "cli/run/validation_results.h"
+#include "cli/scan/live_cluster.h"
 #include "world/object_checks.h"
 
 namespace portcullis::cli {
@@ -49,7 +50,7 @@ world::Options OptionsOf(const Args& args) {
   using Answer = provider::AuthorizationDecision::Answer;
   world::Options out;
   // A webhook says what a cluster would: there a policy without a binding does nothing.
-  out.unbound_deny = args.command != Command::kReview;
+  out.unbound_deny = args.command != Command::kReview && !args.scan.cluster_policies;
   out.exceptions_within_resources = args.exceptions_within_resources;
   out.clock = std::make_shared<provider::FixedClock>(RunTime(args));
   if (!args.authorizer.empty()) {
@@ -150,7 +151,8 @@ void Session::Load() {
     sink_.Take(payloads_[form].diagnostics(), &seen);
   }
   if (!args_.changed_since.empty()) NarrowToChanges();
-  snapshot_ = inputs_.Build();
+  if (args_.scan.enabled) cluster_ = LiveCluster::Connect(args_, sink_);
+  snapshot_ = cluster_ != nullptr ? cluster_->Load(inputs_) : inputs_.Build();
   if (changed_ && HasChangedLookUps()) changed_.reset();
   values_.WarnUnknownPolicies(set(), sink_);
   inputs_.LoadOldObjects(args_.old_file);
@@ -225,6 +227,7 @@ bool Session::IsChosen(std::string_view file) {
 
 void Session::EvaluateAll(const Take& take, policy::ExpressionObserver* observer,
                           policy::SilenceObserver* silences) {
+  if (args_.scan.enabled) return EvaluateCluster(take, observer, silences);
   // Who watches expressions learns of one resource after the other, and asks for itself.
   const bool is_watched = observer != nullptr;
   const Work evaluate = [&](Visit& visit, Worker& worker) {
@@ -514,6 +517,7 @@ void Session::EvaluatePayloads(const Take& take, policy::ExpressionObserver* obs
 }
 
 std::string Session::NamespaceOf(const input::Document& document) const {
+  if (cluster_ != nullptr) return std::string(document.namespace_name());
   return world::NamespaceOf(document, *snapshot_);
 }
 
@@ -539,8 +543,9 @@ bool CheckInputs(const Args& args) {
   if (!args.values_file.empty() && !args.set_values.empty()) {
     return fail("pass the values either using set flag or values_file flag");
   }
-  const bool has_resources = !args.resources.empty() || !args.payloads.empty() ||
-                             !args.http_payloads.empty() || !args.envoy_payloads.empty() ||
+  const bool has_resources = args.scan.enabled || !args.resources.empty() ||
+                             !args.payloads.empty() || !args.http_payloads.empty() ||
+                             !args.envoy_payloads.empty() ||
                              (!args.old_file.empty() && args.operation == "DELETE");
   const bool only_validates = args.apply.validate == ValidateMode::kOnly;
   if (only_validates && !has_resources) {
@@ -551,7 +556,7 @@ bool CheckInputs(const Args& args) {
         "nothing to check: pass manifests with -r, such as -r . for this directory; without "
         "policies, the Pod Security Standards are checked");
   }
-  if (args.policies.empty() && !PodSecurityOf(args) && !only_validates) {
+  if (args.policies.empty() && !PodSecurityOf(args) && !only_validates && !args.scan.enabled) {
     return fail("no policies given: pass files, directories, or - for standard input");
   }
   if (!has_resources) {

@@ -32,6 +32,9 @@ namespace portcullis::cli {
 // Starts the message of a result that depends on an unknown Flux variable.
 inline constexpr std::string_view kNotChecked = "not checked: ";
 
+class LiveCluster;
+class ObjectCheck;
+
 class Session {
  public:
   using Take = std::function<void(const input::Document&, const engine::ManifestResult&)>;
@@ -89,12 +92,17 @@ class Session {
     return !args_.userinfo.empty() || !args_.values_file.empty() || !args_.set_values.empty();
   }
 
+  // After Load: the cluster of a scan; null if there is none, or it cannot be reached.
+  LiveCluster* cluster() { return cluster_.get(); }
+
   // The namespace that a request about the object has.
   std::string NamespaceOf(const input::Document& document) const;
   // As results name the object.
   report::ResourceId IdOf(const input::Document& document) const;
 
  private:
+  void EvaluateCluster(const Take& take, policy::ExpressionObserver* observer,
+                       policy::SilenceObserver* silences);
   void NarrowToChanges();
   // Whether an object that has changed may change what is said of others.
   bool HasChangedLookUps();
@@ -156,6 +164,8 @@ class Session {
   input::DocumentStream* stream_ = nullptr;
   std::map<policy::DocumentForm, input::Payloads> payloads_;
   std::shared_ptr<const engine::Snapshot> snapshot_;  // its kinds and policies
+  std::shared_ptr<LiveCluster> cluster_;
+  std::shared_ptr<ObjectCheck> cluster_trials_;  // for Try
   std::optional<project::ChangedFiles> changed_;
   std::string asked_file_;  // the last one that IsChosen was asked about, and its answer
   bool is_chosen_ = true;

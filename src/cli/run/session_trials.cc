@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "cli/run/session.h"
+#include "cli/scan/object_check.h"
 #include "policy/common/kinds.h"
 
 namespace portcullis::cli {
@@ -27,6 +28,12 @@ Session::Trial Session::TrialOf(const policy::PolicyInfo& policy) {
 
 engine::ManifestResult Session::Try(const input::Document& document, const Trial& trial,
                                     base::Arena& arena) {
+  if (cluster_trials_ != nullptr) {
+    engine::Options options;
+    options.only = trial.only;
+    options.first_validation = trial.first_validation;
+    return cluster_trials_->Run(document.root, options).value_or(engine::ManifestResult());
+  }
   // Small, so that exceptions and schedules stay as they are.
   constexpr std::int64_t kRoundNanoseconds = 1'000'000'000;
   Outlook& outlook = inputs_.outlook();

@@ -157,6 +157,36 @@ class DiffMaker {
 
 }  // namespace
 
+std::vector<CausedEdit> LineEdits(std::string_view before, std::string_view after) {
+  constexpr std::size_t kMaxCells = 4'000'000;
+  const std::vector<std::string_view> a = LinesOf(before);
+  const std::vector<std::string_view> b = LinesOf(after);
+  if (a.size() * b.size() > kMaxCells) return {{0, before.size(), std::string(after), {}}};
+  // The length of the longest common subsequence from these lines on.
+  std::vector common(a.size() + 1, std::vector<int>(b.size() + 1));
+  for (std::size_t i = a.size(); i-- > 0;) {
+    for (std::size_t j = b.size(); j-- > 0;)
+      common[i][j] =
+          a[i] == b[j] ? common[i + 1][j + 1] + 1 : std::max(common[i + 1][j], common[i][j + 1]);
+  }
+  std::vector<CausedEdit> edits;
+  for (std::size_t i = 0, j = 0, at = 0; i < a.size() || j < b.size();) {
+    if (i < a.size() && j < b.size() && a[i] == b[j]) {
+      at += a[i++].size();
+      ++j;
+      continue;
+    }
+    if (edits.empty() || edits.back().end != at) edits.push_back({at, at, {}, {}});
+    if (j == b.size() || (i < a.size() && common[i + 1][j] >= common[i][j + 1])) {
+      at += a[i++].size();
+      edits.back().end = at;
+    } else {
+      edits.back().text += b[j++];
+    }
+  }
+  return edits;
+}
+
 std::string UnifiedDiff(const std::string& path, std::string_view text,
                         const std::vector<CausedEdit>& edits) {
   return DiffMaker(text, edits).Run(path);

@@ -19,6 +19,10 @@ struct CausedEdit {
   std::string cause;  // may be empty
 };
 
+// The lines that differ between two texts, as edits of the first. Quadratic, up to a bound beyond
+// which the whole text is one edit.
+std::vector<CausedEdit> LineEdits(std::string_view before, std::string_view after);
+
 // `edits` are in the order of the text and do not overlap. Each hunk names the causes of its edits
 // behind its numbers. Empty if nothing changes.
 std::string UnifiedDiff(const std::string& path, std::string_view text,

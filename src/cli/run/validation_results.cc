@@ -184,6 +184,7 @@ void ValidationNotes::Add(const input::Document& document, const engine::Manifes
       base::Error note(base::ErrorCode::kInvalid,
                        "the API server rejects the object: " + error.ToString());
       note.span = document.LocateField(error.source);
+      if (result.changed) note.hint = "this is the object after mutation by the policies";
       sink_.Advice(note);
     }
     return;

@@ -1,0 +1,116 @@
+// `scan --plan`: what the controllers would write, as a diff (docs/scan.md).
+
+#include <unistd.h>
+#include <cstddef>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "background/cluster/objects.h"
+#include "background/plan.h"
+#include "cli/commands/commands.h"
+#include "cli/run/session.h"
+#include "cli/run/text_diff.h"
+#include "cli/scan/item_output.h"
+#include "cli/scan/live_cluster.h"
+
+namespace portcullis::cli {
+namespace {
+
+using doc::Value;
+
+constexpr std::string_view kPlanVerbs[] = {"create", "update", "delete"};
+
+// Masking alone would hide which values of a Secret change.
+Value MarkChangedData(Value masked, const background::Change& change, base::Arena& arena) {
+  const Value before = background::MapAt(change.before, "data");
+  const Value after = background::MapAt(change.after, "data");
+  for (const auto& [key, value] : after.as_map()) {
+    const Value* old = before.Find(key.as_string());
+    if (old == nullptr || doc::DataEqual(*old, value)) continue;
+    masked = doc::SetAt(arena, masked, doc::Path{"data", std::string(key.as_string())},
+                        Value::String("*** (changed)"))
+                 .value_or(masked);
+  }
+  return masked;
+}
+
+void PrintChange(const Args& args, const std::string& cause, const background::Change& change,
+                 ItemOutput& output) {
+  base::Arena arena;
+  const background::ObjectRef& ref = change.object;
+  const input::SecretMask mask(!args.show_secrets);
+  const auto shown = [&](const Value& object) {
+    if (!object.is_map()) return object;
+    const Value plain =
+        doc::RemoveAt(arena, object, doc::Path{"metadata", "managedFields"}).value_or(object);
+    return mask.MaskObject(ref.resource->Typed(plain, arena), arena);
+  };
+  const Value before = shown(change.before);
+  Value after = shown(change.after);
+  if (mask.is_on() && ref.resource->name() == "secrets")
+    after = MarkChangedData(after, change, arena);
+  const std::string verb(kPlanVerbs[static_cast<std::size_t>(change.verb)]);
+  std::string text = verb + " " + ref.Describe() + " (" + cause + ")\n";
+  if (!args.quiet && args.format == "text") {
+    const std::string old_text = before.is_map() ? StoredYaml(before) : "";
+    text += UnifiedDiff(ref.Key(), old_text,
+                        LineEdits(old_text, after.is_map() ? StoredYaml(after) : ""));
+  }
+  const Value resource = background::MapOf(arena, {{"apiVersion", ref.resource->api_version()},
+                                                   {"kind", ref.resource->kind},
+                                                   {"namespace", ref.ns},
+                                                   {"name", ref.name}});
+  output.Add(text, background::MapOf(arena, {{"action", verb},
+                                             {"resource", resource},
+                                             {"cause", cause},
+                                             {"before", before},
+                                             {"after", after}}));
+}
+
+}  // namespace
+
+int RunScanPlan(const Args& args) {
+  DiagnosticSink sink(nullptr, UseColor(args, STDERR_FILENO));
+  if (args.quiet) sink.ShowErrorsOnly();
+  sink.ShowDetails(args.verbose);
+  const auto enabled = controllers::Selection::Parse(
+      args.serve.controllers.empty() ? std::vector<std::string>{"all"} : args.serve.controllers);
+  if (!enabled.ok()) {
+    sink.Error(enabled.error());
+    return kExitInput;
+  }
+  Session session(args, sink);
+  session.Load();
+  if (session.cluster() == nullptr) return kExitInput;
+  LiveCluster& cluster = *session.cluster();
+  ItemOutput output(args.format, "portcullis/plan/v1", "changes");
+  std::size_t counts[std::size(kPlanVerbs)] = {};
+  background::PlanSink plan;
+  plan.change = [&](const std::string& cause, const background::Change& change) {
+    ++counts[static_cast<std::size_t>(change.verb)];
+    PrintChange(args, cause, change, output);
+  };
+  plan.problem = [&](const std::string& cause, const base::Error& error) {
+    sink.Error({error.code, cause + ": " + error.message});
+  };
+  plan.includes = [&](const Value& object) {
+    const report::ResourceId id = report::IdOf(object);
+    cluster.NoteProgress(id.kind);
+    // A Namespace triggers most of what is generated in it.
+    return cluster.Selects(
+        id.kind == "Namespace" && !args.scan.namespaces.empty() ? id.name : id.ns, id.name);
+  };
+  PlanChanges(cluster.client(), cluster.view(), *enabled, plan);
+  output.Finish({{"create", counts[0]},
+                 {"update", counts[1]},
+                 {"delete", counts[2]},
+                 {"errors", sink.errors()}});
+  RunOutcome outcome;
+  outcome.input_errors = sink.errors();
+  outcome.failures = output.size();
+  outcome.warnings = sink.warnings();
+  return ExitStatus(outcome, args);
+}
+
+}  // namespace portcullis::cli

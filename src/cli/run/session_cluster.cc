@@ -1,0 +1,70 @@
+// Feeds the objects of a cluster to a Session in place of manifests.
+
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "base/join.h"
+#include "cli/run/session.h"
+#include "cli/scan/object_check.h"
+#include "report/findings.h"
+
+namespace portcullis::cli {
+namespace {
+
+void NoteUnscannedPolicies(const LiveCluster& cluster, bool lists, DiagnosticSink& sink) {
+  std::vector<std::string> names;
+  for (const background::PolicyEntry& policy : cluster.view().catalog->policies()) {
+    if (!cluster.Evaluates(policy)) names.push_back(policy.Describe());
+  }
+  if (names.empty()) return;
+  base::Error note(base::ErrorCode::kUnsupported,
+                   report::CountText(names.size(), "policy was", "policies were") +
+                       " not evaluated: " + base::JoinSome(names, lists ? names.size() : 3));
+  note.hint =
+      "they have background scanning turned off, or only generate, update or delete objects (see "
+      "--plan)";
+  sink.Advice(note);
+}
+
+}  // namespace
+
+void Session::EvaluateCluster(const Take& take, policy::ExpressionObserver* observer,
+                              policy::SilenceObserver* silences) {
+  if (cluster_ == nullptr) return;
+  NoteUnscannedPolicies(*cluster_, args_.verbose, sink_);
+  const engine::RequestFacts facts = OptionsFor(nullptr).facts;
+  ObjectCheck check(args_, *cluster_, facts);
+  cluster_trials_ = std::make_shared<ObjectCheck>(args_, *cluster_, facts);
+  engine::Options options;
+  options.observer = observer;
+  options.silences = silences;
+  // Observers must not see the attempts that only start lookups.
+  const bool prefetches = observer != nullptr || inputs_.builder().reads().looks_up_objects();
+  const auto visit = [&](const background::ApiResource& resource, const doc::Value& object) {
+    check.set_resource(resource);
+    cluster_trials_->set_resource(resource);
+    if (prefetches && !check.Run(object, {})) return;
+    const auto result = check.Run(object, options, sink_.secrets());
+    if (!result) return;
+    // Findings point into the object's YAML, as they do into a file.
+    const std::string text = StoredYaml(object);
+    const report::ResourceId id = report::IdOf(object);
+    const std::string name = resource.name() + "/" + (id.ns.empty() ? "" : id.ns + "/") + id.name;
+    input::DocumentStream stream({input::TextInput(name, text)}, {.shape = input::Shape::kValues});
+    input::Document document;
+    if (!stream.Next(&document)) {
+      cluster_->ReportFailure(
+          object, {base::ErrorCode::kResourceLimit, "it exceeds the limits of the YAML reader"});
+      return;
+    }
+    document.root = object;
+    document.api_version = id.api_version;
+    document.kind = id.kind;
+    ++resources_;
+    take(document, *result);
+  };
+  cluster_->ForEachObject(std::bind_front(&LiveCluster::Evaluates, cluster_), visit);
+}
+
+}  // namespace portcullis::cli

@@ -1,0 +1,338 @@
+#include "cli/scan/live_cluster.h"
+
+#include <unistd.h>
+#include <algorithm>
+#include <chrono>
+#include <cstddef>
+#include <cstdio>
+#include <memory>
+#include <set>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "background/cluster/objects.h"
+#include "cli/scan/kubeconfig.h"
+#include "go/url.h"
+#include "json/json.h"
+#include "report/findings.h"
+#include "report/output.h"
+#include "server/crd_schemas.h"
+#include "server/discovery.h"
+#include "server/stored_objects.h"
+#include "yaml/yaml.h"
+
+namespace portcullis::cli {
+namespace {
+
+using background::ApiResource;
+using background::PolicyEntry;
+using background::ResourcePtr;
+using background::RuleType;
+using doc::Value;
+using kube::MetadataField;
+
+constexpr std::size_t kScanLookupBytes = std::size_t{512} << 20;
+
+// The rules that a stored object can match. Kinds of aggregated APIs have no CRD, so classic
+// policies name them without a resource.
+void AddScanRules(const PolicyEntry& policy, const policy::IndexEntry& index,
+                  const background::ApiResources& served, std::vector<match::Rule>& rules) {
+  constexpr unsigned kCreateBit = 1U << static_cast<unsigned>(match::Operation::kCreate);
+  for (const match::Rule& rule : policy.resources) {
+    if ((rule.operations & kCreateBit) != 0) rules.push_back(rule);
+  }
+  for (const policy::IndexEntry::KindUse& use : index.kinds) {
+    if (use.kind.empty() || (use.operations & kCreateBit) == 0) continue;
+    match::Rule rule;
+    rule.groups = {use.group};
+    rule.versions = {use.version};
+    for (const ResourcePtr& resource : served.all()) {
+      if (resource->kind == use.kind) rule.resources.emplace_back().resource = resource->plural;
+    }
+    rules.push_back(std::move(rule));
+  }
+}
+
+// Whether the rule may be about a group whose resources are unknown.
+bool MayMatchGroup(const match::Rule& rule, std::string_view group,
+                   const background::ApiResources& served) {
+  if (std::ranges::count(rule.groups, group) != 0) return true;
+  if (!rule.groups.empty() && std::ranges::count(rule.groups, "*") == 0) return false;
+  return rule.resources.empty() ||
+         std::ranges::any_of(rule.resources, [&](const match::ResourcePattern& pattern) {
+           return std::ranges::none_of(served.all(), [&](const ResourcePtr& one) {
+             return one->plural == pattern.resource;
+           });
+         });
+}
+
+}  // namespace
+
+std::string StoredYaml(const Value& object) {
+  base::Arena arena;
+  return yaml::ToString(
+      doc::RemoveAt(arena, object, doc::Path{"metadata", "managedFields"}).value_or(object),
+      {.sort_keys = true});
+}
+
+std::shared_ptr<LiveCluster> LiveCluster::Connect(const Args& args, DiagnosticSink& sink) {
+  const auto fail = [&](const base::Error& error) {
+    sink.Error(error);
+    return nullptr;
+  };
+  auto server = FindApiServer(args.serve.kubeconfig, args.serve.context);
+  if (!server.ok()) return fail(server.error());
+  const std::string address = server->host + ":" + std::to_string(server->port);
+  auto cluster = std::make_shared<LiveCluster>(args, sink, std::move(server).value());
+  if (const auto found = cluster->client_.Discover(); !found.ok())
+    return fail({found.error().code, address + ": " + found.error().message});
+  const kube::ApiAnswer groups =
+      cluster->client_.Call({.target = "/apis", .accept = kube::kDiscoveryForm}, cluster->arena_);
+  if (!groups.ok()) return fail(background::ErrorOf("discover resources", groups));
+  cluster->discovery_ = groups.object;
+  cluster->ChooseNamespaces();
+  return cluster;
+}
+
+LiveCluster::LiveCluster(const Args& args, DiagnosticSink& sink, kube::ApiServer server)
+    : args_(args),
+      sink_(sink),
+      log_(STDERR_FILENO, telemetry::LogFormat::kText),
+      client_(std::move(server), log_, kScanLookupBytes) {
+  client_.access().allowed = {{"", std::string(lookup::kEveryResource), ""}};
+}
+
+void LiveCluster::ChooseNamespaces() {
+  const bool by_namespace = args_.scan.shard_by == "namespace";
+  for (const std::string& name : args_.scan.namespaces) {
+    // Listing a misspelled namespace succeeds. A tenant may lack the permission to find that out.
+    const auto found = client_.Get("/api/v1/namespaces/" + go::PathEscape(name), arena_);
+    if (found.ok() && found->is_null())
+      sink_.Error({base::ErrorCode::kNotFound, "the cluster has no namespace " + name});
+    if (!by_namespace || IsInShard(name, {})) namespaces_.insert(name);
+  }
+  if (!args_.scan.namespaces.empty() || args_.scan.cluster_scoped_only) return;
+  if (!by_namespace) {
+    namespaces_.emplace();
+    return;
+  }
+  const auto listed = client_.List(
+      {"", "v1", "namespaces", "Namespace"}, {.metadata_only = true}, [&](const Value& object) {
+        if (const std::string_view name = MetadataField(object, "name"); IsInShard(name, {}))
+          namespaces_.emplace(name);
+        return true;
+      });
+  if (!listed.ok()) sink_.Error(listed.error());
+}
+
+LiveCluster::StoredObjects LiveCluster::AddDefinitions(Inputs& inputs) {
+  StoredObjects crds;
+  if (!args_.scan.cluster_policies && args_.policies.empty()) return crds;
+  const std::vector<std::string>& granted = args_.serve.exception_namespaces;
+  std::size_t exceptions = 0;
+  for (const lookup::ClusterResource& kind : server::WantedResources(discovery_, /*native=*/true)) {
+    const bool is_crd = kind.kind == "CustomResourceDefinition";
+    const bool is_exception = kind.kind == "PolicyException";
+    if (kind.is_data ||
+        (kind.required && !args_.scan.cluster_policies && (!is_exception || granted.empty())))
+      continue;
+    const auto add = [&](const Value& object) {
+      if (is_exception && !granted.empty() && std::ranges::count(granted, "*") == 0 &&
+          std::ranges::count(granted, MetadataField(object, "namespace")) == 0)
+        return true;
+      const auto stored = server::StoreDocument(kind, object, nullptr).object;
+      if (stored == nullptr) return true;
+      exceptions += is_exception ? 1 : 0;
+      if (is_crd) crds.push_back(stored);
+      base::Arena arena;
+      // Two groups have a PolicyException, and policies are told apart by this name.
+      inputs.AddClusterText(
+          stored->place + (is_exception ? " (" + kind.api_version + ")" : ""),
+          is_crd ? stored->text : StoredYaml(doc::WithoutEntry(arena, object, "status")));
+      return true;
+    };
+    constexpr int kDefinitionsPerPage = 20;  // a CRD can exceed a megabyte
+    const auto resource = client_.ResourceOf(kind.api_version, kind.kind);
+    const auto listed = resource.ok()
+                            ? client_.List(**resource, {.page_size = kDefinitionsPerPage}, add)
+                            : base::Result<void>(resource.error());
+    if (listed.ok()) continue;
+    // Tenants cannot list CRDs or GlobalContextEntries, and most policies need neither.
+    const bool is_optional = !kind.required && !args_.scan.namespaces.empty() &&
+                             listed.error().code == base::ErrorCode::kForbidden;
+    sink_.Add(listed.error(), is_optional ? input::Severity::kWarning : input::Severity::kError);
+  }
+  if (exceptions != 0 && granted.empty()) {
+    sink_.Advice(
+        {base::ErrorCode::kInvalid,
+         "applying " + report::CountText(exceptions, "PolicyException", "PolicyExceptions") +
+             " from all namespaces; pass the --exception-namespace of the webhook to match it"});
+  }
+  return crds;
+}
+
+void LiveCluster::LoadSettings() {
+  std::string data;
+  if (args_.serve.kyverno_compat) {
+    const auto config = client_.Get("/api/v1/namespaces/kyverno/configmaps/kyverno", arena_);
+    if (config.ok()) {
+      data = json::ToString(background::MapAt(*config, "data"));
+    } else {
+      sink_.Error(config.error());
+    }
+  }
+  input::Diagnostics problems;
+  settings_.emplace(webhooks::RequestFilter(), data, problems);
+  std::size_t seen = 0;
+  sink_.Take(problems, &seen);
+  view_.kyverno_compat = args_.serve.kyverno_compat;
+  view_.settings = &settings_->kyverno();
+  view_.filter = &settings_->filter();
+  view_.selectors = settings_->Completed({}).filter;
+  view_.excluded_namespaces = args_.excluded_namespaces;
+  view_.excluded_namespaces.insert(view_.excluded_namespaces.end(),
+                                   {"kube-system", "kube-node-lease"});
+}
+
+std::shared_ptr<const engine::Snapshot> LiveCluster::Load(Inputs& inputs) {
+  const StoredObjects crds = AddDefinitions(inputs);
+  std::shared_ptr<const engine::Snapshot> snapshot = inputs.Build();
+  view_.catalog = std::make_shared<background::Catalog>(inputs.builder(), snapshot);
+  view_.types_for = std::bind_front(&server::CrdSchemas::TypesFor,
+                                    std::make_shared<server::CrdSchemas>(snapshot->types, crds));
+  LoadSettings();
+  inputs.ReportFound(args_.verbose);
+  if (args_.scan.cluster_policies && view_.catalog->policies().empty() && sink_.errors() == 0)
+    sink_.Advice({base::ErrorCode::kNotFound,
+                  "the cluster has no policies; pass local ones, or --pss baseline"});
+  return snapshot;
+}
+
+bool LiveCluster::Evaluates(const PolicyEntry& policy) const {
+  if (args_.scan.as_admission) return true;
+  const bool is_local = policy.uid.empty();
+  return (policy.allows_scans || is_local) &&
+         (policy.Has(RuleType::kValidate) || policy.Has(RuleType::kVerifyImages) ||
+          policy.Has(RuleType::kMutate));
+}
+
+std::vector<ResourcePtr> LiveCluster::KindsOf(const PolicyFilter& wanted) {
+  const auto served = client_.resources();
+  std::vector<match::Rule> rules;
+  for (const engine::PolicySet::Member& family : view_.catalog->snapshot().policies->families()) {
+    for (std::size_t i = 0; i < family.set->size(); ++i) {
+      const PolicyEntry* policy = view_.catalog->Find(family.set->info(i));
+      if (policy != nullptr && wanted(*policy))
+        AddScanRules(*policy, family.set->index_entry(i), *served, rules);
+    }
+  }
+  for (const Value& group : doc::Items(discovery_, "items")) {
+    const std::string name(MetadataField(group, "name"));
+    const auto is_stale = [](const Value& version) {
+      return version.StringAt("freshness") == "Stale";
+    };
+    const auto may_match = [&](const match::Rule& rule) {
+      return MayMatchGroup(rule, name, *served);
+    };
+    if (std::ranges::any_of(doc::Items(group, "versions"), is_stale) &&
+        std::ranges::any_of(rules, may_match))
+      sink_.Error({base::ErrorCode::kIo,
+                   "cannot list the kinds of " + name + ": its API service is unavailable"});
+  }
+  return served->Matching(rules);
+}
+
+bool LiveCluster::IsInShard(std::string_view ns, std::string_view name) const {
+  if (args_.scan.shards == 1) return true;
+  if (args_.scan.shard_by == "namespace" && !ns.empty()) name = {};
+  const Value key[] = {Value::String(ns), Value::String(name)};
+  return background::HashOf(Value::List(key)) % args_.scan.shards == args_.scan.shard;
+}
+
+bool LiveCluster::Selects(std::string_view ns, std::string_view name) const {
+  const auto allows = [](const std::vector<std::string>& list, std::string_view item) {
+    return list.empty() || std::ranges::count(list, item) != 0;
+  };
+  return allows(args_.scan.namespaces, ns) && allows(args_.scan.names, name) &&
+         (ns.empty() || !args_.scan.cluster_scoped_only) && IsInShard(ns, name);
+}
+
+void LiveCluster::NoteProgress(std::string_view kind) {
+  ++objects_;
+  const auto now = std::chrono::steady_clock::now();
+  if (args_.quiet || now - last_progress_ < std::chrono::seconds(3)) return;
+  last_progress_ = now;
+  std::fprintf(stderr, "scanning %s: %zu objects read so far\n",
+               report::PrintableLine(kind).c_str(), objects_);
+}
+
+bool LiveCluster::List(const ApiResource& resource, const Visit& visit) {
+  if (!resource.namespaced && !args_.scan.namespaces.empty()) return true;
+  const std::set<std::string> whole_cluster = {""};
+  const std::size_t before = objects_;
+  bool is_complete = true;
+  for (const std::string& ns : resource.namespaced ? namespaces_ : whole_cluster) {
+    const auto listed = client_.List(
+        resource,
+        {.ns = ns, .label_selector = args_.scan.selector, .page_size = args_.scan.page_size},
+        [&](const Value& object) {
+          NoteProgress(resource.kind);
+          visit(resource, object);
+          return true;
+        });
+    if (!listed.ok()) sink_.Error(listed.error());
+    is_complete = is_complete && listed.ok();
+  }
+  if (args_.verbose)
+    std::fprintf(stderr, "%s: %zu read\n", report::PrintableLine(resource.name()).c_str(),
+                 objects_ - before);
+  return is_complete;
+}
+
+bool LiveCluster::ForEachObject(const PolicyFilter& wanted, const Visit& visit) {
+  std::set<std::string> missing(args_.scan.names.begin(), args_.scan.names.end());
+  const Visit select = [&](const ApiResource& resource, const Value& object) {
+    const std::string name(MetadataField(object, "name"));
+    if (!Selects(MetadataField(object, "namespace"), name)) return;
+    missing.erase(name);
+    visit(resource, object);
+  };
+  bool is_complete = true;
+  for (const ResourcePtr& resource : KindsOf(wanted)) {
+    has_kinds_ = true;
+    is_complete = List(*resource, select) && is_complete;
+  }
+  for (const std::string& name : missing)
+    sink_.Error({base::ErrorCode::kNotFound, "no object of the matched kinds is named " + name +
+                                                 "; with --cluster, -r takes names, not files"});
+  if (failures_ != 0)
+    sink_.Error({base::ErrorCode::kIo,
+                 report::CountText(failures_, "evaluation", "evaluations") + " gave no result"});
+  return is_complete;
+}
+
+void LiveCluster::ReportRepeating(const base::Error& error) {
+  constexpr std::size_t kMaxShown = 20;
+  if (repeating_errors_ >= kMaxShown && !args_.verbose) return;
+  const std::size_t before = sink_.errors();
+  sink_.Error(error);
+  repeating_errors_ += sink_.errors() - before;
+}
+
+void LiveCluster::ReportFailure(const Value& object, base::Error error) {
+  ++failures_;
+  error.message.insert(0, report::IdOf(object).ToString() + " was not evaluated: ");
+  ReportRepeating(error);
+}
+
+void LiveCluster::ReportDeniedLookups(const background::Evaluator& evaluator) {
+  for (const auto& [key, fetch] : evaluator.memo().fetches) {
+    if (fetch->response.status == 403 && fetch->target.starts_with('/'))
+      ReportRepeating({base::ErrorCode::kForbidden,
+                       "a policy reads " + fetch->target + ", which RBAC denies to this user"});
+  }
+}
+
+}  // namespace portcullis::cli
