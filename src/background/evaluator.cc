@@ -104,23 +104,30 @@ base::Result<engine::Answer> Evaluator::Evaluate(const match::AdmissionRequest& 
     options.limits.timer = &scope;
     const engine::Answer answer = engine::Evaluate(snapshot, request, options, scratch_);
     if (session.is_waiting() || client_.interrupted()) continue;
-    bool is_transient = false;
-    for (const auto& [key, fetch] : memo_.fetches) {
-      // Registries and services that fail are results of the policy.
-      const bool has_failed = lookup::IsTransient(fetch->response);
-      is_transient = is_transient || (has_failed && fetch->target.starts_with('/'));
-      if (has_failed && use_ == Use::kWrite && session.unanswered().empty())
-        return Transient("a lookup of the policy failed");
-    }
-    for (const lookup::Unanswered& item : session.unanswered()) {
-      if (use_ == Use::kReport && item.was_error && !is_transient) continue;
+    if (base::Result<void> checked = CheckLookups(session); !checked.ok()) {
       memo_since_ = 0;
-      return base::Error(is_transient ? base::ErrorCode::kIo : base::ErrorCode::kForbidden,
-                         secrets_.Masked(item.why));
+      return checked.TakeError();
     }
     return answer;
   } while (client_.WaitFor(memo_));
   return Transient("interrupted");
+}
+
+base::Result<void> Evaluator::CheckLookups(const lookup::Session& session) const {
+  bool has_outage = false;
+  bool is_forbidden = false;
+  for (const auto& [key, fetch] : memo_.fetches) {
+    if (fetch->target.empty()) continue;  // a registry or a service
+    has_outage = has_outage || lookup::IsTransient(fetch->response);
+    is_forbidden = is_forbidden || fetch->response.status == 403;
+  }
+  for (const lookup::Unanswered& item : session.unanswered()) {
+    // A report shows what the policy made of it.
+    if (use_ == Use::kReport && !has_outage && (item.was_error || !is_forbidden)) continue;
+    return base::Error(has_outage ? base::ErrorCode::kIo : base::ErrorCode::kForbidden,
+                       secrets_.Masked(item.why));
+  }
+  return {};
 }
 
 base::Result<bool> Evaluator::IsExempt(const match::AdmissionRequest& request) {

@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -29,7 +30,7 @@ struct PolicyView {
   const provider::KyvernoSettings* settings = &provider::kDefaultKyvernoSettings;
   const webhooks::RequestFilter* filter = nullptr;
   // What the webhooks do not see triggers nothing either.
-  std::vector<std::string> excluded_namespaces = {};
+  std::set<std::string> excluded_namespaces = {};
   webhooks::HookFilter selectors = {};
   // The types with the schema of a custom resource, for mutations.
   std::function<std::shared_ptr<const schema::TypeTable>(const match::GroupVersionResource&)>
@@ -69,6 +70,8 @@ class Evaluator {
   const lookup::Memo& memo() const { return memo_; }
 
  private:
+  base::Result<void> CheckLookups(const lookup::Session& session) const;
+
   ClusterClient& client_;
   const PolicyView& view_;
   const Use use_;

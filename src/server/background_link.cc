@@ -19,8 +19,7 @@ background::ViewPtr ViewOf(const ServerOptions& options, const ServerState& stat
   view->owner = generation->settings;
   view->settings = &settings.kyverno();
   view->filter = &settings.filter();
-  const std::set<std::string> excluded = webhooks::ExcludedNamespaces(target);
-  view->excluded_namespaces.assign(excluded.begin(), excluded.end());
+  view->excluded_namespaces = webhooks::ExcludedNamespaces(target);
   view->selectors = target.filter;
   view->types_for = std::bind_front(&CrdSchemas::TypesFor, generation->schemas);
   view->memory = state.budgets.policy_memory / 2;

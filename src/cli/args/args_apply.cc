@@ -5,39 +5,7 @@
 #include "go/time.h"
 
 namespace portcullis::cli {
-namespace {
-
-// Options of Kyverno that ask for something outside of this machine, or for other policies.
-struct Outside {
-  const char* names;
-  bool takes_word;
-  const char* why;
-};
-
-constexpr Outside kOutside[] = {};
-
-// They are known, so that scripts written for Kyverno are told what is missing.
-void AddOutside(CLI::App* app, Parsed& parsed) {
-  for (const Outside& option : kOutside) {
-    const auto refuse = [&parsed, &option] {
-      const std::string names = option.names;
-      if (parsed.refused.empty()) {
-        parsed.refused = names.substr(names.find("--")) + " " + option.why;
-      }
-    };
-    const std::string text = std::string("refused: ") + option.why;
-    CLI::Option* known = nullptr;
-    if (option.takes_word) {
-      known = app->add_option_function<std::string>(
-          option.names, [refuse](const std::string&) { refuse(); }, text);
-    } else {
-      known = app->add_flag_callback(option.names, refuse, text);
-    }
-    known->group("");
-  }
-}
-
-}  // namespace
+namespace {}  // namespace
 
 void AddOutput(CLI::App* app, Parsed& parsed, const char* formats) {
   app->add_option("-o,--output", parsed.outputs, formats);
@@ -189,7 +157,6 @@ void AddApply(CLI::App& root, Parsed& parsed) {
   AddValidateMode(app, parsed);
   AddProject(app, parsed);
   AddThreads(app, args);
-  AddOutside(app, parsed);
   app->add_flag("-i,--stdin", args.apply.quiet_headings,
                 "print mutated and generated objects only");
   app->add_flag("--continue-on-fail,--continue-on-error,--show-performance", parsed.ignored_flag,

@@ -134,6 +134,7 @@ void AddScan(CLI::App& root, Parsed& parsed) {
   app->add_flag("-v,--verbose", args.verbose, "list every diagnostic, and the count of each kind");
   AddBaseline(app, args);
   AddGit(app, args);
+  AddRegistry(app, args.registry);
   GroupOptions(*app);
   app->footer(
       "Examples:\n"

@@ -16,6 +16,7 @@
 #include "cli/scan/kubeconfig.h"
 #include "go/url.h"
 #include "json/json.h"
+#include "lookup/blocking_runner.h"
 #include "report/findings.h"
 #include "report/output.h"
 #include "server/crd_schemas.h"
@@ -86,6 +87,9 @@ std::shared_ptr<LiveCluster> LiveCluster::Connect(const Args& args, DiagnosticSi
   if (!server.ok()) return fail(server.error());
   const std::string address = server->host + ":" + std::to_string(server->port);
   auto cluster = std::make_shared<LiveCluster>(args, sink, std::move(server).value());
+  const auto remote = lookup::NewCommandService(args.registry);
+  if (!remote.ok()) return fail(remote.error());
+  cluster->client_.access().remote = *remote;
   if (const auto found = cluster->client_.Discover(); !found.ok())
     return fail({found.error().code, address + ": " + found.error().message});
   const kube::ApiAnswer groups =
@@ -191,9 +195,9 @@ void LiveCluster::LoadSettings() {
   view_.settings = &settings_->kyverno();
   view_.filter = &settings_->filter();
   view_.selectors = settings_->Completed({}).filter;
-  view_.excluded_namespaces = args_.excluded_namespaces;
-  view_.excluded_namespaces.insert(view_.excluded_namespaces.end(),
-                                   {"kube-system", "kube-node-lease"});
+  webhooks::WebhookTarget target;
+  target.excluded_namespaces = args_.excluded_namespaces;
+  view_.excluded_namespaces = webhooks::ExcludedNamespaces(target);
 }
 
 std::shared_ptr<const engine::Snapshot> LiveCluster::Load(Inputs& inputs) {
