@@ -45,6 +45,7 @@ pc_fuzz(webhooks pc_webhooks pc_yaml)
 pc_fuzz(kubeconfig pc_kube)
 pc_fuzz(sigstore pc_signature)
 pc_fuzz(notary pc_signature)
+pc_fuzz(registry pc_registry)
 
 # Evaluation is compared with the naive walker of the test tree.
 foreach(executable cel_eval_fuzz cel_eval_replay)
