@@ -127,6 +127,9 @@ base::Result<void> CheckEntryBody(const LogEntry& entry, const Material& materia
 
 base::Result<LogEntry> SearchLog(std::string_view url, const Material& material,
                                  const Signing& signing, const Fetch& fetch) {
+  if (url.find_first_of("?#") != std::string_view::npos) {
+    return Invalid("the Rekor URL must not have a query or fragment");
+  }
   if (url.ends_with('/')) url.remove_suffix(1);
   const auto response =
       fetch({.url = std::string(url) + "/api/v1/log/entries/retrieve",

@@ -174,6 +174,9 @@ std::string_view SigstoreTufRoot() {
 base::Result<TufTarget> FetchTufTarget(std::string_view mirror, const TufState& trusted,
                                        std::string_view name, std::int64_t now,
                                        const Fetch& fetch) {
+  if (mirror.find_first_of("?#") != std::string_view::npos) {
+    return Invalid("the TUF mirror's URL must not have a query or fragment");
+  }
   const ErrorQueueGuard guard;
   return Within("TUF", TufUpdate(mirror, now, fetch).Run(trusted, name));
 }

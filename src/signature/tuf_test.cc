@@ -124,6 +124,11 @@ TEST_F(Tuf, ResumesWhenEachResponseArrivesLater) {
   EXPECT_EQ(Update()->expires, kSignedAt + kDay);
 }
 
+TEST_F(Tuf, TheMirrorCannotCutOffThePath) {
+  EXPECT_OUTCOME(FetchTufTarget("/admin?", state, kTrustedRootTarget, kSignedAt, fetch),
+                 "query or fragment");
+}
+
 TEST_F(Tuf, TheBuiltInRootSignsItself) {
   state.root = SigstoreTufRoot();
   EXPECT_OUTCOME(Update(), "timestamp.json has 0 of the 1");

@@ -400,6 +400,8 @@ TEST_F(Sigstore, SearchResultsAreVerifiedLikeStoredEntries) {
   EXPECT_OUTCOME(verify({503}), "undecided");
   damage = "promise";
   EXPECT_OUTCOME(verify({200, found(body)}), "rejected");
+  attestor.rekor_url += "admin#";
+  EXPECT_OUTCOME(verify({200, "[]"}), "query or fragment");
 }
 
 TEST(AttestorDocument, MissingMaterialNeverMeansAnySigner) {
