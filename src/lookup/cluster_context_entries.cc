@@ -6,6 +6,7 @@
 #include "json/json.h"
 #include "lookup/api_target.h"
 #include "lookup/cluster_context.h"
+#include "lookup/service_call.h"
 
 namespace portcullis::lookup {
 namespace {
@@ -51,7 +52,8 @@ provider::Lookup ClusterContext::CallEntry(const doc::Value& call, base::Arena& 
     return ApiPath(http.url, arena);
   }
   if (http.method == "POST") http.body = MapOfPairs(call, "data", arena);
-  provider::Lookup answer = Http(http, arena);
+  provider::Lookup answer =
+      http.url.starts_with('/') ? Http(http, arena) : CallService(http, session_, arena);
   if (!answer.found()) return answer;
   const doc::Value* status = doc::Member(answer.object, "statusCode");
   if (status != nullptr && status->is_int() && status->as_int() / 100 != 2)

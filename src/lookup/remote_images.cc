@@ -135,7 +135,8 @@ TaskAnswer RemoteImages::Ask(const registry::ImageName& image,
   if (!answer && is_cached &&
       (credentials.Find("useCache") == nullptr || registry::IsTrue(credentials, "useCache"))) {
     if (const auto kept = service.FindCached(*key))
-      return {TaskState::kDone, runner_.arena().CopyString(*kept)};
+      return {kept->is_refusal ? TaskState::kRefused : TaskState::kDone,
+              runner_.arena().CopyString(kept->text)};
   }
   if (!answer) {
     registry::Credentials loaded;
@@ -177,6 +178,16 @@ TaskAnswer RemoteImages::Verify(registry::ImageName image, const Value& attestat
   if (!runner_.tenant().empty() &&
       !ObjectField(ObjectField(cosign, "tuf"), "root").StringAt("path").empty()) {
     return Refused("tuf.root.path is not allowed in namespaced policies");
+  }
+  const auto is_plain = [&](std::string_view object, std::string_view field) {
+    const std::string_view url = ObjectField(cosign, object).StringAt(field);
+    return !url.empty() && !url.starts_with("https://");
+  };
+  if (!runner_.tenant().empty() && !runner_.service()->options().allow_insecure &&
+      (is_plain("tuf", "mirror") ||
+       (is_plain("ctlog", "url") &&
+        !registry::IsTrue(ObjectField(cosign, "ctlog"), "insecureIgnoreTlog")))) {
+    return Refused("Rekor and TUF URLs must use HTTPS in namespaced policies");
   }
   const Value source = ObjectField(cosign, "source");
   if (const std::string_view repository = source.StringAt("repository"); !repository.empty()) {

@@ -107,10 +107,8 @@ TaskAnswer Session::StartTask(const std::string& key, net::Task task) {
 }
 
 void Session::NoteUndecided(std::string_view why) {
-  // The CEL kinds deny on an error even under Ignore, which is meant for exactly this case.
-  const bool is_ignored = policy_ != nullptr && policy_->fails_open &&
-                          policy_->type->family == policy::Family::kKyvernoCel;
-  NoteUnanswered(std::string(why), /*was_error=*/!is_ignored);
+  NoteUnanswered(std::string(why), /*was_error=*/true);
+  for (Unanswered& item : unanswered_) item.is_remote = item.is_remote || item.policy == policy_;
 }
 
 provider::Lookup Session::ReadSecret(std::string_view ns, std::string_view name, SecretUser user) {

@@ -62,6 +62,7 @@ struct Unanswered {
   // The policy saw an error and can react to it. Otherwise its result means nothing.
   bool was_error = false;
   bool is_access_review = false;
+  bool is_remote = false;  // a registry or a service
 };
 
 // One evaluation of a request.

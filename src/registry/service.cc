@@ -1,6 +1,8 @@
 #include "registry/service.h"
 
 #include <algorithm>
+#include <cstdlib>
+#include <sstream>
 #include <utility>
 #include <vector>
 
@@ -20,6 +22,15 @@ template <typename T>
 base::Result<T> OfFlag(const std::string& flag, base::Result<T> result) {
   if (result.ok()) return result;
   return base::Error(base::ErrorCode::kInvalid, flag + ": " + result.error().message);
+}
+
+std::vector<std::string> RegistryHosts(const Options& options) {
+  if (!options.hosts.empty()) return options.hosts;
+  const char* given = std::getenv("PORTCULLIS_REGISTRY_HOSTS");
+  std::istringstream list(given == nullptr || *given == 0 ? "*" : given);
+  std::vector<std::string> out;
+  for (std::string host; std::getline(list, host, ',');) out.push_back(host);
+  return out;
 }
 
 // OpenSSL takes longer to parse a key than to verify a signature.
@@ -72,6 +83,10 @@ base::Result<Search> PlanSearch(const doc::Value& attestor, const doc::Value& at
       out.formats.push_back(Format::kCosignReferrer);
   }
   if (attestation.is_null() || doc::Member(attestation, "blob") != nullptr) return out;
+  if (out.formats[0] == Format::kCosignTag && ObjectField(cosign, "annotations").size() != 0) {
+    return base::Error(base::ErrorCode::kRefused,
+                       "annotations mismatch: attestations under cosign tags have no annotations");
+  }
   const std::string field = is_notary ? "referrer" : "intoto";
   const std::string_view type = ObjectField(attestation, field).StringAt("type");
   if (type.empty())
@@ -119,9 +134,7 @@ base::Result<std::shared_ptr<Service>> Service::Create(const Options& options, s
   Settings settings;
   settings.resolver = std::move(resolver);
   PC_ASSIGN(settings.hosts,
-            OfFlag("--registry-hosts",
-                   net::HostList::Parse(options.hosts.empty() ? std::vector<std::string>{"*"}
-                                                              : options.hosts)));
+            OfFlag("--registry-hosts", net::HostList::Parse(RegistryHosts(options))));
   PC_ASSIGN(settings.http_hosts, OfFlag("--allow-http", net::HostList::Parse(options.http_hosts)));
   PC_ASSIGN(settings.cache_ttl,
             OfFlag("--image-cache-ttl", go::ParseGoDuration(options.cache_ttl)));
@@ -178,8 +191,10 @@ net::Task Service::Call(const net::HttpRequest& request, const std::string& lane
 net::Task Service::Cached(net::Task task, const std::string& key) {
   task.run = [this, key, run = std::move(task.run)](net::TaskBudget& budget) {
     net::TaskResult result = run(budget);
-    if (result.ok()) {
-      results_.Put(key, std::make_shared<const std::string>(*result), cache_ttl_, result->size());
+    if (result.ok() || result.error().code == base::ErrorCode::kRefused) {
+      const std::string& text = result.ok() ? *result : result.error().message;
+      results_.Put(key, std::make_shared<const Kept>(Kept{!result.ok(), text}), cache_ttl_,
+                   text.size());
     } else if (result.error().code != base::ErrorCode::kIo) {
       results_.Erase(key);
     }
@@ -210,7 +225,7 @@ net::TaskResult Service::RunVerification(const Verification& verification,
     return FindVerified(search, repository, client_);
   }
   const bool is_classic = doc::Member(attestor, "classic") != nullptr;
-  // Classic rules apply annotations to signatures only.
+  // As in Kyverno, classic rules do not apply annotations to attestations in bundles.
   const bool skips_annotations = is_classic && !attestation.is_null();
   const auto create = [&]() -> base::Result<signature::Verifier> {
     PC_ASSIGN(signature::Attestor read, signature::ReadAttestor(cosign, is_classic));

@@ -45,10 +45,15 @@ class Service {
   // A policy's own HTTP call. Yields the three digits of the status, followed by the body.
   net::Task Call(const net::HttpRequest& request, const std::string& lane);
 
-  // Makes a task keep its success under `key`. A refusal removes what was kept.
+  struct Kept {
+    bool is_refusal;
+    std::string text;
+  };
+  // Makes a task keep its result under `key`. That an attestor has not signed is kept too, so that
+  // "any of these keys" needs no request. Policies ask again without the cache before they deny.
   net::Task Cached(net::Task task, const std::string& key);
   // Null: nothing is kept.
-  std::shared_ptr<const std::string> FindCached(std::string_view key) {
+  std::shared_ptr<const Kept> FindCached(std::string_view key) {
     return results_.Find(key).value_or(nullptr);
   }
 
@@ -64,7 +69,7 @@ class Service {
   net::GuardedClient http_;
   Client client_;
   TrustedRoots roots_;
-  net::ExpiringCache<std::shared_ptr<const std::string>> results_;
+  net::ExpiringCache<std::shared_ptr<const Kept>> results_;
   net::ExpiringCache<signature::Verifier> cosign_verifiers_{std::size_t{1} << 20};
   net::ExpiringCache<signature::NotaryVerifier> notary_verifiers_{std::size_t{1} << 20};
   net::TaskPool pool_;  // last, so that its tasks end before what they use

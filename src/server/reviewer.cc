@@ -60,11 +60,22 @@ void FreeMemory(const Attempt::Inputs& in, const PolicyMeter& meter, const webho
                               Refusal::kMemory});
 }
 
+// The CEL kinds deny on an error even under Ignore, which is meant for an unavailable registry or
+// service. A verdict that the policy reached without the answer stands.
+bool IsIgnoredOutage(const lookup::Unanswered& item, const engine::Answer& answer) {
+  return item.is_remote && item.policy->fails_open &&
+         item.policy->type->family == policy::Family::kKyvernoCel &&
+         std::ranges::any_of(answer.rows, [&](const policy::ResultRow& row) {
+           return row.policy == item.policy && row.outcome == policy::Outcome::kError;
+         });
+}
+
 // Returns whether there were any.
-bool AddUndecided(std::span<const lookup::Unanswered> unanswered, Review& review) {
+bool AddUndecided(std::span<const lookup::Unanswered> unanswered, const engine::Answer& answer,
+                  Review& review) {
   const std::size_t before = review.undecided.size();
   for (const lookup::Unanswered& item : unanswered) {
-    if (!item.was_error)
+    if (!item.was_error || IsIgnoredOutage(item, answer))
       review.undecided.push_back(
           {item.policy, item.why,
            item.is_access_review ? Refusal::kUnauthorized : Refusal::kLookUp});
@@ -205,7 +216,7 @@ Reviewer::Step Reviewer::Evaluate(const Attempt::Inputs& inputs,
       review.undecided.push_back({meter.costliest(), "it ran out of time", Refusal::kOverload});
       continue;
     }
-    if (AddUndecided(attempt.unanswered(), review)) continue;
+    if (AddUndecided(attempt.unanswered(), reply.answer, review)) continue;
     if (is_overrun) {
       FreeMemory(inputs, meter, reply);
       continue;

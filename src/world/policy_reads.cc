@@ -1,5 +1,7 @@
 #include "world/policy_reads.h"
 
+#include <algorithm>
+
 #include "cel/syntax/ast.h"
 #include "cel/syntax/parser.h"
 #include "doc/path.h"

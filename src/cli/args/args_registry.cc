@@ -18,8 +18,9 @@ void AddRegistry(CLI::App* app, registry::Options& options) {
   add_flag(
       "--registry", options.enabled,
       options.enabled ? "contact image registries (default: true)" : "contact image registries");
-  add_list("--registry-hosts", options.hosts, "the only hosts that image verification may contact")
-      ->envname("PORTCULLIS_REGISTRY_HOSTS");
+  add_list("--registry-hosts", options.hosts,
+           "the only hosts that image verification may contact (default: "
+           "$PORTCULLIS_REGISTRY_HOSTS, or any)");
   add_list("--registry-ca", options.ca_files, "PEM files with additional CAs");
   add_flag("--allow-insecure-registry", options.allow_insecure, "fall back to plain HTTP");
   add_list("--registry-providers", options.providers, "cloud identities to log in with")

@@ -281,7 +281,9 @@ class ImageValidatingRun {
     activation_.Bind("images", images.images);
     activation_.BindVariables();
     if (!BindAttestors()) return;
+    session_.Expect(images.matched);
     Validate(images);
+    if (out_.evaluation.outcome == Outcome::kPass && !unpinned_.empty()) Error(unpinned_);
   }
 
   // Writes digests into the object. The evaluation says something only if a tag cannot be resolved.
@@ -332,6 +334,8 @@ class ImageValidatingRun {
     const std::string_view name =
         arena.Join({parts.registry, parts.registry.empty() ? "" : "/", parts.path, ":", parts.tag});
     const provider::Lookup digest = DigestOf(name);
+    // Under Ignore the other images are still pinned, and the validating phase reports this one.
+    if (digest.state == provider::Lookup::State::kError && !policy_.fail) return;
     if (!digest.found()) {
       out_.evaluation.Set(Outcome::kError, "mutateDigest",
                           {"failed to update digest: failed to resolve digest for image ",
@@ -364,9 +368,9 @@ class ImageValidatingRun {
         // If an unavailable registry kept it from being pinned, failurePolicy decides.
         if (const provider::Lookup digest = DigestOf(image.image);
             digest.state == provider::Lookup::State::kError) {
-          Error(context_.arena.Join(
-              {"image ", image.image, " does not have a digest: ", digest.error}));
-          return false;
+          unpinned_ = context_.arena.Join(
+              {"image ", image.image, " does not have a digest: ", digest.error});
+          continue;
         }
         Fail(context_.arena.Join({"image ", image.image, " does not have a digest"}));
       } else {
@@ -449,19 +453,25 @@ class ImageValidatingRun {
   Activation activation_;
   ImageVerification session_;
   ImageEvaluation& out_;
+  std::string_view unpinned_;  // an error, unless another image fails
 };
 
 ImageEvaluation EvaluateImageRule(const ImageValidatingPolicy& rule, RequestContext& context,
                                   VerificationRecord& record) {
-  for (bool is_fresh = false;; is_fresh = true) {
-    ImageEvaluation out(context.arena);
-    ImageValidatingRun run(rule, context, record, out);
-    if (is_fresh) run.session().BypassCache();
-    run.Evaluate();
-    // A cached attestation that fails may have been replaced since.
-    if (is_fresh || out.evaluation.outcome != Outcome::kFail || !run.session().has_payloads())
-      return out;
-  }
+  ImageEvaluation cached(context.arena);
+  ImageValidatingRun first(rule, context, record, cached);
+  first.Evaluate();
+  const auto is_verified = [&](std::string_view image) { return record.Problem(image).empty(); };
+  if (!first.session().may_be_stale() || (cached.evaluation.outcome == Outcome::kPass &&
+                                          std::ranges::all_of(cached.images, is_verified)))
+    return cached;
+  // The image may have been signed or attested since. Without an answer, a failure stands.
+  ImageEvaluation fresh(context.arena);
+  ImageValidatingRun second(rule, context, record, fresh);
+  second.session().BypassCache();
+  second.Evaluate();
+  if (fresh.evaluation.outcome == Outcome::kError) return cached;
+  return fresh;
 }
 
 }  // namespace

@@ -169,10 +169,19 @@ Value ImageEntry::Credentials(RuleRun& run, const Value& who) const {
 }
 
 RuleResult ImageEntry::Verify(RuleRun& run, const Value& who, std::string_view image) const {
+  const Value credentials = Credentials(run, who);
+  const RuleResult cached = VerifyOnce(run, who, image, credentials);
+  if (cached.outcome == Outcome::kPass || run.request.providers.images == nullptr) return cached;
+  // The image may have been signed or attested since. Without an answer, a failure stands.
+  const RuleResult fresh = VerifyOnce(run, who, image, WithoutCache(credentials, run.arena()));
+  return fresh.outcome == Outcome::kError ? cached : fresh;
+}
+
+RuleResult ImageEntry::VerifyOnce(RuleRun& run, const Value& who, std::string_view image,
+                                  const Value& credentials) const {
   AttestorDefaults defaults{who.StringAt("type") == "Notary", who.StringAt("repository"),
                             MapAt(who, "annotations")};
   defaults.format = format_;
-  const Value credentials = Credentials(run, who);
   const AttestorAnswer answer = CheckAttestors(
       doc::Items(who, "attestors"), ".attestors", defaults,
       [&](const Value& attestor) {
@@ -183,14 +192,7 @@ RuleResult ImageEntry::Verify(RuleRun& run, const Value& who, std::string_view i
     return RuleResult::Of(OutcomeOf(answer),
                           run.Join({"failed to verify image ", image, ": ", answer.text}));
   }
-  if (!attestations_.empty()) {
-    const RuleResult cached = VerifyAttestations(run, who, defaults, image, credentials);
-    if (cached.outcome != Outcome::kFail) return cached;
-    // The attestation that failed may have been replaced since. No answer leaves it failed.
-    const RuleResult fresh =
-        VerifyAttestations(run, who, defaults, image, WithoutCache(credentials, run.arena()));
-    return fresh.outcome == Outcome::kError ? cached : fresh;
-  }
+  if (!attestations_.empty()) return VerifyAttestations(run, who, defaults, image, credentials);
   return RuleResult::Of(Outcome::kPass, run.Join({"verified image signatures for ", image}));
 }
 

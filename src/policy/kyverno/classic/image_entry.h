@@ -54,6 +54,8 @@ class ImageEntry {
   };
 
   void ReadAttestations(const doc::Value& entry, doc::MapBuilder& who, base::Arena& arena);
+  RuleResult VerifyOnce(RuleRun& run, const doc::Value& who, std::string_view image,
+                        const doc::Value& credentials) const;
   RuleResult VerifyAttestations(RuleRun& run, const doc::Value& who,
                                 const AttestorDefaults& defaults, std::string_view image,
                                 const doc::Value& credentials) const;

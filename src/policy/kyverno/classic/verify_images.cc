@@ -9,6 +9,7 @@
 #include "doc/path.h"
 #include "policy/kyverno/classic/image_entry.h"
 #include "policy/kyverno/classic/image_notes.h"
+#include "policy/kyverno/classic/run.h"
 #include "policy/kyverno/common/image_variables.h"
 #include "policy/kyverno/common/objects.h"
 
@@ -37,6 +38,17 @@ struct RuleImage {
 const Value* AtPointer(const Value& object, std::string_view pointer) {
   const auto tokens = doc::ParsePointer(pointer);
   return tokens.ok() && object.is_map() ? doc::LookupPointer(object, *tokens) : nullptr;
+}
+
+// Whether an update changes only metadata such as finalizers, and no label or annotation.
+bool IsBookkeeping(const match::AdmissionRequest& request, base::Arena& arena) {
+  const auto is_same = [&](std::string_view field) {
+    return doc::DataEqual(MapAt(MapAt(request.object, "metadata"), field),
+                          MapAt(MapAt(request.old_object, "metadata"), field));
+  };
+  return is_same("labels") && is_same("annotations") &&
+         doc::DataEqual(doc::WithoutEntry(arena, request.object, "metadata"),
+                        doc::WithoutEntry(arena, request.old_object, "metadata"));
 }
 
 // One rule at work on the images of one object.
@@ -195,13 +207,16 @@ class ImagesRun {
     return entry.Verify(run_, who, image.name);
   }
 
-  // An image that an update leaves as it was verified before needs no new look.
+  // An image that an update leaves as it was verified before needs no new look. If the rule did not
+  // apply to the old object, a user may have written its notes.
   bool IsVerified(const RuleImage& image, const Value& notes) const {
+    if (notes.StringAt(image.name) != "pass") return false;
     const match::AdmissionRequest& request = run_.request.request;
     const Value* now = AtPointer(request.object, image.pointer);
     const Value* then = AtPointer(request.old_object, image.pointer);
     return now != nullptr && then != nullptr && doc::DataEqual(*now, *then) &&
-           notes.StringAt(image.name) == "pass";
+           (IsBookkeeping(request, run_.arena()) ||
+            OnOldObject(run_, [](RuleRun&) { return true; }));
   }
 
   void Verify(const ImageEntry& entry, const Value& who, RuleImage& image) {

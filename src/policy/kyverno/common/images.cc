@@ -152,6 +152,21 @@ provider::Lookup ImageVerification::Metadata(std::string_view image, base::Arena
                              : verifier->Metadata(image, Credentials(), arena);
 }
 
+// A pending answer is an error, which ends `map`, so the images would be fetched one by one.
+void ImageVerification::Prefetch(const Attestation* attestation,
+                                 std::span<const doc::Value> attestors) {
+  const provider::ImageVerifier& verifier = *context_.providers.images;
+  for (const ImageAtPath& other : std::exchange(expected_, {})) {
+    for (const doc::Value& attestor : attestors) {
+      if (attestation == nullptr) {
+        verifier.VerifySignature(other.image, attestor, Credentials());
+      } else {
+        verifier.VerifyAttestation(other.image, attestation->document, attestor, Credentials());
+      }
+    }
+  }
+}
+
 template <typename Check>
 doc::Value ImageVerification::Count(std::string_view image, std::string_view attestation,
                                     std::span<const doc::Value> attestors, base::Arena& arena,
@@ -171,7 +186,9 @@ doc::Value ImageVerification::Count(std::string_view image, std::string_view att
     if (result.state == ImageCheck::State::kError && problem.empty())
       problem = "failed to get imagedata: " + result.text;
     if (result.state == ImageCheck::State::kVerified) ++count;
+    if (result.state == ImageCheck::State::kRefused) has_refusals_ = true;
   }
+  if (!problem.empty() && expected_.size() > 1) Prefetch(Find(attestation), attestors);
   if (count == 0 && !problem.empty()) return Failure(arena, problem);
   record_.Note(image, count != 0);
   return doc::Value::Int(count);

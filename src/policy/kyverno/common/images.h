@@ -99,7 +99,10 @@ class ImageVerification final : public cel::ImageSession {
 
   // From now on, results of earlier requests are not used.
   void BypassCache() { uses_cache_ = false; }
-  bool has_payloads() const { return !attested_.empty(); }
+  // Whether the policy saw a refusal or a payload, which a later signature may have outdated.
+  bool may_be_stale() const { return has_refusals_ || !attested_.empty(); }
+  // The images that the policy will probably ask about. They are borrowed.
+  void Expect(std::span<const ImageAtPath> images) { expected_ = images; }
   doc::Value Credentials() const;
   provider::Lookup Metadata(std::string_view image, base::Arena& arena) override;
 
@@ -112,6 +115,7 @@ class ImageVerification final : public cel::ImageSession {
 
  private:
   const Attestation* Find(std::string_view name) const;
+  void Prefetch(const Attestation* attestation, std::span<const doc::Value> attestors);
   template <typename Check>
   doc::Value Count(std::string_view image, std::string_view attestation,
                    std::span<const doc::Value> attestors, base::Arena& arena, Check&& check);
@@ -121,6 +125,8 @@ class ImageVerification final : public cel::ImageSession {
   VerificationRecord& record_;
   const PolicyInfo* policy_;
   bool uses_cache_ = true;
+  bool has_refusals_ = false;
+  std::span<const ImageAtPath> expected_;
   std::map<std::pair<std::string, std::string>, doc::Value> attested_;  // by image and attestation
 };
 
