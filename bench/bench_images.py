@@ -1,90 +1,97 @@
 #!/usr/bin/env python3
-"""Image verification beside cosign, the cost of a verified digest, and latency beside a registry that stalls.
+"""The image figures of docs/benchmarks.md: bench_images.py LOAD, where LOAD is the program built from bench/load.cc.
 
-Takes the binary that PORTCULLIS names. cosign, docker-registry and GNU time must be on the PATH.
+Needs docker-registry, cosign 3 and GNU time on PATH. PORTCULLIS names the binary.
 """
 import concurrent.futures
-import http.client
-import importlib
+import json
+import os
 import pathlib
-import resource
 import statistics
 import subprocess
 import sys
-import time
 from typing import Any
 
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "tests/cli"))
-# Test code, which has no type annotations.
-registries, scenario = (importlib.import_module(name) for name in ("registries", "scenario"))
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "tests/cli"))
+from registries import Cosign, Front, Key, Registry, Webhook, cel_images, classic_images, review_of, running_registry
+from scenario import BINARY, PINNED, Object, dump, pod
+
 IMAGES = 50
+RUNS = 5
 
 
-def cost(command: list[str], environment: dict[str, str], front: Any) -> str:
-    """The median of five runs."""
-    runs = []
-    for _ in range(5):
+def report(name: str, runs: list[dict[str, float]]) -> None:
+    print(name, {figure: round(statistics.median(run[figure] for run in runs), 2) for figure in runs[0]}, flush=True)
+
+
+def measure(command: list[Any], front: Front, cosign: Cosign) -> dict[str, float]:
+    front.requests.clear()
+    peak = front.registry.directory / "peak"
+    # Through `time`, because a child's peak memory starts at its parent's.
+    process = subprocess.Popen(["time", "-f%M", "-o", peak, *command], env=cosign.environment, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+    _, status, usage = os.wait4(process.pid, 0)
+    assert status == 0, command
+    requests = sum(path.startswith("/v2/") and path != "/v2/" for path in front.requests)
+    return {"cpu_ms": 1000 * (usage.ru_utime + usage.ru_stime), "peak_mib": int(peak.read_text()) / 1024, "requests": requests}
+
+
+def command_line(registry: Registry, front: Front, bundle: bool) -> None:
+    kind = "bundles" if bundle else "tags"
+    cosign, names = Cosign(front, kind), [f"{kind}/app{i}" for i in range(IMAGES)]
+    cosign.sign(*(f"{registry.address}/{name}@{registry.push(name)}" for name in names), bundle=bundle)
+    images = [f"{front.address}/{name}:v1" for name in names]
+    pods = registry.directory / "pods.yaml"
+    pods.write_text(dump(*(pod(f"p{i}", image) for i, image in enumerate(images))))
+    commands = {"cosign": ["cosign", "verify", f"--key={cosign.prefix}.pub", "--insecure-ignore-tlog", f"--new-bundle-format={bundle}", *images]}
+    for name, policy in (("classic", classic_images(cosign.public, type="SigstoreBundle" if bundle else "Cosign")), ("cel", cel_images(cosign.public))):
+        (registry.directory / f"{name}.yaml").write_text(dump(policy))
+        commands[name] = [BINARY, "apply", f"{registry.directory}/{name}.yaml", "-r", str(pods), "--registry"]
+    runs = [{name: measure(command, front, cosign) for name, command in commands.items()} for _ in range(RUNS)]
+    for name in commands:
+        report(f"{IMAGES} {kind}, {name}", [run[name] for run in runs])
+
+
+def load(server: Webhook, sent: Object, part: str = "validate", rate: int = 0) -> dict[str, float]:
+    assert server.admit(sent) == "allowed"
+    bodies = server.log.with_suffix(".jsonl")
+    bodies.write_bytes(review_of(sent) + b"\n")
+    words = [sys.argv[1], server.port, f"/admit/{part}/fail", bodies, 8, rate, 3 * rate or 20000, server.process.pid]
+    result = json.loads(subprocess.run([str(word) for word in words], check=True, capture_output=True).stdout)
+    (answers,) = result["answers"].values()
+    return {"cpu_us": result["cpu_us"], "p99_ms": answers["p99_ms"]}
+
+
+def admission(registry: Registry, front: Front) -> None:
+    key = Key(registry.directory / "key")
+    sent = pod(image=f"{front.address}/app@{registry.sign('app', registry.push('app'), key)}")
+    with Webhook(registry, [PINNED]) as ordinary, Webhook(registry, [classic_images(key.public)]) as classic, Webhook(registry, [cel_images(key.public)]) as cel:
+        assert classic.admit(sent) == cel.admit(sent) == "allowed"
         front.requests.clear()
-        before = sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2])
-        done = subprocess.run(["time", "-f", "%M", *command], env=environment, capture_output=True, text=True)
-        if done.returncode:
-            sys.exit(done.stdout + done.stderr)
-        runs.append((sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2]) - before, int(done.stderr.split()[-1])))
-    cpu, memory = sorted(runs)[2]
-    return f"{cpu * 1000:.0f} ms, {memory / 1024:.0f} MiB, {sum(path.startswith('/v2/app') for path in front.requests) / IMAGES:.1f} requests per image"
+        calls = {"ordinary policy": (ordinary, "validate"), "classic, mutating": (classic, "mutate"), "classic, validating": (classic, "validate"),
+                 "cel, mutating": (cel, "mutate"), "cel, validating": (cel, "validate")}
+        runs = [{name: load(server, sent, part) for name, (server, part) in calls.items()} for _ in range(RUNS)]
+        for name in calls:
+            report(f"verified digest, {name}", [run[name] for run in runs])
+        print("registry requests:", len(front.requests))
+        front.hook = front.stall
+        calm, stalled = [], []
+        for _ in range(RUNS):
+            calm.append(load(classic, sent, rate=1000))
+            with concurrent.futures.ThreadPoolExecutor(64) as pool:
+                waiting = [pool.submit(classic.admit, pod(image=f"{front.address}/app:t{i}"), 9) for i in range(64)]
+                concurrent.futures.wait(waiting, timeout=1.5)
+                stalled.append(load(classic, sent, rate=1000))
+            assert all(answer.result().startswith("no verdict") for answer in waiting)
+        report("1,000 requests/s", calm)
+        report("1,000 requests/s while 64 wait for a stalled registry", stalled)
 
 
-def beside_cosign(registry: Any, bundle: bool) -> None:
-    with registries.Front(registry, "tls", "bearer", "anonymous", "referrers") as front:
-        cosign = registries.Cosign(front, f"key-{bundle}")
-        cosign.sign(*(f"{registry.address}/app{i}@{registry.push(f'app{i}')}" for i in range(IMAGES)), bundle=bundle)
-        images = [f"{front.address}/app{i}:v1" for i in range(IMAGES)]
-        policy, pods, root = (registry.directory / name for name in ("policy.yaml", "pods.yaml", "root.json"))
-        policy.write_text(scenario.dump(registries.classic_images(cosign.public, type="SigstoreBundle" if bundle else "Cosign")))
-        pods.write_text(scenario.dump(*(scenario.pod(f"pod-{i}", image=image) for i, image in enumerate(images))))
-        root.write_text('{"mediaType": "application/vnd.dev.sigstore.trustedroot+json;version=0.1"}')
-        ours = [str(scenario.BINARY), "apply", str(policy), "-r", str(pods), "--registry"]
-        theirs = ["cosign", "verify", f"--key={cosign.prefix}.pub", "--insecure-ignore-tlog", f"--new-bundle-format={bundle}"]
-        for command in (ours, [*theirs, *([f"--trusted-root={root}"] if bundle else []), *images]):
-            print(f"{IMAGES} {'bundles' if bundle else 'tags'}, {pathlib.Path(command[0]).name}: {cost(command, cosign.environment, front)}")
-
-
-def admissions(server: Any, image: str) -> str:
-    def cpu() -> int:
-        return sum(int(file.read_text().split()[0]) for file in pathlib.Path(f"/proc/{server.process.pid}/task").glob("*/schedstat"))
-
-    pod = scenario.pod(image=image)
-    if (answer := server.admit(pod)) != "allowed":
-        sys.exit(answer)
-    connection = http.client.HTTPSConnection("127.0.0.1", server.port, context=server.trust)
-    before, times = cpu(), []
-    for _ in range(5000):
-        begin = time.perf_counter()
-        connection.request("POST", "/admit/validate", registries.review_of(pod), {"Content-Type": "application/json"})
-        if b'"allowed":true' not in connection.getresponse().read():
-            sys.exit("a request was not allowed")
-        times.append(time.perf_counter() - begin)
-    return f"{(cpu() - before) / len(times) / 1000:.0f} µs CPU, p99 {statistics.quantiles(times, n=100)[98] * 1000:.2f} ms"
-
-
-def in_the_webhook(registry: Any) -> None:
-    key = registries.Key(registry.directory / "key")
-    with registries.Front(registry, "tls") as front, registries.Front(registry, "tls") as stalled:
-        image = f"{front.address}/app@{registry.sign('app', registry.push('app'), key)}"
-        with registries.Webhook(registry, [scenario.classic("plain", validate={"pattern": {"spec": {"containers": [{"image": "!*:latest"}]}}})]) as server:
-            print("one pattern policy:", admissions(server, image))
-        stalled.hook = stalled.stall
-        for policy in (registries.classic_images, registries.cel_images):
-            with registries.Webhook(registry, [policy(key.public)]) as server, concurrent.futures.ThreadPoolExecutor(20) as pool:
-                print(f"{policy.__name__}, a verified digest:", admissions(server, image))
-                for i in range(20):
-                    pool.submit(server.admit, scenario.pod(image=f"{stalled.address}/app:{i}"), 12)
-                time.sleep(1)
-                print("  beside 20 requests for a registry that stalls:", admissions(server, image))
+def main() -> None:
+    with running_registry() as registry, Front(registry, "tls", "bearer", "anonymous", "referrers") as front:
+        for bundle in (False, True):
+            command_line(registry, front, bundle)
+        admission(registry, front)
 
 
 if __name__ == "__main__":
-    with registries.running_registry() as running:
-        beside_cosign(running, bundle=False)
-        beside_cosign(running, bundle=True)
-        in_the_webhook(running)
+    main()
