@@ -222,7 +222,10 @@ void Catalog::AddPolicy(const policy::FamilySet& set, std::size_t number, const 
   PolicyEntry& entry = policies_.emplace_back();
   entry.info = &info;
   entry.api_version = document.StringAt("apiVersion");
-  entry.uid = MetadataField(document, "uid");
+  // A file may have been exported from a cluster. Stored policies have their description in place
+  // of a file name.
+  if (info.span.file == entry.Describe() || info.type->family == policy::Family::kNative)
+    entry.uid = MetadataField(document, "uid");
   entry.generation = IntegerAt(document, {"metadata", "generation"});
   const Value identity[] = {Value::String(info.ns), Value::String(info.name),
                             Value::Uint(ContentHash(document))};

@@ -51,6 +51,18 @@ match::AdmissionRequest RequestFor(const ApiResource& resource, const doc::Value
   return out;
 }
 
+base::Result<doc::Value> CurrentPolicy(ClusterClient& client, const PolicyEntry& policy,
+                                       base::Arena& arena) {
+  if (policy.uid.empty()) return doc::Value();
+  ObjectRef ref{nullptr, policy.info->ns, policy.info->name};
+  PC_ASSIGN(ref.resource, client.ResourceOf(policy.api_version, policy.info->kind));
+  PC_ASSIGN(const doc::Value stored, client.Get(ref.Path(), arena));
+  if (MetadataField(stored, "uid") != policy.uid ||
+      IntegerAt(stored, {"metadata", "generation"}) != policy.generation || IsTerminating(stored))
+    return Transient("the stored policy is not the one that is loaded");
+  return stored;
+}
+
 Evaluator::Evaluator(ClusterClient& client, const PolicyView& view, Use use)
     : client_(client), view_(view), use_(use) {
   if (view.cache != nullptr) cache_ = *view.cache;

@@ -46,6 +46,11 @@ using ViewPtr = std::shared_ptr<const PolicyView>;
 match::AdmissionRequest RequestFor(const ApiResource& resource, const doc::Value& object,
                                    match::Operation operation = match::Operation::kCreate);
 
+// The policy as it is stored now; null if it is from a file. A transient error if that is not the
+// version that is loaded.
+base::Result<doc::Value> CurrentPolicy(ClusterClient& client, const PolicyEntry& policy,
+                                       base::Arena& arena);
+
 class Evaluator {
  public:
   enum class Use : std::uint8_t {

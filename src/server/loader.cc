@@ -147,7 +147,7 @@ void Loader::Tell(const LoadedPolicies& loaded) {
     if (!is_new("idle " + name)) continue;
     state_.log.Write(telemetry::Level::kWarning,
                      "a policy generates, changes existing objects or removes: nothing is done",
-                     {{"policy", name}});
+                     {{"policy", name}, {"hint", "enable its controller with --controllers"}});
   }
   for (const lookup::Unreadable& item : loaded.unreadable) {
     if (!is_new("unreadable " + item.what + "\n" + item.why + "\n" + item.reader)) continue;

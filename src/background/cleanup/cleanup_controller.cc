@@ -62,17 +62,9 @@ base::Result<void> CleanUp(Environment& env, const Writer& writer, const PolicyV
 base::Result<void> RunIfDue(Environment& env, const Writer& writer, const PolicyView& view,
                             const PolicyEntry& policy, std::int64_t& last) {
   base::Arena arena;
-  ObjectRef ref{nullptr, policy.info->ns, policy.info->name};
-  Value stored;
-  if (!policy.uid.empty()) {
-    PC_ASSIGN(ref.resource, env.client.ResourceOf(policy.api_version, policy.info->kind));
-    PC_ASSIGN(stored, env.client.Get(ref.Path(), arena));
-    if (MetadataField(stored, "uid") != policy.uid ||
-        IntegerAt(stored, {"metadata", "generation"}) != policy.generation || IsTerminating(stored))
-      return Transient("the stored policy is not the one that is loaded");
-    last = std::max({last, CreationOf(stored).seconds,
-                     SecondsOf(MapAt(stored, "status").StringAt("lastExecutionTime"))});
-  }
+  PC_ASSIGN(const Value stored, CurrentPolicy(env.client, policy, arena));
+  last = std::max({last, CreationOf(stored).seconds,
+                   SecondsOf(MapAt(stored, "status").StringAt("lastExecutionTime"))});
   const std::int64_t now = NowSeconds();
   if (NextRun(policy, last).value_or(now + 1) > now) return {};
   PC_TRY(CleanUp(env, writer, view, policy));
@@ -80,8 +72,11 @@ base::Result<void> RunIfDue(Environment& env, const Writer& writer, const Policy
   if (stored.is_null()) return {};
   const Value status = doc::WithEntry(arena, MapAt(stored, "status"), "lastExecutionTime",
                                       doc::MakeString(arena, go::FormatRfc3339({now, 0, 0})));
-  PC_TRY(writer.Update(ref, stored, doc::WithEntry(arena, stored, "status", status),
-                       {.subresource = "status"}, arena));
+  PC_ASSIGN(const ResourcePtr resource,
+            env.client.ResourceOf(policy.api_version, policy.info->kind));
+  PC_TRY(writer.Update(ObjectRef::Of(resource, stored), stored,
+                       doc::WithEntry(arena, stored, "status", status), {.subresource = "status"},
+                       arena));
   return {};
 }
 

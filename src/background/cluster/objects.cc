@@ -109,8 +109,10 @@ LastWrite LastWriteOf(const Value& object) {
     const std::int64_t time = SecondsOf(entry.StringAt("time"));
     const std::string_view manager = entry.StringAt("manager");
     out.by_anyone = std::max(out.by_anyone, time);
-    if (manager != kFieldManager && manager != "background-controller")
-      out.by_others = std::max(out.by_others, time);
+    const bool is_controller = manager == kFieldManager || manager == "background-controller" ||
+                               manager.starts_with("kyverno");
+    out.by_controllers = out.by_controllers || is_controller;
+    if (!is_controller) out.by_others = std::max(out.by_others, time);
   }
   if (out.by_anyone == 0) out.by_anyone = out.by_others = CreationOf(object).seconds;
   return out;

@@ -41,6 +41,13 @@ Owner Owner::Of(const Value& object, const Catalog& catalog) {
   const std::string_view ns = GenerateLabel(object, "policy-namespace");
   const std::string_view own = MetadataField(object, "namespace");
   if (policy.empty() || (!ns.empty() && ns != own)) return {};
+  // Many controllers copy an object's labels to what they make for it, as for the Secret of an
+  // ExternalSecret.
+  const auto is_controller = [](const Value& owner) { return FlagAt(owner, {"controller"}); };
+  if (std::ranges::any_of(doc::Items(MapAt(object, "metadata"), "ownerReferences"),
+                          is_controller) &&
+      !LastWriteOf(object).by_controllers)
+    return {};
   Owner out{{}, std::string(GenerateLabel(object, "trigger-uid"))};
   if (!rule.empty()) {
     out.rule = RuleId(ns.empty() ? "ClusterPolicy" : "Policy", ns, policy, rule);

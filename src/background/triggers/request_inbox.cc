@@ -17,6 +17,7 @@ using doc::Value;
 
 // The API server gives up on a write after 34 seconds.
 constexpr std::int64_t kLongestRequest = 40;
+constexpr std::int64_t kLongestForbidden = 600;
 
 struct Record {
   Value entry;
@@ -92,6 +93,13 @@ base::Result<void> RequestInbox::Read(Environment& env, const PolicyView& view,
   PC_ASSIGN(const auto entries, ReadJournal(env, batch.shard, object));
   base::Arena arena;
   std::map<std::string, Value> stored;  // by path, read once for all entries
+  const auto fate_of = [&](const match::AdmissionRequest& request, std::int64_t time,
+                           const ObjectRef& ref) -> base::Result<Fate> {
+    if (ref.resource->is_stored && ref.is_valid() && !stored.contains(ref.Path())) {
+      PC_ASSIGN(stored[ref.Path()], env.client.Get(ref.Path(), arena));
+    }
+    return FateOf(env.client, view, request, time, ref, stored[ref.Path()]);
+  };
   std::set<std::string> handled;
   for (auto item = entries.rbegin(); item != entries.rend(); ++item) {
     const base::Result<Record> record = ParseRecord(item->second, arena);
@@ -116,10 +124,19 @@ base::Result<void> RequestInbox::Read(Environment& env, const PolicyView& view,
     Fate fate = Fate::kUndecided;
     if (ref.resource != nullptr && (is_loaded || !is_recent)) {
       if (ref.resource->namespaced) ref.ns = request.ns;
-      if (ref.resource->is_stored && ref.is_valid() && !stored.contains(ref.Path())) {
-        PC_ASSIGN(stored[ref.Path()], env.client.Get(ref.Path(), arena));
+      const base::Result<Fate> found = fate_of(request, time, ref);
+      // Without the permission to read the trigger, entries would fill the journal.
+      if (!found.ok() && IsTransient(found.error())) return found.error();
+      if (!found.ok() && NowSeconds() - time < kLongestForbidden) {
+        if (!std::exchange(batch.waits, true))
+          env.Fail(Controller::kGenerate, ref.Describe(), found.error());
+        continue;
       }
-      PC_ASSIGN(fate, FateOf(env.client, view, request, time, ref, stored[ref.Path()]));
+      if (!found.ok()) {
+        env.Fail(Controller::kGenerate, "a dropped request for " + ref.Describe(), found.error());
+        ++env.counters(Controller::kGenerate).dropped;
+      }
+      fate = found.value_or(Fate::kUndecided);
     }
     if (fate == Fate::kUndecided && is_recent) {
       batch.waits = true;

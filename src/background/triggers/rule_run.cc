@@ -204,6 +204,7 @@ class RuleRun {
       const auto is_it = [&](const Downstream& known) { return known.ref.Key() == ref.Key(); };
       if (only_adopts_ || (keeps_values_ && std::ranges::none_of(task_.downstreams, is_it)))
         return {};
+      if (!IsFresh()) PC_TRY(CheckPolicyIsCurrent());
       PC_ASSIGN(live, writer_.Create(ref, wanted, {.applies = rule_.applies}, arena_));
       has_written = true;
     } else if ((rule_.synchronizes && !keeps_values_) ||
@@ -211,6 +212,7 @@ class RuleRun {
       PC_ASSIGN(const bool is_ours, MayOverwrite(ref, live));
       if (!is_ours) return {};
       if (IsTerminating(live)) return Transient(ref.Describe() + " is still being deleted");
+      if (Has(kDrifted)) PC_TRY(CheckPolicyIsCurrent());
       PC_ASSIGN(has_written, Synchronize(writer_, ref, live, wanted, rule_.applies, arena_));
     }
     out_.objects.push_back({ref, std::string(MetadataField(live, "uid"))});
@@ -246,6 +248,13 @@ class RuleRun {
     return {};
   }
 
+  // Synchronization may just have been switched off, and the watch of policies may lag.
+  base::Result<void> CheckPolicyIsCurrent() {
+    if (!is_current_) PC_TRY(CurrentPolicy(writer_.client, *rule_.policy, arena_));
+    is_current_ = true;
+    return {};
+  }
+
   void Written(const Value& object) {
     out_.has_written = true;
     out_.written.push_back(Subject::Of(object));
@@ -259,6 +268,9 @@ class RuleRun {
       if (live.is_null() || Owner::Of(live, *view_.catalog) != owner_) continue;
       const std::string_view source = GenerateLabel(live, "source-uid");
       if (which != Pruning::kAll && source.empty()) continue;
+      // A copy that somebody has made of a downstream has its labels.
+      if (out_.matched && which != Pruning::kWithoutSource && !LastWriteOf(live).by_controllers)
+        continue;
       // A classic rule that was edited to clone something else leaves its old clones behind.
       const auto is_read = [&](const ObjectRef& read) {
         return read.resource->name() == downstream.ref.resource->name() &&
@@ -273,6 +285,7 @@ class RuleRun {
                             GenerateLabel(live, "source-namespace"), source));
         if (!name.empty()) continue;
       }
+      PC_TRY(CheckPolicyIsCurrent());
       PC_TRY(writer_.Delete(downstream.ref, live, "Background"));
       out_.has_written = true;
     }
@@ -293,6 +306,7 @@ class RuleRun {
   std::set<std::string> wanted_;  // ObjectRef::Key
   bool only_adopts_ = false;      // the trigger is older than the rule
   bool is_excepted_ = false;
+  bool is_current_ = false;
   bool keeps_values_ = false;
   bool has_lookups_ = false;
   bool misses_object_ = false;

@@ -1,6 +1,6 @@
 """Generate and mutate-existing rules."""
 
-from background.common import ALL, LABEL, TRIGGER_NAME, account, becomes, data_of, generates, rule_policy, settle, start, stop, stored, writes
+from background.common import ALL, LABEL, TRIGGER_NAME, account, becomes, data_of, generates, generating, rule_policy, settle, start, stop, stored, writes
 from safety.installation import eventually
 from safety.objects import mutating, rules, thing, validating
 from stage import check
@@ -165,3 +165,47 @@ def test_mutates_once_and_through_subresources(site, ns):
     becomes("deployments/scale", lambda: stored(site, app)["spec"]["replicas"], 3)
     settle(replica)
     check("its own write is no trigger", data_of(site, "counter", ns) == {"marks": "-x"}, data_of(site, "counter", ns))
+
+
+def test_copied_labels_and_stale_policies(site, ns):
+    replica = start(site)
+    policy, made = generating("p", ns, "{'v': '1'}"), thing("ConfigMap", "p-a", ns)
+    site.enact(policy)
+    site.put(account("a", ns), account("b", ns))
+    becomes("it generates", lambda: [data_of(site, name, ns) for name in ("p-a", "p-b")], [V1, V1])
+    metadata = site.get(made)["metadata"]
+    copy, child = (thing("ConfigMap", name, ns, labels=metadata["labels"], data=V2) for name in ("copy", "child"))
+    child["metadata"]["ownerReferences"] = [{"apiVersion": "v1", "kind": "ConfigMap", "name": "p-a", "uid": metadata["uid"], "controller": True}]
+    site.put(copy, child)
+    settle(replica)
+    check("a copy of a downstream stays", data_of(site, "copy", ns) == V2)
+    site.remove(account("a", ns))
+    becomes("the downstream goes with its trigger", lambda: stored(site, made), None)
+    settle(replica)
+    check("what another controller made for it is left to that one", data_of(site, "child", ns) == V2)
+
+    replica.proxy.fail("generatingpolicies?", 503)
+    assert eventually(lambda: replica.metric("portcullis_source_problems"))
+    site.patch(policy, {"spec": {"evaluation": {"synchronize": {"enabled": False}}}})
+    site.remove(account("b", ns))
+    assert eventually(lambda: "is not the one that is loaded" in replica.log())
+    replica.proxy.heal()
+    settle(replica)
+    check("an outdated policy deletes nothing", data_of(site, "p-b", ns) == V1)
+
+
+def test_subresource_triggers(site, ns):
+    start(site)
+    spec = {"containers": [{"name": "c", "image": "app"}]}
+    pod = thing("Pod", "pod", ns, spec=spec)
+    app = thing("Deployment", "app", ns, "apps/v1", spec={"selector": {"matchLabels": V1}, "template": {"metadata": {"labels": V1}, "spec": spec}})
+    site.put(account("default", ns), pod, app)
+    kinds = {"exec": "Pod/exec", "scale": "Deployment/scale", "eviction": "Pod/eviction"}
+    site.enact(*(generates(name, ns, {"of": "{{request.name}}"}, {"kinds": [kind], "namespaces": []}, name=name) for name, kind in kinds.items()))
+    site.api.req("POST", site.api.obj_path(pod) + "/exec?command=id&stdout=true")
+    site.patch(app, {"spec": {"replicas": 2}}, "/scale")
+    site.api.req("POST", site.api.obj_path(pod) + "/eviction", thing("Eviction", "pod", ns, "policy/v1"))
+    for name, trigger in zip(kinds, ("pod", "app", "pod"), strict=True):
+        becomes(f"{name} triggers", lambda name=name: data_of(site, name, ns), {"of": trigger})
+    settle(site.webhooks[-1])
+    check("synchronization keeps them", all(data_of(site, name, ns) for name in kinds))
