@@ -26,7 +26,7 @@ const std::vector<Group>& GroupsOfApply() {
        {"--operation", "--old", "--userinfo", "--authorizer", "--now", "--values-file", "--set",
         "--defaulting", "--validate"}},
       {"Cluster",
-       {"--cluster", "--kubeconfig", "--context", "--namespace", "--selector",
+       {"--cluster", "--kubeconfig", "--context", "--namespace", "--all-namespaces", "--selector",
         "--cluster-wide-resources", "--cluster-policies", "--exception-namespace", "--page-size",
         "--shard", "--shard-by", "--kyverno-compat"}},
       {"Migration", {"--plan", "--controllers", "--exclude-namespaces", "--compare-reports"}},

@@ -103,6 +103,8 @@ void AddScan(CLI::App& root, Parsed& parsed) {
                   "files and directories of PolicyExceptions")
       ->delimiter(',');
   AddClusterSelection(app, args);
+  app->add_flag("-A,--all-namespaces", parsed.ignored_flag, "read all namespaces (the default)")
+      ->excludes("--namespace");
   app->add_option("-l,--selector", args.scan.selector, "label selector, as for kubectl");
   app->add_option_function<std::string>(
       "--shard",

@@ -1,8 +1,7 @@
 #ifndef PORTCULLIS_CLI_RUN_TEXT_DIFF_H_
 #define PORTCULLIS_CLI_RUN_TEXT_DIFF_H_
 
-// A unified diff, as `git apply` and `patch` read it, of edits that are known: nothing is compared.
-// Pure function, linear in the text.
+// Unified diffs, as `git apply` and `patch` read them. Pure functions.
 
 #include <cstddef>
 #include <string>
