@@ -99,6 +99,9 @@ base::Result<engine::Answer> Evaluator::Evaluate(const match::AdmissionRequest& 
   options.limits.steps = 20'000'000;
   options.limits.memory = view_.memory;
   options.limits.interrupt = &client_.interrupted();
+  // Observers must not see the attempts that only start lookups, so they get a last one.
+  auto* observer = std::exchange(options.observer, nullptr);
+  auto* silences = std::exchange(options.silences, nullptr);
   do {
     scratch_.Reset();
     secrets_.Forget();
@@ -120,7 +123,9 @@ base::Result<engine::Answer> Evaluator::Evaluate(const match::AdmissionRequest& 
       memo_since_ = 0;
       return checked.TakeError();
     }
-    return answer;
+    if (observer == nullptr && silences == nullptr) return answer;
+    options.observer = std::exchange(observer, nullptr);
+    options.silences = std::exchange(silences, nullptr);
   } while (client_.WaitFor(memo_));
   return Transient("interrupted");
 }

@@ -39,12 +39,9 @@ void Session::EvaluateCluster(const Take& take, policy::ExpressionObserver* obse
   engine::Options options;
   options.observer = observer;
   options.silences = silences;
-  // Observers must not see the attempts that only start lookups.
-  const bool prefetches = observer != nullptr || inputs_.builder().reads().looks_up_objects();
   const auto visit = [&](const background::ApiResource& resource, const doc::Value& object) {
     check.set_resource(resource);
     cluster_trials_->set_resource(resource);
-    if (prefetches && !check.Run(object, {})) return;
     const auto result = check.Run(object, options, sink_.secrets());
     if (!result) return;
     // Findings point into the object's YAML, as they do into a file.
