@@ -231,7 +231,12 @@ policy::LoadReport PolicySetBuilder::Add(const policy::SourceDocument& document,
   out->types_state = document.types_state;
   policy::SourceDocument copy = document;
   copy.value = out->value;
-  LoadWithinLimits(**loader, copy, *out);
+  // Only servers keep documents or check writes.
+  if (known_ != nullptr || mode == policy::LoadMode::kWebhook) {
+    LoadWithinLimits(**loader, copy, *out);
+  } else {
+    out->loaded = (*loader)->Add(copy, mode, out->arena, out->report);
+  }
   set_->documents_.push_back(out);
   if (known_ != nullptr) {
     ++known_->compiled_;

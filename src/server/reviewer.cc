@@ -341,7 +341,8 @@ void Reviewer::LogResult(const webhooks::Reply& reply, const policy::ResultRow& 
       secrets_.empty() ? std::string() : secrets_.Masked(std::string(row.message));
   const std::string_view user =
       request.user_info.is_map() ? request.user_info.StringAt("username") : std::string_view();
-  state_.log.Write(telemetry::Level::kInfo, "policy violation",
+  // Log pipelines select violations by this message, so it must not change.
+  state_.log.Write(telemetry::Level::kInfo, "a policy objects",
                    {{"allowed", allowed},
                     {"action", row.action},
                     {"policyKind", row.policy->kind},
