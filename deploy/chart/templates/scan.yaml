@@ -42,9 +42,9 @@ spec:
                 - /policies
                 - --cluster-policies
                 {{- end }}
-                {{- if (.Values.registry).enabled }}
+                {{- if ne (toString (.Values.registry).enabled) "false" }}
                 - --registry
-                - --secret-namespace={{ .Values.registry.secretNamespace | default .Release.Namespace }}
+                - --secret-namespace={{ (.Values.registry).secretNamespace | default .Release.Namespace }}
                 {{- end }}
                 {{- include "portcullis.registryArguments" . | indent 16 }}
                 {{- range $scan.arguments }}
