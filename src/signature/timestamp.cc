@@ -88,6 +88,10 @@ base::Result<Certificates> VerifyTokenSigner(CMS_ContentInfo* token, CMS_SignerI
   const Certificates embedded = Share(stack.get());
   for (const Certificate& leaf : authority.signer ? Certificates{authority.signer} : embedded) {
     if (CMS_SignerInfo_cert_cmp(signer, leaf.get()) != 0) continue;
+    const auto is_leaf = [&](const Certificate& other) { return SameCertificate(other, leaf); };
+    if (!embedded.empty() && std::ranges::none_of(embedded, is_leaf)) {
+      return Invalid("certificate embedded in the TSR does not match the provided TSA certificate");
+    }
     PC_ASSIGN(Certificates chain, VerifyChain(leaf, embedded, authority, time, XKU_TIMESTAMP));
     if (X509_get_extended_key_usage(leaf.get()) != XKU_TIMESTAMP ||
         !HasCriticalExtension(leaf, NID_ext_key_usage)) {

@@ -196,6 +196,7 @@ struct Sigstore : testing::Test {
     std::string stamp = Stamp(tsa, Part("stamped", signature), time);
     if (damage == "time") stamp[stamp.find("20250615150640Z") + 13] = '1';
     if (damage == "stamp signature") stamp.back() ^= 1;
+    if (damage == "stamp certificate") stamp[stamp.find(tsa.der()) + tsa.der().size() - 1] ^= 1;
     return verifier().VerifyBundle(
         Fill("{'mediaType':'application/vnd.dev.sigstore.bundle.v0.3+json','dsseEnvelope':$,"
              "'verificationMaterial':{'certificate':{'rawBytes':'$'},'tlogEntries':[$],"
@@ -237,7 +238,7 @@ TEST_F(Sigstore, AnyDamageIsRejected) {
          [&] { return Bundle(version); });
   }
   each({"promise"}, [&] { return Bundle(1); });
-  each({"stamped", "stamp signature"}, [&] { return Bundle(2); });
+  each({"stamped", "stamp signature", "stamp certificate"}, [&] { return Bundle(2); });
 }
 
 TEST_F(Sigstore, EveryLeafOfEveryTreeShapeIsProved) {
