@@ -313,7 +313,8 @@ void PolicyFolder::Replace(const Document& document, base::Error error, Attempt&
   std::vector<Version>& next = attempt.next[key];
   if (is_new) {
     const std::string file(document.file);
-    for (std::string& text : StandIns(document.root, error.message)) {
+    for (std::string& text :
+         StandIns(document.root, error.message, error.code == base::ErrorCode::kResourceLimit)) {
       next.push_back({std::move(text), file});
     }
     std::reverse(next.begin(), next.end());

@@ -102,7 +102,7 @@ std::string OfRules(const Value& policy, const Value& spec, const Value& rules, 
 
 }  // namespace
 
-std::vector<std::string> StandIns(const Value& policy, std::string_view why) {
+std::vector<std::string> StandIns(const Value& policy, std::string_view why, bool is_too_large) {
   std::vector<std::string> out;
   const policy::PolicyKind* kind = policy::FindPolicyKind(policy.StringAt("kind"));
   const Value* spec = policy.Find("spec");
@@ -127,6 +127,18 @@ std::vector<std::string> StandIns(const Value& policy, std::string_view why) {
     out.push_back(OfExpressions(policy, *spec, *kind, message,
                                 {"matchConstraints", "matchConditions", "evaluation", "autogen"}));
     out.push_back(OfExpressions(policy, *spec, *kind, message, {"matchConstraints"}));
+  }
+  if (is_too_large && kind->namespaced && !out.empty()) {
+    // So may its match rules be. A wildcard leaves policies alone, so that it can be repaired.
+    base::Arena arena;
+    const Value all = *json::Parse(
+        R"({"matchConstraints":{"resourceRules":[{"apiGroups":["*"],"apiVersions":["*"],)"
+        R"("operations":["*"],"resources":["*/*"]}]},"rules":[{"name":"all","match":{"resources":)"
+        R"({"kinds":["*"]}},"validate":{"failureAction":"Enforce"}}]})",
+        arena);
+    out.push_back(kind->has_rules
+                      ? OfRules(policy, all, *all.Find("rules"), message, false)
+                      : OfExpressions(policy, all, *kind, message, {"matchConstraints"}));
   }
   return out;
 }

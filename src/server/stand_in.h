@@ -18,7 +18,8 @@ namespace portcullis::server {
 
 // JSON texts of such policies, the best first: what is broken may be a part of what the first one
 // takes over. None when the policy fails open, or when nothing tells what it is about.
-std::vector<std::string> StandIns(const doc::Value& policy, std::string_view why);
+std::vector<std::string> StandIns(const doc::Value& policy, std::string_view why,
+                                  bool is_too_large = false);
 
 }  // namespace portcullis::server
 
