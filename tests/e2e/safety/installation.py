@@ -8,7 +8,6 @@ import sys
 
 import stage  # finds the modules of tests/record
 
-import server
 from operators import Account, Kubectl
 from safety.fault_proxy import FaultProxy
 from safety.objects import RBAC, binding, thing
