@@ -156,7 +156,10 @@ class Searcher {
   }
 
   base::Result<void> VisitReferrer(const doc::Value& descriptor) {
-    PC_ASSIGN(const Manifest manifest, OrEmpty(repository_.GetChild(descriptor)));
+    base::Result<Manifest> child = repository_.GetChild(descriptor);
+    // Conditions must hold for every attestation, so one that is listed must be readable.
+    if (!wants_documents()) child = OrEmpty(std::move(child));
+    PC_ASSIGN(const Manifest manifest, std::move(child));
     const std::string_view type = ArtifactTypeOf(manifest.document);
     others_.insert(FormatOf(type));
     if (!WantsArtifact(type)) return {};
