@@ -49,8 +49,28 @@ bool MentionsPath(const project::RuleTerms& terms, doc::PathView path) {
   });
 }
 
+// Whether the rule may serialize, or iterate over, a map somewhere above the field.
+bool MayReadAncestor(const project::RuleTerms& terms, doc::PathView path) {
+  for (const std::string_view word : {"to_string", "marshal", "[].*", "0].*", "*].*", "@.*"}) {
+    if (terms.Mentions(word)) return true;
+  }
+  for (std::size_t i = 0; i < path.size(); ++i) {
+    if (path[i].is_index() || (i > 0 && path[i - 1].is_index())) continue;
+    const std::string map = i == 0 ? "object" : path[i - 1].key;
+    for (const char* use : {".*", ".all", ".exists", ".filter", ".map", ".transformList",
+                            ".transformMap", "}}", " }}", " |"}) {
+      if (terms.Mentions(map + use)) return true;
+    }
+    if ((terms.Mentions("values") || terms.Mentions("items")) &&
+        (terms.Mentions(map + ")") || terms.Mentions(map + ",")))
+      return true;
+  }
+  return false;
+}
+
 // Whether the rule names the field, or iterates over the map that holds it.
 bool MayReadField(const project::RuleTerms& terms, doc::PathView path) {
+  if (MayReadAncestor(terms, path)) return true;
   if (path.size() == 2 && path[0].key == "metadata") {
     const std::string& key = path[1].key;
     return terms.Mentions("metadata." + key) || terms.Mentions("metadata " + key) ||
