@@ -85,7 +85,7 @@ def test_cache_overflow_reads_live(site):
     limits, secret = config_map("limits", "small", {"a": "b"}, open="yes"), thing("Secret", "s", "small")
     site.put(limits)
     site.enact(with_param("named", name="limits"), with_param("labelled", selector={"matchLabels": {"a": "b"}}),
-               validating("listed", "resource.List('v1', 'configmaps', 'small').items.all(c, c.data.open == 'yes')", match=rules("secrets")))
+               validating("listed", "dyn(resource.List('v1', 'configmaps', 'small').items).all(c, c.data.open == 'yes')", match=rules("secrets")))
     before = replica.peak_mib()
     site.put(*(config_map(f"large-{i}", "bulk", text="x" * 1_000_000) for i in range(40)))
     check("the overflow is logged", eventually(lambda: "too large to cache" in replica.log()), replica.log())
