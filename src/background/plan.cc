@@ -128,9 +128,9 @@ class Planner {
 
   void Show(const Change& change) {
     if (!is_shown_ || (is_lost_ && !Includes(change.before))) return;
-    // The second trigger of one object would find that it exists.
-    if (change.verb != Change::Verb::kCreate || created_.insert(change.object.Key()).second)
-      sink_.change(cause_, change);
+    // A second trigger would find the work done.
+    const std::uint64_t content = change.verb == Change::Verb::kUpdate ? HashOf(change.after) : 0;
+    if (shown_.emplace(change.object.Key(), content).second) sink_.change(cause_, change);
   }
 
   ClusterClient& client_;
@@ -142,7 +142,7 @@ class Planner {
   bool is_shown_ = true;  // the current trigger belongs to the plan
   bool is_lost_ = false;  // it is gone, so its downstream decides that
   std::map<Owner, std::vector<Downstream>> downstreams_;
-  std::set<std::string> created_;
+  std::set<std::pair<std::string, std::uint64_t>> shown_;
 };
 
 }  // namespace

@@ -110,8 +110,8 @@ void TriggerController::Update() {
     synchronizes = synchronizes || rule.synchronizes;
   }
   std::erase_if(rules_, [](const auto& item) { return item.second->rule == nullptr; });
-  std::erase_if(checkpoint_.handled,
-                [&](const auto& item) { return !wanted.contains(item.first); });
+  // The checkpoint keeps resources that are not watched: discovery lacks CRDs while an API server
+  // starts.
   for (const auto& [id, record] : checkpoint_.rules) {
     if (!rules_.contains(id)) lifecycle_.Add(id);
     synchronizes = synchronizes || record.deletes;
@@ -182,6 +182,8 @@ void TriggerController::Remove(const std::string& id, const controllers::WorkQue
     const base::Result<bool> removed = RemoveRule(writer, *view, id, last, recent, resources);
     return [this, id, done, is_gone = removed.ok() && *removed,
             error = removed.ok() ? std::nullopt : std::optional(removed.error())] {
+      if (error && removal_failures_.try_emplace(id).second)
+        env_.Fail(Controller::kGenerate, "the removed rule " + id, *error);
       if (error && (IsTransient(*error) || ++removal_failures_[id] < Environment::kMaxAttempts))
         return done({true});
       if (error)

@@ -104,6 +104,7 @@ def test_deletes_only_when_named_and_what_was_evaluated(site, ns):
         site.put(thing("ConfigMap", o["metadata"]["name"], ns, data=fresh))
     proxy.heal()
     becomes("selected objects go", lambda: present(goes), [False, False])
+    check("the log names them", eventually(lambda: all(f'"object":"ConfigMap {ns}/{name}"' in site.webhooks[-1].log() for name in ("stale", "expired"))))
     last = site.get(cleanup(ns))["status"]["lastExecutionTime"]
     check("the status follows the schedule", eventually(lambda: site.get(cleanup(ns))["status"]["lastExecutionTime"] > last))
     check("a new object of the same name stays, and so do the others", all(present(replaced + stays)), present(replaced + stays))
