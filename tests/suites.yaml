@@ -2,6 +2,7 @@
 #
 # data:       a directory in tests/data
 # public:     a directory in $PORTCULLIS_CORPUS; the suite is skipped without it
+# unpublished: a recording that quotes public suites; it is neither committed nor downloadable
 # suites:     a public directory that our data refers to
 # families:   the policy families to run
 # may_differ: how many cases may pass by a rule of differences.yaml, if more than 3 %
@@ -30,9 +31,9 @@
 
 - {public: cel-spec, kind: cel}
 - {public: jmespath, kind: jmespath}
-- {public: kubernetes/defaulting, kind: defaulting}
+- {public: kubernetes/defaulting, kind: defaulting, unpublished: true}
 - {public: sigstore, kind: sigstore}
 - {public: pod-security, kind: pod-security}
 # Six because apply ends with status 2 where its input is wrong or a source is missing, and Kyverno with 0.
-- {public: kyverno-golden/kyverno-cli, kind: kyverno-golden, may_differ: 9}
-- {public: kyverno-golden/kyverno-policies, kind: kyverno-golden}
+- {public: kyverno-golden/kyverno-cli, kind: kyverno-golden, may_differ: 9, unpublished: true}
+- {public: kyverno-golden/kyverno-policies, kind: kyverno-golden, unpublished: true}

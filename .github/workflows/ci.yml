@@ -14,9 +14,6 @@ jobs:
     runs-on: ubuntu-24.04
     container: debian:12
     timeout-minutes: 90
-    env:
-      # Recordings that `./dev suites` cannot download (tests/data/README.md).
-      PORTCULLIS_MAY_SKIP: 'no (sigstore|kubernetes/defaulting|kyverno-golden/\S+) in '
     steps:
       - name: Install what the actions need
         run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git unzip bzip2

@@ -24,7 +24,8 @@ def known_failures(kind):
 def run_suite(suite, binaries, executable, emulator):
     public = suite.get("public", suite.get("suites"))
     if public and not (CORPUS / public).exists():
-        return Result(skips=[f"no {public} in {CORPUS} (see ./dev suites)"])
+        hint = "an unpublished recording" if suite.get("unpublished") else "see ./dev suites"
+        return Result(skips=[f"no {public} in {CORPUS} ({hint})"])
     kind = suite["kind"]
     directory = ROOT / "tests/data" / suite["data"] if "data" in suite else CORPUS / public
     command = [*emulator, binaries / f"conformance_{kind.replace('-', '_')}", directory, "--binary", executable, "--differences"]
