@@ -1,4 +1,4 @@
-# Lets helm install --post-renderer portcullis check and change what a chart makes (docs/cli.md).
+# Lets helm install --post-renderer portcullis check and change what a chart makes (docs/fix.md).
 apiVersion: v1
 type: postrenderer/v1
 name: portcullis
