@@ -54,7 +54,7 @@ void PrintChange(const Args& args, const std::string& cause, const background::C
   std::string text = verb + " " + ref.Describe() + " (" + cause + ")\n";
   if (!args.quiet && args.format == "text") {
     const std::string old_text = before.is_map() ? StoredYaml(before) : "";
-    text += UnifiedDiff(ref.Key(), old_text,
+    text += UnifiedDiff(StoredPath(*ref.resource, ref.ns, ref.name), old_text,
                         LineEdits(old_text, after.is_map() ? StoredYaml(after) : ""));
   }
   const Value resource = background::MapOf(arena, {{"apiVersion", ref.resource->api_version()},

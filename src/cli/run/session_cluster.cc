@@ -47,7 +47,7 @@ void Session::EvaluateCluster(const Take& take, policy::ExpressionObserver* obse
     // Findings point into the object's YAML, as they do into a file.
     const std::string text = StoredYaml(object);
     const report::ResourceId id = report::IdOf(object);
-    const std::string name = resource.name() + "/" + (id.ns.empty() ? "" : id.ns + "/") + id.name;
+    const std::string name = StoredPath(resource, id.ns, id.name);
     input::DocumentStream stream({input::TextInput(name, text)}, {.shape = input::Shape::kValues});
     input::Document document;
     if (!stream.Next(&document)) {

@@ -78,6 +78,11 @@ std::string StoredYaml(const Value& object) {
       {.sort_keys = true});
 }
 
+std::string StoredPath(const ApiResource& resource, const std::string& ns,
+                       const std::string& name) {
+  return resource.name() + "/" + (ns.empty() ? "" : ns + "/") + name;
+}
+
 std::shared_ptr<LiveCluster> LiveCluster::Connect(const Args& args, DiagnosticSink& sink) {
   const auto fail = [&](const base::Error& error) {
     sink.Error(error);

@@ -25,6 +25,9 @@ namespace portcullis::cli {
 
 // The object as `kubectl get -o yaml` shows it.
 std::string StoredYaml(const doc::Value& object);
+// Stands for the object where a file name is expected: RESOURCE/[NAMESPACE/]NAME.
+std::string StoredPath(const background::ApiResource& resource, const std::string& ns,
+                       const std::string& name);
 
 class LiveCluster {
  public:
