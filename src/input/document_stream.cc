@@ -513,7 +513,7 @@ DocumentStream::Step DocumentStream::ReadYaml(const HeadFilter& filter,
   if (!root.ok()) {
     base::Error error = root.TakeError();
     if (json_error != nullptr) error = *json_error;
-    if (error.hint.empty()) error.hint = HelpForSyntax(text, chunk.first_line, error);
+    error.hint = HelpForSyntax(text, chunk.first_line, error);
     if (json_error == nullptr && error.span.line == line) error.span.column += column;
     HideQuotes(text, error.message);
     ShortenRepeated(error);

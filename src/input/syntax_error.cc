@@ -108,11 +108,13 @@ std::string HelpForSyntax(std::string_view text, std::uint32_t first_line,
   const std::size_t at =
       error.span.column == 0 ? line.size() : base::CodePointOffset(line, error.span.column - 1);
   const char here = at < line.size() ? line[at] : '\0';
-  if ((says("cannot start any token") && here == '\t') || says("found a tab character")) {
+  if (error.hint.empty() &&
+      ((says("cannot start any token") && here == '\t') || says("found a tab character"))) {
     return "this is a tab; YAML must be indented with spaces";
   }
   if (std::string hint = InvisibleCharacterHint(text, first_line, error.span.line); !hint.empty())
     return hint;
+  if (!error.hint.empty()) return error.hint;
   if (text.find("{{") != std::string_view::npos &&
       text.find("kyverno.io/v") != std::string_view::npos)
     return "quote values that start with {{, or render the file if it is a template";

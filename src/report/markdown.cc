@@ -130,7 +130,7 @@ class ResourceMarkdownWriter : public FileWriter {
         }
         if (!any) {
           Print(
-              "\n### Results\n\n| result | policy | resource | place | message "
+              "\n### Results\n\n| result | policy | resource | location | message "
               "|\n|---|---|---|---|---|\n");
         }
         any = true;

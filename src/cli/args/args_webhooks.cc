@@ -31,7 +31,7 @@ void AddControllerOptions(CLI::App* app, ServeArgs& serve) {
       ->delimiter(',')
       ->check(CLI::IsMember({"validate", "mutate", "mutateExisting", "generate", "imageVerify"}));
   app->add_flag("--success-events", tuning.success_events, "also emit PolicyApplied events");
-  app->add_option("--omit-events,--omitEvents", tuning.omitted_events, "event reasons to leave out")
+  app->add_option("--omit-events,--omitEvents", tuning.omitted_events, "event reasons to omit")
       ->delimiter(',')
       ->check(CLI::IsMember({"PolicyViolation", "PolicyApplied", "PolicyError", "PolicySkipped"}));
   app->add_option(
@@ -145,11 +145,13 @@ void AddServe(CLI::App& root, Args& args) {
                   "users whose requests are allowed without evaluation: a comma-separated list "
                   "with wildcards; !NAME cancels an exemption")
       ->join(',');
-  app->add_option("--exclude-groups", serve.exclude_groups, "the same for groups")->join(',');
-  app->add_option("--exclude-roles", serve.exclude_roles, "the same for Roles, as NAMESPACE:NAME")
+  app->add_option("--exclude-groups", serve.exclude_groups, "like --exclude-usernames, for groups")
+      ->join(',');
+  app->add_option("--exclude-roles", serve.exclude_roles,
+                  "like --exclude-usernames, for Roles, as NAMESPACE:NAME")
       ->join(',');
   app->add_option("--exclude-cluster-roles", serve.exclude_cluster_roles,
-                  "the same for ClusterRoles")
+                  "like --exclude-usernames, for ClusterRoles")
       ->join(',');
   app->add_option("--exception-namespace,--exceptionNamespace", serve.exception_namespaces,
                   "namespaces whose PolicyExceptions apply, or * for all (default: none)")
@@ -173,7 +175,7 @@ void AddServe(CLI::App& root, Args& args) {
   app->add_option("--max-body", serve.max_body, "largest request, such as 8MiB")
       ->transform(CLI::AsSizeValue(false))
       ->capture_default_str();
-  app->add_option("--max-connections", serve.max_connections, "largest number of open connections")
+  app->add_option("--max-connections", serve.max_connections, "maximum number of open connections")
       ->capture_default_str();
   app->add_option("--max-wait", serve.max_wait,
                   "shed load when requests queue for longer than this and the queue still grows")

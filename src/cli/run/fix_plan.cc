@@ -140,7 +140,7 @@ std::optional<ManifestResult> PlanFix(Session& session, const input::Document& d
   if (variables.scope != nullptr &&
       (is_withdrawn || HardcodesVariable(document, result.object, variables, arena))) {
     return report(input::Severity::kError, "the change depends on the value of a Flux variable",
-                  "edit the manifest or the variable by hand");
+                  "edit the manifest or the variable manually");
   }
   if (session.validate_mode() == ValidateMode::kOff) return result;
   if (const std::string error =

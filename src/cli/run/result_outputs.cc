@@ -1,7 +1,9 @@
 #include "cli/run/result_outputs.h"
 
 #include <unistd.h>
+#include <algorithm>
 #include <filesystem>
+#include <string_view>
 #include <utility>
 
 #include "go/time.h"
@@ -27,14 +29,41 @@ std::string InputAt(const std::string& path, const Args& args) {
   return {};
 }
 
+// Whether the file is one document of results, judged in constant memory and without parsing it.
+bool IsResultDocument(const std::string& path) {
+  constexpr std::string_view kStarts[] = {R"({"schema": "portcullis/)",
+                                          "schema: portcullis/",
+                                          R"({"$schema": "https://docs.oasis-open.org/sarif/)",
+                                          R"({"apiVersion":"openreports.io/)",
+                                          "apiVersion: openreports.io/",
+                                          "<?xml ",
+                                          "<!doctype html>",
+                                          "## Portcullis",
+                                          "POLICY ",
+                                          "FINDINGS ",
+                                          "::"};
+  input::TextWindow window;
+  const auto starts_file = [&](std::string_view start) { return window.text().starts_with(start); };
+  if (!window.Open({.path = path}).ok() || std::ranges::none_of(kStarts, starts_file)) return false;
+  constexpr std::size_t kOverlap = 3;  // a separator may span two reads
+  do {
+    for (const std::string_view next_document : {"\n---", "\n...", "\n{"}) {
+      if (window.text().find(next_document) != std::string_view::npos) return false;
+    }
+    if (window.at_end()) return true;
+    window.Consume(window.text().size() - kOverlap);
+  } while (window.ReadMore().ok());
+  return false;
+}
+
 // Whether the file holds an object that somebody wrote. Reports are objects, too, and may be
 // renewed.
 bool HoldsManifest(const std::string& path) {
   std::error_code error;
-  if (!std::filesystem::is_regular_file(path, error)) return false;
+  if (!std::filesystem::is_regular_file(path, error) || IsResultDocument(path)) return false;
   std::vector<input::InputFile> files;
   files.push_back({.path = path});
-  input::DocumentStream stream(std::move(files));
+  input::DocumentStream stream(std::move(files), {.keep_limit = 0});
   input::Document document;
   while (stream.Next(&document)) {
     if (!document.kind.ends_with("Report")) return true;
