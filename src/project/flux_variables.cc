@@ -73,14 +73,7 @@ void FluxVariables::Load() {
     const std::string directory = index_.FluxDirectory(
         object.document, FieldAt(spec, {"sourceRef"}), spec.StringAt("path", "."));
     if (directory.empty()) continue;
-    std::set<std::string> paths;
-    neighbours_.CollectParts(directory, paths);
-    for (const Value& component : doc::Items(spec, "components")) {
-      if (component.is_string())
-        neighbours_.CollectParts(AbsolutePath(directory + "/" + std::string(component.as_string())),
-                                 paths);
-    }
-    kustomizations_.push_back({object, std::move(paths), nullptr});
+    kustomizations_.push_back({object, neighbours_.PartsOf(directory, spec), nullptr});
   }
   // Each round passes values one level further down from parents to children.
   constexpr int kLevels = 3;
@@ -90,7 +83,7 @@ void FluxVariables::Load() {
   }
 }
 
-Value FluxVariables::PostBuildOf(const Kustomization& kustomization) {
+Substituted FluxVariables::PostBuildOf(const Kustomization& kustomization) {
   const input::Document& child = kustomization.object.document;
   Value out = FieldAt(child.root, {"spec", "postBuild"});
   std::vector<const VariableScope*> inherited;
@@ -106,12 +99,15 @@ Value FluxVariables::PostBuildOf(const Kustomization& kustomization) {
     }
   }
   // With several parents the inherited values are ambiguous and stay unknown.
-  return out.is_map() && inherited.size() == 1 ? Substitute(out, *inherited[0], arena_).object
-                                               : out;
+  if (out.is_map() && inherited.size() == 1) return Substitute(out, *inherited[0], arena_);
+  Substituted unchanged;
+  unchanged.object = out;
+  return unchanged;
 }
 
 const VariableScope* FluxVariables::MakeScope(const Kustomization& kustomization) {
-  const Value post_build = PostBuildOf(kustomization);
+  const Substituted inherited = PostBuildOf(kustomization);
+  const Value& post_build = inherited.object;
   if (!post_build.is_map()) return nullptr;
   VariableScope& scope = scopes_.emplace_back();
   scope.files.push_back(kustomization.object.path);
@@ -119,12 +115,19 @@ const VariableScope* FluxVariables::MakeScope(const Kustomization& kustomization
     if (value) std::erase(*value, '\n');
     if (value && value->find("${") != std::string::npos) value.reset();
     scope.values[std::string(name)] = std::move(value);
+    scope.certain.emplace(name);
   };
   for (const Value& reference : doc::Items(post_build, "substituteFrom")) {
+    const std::string_view kind = reference.StringAt("kind", "ConfigMap");
     const GitOpsIndex::Object* source =
-        index_.Find(reference.StringAt("kind", "ConfigMap"), reference.StringAt("name"),
-                    kustomization.object.document);
-    if (source == nullptr) continue;
+        index_.Find(kind, reference.StringAt("name"), kustomization.object.document);
+    if (source == nullptr) {
+      // Even an optional source may exist in the cluster, and later sources take precedence.
+      scope.missing_source = arena_.Join({kind, " ", reference.StringAt("name"),
+                                          ", which is missing or ambiguous in the repository"});
+      scope.certain.clear();
+      continue;
+    }
     scope.files.push_back(source->path);
     if (source->document.kind == "Secret") scope.secrets.push_back(source->document.root);
     for (const auto& [name, value] : DataOf(source->document.root)) set(name, value);
@@ -133,6 +136,14 @@ const VariableScope* FluxVariables::MakeScope(const Kustomization& kustomization
     for (const auto& [name, value] : listed.as_map()) {
       set(name.as_string(),
           value.is_string() ? std::string(value.as_string()) : json::ToString(value));
+    }
+  }
+  for (const UnresolvedVariable& variable : inherited.unresolved) {
+    if (scope.missing_source.empty()) scope.missing_source = "a parent Kustomization";
+    if (variable.path.front().key == "substitute") {
+      scope.certain.erase(variable.path.back().key);
+    } else {
+      scope.certain.clear();
     }
   }
   for (const auto& [name, value] : fallback_.values) set(name, value);
@@ -174,8 +185,13 @@ std::vector<Substituted> FluxVariables::Variants(const input::Document& document
       return other.unknown.size() == variant.unknown.size() &&
              doc::DataEqual(other.object, variant.object);
     };
-    if (variant.scope != nullptr && std::ranges::none_of(variants, is_same))
+    if (variant.scope == nullptr) continue;
+    const auto same = std::ranges::find_if(variants, is_same);
+    if (same == variants.end()) {
       variants.push_back(std::move(variant));
+    } else if (same->unresolved.empty()) {
+      same->unresolved = std::move(variant.unresolved);
+    }
   }
   return variants;
 }

@@ -49,7 +49,7 @@ class FluxVariables {
   };
 
   void Load();
-  doc::Value PostBuildOf(const Kustomization& kustomization);
+  Substituted PostBuildOf(const Kustomization& kustomization);
   const VariableScope* MakeScope(const Kustomization& kustomization);
   std::vector<const VariableScope*> ScopesOf(std::string_view input);
 

@@ -58,6 +58,19 @@ std::string ShownChart(const std::string& path, const std::string& chart) {
   return shown;
 }
 
+// Helm renders templates with any extension, but a search finds only YAML and JSON files.
+bool HasOtherTemplates(const std::string& chart) {
+  std::error_code error;
+  for (fs::recursive_directory_iterator at(chart + "/templates", error);
+       !error && at != fs::recursive_directory_iterator(); at.increment(error)) {
+    const std::string name = at->path().filename().string();
+    if (!name.starts_with('_') && !name.starts_with('.') && name != "NOTES.txt" &&
+        !input::HasManifestExtension(name) && at->is_regular_file(error))
+      return true;
+  }
+  return false;
+}
+
 }  // namespace
 
 const std::string& FoundFiles::FolderOf(const std::string& path) {
@@ -84,7 +97,6 @@ std::set<std::string> FoundFiles::ChooseKustomizations(std::span<const input::In
     neighbours_.Read(folder);
     if (!file.from_folder) continue;
     last = &folder;
-    if (!renders_ && neighbours_.HasPatches(folder)) kustomizations_.insert(ParentOf(file.path));
     if (renders_ && neighbours_.IsBuildable(folder))
       candidates.emplace(folder, ParentOf(file.path));
   }
@@ -104,7 +116,47 @@ std::set<std::string> FoundFiles::ChooseKustomizations(std::span<const input::In
       neighbours_.CollectParts(folder, included);
     }
   }
+  for (const auto& [folder, shown] : candidates) {
+    if (!sorted.kustomizations.contains(shown)) sorted.bases.insert(folder);
+  }
   return included;
+}
+
+// Reading files as written misses what a kustomization patches, generates or takes from elsewhere.
+void FoundFiles::RecordUnbuilt(std::span<const input::InputFile> files,
+                               const std::set<std::string>& built, InputUse use) {
+  if (!neighbours_.has_kustomizations()) return;
+  std::map<std::string, std::string> unbuilt;  // absolute directory, and as written
+  std::set<std::string> named;
+  std::set<std::string> searched;
+  for (const input::InputFile& file : files) {
+    if (file.spool != nullptr) continue;
+    const std::string& directory = FolderOf(file.path);
+    const std::string name = file.path.substr(file.path.rfind('/') + 1);
+    if (file.from_folder) {
+      searched.insert(directory);
+    } else {
+      named.insert((fs::path(directory) / name).string());
+    }
+    if (file.from_folder
+            ? !renders_
+            : std::ranges::count(kKustomizationNames, name) != 0 && !built.contains(directory)) {
+      if (!unbuilt.contains(directory)) unbuilt.emplace(directory, ParentOf(file.path));
+    }
+  }
+  const auto is_input = [&](const std::string& part) {
+    std::error_code error;
+    return unbuilt.contains(part) || named.contains(part) ||
+           (input::HasManifestExtension(part) && searched.contains(ParentOf(part)) &&
+            fs::exists(part, error));
+  };
+  for (const auto& [directory, shown] : unbuilt) {
+    const bool is_complete = std::ranges::all_of(neighbours_.ListedIn(directory), is_input);
+    if (is_complete && !neighbours_.HasPatches(directory)) continue;
+    kustomizations_.insert(shown);
+    if (!is_complete || use == InputUse::kResources)
+      record_.Add(use, shown, InputState::kUnchecked, "kustomization that was not built");
+  }
 }
 
 bool FoundFiles::TakeChartFile(const input::InputFile& file, InputUse use, Sorted& sorted) {
@@ -115,7 +167,9 @@ bool FoundFiles::TakeChartFile(const input::InputFile& file, InputUse use, Sorte
   if (chart.empty()) return false;
   const std::string text = input::ReadWhole(file).value_or("");
   // An umbrella chart deploys its dependencies and may have no template of its own.
-  if (is_metadata && text.find("\ndependencies:") == std::string::npos) return false;
+  if (is_metadata && text.find("\ndependencies:") == std::string::npos &&
+      !HasOtherTemplates(folder))
+    return false;
   // A template without any action is applied as it is written.
   if (!is_metadata && !renders_ && text.find("{{") == std::string::npos) return false;
   if (input::ReadWhole({.path = chart + "/Chart.yaml"}).value_or("").find("\ntype: library") !=
@@ -156,6 +210,7 @@ void FoundFiles::SkipNamed(const input::InputFile& file, const std::string& desc
 FoundFiles::Sorted FoundFiles::Sort(std::vector<input::InputFile>& files, InputUse use) {
   Sorted sorted;
   const std::set<std::string> included = ChooseKustomizations(files, sorted);
+  RecordUnbuilt(files, included, use);
   std::vector<input::InputFile> kept;
   kept.reserve(files.size());
   std::string path;
@@ -236,10 +291,12 @@ base::ErrorList FoundFiles::Notes(bool lists) const {
                                                        : RenderHint("helm template ", charts_)));
   }
   if (!kustomizations_.empty()) {
-    notes.push_back(Note(Count(kustomizations_.size(), "kustomization was", "kustomizations were") +
-                             " not built; the resources were checked as written",
-                         lists ? base::Join(kustomizations_, kNextLine)
-                               : RenderHint("kubectl kustomize ", kustomizations_)));
+    notes.push_back(
+        Note(Count(kustomizations_.size(), "kustomization was", "kustomizations were") +
+                 " not built; the resources were checked as written",
+             lists      ? base::Join(kustomizations_, kNextLine)
+             : renders_ ? "pass the directory " + Quoted(*kustomizations_.begin()) + " to build it"
+                        : RenderHint("kubectl kustomize ", kustomizations_)));
   }
   if (!releases_.empty()) {
     notes.push_back(

@@ -38,6 +38,7 @@ class FoundFiles {
   struct Sorted {
     std::set<std::string> charts;  // directories to render in place of the removed files
     std::set<std::string> kustomizations;
+    std::set<std::string> bases;  // absolute; built only as part of other kustomizations
     input::Diagnostics problems;  // about policies among the removed files
   };
   // Removes the files that are not applied as written, and records why.
@@ -61,6 +62,8 @@ class FoundFiles {
   const std::string& FolderOf(const std::string& path);
   std::set<std::string> ChooseKustomizations(std::span<const input::InputFile> files,
                                              Sorted& sorted);
+  void RecordUnbuilt(std::span<const input::InputFile> files, const std::set<std::string>& built,
+                     InputUse use);
   bool TakeChartFile(const input::InputFile& file, InputUse use, Sorted& sorted);
   void SkipNamed(const input::InputFile& file, const std::string& description, InputUse use,
                  Sorted& sorted);
@@ -75,7 +78,7 @@ class FoundFiles {
   std::map<std::string, std::string> skipped_;                // descriptions
   std::set<std::string> templates_;
   std::set<std::string> charts_;          // as the user would write them
-  std::set<std::string> kustomizations_;  // unbuilt ones that change objects
+  std::set<std::string> kustomizations_;  // unbuilt ones that change or add objects
   std::vector<std::string> releases_;     // unchecked ones, with location and reason
 };
 

@@ -1,6 +1,5 @@
 #include "project/gitops_index.h"
 
-#include <cstdint>
 #include <filesystem>
 #include <map>
 #include <optional>
@@ -90,13 +89,12 @@ bool GitOpsIndex::HasInputIn(const std::string& directory) {
 }
 
 const std::vector<GitOpsIndex::Object>& GitOpsIndex::OfKind(std::string_view kind) {
-  constexpr std::uint64_t kLargestFile = std::uint64_t{8} << 20;
   const auto [known, is_new] = kinds_.try_emplace(std::string(kind));
   std::vector<Object>& objects = known->second;
   if (!is_new) return objects;
   std::set<std::string> seen;
   const auto read = [&](const input::InputFile& file, bool is_input) {
-    if (file.size > kLargestFile) return;
+    if (file.size > kLargestIndexedFile) return;
     const auto text = input::ReadWhole(file);
     if (!text.ok() || text->find(kind) == std::string::npos) return;
     const std::string path = SourcePath(file.path);
@@ -121,6 +119,7 @@ const GitOpsIndex::Object* GitOpsIndex::Find(std::string_view kind, std::string_
                                              const input::Document& from) {
   const std::filesystem::path here = SourcePath(from.input);
   const Object* best = nullptr;
+  bool is_ambiguous = false;
   std::pair<std::ptrdiff_t, bool> best_rank;
   for (const Object& object : OfKind(kind)) {
     if (object.document.name() != name) continue;
@@ -132,11 +131,15 @@ const GitOpsIndex::Object* GitOpsIndex::Find(std::string_view kind, std::string_
     const std::filesystem::path there = object.path;
     const auto fork = std::mismatch(here.begin(), here.end(), there.begin(), there.end()).first;
     const std::pair rank(std::distance(here.begin(), fork), object.is_input);
+    if (best != nullptr && rank == best_rank &&
+        DataOf(object.document.root) != DataOf(best->document.root))
+      is_ambiguous = true;
     if (best != nullptr && rank <= best_rank) continue;
+    is_ambiguous = false;
     best = &object;
     best_rank = rank;
   }
-  return best;
+  return is_ambiguous ? nullptr : best;
 }
 
 // Only the repository's name is compared, so that forks, mirrors and SSH URLs match.

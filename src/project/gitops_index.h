@@ -5,6 +5,7 @@
 // then in the rest of their git repository. Nothing is read until it is needed. One thread.
 
 #include <cstddef>
+#include <cstdint>
 #include <functional>
 #include <map>
 #include <optional>
@@ -20,6 +21,8 @@
 #include "project/search.h"
 
 namespace portcullis::project {
+
+constexpr std::uint64_t kLargestIndexedFile = std::uint64_t{8} << 20;
 
 // The value at a chain of keys, or null.
 doc::Value FieldAt(const doc::Value& object, std::initializer_list<std::string_view> keys);
@@ -50,7 +53,8 @@ class GitOpsIndex {
   void RemoveInputs(std::size_t count);
 
   const std::vector<Object>& OfKind(std::string_view kind);
-  // The object that `from` refers to; of several, the one nearest to its file. May be null.
+  // The object that `from` refers to; of several, the one nearest to its file. Null if there
+  // is none, or if equally near ones have different data.
   const Object* Find(std::string_view kind, std::string_view name, const input::Document& from);
 
   // Resolves a path relative to the root of the repository at `url`, if that is the repository of

@@ -4,7 +4,9 @@
 #include <system_error>
 
 #include "base/arena.h"
+#include "doc/edit.h"
 #include "input/files.h"
+#include "project/search.h"
 #include "yaml/yaml.h"
 
 namespace portcullis::project {
@@ -13,7 +15,7 @@ namespace {
 namespace fs = std::filesystem;
 using doc::Value;
 
-// Members of a kustomization that change the objects of `resources`.
+// Members of a kustomization that change or generate objects.
 constexpr std::string_view kChanges[] = {"patches",         "patchesStrategicMerge",
                                          "patchesJson6902", "replacements",
                                          "transformers",    "components",
@@ -21,7 +23,9 @@ constexpr std::string_view kChanges[] = {"patches",         "patchesStrategicMer
                                          "namespace",       "images",
                                          "replicas",        "commonLabels",
                                          "labels",          "commonAnnotations",
-                                         "helmCharts",      "vars"};
+                                         "helmCharts",      "vars",
+                                         "generators",      "configMapGenerator",
+                                         "secretGenerator"};
 
 bool IsFile(const fs::path& path) {
   std::error_code error;
@@ -123,7 +127,7 @@ void Neighbours::ReadChainsaw(const std::string& folder, const Value& value) {
 void Neighbours::Read(const std::string& folder) {
   if (!folders_.emplace(folder, false).second) return;
   base::Arena arena;
-  for (const char* name : {"kustomization.yaml", "kustomization.yml", "Kustomization"}) {
+  for (const std::string_view name : kKustomizationNames) {
     ReadKustomization(folder, ReadDocument(fs::path(folder) / name, arena));
   }
   const Value test = ReadDocument(fs::path(folder) / "chainsaw-test.yaml", arena);
@@ -144,6 +148,22 @@ void Neighbours::CollectParts(const std::string& path, std::set<std::string>& pa
     if (!entry->path().filename().string().starts_with('.'))
       CollectParts(entry->path().string(), parts);
   }
+}
+
+std::set<std::string> Neighbours::PartsOf(const std::string& directory, const Value& options) {
+  std::set<std::string> parts;
+  CollectParts(directory, parts);
+  for (const Value& component : doc::Items(options, "components")) {
+    if (component.is_string())
+      CollectParts(AbsolutePath(directory + "/" + std::string(component.as_string())), parts);
+  }
+  return parts;
+}
+
+std::span<const std::string> Neighbours::ListedIn(const std::string& directory) const {
+  const auto listed = listed_.find(directory);
+  if (listed == listed_.end()) return {};
+  return listed->second;
 }
 
 const std::string& Neighbours::ChartOf(const std::string& folder) {

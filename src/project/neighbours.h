@@ -13,10 +13,14 @@
 #include <string>
 #include <string_view>
 
+#include <span>
 #include <vector>
 #include "doc/value.h"
 
 namespace portcullis::project {
+
+inline constexpr std::string_view kKustomizationNames[] = {"kustomization.yaml",
+                                                           "kustomization.yml", "Kustomization"};
 
 class Neighbours {
  public:
@@ -31,15 +35,20 @@ class Neighbours {
   // one says that the file holds objects.
   const std::string* DescriptionOf(const std::string& file) const;
 
+  bool has_kustomizations() const { return !listed_.empty(); }
   // Whether the directory has a kustomization that is not a Component.
   bool IsBuildable(const std::string& folder) const { return tops_.contains(folder); }
   // Adds `path` and all that building it includes. A directory without a kustomization includes
   // everything below it, as in Flux.
   void CollectParts(const std::string& path, std::set<std::string>& parts);
+  // The same with the `components` that a Flux or Argo CD object adds in `options`.
+  std::set<std::string> PartsOf(const std::string& directory, const doc::Value& options);
+  // The resources and components that the kustomization of the directory lists directly.
+  std::span<const std::string> ListedIn(const std::string& directory) const;
   // Whether a kustomization lists the file or directory.
   bool IsPart(const std::string& path) const { return parts_.contains(path); }
 
-  // Whether the kustomization of the folder, if there is one, changes the objects that it names.
+  // Whether the kustomization of the folder, if there is one, changes or generates objects.
   bool HasPatches(const std::string& folder) const;
 
  private:

@@ -12,6 +12,7 @@
 #include "doc/edit.h"
 #include "input/files.h"
 #include "json/json.h"
+#include "project/neighbours.h"
 #include "project/output_file.h"
 #include "project/search.h"
 #include "project/temporary_directory.h"
@@ -23,12 +24,9 @@ namespace {
 namespace fs = std::filesystem;
 using doc::Value;
 
-constexpr const char* kKustomizationNames[] = {"kustomization.yaml", "kustomization.yml",
-                                               "Kustomization"};
-
 fs::path KustomizationFile(const fs::path& directory) {
   std::error_code error;
-  for (const char* name : kKustomizationNames) {
+  for (const std::string_view name : kKustomizationNames) {
     if (fs::is_regular_file(directory / name, error)) return directory / name;
   }
   return {};
@@ -109,7 +107,8 @@ Value EditKustomization(const Value& kustomization, const Value& edits, base::Ar
   return out.Build(arena);
 }
 
-base::Result<std::string> BuildInPlace(const fs::path& directory, const std::string& edits) {
+base::Result<std::string> BuildInPlace(const fs::path& directory, const std::string& edits,
+                                       std::span<const std::string> flags) {
   base::Arena arena;
   PC_ASSIGN(Value kustomization, ReadKustomizationIn(directory.string(), arena));
   if (!kustomization.is_map()) {
@@ -120,10 +119,10 @@ base::Result<std::string> BuildInPlace(const fs::path& directory, const std::str
   PC_ASSIGN(const Value changes, yaml::Parse(edits, arena));
   std::error_code error;
   // One of them may be a link into the checkout.
-  for (const char* name : kKustomizationNames) fs::remove(directory / name, error);
+  for (const std::string_view name : kKustomizationNames) fs::remove(directory / name, error);
   PC_TRY(WriteWhole((directory / kKustomizationNames[0]).string(),
                     json::ToString(EditKustomization(kustomization, changes, arena))));
-  PC_ASSIGN(std::vector<RenderedText> built, RenderKustomization(directory.string()));
+  PC_ASSIGN(std::vector<RenderedText> built, RenderKustomization(directory.string(), flags));
   return std::move(built.front().text);
 }
 
@@ -136,11 +135,12 @@ base::Result<Value> ReadKustomizationIn(const std::string& directory, base::Aren
   return yaml::Parse(arena.CopyString(text), arena);
 }
 
-base::Result<std::string> BuildWithEdits(const std::string& directory, const std::string& edits) {
+base::Result<std::string> BuildWithEdits(const std::string& directory, const std::string& edits,
+                                         std::span<const std::string> flags) {
   TemporaryDirectory scratch;
   PC_ASSIGN(const std::string root, scratch.Path());
   PC_ASSIGN(const fs::path copy, MirrorDirectory(directory, root));
-  return BuildInPlace(copy, edits);
+  return BuildInPlace(copy, edits, flags);
 }
 
 base::Result<std::string> PostRender(std::string_view manifests, const std::string& edits) {
@@ -158,7 +158,7 @@ base::Result<std::string> PostRender(std::string_view manifests, const std::stri
   TemporaryDirectory scratch;
   PC_ASSIGN(const std::string root, scratch.Path());
   PC_TRY(WriteWhole(root + "/chart.yaml", others));
-  PC_ASSIGN(const std::string built, BuildInPlace(root, edits));
+  PC_ASSIGN(const std::string built, BuildInPlace(root, edits, {}));
   return built + hooks;
 }
 

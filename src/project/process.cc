@@ -5,6 +5,7 @@
 #include <spawn.h>
 #include <sys/wait.h>
 #include <unistd.h>
+#include <algorithm>
 #include <array>
 #include <cerrno>
 #include <climits>
@@ -62,6 +63,15 @@ bool ReadBoth(const Pipe& out, std::string& out_text, const Pipe& err, std::stri
 }
 
 std::string LastLine(std::string text) {
+  // kubectl logs an error of several lines between these marks.
+  constexpr std::string_view kBlockStart = "err=<\n\t";
+  if (const std::size_t at = text.find(kBlockStart); at != std::string::npos) {
+    text.erase(0, at + kBlockStart.size());
+    text.resize(std::min(text.rfind("\n >"), text.size()));
+    std::erase(text, '\t');
+    std::ranges::replace(text, '\n', ' ');
+    return text;
+  }
   // Helm and git follow the error with general advice.
   for (const std::string_view mark : {"Error: ", "fatal: "}) {
     if (const std::size_t at = text.find(mark); at != std::string::npos)

@@ -30,19 +30,21 @@ base::Result<std::vector<RenderedText>> RenderReleaseChart(const ReleasePlan::Ch
 }
 
 base::Result<std::vector<RenderedText>> RenderReleasePath(const ReleasePlan::Path& path,
-                                                          const std::string& shown) {
+                                                          const std::string& shown,
+                                                          std::span<const std::string> flags) {
   std::error_code error;
   if (path.edits.empty() && std::filesystem::is_directory(path.source, error))
-    return RenderKustomization(shown);
+    return RenderKustomization(shown, flags);
   PC_ASSIGN(std::string text, path.edits.empty() ? input::ReadWhole({.path = path.source})
-                                                 : BuildWithEdits(path.source, path.edits));
+                                                 : BuildWithEdits(path.source, path.edits, flags));
   return std::vector<RenderedText>{{shown, std::move(text)}};
 }
 
 }  // namespace
 
 ReleaseRenderer::Output ReleaseRenderer::Run(const std::vector<input::InputFile>& sources,
-                                             const std::set<std::string>& charts) {
+                                             const std::set<std::string>& charts,
+                                             const std::set<std::string>& bases) {
   constexpr int kMaxRounds = 12;
   HelmOptions defaults;
   defaults.values_files = options_.helm_values;
@@ -56,7 +58,8 @@ ReleaseRenderer::Output ReleaseRenderer::Run(const std::vector<input::InputFile>
     variables_.Invalidate();
     Round round;
     input::DocumentStream stream(output.files, {.keep_limit = 0});
-    for (input::Document release; stream.Next(&release, IsRelease);) AddRelease(release, round);
+    for (input::Document release; stream.Next(&release, IsRelease);)
+      AddRelease(release, bases, round);
     for (const std::string& chart : charts) {
       if (!round.charts.contains(AbsolutePath(chart)))
         AddChart({AbsolutePath(chart), defaults}, chart, round);
@@ -66,7 +69,6 @@ ReleaseRenderer::Output ReleaseRenderer::Run(const std::vector<input::InputFile>
     };
     if (std::ranges::equal(round.builds, last.builds, is_same) &&
         (round.changed.empty() || round.unchanged == last.unchanged)) {
-      output.unapplied = FindUnapplied(round);
       return output;
     }
     index_.RemoveInputs(output.files.size());
@@ -79,31 +81,8 @@ ReleaseRenderer::Output ReleaseRenderer::Run(const std::vector<input::InputFile>
   return output;
 }
 
-base::ErrorList ReleaseRenderer::FindUnapplied(const Round& round) {
-  base::ErrorList warnings;
-  // A path that a release among the inputs deploys belongs to the selected cluster.
-  const auto is_missed = [&](const ReleasePlan::Path& path) {
-    return path.changes_objects() && !round.changed.contains(path.source) &&
-           !round.unchanged.contains(path.source);
-  };
-  for (const char* kind : {"Kustomization", "Application"}) {
-    for (const GitOpsIndex::Object& object : index_.OfKind(kind)) {
-      const input::Document& release = object.document;
-      if (object.is_input || !IsRelease(release.api_version, kind) ||
-          std::ranges::none_of(PlanRelease(release, index_).paths, is_missed))
-        continue;
-      base::Error& warning = warnings.emplace_back(
-          base::ErrorCode::kNotFound,
-          "this " + std::string(kind) +
-              " sets the namespace of manifests or patches them, which was not applied");
-      warning.span = release.Locate({});
-      warning.hint = "add this file to the resources";
-    }
-  }
-  return warnings;
-}
-
-void ReleaseRenderer::AddRelease(input::Document release, Round& round) {
+void ReleaseRenderer::AddRelease(input::Document release, const std::set<std::string>& bases,
+                                 Round& round) {
   const std::string id = ReleaseId(release);
   const auto shown = [&](const std::filesystem::path& path) {
     return (release.input.starts_with('/') ? path : path.lexically_proximate(AbsolutePath(".")))
@@ -122,7 +101,7 @@ void ReleaseRenderer::AddRelease(input::Document release, Round& round) {
     for (const ReleasePlan::Path& path : plan.paths) {
       (path.changes_objects() ? round.changed : round.unchanged)
           .insert(path.parts.begin(), path.parts.end());
-      if (!path.changes_objects()) continue;
+      if (!path.changes_objects() && !bases.contains(path.source)) continue;
       Build& build = AddPath(path, shown(path.source), round);
       build.release = release.name();
       build.owners.insert(id);
@@ -144,7 +123,8 @@ ReleaseRenderer::Build& ReleaseRenderer::AddChart(const ReleasePlan::Chart& char
 ReleaseRenderer::Build& ReleaseRenderer::AddPath(const ReleasePlan::Path& path,
                                                  const std::string& shown, Round& round) {
   const std::string key = shown + '\n' + path.ns + '\n' + path.edits;
-  if (!built_.contains(key)) built_.emplace(key, RenderReleasePath(path, shown));
+  if (!built_.contains(key))
+    built_.emplace(key, RenderReleasePath(path, shown, options_.kustomize_flags));
   return round.builds.try_emplace(key, Build{shown, {}, path.ns}).first->second;
 }
 

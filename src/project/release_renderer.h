@@ -28,10 +28,11 @@ class ReleaseRenderer {
     std::vector<std::string> replaced;  // sources that are not deployed as written
     std::vector<std::string> empty_charts;
     base::ErrorList errors;
-    base::ErrorList unapplied;  // releases outside the inputs that would change them
   };
   // `charts` that no release installs get their default values. Adds the output to the index.
-  Output Run(const std::vector<input::InputFile>& sources, const std::set<std::string>& charts);
+  // `bases` are the kustomizations that `sources` contain only as part of an overlay.
+  Output Run(const std::vector<input::InputFile>& sources, const std::set<std::string>& charts,
+             const std::set<std::string>& bases);
 
  private:
   using Texts = base::Result<std::vector<RenderedText>>;
@@ -51,10 +52,9 @@ class ReleaseRenderer {
     std::set<std::string> unchanged;
   };
 
-  void AddRelease(input::Document release, Round& round);
+  void AddRelease(input::Document release, const std::set<std::string>& bases, Round& round);
   Build& AddChart(const ReleasePlan::Chart& chart, const std::string& shown, Round& round);
   Build& AddPath(const ReleasePlan::Path& path, const std::string& shown, Round& round);
-  base::ErrorList FindUnapplied(const Round& round);
   Output Assemble(const std::vector<input::InputFile>& sources, const Round& round);
 
   const SearchOptions& options_;

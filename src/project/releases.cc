@@ -33,13 +33,22 @@ bool LacksNamespace(const std::string& path) {
   return false;
 }
 
+// Kinds that deploy other objects and are only counted.
+bool IsUnsupportedRelease(std::string_view api_version, std::string_view kind) {
+  return (kind == "ResourceSet" && api_version.starts_with("fluxcd.controlplane.io/")) ||
+         (kind == "HelmRelease" && api_version.starts_with("helm.fluxcd.io/")) ||
+         (kind == "HelmChart" && api_version.starts_with("helm.cattle.io/"));
+}
+
 class ReleasePlanner {
  public:
-  ReleasePlanner(const input::Document& release, GitOpsIndex& index)
-      : release_(release), spec_(FieldAt(release.root, {"spec"})), index_(index) {}
+  ReleasePlanner(const input::Document& release, GitOpsIndex& index, PlannedPaths paths)
+      : release_(release), spec_(FieldAt(release.root, {"spec"})), index_(index), paths_(paths) {}
 
   ReleasePlan Plan() {
-    if (release_.kind == "HelmRelease") {
+    if (IsUnsupportedRelease(release_.api_version, release_.kind)) {
+      Unchecked("this kind is not rendered");
+    } else if (release_.kind == "HelmRelease") {
       AddHelmRelease();
     } else if (release_.kind == "Kustomization") {
       AddFluxKustomization();
@@ -70,18 +79,8 @@ class ReleasePlanner {
 
   bool RequireInputs(const std::string& directory) {
     if (directory.empty()) return Unchecked("its path is not in this repository");
-    return index_.HasInputIn(directory) || Unchecked("its path is not among the inputs");
-  }
-
-  std::set<std::string> PartsOf(const std::string& directory, const Value& options) {
-    std::set<std::string> parts;
-    neighbours_.CollectParts(directory, parts);
-    for (const Value& component : doc::Items(options, "components")) {
-      if (component.is_string())
-        neighbours_.CollectParts(AbsolutePath(directory + "/" + std::string(component.as_string())),
-                                 parts);
-    }
-    return parts;
+    return paths_ == PlannedPaths::kAll || index_.HasInputIn(directory) ||
+           Unchecked("its path is not among the inputs");
   }
 
   void AddFluxKustomization() {
@@ -94,16 +93,16 @@ class ReleasePlanner {
       Unchecked("it deploys a whole repository to one namespace");
       return;
     }
-    plan_.paths.push_back({directory, FluxEdits(spec_), {}, PartsOf(directory, spec_)});
+    plan_.paths.push_back({directory, FluxEdits(spec_), {}, neighbours_.PartsOf(directory, spec_)});
     if (plan_.paths.back().edits.find("${") != std::string::npos &&
         doc::Member(spec_, "postBuild") == nullptr)
-      Unchecked("it changes them with a variable that has no value");
+      Unchecked("it patches its manifests with a variable that has no value");
   }
 
   void AddArgoPath(const Value& source, const std::string& directory) {
     const std::string ns(FieldAt(spec_, {"destination"}).StringAt("namespace"));
     const Value options = FieldAt(source, {"kustomize"});
-    const std::set<std::string> parts = PartsOf(directory, options);
+    const std::set<std::string> parts = neighbours_.PartsOf(directory, options);
     base::Arena arena;
     if (const Value kustomization = ReadKustomizationIn(directory, arena).value_or(Value::Null());
         kustomization.is_map()) {
@@ -147,11 +146,12 @@ class ReleasePlanner {
     const std::string kind(reference.StringAt("kind", "ConfigMap"));
     const std::string name(reference.StringAt("name"));
     const GitOpsIndex::Object* source = index_.Find(kind, name, release_);
-    if (source == nullptr && IsTrue(FieldAt(reference, {"optional"}))) return true;
     const std::string key(reference.StringAt("valuesKey", "values.yaml"));
     const auto value = source == nullptr ? std::nullopt : DataOf(source->document.root)[key];
-    if (!value)
-      return Unchecked("its values in " + kind + " " + name + " are missing or encrypted");
+    if (!value) {
+      Unchecked("its values in " + kind + " " + name + " are missing, ambiguous or encrypted");
+      return source == nullptr && IsTrue(FieldAt(reference, {"optional"}));
+    }
     if (const std::string target(reference.StringAt("targetPath")); !target.empty()) {
       options.flags.push_back("--set=" + target + "=" + *value);
     } else {
@@ -242,6 +242,7 @@ class ReleasePlanner {
   const input::Document& release_;
   Value spec_;
   GitOpsIndex& index_;
+  PlannedPaths paths_;
   Neighbours neighbours_;
   ReleasePlan plan_;
 };
@@ -249,14 +250,15 @@ class ReleasePlanner {
 }  // namespace
 
 bool IsRelease(std::string_view api_version, std::string_view kind) {
+  if (IsUnsupportedRelease(api_version, kind)) return true;
   if (kind == "HelmRelease") return api_version.starts_with("helm.toolkit.fluxcd.io/");
   if (kind == "Kustomization") return api_version.starts_with("kustomize.toolkit.fluxcd.io/");
   return (kind == "Application" || kind == "ApplicationSet") &&
          api_version.starts_with("argoproj.io/");
 }
 
-ReleasePlan PlanRelease(const input::Document& release, GitOpsIndex& index) {
-  return ReleasePlanner(release, index).Plan();
+ReleasePlan PlanRelease(const input::Document& release, GitOpsIndex& index, PlannedPaths paths) {
+  return ReleasePlanner(release, index, paths).Plan();
 }
 
 }  // namespace portcullis::project

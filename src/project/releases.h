@@ -4,6 +4,7 @@
 // Objects that make a GitOps controller deploy other objects: Flux HelmReleases and Kustomizations,
 // Argo CD Applications and ApplicationSets (docs/gitops.md). One thread.
 
+#include <cstdint>
 #include <set>
 #include <string>
 #include <string_view>
@@ -22,7 +23,7 @@ struct ReleasePlan {
     HelmOptions options;
     std::vector<std::string> post_renderers = {};  // see overlay.h
   };
-  // Manifests among the inputs that the release deploys.
+  // Manifests that the release deploys.
   struct Path {
     std::string source;           // absolute: a directory to build, or a file
     std::string edits;            // see overlay.h
@@ -36,7 +37,10 @@ struct ReleasePlan {
   std::vector<Path> paths = {};
 };
 
-ReleasePlan PlanRelease(const input::Document& release, GitOpsIndex& index);
+enum class PlannedPaths : std::uint8_t { kAmongInputs, kAll };
+
+ReleasePlan PlanRelease(const input::Document& release, GitOpsIndex& index,
+                        PlannedPaths paths = PlannedPaths::kAmongInputs);
 
 }  // namespace portcullis::project
 

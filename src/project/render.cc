@@ -99,12 +99,26 @@ base::Result<std::vector<RenderedText>> RenderChart(const std::string& folder,
   return SplitBySource(*text, folder);
 }
 
-base::Result<std::vector<RenderedText>> RenderKustomization(const std::string& folder) {
-  auto text = RunProgram({"kubectl", "kustomize", FolderWord(folder)});
+base::Result<std::vector<RenderedText>> RenderKustomization(const std::string& folder,
+                                                            std::span<const std::string> flags) {
+  const auto run = [&](std::vector<std::string> words) {
+    words.insert(words.end(), flags.begin(), flags.end());
+    return RunProgram(words);
+  };
+  auto text = run({"kubectl", "kustomize", FolderWord(folder)});
   if (!text.ok() && text.error().code == base::ErrorCode::kNotFound) {
-    text = RunProgram({"kustomize", "build", FolderWord(folder)});
+    text = run({"kustomize", "build", FolderWord(folder)});
   }
-  if (!text.ok()) return RenderError(text.TakeError(), folder, "kubectl or kustomize");
+  if (!text.ok()) {
+    base::Error error = RenderError(text.TakeError(), folder, "kubectl or kustomize");
+    for (const auto& [symptom, flag] :
+         {std::pair{"specify --enable-helm", "--enable-helm"},
+          std::pair{"is not in or below", "--load-restrictor=LoadRestrictionsNone"}}) {
+      if (error.message.find(symptom) != std::string::npos)
+        error.hint = std::string("if you trust the repository, pass --kustomize-flag=") + flag;
+    }
+    return error;
+  }
   return std::vector<RenderedText>{{folder + std::string(kRenderedMark), std::move(text).value()}};
 }
 

@@ -4,6 +4,7 @@
 // Manifests that come into being when a tool renders them: charts by `helm template`,
 // kustomizations by `kubectl kustomize`. The tools are those of the machine. Thread-safe.
 
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -31,7 +32,8 @@ struct HelmOptions {
 
 base::Result<std::vector<RenderedText>> RenderChart(const std::string& folder,
                                                     const HelmOptions& options = {});
-base::Result<std::vector<RenderedText>> RenderKustomization(const std::string& folder);
+base::Result<std::vector<RenderedText>> RenderKustomization(
+    const std::string& folder, std::span<const std::string> flags = {});
 
 // Whether a text of this name was rendered.
 bool IsRendered(std::string_view name);

@@ -9,6 +9,7 @@
 
 #include "input/document_stream.h"
 #include "project/file_kind.h"
+#include "project/outside_releases.h"
 #include "project/release_renderer.h"
 
 namespace portcullis::project {
@@ -30,6 +31,8 @@ std::vector<input::InputFile> RepositoryReader::Expand(std::span<const std::stri
     index_.AddInputs(files);
   }
   variables_.Invalidate();
+  if (options_.gitops && use == InputUse::kResources)
+    RecordOutsideReleases(paths, options_, index_, found_);
   for (const input::InputFile& file : files) found_.record().Expect(use, file.path);
   for (const input::Diagnostic& problem : problems) {
     if (problem.severity == input::Severity::kError)
@@ -43,7 +46,7 @@ void RepositoryReader::Render(const FoundFiles::Sorted& sorted, InputUse use,
                               std::vector<input::InputFile>& files, input::Diagnostics& problems) {
   if (files.empty() && sorted.kustomizations.empty() && sorted.charts.empty()) return;
   for (const std::string& directory : sorted.kustomizations) {
-    auto built = RenderKustomization(directory);
+    auto built = RenderKustomization(directory, options_.kustomize_flags);
     if (!built.ok()) {
       problems.push_back({input::Severity::kError, built.TakeError()});
     } else if (const RenderedText& text = built->front(); !HoldsNothing(text.text)) {
@@ -51,17 +54,13 @@ void RepositoryReader::Render(const FoundFiles::Sorted& sorted, InputUse use,
     }
   }
   ReleaseRenderer::Output output =
-      ReleaseRenderer(options_, index_, variables_, arena_).Run(files, sorted.charts);
+      ReleaseRenderer(options_, index_, variables_, arena_).Run(files, sorted.charts, sorted.bases);
   files = std::move(output.files);
   for (const std::string& path : output.replaced)
     found_.record().Add(use, path, InputState::kSkipped,
                         "replaced by what Flux or Argo CD deploys");
   for (base::Error& error : output.errors)
     problems.push_back({input::Severity::kError, std::move(error)});
-  if (use == InputUse::kResources) {
-    for (base::Error& warning : output.unapplied)
-      problems.push_back({input::Severity::kWarning, std::move(warning)});
-  }
   if (use != InputUse::kPolicies) return;
   for (const std::string& chart : output.empty_charts) {
     base::Error empty(base::ErrorCode::kNotFound, "the chart renders no objects with these values");
@@ -81,8 +80,7 @@ bool RepositoryReader::NoteUncheckedRelease(const input::Document& document, Inp
   ReleasePlan plan = PlanRelease(document, index_);
   if (!plan.charts.empty() && !options_.render) plan.unchecked = "its chart is local; use --render";
   if (!options_.render && std::ranges::any_of(plan.paths, &ReleasePlan::Path::changes_objects))
-    plan.unchecked =
-        "it sets their namespace or patches them, and they were read as written; use --render";
+    plan.unchecked = "it patches its manifests or sets their namespace; use --render";
   if (plan.unchecked.empty()) return false;
   found_.AddUncheckedRelease(document, use, plan.unchecked);
   return true;

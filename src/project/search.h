@@ -32,6 +32,8 @@ struct SearchOptions {
   std::vector<std::string> helm_values = {};     // files, for charts without a release
   std::vector<std::string> helm_set = {};        // KEY=VALUE, for the same charts
   std::vector<std::string> flux_variables = {};  // NAME=VALUE
+  std::vector<std::string> kustomize_flags = {};
+  bool strict = false;  // look for outside releases even for single files
 };
 
 class SearchFilter final : public input::FolderFilter {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <charconv>
 #include <cstddef>
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -118,6 +119,20 @@ std::optional<Value> PlaceholderFor(const Value& object, doc::PathView path) {
   }
 }
 
+// Flux substitutes in keys too. Here they stay as written, because they locate findings.
+void FindVariablesInKeys(const Value& value, doc::Path& path, Substituted& out) {
+  constexpr std::size_t kMaxDepth = 200;
+  if ((!value.is_map() && !value.is_list()) || path.size() > kMaxDepth) return;
+  for (std::size_t i = 0; i < value.size(); ++i) {
+    path.push_back(value.is_map() ? doc::PathStep(std::string(value.as_map()[i].key.as_string()))
+                                  : doc::PathStep(static_cast<std::int64_t>(i)));
+    if (path.back().key.find("${") != kNoPosition)
+      out.unresolved.push_back({path, "variables in keys are not substituted"});
+    FindVariablesInKeys(value.is_map() ? value.as_map()[i].value : value.as_list()[i], path, out);
+    path.pop_back();
+  }
+}
+
 class Substituter {
  public:
   Substituter(const VariableScope& scope, base::Arena& arena, Substituted& out)
@@ -128,10 +143,16 @@ class Substituter {
     UnknownField field;
     field.path = position.Path();
     const std::optional<Value> placeholder = PlaceholderFor(out_.object, field.path);
-    if (scope_.mode == VariableScope::Mode::kTypedFields && !placeholder) return std::nullopt;
+    if (scope_.mode == VariableScope::Mode::kTypedFields && !placeholder) {
+      // The API server accepts such an image, but it cannot be pulled: some tool must replace it.
+      if (field.path.back().key == "image")
+        out_.unresolved.push_back({field.path, "the image contains a variable"});
+      return std::nullopt;
+    }
     const std::string text = Expand(value.as_string(), field, 0);
     if (!field.variable.empty()) {
       field.is_string = !placeholder;
+      out_.unresolved.push_back({field.path, "the value of ${" + field.variable + "} is unknown"});
       out_.unknown.push_back(std::move(field));
       return placeholder.value_or(doc::MakeString(arena_, text));
     }
@@ -159,10 +180,18 @@ class Substituter {
       const bool escaped = !only_listed && open != 0 && text[open - 1] == '$';
       out += text.substr(0, escaped ? open - 1 : open);
       text.remove_prefix(close + 1);
-      if (escaped || name.empty() || (only_listed && !scope_.values.contains(name))) {
+      if (escaped || (only_listed && !scope_.values.contains(name))) {
         out += whole;
-      } else if (const auto value = Resolve(name, body.substr(name.size()), depth)) {
+      } else if (name.empty()) {
+        out += whole;
+        out_.unresolved.push_back({field.path, "this form of ${...} is not supported"});
+      } else if (const auto value = Resolve(name, body.substr(name.size()), field.path, depth)) {
         out += out_.inserted.emplace_back(*value);
+        if (!scope_.missing_source.empty() && !scope_.certain.contains(name)) {
+          out_.unresolved.push_back(
+              {field.path,
+               "${" + std::string(name) + "} may be overridden by " + scope_.missing_source});
+        }
       } else {
         if (field.variable.empty()) {
           field.variable = name;
@@ -176,7 +205,7 @@ class Substituter {
   }
 
   std::optional<std::string> Resolve(std::string_view name, std::string_view rest,
-                                     int depth) const {
+                                     const doc::Path& path, int depth) const {
     constexpr int kMaxNesting = 16;
     const auto found = scope_.values.find(name);
     std::optional<std::string> value = found == scope_.values.end() ? std::nullopt : found->second;
@@ -184,6 +213,7 @@ class Substituter {
     if (rest.starts_with(":=") || rest.starts_with(":-") || rest.starts_with('=')) {
       if (value && !value->empty()) return value;
       UnknownField nested;
+      nested.path = path;
       std::string fallback = Expand(rest.substr(rest[0] == ':' ? 2 : 1), nested, depth + 1);
       if (!nested.variable.empty()) return std::nullopt;
       return fallback;
@@ -206,10 +236,11 @@ Substituted Substitute(const Value& object, const VariableScope& scope, base::Ar
     if (marks != nullptr && marks->StringAt("kustomize.toolkit.fluxcd.io/substitute") == "disabled")
       return out;
   }
-  if (const auto changed = input::RewriteScalars(object, arena, Substituter(scope, arena, out))) {
-    out.object = *changed;
-    out.scope = &scope;
-  }
+  const auto changed = input::RewriteScalars(object, arena, Substituter(scope, arena, out));
+  if (doc::Path path; scope.mode == VariableScope::Mode::kAll)
+    FindVariablesInKeys(object, path, out);
+  if (changed) out.object = *changed;
+  if (changed || !out.unresolved.empty()) out.scope = &scope;
   return out;
 }
 

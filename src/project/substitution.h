@@ -8,6 +8,7 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -29,6 +30,9 @@ struct VariableScope {
   Mode mode = Mode::kAll;
   // A variable without a value is defined but unreadable, for example encrypted.
   std::map<std::string, std::optional<std::string>, std::less<>> values;
+  // A source that could not be read. It may override any default, and any value not in `certain`.
+  std::string missing_source;
+  std::set<std::string, std::less<>> certain;
   std::vector<std::string> files;   // that define the values
   std::vector<doc::Value> secrets;  // Secrets among the sources, for masking
 };
@@ -43,11 +47,18 @@ struct UnknownField {
   bool is_string = true;
 };
 
+// A variable that may deploy as something other than what is evaluated.
+struct UnresolvedVariable {
+  doc::Path path;
+  std::string reason;
+};
+
 struct Substituted {
   doc::Value object;
   const VariableScope* scope = nullptr;  // null: the object has no variables
   std::vector<UnknownField> unknown;
-  std::vector<std::string> inserted;  // the values that replaced variables
+  std::vector<UnresolvedVariable> unresolved;  // includes the unknown fields
+  std::vector<std::string> inserted;           // the values that replaced variables
 };
 
 Substituted Substitute(const doc::Value& object, const VariableScope& scope, base::Arena& arena);

@@ -175,8 +175,9 @@ bool Finish(Parsed& parsed) {
     std::fprintf(stderr, "error: %s\n", parsed.refused.c_str());
     return false;
   }
-  if (!args.search.render && (!args.search.helm_values.empty() || !args.search.helm_set.empty())) {
-    std::fputs("error: --helm-values and --helm-set need --render\n", stderr);
+  if (!args.search.render && (!args.search.helm_values.empty() || !args.search.helm_set.empty() ||
+                              !args.search.kustomize_flags.empty())) {
+    std::fputs("error: --helm-values, --helm-set and --kustomize-flag need --render\n", stderr);
     return false;
   }
   if (parsed.table) args.format = "table";

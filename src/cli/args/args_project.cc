@@ -34,6 +34,9 @@ void AddSearch(CLI::App* app, Parsed& parsed) {
   app->add_option("--helm-set", args.search.helm_set,
                   "with --render: a value for those charts, as KEY=VALUE")
       ->check(is_assignment);
+  app->add_option("--kustomize-flag", args.search.kustomize_flags,
+                  "with --render: a build flag, as in --kustomize-flag=--enable-helm")
+      ->allow_extra_args(false);
   app->add_option("--flux-var", args.search.flux_variables,
                   "value of a Flux ${NAME} variable, as NAME=VALUE")
       ->check(is_assignment);

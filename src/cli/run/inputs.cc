@@ -98,7 +98,7 @@ void Inputs::RecordResource(const input::Document& document, InputState state,
                          "tool configuration, " + std::string(document.kind));
     return;
   }
-  if (state == InputState::kResource) {
+  if (state == InputState::kResource || state == InputState::kUnchecked) {
     if (reader_.NoteUncheckedRelease(document, InputUse::kResources)) return;
     if (input::IsPolicyRole(document.role) &&
         !policy_names_.contains(world::KeyOfObject(document, {})))
@@ -126,7 +126,10 @@ void Inputs::SubstituteOnce(input::Document& document, base::Arena& arena, bool 
   const std::vector<project::Substituted> variants = reader_.Variants(document, arena);
   if (variants.empty()) return;
   document.root = variants.front().object;
-  if (!warns) return;
+  // Test manifests beside the policies may have placeholders that are not Flux's.
+  if (!warns || (variants.front().scope->mode == project::VariableScope::Mode::kTypedFields &&
+                 !input::IsPolicyRole(document.role)))
+    return;
   const auto warn = [&](const std::string& message, doc::PathView path) {
     base::Error warning(base::ErrorCode::kNotFound, message);
     warning.span = document.Locate(path);
@@ -135,8 +138,8 @@ void Inputs::SubstituteOnce(input::Document& document, base::Arena& arena, bool 
   };
   if (variants.size() > 1)
     warn("Flux Kustomizations substitute different values here; the first is used", {});
-  for (const project::UnknownField& field : variants.front().unknown)
-    warn("the value of ${" + field.variable + "} is unknown", field.path);
+  for (const project::UnresolvedVariable& variable : variants.front().unresolved)
+    warn(variable.reason, variable.path);
 }
 
 std::vector<input::Document> Inputs::ReadAs(std::span<const std::string> paths, InputUse use) {
@@ -144,7 +147,9 @@ std::vector<input::Document> Inputs::ReadAs(std::span<const std::string> paths, 
   auto stream = std::make_unique<input::DocumentStream>(Expand(paths, use),
                                                         input::StreamOptions{input::kKeepAll});
   stream->set_rewrite([this](input::Document& document, base::Arena& arena) {
-    SubstituteOnce(document, arena, input::IsPolicyRole(document.role));
+    SubstituteOnce(
+        document, arena,
+        document.role != DocumentRole::kCrd && document.role != DocumentRole::kToolConfig);
   });
   std::vector<input::Document> out;
   input::Document document;

@@ -11,7 +11,6 @@
 #include "cli/args/pod_security.h"
 #include "cli/run/ordered_work.h"
 #include "cli/run/parallel_read.h"
-#include "cli/run/unknown_values.h"
 #include "cli/run/validation_results.h"
 #include "cli/scan/live_cluster.h"
 #include "world/object_checks.h"
@@ -58,6 +57,12 @@ world::Options OptionsOf(const Args& args) {
                      : args.authorizer == "deny" ? Answer::kDeny
                                                  : Answer::kNoOpinion;
   }
+  return out;
+}
+
+project::SearchOptions SearchOptionsOf(const Args& args) {
+  project::SearchOptions out = args.search;
+  out.strict = args.strict;
   return out;
 }
 
@@ -121,7 +126,7 @@ base::Error UnreadPayload(const input::Document& document, policy::DocumentForm 
 }  // namespace
 
 Session::Session(const Args& args, DiagnosticSink& sink)
-    : args_(args), sink_(sink), inputs_(OptionsOf(args), sink, args.search) {}
+    : args_(args), sink_(sink), inputs_(OptionsOf(args), sink, SearchOptionsOf(args)) {}
 
 void Session::Load() {
   inputs_.UseRegistry(args_.registry);
@@ -159,7 +164,7 @@ void Session::Load() {
   if (!args_.old_file.empty() && args_.values_file.empty() && args_.operation == "CREATE" &&
       validate_mode() != ValidateMode::kOnly) {
     base::Error unused(base::ErrorCode::kInvalid, "--old: a CREATE has no old object");
-    unused.hint = "give --operation UPDATE";
+    unused.hint = "pass --operation UPDATE";
     sink_.Warning(unused);
   }
 }
@@ -264,9 +269,7 @@ void Session::EvaluateAll(const Take& take, policy::ExpressionObserver* observer
   ForEachResource(is_watched ? 1 : ThreadCount(args_), evaluate, [&](Visit& visit) {
     if (silences != nullptr) visit.silences.Replay(*silences);
     if (!visit.result) return;
-    if (!visit.variables.unknown.empty())
-      visit.is_unchecked = WithdrawUnknownResults(*this, visit.document, visit.variables.unknown,
-                                                  *visit.result, visit.arena, sink_);
+    if (!visit.variables.unresolved.empty()) AccountForVariables(visit);
     CountResource(visit);
     any_rows_ = any_rows_ || !visit.result->answer.rows.empty();
     take(visit.document, *visit.result);
@@ -360,7 +363,8 @@ void Session::ForEachResource(std::size_t threads, const Work& work,
   inputs_.TakeProblems(problems, changed);
   inputs_.TakeProblems(last, changed);
   // A hook that looks at three files has no word for the three hundred others.
-  if (changed == nullptr || args_.verbose)
+  if (changed == nullptr || args_.verbose ||
+      (args_.strict && record().Count(project::InputState::kUnchecked) != 0))
     inputs_.ReportFound(args_.verbose, validate_mode() != ValidateMode::kOnly);
   values_.WarnUnmetResources(sink_);
 }
@@ -420,27 +424,11 @@ void Session::Record(const Visit& visit) {
         "PolicyException among the resources");
   } else if (visit.is_unchecked) {
     inputs_.RecordResource(visit.document, InputState::kUnchecked,
-                           "a policy reads a Flux variable without a value");
+                           visit.variables.unresolved.front().reason);
   } else {
     inputs_.RecordResource(visit.document,
                            visit.is_usable ? InputState::kResource : InputState::kError);
   }
-}
-
-void Session::ReportVariables(Visit& visit) {
-  for (const project::UnknownField& field : visit.variables.unknown) {
-    std::erase_if(visit.server_warnings, [&](const std::string& text) {
-      return text.starts_with(doc::RenderPath(field.path) + ": ");
-    });
-  }
-  const project::VariableScope* scope = visit.variables.scope;
-  if (scope == nullptr || scope->mode != project::VariableScope::Mode::kTypedFields) return;
-  base::Error warning(
-      base::ErrorCode::kNotFound,
-      "the object uses ${...}, but no Flux Kustomization with postBuild includes it");
-  warning.hint = "it only deploys after substitution; pass the values with --flux-var NAME=VALUE";
-  warning.span = visit.document.Locate({});
-  sink_.Warning(warning);
 }
 
 void Session::CountResource(const Visit& visit) {

@@ -119,7 +119,7 @@ class Session {
     project::Substituted variables;
     doc::Value unsubstituted;
     std::shared_ptr<base::Arena> variable_memory;
-    bool is_unchecked = false;  // a result depends on an unknown variable
+    bool is_unchecked = false;  // a result may depend on an unresolved variable
 
     base::Arena arena;
     bool is_usable = false;  // an object under test
@@ -153,6 +153,9 @@ class Session {
   void CountResource(const Visit& visit);
   void Record(const Visit& visit);
   void ReportVariables(Visit& visit);
+  // False only if no check can read the object, whatever the values of its variables are.
+  bool MayBeRead(Visit& visit);
+  void AccountForVariables(Visit& visit);
   doc::Value OldObject(const input::Document& document, input::Diagnostics& problems) const;
   engine::ManifestOptions OptionsFor(std::vector<std::string>* warnings) const;
   void EvaluatePayloads(const Take& take, policy::ExpressionObserver* observer);

@@ -49,41 +49,6 @@ bool MentionsPath(const project::RuleTerms& terms, doc::PathView path) {
   });
 }
 
-// Whether the rule may serialize, or iterate over, a map somewhere above the field.
-bool MayReadAncestor(const project::RuleTerms& terms, doc::PathView path) {
-  for (const std::string_view word : {"to_string", "marshal", "[].*", "0].*", "*].*", "@.*"}) {
-    if (terms.Mentions(word)) return true;
-  }
-  for (std::size_t i = 0; i < path.size(); ++i) {
-    if (path[i].is_index() || (i > 0 && path[i - 1].is_index())) continue;
-    const std::string map = i == 0 ? "object" : path[i - 1].key;
-    for (const char* use : {".*", ".all", ".exists", ".filter", ".map", ".transformList",
-                            ".transformMap", "}}", " }}", " |"}) {
-      if (terms.Mentions(map + use)) return true;
-    }
-    if ((terms.Mentions("values") || terms.Mentions("items")) &&
-        (terms.Mentions(map + ")") || terms.Mentions(map + ",")))
-      return true;
-  }
-  return false;
-}
-
-// Whether the rule names the field, or iterates over the map that holds it.
-bool MayReadField(const project::RuleTerms& terms, doc::PathView path) {
-  if (MayReadAncestor(terms, path)) return true;
-  if (path.size() == 2 && path[0].key == "metadata") {
-    const std::string& key = path[1].key;
-    return terms.Mentions("metadata." + key) || terms.Mentions("metadata " + key) ||
-           terms.Mentions("request." + key);
-  }
-  if (MentionsPath(terms, path)) return true;
-  if (path.size() < 2 || path[path.size() - 2].is_index() || path[path.size() - 2].key == "spec")
-    return false;
-  constexpr std::string_view kLoops[] = {"all", "exists", "filter", "map", "values", "items"};
-  return MentionsPath(terms, path.first(path.size() - 1)) &&
-         std::ranges::any_of(kLoops, [&](std::string_view loop) { return terms.Mentions(loop); });
-}
-
 class UnknownValues {
  public:
   UnknownValues(Session& session, const input::Document& document,
@@ -213,36 +178,24 @@ bool WithdrawUnknownResults(Session& session, const input::Document& document,
   base::ArenaVector<ResultRow> rows(result.answer.rows.begin(), result.answer.rows.end(),
                                     base::ArenaAllocator<ResultRow>(arena));
   bool any = false;
-  const auto warn = [&](const ResultRow& row, const UnknownField& field, std::string_view text) {
-    base::Error warning(base::ErrorCode::kNotFound,
-                        "policy " + row.policy->name + " was " + std::string(text),
-                        doc::RenderPath(field.path));
-    warning.span = document.Locate(field.path);
-    warning.hint = "define it in postBuild, or pass --flux-var " + field.variable + "=VALUE";
-    sink.Warning(warning);
-  };
   const auto withdraw = [&](ResultRow& row, const UnknownField& field) {
     any = true;
     if (report::IsFinding(row.outcome)) result.answer.allowed = true;  // the other rows decide
     row.outcome = policy::Outcome::kSkip;
     row.message = arena.Join({kNotChecked, "the value of ${", field.variable, "} is unknown"});
     row.path = row.value = {};
-    warn(row, field, row.message);
+    base::Error warning(base::ErrorCode::kNotFound,
+                        "policy " + row.policy->name + " was " + std::string(row.message),
+                        doc::RenderPath(field.path));
+    warning.span = document.Locate(field.path);
+    warning.hint = "define it in postBuild, or pass --flux-var " + field.variable + "=VALUE";
+    sink.Warning(warning);
   };
   std::set<const policy::PolicyInfo*> matched;
   for (ResultRow& row : rows) {
     if (row.policy == &ValidationPolicy()) continue;
     matched.insert(row.policy);
-    if (const UnknownField* field = unknown.CauseOf(row)) {
-      withdraw(row, *field);
-      continue;
-    }
-    if (report::IsFinding(row.outcome)) continue;
-    // Samples do not prove that every value passes.
-    for (const UnknownField& field : fields) {
-      if (MayReadField(session.TermsOf(*row.policy, row.rule), field.path))
-        warn(row, field, "checked only with sample values of ${" + field.variable + "}");
-    }
+    if (const UnknownField* field = unknown.CauseOf(row)) withdraw(row, *field);
   }
   for (const engine::PolicySet::Member& family : session.set().families()) {
     for (std::size_t i = 0; i < family.set->size(); ++i) {

@@ -3,7 +3,8 @@
 
 // Withdraws the results that depend on a Flux variable without a value. A result depends on a field
 // if it changes for some value of that field; the values tried come from the rule's own constants.
-// Where a rule compares with something else, naming the field is enough. One thread.
+// Where a rule compares with something else, naming the field is enough. This is a heuristic, so
+// Session counts the object as unchecked whatever is found here. One thread.
 
 #include <span>
 

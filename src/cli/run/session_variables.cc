@@ -1,0 +1,68 @@
+// How a Session reports Flux variables (docs/gitops.md). Invariant: an object with an unresolved
+// variable is recorded as unchecked, unless no check can read it.
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <string>
+
+#include "cli/run/session.h"
+#include "cli/run/unknown_values.h"
+#include "project/releases.h"
+
+namespace portcullis::cli {
+
+void Session::ReportVariables(Visit& visit) {
+  for (const project::UnknownField& field : visit.variables.unknown) {
+    std::erase_if(visit.server_warnings, [&](const std::string& text) {
+      return text.starts_with(doc::RenderPath(field.path) + ": ");
+    });
+  }
+  const project::VariableScope* scope = visit.variables.scope;
+  if (scope == nullptr || scope->mode != project::VariableScope::Mode::kTypedFields) return;
+  base::Error warning(
+      base::ErrorCode::kNotFound,
+      "the object uses ${...}, but no Flux Kustomization with postBuild includes it");
+  warning.hint = "it only deploys after substitution; pass the values with --flux-var NAME=VALUE";
+  warning.span = visit.document.Locate({});
+  sink_.Warning(warning);
+}
+
+bool Session::MayBeRead(Visit& visit) {
+  const input::Document& document = visit.document;
+  const auto may_change_kind = [](const project::UnresolvedVariable& variable) {
+    return variable.path.size() == 1;
+  };
+  if (validate_mode() >= ValidateMode::kStrict || IsLookedUp(document) ||
+      inputs_.builder().reads().IsParam(document.api_version, document.kind) ||
+      project::IsRelease(document.api_version, document.kind) ||
+      std::ranges::any_of(visit.variables.unresolved, may_change_kind))
+    return true;
+  auto request = engine::BuildRequest(document.root, {}, {}, types(), visit.arena);
+  if (!request.ok()) return true;
+  base::ArenaVector<std::uint32_t> candidates{base::ArenaAllocator<std::uint32_t>(visit.arena)};
+  // A values file can choose the operation.
+  for (std::size_t operation = 0; operation < match::kOperationCount; ++operation) {
+    request->operation = static_cast<match::Operation>(operation);
+    for (const engine::PolicySet::Member& family : set().families())
+      family.index.Find(*request, candidates);
+  }
+  return !candidates.empty() || !visit.result->answer.rows.empty();
+}
+
+void Session::AccountForVariables(Visit& visit) {
+  visit.is_unchecked = MayBeRead(visit);
+  if (!visit.is_unchecked) return;
+  const project::Substituted& variables = visit.variables;
+  if (!variables.unknown.empty() && WithdrawUnknownResults(*this, visit.document, variables.unknown,
+                                                           *visit.result, visit.arena, sink_))
+    return;
+  for (const project::UnresolvedVariable& variable : variables.unresolved) {
+    base::Error warning(base::ErrorCode::kNotFound, "not fully checked: " + variable.reason);
+    warning.span = visit.document.Locate(variable.path);
+    warning.hint = "define variables in postBuild, or pass --flux-var NAME=VALUE";
+    sink_.Warning(warning);
+  }
+}
+
+}  // namespace portcullis::cli
