@@ -64,13 +64,16 @@ struct SpecSize {
   std::size_t bytes = 0;
 };
 
-// Tenants write namespaced policies, and one thread loads those of all tenants.
+// One thread loads all policies. Tenants write the namespaced ones, whose limits are lower.
 void LoadWithinLimits(policy::FamilyLoader& loader, const policy::SourceDocument& document,
                       SetDocument& out) {
+  const policy::PolicyKind* kind = policy::FindPolicyKind(document.value.StringAt("kind"));
+  const bool is_namespaced = kind != nullptr && kind->namespaced;
   const auto reject = [&](const std::string& why) {
-    base::Error error(base::ErrorCode::kResourceLimit, "too large for a namespaced policy: " + why,
+    base::Error error(base::ErrorCode::kResourceLimit,
+                      (is_namespaced ? "too large for a namespaced policy: " : "too large: ") + why,
                       "spec");
-    error.hint = "split it, or make it a cluster-wide policy";
+    error.hint = is_namespaced ? "split it, or make it a cluster-wide policy" : "split it";
     error.span = document.span;
     out.report.errors.insert(out.report.errors.begin(), error);
     policy::Status& status = out.report.refusal.emplace();
@@ -78,18 +81,18 @@ void LoadWithinLimits(policy::FamilyLoader& loader, const policy::SourceDocument
     status.has_details = false;
     status.message = out.arena.CopyString(error.message);
   };
-  std::optional<go::RegexBudget> regexes;
-  if (const policy::PolicyKind* kind = policy::FindPolicyKind(document.value.StringAt("kind"));
-      kind != nullptr && kind->namespaced) {
+  if (is_namespaced) {
     SpecSize size;
     if (const doc::Value* spec = doc::Member(document.value, "spec")) size.Add(*spec);
     if (size.values > 10'000) return reject("more than 10,000 values");
     if (size.bytes > 256 << 10) return reject("more than 256 KiB of text");
-    regexes.emplace(250'000);
   }
+  go::RegexBudget regexes(is_namespaced ? 250'000 : 4'000'000);
   out.loaded = loader.Add(document, out.mode, out.arena, out.report);
-  if (out.loaded == nullptr && regexes && regexes->is_exceeded())
-    reject("its regular expressions compile to more than 250,000 instructions");
+  if (out.loaded == nullptr && regexes.is_exceeded()) {
+    reject(std::string("its regular expressions compile to more than ") +
+           (is_namespaced ? "250,000" : "4 million") + " instructions");
+  }
 }
 
 }  // namespace

@@ -1,5 +1,6 @@
 #include "go/regex_budget.h"
 
+#include <algorithm>
 #include <cstdint>
 #include <utility>
 
@@ -21,8 +22,9 @@ RegexBudget::Compiled RegexBudget::Compile(std::string_view pattern) {
   if (const auto known = budget->known_.find(pattern); known != budget->known_.end())
     return known->second;
   if (!budget->is_exceeded()) {
-    constexpr std::int64_t kMemory = std::int64_t{4} << 20;  // about 350,000 instructions
-    Compiled regex = Regex::Compile(pattern, kMemory);
+    // 4 MiB hold about 350,000 instructions. The upper bound is that of any expression.
+    Compiled regex = Regex::Compile(
+        pattern, std::clamp<std::int64_t>(std::int64_t{16} * budget->left_, 4 << 20, 32 << 20));
     if (!regex.ok() && regex.error().code != base::ErrorCode::kResourceLimit) return regex;
     budget->left_ = regex.ok() ? budget->left_ - (*regex)->instructions() : -1;
     if (!budget->is_exceeded()) return budget->known_.emplace(pattern, *regex).first->second;
