@@ -11,6 +11,7 @@ import importlib
 import os
 import pathlib
 import sys
+import time
 from collections.abc import Iterator
 from typing import Any
 
@@ -24,13 +25,24 @@ def cpu_seconds(pid: int) -> float:
     return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
 
 
+def wait_for_silence(replica: Any) -> None:
+    """Watches the API calls, since each poll of the metrics would cost the server a TLS handshake."""
+    last = None
+    while True:
+        calls = sum("leases" not in target for _, target in list(replica.proxy.calls))
+        if calls == last and (replica.metric("portcullis_controller_leader"), replica.metric("portcullis_controller_queued")) == (1, 0):
+            return
+        last = calls
+        time.sleep(3)
+
+
 @contextlib.contextmanager
 def measured(what: str, site: Any, replica: Any) -> Iterator[None]:
     api = int(pathlib.Path(site.work, "api.pid").read_text())
     before = {pid: cpu_seconds(pid) for pid in (replica.process.pid, api)}
     replica.proxy.calls.clear()
     yield
-    common.settle(replica, 3)
+    wait_for_silence(replica)
     ours, theirs = (cpu_seconds(pid) - before.get(pid, 0) for pid in (replica.process.pid, api))
     kinds = ("reports", "events", "configmaps", "secrets", "status", "leases", "webhookconfigurations", "reviews")
     counts = collections.Counter(next((kind for kind in kinds if kind in target), target) for method, target in replica.proxy.calls if method != "GET")
@@ -77,7 +89,7 @@ def memory(site: Any) -> None:
         if count and not made:
             site.enact(label_policy("team", "ConfigMap"))
         made = count
-        common.settle(replica, 3, 1200)
+        wait_for_silence(replica)
         resident = replica.metric("process_resident_memory_bytes") / 2**20
         print(f"{count} objects, each with a report: {resident:.1f} MiB resident, {replica.peak_mib():.1f} MiB at peak", flush=True)
 
