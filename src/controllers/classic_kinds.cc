@@ -1,8 +1,7 @@
 #include "controllers/classic_kinds.h"
 
-#include "base/text.h"
 #include "doc/edit.h"
-#include "policy/kyverno/classic/match.h"
+#include "policy/kyverno/classic/existing.h"
 
 namespace portcullis::controllers {
 
@@ -17,16 +16,10 @@ std::vector<doc::Value> FiltersOf(const doc::Value& block) {
 std::vector<KindResource> ResourcesOfKind(std::string_view kind, const schema::TypeTable& types) {
   const auto pattern = policy::kyverno::classic::KindPattern::Parse(kind);
   std::vector<KindResource> out;
-  if (pattern.subresource.find_first_of("*?") != std::string::npos) return out;
-  for (const schema::Kind* preferred : types.KindsNamed(pattern.kind)) {
-    if (preferred->plural.empty() || !base::WildcardMatch(pattern.group, preferred->group))
-      continue;
-    for (const schema::Kind* one : types.Versions(preferred->group, preferred->kind)) {
-      if (!base::WildcardMatch(pattern.version, one->version)) continue;
-      out.push_back({std::string(one->group), std::string(one->version), std::string(one->plural)});
-      if (!pattern.subresource.empty()) out.back().resource.append("/").append(pattern.subresource);
-      break;
-    }
+  if ((pattern.kind + pattern.subresource).find_first_of("*?") != std::string::npos) return out;
+  for (const schema::Kind* one : KindsMatching(pattern, types)) {
+    out.push_back({std::string(one->group), std::string(one->version), std::string(one->plural)});
+    if (!pattern.subresource.empty()) out.back().resource.append("/").append(pattern.subresource);
   }
   return out;
 }

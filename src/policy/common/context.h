@@ -108,11 +108,23 @@ enum class Purpose : std::uint8_t {
   kReport,
 };
 
+// Lists the targets of a mutate-existing rule, as KyvernoContext::ListResources does. `labels` is a
+// map of valid labels.
+class TargetSource {
+ public:
+  virtual provider::Lookup List(const provider::ResourceName& resource, std::string_view ns,
+                                const doc::Value& labels) = 0;
+
+ protected:
+  ~TargetSource() = default;
+};
+
 // A controller evaluates the follow-up phase, and compares the result with the cluster itself:
 // objects are generated even if they exist, and those generated before an error are kept.
 struct Reconciling {
   std::string_view rule = {};  // other classic rules may be left out; empty: none
   bool match_only = false;     // a rule that may apply passes without being run
+  TargetSource* targets = nullptr;
 };
 
 class RequestContext final : public cel::EvalHost {
@@ -156,6 +168,13 @@ class RequestContext final : public cel::EvalHost {
   SilenceObserver* silences = nullptr;     // learns why policies say nothing
   PolicyTimer* timer = nullptr;
   const Reconciling* reconciling = nullptr;
+  // Lists objects that a rule changes or copies. Needs `providers.kyverno`.
+  provider::Lookup ListExisting(const provider::ResourceName& resource, std::string_view ns,
+                                const doc::Value& labels) const {
+    return reconciling != nullptr && reconciling->targets != nullptr
+               ? reconciling->targets->List(resource, ns, labels)
+               : providers.kyverno->ListResources(resource, ns, labels, arena);
+  }
   // To be called by families before they evaluate a policy.
   void StartPolicy(const PolicyInfo& policy);
   // Whether the current policy ran out of steps, memory or time.

@@ -343,8 +343,7 @@ FoundTargets FindTargets(const MutatingPolicy& policy, Activation& activation,
     }
     return out;
   }
-  const provider::KyvernoContext* outside = context.providers.kyverno;
-  if (outside == nullptr) {
+  if (context.providers.kyverno == nullptr) {
     out.error = kNothingKnown;
     return out;
   }
@@ -352,7 +351,7 @@ FoundTargets FindTargets(const MutatingPolicy& policy, Activation& activation,
     for (provider::ResourceName resource : ResourcesOf(rule, types)) {
       resource.as_written = true;
       const provider::Lookup found =
-          outside->ListResources(resource, policy.info.ns, doc::Value::Null(), context.arena);
+          context.ListExisting(resource, policy.info.ns, doc::Value::EmptyMap());
       if (found.state == provider::Lookup::State::kError) {
         out.error = found.error;
         return out;

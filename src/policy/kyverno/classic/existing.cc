@@ -1,7 +1,12 @@
 #include "policy/kyverno/classic/existing.h"
 
+#include <algorithm>
 #include <string>
 
+#include "base/text.h"
+#include "doc/edit.h"
+#include "policy/kyverno/common/objects.h"
+#include "schema/names.h"
 #include "schema/schema.h"
 
 namespace portcullis::policy::kyverno::classic {
@@ -54,15 +59,44 @@ Lookup FindObject(const ObjectName& name, RequestContext& request) {
   return answer;
 }
 
-Objects ListObjects(const ObjectName& name, RequestContext& request) {
+Objects ListObjects(const ObjectName& name, const doc::Value* selector, RequestContext& request) {
+  const doc::Value wanted = selector == nullptr ? doc::Value::EmptyMap() : *selector;
+  doc::MapBuilder exact;  // the API server knows no wildcards
+  for (const auto& [key, value] : MapAt(wanted, "matchLabels").as_map()) {
+    if (value.is_string() && schema::IsQualifiedName(key.as_string()) &&
+        schema::IsLabelValue(value.as_string()))
+      exact.Set(key, value);
+  }
   provider::ResourceName resource;
   Lookup answer = FindResource(name, request, resource);
-  if (answer.found()) {
-    answer = WithText(
-        request.providers.kyverno->ListResources(resource, name.ns, {}, request.arena), name.kind);
-  }
+  if (answer.found())
+    answer =
+        WithText(request.ListExisting(resource, name.ns, exact.Build(request.arena)), name.kind);
   if (!answer.found()) return {{}, request.arena.CopyString(answer.error)};
-  return {doc::Items(answer.object, "items"), {}};
+  if (selector == nullptr) return {doc::Items(answer.object, "items"), {}};
+  const WildcardSelector labels = WildcardSelector::Compile(wanted);
+  doc::ListBuilder selected;
+  for (const doc::Value& item : doc::Items(answer.object, "items")) {
+    if (labels.Matches(match::LabelsOf(item))) selected.Add(item);
+  }
+  return {selected.Build(request.arena).as_list(), {}};
+}
+
+std::vector<const schema::Kind*> KindsMatching(const KindPattern& pattern,
+                                               const schema::TypeTable& types) {
+  const auto matches = [&](const schema::Kind* kind) {
+    return base::WildcardMatch(pattern.kind, kind->kind) &&
+           base::WildcardMatch(pattern.group, kind->group) &&
+           base::WildcardMatch(pattern.version, kind->version);
+  };
+  std::vector<const schema::Kind*> out;
+  for (const schema::Kind* kind : types.All()) {
+    if (!matches(kind)) continue;
+    const auto versions = types.Versions(kind->group, kind->kind);
+    const auto preferred = std::ranges::find_if(versions, matches);
+    if (preferred != versions.end() && *preferred == kind) out.push_back(kind);
+  }
+  return out;
 }
 
 }  // namespace portcullis::policy::kyverno::classic

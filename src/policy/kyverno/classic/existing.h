@@ -7,10 +7,13 @@
 
 #include <span>
 #include <string_view>
+#include <vector>
 
 #include "doc/value.h"
 #include "policy/common/context.h"
+#include "policy/kyverno/classic/match.h"
 #include "provider/providers.h"
+#include "schema/schema.h"
 
 namespace portcullis::policy::kyverno::classic {
 
@@ -29,8 +32,13 @@ struct Objects {
   std::span<const doc::Value> items;
   std::string_view error;  // not empty: nobody knows which there are
 };
-// All objects of the kind; `name.name` is not looked at.
-Objects ListObjects(const ObjectName& name, RequestContext& request);
+// The objects of the kind that match `selector`, which may be null. `name.name` is ignored.
+Objects ListObjects(const ObjectName& name, const doc::Value* selector, RequestContext& request);
+
+// The resources that a pattern such as `apps/*/Deployment` selects, each in the most preferred
+// version that matches.
+std::vector<const schema::Kind*> KindsMatching(const KindPattern& pattern,
+                                               const schema::TypeTable& types);
 
 }  // namespace portcullis::policy::kyverno::classic
 

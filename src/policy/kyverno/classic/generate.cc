@@ -80,9 +80,6 @@ class Generator {
   std::string_view CloneList(const Value& list, std::string_view ns) {
     const std::string_view from = list.StringAt("namespace");
     if (const std::string_view error = CheckNamespace(from); !error.empty()) return error;
-    const Value* selector = doc::Member(list, "selector");
-    const WildcardSelector labels =
-        selector == nullptr ? WildcardSelector() : WildcardSelector::Compile(*selector);
     for (const Value& entry : doc::Items(list, "kinds")) {
       if (!entry.is_string()) continue;
       const std::string_view text = entry.as_string();
@@ -92,12 +89,11 @@ class Generator {
                         qualified ? text.substr(slash + 1) : text,
                         from,
                         {}};
-      const Objects found = ListObjects(source, run_.request);
+      const Objects found = ListObjects(source, doc::Member(list, "selector"), run_.request);
       if (!found.error.empty()) {
         return run_.Join({"failed to list resources of kind ", text, ": ", found.error});
       }
       for (const Value& item : found.items) {
-        if (selector != nullptr && !labels.Matches(match::LabelsOf(item))) continue;
         if (MetadataText(item, "namespace") == ns) continue;
         Copy(item, {item.StringAt("apiVersion", source.api_version),
                     item.StringAt("kind", source.kind), ns, MetadataText(item, "name")});

@@ -215,6 +215,15 @@ bool PolicyRun::Matches(const Rule& rule, const Subject& subject) const {
   if (mutates ? !rule.computed.IsForAll() : !rule.computed.IsFor(subject.kind.kind)) return false;
   const bool follows = rule.kind == RuleKind::kGenerate || rule.kind == RuleKind::kMutateExisting;
   if (follows && !Triggers(rule, request_.request)) return false;
+  if (request_.reconciling != nullptr && request_.reconciling->match_only &&
+      !request_.request.old_object.is_null()) {
+    // The controller must see every user's change, to know whose was stored.
+    const Requester unknown;
+    Subject anyone = subject;
+    anyone.requester = &unknown;
+    if (rule.match.Matches(anyone, kPolicyRules) && !rule.exclude.Excludes(anyone, kPolicyRules))
+      return true;
+  }
   if (!rule.match.Matches(subject, kPolicyRules)) return false;
   // Another filter matched: a Namespace that nobody gave did not matter.
   if (subject.unknown_namespace != nullptr) *subject.unknown_namespace = {};

@@ -22,15 +22,7 @@ struct TargetObjects {
   std::string_view error;
 };
 
-TargetObjects Find(const Value& where, RuleRun& run) {
-  TargetObjects out(run.arena());
-  ObjectName name{where.StringAt("apiVersion"), where.StringAt("kind"), where.StringAt("namespace"),
-                  where.StringAt("name")};
-  // `Deployment/scale` is a part of the object.
-  name.kind = name.kind.substr(0, name.kind.find('/'));
-  // A policy in a namespace changes objects of that alone.
-  if (!run.policy.info.ns.empty()) name.ns = run.policy.info.ns;
-  const Value* selector = doc::Member(where, "selector");
+void AddTargetsOfKind(ObjectName name, const Value* selector, RuleRun& run, TargetObjects& out) {
   // Without a namespace the name means all objects that have it.
   const bool exact = !name.name.empty() && !pattern::HasWildcard(name.name) && !name.ns.empty() &&
                      !pattern::HasWildcard(name.ns) && selector == nullptr;
@@ -43,24 +35,49 @@ TargetObjects Find(const Value& where, RuleRun& run) {
       const bool missing = object.state == provider::Lookup::State::kNotFound;
       out.error = run.Join({missing ? ": " : "", object.error});
     }
-    return out;
+    return;
   }
   const std::string_view ns = name.ns;
   if (pattern::HasWildcard(ns)) name.ns = {};
-  const Objects list = ListObjects(name, run.request);
-  out.error = list.error;
-  const WildcardSelector labels =
-      selector == nullptr ? WildcardSelector() : WildcardSelector::Compile(*selector);
+  const Objects list = ListObjects(name, selector, run.request);
+  if (!list.error.empty()) out.error = list.error;
   for (const Value& item : list.items) {
     const Value* metadata = doc::Member(item, "metadata");
     if (metadata == nullptr) continue;
     const auto matches = [&](std::string_view member, std::string_view wildcard) {
       return wildcard.empty() || pattern::MatchWildcard(wildcard, metadata->StringAt(member));
     };
-    if (matches("name", name.name) && matches("namespace", ns) &&
-        (selector == nullptr || labels.Matches(match::LabelsOf(item)))) {
+    if (matches("name", name.name) && matches("namespace", ns)) {
       out.objects.push_back(item);
     }
+  }
+}
+
+TargetObjects Find(const Value& where, RuleRun& run) {
+  TargetObjects out(run.arena());
+  ObjectName name{where.StringAt("apiVersion"), where.StringAt("kind"), where.StringAt("namespace"),
+                  where.StringAt("name")};
+  // `Deployment/scale` is a part of the object.
+  name.kind = name.kind.substr(0, name.kind.find('/'));
+  // A policy in a namespace changes objects of that alone.
+  if (!run.policy.info.ns.empty()) name.ns = run.policy.info.ns;
+  const Value* selector = doc::Member(where, "selector");
+  // As in `match`, apiVersion and kind can have wildcards or lack the group.
+  std::vector<const schema::Kind*> kinds;
+  if (const schema::TypeTable* types = run.request.types;
+      types != nullptr && types->FindKind(name.api_version, name.kind) == nullptr) {
+    const auto [group, version] = schema::ParseApiVersion(name.api_version);
+    kinds = KindsMatching({std::string(group.empty() ? "*" : group),
+                           std::string(version),
+                           std::string(name.kind),
+                           {}},
+                          *types);
+  }
+  if (kinds.empty()) AddTargetsOfKind(name, selector, run, out);
+  for (const schema::Kind* kind : kinds) {
+    name.api_version = run.arena().CopyString(match::ApiVersionString(kind->group, kind->version));
+    name.kind = kind->kind;
+    AddTargetsOfKind(name, selector, run, out);
   }
   return out;
 }
