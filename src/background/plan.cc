@@ -113,8 +113,7 @@ class Planner {
 
   void ListLabelled(std::string_view label, const Visitor& visit) {
     for (const ResourcePtr& one : served_->all()) {
-      if (one->is_preferred && one->is_stored && one->is_deletable && !IsBookkeeping(*one))
-        List(one, {.label_selector = label}, visit);
+      if (IsSearchedForLabels(*one)) List(one, {.label_selector = label}, visit);
     }
   }
 

@@ -60,16 +60,23 @@ base::Result<void> CleanUp(Environment& env, const Writer& writer, const PolicyV
   return {};
 }
 
-// Runs the policy if it is due, and updates `last`.
+// Runs the policy if it is due, and updates `last` and the number of failed `attempts` since.
 base::Result<void> RunIfDue(Environment& env, const Writer& writer, const PolicyView& view,
-                            const PolicyEntry& policy, std::int64_t& last) {
+                            const PolicyEntry& policy, std::int64_t& last, unsigned& attempts) {
+  // One object that cannot be deleted must not turn a nightly policy into a continuous one.
+  constexpr unsigned kMaxRuns = 4;
   base::Arena arena;
   PC_ASSIGN(const Value stored, CurrentPolicy(env.client, policy, arena));
   last = std::max({last, CreationOf(stored).seconds,
                    SecondsOf(MapAt(stored, "status").StringAt("lastExecutionTime"))});
   const std::int64_t now = NowSeconds();
   if (NextRun(policy, last).value_or(now + 1) > now) return {};
-  PC_TRY(CleanUp(env, writer, view, policy));
+  if (const base::Result<void> ran = CleanUp(env, writer, view, policy); !ran.ok()) {
+    if (!writer.may_write() || ++attempts < kMaxRuns) return ran.error();
+    env.Fail(Controller::kCleanup, policy.Describe() + ", until its next run", ran.error());
+    ++env.counters(Controller::kCleanup).dropped;
+  }
+  attempts = 0;
   last = now;
   if (stored.is_null()) return {};
   const Value status = doc::WithEntry(arena, MapAt(stored, "status"), "lastExecutionTime",
@@ -117,12 +124,15 @@ void CleanupController::Reconcile(const std::string& key,
   writer.may_write = [leads = writer.may_write, token = std::weak_ptr(schedule.token)] {
     return leads() && !token.expired();
   };
-  jobs_.Run([this, key, done, writer, view = env_.view, policy = &*found,
-             last = schedule.last](Environment& env) mutable {
-    const base::Result<void> ran = RunIfDue(env, writer, *view, *policy, last);
+  jobs_.Run([this, key, done, writer, view = env_.view, policy = &*found, last = schedule.last,
+             attempts = schedule.attempts](Environment& env) mutable {
+    const base::Result<void> ran = RunIfDue(env, writer, *view, *policy, last, attempts);
     if (!ran.ok()) env.Fail(Controller::kCleanup, key, ran.error());
-    return [this, key, done, last, failed = !ran.ok(), next = NextRun(*policy, last)] {
-      if (schedules_.contains(key)) schedules_[key].last = last;
+    return [this, key, done, last, attempts, failed = !ran.ok(), next = NextRun(*policy, last)] {
+      if (schedules_.contains(key)) {
+        schedules_[key].last = last;
+        schedules_[key].attempts = attempts;
+      }
       done({failed, 2000});
       // The wall clock can jump, so long waits are taken in parts.
       if (next)

@@ -25,6 +25,7 @@ class CleanupController {
     std::int64_t last = 0;  // the last run of this process, or when it loaded a policy from a file
     // A run stops when this is replaced, with any change of the policy or of exceptions.
     std::shared_ptr<const bool> token;
+    unsigned attempts = 0;  // of the run that is due
   };
 
   void Reconcile(const std::string& key, const controllers::WorkQueue::Done& done);

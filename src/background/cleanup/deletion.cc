@@ -92,7 +92,7 @@ void Deleter::RunPolicy(const PolicyEntry& policy, const Callbacks& callbacks) {
               IsTransient(deleted.error())) {  // it may have changed since the list
             base::Arena arena;
             const base::Result<Value> current =
-                writer_.client.Get(ObjectRef::Of(resource, object).Path(), arena);
+                writer_.client.ListOne(ObjectRef::Of(resource, object), arena);
             if (current.ok()) deleted = Consider(*evaluator, policy, resource, *current);
           }
           if (!deleted.ok()) {

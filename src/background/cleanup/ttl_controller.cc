@@ -78,7 +78,7 @@ void TtlController::Reconcile(const std::string& key, const controllers::WorkQue
   jobs_.Run([ref, done, view = env_.view,
              writer = jobs_.LeaderWriter(Controller::kTtl)](Environment& env) {
     base::Arena arena;
-    const base::Result<doc::Value> object = env.client.Get(ref.Path(), arena);
+    const base::Result<doc::Value> object = env.client.ListOne(ref, arena);
     const bool is_due = object.ok() && ExpiryOf(*object).value_or(INT64_MAX) <= NowSeconds();
     const base::Result<void> expired =
         object.ok()

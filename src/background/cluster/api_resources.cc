@@ -119,4 +119,9 @@ bool IsBookkeeping(const ApiResource& resource) {
          group == "reports.kyverno.io";
 }
 
+bool IsSearchedForLabels(const ApiResource& resource) {
+  return resource.is_preferred && resource.is_stored && resource.is_deletable &&
+         (!IsBookkeeping(resource) || resource.plural == "leases");
+}
+
 }  // namespace portcullis::background

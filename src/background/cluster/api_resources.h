@@ -77,6 +77,8 @@ class ApiResources {
 
 // Events, Leases and reports.
 bool IsBookkeeping(const ApiResource& resource);
+// Whether to search it for generated objects and TTL labels.
+bool IsSearchedForLabels(const ApiResource& resource);
 
 }  // namespace portcullis::background
 

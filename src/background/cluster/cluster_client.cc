@@ -8,8 +8,21 @@
 #include "json/json.h"
 
 namespace portcullis::background {
+namespace {
 
 using doc::Value;
+
+// The names of RBAC objects can contain the selector's own syntax.
+std::string NameSelector(std::string_view name) {
+  std::string selector = "metadata.name=";
+  for (const char c : name) {
+    if (c == '\\' || c == ',' || c == '=') selector += '\\';
+    selector += c;
+  }
+  return "&fieldSelector=" + go::QueryEscape(selector);
+}
+
+}  // namespace
 
 base::Error ErrorOf(std::string_view action, const kube::ApiAnswer& answer) {
   std::string text = "cannot " + std::string(action) + ": " + answer.problem;
@@ -137,31 +150,52 @@ base::Result<Value> ClusterClient::Get(const std::string& path, base::Arena& are
   return answer.object;
 }
 
+base::Result<std::vector<Value>> ClusterClient::ListPage(const ApiResource& resource,
+                                                         const ListOptions& options,
+                                                         std::string& token, base::Arena& arena) {
+  std::string target = resource.Path(options.ns) + "?limit=" + std::to_string(options.page_size);
+  if (!options.label_selector.empty())
+    target += "&labelSelector=" + go::QueryEscape(options.label_selector);
+  if (!options.name.empty()) target += NameSelector(options.name);
+  if (!token.empty()) target += "&continue=" + go::QueryEscape(token);
+  const kube::ApiAnswer page =
+      Call({.target = target,
+            .accept = options.metadata_only ? kube::kMetadataListOnly : "application/json",
+            .silence = 60'000},
+           arena);
+  const std::string previous =
+      std::exchange(token, std::string(MetadataField(page.object, "continue")));
+  std::vector<Value> items;
+  // For an expired token the server offers one that continues in its current state.
+  if (page.status == 410 && !token.empty() && token != previous) return items;
+  if (!page.ok()) return ErrorOf("list " + resource.name(), page);
+  if (page.object.Find("items") == nullptr)
+    return Transient("the response for " + resource.name() + " is not a list");
+  for (const Value& item : doc::Items(page.object, "items")) {
+    if (item.is_map()) items.push_back(resource.Typed(item, arena));
+  }
+  return items;
+}
+
 base::Result<void> ClusterClient::List(const ApiResource& resource, const ListOptions& options,
                                        const std::function<bool(const Value&)>& visit) {
-  std::string first = resource.Path(options.ns) + "?limit=" + std::to_string(options.page_size);
-  if (!options.label_selector.empty())
-    first += "&labelSelector=" + go::QueryEscape(options.label_selector);
   std::string token;
   do {
     base::Arena arena;
-    const kube::ApiAnswer page =
-        Call({.target = token.empty() ? first : first + "&continue=" + go::QueryEscape(token),
-              .accept = options.metadata_only ? kube::kMetadataListOnly : "application/json",
-              .silence = 60'000},
-             arena);
-    const std::string previous =
-        std::exchange(token, std::string(MetadataField(page.object, "continue")));
-    // For an expired token the server offers one that continues in its current state.
-    if (page.status == 410 && !token.empty() && token != previous) continue;
-    if (!page.ok()) return ErrorOf("list " + resource.name(), page);
-    if (page.object.Find("items") == nullptr)
-      return Transient("the response for " + resource.name() + " is not a list");
-    for (const Value& item : doc::Items(page.object, "items")) {
-      if (item.is_map() && !visit(resource.Typed(item, arena))) return {};
-    }
+    PC_ASSIGN(const std::vector<Value> items, ListPage(resource, options, token, arena));
+    if (!std::ranges::all_of(items, std::cref(visit))) break;
   } while (!token.empty());
   return {};
+}
+
+base::Result<Value> ClusterClient::ListOne(const ObjectRef& object, base::Arena& arena) {
+  Value found;
+  const ListOptions options{.ns = object.ns, .name = object.name};
+  PC_TRY(List(*object.resource, options, [&](const Value& item) {
+    if (MetadataField(item, "name") == object.name) found = doc::DeepCopy(arena, item);
+    return found.is_null();
+  }));
+  return found;
 }
 
 base::Result<std::vector<Value>> ClusterClient::History(const ObjectRef& object,
@@ -170,7 +204,7 @@ base::Result<std::vector<Value>> ClusterClient::History(const ObjectRef& object,
   const net::HttpResponse response =
       Exchange({.target = object.resource->Path(object.ns) +
                           "?watch=1&timeoutSeconds=1&resourceVersion=" + go::QueryEscape(version) +
-                          "&fieldSelector=" + go::QueryEscape("metadata.name=" + object.name)});
+                          NameSelector(object.name)});
   if (response.status != 200 || !response.error.empty())
     return ErrorOf("watch " + object.Describe(), kube::ReadAnswer(response, arena));
   std::vector<Value> events;

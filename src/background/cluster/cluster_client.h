@@ -40,6 +40,7 @@ struct ListOptions {
   std::string_view label_selector = {};
   bool metadata_only = false;
   int page_size = 100;
+  std::string_view name = {};  // only the object with this name
 };
 
 class ClusterClient {
@@ -73,6 +74,12 @@ class ClusterClient {
   // Visits each object, page by page, until `visit` returns false.
   base::Result<void> List(const ApiResource& resource, const ListOptions& options,
                           const std::function<bool(const doc::Value& object)>& visit);
+  // The page at `token`, which starts empty. It becomes that of the next page, or empty at the end.
+  base::Result<std::vector<doc::Value>> ListPage(const ApiResource& resource,
+                                                 const ListOptions& options, std::string& token,
+                                                 base::Arena& arena);
+  // Like Get, for callers that RBAC allows only to list.
+  base::Result<doc::Value> ListOne(const ObjectRef& object, base::Arena& arena);
   // The watch events of one object since a resourceVersion; takes a second. Fails with kNotFound if
   // the API server no longer has them.
   base::Result<std::vector<doc::Value>> History(const ObjectRef& object, std::string_view version,

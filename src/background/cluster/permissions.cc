@@ -49,8 +49,8 @@ base::Result<std::vector<ResourcePtr>> DeletableResources(ClusterClient& client)
   std::vector<ResourcePtr> out;
   const std::shared_ptr<const ApiResources> served = client.resources();
   for (const ResourcePtr& one : served->all()) {
-    if (one->is_preferred && one->is_stored && one->is_deletable && !IsBookkeeping(*one) &&
-        allows(*one, "list") && allows(*one, "watch") && allows(*one, "delete"))
+    if (IsSearchedForLabels(*one) && allows(*one, "list") && allows(*one, "watch") &&
+        allows(*one, "delete"))
       out.push_back(one);
   }
   return out;
