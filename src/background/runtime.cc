@@ -47,6 +47,7 @@ struct Runtime::Parts {
   std::shared_ptr<const ApiResources> resources;
   std::uint64_t last_resync = 0;
   std::uint64_t release_by = 0;  // 0: it is not stopping
+  std::uint64_t report_by = 0;   // until when a shutdown waits for admission results
   std::size_t peak_queued = 0;
 };
 
@@ -122,7 +123,8 @@ void Runtime::Tick() {
         !parts.leader || !parts.leader->triggers || parts.leader->triggers->Drain();
     if (parts.manager && (is_drained || now >= parts.release_by))
       parts.manager->election().Release();
-    released_ = !parts.manager || parts.manager->election().released();
+    released_ = (!parts.manager || parts.manager->election().released()) &&
+                (!parts.reports.has_observations() || now >= parts.report_by);
   }
   const bool leads = parts.manager && parts.manager->may_write() && env_.view != nullptr;
   // Within the five seconds by which the Lease outlasts Election::leads.
@@ -205,6 +207,8 @@ void Runtime::OnAdmission(const std::shared_ptr<const Catalog>& catalog,
   ++posted_;
   client_->Post([this, is_reported, is_blocked = !answer.allowed, object = std::move(object),
                  observation = std::move(observation)] {
+    released_ = false;
+    parts_->report_by = uv_now(env_.loop()) + 5000;
     --posted_;
     if (env_.view == nullptr) return;
     parts_->events.RecordFindings("kyverno-admission", *observation.catalog, object,
@@ -222,17 +226,16 @@ std::shared_ptr<const Receipt> Runtime::Record(const Catalog& catalog,
   std::vector<const TriggerRule*> rules;
   for (const TriggerRule& rule : catalog.rules()) {
     const auto names_it = [&](const policy::ResultRow& row) {
+      // Another user's request is recorded too, or its effect would be credited to a rejected one.
       return row.policy == rule.policy->info && rule.Owns(row.rule) &&
-             row.outcome != policy::Outcome::kSkip;
+             (row.outcome != policy::Outcome::kSkip ||
+              (rule.reads_requester && !request.old_object.is_null()));
     };
     if (rule.IsEnabled(env_.enabled) && rule.NeedsRecord(request.operation, request.sub_resource) &&
         std::ranges::any_of(rows, names_it))
       rules.push_back(&rule);
   }
-  // The kubelet deletes a Pod a second time when it has stopped.
-  const bool is_repeated =
-      request.operation == match::Operation::kDelete && IsTerminating(request.old_object);
-  if (rules.empty() || request.dry_run || is_repeated) return nullptr;
+  if (rules.empty() || HasNoEffect(request)) return nullptr;
   auto receipt = std::make_shared<Receipt>(Recording::kPending);
   client_->Post([this, receipt, entry = EntryFor(request, rules)] {
     parts_->journal.Set(entry.shard, entry.key, entry.packed, [this, receipt](bool is_stored) {

@@ -43,7 +43,7 @@ class Runtime {
 
   // Finishes what is running, and lets another replica lead.
   void Release();
-  bool released() const { return released_; }
+  bool released() const { return posted_ == 0 && released_; }
 
   void AddMetrics(telemetry::MetricsText& out) const;
   std::string Problems() const { return env_.troubles.Text(); }

@@ -43,6 +43,7 @@ class ReportQueue {
   // Whether a watch event shows what this has written last. Each write is expected once.
   bool Expects(const std::string& uid, std::uint64_t digest);
   bool IsWriting(const std::string& uid) const { return written_.contains(uid); }
+  bool has_observations() const { return findings_ != 0; }
   std::size_t size() const { return queue_.size(); }
 
  private:

@@ -7,6 +7,7 @@
 #include "background/cluster/objects.h"
 #include "background/triggers/journal.h"
 #include "json/json.h"
+#include "patch/json_patch.h"
 #include "webhooks/route.h"
 
 namespace portcullis::background {
@@ -40,16 +41,34 @@ base::Result<Fate> FateOfUpdate(ClusterClient& client, const match::AdmissionReq
   return fate(history.ok() && !history->empty() ? MapAt(history->front(), "object") : stored);
 }
 
+Value WithoutManagedFields(const Value& object, base::Arena& arena) {
+  return doc::Member(object, "metadata") == nullptr
+             ? object
+             : WithMetadata(object, "managedFields", {}, arena);
+}
+
 }  // namespace
+
+bool HasNoEffect(const match::AdmissionRequest& request) {
+  if (request.dry_run) return true;
+  // The kubelet deletes a Pod a second time when it has stopped.
+  if (request.operation == Operation::kDelete) return IsTerminating(request.old_object);
+  base::Arena arena;
+  return request.operation == Operation::kUpdate &&
+         doc::DataEqual(WithoutManagedFields(request.object, arena),
+                        WithoutManagedFields(request.old_object, arena));
+}
 
 JournalEntry EntryFor(const match::AdmissionRequest& request,
                       std::span<const TriggerRule* const> rules) {
   base::Arena arena;
-  const auto lean = [&](const Value& object) {
-    return doc::Member(object, "metadata") == nullptr
-               ? object
-               : WithMetadata(object, "managedFields", {}, arena);
-  };
+  const Value after = WithoutManagedFields(request.object, arena);
+  const Value before = WithoutManagedFields(request.old_object, arena);
+  // Beyond this distance, gzip does not notice that the two are nearly the same.
+  constexpr std::size_t kGzipWindow = 30'000;
+  const Value undo = after.is_map() && before.is_map() && json::ToString(after).size() > kGzipWindow
+                         ? patch::ToDocument(arena, patch::Diff(arena, after, before))
+                         : Value();
   // Deleting a collection names no object.
   const std::string_view name =
       request.name.empty()
@@ -70,14 +89,16 @@ JournalEntry EntryFor(const match::AdmissionRequest& request,
                                        {"operation", match::OperationName(request.operation)},
                                        {"userInfo", request.user_info},
                                        {"options", request.options},
-                                       {"object", lean(request.object)},
-                                       {"oldObject", lean(request.old_object)}});
+                                       {"object", after},
+                                       {"oldObject", undo.is_null() ? before : Value()}});
   doc::ListBuilder ids;
   for (const TriggerRule* rule : rules) ids.Add(Value::String(rule->id));
-  const std::string text = json::ToString(MapOf(arena, {{"version", Value::Int(1)},
-                                                        {"time", Value::Int(NowSeconds())},
-                                                        {"rules", ids.Build(arena)},
-                                                        {"request", recorded}}));
+  const std::string text =
+      json::ToString(MapOf(arena, {{"version", Value::Int(undo.is_null() ? 1 : 2)},
+                                   {"undo", undo},
+                                   {"time", Value::Int(NowSeconds())},
+                                   {"rules", ids.Build(arena)},
+                                   {"request", recorded}}));
   const std::string object =
       webhooks::ShortDigest(arena.Join({request.resource.group, "/", request.resource.resource, "/",
                                         request.ns, "/", name}),
@@ -87,6 +108,20 @@ JournalEntry EntryFor(const match::AdmissionRequest& request,
   return {ShardOf(kRequestShards, object, !rules.front()->policy->info->ns.empty()),
           object + "." + std::to_string(now.count()) + "." + webhooks::ShortDigest(text, 8),
           PackEntry(text)};
+}
+
+base::Result<Value> ParseEntry(const std::string& text, base::Arena& arena) {
+  PC_ASSIGN(const Value entry, json::Parse(text, arena));
+  const std::int64_t version = IntegerAt(entry, {"version"});
+  if (version == 1) return entry;
+  if (version != 2) return base::Error(base::ErrorCode::kUnsupported, "unknown format version");
+  const Value request = MapAt(entry, "request");
+  PC_ASSIGN(const auto undo, patch::DecodeJsonPatch(FieldAt(entry, {"undo"})));
+  const patch::JsonPatchResult before =
+      patch::ApplyJsonPatch(arena, MapAt(request, "object"), undo);
+  if (!before.ok()) return base::Error(base::ErrorCode::kInvalid, "undo: the patch does not apply");
+  return doc::WithEntry(arena, entry, "request",
+                        doc::WithEntry(arena, request, "oldObject", before.value));
 }
 
 std::string OriginOf(const std::string& request, const TriggerRule& rule) {

@@ -19,9 +19,13 @@ struct JournalEntry {
   std::string packed;
 };
 
+// A dry run, an update that changes nothing, or the deletion of what is being deleted.
+bool HasNoEffect(const match::AdmissionRequest& request);
 // The entry for a request that triggers `rules`, which are not empty.
 JournalEntry EntryFor(const match::AdmissionRequest& request,
                       std::span<const TriggerRule* const> rules);
+// Reads an entry of any format version, with its `request` complete.
+base::Result<doc::Value> ParseEntry(const std::string& text, base::Arena& arena);
 // What a synchronized rule needs of a request to generate the same again; empty if it is not
 // repeatable.
 std::string OriginOf(const std::string& request, const TriggerRule& rule);

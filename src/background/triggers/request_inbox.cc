@@ -25,9 +25,7 @@ struct Record {
 };
 
 base::Result<Record> ParseRecord(const std::string& text, base::Arena& arena) {
-  PC_ASSIGN(const Value entry, json::Parse(text, arena));
-  if (IntegerAt(entry, {"version"}) != 1)
-    return base::Error(base::ErrorCode::kUnsupported, "unknown format version");
+  PC_ASSIGN(const Value entry, ParseEntry(text, arena));
   PC_ASSIGN(const match::AdmissionRequest request, engine::ReadRequest(MapAt(entry, "request")));
   return Record{entry, request};
 }

@@ -3,7 +3,7 @@
 import datetime
 import json
 
-from background.common import ALL, becomes, data_of, settle, start, stop, writes
+from background.common import ALL, becomes, data_of, settle, start, stop, stored, writes
 from safety.installation import eventually
 from safety.objects import CEL, NOT_BAD, classic, deny, rules, thing, validating
 from stage import check
@@ -68,6 +68,14 @@ def test_admission_results_of_any_replica(site, ns):
         check(f"{what} mask Secrets", "it is ***" in text and "hunter2" not in text, text)
 
 
+def test_shutdown_writes_admission_results(site, ns):
+    replica = start(site)
+    site.enact(classic("at-admission", {"failureAction": "Audit"} | deny(1, "Equals", 1), match={"kinds": ["Secret"], "namespaces": [ns]}))
+    site.put(thing("Secret", "last", ns))
+    stop(replica)
+    check("the last request is reported", results(site, ns) == {"last": ["fail"]}, results(site, ns))
+
+
 def cleanup(ns):
     return thing("CleanupPolicy", "stale", ns, "kyverno.io/v2", spec={
         "schedule": "@every 1s", "match": {"any": [{"resources": {"kinds": ["ConfigMap"]}}]},
@@ -108,3 +116,13 @@ def test_deletes_only_when_named_and_what_was_evaluated(site, ns):
     last = site.get(cleanup(ns))["status"]["lastExecutionTime"]
     check("the status follows the schedule", eventually(lambda: site.get(cleanup(ns))["status"]["lastExecutionTime"] > last))
     check("a new object of the same name stays, and so do the others", all(present(replaced + stays)), present(replaced + stays))
+
+
+def test_cleanup_with_failures_and_little_permission(site, ns):
+    replica = start(site)
+    lease = thing("Lease", "expired", ns, "coordination.k8s.io/v1", labels={TTL: "1s"})
+    replica.proxy.fail("configmaps/stuck", 500)
+    site.put(lease, thing("ConfigMap", "stuck", ns, data={"state": "stale"}), cleanup(ns))
+    check("a run ends although one object cannot be deleted", eventually(lambda: site.get(cleanup(ns)).get("status")))
+    becomes("a Lease expires", lambda: stored(site, lease), None)
+    check("neither needs the verb get", not [call for call in replica.proxy.calls if call[0] == "GET" and call[1].endswith(("/stuck", "/expired"))])
