@@ -144,6 +144,20 @@ bool PolicyEntry::Scans(RuleType wanted) const {
                           (wanted == RuleType::kMutate && !info->type->has_rules));
 }
 
+bool TriggerRule::MatchesEvents() const {
+  const auto is_subresource = [](const match::ResourcePattern& pattern) {
+    return !pattern.subresource.empty() && pattern.subresource != "*";
+  };
+  bool has_objects = false;
+  for (const match::Rule& rule : resources) {
+    for (const match::ResourcePattern& pattern : rule.resources) {
+      if (is_subresource(pattern) && pattern.subresource != "ephemeralcontainers") return true;
+      has_objects = has_objects || !is_subresource(pattern);
+    }
+  }
+  return on_delete || !has_objects;
+}
+
 bool TriggerRule::NeedsRecord(Operation operation, std::string_view subresource) const {
   if (!on_requests) return false;
   if (operation == Operation::kDelete) return on_delete;

@@ -85,6 +85,9 @@ struct TriggerRule {
   bool follows_watch() const {
     return on_requests && on_create && !reads_requester && !reads_old_object;
   }
+  // Whether it matches DELETE or a subresource. No stored object stands for such a request, so
+  // none can show that a downstream is obsolete.
+  bool MatchesEvents() const;
   // Whether such a request must be recorded for the leader.
   bool NeedsRecord(match::Operation operation, std::string_view subresource) const;
   // Whether a result's rule is this one, or made of it for a Pod controller.

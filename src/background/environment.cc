@@ -62,7 +62,8 @@ Writer Jobs::LeaderWriter(Controller controller) const {
   return {.client = env_.client,
           .may_write = [&env = env_,
                         alive = std::weak_ptr(alive_)] { return !alive.expired() && env.leads(); },
-          .writes = &env_.counters(controller).writes};
+          .writes = &env_.counters(controller).writes,
+          .log = controller == Controller::kGenerate ? &env_.log : nullptr};
 }
 
 }  // namespace portcullis::background

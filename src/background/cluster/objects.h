@@ -19,6 +19,7 @@ using kube::MetadataField;
 using policy::kyverno::MapAt;
 
 inline constexpr std::string_view kManagedByLabel = "app.kubernetes.io/managed-by";
+inline constexpr std::string_view kPolicyNameLabel = "generate.kyverno.io/policy-name";
 inline constexpr std::string_view kFieldManager = "portcullis";
 
 // A field for MapOf. A null value and an empty string are left out.

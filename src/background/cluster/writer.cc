@@ -113,6 +113,10 @@ base::Result<void> Writer::Delete(const ObjectRef& ref, const Value& live,
       {.target = ref.Path(), .method = "DELETE", .body = body, .silence = kWriteTimeout}, arena);
   if (!answer.ok() && !IsMissing(answer)) return ErrorOf("delete " + ref.Describe(), answer);
   if (writes != nullptr) ++*writes;
+  if (log != nullptr && answer.ok()) {
+    log->Write(telemetry::Level::kInfo, "deleted an object",
+               {{"object", ref.Describe()}, {"policy", LabelsOf(live).StringAt(kPolicyNameLabel)}});
+  }
   return {};
 }
 

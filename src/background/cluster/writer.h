@@ -57,6 +57,7 @@ struct Writer {
   // Asked before each write: whether this replica still leads.
   std::function<bool()> may_write = {};
   std::atomic<std::uint64_t>* writes = nullptr;
+  telemetry::Log* log = nullptr;  // for deletions of generated objects
   OwnWrites* own = nullptr;
   std::string tenant = {};  // if set, the only namespace that may be written
 

@@ -11,12 +11,12 @@
 
 namespace portcullis::background {
 
-inline constexpr std::string_view kPolicyNameLabel = "generate.kyverno.io/policy-name";
-
 // A generated object as it was last seen.
 struct Downstream {
   ObjectRef ref;
   std::string uid;
+  // The rule was seen to generate it. Labels alone do not tell it from somebody's copy.
+  bool is_confirmed = false;
 };
 
 // What the labels of a generated object say about its origin.

@@ -96,6 +96,59 @@ std::vector<std::string> GeneratedObjects::TriggersOf(const std::string& rule) c
   return out;
 }
 
+const GeneratedObjects::Seen* GeneratedObjects::Find(const ObjectRef& ref) const {
+  const auto watched = downstreams_.find(ref.resource->name());
+  if (watched == downstreams_.end()) return nullptr;
+  const auto& entries = watched->second.informer->entries();
+  const auto found = entries.find({ref.ns, ref.name});
+  return found == entries.end() ? nullptr : &found->second.stored;
+}
+
+std::set<std::string> GeneratedObjects::Withdraw(const Owner& owner) {
+  auto keys = contested_.extract(owner);
+  if (keys.empty()) return {};
+  for (const std::string& key : keys.mapped()) {
+    contenders_[key].erase(keys.key());
+    if (contenders_[key].empty()) contenders_.erase(key);
+  }
+  return std::move(keys.mapped());
+}
+
+void GeneratedObjects::Learn(const Owner& owner, const RuleOutcome& outcome) {
+  for (const Downstream& object : outcome.objects) {
+    Watch(object.ref.resource);
+    if (!by_owner_.contains(owner)) continue;
+    for (Downstream& known : by_owner_[owner]) known.is_confirmed |= known.uid == object.uid;
+  }
+  if (outcome.error && IsTransient(*outcome.error)) return;
+  const std::set<std::string> before = Withdraw(owner);
+  for (const ObjectRef& object : outcome.contested) {
+    contenders_[object.Key()].insert(owner);
+    contested_[owner].insert(object.Key());
+    // It may have been deleted since it was read.
+    if (!before.contains(object.Key()) && Find(object) == nullptr) notify_(owner, kResync, nullptr);
+  }
+}
+
+std::string GeneratedObjects::HeirOf(const Owner& owner, const ObjectRef& object) const {
+  const auto found = contenders_.find(object.Key());
+  if (found == contenders_.end()) return {};
+  for (const Owner& other : found->second) {
+    if (other.rule == owner.rule && other != owner) return other.trigger_uid;
+  }
+  return {};
+}
+
+std::set<std::string> GeneratedObjects::Confirmed(const std::string& rule) const {
+  std::set<std::string> out;
+  for (const std::string& trigger : TriggersOf(rule)) {
+    for (const Downstream& object : Of({rule, trigger})) {
+      if (object.is_confirmed) out.insert(object.uid);
+    }
+  }
+  return out;
+}
+
 void GeneratedObjects::OnDownstream(const ObjectRef& ref, const Seen* before, const Seen* after) {
   if (before != nullptr && after != nullptr && before->owner == after->owner &&
       before->uid == after->uid) {
@@ -109,9 +162,15 @@ void GeneratedObjects::OnDownstream(const ObjectRef& ref, const Seen* before, co
     std::erase_if(all, [&](const Downstream& one) { return one.uid == before->uid; });
     if (all.empty()) by_owner_.erase(before->owner);
     const Downstream former{ref, before->uid};
-    notify_(before->owner, kResync, &former);
+    const bool is_edit = after != nullptr && after->uid == before->uid &&
+                         env_.own_writes.Contains(ref.Key(), after->version) == false;
+    notify_(before->owner, is_edit ? kDrifted : kResync, &former);
   }
-  if (after == nullptr) return;
+  if (after == nullptr) {
+    if (!contenders_.contains(ref.Key())) return;
+    for (const Owner& owner : contenders_[ref.Key()]) notify_(owner, kResync, nullptr);
+    return;
+  }
   by_owner_[after->owner].push_back({ref, after->uid});
   // Its trigger may have changed while this was not known.
   notify_(after->owner, kResync, nullptr);
@@ -132,18 +191,27 @@ void GeneratedObjects::Depend(const Owner& owner, const ObjectRef& source, std::
         kube::WatchTarget{.path = source.resource->Path(), .metadata_only = true},
         [](const doc::Value&, const bool*) { return true; }, changed);
     sources.informer->Observe(
-        [this, &sources](const Key& key, const bool*, const bool*) { OnSource(sources, key); });
+        [this, &sources, resource = source.resource](const Key& key, const bool*, const bool*) {
+          OnSource(sources, {resource, key.first, key.second});
+        });
   }
   sources.dependents[{source.ns, source.name}].insert(owner);
-  const auto is_missed = [&](const auto& change) {
-    return change.first > read_at && (source.ns.empty() || source.ns == change.second.first) &&
-           (source.name.empty() || source.name == change.second.second);
-  };
-  if (std::ranges::any_of(sources.recent, is_missed)) return notify_(owner, kDrifted, nullptr);
+  for (const auto& [time, key] : sources.recent) {
+    if (time > read_at && (source.ns.empty() || source.ns == key.first) &&
+        (source.name.empty() || source.name == key.second))
+      NotifyOfSource(owner, {source.resource, key.first, key.second});
+  }
   if (read_at < sources.known_since) notify_(owner, kResync, nullptr);
 }
 
-void GeneratedObjects::OnSource(Sources& sources, const Key& key) {
+// A rule that lists its own downstreams must not draw new random values for each of its writes.
+void GeneratedObjects::NotifyOfSource(const Owner& owner, const ObjectRef& source) const {
+  const Seen* seen = Find(source);
+  notify_(owner, seen != nullptr && seen->owner.rule == owner.rule ? kResync : kDrifted, nullptr);
+}
+
+void GeneratedObjects::OnSource(Sources& sources, const ObjectRef& ref) {
+  const Key key(ref.ns, ref.name);
   constexpr std::size_t kMaxRecent = 512;
   if (!sources.informer->is_synced()) return;
   sources.recent.emplace_back(++clock_, key);
@@ -154,11 +222,15 @@ void GeneratedObjects::OnSource(Sources& sources, const Key& key) {
   for (const Key& read : {key, Key(key.first, {}), Key()}) {
     const auto found = sources.dependents.find(read);
     if (found == sources.dependents.end()) continue;
-    for (const Owner& owner : found->second) notify_(owner, kDrifted, nullptr);
+    for (const Owner& owner : found->second) NotifyOfSource(owner, ref);
   }
 }
 
 void GeneratedObjects::Retain(const std::function<bool(const Owner&)>& keep) {
+  for (auto item = contested_.begin(); item != contested_.end();) {
+    const Owner owner = (item++)->first;
+    if (!keep(owner)) Withdraw(owner);
+  }
   for (auto& [name, sources] : sources_) {
     for (auto& [key, owners] : sources.dependents) std::erase_if(owners, std::not_fn(keep));
     std::erase_if(sources.dependents, [](const auto& item) { return item.second.empty(); });

@@ -30,12 +30,20 @@ class GeneratedObjects {
 
   // Searches the cluster for the resources that have generated objects.
   void Search();
-  void Watch(const ResourcePtr& resource);
   bool is_synced() const;
   std::vector<ResourcePtr> resources() const;
   std::vector<Downstream> Of(const Owner& owner) const;
   // The UIDs of the triggers that have downstreams of the rule.
   std::vector<std::string> TriggersOf(const std::string& rule) const;
+
+  // Takes note of what a rule has just generated for a trigger, or would have. The trigger is
+  // notified when an object that it contests is deleted.
+  void Learn(const Owner& owner, const RuleOutcome& outcome);
+  bool Contests(const Owner& owner) const { return contested_.contains(owner); }
+  // The UID of another trigger for which the rule would generate the object; may be empty.
+  std::string HeirOf(const Owner& owner, const ObjectRef& object) const;
+  // The UIDs of the rule's confirmed downstreams.
+  std::set<std::string> Confirmed(const std::string& rule) const;
 
   // Counts the changes of sources.
   std::uint64_t clock() const { return clock_; }
@@ -63,8 +71,13 @@ class GeneratedObjects {
     std::uint64_t known_since = 0;  // `recent` has all later changes
   };
 
+  void Watch(const ResourcePtr& resource);
   void OnDownstream(const ObjectRef& ref, const Seen* before, const Seen* after);
-  void OnSource(Sources& sources, const Key& key);
+  void OnSource(Sources& sources, const ObjectRef& ref);
+  void NotifyOfSource(const Owner& owner, const ObjectRef& source) const;
+  const Seen* Find(const ObjectRef& ref) const;
+  // Returns the keys of the objects that it has contested.
+  std::set<std::string> Withdraw(const Owner& owner);
 
   Environment& env_;
   const Notify notify_;
@@ -73,6 +86,8 @@ class GeneratedObjects {
   bool has_searched_ = false;
   std::map<std::string, Downstreams> downstreams_;  // by ApiResource::name
   std::map<Owner, std::vector<Downstream>> by_owner_;
+  std::map<std::string, std::set<Owner>> contenders_;  // by ObjectRef::Key
+  std::map<Owner, std::set<std::string>> contested_;   // its inverse
   std::map<std::string, Sources> sources_;
   std::uint64_t clock_ = 0;
   net::Timer retry_;

@@ -61,7 +61,8 @@ base::Result<std::int64_t> CurrentVersion(ClusterClient& client, const std::stri
 
 base::Result<bool> RemoveRule(const Writer& writer, const PolicyView& view, const std::string& id,
                               RuleRecord record, std::int64_t recent,
-                              std::span<const ResourcePtr> generated) {
+                              std::span<const ResourcePtr> generated,
+                              const std::set<std::string>& confirmed) {
   ClusterClient& client = writer.client;
   base::Arena arena;
   PC_ASSIGN(const ObjectRef ref, PolicyOf(client, id, record));
@@ -91,7 +92,9 @@ base::Result<bool> RemoveRule(const Writer& writer, const PolicyView& view, cons
     const base::Result<void> listed = client.List(*resource, options, [&](const Value& object) {
       const bool stays = !GenerateLabel(object, "source-uid").empty() &&
                          !(view.kyverno_compat && record.clones_list);
-      if (stays || Owner::Of(object, *view.catalog).rule != id) return true;
+      const bool is_copy = !LastWriteOf(object).by_controllers &&
+                           !confirmed.contains(std::string(MetadataField(object, "uid")));
+      if (stays || is_copy || Owner::Of(object, *view.catalog).rule != id) return true;
       if (const auto deleted = writer.Delete(ObjectRef::Of(resource, object), object, "Background");
           !deleted.ok())
         failure = deleted.error();

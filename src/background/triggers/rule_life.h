@@ -4,6 +4,7 @@
 // The beginning and the end of a generate or mutate-existing rule. Blocks.
 
 #include <cstdint>
+#include <set>
 #include <span>
 #include <string>
 
@@ -23,11 +24,12 @@ base::Result<std::int64_t> CurrentVersion(ClusterClient& client, const std::stri
 
 // Deletes the downstreams of a rule that is no longer loaded, but only if the API server confirms
 // that the rule is gone, that its last version asked for that, and that the CRD of its policy
-// stays. `recent` is a resourceVersion from which on to look if `record` is too old. False: the
-// policy still has the rule.
+// stays. `recent` is a resourceVersion from which on to look if `record` is too old. `confirmed`
+// has UIDs (Downstream::is_confirmed). False: the policy still has the rule.
 base::Result<bool> RemoveRule(const Writer& writer, const PolicyView& view, const std::string& id,
                               RuleRecord record, std::int64_t recent,
-                              std::span<const ResourcePtr> generated);
+                              std::span<const ResourcePtr> generated,
+                              const std::set<std::string>& confirmed);
 
 }  // namespace portcullis::background
 

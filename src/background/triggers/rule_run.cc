@@ -7,6 +7,7 @@
 #include <string_view>
 #include <utility>
 
+#include "background/triggers/target_pages.h"
 #include "engine/review.h"
 #include "go/url.h"
 #include "json/json.h"
@@ -29,32 +30,27 @@ class RuleRun {
         rule_(*task.rule),
         owner_{rule_.id, uid},
         out_(out),
-        evaluator_(writer.client, view, Evaluator::Use::kWrite) {}
+        evaluator_(writer.client, view, Evaluator::Use::kWrite),
+        pages_(writer.client, writer.tenant, evaluator_.secrets()) {}
 
   base::Result<void> Run(const ObjectRef& trigger, const Value& object) {
     if (task_.request.empty()) {
       if (object.is_null())
-        return rule_.synchronizes && !rule_.on_delete ? Prune(Pruning::kAll) : base::Result<void>();
+        return rule_.synchronizes && !rule_.MatchesEvents() ? Prune(Pruning::kAll)
+                                                            : base::Result<void>();
       if (IsTerminating(object) && rule_.generates) return {};
       PC_ASSIGN(const bool is_exempt, evaluator_.IsExempt(RequestFor(*trigger.resource, object)));
       if (is_exempt) return {};
     }
     PC_ASSIGN(const bool is_known, Evaluate(trigger, object));
     if (!is_known) return {};
+    if (!rule_.generates) return MutateTargets();
     ReadLookups();
     // Random values differ each time, and so may names. Then only what is missing is created.
     keeps_values_ = rule_.is_volatile && !IsFresh() && !Has(kDrifted | kRedefined) &&
                     !task_.downstreams.empty();
-    if (rule_.mutates_trigger && answer_.mutated && !out_.error)
-      return Mutate({.policy = rule_.policy->info, .rule = {}, .object = answer_.object});
     const bool has_failed = out_.error.has_value();
-    for (const policy::ProducedObject& produced : answer_.produced) {
-      if (!rule_.Owns(produced.rule)) continue;
-      const base::Result<void> written =
-          rule_.generates ? Generate(produced.object) : Mutate(produced);
-      if (!written.ok() && (!out_.error || IsTransient(written.error())))
-        out_.error = written.error();
-    }
+    WriteProduced();
     if (has_failed)
       return rule_.synchronizes && misses_object_ ? Prune(Pruning::kWithoutSource)
                                                   : base::Result<void>();
@@ -63,6 +59,7 @@ class RuleRun {
       return {};
     if (request_.operation == Operation::kDelete || !request_.sub_resource.empty()) return {};
     // A condition such as "no such object exists yet" turns false by generating.
+    if (!out_.matched && reads_downstreams_) return Prune(Pruning::kWithoutSource);
     if (IsFresh() || Has(kRedefined) || (!has_lookups_ && !rule_.is_volatile))
       return Prune(Pruning::kAll);
     return out_.matched && (Has(kDrifted) || rule_.clones_list) ? Prune(Pruning::kClones)
@@ -77,12 +74,42 @@ class RuleRun {
   bool Has(unsigned causes) const { return (task_.causes & causes) != 0; }
   bool IsFresh() const { return Has(kCreated | kUpdated) || !task_.request.empty(); }
 
+  // A transient failure wins, because it is retried for longer.
+  void NoteFailure(const base::Error& error) {
+    if (!out_.error || IsTransient(error)) out_.error = error;
+  }
+
+  void WriteProduced() {
+    for (const policy::ProducedObject& produced : answer_.produced) {
+      if (!rule_.Owns(produced.rule)) continue;
+      const base::Result<void> written =
+          rule_.generates ? Generate(produced.object) : Mutate(produced);
+      if (!written.ok()) NoteFailure({written.error().code, Masked(written.error().message)});
+    }
+  }
+
+  base::Result<void> MutateTargets() {
+    for (const Downstream& target : task_.mutated) mutated_.insert(target.uid);
+    if (rule_.mutates_trigger && answer_.mutated && !out_.error)
+      return Mutate({.policy = rule_.policy->info, .rule = {}, .object = answer_.object});
+    WriteProduced();
+    while (pages_.Next()) {
+      PC_TRY(EvaluateRequest());
+      WriteProduced();
+    }
+    return {};
+  }
+
   // False: the request that the rule depends on is not known.
   base::Result<bool> Evaluate(const ObjectRef& trigger, const Value& object) {
     if (const std::string& recorded = task_.request.empty() ? task_.origin : task_.request;
         !recorded.empty()) {
       PC_ASSIGN(const Value parsed, json::Parse(recorded, arena_));
       PC_ASSIGN(request_, engine::ReadRequest(parsed));
+      if (task_.request.empty() && !request_.object.is_null()) {
+        PC_ASSIGN(const bool is_selected, StillSelects(object));
+        if (!is_selected) return true;
+      }
       if (request_.object.is_null() && request_.operation != Operation::kDelete)
         request_.object = object;
       PC_TRY(EvaluateRequest());
@@ -100,11 +127,20 @@ class RuleRun {
       PC_TRY(EvaluateRequest());
     }
     // Its downstreams may stem from a request that no stored object stands for.
-    return out_.matched || (!rule_.on_delete && (rule_.on_create || !out_.findings.empty()));
+    return out_.matched || (!rule_.MatchesEvents() && (rule_.on_create || !out_.findings.empty()));
   }
 
-  base::Result<void> EvaluateRequest() {
-    const policy::Reconciling reconciling{rule_.name};
+  // Whether `match` holds for the trigger as it is now, and not as the recorded request has it.
+  base::Result<bool> StillSelects(const Value& object) {
+    match::AdmissionRequest current = request_;
+    current.object = object;
+    PC_TRY(RunEngine(current, {.rule = rule_.name, .match_only = true}));
+    return std::ranges::any_of(answer_.rows,
+                               [this](const auto& row) { return rule_.Owns(row.rule); });
+  }
+
+  base::Result<void> RunEngine(const match::AdmissionRequest& request,
+                               const policy::Reconciling& reconciling) {
     engine::Options options;
     options.purpose =
         rule_.mutates_trigger ? policy::Purpose::kReport : policy::Purpose::kBackground;
@@ -112,16 +148,26 @@ class RuleRun {
     options.reinvoke = false;
     options.reconciling = &reconciling;
     options.only = [this](const policy::PolicyInfo& info) { return &info == rule_.policy->info; };
-    PC_ASSIGN(answer_, evaluator_.Evaluate(request_, options));
-    out_.findings.clear();
+    PC_ASSIGN(answer_, evaluator_.Evaluate(request, options));
+    if (const auto& error = pages_.error(); error && IsTransient(*error)) return *error;
+    return {};
+  }
+
+  base::Result<void> EvaluateRequest() {
+    PC_TRY(
+        RunEngine(request_, {.rule = rule_.name, .targets = rule_.generates ? nullptr : &pages_}));
+    // A report cannot hold every target, so it gets the first page that has a result.
+    const bool is_reported = !out_.matched;
+    if (is_reported) out_.findings.clear();
     out_.trigger = Subject::Of(TriggerObject());
     for (const policy::ResultRow& row : answer_.rows) {
       if (!rule_.Owns(row.rule)) continue;
-      out_.findings.push_back(Finding::Of(*rule_.policy, row, evaluator_.secrets()));
+      if (is_reported)
+        out_.findings.push_back(Finding::Of(*rule_.policy, row, evaluator_.secrets()));
       is_excepted_ = is_excepted_ || !row.exceptions.empty();
       out_.matched = out_.matched || row.outcome != Outcome::kSkip;
       if (row.outcome == Outcome::kError || row.outcome == Outcome::kFail)
-        out_.error.emplace(base::ErrorCode::kInvalid, std::string(row.message));
+        NoteFailure({base::ErrorCode::kInvalid, Masked(std::string(row.message))});
     }
     return {};
   }
@@ -131,11 +177,14 @@ class RuleRun {
   }
 
   void ReadLookups() {
+    if (!evaluator_.memo().polled.empty()) has_lookups_ = reads_downstreams_ = true;
     for (const auto& [key, fetch] : evaluator_.memo().fetches) {
       const std::string_view path =
           std::string_view(fetch->target).substr(0, fetch->target.find('?'));
       if (path == "/api/v1/namespaces/" + std::string(request_.ns)) continue;
       has_lookups_ = true;
+      reads_downstreams_ =
+          reads_downstreams_ || fetch->response.body.find(kPolicyNameLabel) != std::string::npos;
       world::ApiName name;
       if (!rule_.has_sources || !world::ReadApiPath(path, &name)) continue;
       const ResourcePtr resource = writer_.client.resources()->Find(
@@ -166,14 +215,16 @@ class RuleRun {
   // Whether an object that exists is this rule's to write, for this trigger.
   base::Result<bool> MayOverwrite(const ObjectRef& ref, const Value& live) const {
     const Owner owner = Owner::Of(live, *view_.catalog);
+    // An edit may have removed or changed its labels.
+    const bool was_ours =
+        std::ranges::count(task_.downstreams, MetadataField(live, "uid"), &Downstream::uid) != 0;
     if (owner.rule == rule_.id) {
       // Of several triggers with one downstream, the one that changed last has it.
-      return owner == owner_ || IsFresh() ||
+      return owner == owner_ || IsFresh() || owner.trigger_uid.empty() ||
+             (was_ours && Has(kDrifted)) ||
              (task_.lost_triggers != nullptr && task_.lost_triggers->contains(owner.trigger_uid));
     }
-    // An edit has removed or changed its labels.
-    if (std::ranges::count(task_.downstreams, MetadataField(live, "uid"), &Downstream::uid) != 0)
-      return true;
+    if (was_ours) return true;
     if (only_adopts_) return false;
     const bool is_abandoned =
         !owner.rule.empty() &&
@@ -209,11 +260,16 @@ class RuleRun {
       has_written = true;
     } else if ((rule_.synchronizes && !keeps_values_) ||
                (rule_.applies && rule_.name.empty() && IsFresh())) {
-      PC_ASSIGN(const bool is_ours, MayOverwrite(ref, live));
-      if (!is_ours) return {};
+      const base::Result<bool> is_ours = MayOverwrite(ref, live);
+      if (!is_ours.value_or(false)) {
+        if (!only_adopts_) out_.contested.push_back(ref);
+        return is_ours.ok() ? base::Result<void>() : is_ours.error();
+      }
       if (IsTerminating(live)) return Transient(ref.Describe() + " is still being deleted");
       if (Has(kDrifted)) PC_TRY(CheckPolicyIsCurrent());
       PC_ASSIGN(has_written, Synchronize(writer_, ref, live, wanted, rule_.applies, arena_));
+    } else if (keeps_values_ && Owner::Of(live, *view_.catalog) != owner_) {
+      out_.contested.push_back(ref);
     }
     out_.objects.push_back({ref, std::string(MetadataField(live, "uid"))});
     if (has_written) Written(live);
@@ -221,27 +277,27 @@ class RuleRun {
   }
 
   base::Result<void> Mutate(const policy::ProducedObject& produced) {
+    base::Arena arena;
     Value object = produced.object;
     PC_ASSIGN(const ResourcePtr resource,
               writer_.client.ResourceOf(object.StringAt("apiVersion"), object.StringAt("kind")));
     const Downstream target{ObjectRef::Of(resource, object),
                             std::string(MetadataField(object, "uid"))};
-    const bool is_done = std::ranges::count(task_.mutated, target.uid, &Downstream::uid) != 0;
-    if (!produced.is_unchanged && !is_done) {
+    if (!produced.is_unchanged && !mutated_.contains(target.uid)) {
       // It has the UID and resourceVersion of what the rule has read.
       Value live = object;
       if (writer_.plan) {
-        PC_ASSIGN(live, writer_.client.Get(target.ref.Path(), arena_));
+        PC_ASSIGN(live, writer_.client.Get(target.ref.Path(), arena));
       } else if (produced.subresource == "scale") {
-        object =
-            MapOf(arena_,
-                  {{"apiVersion", "autoscaling/v1"},
-                   {"kind", "Scale"},
-                   {"metadata", MapOf(arena_, {{"name", target.ref.name}})},
-                   {"spec", MapOf(arena_, {{"replicas", FieldAt(object, {"spec", "replicas"})}})}});
+        object = MapOf(
+            arena, {{"apiVersion", "autoscaling/v1"},
+                    {"kind", "Scale"},
+                    {"metadata", MapOf(arena, {{"name", target.ref.name}})},
+                    {"spec", MapOf(arena, {{"replicas", FieldAt(object, {"spec", "replicas"})}})}});
       }
       PC_TRY(
-          writer_.Update(target.ref, live, object, {.subresource = produced.subresource}, arena_));
+          writer_.Update(target.ref, live, object, {.subresource = produced.subresource}, arena));
+      mutated_.insert(target.uid);
       Written(live);
     }
     out_.objects.push_back(target);
@@ -268,9 +324,7 @@ class RuleRun {
       if (live.is_null() || Owner::Of(live, *view_.catalog) != owner_) continue;
       const std::string_view source = GenerateLabel(live, "source-uid");
       if (which != Pruning::kAll && source.empty()) continue;
-      // A copy that somebody has made of a downstream has its labels.
-      if (out_.matched && which != Pruning::kWithoutSource && !LastWriteOf(live).by_controllers)
-        continue;
+      if (!downstream.is_confirmed && !LastWriteOf(live).by_controllers) continue;
       // A classic rule that was edited to clone something else leaves its old clones behind.
       const auto is_read = [&](const ObjectRef& read) {
         return read.resource->name() == downstream.ref.resource->name() &&
@@ -285,10 +339,21 @@ class RuleRun {
                             GenerateLabel(live, "source-namespace"), source));
         if (!name.empty()) continue;
       }
-      PC_TRY(CheckPolicyIsCurrent());
-      PC_TRY(writer_.Delete(downstream.ref, live, "Background"));
+      PC_TRY(GiveUp(downstream.ref, live));
       out_.has_written = true;
     }
+    return {};
+  }
+
+  // Passes a downstream on to another trigger that generates it, or else deletes it.
+  base::Result<void> GiveUp(const ObjectRef& ref, const Value& live) {
+    if (!task_.knows_heirs) return Transient("other triggers may need " + ref.Describe());
+    PC_TRY(CheckPolicyIsCurrent());
+    const auto heir = task_.heirs.find(ref.Key());
+    if (heir == task_.heirs.end()) return writer_.Delete(ref, live, "Background");
+    const Value labels = doc::WithEntry(arena_, LabelsOf(live), "generate.kyverno.io/trigger-uid",
+                                        Value::String(heir->second));
+    PC_TRY(writer_.Update(ref, live, WithMetadata(live, "labels", labels, arena_), {}, arena_));
     return {};
   }
 
@@ -300,6 +365,8 @@ class RuleRun {
   RuleOutcome& out_;
   base::Arena arena_;
   Evaluator evaluator_;
+  TargetPages pages_;
+  std::set<std::string> mutated_;  // UIDs
   match::AdmissionRequest request_;
   engine::Answer answer_;
   std::vector<std::pair<ResourcePtr, Value>> read_;
@@ -309,6 +376,7 @@ class RuleRun {
   bool is_current_ = false;
   bool keeps_values_ = false;
   bool has_lookups_ = false;
+  bool reads_downstreams_ = false;
   bool misses_object_ = false;
 };
 

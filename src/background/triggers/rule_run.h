@@ -7,6 +7,7 @@
 // - Nothing is deleted after a failed read or an evaluation error, except a clone whose source is
 // gone.
 
+#include <map>
 #include <memory>
 #include <optional>
 #include <set>
@@ -42,6 +43,9 @@ struct RuleTask {
   std::string origin = {};   // the one that triggered it last
   // UIDs of triggers that seem to be gone. Others may take their downstreams over.
   std::shared_ptr<const std::set<std::string>> lost_triggers = {};
+  // By ObjectRef::Key: the UID of another trigger that generates the same downstream.
+  std::map<std::string, std::string> heirs = {};
+  bool knows_heirs = true;  // false: other triggers have not been evaluated yet
 };
 
 struct RuleOutcome {
@@ -50,7 +54,8 @@ struct RuleOutcome {
   bool has_written = false;
   Subject trigger;
   std::vector<Finding> findings;
-  std::vector<Downstream> objects;  // that it generates or mutates
+  std::vector<Downstream> objects;   // that it generates or mutates
+  std::vector<ObjectRef> contested;  // that it would generate, but another trigger or rule has
   std::vector<Subject> written;
   std::vector<ObjectRef> sources;  // without a name: a whole collection
 };

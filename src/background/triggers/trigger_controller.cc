@@ -178,8 +178,10 @@ void TriggerController::Remove(const std::string& id, const controllers::WorkQue
   if (is_busy) return done({true});
   jobs_.Run([this, id, done, view = env_.view, last = record->second,
              recent = policy_versions_[KindOfRule(id)][0], resources = generated_.resources(),
+             confirmed = generated_.Confirmed(id),
              writer = jobs_.LeaderWriter(Controller::kGenerate)](Environment&) {
-    const base::Result<bool> removed = RemoveRule(writer, *view, id, last, recent, resources);
+    const base::Result<bool> removed =
+        RemoveRule(writer, *view, id, last, recent, resources, confirmed);
     return [this, id, done, is_gone = removed.ok() && *removed,
             error = removed.ok() ? std::nullopt : std::optional(removed.error())] {
       if (error && removal_failures_.try_emplace(id).second)
@@ -211,7 +213,7 @@ void TriggerController::SweepNew() {
 }
 
 void TriggerController::FindLostTriggers(const std::shared_ptr<RuleState>& state) {
-  if (!state->rule->synchronizes || state->rule->on_delete ||
+  if (!state->rule->synchronizes || state->rule->MatchesEvents() ||
       state->swept.size() != state->resources.size())
     return;
   auto lost = std::make_shared<std::set<std::string>>();

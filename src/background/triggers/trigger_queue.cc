@@ -109,7 +109,7 @@ void TriggerQueue::Add(const std::string& uid, const ObjectRef& trigger, Item it
 }
 
 bool TriggerQueue::HasApplied(const Owner& owner) const {
-  return !generated_.Of(owner).empty() ||
+  return !generated_.Of(owner).empty() || generated_.Contests(owner) ||
          (!origins_.empty() && origins_.contains(OriginKey(owner)));
 }
 
@@ -146,6 +146,12 @@ void TriggerQueue::Reconcile(const std::string& uid, const controllers::WorkQueu
     if (active.rule->synchronizes) {
       task.downstreams = generated_.Of({active.id, uid});
       task.downstreams.insert(task.downstreams.end(), item.objects.begin(), item.objects.end());
+      // A retry comes after the work that is queued now.
+      task.knows_heirs = item.outages != 0 || work_.size() == 1;
+      for (const Downstream& one : task.downstreams) {
+        if (std::string heir = generated_.HeirOf({active.id, uid}, one.ref); !heir.empty())
+          task.heirs[one.ref.Key()] = std::move(heir);
+      }
       if (known != nullptr) task.causes |= StandingCauses(*known, *active.rule, active.since);
       if (const auto origin = origins_.find(OriginKey({active.id, uid})); origin != origins_.end())
         task.origin = origin->second;
@@ -192,7 +198,7 @@ bool TriggerQueue::Finish(const Run& run, std::size_t number, Item& item) {
   const RuleOutcome& outcome = run.outcomes[number];
   if (outcome.has_written) ++writes_[run.uid];
   if (rule.synchronizes) {
-    for (const Downstream& object : outcome.objects) generated_.Watch(object.ref.resource);
+    generated_.Learn({rule.id, run.uid}, outcome);
     for (const ObjectRef& source : outcome.sources)
       generated_.Depend({rule.id, run.uid}, source, run.source_clock);
   }
@@ -209,9 +215,10 @@ bool TriggerQueue::Finish(const Run& run, std::size_t number, Item& item) {
                     (run.trigger.resource != nullptr ? run.trigger.Describe() : run.uid),
                 *outcome.error);
     if (!rule.generates) {
+      std::set<std::string> finished;
+      for (const Downstream& target : item.objects) finished.insert(target.uid);
       for (const Downstream& target : outcome.objects) {
-        if (std::ranges::count(item.objects, target.uid, &Downstream::uid) == 0)
-          item.objects.push_back(target);
+        if (finished.insert(target.uid).second) item.objects.push_back(target);
       }
     }
     // Permissions, namespaces and sources often arrive a moment after the trigger.

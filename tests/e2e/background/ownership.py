@@ -1,0 +1,97 @@
+"""A downstream exists, with one UID, exactly as long as some trigger wants it. Nothing else is deleted."""
+
+import random
+
+from background.common import LABEL, account, becomes, data_of, generates, generating, settle, start, stop, stored, writes
+from safety.installation import eventually
+from safety.objects import thing
+from stage import check
+
+V1 = {"v": "1"}
+SELECTED = {"selector": {"matchLabels": {"selected": "yes"}}}
+
+
+def verbs(replica, ns):
+    return [verb for verb, _ in writes(replica, f"/{ns}/configmaps")]
+
+
+def test_shared_downstream(site, ns):
+    replica = start(site)
+    site.enact(generates("p", ns, V1, SELECTED, name="shared"))
+    rng, shared = random.Random(1), thing("ConfigMap", "shared", ns)
+    triggers = [account(name, ns, selected="yes") for name in "abcde"]
+    site.put(*triggers)
+    settle(replica)
+    by_uid = {site.get(trigger)["metadata"]["uid"]: trigger for trigger in triggers}
+    changes = [(is_down, deletes) for is_down in (False, True) for deletes in (False, True)]
+    for is_down, deletes in rng.sample(changes, 4):
+        owner = by_uid.pop(site.get(shared)["metadata"]["labels"][LABEL + "trigger-uid"])
+        if is_down:
+            stop(replica)
+        assert (site.remove(owner) if deletes else site.patch(owner, {"metadata": {"labels": None}})).allowed
+        if is_down:
+            replica.start()
+        settle(replica)
+        check(f"another trigger takes it over (down: {is_down}, deleted: {deletes})", "DELETE" not in verbs(replica, ns))
+    site.remove(*by_uid.values())
+    becomes("it goes with the last trigger", lambda: stored(site, shared), None)
+
+
+def test_edited_labels_and_copies(site, ns):
+    replica = start(site)
+    policy = generates("p", ns, V1)
+    site.enact(policy)
+    site.put(*(account(name, ns) for name in "abcd"))
+    settle(replica)
+    for name, uid in zip("abc", (None, "unknown", site.get(account("d", ns))["metadata"]["uid"]), strict=True):
+        assert site.patch(thing("ConfigMap", f"p-{name}", ns), {"metadata": {"labels": {LABEL + "trigger-uid": uid}}, "data": {"v": "edited"}}).allowed
+    becomes("an edit of the link is undone", lambda: [data_of(site, f"p-{name}", ns) for name in "abc"], [V1] * 3)
+    settle(replica)
+    check("in place", "DELETE" not in verbs(replica, ns))
+    site.put(*(thing("ConfigMap", f"copy-{name}", ns, data=V1, labels=site.get(thing("ConfigMap", f"p-{name}", ns))["metadata"]["labels"]) for name in "ab"))
+    for name, cause in (("a", account("a", ns)), ("b", policy)):
+        site.remove(cause)
+        becomes(f"the downstream goes with its {cause['kind']}", lambda name=name: data_of(site, f"p-{name}", ns), None)
+        settle(replica)
+        check("a user's copy stays", data_of(site, f"copy-{name}", ns) == V1)
+
+
+def test_rules_that_read_their_downstreams(site, ns):
+    replica = start(site)
+    site.enact(generates("absent", ns, V1, rule={
+        "context": [{"name": "all", "apiCall": {"urlPath": f"/api/v1/namespaces/{ns}/configmaps", "jmesPath": "items[].metadata.name"}}],
+        "preconditions": {"all": [{"key": "absent-a", "operator": "AnyNotIn", "value": "{{all}}"}]}}),
+        generating("counts", ns, f"{{'n': string(size(resource.List('v1', 'configmaps', '{ns}').items)), 'r': random('[a-z]{{9}}')}}"))
+    site.put(account("a", ns))
+    settle(replica)
+    site.patch(account("a", ns), account("a", ns, unrelated="label"))
+    site.put(thing("ConfigMap", "unrelated", ns))
+    settle(replica, patience=30)
+    check("create-if-absent survives an update of the trigger", data_of(site, "absent-a", ns) == V1 and "DELETE" not in verbs(replica, ns))
+    check("a rule does not react to its own writes", data_of(site, "counts-a", ns)["n"] == "3" and len(verbs(replica, ns)) < 10, verbs(replica, ns))
+
+
+def test_renamed_policy(site, ns):
+    replica = start(site)
+    site.put(account("a", ns))
+    old, new = (generates(name, ns, {"by": name}, name="made", generateExisting=True) for name in ("old", "new"))
+    for policy in (old, new):
+        site.enact(policy)
+        settle(replica)
+    site.remove(old)
+    becomes("the new rule generates once the name is free", lambda: data_of(site, "made", ns), {"by": "new"})
+
+
+def test_downstreams_of_requests(site, ns):
+    replica = start(site)
+    site.enact(generates("status", ns, V1, {"kinds": ["Service/status"]}), generates("old", ns, {"v": "{{request.oldObject.kind || '1'}}"}, SELECTED))
+    service = thing("Service", "a", ns, spec={"type": "LoadBalancer", "ports": [{"port": 80}]})
+    site.put(service, account("a", ns, selected="yes"))
+    site.patch(service, {"status": {"loadBalancer": {"ingress": [{"hostname": "x"}]}}}, "/status")
+    becomes("both generate", lambda: [data_of(site, name, ns) for name in ("status-a", "old-a")], [V1, V1])
+    stop(replica)
+    replica = start(site, "--resync-interval=3s")
+    assert eventually(lambda: sum("serviceaccounts/a" in target for _, target in replica.proxy.calls) >= 4)
+    check("a resync keeps them", not verbs(replica, ns), verbs(replica, ns))
+    site.patch(account("a", ns), account("a", ns, selected="no"))
+    becomes("a rule that reads oldObject follows the trigger's labels", lambda: data_of(site, "old-a", ns), None)
