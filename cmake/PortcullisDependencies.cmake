@@ -44,7 +44,7 @@ if(PORTCULLIS_STATIC)
   pc_require_modules(UV libuv1-dev libuv libuv-static)
 else()
   pc_require_modules(UV libuv1-dev libuv libuv)
-  find_package(CURL 7.85)
+  find_package(CURL 7.88)
   pc_require(CURL_FOUND libcurl4-openssl-dev libcurl)
 endif()
 

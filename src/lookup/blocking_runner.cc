@@ -9,6 +9,24 @@
 #include "registry/service.h"
 
 namespace portcullis::lookup {
+namespace {
+
+// The strings in fields such as `image`, `images` and `sidecarImage`.
+std::size_t CountImageFields(const doc::Value& value, std::string_view field = {}) {
+  std::size_t count = 0;
+  if (value.is_map()) {
+    for (const auto& [key, item] : value.as_map())
+      count += CountImageFields(item, key.is_string() ? key.as_string() : "");
+  } else if (value.is_list()) {
+    for (const doc::Value& item : value.as_list()) count += CountImageFields(item, field);
+  } else if (value.is_string()) {
+    if (field.ends_with('s')) field.remove_suffix(1);
+    if (field == "image" || field.ends_with("Image")) count = 1;
+  }
+  return count;
+}
+
+}  // namespace
 
 base::Result<std::shared_ptr<registry::Service>> NewCommandService(
     const registry::Options& options) {
@@ -32,7 +50,8 @@ std::unique_ptr<BlockingRunner> BlockingRunner::Fork() const {
   return out;
 }
 
-void BlockingRunner::Prefetch(absl::FunctionRef<void()> evaluate) {
+void BlockingRunner::Prefetch(const doc::Value& resource, absl::FunctionRef<void()> evaluate) {
+  if (CountImageFields(resource) < 2) return;
   constexpr int kRounds = 3;  // tags, signatures, attestations
   for (int round = 0; round < kRounds; ++round) {
     base::Arena kept = std::exchange(arena_, base::Arena());
@@ -60,16 +79,19 @@ TaskAnswer BlockingRunner::StartTask(const std::string& key, net::Task task) {
   std::unique_lock lock(results_->mutex);
   const bool is_new = results_->answers.try_emplace(key).second;
   lock.unlock();
-  if (is_new) {
-    service_->pool().Submit(
-        std::move(task), net::Deadline::clock::now() + kTimeout,
-        [results = results_, key](const net::TaskResult& result) {
-          const std::lock_guard held(results->mutex);
-          results->answers[key] = {
-              TaskAnswer::StateOf(result),
-              results->texts.CopyString(result.ok() ? *result : result.error().message)};
-          results->arrived.notify_all();
-        });
+  if (!is_new) return *FindTask(key);
+  const net::Deadline deadline = net::Deadline::clock::now() + kTimeout;
+  const auto keep = [results = results_, key](const net::TaskResult& result) {
+    const std::lock_guard held(results->mutex);
+    results->answers[key] = {
+        TaskAnswer::StateOf(result),
+        results->texts.CopyString(result.ok() ? *result : result.error().message)};
+    results->arrived.notify_all();
+  };
+  if (is_prefetching_) {
+    service_->pool().Submit(std::move(task), deadline, keep);
+  } else {
+    keep(service_->pool().Run(task, deadline));
   }
   return *FindTask(key);
 }

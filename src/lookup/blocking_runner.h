@@ -24,8 +24,9 @@ class BlockingRunner final : public TaskRunner {
   std::unique_ptr<BlockingRunner> Fork() const;
 
   // Calls `evaluate` without blocking in it, so that the tasks it needs run in parallel. The caller
-  // discards what it computes.
-  void Prefetch(absl::FunctionRef<void()> evaluate);
+  // discards what it computes. Each call costs an evaluation, so there is none unless `resource`
+  // names several images.
+  void Prefetch(const doc::Value& resource, absl::FunctionRef<void()> evaluate);
 
   registry::Service* service() const override { return service_.get(); }
   base::Arena& arena() const override { return arena_; }

@@ -4,14 +4,12 @@
 #include <netinet/in.h>
 
 #include <algorithm>
-#include <csignal>
 #include <cstring>
-#include <future>
-#include <optional>
 #include <thread>
 #include <utility>
 
 #include "net/backoff.h"
+#include "net/connection_pool.h"
 #include "net/http_proxy.h"
 
 namespace portcullis::net {
@@ -19,7 +17,6 @@ namespace {
 
 constexpr int kMaxRedirects = 5;
 constexpr std::chrono::seconds kAddressLife(30);
-constexpr std::chrono::milliseconds kDeadlinePoll(100);  // a task's deadline can move
 
 std::vector<go::IpAddress> SystemAddresses(const std::string& host, int flags) {
   addrinfo hints{};
@@ -54,84 +51,6 @@ base::Result<HttpResponse> Completed(HttpResponse response) {
 
 }  // namespace
 
-// An HttpClient on a thread of its own.
-class GuardedClient::Loop {
- public:
-  Loop() {
-    uv_loop_init(&loop_);
-    client_.emplace(&loop_);
-    wakeup_.emplace(&loop_, [this] { RunPosted(); });
-    thread_ = std::thread([this] {
-      sigset_t blocked;
-      sigemptyset(&blocked);
-      sigaddset(&blocked, SIGPIPE);
-      pthread_sigmask(SIG_BLOCK, &blocked, nullptr);
-      uv_run(&loop_, UV_RUN_DEFAULT);
-      client_.reset();
-      wakeup_.reset();
-      uv_run(&loop_, UV_RUN_DEFAULT);
-    });
-  }
-  ~Loop() {
-    Post([this] { uv_stop(&loop_); });
-    thread_.join();
-    uv_loop_close(&loop_);
-  }
-
-  HttpResponse Transfer(const HttpRequest& request, TaskBudget& budget) {
-    const auto call = std::make_shared<Call>();
-    std::future<HttpResponse> future = call->response.get_future();
-    const auto on_data = [this, call, &budget](HttpResponse& response) {
-      const std::size_t before = std::exchange(call->charged, response.body.size());
-      const auto charged = budget.Charge(response.body.size() - before);
-      if (!charged.ok()) Finish(*call, {response.status, 0, {}, charged.error().message});
-    };
-    const auto on_end = [this, call](HttpResponse& response) {
-      Finish(*call, std::move(response));
-    };
-    Post([&] { call->id = client_->Start(request, {on_data, on_end}); });
-    while (!budget.is_late()) {
-      if (future.wait_for(std::min(budget.TimeLeft(), kDeadlinePoll)) == std::future_status::ready)
-        return future.get();
-    }
-    Post([this, call] { Finish(*call, {0, 0, {}, "the server did not respond in time"}); });
-    return future.get();
-  }
-
- private:
-  struct Call {
-    HttpClient::CallId id = 0;  // 0 once it has finished
-    std::size_t charged = 0;
-    std::promise<HttpResponse> response;
-  };
-
-  void Finish(Call& call, HttpResponse response) {
-    if (call.id == 0) return;
-    client_->Cancel(std::exchange(call.id, 0));
-    call.response.set_value(std::move(response));
-  }
-
-  void Post(std::function<void()> action) {
-    const std::lock_guard lock(mutex_);
-    posted_.push_back(std::move(action));
-    wakeup_->Send();
-  }
-
-  void RunPosted() {
-    std::unique_lock lock(mutex_);
-    const auto actions = std::exchange(posted_, {});
-    lock.unlock();
-    for (const auto& action : actions) action();
-  }
-
-  uv_loop_t loop_{};
-  std::optional<HttpClient> client_;
-  std::optional<Wakeup> wakeup_;
-  std::mutex mutex_;
-  std::vector<std::function<void()>> posted_;
-  std::thread thread_;
-};
-
 GuardedClient::GuardedClient(std::shared_ptr<transport::TrustStore> trust, Resolver resolver)
     : trust_(std::move(trust)), resolver_(std::move(resolver)) {}
 
@@ -149,7 +68,7 @@ base::Result<HttpResponse> GuardedClient::SendTo(const Endpoint& endpoint, HttpR
   PC_TRY(guard.CheckName(endpoint));
   if (budget.is_late()) return base::Error(base::ErrorCode::kIo, "no time is left");
   // Before any name is resolved, because it configures the resolver.
-  std::call_once(started_, [this] { loop_ = std::make_unique<Loop>(); });
+  std::call_once(started_, [this] { connections_ = std::make_unique<ConnectionPool>(); });
   request.url = endpoint.url.ToString();
   if (request.tls == nullptr) request.trust = trust_;
   if (endpoint.is_tls()) {
@@ -160,7 +79,8 @@ base::Result<HttpResponse> GuardedClient::SendTo(const Endpoint& endpoint, HttpR
   for (const go::IpAddress& address : addresses) PC_TRY(guard.CheckAddress(endpoint, address));
   if (addresses.empty() && guard.hosts != nullptr && !guard.hosts->HasName(endpoint))
     return guard.NotListed(endpoint);
-  if (!request.proxy.empty()) return Completed(loop_->Transfer(request, budget));
+  if (!request.proxy.empty())
+    return Completed(connections_->Send(endpoint.Origin(), request, budget));
 
   constexpr std::uint64_t kConnectTimeout = 2'000;  // while there are other addresses to try
   HttpResponse response{0, 0, {}, "cannot resolve the host " + endpoint.host};
@@ -169,7 +89,7 @@ base::Result<HttpResponse> GuardedClient::SendTo(const Endpoint& endpoint, HttpR
     request.connect_to = (address->v6 ? "[" + address->ToString() + "]" : address->ToString()) +
                          ":" + std::to_string(endpoint.port);
     request.connect_timeout = address + 1 == addresses.end() ? 0 : kConnectTimeout;
-    response = loop_->Transfer(request, budget);
+    response = connections_->Send(endpoint.Origin(), request, budget);
     if (response.is_unreachable) continue;
     if (address != addresses.begin()) {
       std::iter_swap(address, addresses.begin());

@@ -18,6 +18,8 @@
 
 namespace portcullis::net {
 
+class ConnectionPool;
+
 // The addresses of a host name, best first. Empty: there are none.
 using Resolver = std::function<std::vector<go::IpAddress>(const std::string& host)>;
 
@@ -36,8 +38,6 @@ class GuardedClient {
                                              TaskBudget& budget);
 
  private:
-  class Loop;
-
   base::Result<HttpResponse> SendTo(const Endpoint& endpoint, HttpRequest request,
                                     const Guard& guard, TaskBudget& budget);
   std::vector<go::IpAddress> AddressesOf(const std::string& host);
@@ -46,7 +46,7 @@ class GuardedClient {
   const Resolver resolver_;
   ExpiringCache<std::vector<go::IpAddress>> addresses_{std::size_t{64} << 10};
   std::once_flag started_;
-  std::unique_ptr<Loop> loop_;
+  std::unique_ptr<ConnectionPool> connections_;
 };
 
 }  // namespace portcullis::net

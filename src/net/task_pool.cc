@@ -62,6 +62,11 @@ void TaskPool::Submit(Task task, Deadline deadline, Done done) {
   *thread = std::thread(&TaskPool::Work, this, std::move(job), thread);
 }
 
+TaskResult TaskPool::Run(const Task& task, Deadline deadline) {
+  TaskBudget budget(deadline, memory_);
+  return task.run(budget);
+}
+
 std::shared_ptr<TaskPool::Job> TaskPool::TakeRunnable() {
   const auto next = std::ranges::find_if(queued_, [this](const auto& job) {
     return running_.count(job->task.lane) < kThreadsPerLane;

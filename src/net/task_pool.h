@@ -60,6 +60,8 @@ class TaskPool {
   // `done` runs once, on a thread of the pool. Name resolution cannot be interrupted, so that may
   // be after `deadline`.
   void Submit(Task task, Deadline deadline, Done done);
+  // Runs a task on the calling thread, outside the lanes and without sharing it.
+  TaskResult Run(const Task& task, Deadline deadline);
 
  private:
   struct Job;

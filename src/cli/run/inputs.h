@@ -52,8 +52,8 @@ class Outlook {
   // Look-ups since the last call that could not tell which object is meant.
   std::vector<base::Error> TakeDoubts();
   // BlockingRunner::Prefetch, if registries or services may be contacted.
-  void Prefetch(absl::FunctionRef<void()> evaluate) {
-    if (runner_ != nullptr) runner_->Prefetch(evaluate);
+  void Prefetch(const doc::Value& resource, absl::FunctionRef<void()> evaluate) {
+    if (runner_ != nullptr) runner_->Prefetch(resource, evaluate);
   }
 
  private:

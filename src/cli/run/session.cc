@@ -250,7 +250,7 @@ void Session::EvaluateAll(const Take& take, policy::ExpressionObserver* observer
       options.facts.operation = match::Operation::kUpdate;
     }
     options.providers = &worker.outlook.providers();
-    worker.outlook.Prefetch([&] {
+    worker.outlook.Prefetch(visit.document.root, [&] {
       engine::ManifestOptions quiet = OptionsFor(nullptr);
       quiet.providers = options.providers;
       base::Arena discarded;

@@ -1,0 +1,64 @@
+#ifndef PORTCULLIS_NET_CURL_TRANSFER_H_
+#define PORTCULLIS_NET_CURL_TRANSFER_H_
+
+// One HTTP request and its response on a libcurl handle. HttpClient drives it from an event loop,
+// and ConnectionPool on the calling thread. One thread at a time.
+
+#include <curl/curl.h>
+
+#include <array>
+#include <cstddef>
+#include <functional>
+#include <memory>
+#include <string>
+
+#include "net/http_client.h"
+
+namespace portcullis::net {
+
+using CurlEasy = std::unique_ptr<CURL, decltype(&curl_easy_cleanup)>;
+using CurlList = std::unique_ptr<curl_slist, decltype(&curl_slist_free_all)>;
+
+inline constexpr const char* kIdleTimeoutError = "timed out waiting for the server";
+
+// Sets up libcurl, OpenSSL and the system's resolver, once. Thread-safe.
+void InitializeCurl();
+
+class CurlTransfer {
+ public:
+  // Adds `easy` to `multi`, or sets the response's error if the request is invalid. All three are
+  // borrowed. `on_progress` runs inside libcurl whenever bytes arrive.
+  CurlTransfer(CURLM* multi, CURL* easy, const HttpRequest& request,
+               std::function<void()> on_progress);
+  // Leaves the handle ready for another transfer.
+  ~CurlTransfer();
+  CurlTransfer(const CurlTransfer&) = delete;
+  CurlTransfer& operator=(const CurlTransfer&) = delete;
+
+  // What has arrived so far.
+  HttpResponse& Response();
+  // These record why the transfer ended. The first error is kept.
+  void End(CURLcode code);
+  void Fail(std::string error);
+  bool has_failed() const { return !response_.error.empty(); }
+
+ private:
+  static std::size_t OnHeader(char* data, std::size_t one, std::size_t size, void* transfer);
+  static std::size_t OnBody(char* data, std::size_t one, std::size_t size, void* transfer);
+  void Configure();
+  std::string ErrorOf(CURLcode code) const;
+
+  CURLM* const multi_;
+  CURL* const easy_;
+  const HttpRequest& request_;
+  const std::function<void()> on_progress_;
+  CurlList headers_{nullptr, curl_slist_free_all};
+  CurlList connect_to_{nullptr, curl_slist_free_all};
+  std::array<char, CURL_ERROR_SIZE> details_{};
+  std::size_t header_bytes_ = 0;
+  HttpResponse response_;
+};
+
+}  // namespace portcullis::net
+
+#endif  // PORTCULLIS_NET_CURL_TRANSFER_H_
