@@ -28,6 +28,11 @@ bool IsDenied(const net::HttpResponse& response) {
   return response.status == 401 || response.status == 403;
 }
 
+// The specification asks for 404. Like go-containerregistry, this also accepts 400 and 406.
+bool LacksReferrersApi(const net::HttpResponse& response) {
+  return response.status == 404 || response.status == 400 || response.status == 406;
+}
+
 base::Error StatusError(const std::string& request, const net::HttpResponse& response) {
   const int status = response.status;
   const bool is_definite = status / 100 == 4 && status != 408 && status != 429;
@@ -234,12 +239,9 @@ base::Result<std::vector<doc::Value>> Repository::GetReferrers(const std::string
   std::string path = PathOf("referrers", digest);
   for (int page = 0; page < kMaxReferrerPages; ++page) {
     auto response = Get(path, kMaxManifest);
+    if (page == 0 && response.ok() && LacksReferrersApi(*response)) return out;
     if (response.ok() && response->status != 200) response = Failure(path, *response);
-    if (!response.ok()) {
-      // Registries without this API answer with 404, but also with 400, 401, 405 or 406.
-      if (page == 0 && response.error().code != base::ErrorCode::kIo) return out;
-      return Broken(response.error().message);
-    }
+    if (!response.ok()) return response.TakeError();
     PC_ASSIGN(const doc::Value index, Parse(response->body, "the list of referrers"));
     for (const doc::Value& descriptor : doc::Items(index, "manifests")) out.push_back(descriptor);
     const std::string link = NextLink(response->links);

@@ -189,18 +189,25 @@ net::Task Service::Call(const net::HttpRequest& request, const std::string& lane
 }
 
 net::Task Service::Cached(net::Task task, const std::string& key) {
-  task.run = [this, key, run = std::move(task.run)](net::TaskBudget& budget) {
+  const std::string root_version = roots_.FileVersion();
+  task.key += root_version;
+  task.run = [this, key, root_version, run = std::move(task.run)](net::TaskBudget& budget) {
     net::TaskResult result = run(budget);
     if (result.ok() || result.error().code == base::ErrorCode::kRefused) {
       const std::string& text = result.ok() ? *result : result.error().message;
-      results_.Put(key, std::make_shared<const Kept>(Kept{!result.ok(), text}), cache_ttl_,
-                   text.size());
+      results_.Put(key, std::make_shared<const Kept>(Kept{!result.ok(), text, root_version}),
+                   cache_ttl_, text.size());
     } else if (result.error().code != base::ErrorCode::kIo) {
       results_.Erase(key);
     }
     return result;
   };
   return task;
+}
+
+std::shared_ptr<const Service::Kept> Service::FindCached(std::string_view key) {
+  auto kept = results_.Find(key).value_or(nullptr);
+  return kept != nullptr && kept->root_version == roots_.FileVersion() ? kept : nullptr;
 }
 
 net::TaskResult Service::RunVerification(const Verification& verification,

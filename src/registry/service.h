@@ -48,14 +48,13 @@ class Service {
   struct Kept {
     bool is_refusal;
     std::string text;
+    std::string root_version;
   };
   // Makes a task keep its result under `key`. That an attestor has not signed is kept too, so that
   // "any of these keys" needs no request. Policies ask again without the cache before they deny.
   net::Task Cached(net::Task task, const std::string& key);
-  // Null: nothing is kept.
-  std::shared_ptr<const Kept> FindCached(std::string_view key) {
-    return results_.Find(key).value_or(nullptr);
-  }
+  // Null: nothing is kept, or --trusted-root has changed since.
+  std::shared_ptr<const Kept> FindCached(std::string_view key);
 
  private:
   struct Settings;

@@ -42,7 +42,10 @@ std::string TagOf(std::string digest) {
 class Searcher {
  public:
   Searcher(const Search& search, Repository& repository, Client& client)
-      : search_(search), repository_(repository), client_(client) {}
+      : search_(search),
+        repository_(repository),
+        client_(client),
+        must_read_all_(wants_documents()) {}
 
   net::TaskResult Run() {
     const std::string& host = repository_.image().host;
@@ -137,7 +140,10 @@ class Searcher {
   base::Result<void> VisitReferrers(Storage storage) {
     std::vector<doc::Value> descriptors;
     if (storage == Storage::kReferrersApi) {
-      PC_ASSIGN(descriptors, repository_.GetReferrers(search_.digest));
+      auto listed = repository_.GetReferrers(search_.digest);
+      // Some registries without this API answer with 401, 403 or 405.
+      if (!listed.ok() && listed.error().code != base::ErrorCode::kIo && !must_read_all_) return {};
+      PC_ASSIGN(descriptors, std::move(listed));
     } else {
       PC_ASSIGN(const Manifest index, OrEmpty(repository_.GetManifest(TagOf(search_.digest))));
       for (const doc::Value& item : doc::Items(index.document, "manifests"))
@@ -158,7 +164,7 @@ class Searcher {
   base::Result<void> VisitReferrer(const doc::Value& descriptor) {
     base::Result<Manifest> child = repository_.GetChild(descriptor);
     // Conditions must hold for every attestation, so one that is listed must be readable.
-    if (!wants_documents()) child = OrEmpty(std::move(child));
+    if (!must_read_all_) child = OrEmpty(std::move(child));
     PC_ASSIGN(const Manifest manifest, std::move(child));
     const std::string_view type = ArtifactTypeOf(manifest.document);
     others_.insert(FormatOf(type));
@@ -179,7 +185,9 @@ class Searcher {
     Search inner = search_;
     inner.digest = artifact.digest;
     inner.attestation_type.clear();
-    if (net::TaskResult result = Searcher(inner, repository_, client_).Run(); !result.ok()) {
+    Searcher signatures(inner, repository_, client_);
+    signatures.must_read_all_ = true;
+    if (net::TaskResult result = signatures.Run(); !result.ok()) {
       if (result.error().code != base::ErrorCode::kRefused) return result.TakeError();
       NoteRejected(result.TakeError());
       return {};
@@ -265,6 +273,7 @@ class Searcher {
   const Search& search_;
   Repository& repository_;
   Client& client_;
+  bool must_read_all_;  // what is skipped could hide an attestation
   bool is_signed_ = false;
   bool has_other_types_ = false;
   std::string documents_;              // separated by commas

@@ -1,5 +1,7 @@
 #include "registry/trusted_roots.h"
 
+#include <sys/stat.h>
+
 #include <chrono>
 #include <condition_variable>
 #include <cstdint>
@@ -44,6 +46,13 @@ base::Result<TrustedRoots::Root> TrustedRoots::Find(const doc::Value& cosign,
 base::Result<TrustedRoots::Root> TrustedRoots::FromFile(const std::string& path) {
   PC_ASSIGN(const std::string text, base::ReadSmallFile(path));
   return FromText(text);
+}
+
+std::string TrustedRoots::FileVersion() const {
+  struct stat file = {};
+  if (options_.trusted_root.empty() || ::stat(options_.trusted_root.c_str(), &file) != 0) return {};
+  return std::to_string(file.st_ino) + " " + std::to_string(file.st_size) + " " +
+         std::to_string(file.st_ctim.tv_sec) + " " + std::to_string(file.st_ctim.tv_nsec);
 }
 
 base::Result<TrustedRoots::Root> TrustedRoots::FromText(const std::string& text) {

@@ -24,6 +24,8 @@ class TrustedRoots {
   // `cosign` is that field of an attestor.
   base::Result<Root> Find(const doc::Value& cosign, net::TaskBudget& budget);
   base::Result<Root> FromFile(const std::string& path);
+  // Changes when the file of --trusted-root is written, replaced or removed.
+  std::string FileVersion() const;
 
  private:
   struct Mirror;

@@ -135,7 +135,10 @@ base::Result<LogEntry> SearchLog(std::string_view url, const Material& material,
       fetch({.url = std::string(url) + "/api/v1/log/entries/retrieve",
              .headers = {{"Content-Type", "application/json"}, {"Accept", "application/json"}},
              .body = R"({"entries":[)" + ProposedEntries(material, signing) + "]}"});
-  if (!response.ok()) return Unavailable("searching log query: " + response.error().message);
+  if (!response.ok()) {
+    const bool is_blocked = response.error().code == base::ErrorCode::kForbidden;
+    return (is_blocked ? Invalid : Unavailable)("searching log query: " + response.error().message);
+  }
   if (const int status = response->status; status != 200) {
     const bool transient = status == 429 || (status >= 500 && status != 501);
     return (transient ? Unavailable

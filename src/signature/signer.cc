@@ -25,6 +25,13 @@ class SignerCheck {
   base::Result<Verified> Run() {
     // First, so that another key's signature causes no request.
     PC_TRY(CheckSignature());
+    base::Result<Verified> verified = CheckEvidence();
+    if (!verified.ok() && verified.error().code == base::ErrorCode::kIo) PC_TRY(RejectStranger());
+    return verified;
+  }
+
+ private:
+  base::Result<Verified> CheckEvidence() {
     PC_ASSIGN(const std::vector<LogEntry> entries, FindEntries());
     PC_TRY(Within("unable to verify RFC3161 timestamp bundle", CheckTimestamps()));
     if (!attestor_.options.ignore_tlog) {
@@ -35,13 +42,24 @@ class SignerCheck {
     return attestor_.identity.Match(certificate_);
   }
 
- private:
+  // failurePolicy may ignore an outage, so a signer that no answer could make trusted must fail.
+  base::Result<void> RejectStranger() {
+    PC_TRY(attestor_.identity.Match(certificate_));
+    if (!needs_chain_) return {};
+    times_ = {Seconds(X509_get0_notBefore(certificate_.get())).value_or(environment_.now)};
+    return CheckChain();
+  }
+
   template <typename T>
   base::Result<std::span<const T>> Trusted(std::vector<T> TrustedRoot::* part) {
     if (!(attestor_.given.*part).empty()) return std::span<const T>(attestor_.given.*part);
+    if (!root_problem_.empty()) return Unavailable(root_problem_);
     if (!root_ && environment_.trusted_root) {
       const auto root = environment_.trusted_root();
-      if (!root.ok()) return Unavailable(root.error().message);
+      if (!root.ok()) {
+        root_problem_ = root.error().message;
+        return Unavailable(root_problem_);
+      }
       root_ = *root;
     }
     if (!root_) return Unavailable("no Sigstore trusted root is available");
@@ -194,7 +212,8 @@ class SignerCheck {
   const Environment& environment_;
   const bool needs_chain_;
   std::shared_ptr<const TrustedRoot> root_;
-  Certificate certificate_;  // holds the signing key; null if the attestor gives a key
+  std::string root_problem_;  // so that it is fetched only once
+  Certificate certificate_;   // holds the signing key; null if the attestor gives a key
   Signing signing_;
   std::vector<std::int64_t> times_;  // when the signature is known to have existed
   std::string timestamp_problem_;
