@@ -213,16 +213,20 @@ ImageCheck RemoteImages::VerifyAttestation(std::string_view image, const Value& 
   const auto error = [](std::string_view why) {
     return ImageCheck{ImageCheck::State::kError, std::string(why)};
   };
+  const auto unreadable = [&](const TaskAnswer& answer) {
+    if (answer.state == TaskState::kRefused) runner_.NoteUnreadableImage();
+    return error(answer.text);
+  };
   const bool is_blob = attestation.Find("blob") != nullptr;
   registry::ImageName name;
   TaskAnswer answer = is_blob ? kSucceeded : Resolve(image, credentials, name);
   // An image that cannot be read fails a classic rule, and is an error in CEL.
   const bool must_exist = !is_blob && attestor.Find("classic") == nullptr;
-  if (!answer.is_done() && must_exist) return error(answer.text);
+  if (!answer.is_done() && must_exist) return unreadable(answer);
   if (answer.is_done()) answer = Verify(name, attestation, attestor, credentials);
   if (answer.state == TaskState::kRefused) {
     const TaskAnswer exists = must_exist ? AskDigest(name, credentials) : kSucceeded;
-    if (!exists.is_done()) return error(exists.text);
+    if (!exists.is_done()) return unreadable(exists);
     return {ImageCheck::State::kRefused, std::string(answer.text)};
   }
   if (!answer.is_done()) return error(answer.text);
@@ -238,6 +242,7 @@ Lookup RemoteImages::Digest(std::string_view image, const Value& credentials,
   registry::ImageName name;
   const TaskAnswer answer = Resolve(image, credentials, name);
   if (answer.is_done()) return Lookup::Found(doc::MakeString(arena, name.digest));
+  if (answer.state == TaskState::kRefused) runner_.NoteUnreadableImage();
   return {answer.state == TaskState::kRefused ? Lookup::State::kNotFound : Lookup::State::kError,
           {},
           std::string(answer.text)};
@@ -256,6 +261,7 @@ Lookup RemoteImages::Metadata(std::string_view image, const Value& credentials,
                    return runner_.service()->Metadata(name, loaded, std::string(image));
                  });
   }
+  if (answer.state == TaskState::kRefused) runner_.NoteUnreadableImage();
   return answer.is_done() ? ParseResult(answer.text, arena)
                           : Lookup::Failed(std::string(answer.text));
 }

@@ -107,8 +107,17 @@ TaskAnswer Session::StartTask(const std::string& key, net::Task task) {
 }
 
 void Session::NoteUndecided(std::string_view why) {
+  if (policy_ == policy_with_unreadable_image_) return;
   NoteUnanswered(std::string(why), /*was_error=*/true);
   for (Unanswered& item : unanswered_) item.is_remote = item.is_remote || item.policy == policy_;
+}
+
+// That error stands, so another image's outage must not hand the policy to failurePolicy.
+void Session::NoteUnreadableImage() {
+  policy_with_unreadable_image_ = policy_;
+  std::erase_if(unanswered_, [this](const Unanswered& item) {
+    return item.policy == policy_ && item.is_remote && item.was_error;
+  });
 }
 
 provider::Lookup Session::ReadSecret(std::string_view ns, std::string_view name, SecretUser user) {

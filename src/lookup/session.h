@@ -108,6 +108,7 @@ class Session final : public TaskRunner, private provider::Clock {
   std::optional<TaskAnswer> FindTask(const std::string& key) override;
   TaskAnswer StartTask(const std::string& key, net::Task task) override;
   void NoteUndecided(std::string_view why) override;
+  void NoteUnreadableImage() override;
   provider::Lookup ReadSecret(std::string_view ns, std::string_view name, SecretUser user) override;
 
  private:
@@ -122,6 +123,7 @@ class Session final : public TaskRunner, private provider::Clock {
   base::Arena& arena_;
   const std::chrono::steady_clock::time_point deadline_;
   const policy::PolicyInfo* policy_ = nullptr;
+  const policy::PolicyInfo* policy_with_unreadable_image_ = nullptr;
   bool is_waiting_ = false;
   bool reads_everything_ = false;
   std::vector<Unanswered> unanswered_;

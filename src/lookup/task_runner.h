@@ -52,6 +52,8 @@ class TaskRunner {
   virtual TaskAnswer StartTask(const std::string& key, net::Task task) = 0;
   // The current policy got a kUndecided answer.
   virtual void NoteUndecided(std::string_view /*why*/) {}
+  // The current policy got an error that is no outage: an image is missing, or access is denied.
+  virtual void NoteUnreadableImage() {}
 
   // Unknown: there is no cluster. NotFound: `error` says why. Failed: no answer, or none yet.
   virtual provider::Lookup ReadSecret(std::string_view /*ns*/, std::string_view /*name*/,

@@ -309,16 +309,19 @@ def forged_annotations(image: str) -> Object:
             "kyverno.io/verify-images-scoped": json.dumps({"version": 1, "policies": {"/signed": {"main": {image: "pass"}}}})}
 
 
-def review_of(pod: Object) -> bytes:
+def review_of(pod: Object, old: Object | None = None) -> bytes:
     request = {"uid": "1", "kind": {"version": "v1", "kind": "Pod"}, "resource": {"version": "v1", "resource": "pods"}, "namespace": "default",
                "name": pod["metadata"]["name"], "operation": "CREATE", "userInfo": {"username": "ann"}, "object": pod}
+    if old:
+        request |= {"operation": "UPDATE", "oldObject": old}
     return canonical({"apiVersion": "admission.k8s.io/v1", "kind": "AdmissionReview", "request": request})
 
 
 class Webhook(contextlib.AbstractContextManager):
     """`portcullis serve` without a cluster."""
 
-    def __init__(self, registry: Registry, policies: list[Object], *flags: str) -> None:
+    def __init__(self, registry: Registry, policies: list[Object], *flags: str, failure_policy: str = "fail") -> None:
+        self.failure_policy = failure_policy
         self.port, self.trust = unused_port(), ssl.create_default_context(cafile=registry.certificate)
         directory = pathlib.Path(tempfile.mkdtemp(dir=registry.directory))
         (directory / "policies.yaml").write_text(dump(*policies))
@@ -341,9 +344,9 @@ class Webhook(contextlib.AbstractContextManager):
         connection = http.client.HTTPSConnection("127.0.0.1", self.port, context=self.trust, timeout=60)
         return exchange(connection, method, path, body, Content_Type="application/json")
 
-    def ask(self, pod: Object, part: str = "validate", seconds: int = 30) -> str:
+    def ask(self, pod: Object, part: str = "validate", seconds: int = 30, old: Object | None = None) -> str:
         """Returns "allowed", or "denied: " or "no verdict: " with the reason. Patches the images of `pod`."""
-        status, _, body = self.call("POST", f"/admit/{part}/fail?timeout={seconds}s", review_of(pod))
+        status, _, body = self.call("POST", f"/admit/{part}/{self.failure_policy}?timeout={seconds}s", review_of(pod, old))
         if status != 200:
             return "no verdict: " + body.decode()
         response = json.loads(body)["response"]

@@ -144,9 +144,7 @@ Value GetReference(CallContext& context, Args args) noexcept {
 
 Value GetImage(CallContext& context, Args args) noexcept {
   const std::string_view image = args[1].as_string();
-  const provider::KyvernoContext* outside = kyverno::Outside(context);
-  const provider::Lookup answer =
-      outside != nullptr ? outside->ImageData(image, context.arena) : provider::Lookup::Unknown();
+  const provider::Lookup answer = kyverno::LookUpImage(context, image);
   if (answer.found()) return answer.object;
   if (!answer.error.empty()) return kyverno::Failure(context, kImageFailed, answer.error);
   return kyverno::Failure(

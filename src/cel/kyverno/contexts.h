@@ -51,6 +51,9 @@ doc::Value Failure(CallContext& context, std::string_view prefix, std::string_vi
 // The outside, or null.
 const provider::KyvernoContext* Outside(CallContext& context);
 
+// An image's metadata. An ImageValidatingPolicy reads it with its own credentials.
+provider::Lookup LookUpImage(CallContext& context, std::string_view image);
+
 // A group and version as `apiVersion` writes them; false with `error` set when it has more than one
 // slash.
 bool SplitApiVersion(std::string_view api_version, std::string_view& group,

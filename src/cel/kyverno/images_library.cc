@@ -149,12 +149,7 @@ Value Payload(CallContext& context, Args args) noexcept {
 Value ImageData(CallContext& context, Args args) noexcept {
   constexpr std::string_view kFailed = "failed to get imagedata";
   const std::string_view image = args[0].as_string();
-  const provider::KyvernoContext* outside = kyverno::Outside(context);
-  ImageSession* session = SessionOf(context);
-  provider::Lookup answer =
-      session != nullptr ? session->Metadata(image, context.arena) : provider::Lookup::Unknown();
-  if (answer.state == provider::Lookup::State::kUnknown && outside != nullptr)
-    answer = outside->ImageData(image, context.arena);
+  const provider::Lookup answer = kyverno::LookUpImage(context, image);
   if (answer.found()) return answer.object;
   if (!answer.error.empty()) return kyverno::Failure(context, kFailed, answer.error);
   return kyverno::Failure(context, kFailed,
@@ -175,5 +170,15 @@ constexpr Library kVerifyLibrary{"kyverno.imageverify", kVerifyOverloads};
 }  // namespace
 
 const Library& KyvernoImageVerifyLibrary() { return kVerifyLibrary; }
+
+provider::Lookup kyverno::LookUpImage(CallContext& context, std::string_view image) {
+  const provider::KyvernoContext* outside = kyverno::Outside(context);
+  ImageSession* session = SessionOf(context);
+  provider::Lookup answer =
+      session != nullptr ? session->Metadata(image, context.arena) : provider::Lookup::Unknown();
+  if (answer.state == provider::Lookup::State::kUnknown && outside != nullptr)
+    answer = outside->ImageData(image, context.arena);
+  return answer;
+}
 
 }  // namespace portcullis::cel

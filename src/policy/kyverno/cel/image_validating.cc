@@ -1,203 +1,17 @@
 #include "policy/kyverno/cel/image_validating.h"
 
 #include <algorithm>
-#include <array>
 #include <string>
 #include <vector>
 
 #include "doc/edit.h"
 #include "functions/image_reference.h"
 #include "policy/common/expression.h"
-#include "policy/common/field_errors.h"
 #include "policy/kyverno/cel/evaluate.h"
 #include "policy/kyverno/cel/load.h"
-#include "policy/kyverno/common/image_access.h"
 #include "policy/kyverno/common/images.h"
 
 namespace portcullis::policy::kyverno {
-namespace {
-
-void LoadReferences(const doc::Value& spec, ImageValidatingPolicy& policy, FieldErrors& errors) {
-  const auto items = doc::Items(spec, "matchImageReferences");
-  for (std::size_t i = 0; i < items.size() && !errors.enough(); ++i) {
-    const std::string path = Index("spec.matchImageReferences", i);
-    const std::string_view glob = items[i].StringAt("glob");
-    const std::string_view expression = items[i].StringAt("expression");
-    ImageReferenceMatch match;
-    if (!glob.empty()) {
-      auto compiled = CompileImageGlob(glob);
-      if (!compiled.ok()) {
-        errors.Invalid(Child(path, "glob"), glob, compiled.error().message);
-        continue;
-      }
-      match.glob = std::move(compiled).value();
-    } else if (!expression.empty()) {
-      match.expression =
-          Compile(cel::KyvernoMatchImageEnvironment(), expression, ResultType::kBool);
-      if (!match.expression) AddProblem(match.expression, Child(path, "expression"), errors);
-    } else {
-      errors.Invalid(path, "", "either glob or expression must be set");
-      continue;
-    }
-    policy.images.references.push_back(std::move(match));
-  }
-}
-
-void LoadExtractors(const doc::Value& spec, const Scope& scope, ImageValidatingPolicy& policy,
-                    FieldErrors& errors) {
-  const auto items = doc::Items(spec, "images");
-  for (std::size_t i = 0; i < items.size() && !errors.enough(); ++i) {
-    policy.extractors.push_back(
-        {std::string(items[i].StringAt("name")),
-         scope.Compile(items[i].StringAt("expression"), ResultType::kStringList,
-                       Child(Index("spec.images", i), "expression"), errors)});
-  }
-}
-
-// The members of an attestor that an expression may give, and what Kyverno's errors call them.
-struct Place {
-  std::string_view kind;
-  std::array<std::string_view, 2> member;
-  std::string_view what;
-};
-constexpr Place kPlaces[] = {
-    {"cosign", {"key", ""}, "key"},
-    {"cosign", {"certificate", "cert"}, "cert"},
-    {"cosign", {"certificate", "certChain"}, "cert chain"},
-    {"cosign", {"trustedRoot", ""}, "trustedRoot"},
-    {"notary", {"certs", ""}, "notary cert"},
-    {"notary", {"tsaCerts", ""}, "notary tsa cert"},
-};
-
-void LoadAttestorExpressions(const doc::Value& item, const std::string& path, const Scope& scope,
-                             Attestor& attestor, FieldErrors& errors) {
-  for (const Place& place : kPlaces) {
-    doc::Value at = ObjectAt(item, place.kind);
-    std::string where = Child(path, place.kind);
-    std::vector<std::string> member = {std::string(place.kind)};
-    for (const std::string_view step : place.member) {
-      if (step.empty()) continue;
-      at = ObjectAt(at, step);
-      where = Child(where, step);
-      member.emplace_back(step);
-    }
-    const std::string_view source = at.StringAt("expression");
-    if (source.empty()) continue;
-    attestor.expressions.push_back(
-        {std::string(place.what), std::move(member),
-         scope.Compile(source, ResultType::kString, Child(where, "expression"), errors)});
-  }
-  const auto identities = doc::Items(ObjectAt(ObjectAt(item, "cosign"), "keyless"), "identities");
-  for (std::size_t i = 0; i < identities.size(); ++i) {
-    const std::string_view source = identities[i].StringAt("subjectExpression");
-    if (source.empty()) continue;
-    const std::string where = Index(path + ".cosign.keyless.identities", i) + ".subjectExpression";
-    if (!identities[i].StringAt("subjectRegExp").empty())
-      errors.Forbidden(where, "may not be set together with subjectRegExp");
-    attestor.expressions.push_back({"subject",
-                                    {"cosign", "keyless", "identities"},
-                                    scope.Compile(source, ResultType::kString, where, errors),
-                                    i});
-  }
-}
-
-void LoadAttestors(const doc::Value& spec, const Scope& scope, ImageValidatingPolicy& policy,
-                   FieldErrors& errors) {
-  const auto items = doc::Items(spec, "attestors");
-  if (items.empty()) return errors.Required("spec.attestors", "");
-  for (std::size_t i = 0; i < items.size() && !errors.enough(); ++i) {
-    const std::string path = Index("spec.attestors", i);
-    Attestor attestor{std::string(items[i].StringAt("name")), items[i], {}};
-    if (attestor.name.empty()) errors.Required(Child(path, "name"), "");
-    const bool cosign = doc::Member(items[i], "cosign") != nullptr;
-    const bool notary = doc::Member(items[i], "notary") != nullptr;
-    if (cosign == notary) {
-      errors.Invalid(path, attestor.name, "exactly one of cosign and notary must be set");
-    }
-    CheckKeyReference(ObjectAt(ObjectAt(items[i], "cosign"), "key").StringAt("kms"),
-                      path + ".cosign.key.kms", errors);
-    LoadAttestorExpressions(items[i], path, scope, attestor, errors);
-    policy.attestors.push_back(std::move(attestor));
-  }
-}
-
-void LoadAttestations(const doc::Value& spec, ImageValidatingPolicy& policy, FieldErrors& errors) {
-  const auto items = doc::Items(spec, "attestations");
-  for (std::size_t i = 0; i < items.size(); ++i) {
-    const std::string path = Index("spec.attestations", i);
-    const std::string_view name = items[i].StringAt("name");
-    if (name.empty()) errors.Required(Child(path, "name"), "");
-    const bool intoto = doc::Member(items[i], "intoto") != nullptr;
-    const bool referrer = doc::Member(items[i], "referrer") != nullptr;
-    if (intoto == referrer) {
-      errors.Invalid(path, name, "exactly one of intoto and referrer must be set");
-    } else if (ObjectAt(items[i], intoto ? "intoto" : "referrer").StringAt("type").empty()) {
-      errors.Required(Child(Child(path, intoto ? "intoto" : "referrer"), "type"), "");
-    }
-    policy.images.attestations.push_back({std::string(name), items[i]});
-  }
-}
-
-void LoadSwitches(const doc::Value& spec, ImageValidatingPolicy& policy) {
-  const doc::Value switches = ObjectAt(spec, "validationConfigurations");
-  policy.mutate_digest = BoolAt(switches, "mutateDigest", true);
-  policy.verify_digest = BoolAt(switches, "verifyDigest", true);
-  policy.required = BoolAt(switches, "required", true);
-  policy.images.credentials = ObjectAt(spec, "credentials");
-}
-
-// Section by section; behind one with problems that are enough, nothing more is looked at.
-void CompileSections(const doc::Value& spec, ImageValidatingPolicy& policy, FieldErrors& errors) {
-  Scope scope(cel::KyvernoPolicyKind::kImageValidating, policy);
-  policy.match_conditions = CompileConditions(spec, "matchConditions", scope, errors);
-  if (!errors.enough()) LoadReferences(spec, policy, errors);
-  if (!errors.enough()) LoadExtractors(spec, scope, policy, errors);
-  if (!errors.enough()) CompileVariables(spec, scope, policy, errors);
-  if (!errors.enough()) LoadAttestors(spec, scope, policy, errors);
-  if (!errors.enough()) LoadAttestations(spec, policy, errors);
-  if (!errors.enough() && doc::Items(spec, "validations").empty()) {
-    errors.Required("spec.validations", "");
-  }
-  if (!errors.enough()) policy.validations = CompileValidations(spec, scope, errors);
-  if (!errors.enough()) CompileAuditAnnotations(spec, scope, policy, errors);
-}
-
-class ImageValidatingLoader final : public KindLoader {
- public:
-  Verb verb() const override { return Verb::kVerifyImages; }
-  std::span<const Field> fields() const override { return kImageValidatingPolicyFields; }
-
-  std::unique_ptr<PolicyCommon> Copy(const PolicyCommon& policy) const override {
-    return std::make_unique<ImageValidatingPolicy>(
-        static_cast<const ImageValidatingPolicy&>(policy));
-  }
-  std::unique_ptr<PolicyCommon> Load(const doc::Value& object, base::Arena& /*arena*/,
-                                     FieldErrors& errors) const override {
-    auto policy = std::make_unique<ImageValidatingPolicy>();
-    LoadCommon(object, *policy, errors);
-    if (errors.enough()) return policy;
-    const doc::Value spec = SpecOf(object);
-    LoadSwitches(spec, *policy);
-    CompileSections(spec, *policy, errors);
-    if (!errors.enough() && policy->mode == Mode::kKubernetes) RequireRules(*policy, errors);
-    return policy;
-  }
-
-  Status Refusal(const FieldErrors& errors, base::Arena& arena) const override {
-    return RefusalOf(errors, {}, arena);
-  }
-
-  std::unique_ptr<KindSet> Build(PolicyList policies) const override {
-    return std::make_unique<ImageValidatingSet>(std::move(policies));
-  }
-};
-
-}  // namespace
-
-std::unique_ptr<KindLoader> NewImageValidatingLoader() {
-  return std::make_unique<ImageValidatingLoader>();
-}
-
 namespace {
 
 // What a policy finds to verify in a request.
@@ -227,7 +41,7 @@ void ExtractImages(const NamedExpression& extractor, Activation& activation,
 }
 
 FoundImages FindImages(const ImageValidatingPolicy& policy, Activation& activation,
-                       RequestContext& context) {
+                       RequestContext& context, const ImageSet& disregarded) {
   FoundImages out;
   std::vector<ImageCategory> categories;
   if (policy.mode != Mode::kJson) categories = ContainerImages(context.request, out.error);
@@ -246,7 +60,9 @@ FoundImages FindImages(const ImageValidatingPolicy& policy, Activation& activati
   for (const ImageCategory& category : categories) {
     std::vector<doc::Value> kept;
     for (const ImageAtPath& image : category.images) {
-      if (!policy.images.Cover(image.image, context.arena, out.error)) continue;
+      if (disregarded.contains(image.image) ||
+          !policy.images.Cover(image.image, context, out.error))
+        continue;
       kept.push_back(doc::Value::String(image.image));
       out.matched.push_back(image);
     }
@@ -275,15 +91,18 @@ class ImageValidatingRun {
   void Evaluate() {
     if (context_.observer != nullptr) Show();
     if (!Applies()) return;
-    const FoundImages images = FindImages(policy_, activation_, context_);
+    const FoundImages images = FindImages(policy_, activation_, context_, session_.disregarded());
     if (!images.error.empty()) return Error(images.error);
+    if (!session_.disregarded().empty() && images.matched.empty()) return;
     if (policy_.verify_digest && !AllHaveDigests(images)) return;
     activation_.Bind("images", images.images);
     activation_.BindVariables();
     if (!BindAttestors()) return;
-    session_.Expect(images.matched);
+    if (session_.disregarded().empty()) session_.Expect(images.matched);
     Validate(images);
-    if (out_.evaluation.outcome == Outcome::kPass && !unpinned_.empty()) Error(unpinned_);
+    if (out_.evaluation.outcome == Outcome::kPass && !unpinned_.empty() &&
+        session_.disregarded().empty())
+      Error(unpinned_);
   }
 
   // Writes digests into the object. The evaluation says something only if a tag cannot be resolved.
@@ -294,7 +113,7 @@ class ImageValidatingRun {
     std::string error;
     for (const ImageCategory& category : ContainerImages(context_.request, error)) {
       for (const ImageAtPath& image : category.images) {
-        if (policy_.images.Cover(image.image, context_.arena, error)) Pin(image);
+        if (policy_.images.Cover(image.image, context_, error)) Pin(image);
       }
     }
   }
@@ -345,7 +164,7 @@ class ImageValidatingRun {
     // Pinning must not take the image out of the policy's own patterns, or it would go unverified.
     for (const std::string_view spelling : {name, image.image}) {
       const std::string_view pinned = arena.Join({spelling, "@", digest.object.as_string()});
-      if (!policy_.images.Cover(pinned, arena, error)) continue;
+      if (!policy_.images.Cover(pinned, context_, error)) continue;
       doc::Value& object = context_.request.object;
       object = doc::SetAt(arena, object, image.path, doc::Value::String(pinned)).value_or(object);
       return context_.ForgetRequestValue();
@@ -456,11 +275,14 @@ class ImageValidatingRun {
   std::string_view unpinned_;  // an error, unless another image fails
 };
 
-ImageEvaluation EvaluateImageRule(const ImageValidatingPolicy& rule, RequestContext& context,
-                                  VerificationRecord& record) {
+// Leaves out the images in `unanswered`, and adds those for which it gets no answer.
+ImageEvaluation EvaluateWithout(ImageSet& unanswered, const ImageValidatingPolicy& rule,
+                                RequestContext& context, VerificationRecord& record) {
   ImageEvaluation cached(context.arena);
   ImageValidatingRun first(rule, context, record, cached);
+  first.session().Disregard(unanswered);
   first.Evaluate();
+  unanswered.merge(ImageSet(first.session().unanswered()));
   const auto is_verified = [&](std::string_view image) { return record.Problem(image).empty(); };
   if (!first.session().may_be_stale() || (cached.evaluation.outcome == Outcome::kPass &&
                                           std::ranges::all_of(cached.images, is_verified)))
@@ -469,9 +291,29 @@ ImageEvaluation EvaluateImageRule(const ImageValidatingPolicy& rule, RequestCont
   ImageEvaluation fresh(context.arena);
   ImageValidatingRun second(rule, context, record, fresh);
   second.session().BypassCache();
+  second.session().Disregard(first.session().disregarded());
   second.Evaluate();
   if (fresh.evaluation.outcome == Outcome::kError) return cached;
   return fresh;
+}
+
+// One image's error ends an expression. If failurePolicy ignores it, the other images must pass the
+// policy by themselves.
+ImageEvaluation EvaluateImageRule(const ImageValidatingPolicy& rule, RequestContext& context,
+                                  VerificationRecord& record) {
+  ImageSet unanswered;
+  ImageEvaluation all = EvaluateWithout(unanswered, rule, context, record);
+  if (rule.fail || all.evaluation.outcome != Outcome::kError) return all;
+  for (std::size_t known = 0; known != unanswered.size();) {
+    known = unanswered.size();
+    ImageEvaluation rest = EvaluateWithout(unanswered, rule, context, record);
+    if (!rest.evaluation.matched) break;
+    Outcome& outcome = rest.evaluation.outcome;
+    if (outcome == Outcome::kError && known == unanswered.size()) outcome = Outcome::kFail;
+    if (outcome == Outcome::kFail) return rest;
+    all.images = std::move(rest.images);
+  }
+  return all;
 }
 
 }  // namespace

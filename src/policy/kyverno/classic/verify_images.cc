@@ -70,11 +70,11 @@ class ImagesRun {
       return false;
     }
     for (const FoundImage& image : found.images()) {
-      const std::string_view name = image.Reference(run_.arena());
-      if (std::any_of(entries_.begin(), entries_.end(),
-                      [&](const ImageEntry& entry) { return entry.Names(name); })) {
-        images_.push_back({name, image.parts.digest, image.pointer, {}, image});
-      }
+      const RuleImage candidate{
+          image.Reference(run_.arena()), image.parts.digest, image.pointer, {}, image};
+      if (std::ranges::any_of(entries_,
+                              [&](const ImageEntry& entry) { return Covers(entry, candidate); }))
+        images_.push_back(candidate);
     }
     return !images_.empty();
   }
@@ -115,7 +115,7 @@ class ImagesRun {
       if (!entry.verify_digest() && !entry.required()) continue;
       checks = true;
       for (const RuleImage& image : images_) {
-        if (!entry.Names(image.name)) continue;
+        if (!Covers(entry, image)) continue;
         if (entry.verify_digest() && image.digest.empty()) {
           const std::string_view problem = PinningProblem(entry, image);
           if (problem.empty())
@@ -147,6 +147,24 @@ class ImagesRun {
   }
 
  private:
+  // Whether the image may be the result of mutateDigest.
+  bool IsPinnedTag(const RuleImage& image) const {
+    return run_.request.providers.images != nullptr && !image.found.parts.digest.empty() &&
+           !image.found.parts.tag.empty();
+  }
+
+  RuleImage WithoutDigest(RuleImage image) const {
+    image.found.parts.digest = {};
+    image.name = image.found.Reference(run_.arena());
+    return image;
+  }
+
+  // A tag that another rule has pinned must still be verified.
+  bool Covers(const ImageEntry& entry, const RuleImage& image) const {
+    return entry.Names(image.name) ||
+           (entry.verifies() && IsPinnedTag(image) && entry.Names(WithoutDigest(image).name));
+  }
+
   // Reported only if no other image fails, which would deny whatever the failurePolicy.
   void Undecided(const ImageEntry& entry, const RuleImage& image, std::string_view why) {
     if (!undecided_) undecided_ = Placed(entry, image, RuleResult::Error(why));
@@ -177,7 +195,7 @@ class ImagesRun {
     const bool verifies = std::ranges::any_of(entries_, &ImageEntry::verifies);
     RuleResult worst = RuleResult::Of(verifies ? Outcome::kSkip : Outcome::kFail, {});
     for (const ImageEntry& entry : entries_) {
-      if (!entry.verifies() || !entry.Names(image.name) || IsSkipped(entry, image)) continue;
+      if (!entry.verifies() || !Covers(entry, image) || IsSkipped(entry, image)) continue;
       const variables::Rendered who = entry.who().Render(run_.context, run_.arena());
       if (!who.ok()) return RuleResult::Of(Outcome::kFail, {});
       const RuleResult result = VerifyWith(entry, who.value, image);
@@ -190,12 +208,9 @@ class ImagesRun {
   // A skipped tag stays skipped once it is pinned, but only with the digest that it really has.
   bool IsSkipped(const ImageEntry& entry, const RuleImage& image) const {
     if (entry.Skips(image.name)) return true;
-    if (!entry.has_skips() || image.found.parts.digest.empty() || image.found.parts.tag.empty())
-      return false;
-    RuleImage tagged = image;
-    tagged.found.parts.digest = {};
-    tagged.name = tagged.found.Reference(run_.arena());
-    if (!entry.Skips(tagged.name) || run_.request.providers.images == nullptr) return false;
+    if (!entry.has_skips() || !IsPinnedTag(image)) return false;
+    const RuleImage tagged = WithoutDigest(image);
+    if (!entry.Skips(tagged.name)) return false;
     const provider::Lookup digest =
         FindDigest(entry, entry.who().Render(run_.context, run_.arena()).value, tagged);
     return digest.found() && digest.object.as_string() == image.digest;
@@ -208,7 +223,7 @@ class ImagesRun {
   }
 
   // An image that an update leaves as it was verified before needs no new look. If the rule did not
-  // apply to the old object, a user may have written its notes.
+  // apply to the old object, or did not exist yet, a user may have written its notes.
   bool IsVerified(const RuleImage& image, const Value& notes) const {
     if (notes.StringAt(image.name) != "pass") return false;
     const match::AdmissionRequest& request = run_.request.request;
@@ -216,11 +231,18 @@ class ImagesRun {
     const Value* then = AtPointer(request.old_object, image.pointer);
     return now != nullptr && then != nullptr && doc::DataEqual(*now, *then) &&
            (IsBookkeeping(request, run_.arena()) ||
-            OnOldObject(run_, [](RuleRun&) { return true; }));
+            (!PredatesPolicy() && OnOldObject(run_, [](RuleRun&) { return true; })));
+  }
+
+  // The API server writes both timestamps in UTC, so they compare as text.
+  bool PredatesPolicy() const {
+    const Value metadata = MapAt(run_.request.request.old_object, "metadata");
+    return run_.request.providers.images != nullptr && !run_.policy.created.empty() &&
+           metadata.StringAt("creationTimestamp") <= run_.policy.created;
   }
 
   void Verify(const ImageEntry& entry, const Value& who, RuleImage& image) {
-    const bool is_skipped = !entry.Names(image.name) || IsSkipped(entry, image);
+    const bool is_skipped = !Covers(entry, image) || IsSkipped(entry, image);
     std::optional<RuleResult> result;
     if (entry.verifies() && is_skipped) {
       Note(image, ImageStatus::kSkipped);
@@ -236,7 +258,7 @@ class ImagesRun {
     }
     // Skipped images are pinned too, where that is possible.
     const bool pins =
-        !is_skipped || (entry.Names(image.name) && run_.request.providers.images != nullptr);
+        !is_skipped || (Covers(entry, image) && run_.request.providers.images != nullptr);
     if (pins && entry.mutate_digest() && image.digest.empty()) {
       const provider::Lookup digest = FindDigest(entry, who, image);
       if (!digest.found()) {

@@ -66,6 +66,23 @@ class Reference final : public cel::Activation {
   std::string_view image_;
 };
 
+// mutateDigest adds the digest, and the default registry and tag where they were left out.
+bool MatchedBeforePinning(const go::Regex& glob, std::string_view image,
+                          const provider::Providers& providers) {
+  constexpr std::string_view kDefaultTag = ":latest";
+  const std::size_t digest = image.find('@');
+  if (digest == image.npos || providers.images == nullptr) return false;
+  const auto matches = [&](std::string_view name) {
+    return glob.FullMatch(name) ||
+           (name.ends_with(kDefaultTag) &&
+            glob.FullMatch(name.substr(0, name.size() - kDefaultTag.size())));
+  };
+  const std::string_view tagged = image.substr(0, digest);
+  const std::size_t slash = tagged.find('/');
+  return matches(tagged) || (tagged.substr(0, slash) == providers.settings->image_registry() &&
+                             matches(tagged.substr(slash + 1)));
+}
+
 }  // namespace
 
 std::span<const std::string_view> PodSpecPath(std::string_view kind) {
@@ -108,15 +125,18 @@ std::vector<ImageCategory> ContainerImages(const match::AdmissionRequest& reques
   return out;
 }
 
-bool ImageRules::Cover(std::string_view image, base::Arena& arena, std::string& error) const {
+bool ImageRules::Cover(std::string_view image, RequestContext& context, std::string& error) const {
   if (references.empty()) return true;
   for (const ImageReferenceMatch& match : references) {
     if (match.glob != nullptr) {
-      if (match.glob->FullMatch(image)) return true;
+      if (match.glob->FullMatch(image) ||
+          MatchedBeforePinning(*match.glob, image, context.providers))
+        return true;
       continue;
     }
     Reference reference(image);
-    const doc::Value value = cel::Evaluate(*match.expression.program, reference, arena, {}).value;
+    const doc::Value value =
+        cel::Evaluate(*match.expression.program, reference, context.arena, {}).value;
     if (value.is_error()) {
       if (error.empty()) error = cel::ErrorMessage(value);
     } else if (value.is_bool() && value.as_bool()) {
@@ -148,8 +168,10 @@ doc::Value ImageVerification::Credentials() const {
 
 provider::Lookup ImageVerification::Metadata(std::string_view image, base::Arena& arena) {
   const provider::ImageVerifier* verifier = context_.providers.images;
-  return verifier == nullptr ? provider::Lookup::Unknown()
-                             : verifier->Metadata(image, Credentials(), arena);
+  if (verifier == nullptr) return provider::Lookup::Unknown();
+  provider::Lookup found = verifier->Metadata(image, Credentials(), arena);
+  if (found.state == provider::Lookup::State::kError) unanswered_.emplace(image);
+  return found;
 }
 
 // A pending answer is an error, which ends `map`, so the images would be fetched one by one.
@@ -172,10 +194,11 @@ doc::Value ImageVerification::Count(std::string_view image, std::string_view att
                                     std::span<const doc::Value> attestors, base::Arena& arena,
                                     Check&& check) {
   std::string error;
-  if (!rules_.Cover(image, arena, error)) {
+  if (!rules_.Cover(image, context_, error)) {
     return error.empty() ? doc::Value::Int(0) : Failure(arena, error);
   }
   if (context_.providers.images == nullptr) return Failure(arena, Offline(image));
+  if (disregarded_.contains(image)) return doc::Value::Int(std::ssize(attestors));
   std::int64_t count = 0;
   std::string problem;
   for (const doc::Value& attestor : attestors) {
@@ -189,7 +212,10 @@ doc::Value ImageVerification::Count(std::string_view image, std::string_view att
     if (result.state == ImageCheck::State::kRefused) has_refusals_ = true;
   }
   if (!problem.empty() && expected_.size() > 1) Prefetch(Find(attestation), attestors);
-  if (count == 0 && !problem.empty()) return Failure(arena, problem);
+  if (count == 0 && !problem.empty()) {
+    unanswered_.emplace(image);
+    return Failure(arena, problem);
+  }
   record_.Note(image, count != 0);
   return doc::Value::Int(count);
 }

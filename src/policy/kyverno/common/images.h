@@ -7,6 +7,7 @@
 
 #include <map>
 #include <memory>
+#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -69,8 +70,8 @@ struct ImageRules {
   doc::Value credentials;
 
   // Whether the policy is about an image. An expression that fails says so in `error`, unless an
-  // earlier one did.
-  bool Cover(std::string_view image, base::Arena& arena, std::string& error) const;
+  // earlier one did. A glob also covers what mutateDigest makes of the images that it matches.
+  bool Cover(std::string_view image, RequestContext& context, std::string& error) const;
 };
 
 // What became of the images of one request, over all policies that verify some: a signature that
@@ -89,6 +90,8 @@ class VerificationRecord {
   std::map<std::string, bool, std::less<>> results_;
 };
 
+using ImageSet = std::set<std::string, std::less<>>;
+
 // Verifies signatures and attestations for one policy on one request, for whatever language its
 // rules are written in. Everything is borrowed. Used by one thread.
 class ImageVerification final : public cel::ImageSession {
@@ -103,6 +106,11 @@ class ImageVerification final : public cel::ImageSession {
   bool may_be_stale() const { return has_refusals_ || !attested_.empty(); }
   // The images that the policy will probably ask about. They are borrowed.
   void Expect(std::span<const ImageAtPath> images) { expected_ = images; }
+  // The images about which a question ended in an error.
+  const ImageSet& unanswered() const { return unanswered_; }
+  // These images count as signed from now on, to find out whether the others fail the policy.
+  void Disregard(ImageSet images) { disregarded_ = std::move(images); }
+  const ImageSet& disregarded() const { return disregarded_; }
   doc::Value Credentials() const;
   provider::Lookup Metadata(std::string_view image, base::Arena& arena) override;
 
@@ -127,6 +135,8 @@ class ImageVerification final : public cel::ImageSession {
   bool uses_cache_ = true;
   bool has_refusals_ = false;
   std::span<const ImageAtPath> expected_;
+  ImageSet unanswered_;
+  ImageSet disregarded_;
   std::map<std::pair<std::string, std::string>, doc::Value> attested_;  // by image and attestation
 };
 
