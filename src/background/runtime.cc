@@ -257,11 +257,11 @@ void Runtime::AddMetrics(telemetry::MetricsText& out) const {
   add("portcullis_controller_writes_total", "Objects created, updated or deleted.",
       &Counters::writes);
   add("portcullis_controller_errors_total", "Failures of background work.", &Counters::errors);
-  add("portcullis_controller_dropped_total", "Work given up after retries, or for a full queue.",
-      &Counters::dropped);
+  add("portcullis_controller_dropped_total",
+      "Work dropped after retries, or because a queue was full.", &Counters::dropped);
   out.Single("portcullis_controller_leader", "gauge", "Whether this replica runs the controllers.",
              env_.leads() ? 1 : 0);
-  out.Single("portcullis_controller_queued", "gauge", "Reports and triggers that wait.",
+  out.Single("portcullis_controller_queued", "gauge", "Queued reports and triggers.",
              static_cast<double>(queued_.load()));
   out.Single("portcullis_controller_problems", "gauge",
              "Watches and calls of the controllers that keep failing.",

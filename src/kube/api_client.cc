@@ -38,7 +38,7 @@ ApiAnswer ReadAnswer(const net::HttpResponse& response, base::Arena& arena) {
       out.ok() ? "the API server's response is not a JSON object" : out.object.StringAt("message");
   if (out.problem.empty())
     out.problem = "the API server returned status " + std::to_string(out.status);
-  if (out.status == 401) out.problem += ": it rejects the credentials of this server";
+  if (out.status == 401) out.problem += ": the credentials were rejected";
   return out;
 }
 

@@ -88,7 +88,7 @@ base::Result<ApiServer> ReadContext(const Value& cluster, const Value& user,
   }
   PC_ASSIGN(const go::Url url, go::ParseUrl(cluster.StringAt("server")));
   if (url.scheme != "https" || url.Hostname().empty()) {
-    return ConfigError("the server must be an address with https://");
+    return ConfigError("the server must be an https:// URL");
   }
   ApiServer out;
   out.host = url.Hostname();

@@ -75,8 +75,8 @@ base::Result<Credential> ReadCredential(std::string_view text, std::string_view 
     return PluginError("it did not print an ExecCredential");
   }
   if (parsed->StringAt("apiVersion") != api_version) {
-    return PluginError("it answers in " + std::string(parsed->StringAt("apiVersion")) +
-                       " and not in " + std::string(api_version));
+    return PluginError("it returned apiVersion " + std::string(parsed->StringAt("apiVersion")) +
+                       " instead of " + std::string(api_version));
   }
   const Value* status = doc::Member(*parsed, "status");
   if (status == nullptr || !status->is_map()) return PluginError("it printed no status");
@@ -110,7 +110,7 @@ base::Result<std::shared_ptr<CredentialPlugin>> CredentialPlugin::Read(const Val
   if (out->api_version_ != std::string(kExecGroup) + "v1" &&
       out->api_version_ != std::string(kExecGroup) + "v1beta1") {
     return PluginError("users[].user.exec.apiVersion " + out->api_version_ +
-                       " is not supported: client.authentication.k8s.io/v1 or v1beta1 is");
+                       " is not supported: use client.authentication.k8s.io/v1 or v1beta1");
   }
   if (exec.StringAt("interactiveMode") == "Always") {
     return PluginError("users[].user.exec needs a terminal (interactiveMode: Always)");
@@ -167,8 +167,8 @@ struct CredentialPlugin::Run {
   }
 
   base::Result<Credential> Result(const CredentialPlugin& owner) const {
-    const std::string name = "the credential plug-in " + owner.command_ + ": ";
-    if (is_late) return PluginError(name + "it did not end within a minute");
+    const std::string name = "the credential plugin " + owner.command_ + ": ";
+    if (is_late) return PluginError(name + "it timed out after one minute");
     if (status != 0 || signal != 0) {
       const std::string said(go::TrimSpace(pipes[1].text));
       return PluginError(name +
@@ -246,7 +246,7 @@ void CredentialPlugin::Start(uv_loop_t* loop) {
     Run* run = std::exchange(run_, nullptr);
     run->plugin = nullptr;
     run->Close();
-    End(PluginError("the credential plug-in " + command_ + " cannot be started: " +
+    End(PluginError("the credential plugin " + command_ + " cannot be started: " +
                     uv_strerror(result) + (install_hint_.empty() ? "" : "\n" + install_hint_)));
     return;
   }
@@ -298,7 +298,7 @@ void CredentialPlugin::Stop() {
   run->plugin = nullptr;
   uv_process_kill(&run->process, SIGTERM);
   run->Close();
-  End(PluginError("the credential plug-in was stopped"));
+  End(PluginError("the credential plugin was stopped"));
 }
 
 }  // namespace portcullis::kube

@@ -105,7 +105,7 @@ void Election::Rest(const ApiAnswer& answer) {
   calling_ = false;
   refused_ = !lease_.exists() && answer.is_refused();
   if (is_gone_) {
-    complaints_.Tell(path_, "it was deleted: no webhooks are registered until it is there again");
+    complaints_.Tell(path_, "it was deleted: no webhooks are registered until it is recreated");
   } else {
     complaints_.Tell(path_, answer.is_conflict() ? std::string() : answer.problem);
   }

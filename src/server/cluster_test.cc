@@ -94,8 +94,8 @@ TEST(Kubeconfig, CurrentContext) {
   EXPECT_EQ(problem("", "username: eve"),
             "users with `username` are not supported: Kubernetes has removed that method");
   EXPECT_EQ(problem("", "exec: {command: aws}"),
-            "users[].user.exec.apiVersion  is not supported: client.authentication.k8s.io/v1 or "
-            "v1beta1 is");
+            "users[].user.exec.apiVersion  is not supported: use client.authentication.k8s.io/v1 "
+            "or v1beta1");
   EXPECT_EQ(problem("",
                     "exec: {apiVersion: client.authentication.k8s.io/v1, command: a, "
                     "interactiveMode: Always}"),
@@ -188,7 +188,7 @@ TEST(CredentialPlugin, RunsOnceForAllWhoAsk) {
   const std::string token = said.substr(0, said.find('\n') + 1);
   EXPECT_EQ(token.find_first_not_of("0123456789"), token.size() - 1) << said;
   EXPECT_EQ(said, token + token);
-  const std::string failed = "the credential plug-in sh: log in first\n";
+  const std::string failed = "the credential plugin sh: log in first\n";
   EXPECT_EQ(RunPlugin("echo log in first >&2; exit 3"), failed + failed);
 }
 
@@ -198,7 +198,7 @@ TEST(CredentialPlugin, EachVariableOnce) {
       RunPlugin("tr '\\0' '\\n' </proc/$$/environ | grep ^PLUGIN_TEST= | tr '\\n' ' ' >&2; exit 1",
                 {"first", "last"});
   ::unsetenv("PLUGIN_TEST");
-  EXPECT_EQ(said.substr(0, said.find('\n')), "the credential plug-in sh: PLUGIN_TEST=last");
+  EXPECT_EQ(said.substr(0, said.find('\n')), "the credential plugin sh: PLUGIN_TEST=last");
 }
 
 TEST(AccessReviews, QuestionsAndAnswers) {

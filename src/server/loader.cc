@@ -146,7 +146,7 @@ void Loader::Tell(const LoadedPolicies& loaded) {
   for (const std::string& name : loaded.idle) {
     if (!is_new("idle " + name)) continue;
     state_.log.Write(telemetry::Level::kWarning,
-                     "a policy generates, changes existing objects or removes: nothing is done",
+                     "a generate, mutate-existing or cleanup policy has no effect",
                      {{"policy", name}, {"hint", "enable its controller with --controllers"}});
   }
   for (const lookup::Unreadable& item : loaded.unreadable) {

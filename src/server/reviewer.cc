@@ -56,7 +56,7 @@ void FreeMemory(const Attempt::Inputs& in, const PolicyMeter& meter, const webho
   }
   if (review.capped.size() + review.passed.size() != before) return;
   review.undecided.push_back({meter.consumers().back().policy,
-                              "the policies of the request need too much memory together",
+                              "the matching policies together exceed the memory budget",
                               Refusal::kMemory});
 }
 

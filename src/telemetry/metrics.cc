@@ -180,7 +180,7 @@ void MetricsText::AddPolicies(const std::vector<std::shared_ptr<PolicyCounters>>
     }
   }
   Begin("portcullis_policy_duration_seconds", "summary",
-        "Time spent on a policy, in one request of eight.");
+        "Policy evaluation time, sampled from one in eight requests.");
   for (const auto& policy : policies) {
     const double count =
         sum(*policy, [](const Cell& cell) -> const Counter& { return cell.evaluations; });
@@ -195,7 +195,7 @@ void MetricsText::AddProcess() {
   Single("process_cpu_seconds_total", "counter", "User and system time.", CpuSeconds());
   Single("process_resident_memory_bytes", "gauge", "Resident memory.", ResidentMemory());
   Single("process_open_fds", "gauge", "Open files.", OpenFiles());
-  Single("process_start_time_seconds", "gauge", "Start time since 1970.",
+  Single("process_start_time_seconds", "gauge", "Process start time in Unix seconds.",
          std::chrono::duration<double>(kStart.time_since_epoch()).count());
 }
 

@@ -163,7 +163,7 @@ bool HttpReader::ReadHead(std::string_view head) {
   request_ = HttpRequest();
   parser_->Start(&request_);
   if (!HasPlainLines(head)) {
-    Fail(400, "a line of the head is folded or does not end with CR LF");
+    Fail(400, "a header line is folded or does not end with CR LF");
     return false;
   }
   const llhttp_errno_t result = llhttp_execute(&parser_->state, head.data(), head.size());
@@ -236,7 +236,7 @@ HttpReader::Step HttpReader::ReadChunks(HttpRequest* out) {
     rest_.remove_prefix(static_cast<std::size_t>(end - rest_.data()));
     return Give(saved_body_, out);
   }
-  if (result != HPE_OK) return Fail(400, "the chunks of the body cannot be read");
+  if (result != HPE_OK) return Fail(400, "invalid chunked encoding");
   rest_ = {};
   KeepHead();
   return Step::kMore;

@@ -176,7 +176,7 @@ base::Result<std::shared_ptr<const TlsTrust>> TlsTrust::FromPem(std::string_view
       count += X509_STORE_add_cert(SSL_CTX_get_cert_store(context), next);
       X509_free(next);
     }
-    if (count == 0) return Unusable("the certificate authority cannot be used");
+    if (count == 0) return Unusable("the CA certificate cannot be used");
     ERR_clear_error();
   }
   if (!certificate.empty()) {
@@ -287,7 +287,7 @@ std::string RefusalOf(const TlsIdentity& identity, const TlsTrust& trust, const 
   }
   if (client.state() == TlsStream::State::kOpen) return {};
   const char* problem = client.problem();
-  return *problem != '\0' ? problem : "the handshake fails";
+  return *problem != '\0' ? problem : "the TLS handshake failed";
 }
 
 }  // namespace portcullis::transport

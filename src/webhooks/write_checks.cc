@@ -150,7 +150,7 @@ base::Result<engine::Answer> AnswerWrite(const schema::TypeTable& types,
   if (!builder.Handles(object.StringAt("apiVersion"), object.StringAt("kind"))) {
     return base::Error(
         base::ErrorCode::kUnsupported,
-        "no policies of kind " + std::string(object.StringAt("kind")) + " are evaluated yet");
+        "policies of kind " + std::string(object.StringAt("kind")) + " are not supported");
   }
   const policy::LoadReport compatible =
       builder.Add({.value = object, .span = {}, .types = &types, .replaced = request.old_object},

@@ -71,7 +71,7 @@ void ReportScanner::WatchReports() {
     });
   }
   env_.complaints.Tell("reports",
-                       reports_[0] && reports_[1] ? "" : "the CRDs of reports are not installed");
+                       reports_[0] && reports_[1] ? "" : "the report CRDs are not installed");
 }
 
 void ReportScanner::Update() {

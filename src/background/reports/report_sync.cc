@@ -110,7 +110,7 @@ base::Result<std::vector<Finding>> ReportSync::Sync(const ApiResource& resource,
                       std::string(MetadataField(object, "namespace")),
                       std::string(MetadataField(object, "uid"))};
   if (ref.resource == nullptr)
-    return base::Error(base::ErrorCode::kNotFound, "the CRDs of reports are not installed");
+    return base::Error(base::ErrorCode::kNotFound, "the report CRDs are not installed");
   base::Arena arena;
   PC_ASSIGN(const std::vector<Finding> scanned, Scan(resource, object));
   std::vector<Value> results;

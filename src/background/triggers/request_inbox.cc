@@ -56,7 +56,7 @@ base::Result<bool> IsOwnRequest(ClusterClient& client, const match::AdmissionReq
                    .body = "{}"},
                   arena);
   if (self.is_absent()) return true;  // Kubernetes 1.27
-  if (!self.ok()) return ErrorOf("identify our account", self);
+  if (!self.ok()) return ErrorOf("identify the service account", self);
   return FieldAt(self.object, {"status", "userInfo"}).StringAt("username") == user;
 }
 

@@ -220,7 +220,7 @@ void NativeController::OnWritten(const std::string& path, std::size_t part,
   if (answer.ok()) {
     // The cache learns of it through its watch, whose event continues the work.
     if (NativeEssence(answer.object) != source.essences[part])
-      source.refusal = "the API server stored " + source.names[part] + " with other content";
+      source.refusal = "the API server stored " + source.names[part] + " with different content";
     done({});
     return queue_.Add(path, kRetryRefused);
   }

@@ -93,9 +93,8 @@ void Registration::OnSecret() {
 void Registration::OnBeat() {
   const bool leads = election_.leads();
   if (leads != std::exchange(led_, leads)) {
-    log_.Write(telemetry::Level::kInfo,
-               leads ? "this replica registers the webhooks"
-                     : "this replica does not register the webhooks any more");
+    log_.Write(telemetry::Level::kInfo, leads ? "this replica registers the webhooks"
+                                              : "this replica no longer registers the webhooks");
     trusted_since_ = 0;
     target_ = nullptr;
   }
@@ -149,7 +148,7 @@ bool Registration::KeepCertificates() {
   need.trusted = trusted_since_ != 0 && trusted_ == certificates_.authorities &&
                  now - trusted_since_ >= Propagation(options_.certificate_life);
   const base::Result<SharedCertificates> next = NextCertificates(certificates_, need);
-  complaints_.Tell("making a certificate", next.ok() ? std::string() : next.error().message);
+  complaints_.Tell("issuing a certificate", next.ok() ? std::string() : next.error().message);
   base::Arena arena;
   const std::string& text = secret_.watch->text();
   const Value found = text.empty() ? Value::EmptyMap() : *json::Parse(text, arena);
