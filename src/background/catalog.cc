@@ -38,6 +38,8 @@ void ReadDependencies(const Value& written, TriggerRule& out) {
       out.reads_requester = true;
   }
   out.reads_old_object = Mentions(text, {"oldObject"});
+  out.reads_trigger =
+      out.reads_requester || out.reads_old_object || Mentions(text, {"request", "images"});
   out.is_volatile = Mentions(text, {"random(", "time_now", "time_since(", "now("});
 }
 
@@ -87,6 +89,7 @@ TriggerRule ReadClassicRule(const Value& spec, const Value& rule) {
     out.reads_requester = out.reads_requester || filter.names_users();
   const Value written[] = {rule, MapAt(spec, "webhookConfiguration"), Value::Bool(out.on_existing)};
   ReadDependencies(Value::List(written), out);
+  out.has_random_context = Mentions(json::ToString(FieldAt(rule, {"context"})), {"random("});
   return out;
 }
 

@@ -79,7 +79,9 @@ struct TriggerRule {
   bool skips_own_requests = true;
   bool reads_requester = false;
   bool reads_old_object = false;
-  bool is_volatile = false;  // it uses the time or random values
+  bool is_volatile = false;         // it uses the time or random values
+  bool has_random_context = false;  // all targets share it, so they need one evaluation
+  bool reads_trigger = true;        // false: it does the same for every trigger that it applies to
 
   // Whether a watch tells all that the rule needs to know about creations and updates.
   bool follows_watch() const {

@@ -85,7 +85,7 @@ base::Result<engine::Answer> Evaluator::Evaluate(const match::AdmissionRequest& 
   constexpr std::size_t kMaxShared = 32;
   constexpr std::int64_t kShareSeconds = 3;
   if (memo_.fetches.size() > kMaxShared || NowSeconds() - memo_since_ > kShareSeconds) {
-    memo_ = {};
+    memo_ = pinned_;
     memo_since_ = NowSeconds();
   }
   const engine::Snapshot& snapshot = view_.catalog->snapshot();

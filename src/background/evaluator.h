@@ -73,6 +73,11 @@ class Evaluator {
   input::SecretMask& secrets() { return secrets_; }
   // The lookups so far.
   const lookup::Memo& memo() const { return memo_; }
+  // All later evaluations get the same responses to those lookups, and the same time.
+  void PinLookups() {
+    pinned_ = memo_;
+    pinned_.counts.clear();
+  }
 
  private:
   base::Result<void> CheckLookups(const lookup::Session& session) const;
@@ -82,6 +87,7 @@ class Evaluator {
   const Use use_;
   lookup::Cache cache_;
   lookup::Memo memo_;
+  lookup::Memo pinned_;
   std::int64_t memo_since_ = 0;
   base::Arena scratch_;
   input::SecretMask secrets_;

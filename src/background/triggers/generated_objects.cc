@@ -173,7 +173,9 @@ void GeneratedObjects::OnDownstream(const ObjectRef& ref, const Seen* before, co
   }
   by_owner_[after->owner].push_back({ref, after->uid});
   // Its trigger may have changed while this was not known.
-  notify_(after->owner, kResync, nullptr);
+  const auto contested = contested_.find(after->owner);
+  const bool is_heir = contested != contested_.end() && contested->second.contains(ref.Key());
+  notify_(after->owner, is_heir ? kRedefined : kResync, nullptr);
 }
 
 void GeneratedObjects::Depend(const Owner& owner, const ObjectRef& source, std::uint64_t read_at) {

@@ -59,7 +59,7 @@ class RuleRun {
       return {};
     if (request_.operation == Operation::kDelete || !request_.sub_resource.empty()) return {};
     // A condition such as "no such object exists yet" turns false by generating.
-    if (!out_.matched && reads_downstreams_) return Prune(Pruning::kWithoutSource);
+    if (!out_.matched && HasReadDownstreams()) return Prune(Pruning::kWithoutSource);
     if (IsFresh() || Has(kRedefined) || (!has_lookups_ && !rule_.is_volatile))
       return Prune(Pruning::kAll);
     return out_.matched && (Has(kDrifted) || rule_.clones_list) ? Prune(Pruning::kClones)
@@ -93,6 +93,9 @@ class RuleRun {
     if (rule_.mutates_trigger && answer_.mutated && !out_.error)
       return Mutate({.policy = rule_.policy->info, .rule = {}, .object = answer_.object});
     WriteProduced();
+    out_.has_listed = pages_.is_used();
+    // The rule's conditions must not see what it has written to earlier pages.
+    evaluator_.PinLookups();
     while (pages_.Next()) {
       PC_TRY(EvaluateRequest());
       WriteProduced();
@@ -154,8 +157,9 @@ class RuleRun {
   }
 
   base::Result<void> EvaluateRequest() {
-    PC_TRY(
-        RunEngine(request_, {.rule = rule_.name, .targets = rule_.generates ? nullptr : &pages_}));
+    PC_TRY(RunEngine(request_,
+                     {.rule = rule_.name,
+                      .targets = rule_.generates || rule_.has_random_context ? nullptr : &pages_}));
     // A report cannot hold every target, so it gets the first page that has a result.
     const bool is_reported = !out_.matched;
     if (is_reported) out_.findings.clear();
@@ -177,14 +181,12 @@ class RuleRun {
   }
 
   void ReadLookups() {
-    if (!evaluator_.memo().polled.empty()) has_lookups_ = reads_downstreams_ = true;
+    has_lookups_ = !evaluator_.memo().polled.empty();
     for (const auto& [key, fetch] : evaluator_.memo().fetches) {
       const std::string_view path =
           std::string_view(fetch->target).substr(0, fetch->target.find('?'));
       if (path == "/api/v1/namespaces/" + std::string(request_.ns)) continue;
       has_lookups_ = true;
-      reads_downstreams_ =
-          reads_downstreams_ || fetch->response.body.find(kPolicyNameLabel) != std::string::npos;
       world::ApiName name;
       if (!rule_.has_sources || !world::ReadApiPath(path, &name)) continue;
       const ResourcePtr resource = writer_.client.resources()->Find(
@@ -198,6 +200,19 @@ class RuleRun {
       for (const Value& item : name.name.empty() ? doc::Items(read, "items") : std::span(&read, 1))
         read_.emplace_back(resource, item);
     }
+  }
+
+  // Whether a lookup has shown an object that this policy generated.
+  bool HasReadDownstreams() const {
+    const std::string label =
+        std::string(kPolicyNameLabel) + "\":\"" + rule_.policy->info->name + '"';
+    for (const auto& [key, fetch] : evaluator_.memo().fetches) {
+      if (fetch->response.body.find(label) != std::string::npos) return true;
+    }
+    return std::ranges::any_of(evaluator_.memo().polled, [&](const auto& entry) {
+      return entry.second != nullptr &&
+             json::ToString(entry.second->answer.object).find(label) != std::string::npos;
+    });
   }
 
   // The object that a GeneratingPolicy has read and copies to `target`, or null.
@@ -376,7 +391,6 @@ class RuleRun {
   bool is_current_ = false;
   bool keeps_values_ = false;
   bool has_lookups_ = false;
-  bool reads_downstreams_ = false;
   bool misses_object_ = false;
 };
 

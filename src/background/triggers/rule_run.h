@@ -52,6 +52,7 @@ struct RuleOutcome {
   std::optional<base::Error> error;
   bool matched = false;
   bool has_written = false;
+  bool has_listed = false;  // it got as far as listing targets
   Subject trigger;
   std::vector<Finding> findings;
   std::vector<Downstream> objects;   // that it generates or mutates

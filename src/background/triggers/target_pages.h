@@ -23,6 +23,7 @@ class TargetPages final : public policy::TargetSource {
                         const doc::Value& labels) override;
   // Discards the current pages. False: they were the last.
   bool Next();
+  bool is_used() const { return !collections_.empty(); }
   // Why a page could not be read.
   const std::optional<base::Error>& error() const { return error_; }
 

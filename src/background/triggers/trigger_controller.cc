@@ -228,6 +228,7 @@ void TriggerController::FindLostTriggers(const std::shared_ptr<RuleState>& state
 void TriggerController::Sweep(const std::shared_ptr<RuleState>& state, const std::string& path,
                               bool is_resync) {
   const TriggerRule& rule = *state->rule;
+  state->is_sweep_done = false;
   // The changes that the rule has not seen are those after the checkpoint, or after it was written.
   const auto mark = checkpoint_.handled.find(path);
   const bool is_followed = state->followed.contains(path);

@@ -134,7 +134,7 @@ void TriggerQueue::Reconcile(const std::string& uid, const controllers::WorkQueu
   std::ranges::stable_sort(items, {}, [](const Item& item) { return item.rule->rule; });
   for (Item& item : items) {
     const ActiveRule& active = *item.rule;
-    if (active.rule == nullptr) {
+    if (active.rule == nullptr || (active.is_sweep_done && item.causes == kExisting)) {
       if (item.done) item.done();
       continue;
     }
@@ -196,6 +196,9 @@ bool TriggerQueue::Finish(const Run& run, std::size_t number, Item& item) {
   const RuleTask& task = run.tasks[number];
   const TriggerRule& rule = *task.rule;
   const RuleOutcome& outcome = run.outcomes[number];
+  if (outcome.has_listed && !outcome.error && !rule.reads_trigger && item.rule->rule != nullptr &&
+      item.rule->rule->digest == rule.digest)
+    item.rule->is_sweep_done = true;
   if (outcome.has_written) ++writes_[run.uid];
   if (rule.synchronizes) {
     generated_.Learn({rule.id, run.uid}, outcome);

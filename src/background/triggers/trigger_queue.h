@@ -27,6 +27,8 @@ struct ActiveRule {
   Moment since;
   std::map<std::string, ResourcePtr> resources;  // of its triggers, by path
   std::shared_ptr<const std::set<std::string>> lost_triggers;
+  // One trigger of the current sweep has done what all others would do.
+  mutable bool is_sweep_done = false;
 };
 
 class TriggerQueue {

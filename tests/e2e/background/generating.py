@@ -2,6 +2,7 @@
 
 import base64
 import random
+import time
 
 from background.common import ALL, LABEL, TRIGGER_NAME, account, becomes, data_of, generates, generating, rule_policy, settle, start, stop, stored, writes
 from safety.installation import eventually
@@ -160,6 +161,25 @@ def test_targets_are_paged(site, ns):
     written = sorted(target.partition("?")[0].rpartition("/")[2] for _, target in writes(replica, f"/api/v1/namespaces/{ns}/"))
     check("each target on each page is written once", written == ["c005", "c105", "c205", "named"], written)
     check("there were three pages", sum(f"{ns}/configmaps?limit=" in target for _, target in replica.proxy.calls) == 3)
+
+    def labels(name, value, **rule):
+        return rule_policy(name, ns, mutate={"mutateExistingOnPolicyUpdate": True, "targets": targets[:1], "patchStrategicMerge": {"metadata": {"labels": {name: value}}}}, **rule)
+
+    def values(label):
+        return {stored(site, thing("ConfigMap", name, ns))["metadata"]["labels"].get(label) for name in written[:3]}
+
+    replica.proxy.fault = lambda target: time.sleep(4) if "configmaps/c005?" in target else None  # lookups are normally kept for 3 s
+    site.enact(labels("once", "done", context=[{"name": "first", "configMap": {"name": "c005", "namespace": ns}}],
+                      preconditions={"all": [{"key": "{{first.metadata.labels.once || ''}}", "operator": "Equals", "value": ""}]}))
+    becomes("a precondition is decided once for all pages", lambda: values("once"), {"done"})
+    replica.proxy.heal()
+    site.enact(labels("token", "{{token}}", context=[{"name": "token", "variable": {"jmesPath": "random('[a-z]{9}')"}}]))
+    settle(replica)
+    check("all pages share a random value", len(values("token")) == 1 and None not in values("token"), values("token"))
+    replica.proxy.calls.clear()
+    site.enact(labels("all", "set", match={"kinds": ["ConfigMap"]}))
+    settle(replica)
+    check("triggers that do the same are not all run", values("all") == {"set"} and len(replica.proxy.calls) < 210, len(replica.proxy.calls))
 
 
 def test_tenants_stay_in_their_namespace(site, ns):

@@ -71,6 +71,18 @@ def test_rules_that_read_their_downstreams(site, ns):
     check("a rule does not react to its own writes", data_of(site, "counts-a", ns)["n"] == "3" and len(verbs(replica, ns)) < 10, verbs(replica, ns))
 
 
+def test_condition_with_another_lookup(site, ns):
+    start(site)
+    site.put(thing("ConfigMap", "allowed", ns, data={"team": "a"}, labels={LABEL + "policy-name": "another"}))
+    site.enact(generates("p", ns, V1, rule={
+        "context": [{"name": "allowed", "configMap": {"name": "allowed", "namespace": ns}}],
+        "preconditions": {"all": [{"key": "{{request.object.metadata.labels.team}}", "operator": "Equals", "value": "{{allowed.data.team}}"}]}}))
+    site.put(account("a", ns, team="a"))
+    becomes("it generates", lambda: data_of(site, "p-a", ns), V1)
+    site.patch(account("a", ns), account("a", ns, team="b"))
+    becomes("the downstream goes when the trigger stops qualifying", lambda: data_of(site, "p-a", ns), None)
+
+
 def test_renamed_policy(site, ns):
     replica = start(site)
     site.put(account("a", ns))
