@@ -63,7 +63,7 @@ Writer Jobs::LeaderWriter(Controller controller) const {
           .may_write = [&env = env_,
                         alive = std::weak_ptr(alive_)] { return !alive.expired() && env.leads(); },
           .writes = &env_.counters(controller).writes,
-          .log = controller == Controller::kGenerate ? &env_.log : nullptr};
+          .log = controller == Controller::kReports ? nullptr : &env_.log};
 }
 
 }  // namespace portcullis::background

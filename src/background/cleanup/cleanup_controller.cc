@@ -29,8 +29,6 @@ base::Result<void> CleanUp(Environment& env, const Writer& writer, const PolicyV
   callbacks.deleted = [&](const Value& object) {
     ++deleted;
     const Subject gone = Subject::Of(object);
-    env.log.Write(telemetry::Level::kInfo, "deleted an object",
-                  {{"object", gone.Describe()}, {"policy", policy.Describe()}});
     record({"kyverno-cleanup", "PolicyApplied", "Resource Cleaned Up", Subject::Of(policy), gone,
             "successfully cleaned up the target resource " + gone.kind + "/" + gone.ns + "/" +
                 gone.name});

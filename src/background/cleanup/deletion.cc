@@ -23,7 +23,7 @@ std::optional<std::int64_t> NextRun(const PolicyEntry& policy, std::int64_t last
 }
 
 base::Result<void> Deleter::Delete(const ObjectRef& ref, const Value& object,
-                                   std::string_view propagation) {
+                                   const DeleteOptions& options) {
   // Taking over must not delete more than Kyverno's cleanup controller could.
   if (!knows_account_ && account_.empty() && view_.kyverno_compat && !writer_.plan) {
     base::Arena arena;
@@ -41,7 +41,7 @@ base::Result<void> Deleter::Delete(const ObjectRef& ref, const Value& object,
   }
   if (!account_.empty() && !allowed_[collection])
     return base::Error(base::ErrorCode::kForbidden, account_ + " may not delete " + ref.Describe());
-  return writer_.Delete(ref, object, propagation);
+  return writer_.Delete(ref, object, options);
 }
 
 base::Result<void> Deleter::Expire(const ResourcePtr& resource, const Value& object) {
@@ -50,7 +50,9 @@ base::Result<void> Deleter::Expire(const ResourcePtr& resource, const Value& obj
   // The API server rejects an unknown value, so a misspelt Orphan deletes no dependents.
   const std::string_view propagation = FieldAt(object, {"metadata", "annotations"})
                                            .StringAt("cleanup.kyverno.io/propagation-policy");
-  return Delete(ObjectRef::Of(resource, object), object, propagation);
+  return Delete(
+      ObjectRef::Of(resource, object), object,
+      {.propagation = propagation, .ttl = LabelsOf(object).StringAt(policy::kyverno::kTtlLabel)});
 }
 
 base::Result<bool> Deleter::Consider(Evaluator& evaluator, const PolicyEntry& policy,
@@ -75,7 +77,7 @@ base::Result<bool> Deleter::Consider(Evaluator& evaluator, const PolicyEntry& po
     ++exempted_;
     return false;
   }
-  PC_TRY(Delete(ref, object, policy.propagation));
+  PC_TRY(Delete(ref, object, {policy.propagation, policy.Describe()}));
   return true;
 }
 

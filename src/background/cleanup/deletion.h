@@ -42,7 +42,7 @@ class Deleter {
   base::Result<bool> Consider(Evaluator& evaluator, const PolicyEntry& policy,
                               const ResourcePtr& resource, const doc::Value& object);
   base::Result<void> Delete(const ObjectRef& ref, const doc::Value& object,
-                            std::string_view propagation);
+                            const DeleteOptions& options);
 
   Writer writer_;
   const PolicyView& view_;

@@ -79,15 +79,10 @@ void TtlController::Reconcile(const std::string& key, const controllers::WorkQue
              writer = jobs_.LeaderWriter(Controller::kTtl)](Environment& env) {
     base::Arena arena;
     const base::Result<doc::Value> object = env.client.ListOne(ref, arena);
-    const bool is_due = object.ok() && ExpiryOf(*object).value_or(INT64_MAX) <= NowSeconds();
     const base::Result<void> expired =
         object.ok()
             ? Deleter(writer, *view, env.tuning.cleanup_account).Expire(ref.resource, *object)
             : object.error();
-    if (expired.ok() && is_due)
-      env.log.Write(telemetry::Level::kInfo, "deleted an object",
-                    {{"object", ref.Describe()},
-                     {"ttl", LabelsOf(*object).StringAt(policy::kyverno::kTtlLabel)}});
     if (!expired.ok()) env.Fail(Controller::kTtl, ref.Describe(), expired.error());
     return [done, result = controllers::WorkQueue::Result{
                       !expired.ok(), expired.ok() || IsTransient(expired.error()) ? 0U : 60'000U}] {

@@ -96,7 +96,7 @@ base::Result<Value> Writer::Update(const ObjectRef& ref, const Value& live, cons
 }
 
 base::Result<void> Writer::Delete(const ObjectRef& ref, const Value& live,
-                                  std::string_view propagation) const {
+                                  const DeleteOptions& options) const {
   PC_TRY(CheckWrite(*this, ref));
   if (IsTerminating(live)) return {};
   if (plan) {
@@ -108,14 +108,14 @@ base::Result<void> Writer::Delete(const ObjectRef& ref, const Value& live,
       MapOf(arena, {{"uid", Value::String(MetadataField(live, "uid"))},
                     {"resourceVersion", MetadataField(live, "resourceVersion")}});
   const std::string body = json::ToString(
-      MapOf(arena, {{"preconditions", preconditions}, {"propagationPolicy", propagation}}));
+      MapOf(arena, {{"preconditions", preconditions}, {"propagationPolicy", options.propagation}}));
   const kube::ApiAnswer answer = client.Call(
       {.target = ref.Path(), .method = "DELETE", .body = body, .silence = kWriteTimeout}, arena);
   if (!answer.ok() && !IsMissing(answer)) return ErrorOf("delete " + ref.Describe(), answer);
   if (writes != nullptr) ++*writes;
   if (log != nullptr && answer.ok()) {
     log->Write(telemetry::Level::kInfo, "deleted an object",
-               {{"object", ref.Describe()}, {"policy", LabelsOf(live).StringAt(kPolicyNameLabel)}});
+               {{"object", ref.Describe()}, {"policy", options.policy}, {"ttl", options.ttl}});
   }
   return {};
 }

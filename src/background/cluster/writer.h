@@ -49,6 +49,13 @@ struct WriteOptions {
   bool is_dry_run = false;
 };
 
+struct DeleteOptions {
+  std::string_view propagation = {};
+  // The reason, for the log.
+  std::string_view policy = {};
+  std::string_view ttl = {};
+};
+
 // Pointers are borrowed, and may be null.
 struct Writer {
   ClusterClient& client;
@@ -57,7 +64,7 @@ struct Writer {
   // Asked before each write: whether this replica still leads.
   std::function<bool()> may_write = {};
   std::atomic<std::uint64_t>* writes = nullptr;
-  telemetry::Log* log = nullptr;  // for deletions of generated objects
+  telemetry::Log* log = nullptr;  // for deletions
   OwnWrites* own = nullptr;
   std::string tenant = {};  // if set, the only namespace that may be written
 
@@ -70,7 +77,7 @@ struct Writer {
                                   base::Arena& arena) const;
   // The same. An object that is gone already is a success.
   base::Result<void> Delete(const ObjectRef& ref, const doc::Value& live,
-                            std::string_view propagation = {}) const;
+                            const DeleteOptions& options = {}) const;
 };
 
 }  // namespace portcullis::background

@@ -167,6 +167,10 @@ base::Result<bool> Synchronize(const Writer& writer, const ObjectRef& ref, const
   return differs(*stored);
 }
 
+base::Result<void> DeleteDownstream(const Writer& writer, const ObjectRef& ref, const Value& live) {
+  return writer.Delete(ref, live, {"Background", GenerateLabel(live, "policy-name")});
+}
+
 base::Result<std::string> FindByUid(ClusterClient& client, const ApiResource& resource,
                                     std::string_view ns, std::string_view uid) {
   std::string name;

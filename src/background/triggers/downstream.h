@@ -48,6 +48,10 @@ doc::Value Replacement(const doc::Value& live, const doc::Value& wanted, base::A
 base::Result<bool> Synchronize(const Writer& writer, const ObjectRef& ref, const doc::Value& live,
                                const doc::Value& wanted, bool applies, base::Arena& arena);
 
+// Deletes a generated object and, in the background, its dependents. Blocks.
+base::Result<void> DeleteDownstream(const Writer& writer, const ObjectRef& ref,
+                                    const doc::Value& live);
+
 // The name of the object with this UID; empty: there is none. Blocks.
 base::Result<std::string> FindByUid(ClusterClient& client, const ApiResource& resource,
                                     std::string_view ns, std::string_view uid);

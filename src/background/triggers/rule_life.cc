@@ -95,7 +95,7 @@ base::Result<bool> RemoveRule(const Writer& writer, const PolicyView& view, cons
       const bool is_copy = !LastWriteOf(object).by_controllers &&
                            !confirmed.contains(std::string(MetadataField(object, "uid")));
       if (stays || is_copy || Owner::Of(object, *view.catalog).rule != id) return true;
-      if (const auto deleted = writer.Delete(ObjectRef::Of(resource, object), object, "Background");
+      if (const auto deleted = DeleteDownstream(writer, ObjectRef::Of(resource, object), object);
           !deleted.ok())
         failure = deleted.error();
       return true;

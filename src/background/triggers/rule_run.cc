@@ -365,7 +365,7 @@ class RuleRun {
     if (!task_.knows_heirs) return Transient("other triggers may need " + ref.Describe());
     PC_TRY(CheckPolicyIsCurrent());
     const auto heir = task_.heirs.find(ref.Key());
-    if (heir == task_.heirs.end()) return writer_.Delete(ref, live, "Background");
+    if (heir == task_.heirs.end()) return DeleteDownstream(writer_, ref, live);
     const Value labels = doc::WithEntry(arena_, LabelsOf(live), "generate.kyverno.io/trigger-uid",
                                         Value::String(heir->second));
     PC_TRY(writer_.Update(ref, live, WithMetadata(live, "labels", labels, arena_), {}, arena_));
