@@ -1,0 +1,231 @@
+// Creates, synchronizes and deletes the downstreams of a generate rule for one trigger.
+
+#include <algorithm>
+#include <cstdint>
+#include <memory>
+#include <span>
+#include <string_view>
+#include <utility>
+
+#include "background/triggers/rule_evaluation.h"
+#include "go/url.h"
+#include "json/json.h"
+#include "world/api_path.h"
+
+namespace portcullis::background {
+namespace {
+
+using doc::Value;
+using match::Operation;
+
+class GenerateRun final : public RuleEvaluation {
+ public:
+  explicit GenerateRun(const Inputs& inputs)
+      : RuleEvaluation(inputs), owner_{rule_.id, inputs.uid} {}
+
+ private:
+  enum class Pruning : std::uint8_t { kAll, kClones, kWithoutSource };
+
+  base::Result<void> OnTriggerDeleted() override {
+    return rule_.synchronizes && !rule_.MatchesEvents() ? Prune(Pruning::kAll)
+                                                        : base::Result<void>();
+  }
+
+  base::Result<void> OnEvaluated() override {
+    ReadLookups();
+    // Random values differ each time, and so may names. Then only what is missing is created.
+    keeps_values_ = rule_.is_volatile && !IsFresh() && !Has(kDrifted | kRedefined) &&
+                    !task_.downstreams.empty();
+    const bool has_failed = out_.error.has_value();
+    WriteProduced();
+    if (has_failed)
+      return rule_.synchronizes && misses_object_ ? Prune(Pruning::kWithoutSource)
+                                                  : base::Result<void>();
+    if (!rule_.synchronizes || out_.error || is_excepted_ ||
+        (out_.matched ? rule_.has_one_target : !task_.request.empty()))
+      return {};
+    if (request_.operation == Operation::kDelete || !request_.sub_resource.empty()) return {};
+    // A condition such as "no such object exists yet" turns false by generating.
+    if (!out_.matched && HasReadDownstreams()) return Prune(Pruning::kWithoutSource);
+    if (IsFresh() || Has(kRedefined) || (!has_lookups_ && !rule_.is_volatile))
+      return Prune(Pruning::kAll);
+    return out_.matched && (Has(kDrifted) || rule_.clones_list) ? Prune(Pruning::kClones)
+                                                                : Prune(Pruning::kWithoutSource);
+  }
+
+  void ReadLookups() {
+    has_lookups_ = !evaluator_.memo().polled.empty();
+    for (const auto& [key, fetch] : evaluator_.memo().fetches) {
+      const std::string_view path =
+          std::string_view(fetch->target).substr(0, fetch->target.find('?'));
+      if (path == "/api/v1/namespaces/" + std::string(request_.ns)) continue;
+      has_lookups_ = true;
+      world::ApiName name;
+      if (!rule_.has_sources || !world::ReadApiPath(path, &name)) continue;
+      const ResourcePtr resource = writer_.client.resources()->Find(
+          name.resource.group, name.resource.version, name.resource.resource);
+      const base::Result<std::string> object = go::PathUnescape(name.name);
+      if (resource == nullptr || !resource->is_stored || !object.ok()) continue;
+      out_.sources.push_back({resource, std::string(name.ns), *object});
+      misses_object_ = misses_object_ || fetch->response.status == 404;
+      if (!rule_.name.empty() || fetch->response.status != 200) continue;
+      const Value read = kube::ReadAnswer(fetch->response, arena_).object;
+      for (const Value& item : name.name.empty() ? doc::Items(read, "items") : std::span(&read, 1))
+        read_.emplace_back(resource, item);
+    }
+  }
+
+  // Whether a lookup has shown an object that this policy generated.
+  bool HasReadDownstreams() const {
+    const std::string label =
+        std::string(kPolicyNameLabel) + "\":\"" + rule_.policy->info->name + '"';
+    for (const auto& [key, fetch] : evaluator_.memo().fetches) {
+      if (fetch->response.body.find(label) != std::string::npos) return true;
+    }
+    return std::ranges::any_of(evaluator_.memo().polled, [&](const auto& entry) {
+      return entry.second != nullptr &&
+             json::ToString(entry.second->answer.object).find(label) != std::string::npos;
+    });
+  }
+
+  // The object that a GeneratingPolicy has read and copies to `target`, or null.
+  Value SourceOf(const ObjectRef& target) const {
+    for (const auto& [resource, object] : read_) {
+      if (resource->name() == target.resource->name() &&
+          MetadataField(object, "name") == target.name &&
+          MetadataField(object, "namespace") != target.ns &&
+          Owner::Of(object, *view_.catalog).rule != rule_.id)
+        return object;
+    }
+    return {};
+  }
+
+  // Whether an object that exists is this rule's to write, for this trigger.
+  base::Result<bool> MayOverwrite(const ObjectRef& ref, const Value& live) const {
+    const Owner owner = Owner::Of(live, *view_.catalog);
+    // An edit may have removed or changed its labels.
+    const bool was_ours =
+        std::ranges::count(task_.downstreams, MetadataField(live, "uid"), &Downstream::uid) != 0;
+    if (owner.rule == rule_.id) {
+      // Of several triggers with one downstream, the one that changed last has it.
+      return owner == owner_ || IsFresh() || owner.trigger_uid.empty() ||
+             (was_ours && Has(kDrifted)) ||
+             (task_.lost_triggers != nullptr && task_.lost_triggers->contains(owner.trigger_uid));
+    }
+    if (was_ours) return true;
+    if (only_adopts_) return false;
+    const bool is_abandoned =
+        !owner.rule.empty() &&
+        std::ranges::count(view_.catalog->rules(), owner.rule, &TriggerRule::id) == 0;
+    if (view_.kyverno_compat && is_abandoned && !rule_.name.empty()) return true;
+    return base::Error(
+        base::ErrorCode::kDuplicate,
+        ref.Describe() +
+            " already exists and was not generated by this rule, so it is left unchanged");
+  }
+
+  base::Result<void> Write(const policy::ProducedObject& produced) override {
+    Value wanted = produced.object;
+    PC_ASSIGN(const ResourcePtr resource,
+              writer_.client.ResourceOf(wanted.StringAt("apiVersion"), wanted.StringAt("kind")));
+    const ObjectRef ref = ObjectRef::Of(resource, wanted);
+    if (!ref.is_valid())
+      return base::Error(
+          base::ErrorCode::kInvalid,
+          "cannot generate " + ref.Describe() + ": the name or namespace is missing or invalid");
+    if (!wanted_.insert(ref.Key()).second) return {};
+    if (rule_.name.empty())
+      wanted =
+          WithGenerateLabels(wanted, *rule_.policy->info, TriggerObject(), SourceOf(ref), arena_);
+    wanted = Storable(*resource, wanted, arena_);
+    PC_ASSIGN(Value live, writer_.client.Get(ref.Path(), arena_));
+    bool has_written = false;
+    if (live.is_null()) {
+      const auto is_it = [&](const Downstream& known) { return known.ref.Key() == ref.Key(); };
+      if (only_adopts_ || (keeps_values_ && std::ranges::none_of(task_.downstreams, is_it)))
+        return {};
+      if (!IsFresh()) PC_TRY(CheckPolicyIsCurrent());
+      PC_ASSIGN(live, writer_.Create(ref, wanted, {.applies = rule_.applies}, arena_));
+      has_written = true;
+    } else if ((rule_.synchronizes && !keeps_values_) ||
+               (rule_.applies && rule_.name.empty() && IsFresh())) {
+      const base::Result<bool> is_ours = MayOverwrite(ref, live);
+      if (!is_ours.value_or(false)) {
+        if (!only_adopts_) out_.contested.push_back(ref);
+        return is_ours.ok() ? base::Result<void>() : is_ours.error();
+      }
+      if (IsTerminating(live)) return Transient(ref.Describe() + " is still being deleted");
+      if (Has(kDrifted)) PC_TRY(CheckPolicyIsCurrent());
+      PC_ASSIGN(has_written, Synchronize(writer_, ref, live, wanted, rule_.applies, arena_));
+    } else if (keeps_values_ && Owner::Of(live, *view_.catalog) != owner_) {
+      out_.contested.push_back(ref);
+    }
+    out_.objects.push_back({ref, std::string(MetadataField(live, "uid"))});
+    if (has_written) Written(live);
+    return {};
+  }
+
+  // Synchronization may just have been switched off, and the watch of policies may lag.
+  base::Result<void> CheckPolicyIsCurrent() {
+    if (!is_current_) PC_TRY(CurrentPolicy(writer_.client, *rule_.policy, arena_));
+    is_current_ = true;
+    return {};
+  }
+
+  // Deletes downstreams that the rule no longer generates.
+  base::Result<void> Prune(Pruning which) {
+    for (const Downstream& downstream : task_.downstreams) {
+      if (wanted_.contains(downstream.ref.Key())) continue;
+      PC_ASSIGN(const Value live, writer_.client.Get(downstream.ref.Path(), arena_));
+      if (live.is_null() || Owner::Of(live, *view_.catalog) != owner_) continue;
+      const std::string_view source = GenerateLabel(live, "source-uid");
+      if (which != Pruning::kAll && source.empty()) continue;
+      if (!downstream.is_confirmed && !LastWriteOf(live).by_controllers) continue;
+      // A classic rule that was edited to clone something else leaves its old clones behind.
+      const auto is_read = [&](const ObjectRef& read) {
+        return read.resource->name() == downstream.ref.resource->name() &&
+               read.ns == GenerateLabel(live, "source-namespace");
+      };
+      if (out_.matched && !rule_.name.empty() && !source.empty() && !IsFresh() &&
+          std::ranges::none_of(out_.sources, is_read))
+        continue;
+      if (which == Pruning::kWithoutSource) {
+        PC_ASSIGN(const std::string name,
+                  FindByUid(writer_.client, *downstream.ref.resource,
+                            GenerateLabel(live, "source-namespace"), source));
+        if (!name.empty()) continue;
+      }
+      PC_TRY(GiveUp(downstream.ref, live));
+      out_.has_written = true;
+    }
+    return {};
+  }
+
+  // Passes a downstream on to another trigger that generates it, or else deletes it.
+  base::Result<void> GiveUp(const ObjectRef& ref, const Value& live) {
+    if (!task_.knows_heirs) return Transient("other triggers may need " + ref.Describe());
+    PC_TRY(CheckPolicyIsCurrent());
+    const auto heir = task_.heirs.find(ref.Key());
+    if (heir == task_.heirs.end()) return DeleteDownstream(writer_, ref, live);
+    const Value labels = doc::WithEntry(arena_, LabelsOf(live), "generate.kyverno.io/trigger-uid",
+                                        Value::String(heir->second));
+    PC_TRY(writer_.Update(ref, live, WithMetadata(live, "labels", labels, arena_), {}, arena_));
+    return {};
+  }
+
+  const Owner owner_;
+  std::vector<std::pair<ResourcePtr, Value>> read_;
+  std::set<std::string> wanted_;  // ObjectRef::Key
+  bool is_current_ = false;
+  bool keeps_values_ = false;
+  bool has_lookups_ = false;
+  bool misses_object_ = false;
+};
+
+}  // namespace
+
+std::unique_ptr<RuleEvaluation> NewGenerateRun(const RuleEvaluation::Inputs& inputs) {
+  return std::make_unique<GenerateRun>(inputs);
+}
+
+}  // namespace portcullis::background

@@ -1,0 +1,71 @@
+// Updates the targets of a mutate-existing rule, each once.
+
+#include <memory>
+#include <set>
+#include <string>
+
+#include "background/triggers/rule_evaluation.h"
+
+namespace portcullis::background {
+namespace {
+
+using doc::Value;
+
+class MutateExistingRun final : public RuleEvaluation {
+ public:
+  using RuleEvaluation::RuleEvaluation;
+
+ private:
+  base::Result<void> OnEvaluated() override {
+    for (const Downstream& target : task_.mutated) mutated_.insert(target.uid);
+    if (rule_.mutates_trigger && answer_.mutated && !out_.error)
+      return Write({.policy = rule_.policy->info, .rule = {}, .object = answer_.object});
+    WriteProduced();
+    out_.has_listed = pages_.is_used();
+    // The rule's conditions must not see what it has written to earlier pages.
+    evaluator_.PinLookups();
+    while (pages_.Next()) {
+      PC_TRY(EvaluateRequest());
+      WriteProduced();
+    }
+    return {};
+  }
+
+  base::Result<void> Write(const policy::ProducedObject& produced) override {
+    base::Arena arena;
+    Value object = produced.object;
+    PC_ASSIGN(const ResourcePtr resource,
+              writer_.client.ResourceOf(object.StringAt("apiVersion"), object.StringAt("kind")));
+    const Downstream target{ObjectRef::Of(resource, object),
+                            std::string(MetadataField(object, "uid"))};
+    if (!produced.is_unchanged && !mutated_.contains(target.uid)) {
+      // It has the UID and resourceVersion of what the rule has read.
+      Value live = object;
+      if (writer_.plan) {
+        PC_ASSIGN(live, writer_.client.Get(target.ref.Path(), arena));
+      } else if (produced.subresource == "scale") {
+        object = MapOf(
+            arena, {{"apiVersion", "autoscaling/v1"},
+                    {"kind", "Scale"},
+                    {"metadata", MapOf(arena, {{"name", target.ref.name}})},
+                    {"spec", MapOf(arena, {{"replicas", FieldAt(object, {"spec", "replicas"})}})}});
+      }
+      PC_TRY(
+          writer_.Update(target.ref, live, object, {.subresource = produced.subresource}, arena));
+      mutated_.insert(target.uid);
+      Written(live);
+    }
+    out_.objects.push_back(target);
+    return {};
+  }
+
+  std::set<std::string> mutated_;  // UIDs
+};
+
+}  // namespace
+
+std::unique_ptr<RuleEvaluation> NewMutateExistingRun(const RuleEvaluation::Inputs& inputs) {
+  return std::make_unique<MutateExistingRun>(inputs);
+}
+
+}  // namespace portcullis::background

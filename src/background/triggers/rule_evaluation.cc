@@ -1,0 +1,112 @@
+#include "background/triggers/rule_evaluation.h"
+
+#include <algorithm>
+
+#include "engine/review.h"
+#include "json/json.h"
+
+namespace portcullis::background {
+
+using doc::Value;
+using match::Operation;
+using policy::Outcome;
+
+base::Result<void> RuleEvaluation::Run(const ObjectRef& trigger, const Value& object) {
+  if (task_.request.empty()) {
+    if (object.is_null()) return OnTriggerDeleted();
+    if (IsTerminating(object) && rule_.generates) return {};
+    PC_ASSIGN(const bool is_exempt, evaluator_.IsExempt(RequestFor(*trigger.resource, object)));
+    if (is_exempt) return {};
+  }
+  PC_ASSIGN(const bool is_known, Evaluate(trigger, object));
+  return is_known ? OnEvaluated() : base::Result<void>();
+}
+
+// A transient failure wins, because it is retried for longer.
+void RuleEvaluation::NoteFailure(const base::Error& error) {
+  if (!out_.error || IsTransient(error)) out_.error = error;
+}
+
+void RuleEvaluation::WriteProduced() {
+  for (const policy::ProducedObject& produced : answer_.produced) {
+    if (!rule_.Owns(produced.rule)) continue;
+    const base::Result<void> written = Write(produced);
+    if (!written.ok()) NoteFailure({written.error().code, Masked(written.error().message)});
+  }
+}
+
+base::Result<bool> RuleEvaluation::Evaluate(const ObjectRef& trigger, const Value& object) {
+  if (const std::string& recorded = task_.request.empty() ? task_.origin : task_.request;
+      !recorded.empty()) {
+    PC_ASSIGN(const Value parsed, json::Parse(recorded, arena_));
+    PC_ASSIGN(request_, engine::ReadRequest(parsed));
+    if (task_.request.empty() && !request_.object.is_null()) {
+      PC_ASSIGN(const bool is_selected, StillSelects(object));
+      if (!is_selected) return true;
+    }
+    if (request_.object.is_null() && request_.operation != Operation::kDelete)
+      request_.object = object;
+    PC_TRY(EvaluateRequest());
+    return true;
+  }
+  const bool has_downstreams = !task_.downstreams.empty();
+  if ((rule_.reads_requester || rule_.reads_old_object) && (has_downstreams || !Has(kExisting)))
+    return false;
+  bool as_created = has_downstreams || Has(kCreated | kExisting | kOnceCreated);
+  bool as_updated = has_downstreams || Has(kUpdated | kOnceUpdated);
+  if (!as_created && !as_updated) as_created = as_updated = only_adopts_ = true;
+  for (const Operation operation : {Operation::kCreate, Operation::kUpdate}) {
+    if (out_.matched || !(operation == Operation::kCreate ? as_created : as_updated)) continue;
+    request_ = RequestFor(*trigger.resource, object, operation);
+    PC_TRY(EvaluateRequest());
+  }
+  // Its downstreams may stem from a request that no stored object stands for.
+  return out_.matched || (!rule_.MatchesEvents() && (rule_.on_create || !out_.findings.empty()));
+}
+
+base::Result<bool> RuleEvaluation::StillSelects(const Value& object) {
+  match::AdmissionRequest current = request_;
+  current.object = object;
+  PC_TRY(RunEngine(current, {.rule = rule_.name, .match_only = true}));
+  return std::ranges::any_of(answer_.rows,
+                             [this](const auto& row) { return rule_.Owns(row.rule); });
+}
+
+base::Result<void> RuleEvaluation::RunEngine(const match::AdmissionRequest& request,
+                                             const policy::Reconciling& reconciling) {
+  engine::Options options;
+  options.purpose = rule_.mutates_trigger ? policy::Purpose::kReport : policy::Purpose::kBackground;
+  if (rule_.mutates_trigger) options.part = engine::Part::kMutation;
+  options.reinvoke = false;
+  options.reconciling = &reconciling;
+  options.only = [this](const policy::PolicyInfo& info) { return &info == rule_.policy->info; };
+  PC_ASSIGN(answer_, evaluator_.Evaluate(request, options));
+  if (const auto& error = pages_.error(); error && IsTransient(*error)) return *error;
+  return {};
+}
+
+base::Result<void> RuleEvaluation::EvaluateRequest() {
+  PC_TRY(RunEngine(request_,
+                   {.rule = rule_.name,
+                    .targets = rule_.generates || rule_.has_random_context ? nullptr : &pages_}));
+  // A report cannot hold every target, so it gets the first page that has a result.
+  const bool is_reported = !out_.matched;
+  if (is_reported) out_.findings.clear();
+  out_.trigger = Subject::Of(TriggerObject());
+  for (const policy::ResultRow& row : answer_.rows) {
+    if (!rule_.Owns(row.rule)) continue;
+    if (is_reported) out_.findings.push_back(Finding::Of(*rule_.policy, row, evaluator_.secrets()));
+    is_excepted_ = is_excepted_ || !row.exceptions.empty();
+    out_.matched = out_.matched || row.outcome != Outcome::kSkip;
+    if (row.outcome == Outcome::kError || row.outcome == Outcome::kFail)
+      NoteFailure({base::ErrorCode::kInvalid, Masked(std::string(row.message))});
+  }
+  return {};
+}
+
+void RuleEvaluation::Written(const Value& object) {
+  out_.has_written = true;
+  out_.written.push_back(Subject::Of(object));
+}
+
+}  // namespace portcullis::background

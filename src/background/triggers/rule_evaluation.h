@@ -1,0 +1,83 @@
+#ifndef PORTCULLIS_BACKGROUND_TRIGGERS_RULE_EVALUATION_H_
+#define PORTCULLIS_BACKGROUND_TRIGGERS_RULE_EVALUATION_H_
+
+// What generate and mutate-existing rules share in RunRule: finding the request to evaluate, and
+// collecting the results. Blocks; one thread.
+
+#include <memory>
+#include <string>
+#include <utility>
+
+#include "background/triggers/rule_run.h"
+#include "background/triggers/target_pages.h"
+
+namespace portcullis::background {
+
+class RuleEvaluation {
+ public:
+  // All are borrowed.
+  struct Inputs {
+    const Writer& writer;
+    const PolicyView& view;
+    const RuleTask& task;
+    const std::string& uid;  // of the trigger
+    RuleOutcome& out;
+  };
+
+  explicit RuleEvaluation(const Inputs& inputs)
+      : writer_(inputs.writer),
+        view_(inputs.view),
+        task_(inputs.task),
+        rule_(*inputs.task.rule),
+        out_(inputs.out),
+        evaluator_(writer_.client, view_, Evaluator::Use::kWrite),
+        pages_(writer_.client, writer_.tenant, evaluator_.secrets()) {}
+  virtual ~RuleEvaluation() = default;
+
+  base::Result<void> Run(const ObjectRef& trigger, const doc::Value& object);
+  std::string Masked(std::string text) { return evaluator_.secrets().Masked(std::move(text)); }
+
+ protected:
+  // Acts on `answer_`.
+  virtual base::Result<void> OnEvaluated() = 0;
+  virtual base::Result<void> OnTriggerDeleted() { return {}; }
+  virtual base::Result<void> Write(const policy::ProducedObject& produced) = 0;
+
+  bool Has(unsigned causes) const { return (task_.causes & causes) != 0; }
+  bool IsFresh() const { return Has(kCreated | kUpdated) || !task_.request.empty(); }
+  const doc::Value& TriggerObject() const {
+    return request_.object.is_null() ? request_.old_object : request_.object;
+  }
+  base::Result<void> EvaluateRequest();
+  void WriteProduced();
+  void Written(const doc::Value& object);
+
+  const Writer& writer_;
+  const PolicyView& view_;
+  const RuleTask& task_;
+  const TriggerRule& rule_;
+  RuleOutcome& out_;
+  base::Arena arena_;
+  Evaluator evaluator_;
+  TargetPages pages_;
+  match::AdmissionRequest request_;
+  engine::Answer answer_;
+  bool only_adopts_ = false;  // the trigger is older than the rule
+  bool is_excepted_ = false;
+
+ private:
+  // False: the request that the rule depends on is not known.
+  base::Result<bool> Evaluate(const ObjectRef& trigger, const doc::Value& object);
+  // Whether `match` holds for the trigger as it is now, and not as the recorded request has it.
+  base::Result<bool> StillSelects(const doc::Value& object);
+  base::Result<void> RunEngine(const match::AdmissionRequest& request,
+                               const policy::Reconciling& reconciling);
+  void NoteFailure(const base::Error& error);
+};
+
+std::unique_ptr<RuleEvaluation> NewGenerateRun(const RuleEvaluation::Inputs& inputs);
+std::unique_ptr<RuleEvaluation> NewMutateExistingRun(const RuleEvaluation::Inputs& inputs);
+
+}  // namespace portcullis::background
+
+#endif  // PORTCULLIS_BACKGROUND_TRIGGERS_RULE_EVALUATION_H_
