@@ -138,7 +138,9 @@ Value Replacement(const Value& live, const Value& wanted, base::Arena& arena) {
 }
 
 base::Result<bool> Synchronize(const Writer& writer, const ObjectRef& ref, const Value& live,
-                               const Value& wanted, bool applies, base::Arena& arena) {
+                               const Value& wanted, const SyncOptions& options,
+                               base::Arena& arena) {
+  const bool applies = options.applies;
   const Value before = ContentOf(live, arena);
   const auto differs = [&](const Value& object) {
     return !doc::DataEqual(ContentOf(object, arena), before);
@@ -150,13 +152,17 @@ base::Result<bool> Synchronize(const Writer& writer, const ObjectRef& ref, const
   if (!differs(replacement)) return false;
   const Value merged = patch::ApplyMergePatch(arena, live, replacement);
   const Value object = !applies ? replacement : writer.plan ? merged : wanted;
-  if (Covers(before, ContentOf(replacement, arena))) {
-    // Only the API server knows whether the other fields are defaults or were added. A plan cannot
-    // ask it.
-    if (writer.plan && (applies || doc::Member(live, "data") == nullptr)) return false;
-    const base::Result<Value> tried =
-        writer.Update(ref, live, object, {.applies = applies, .is_dry_run = true}, arena);
-    if (is_invalid(tried)) return false;
+  // Only the API server knows whether the other fields are defaults or were added. A plan cannot
+  // ask it.
+  const bool is_covered = Covers(before, ContentOf(replacement, arena));
+  if (is_covered && writer.plan && (applies || doc::Member(live, "data") == nullptr)) return false;
+  if (is_covered || options.is_resync) {
+    const auto dry_run = [&](const Value& candidate) {
+      return writer.Update(ref, live, candidate, {.applies = applies, .is_dry_run = true}, arena);
+    };
+    base::Result<Value> tried = dry_run(object);
+    if (is_invalid(tried) && is_covered) return false;
+    if (is_invalid(tried) && !applies) tried = dry_run(merged);
     if (!tried.ok()) return tried.error();
     if (!differs(*tried)) return false;
   }

@@ -44,9 +44,16 @@ doc::Value Storable(const ApiResource& resource, const doc::Value& generated, ba
 // `wanted`, with the parts of `live` that belong to Kubernetes and other controllers.
 doc::Value Replacement(const doc::Value& live, const doc::Value& wanted, base::Arena& arena);
 
+struct SyncOptions {
+  bool applies = false;  // server-side apply
+  // Nothing is known to have changed. A difference is then probably the work of the API server,
+  // which normalizes values and calls mutating webhooks, so a dry run comes first.
+  bool is_resync = false;
+};
 // Updates `live` in place if it differs from `wanted`. Returns whether it did. Blocks.
 base::Result<bool> Synchronize(const Writer& writer, const ObjectRef& ref, const doc::Value& live,
-                               const doc::Value& wanted, bool applies, base::Arena& arena);
+                               const doc::Value& wanted, const SyncOptions& options,
+                               base::Arena& arena);
 
 // Deletes a generated object and, in the background, its dependents. Blocks.
 base::Result<void> DeleteDownstream(const Writer& writer, const ObjectRef& ref,

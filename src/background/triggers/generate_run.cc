@@ -156,7 +156,9 @@ class GenerateRun final : public RuleEvaluation {
       }
       if (IsTerminating(live)) return Transient(ref.Describe() + " is still being deleted");
       if (Has(kDrifted)) PC_TRY(CheckPolicyIsCurrent());
-      PC_ASSIGN(has_written, Synchronize(writer_, ref, live, wanted, rule_.applies, arena_));
+      PC_ASSIGN(has_written,
+                Synchronize(writer_, ref, live, wanted,
+                            {rule_.applies, !IsFresh() && !Has(kDrifted | kRedefined)}, arena_));
     } else if (keeps_values_ && Owner::Of(live, *view_.catalog) != owner_) {
       out_.contested.push_back(ref);
     }
