@@ -120,6 +120,19 @@ void Exempt(const Grants& grants, Evaluation& out) {
            out.arena().JoinAll(out.exceptions, ", ")});
 }
 
+void MatchWithoutLookups(const PolicyCommon& policy, Activation& activation, Evaluation& out) {
+  const auto is_of_request = [](const std::string& name) {
+    return name == "object" || name == "oldObject" || name == "request";
+  };
+  const auto is_false = [&](const NamedExpression& condition) {
+    return condition.expression &&
+           std::ranges::all_of(condition.expression.program->variables(), is_of_request) &&
+           activation.EvaluateConditions({&condition, 1}).state == ConditionsResult::State::kFalse;
+  };
+  const bool is_skipped = std::ranges::any_of(policy.match_conditions, is_false);
+  out.Set(is_skipped ? Outcome::kSkip : Outcome::kPass, "", is_skipped ? "skip" : "matched");
+}
+
 void Blame(const Expression& expression, Activation& activation, RequestContext& context,
            Evaluation& out) {
   if (!context.explain_failures) return;

@@ -131,6 +131,10 @@ Grants GrantsOf(const PolicyCommon& policy, GrantRules rules, Activation& activa
 // The result of a policy that is not evaluated because exceptions excuse the object.
 void Exempt(const Grants& grants, Evaluation& out);
 
+// For Reconciling::match_only: a skip if a condition that reads only the request is false, and
+// otherwise a pass. The other conditions may need lookups, and are left to the controller.
+void MatchWithoutLookups(const PolicyCommon& policy, Activation& activation, Evaluation& out);
+
 // Finds the member of the object that made an expression false or fail, if whoever makes the
 // request wants to know.
 void Blame(const Expression& expression, Activation& activation, RequestContext& context,

@@ -211,6 +211,10 @@ class GeneratingRun {
     if (context_.request.operation == match::Operation::kDelete) {
       activation_.Bind("object", context_.request.old_object);
     }
+    if (context_.reconciling != nullptr && context_.reconciling->match_only) {
+      MatchWithoutLookups(policy_, activation_, out_);
+      return false;
+    }
     const Grants grants = GrantsOf(policy_, {}, activation_, context_, out_);
     if (context_.observer != nullptr) Show(grants);
     if (grants.full) {
@@ -296,10 +300,6 @@ Evaluation EvaluateGenerating(const GeneratingPolicy& policy, RequestContext& co
   Evaluation out(context.arena);
   const PolicyCommon* applicable = Applicable(policy, context, out);
   if (applicable == nullptr) return out;
-  if (context.reconciling != nullptr && context.reconciling->match_only) {
-    out.Set(Outcome::kPass, "", "matched");
-    return out;
-  }
   GeneratingRun(policy, context, out).Evaluate(objects);
   return out;
 }

@@ -210,10 +210,6 @@ Evaluation EvaluateTargets(const MutatingPolicy& policy, RequestContext& context
                            base::ArenaVector<ProducedObject>& produced) {
   Evaluation out(context.arena);
   if (Applicable(policy, context, out) != &policy) return out;
-  if (context.reconciling != nullptr && context.reconciling->match_only) {
-    out.Set(Outcome::kPass, "", "matched");
-    return out;
-  }
 
   Activation activation(policy, context);
   // Kyverno selects the targets of a DELETE with the deleted object as `object`.
@@ -221,6 +217,10 @@ Evaluation EvaluateTargets(const MutatingPolicy& policy, RequestContext& context
     doc::Value deleted;
     activation.Resolve("oldObject", deleted);
     activation.Bind("object", deleted);
+  }
+  if (context.reconciling != nullptr && context.reconciling->match_only) {
+    MatchWithoutLookups(policy, activation, out);
+    return out;
   }
   activation.BindExceptions({}, {});
   activation.BindVariables();
