@@ -56,3 +56,14 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: The webhook certificate expires within seven days.
+      - alert: PortcullisControllersFailing
+        expr: max(portcullis_controller_problems) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: A controller cannot watch or write what it needs. See /readyz?verbose.
+      - alert: PortcullisBackgroundWorkDropped
+        expr: sum by (controller) (increase(portcullis_controller_dropped_total{controller!="events"}[15m])) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: The {{ $labels.controller }} controller gave up some work. The log names the objects.

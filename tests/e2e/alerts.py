@@ -21,6 +21,8 @@ FAULTS = {
     "PortcullisUnansweredRequests": ('portcullis_unanswered_requests_total.*"overload"', "0+1x120"),
     "PortcullisSlowAdmission": ("portcullis_admission_duration_seconds_bucket.*Inf", "0+1x120"),
     "PortcullisCertificateExpiring": ("portcullis_certificate_expiration", "86400+0x120"),
+    "PortcullisControllersFailing": ("portcullis_controller_problems", "1+0x120"),
+    "PortcullisBackgroundWorkDropped": ('portcullis_controller_dropped_total.*"generate"', "0+1x120"),
 }
 
 
@@ -43,7 +45,7 @@ def fires_alone(healthy, alert):
 
 
 def check_rules(replica):
-    """`replica` is healthy and runs with --register."""
+    """`replica` is healthy and runs with --register and a controller."""
     promtool = find_promtool()
     if not promtool:
         print("---- alert rules: there is no promtool, and apt cannot download it")
