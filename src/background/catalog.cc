@@ -347,7 +347,10 @@ std::vector<webhooks::PolicyNeed> Catalog::RecordingNeeds(const controllers::Sel
     need.policy = &info;
     need.document = builder.policies().Find(info.span)->document.root;
     need.validates = need.records = true;
-    need.can_deny = info.type->verb != policy::Verb::kGenerate;  // which has no failurePolicy
+    // A GeneratingPolicy has no field for it.
+    need.can_deny = info.type->verb != policy::Verb::kGenerate ||
+                    MapAt(MapAt(need.document, "metadata"), "annotations")
+                            .StringAt("portcullis/failure-policy", "Ignore") != "Ignore";
     need.filter.namespace_selector =
         FieldAt(need.document, {"spec", "matchConstraints", "namespaceSelector"});
     need.filter.object_selector =

@@ -8,6 +8,14 @@
 
 namespace portcullis::background {
 
+// What becomes of a request that cannot be written to the journal.
+enum class Unrecorded : std::uint8_t {
+  kRejected,  // failurePolicy: Fail
+  kAdmitted,  // failurePolicy: Ignore
+  kExcluded,  // admitted too, and it triggers nothing, because its user is excluded
+};
+
+// kStored includes an entry that the replica holds until the journal takes it.
 enum class Recording : std::uint8_t { kPending, kStored, kFailed };
 using Receipt = std::atomic<Recording>;
 

@@ -14,7 +14,7 @@
 #include "background/cleanup/ttl_controller.h"
 #include "background/reports/events.h"
 #include "background/reports/report_scanner.h"
-#include "background/triggers/recorded_request.h"
+#include "background/triggers/request_recorder.h"
 #include "background/triggers/trigger_controller.h"
 
 namespace portcullis::background {
@@ -23,7 +23,7 @@ struct Runtime::Parts {
   explicit Parts(Runtime& runtime)
       : events(runtime.env_),
         reports(runtime.env_),
-        journal(runtime.env_),
+        recorder(runtime.env_),
         jobs(runtime.env_),
         tick(runtime.env_.loop(), [&runtime] { runtime.Tick(); }),
         discovery(runtime.env_.loop(), [&runtime] { runtime.Discover(); }) {}
@@ -38,7 +38,7 @@ struct Runtime::Parts {
 
   EventRecorder events;
   ReportQueue reports;
-  JournalWriter journal;
+  RequestRecorder recorder;
   Jobs jobs;
   net::Timer tick;
   net::Timer discovery;
@@ -74,6 +74,7 @@ Runtime::~Runtime() {
   client_->Interrupt();
   env_.pool.Stop();
   client_->Stop();
+  parts_->recorder.Abandon();
   parts_.reset();
 }
 
@@ -115,6 +116,7 @@ void Runtime::Refresh() {
 }
 
 void Runtime::Tick() {
+  constexpr std::uint64_t kHeldRequestGrace = 3000;
   Parts& parts = *parts_;
   const std::uint64_t now = uv_now(env_.loop());
   parts.tick.Start(parts.release_by != 0 ? 20 : 250);
@@ -124,7 +126,8 @@ void Runtime::Tick() {
     if (parts.manager && (is_drained || now >= parts.release_by))
       parts.manager->election().Release();
     released_ = (!parts.manager || parts.manager->election().released()) &&
-                (!parts.reports.has_observations() || now >= parts.report_by);
+                (!parts.reports.has_observations() || now >= parts.report_by) &&
+                (parts.recorder.held() == 0 || now >= parts.release_by + kHeldRequestGrace);
   }
   const bool leads = parts.manager && parts.manager->may_write() && env_.view != nullptr;
   // Within the five seconds by which the Lease outlasts Election::leads.
@@ -143,7 +146,7 @@ void Runtime::Tick() {
   }
   const bool resyncs = std::chrono::milliseconds(now - parts.last_resync) >= env_.tuning.resync;
   if (resyncs) parts.last_resync = now;
-  std::size_t queued = parts.reports.size();
+  std::size_t queued = parts.reports.size() + parts.recorder.held();
   if (leads && parts.leader->scanner) {
     resyncs ? parts.leader->scanner->Resync() : parts.leader->scanner->Update();
     queued += parts.leader->scanner->queued();
@@ -222,7 +225,8 @@ void Runtime::OnAdmission(const std::shared_ptr<const Catalog>& catalog,
 
 std::shared_ptr<const Receipt> Runtime::Record(const Catalog& catalog,
                                                const match::AdmissionRequest& request,
-                                               std::span<const policy::ResultRow> rows) {
+                                               std::span<const policy::ResultRow> rows,
+                                               Unrecorded otherwise) {
   std::vector<const TriggerRule*> rules;
   for (const TriggerRule& rule : catalog.rules()) {
     const auto names_it = [&](const policy::ResultRow& row) {
@@ -237,11 +241,13 @@ std::shared_ptr<const Receipt> Runtime::Record(const Catalog& catalog,
   }
   if (rules.empty() || HasNoEffect(request)) return nullptr;
   auto receipt = std::make_shared<Receipt>(Recording::kPending);
-  client_->Post([this, receipt, entry = EntryFor(request, rules)] {
-    parts_->journal.Set(entry.shard, entry.key, entry.packed, [this, receipt](bool is_stored) {
-      *receipt = is_stored ? Recording::kStored : Recording::kFailed;
-      recorded_();
-    });
+  client_->Post([this, receipt, otherwise,
+                 entry = EntryFor(request, rules, otherwise == Unrecorded::kExcluded)] {
+    parts_->recorder.Record(entry, otherwise != Unrecorded::kRejected,
+                            [this, receipt](bool is_stored) {
+                              *receipt = is_stored ? Recording::kStored : Recording::kFailed;
+                              recorded_();
+                            });
   });
   return receipt;
 }

@@ -39,7 +39,8 @@ class Runtime {
   // Records a request for the rules that `rows` name. Null: none of them needs it.
   std::shared_ptr<const Receipt> Record(const Catalog& catalog,
                                         const match::AdmissionRequest& request,
-                                        std::span<const policy::ResultRow> rows);
+                                        std::span<const policy::ResultRow> rows,
+                                        Unrecorded otherwise);
 
   // Finishes what is running, and lets another replica lead.
   void Release();

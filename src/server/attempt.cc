@@ -36,7 +36,13 @@ bool Attempt::Prepare(const match::AdmissionRequest& request, engine::Options& o
     remote_.emplace(*providers_.kyverno, *session_).AddTo(providers_);
     session_->FreezeClock(providers_);
   }
-  if (generation.settings->filter().Exempts(request, providers_.authorizer)) return false;
+  if (const auto& filter = generation.settings->filter();
+      filter.Exempts(request, providers_.authorizer)) {
+    // The journal must know who made a change, or it would credit a rejected request with it.
+    if (!in_.records() || request.old_object.is_null() || filter.ExemptsResource(request))
+      return false;
+    in_.review.is_user_excluded = true;
+  }
   providers_.settings = &generation.settings->kyverno();
   options.providers = &providers_;
   if (in_.review.masks_secrets) {

@@ -48,6 +48,7 @@ struct Review {
   std::vector<const policy::PolicyInfo*> passed;  // left out to save their memory
   std::vector<const policy::PolicyInfo*> capped;  // they get hardly any memory
   bool masks_secrets = false;
+  bool is_user_excluded = false;  // of a request that is recorded all the same
 };
 
 }  // namespace portcullis::server

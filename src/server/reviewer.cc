@@ -292,16 +292,21 @@ transport::HttpAnswer Reviewer::Conclude(const Attempt::Inputs& inputs, const At
 Reviewer::Step Reviewer::Record(const Attempt::Inputs& inputs, const webhooks::Reply& reply,
                                 transport::HttpAnswer& answer) {
   using background::Recording;
+  using background::Unrecorded;
   Review& review = inputs.review;
-  const bool can_record = state_.background != nullptr && review.undecided.empty();
+  const Unrecorded otherwise = review.is_user_excluded                ? Unrecorded::kExcluded
+                               : inputs.endpoint.fails_open() == true ? Unrecorded::kAdmitted
+                                                                      : Unrecorded::kRejected;
+  const bool can_record = state_.background != nullptr &&
+                          (review.undecided.empty() || otherwise != Unrecorded::kRejected);
   if (can_record && review.receipt == nullptr)
-    review.receipt =
-        state_.background->Record(*inputs.generation.catalog, reply.request, reply.answer.rows);
+    review.receipt = state_.background->Record(*inputs.generation.catalog, reply.request,
+                                               reply.answer.rows, otherwise);
   const Recording state = review.receipt != nullptr  ? review.receipt->load()
                           : review.undecided.empty() ? Recording::kStored
                                                      : Recording::kFailed;
   if (state == Recording::kPending && steady_clock::now() < review.deadline) return Step::kWaits;
-  answer = state == Recording::kStored
+  answer = (state == Recording::kStored && review.undecided.empty()) || review.is_user_excluded
                ? transport::HttpAnswer{.status = reply.http_status,
                                        .content_type = reply.content_type,
                                        .body = reply.body}

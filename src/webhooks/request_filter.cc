@@ -111,7 +111,11 @@ bool RequestFilter::ExemptsUser(const Value& user, const provider::Authorizer* r
 
 bool RequestFilter::Exempts(const match::AdmissionRequest& request,
                             const provider::Authorizer* roles) const {
-  if (request.user_info.is_map() && ExemptsUser(request.user_info, roles)) return true;
+  return (request.user_info.is_map() && ExemptsUser(request.user_info, roles)) ||
+         ExemptsResource(request);
+}
+
+bool RequestFilter::ExemptsResource(const match::AdmissionRequest& request) const {
   return std::ranges::any_of(resources_, [&](const Resource& filter) {
     return filter.Matches(request, request.object) || filter.Matches(request, request.old_object);
   });

@@ -26,6 +26,8 @@ class RequestFilter {
   void Add(const doc::Value& settings);
   // `roles` may be null.
   bool Exempts(const match::AdmissionRequest& request, const provider::Authorizer* roles) const;
+  // The same, whoever sends it.
+  bool ExemptsResource(const match::AdmissionRequest& request) const;
 
   // Whether the text consists of `[kind,namespace,name]` entries and nothing else.
   static bool IsWellFormed(std::string_view resource_filters);

@@ -43,15 +43,19 @@ JournalWriter::~JournalWriter() {
 }
 
 void JournalWriter::Set(std::size_t shard, const std::string& key, std::string packed, Done done) {
-  shards_[shard].next.entries[key] = std::move(packed);
-  shards_[shard].next.waiting.push_back(std::move(done));
+  std::deque<Batch>& next = shards_[shard].next;
+  if (next.empty() || next.back().bytes + packed.size() > kMaxBatchBytes) next.emplace_back();
+  next.back().bytes += packed.size();
+  next.back().entries[key] = std::move(packed);
+  next.back().waiting.push_back(std::move(done));
   Flush(shard);
 }
 
 void JournalWriter::Flush(std::size_t shard) {
   Shard& own = shards_[shard];
-  if (own.call != 0 || own.next.entries.empty()) return;
-  own.sent = std::exchange(own.next, {});
+  if (own.call != 0 || own.next.empty()) return;
+  own.sent = std::move(own.next.front());
+  own.next.pop_front();
   Send(shard, /*creates=*/false);
 }
 

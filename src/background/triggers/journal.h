@@ -6,6 +6,7 @@
 
 #include <array>
 #include <cstddef>
+#include <deque>
 #include <functional>
 #include <map>
 #include <span>
@@ -32,9 +33,11 @@ std::string PackEntry(std::string_view text);
 base::Result<std::map<std::string, std::string>> ReadJournal(Environment& env, std::size_t shard,
                                                              std::string_view prefix = {});
 
-// Changes that arrive during a write share the next one. Thread of the loop only.
+// Changes that arrive during a write share the next one, up to kMaxBatchBytes, so that an entry
+// that does not fit takes few others with it. Thread of the loop only.
 class JournalWriter {
  public:
+  static constexpr std::size_t kMaxBatchBytes = std::size_t{128} << 10;
   using Done = std::function<void(bool is_stored)>;
 
   explicit JournalWriter(Environment& env) : env_(env) {}
@@ -49,9 +52,10 @@ class JournalWriter {
   struct Batch {
     std::map<std::string, std::string> entries;
     std::vector<Done> waiting;
+    std::size_t bytes = 0;
   };
   struct Shard {
-    Batch next;
+    std::deque<Batch> next;
     Batch sent;
     kube::ApiClient::CallId call = 0;
   };

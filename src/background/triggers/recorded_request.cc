@@ -60,7 +60,7 @@ bool HasNoEffect(const match::AdmissionRequest& request) {
 }
 
 JournalEntry EntryFor(const match::AdmissionRequest& request,
-                      std::span<const TriggerRule* const> rules) {
+                      std::span<const TriggerRule* const> rules, bool is_excluded) {
   base::Arena arena;
   const Value after = WithoutManagedFields(request.object, arena);
   const Value before = WithoutManagedFields(request.old_object, arena);
@@ -97,7 +97,7 @@ JournalEntry EntryFor(const match::AdmissionRequest& request,
       json::ToString(MapOf(arena, {{"version", Value::Int(undo.is_null() ? 1 : 2)},
                                    {"undo", undo},
                                    {"time", Value::Int(NowSeconds())},
-                                   {"rules", ids.Build(arena)},
+                                   {is_excluded ? "excludedFrom" : "rules", ids.Build(arena)},
                                    {"request", recorded}}));
   const std::string object =
       webhooks::ShortDigest(arena.Join({request.resource.group, "/", request.resource.resource, "/",
@@ -107,7 +107,11 @@ JournalEntry EntryFor(const match::AdmissionRequest& request,
       std::chrono::system_clock::now().time_since_epoch());
   return {ShardOf(kRequestShards, object, !rules.front()->policy->info->ns.empty()),
           object + "." + std::to_string(now.count()) + "." + webhooks::ShortDigest(text, 8),
-          PackEntry(text)};
+          PackEntry(text),
+          std::string(is_excluded ? ""
+                                  : arena.Join({match::OperationName(request.operation), " ",
+                                                request.resource.resource, " ", request.ns,
+                                                request.ns.empty() ? "" : "/", name}))};
 }
 
 base::Result<Value> ParseEntry(const std::string& text, base::Arena& arena) {

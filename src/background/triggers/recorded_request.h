@@ -17,13 +17,15 @@ struct JournalEntry {
   std::size_t shard = 0;
   std::string key;  // OBJECT.TIME.REQUEST: those of one object sort by time
   std::string packed;
+  std::string description;  // "DELETE pods shop/web"; empty if it triggers nothing
 };
 
 // A dry run, an update that changes nothing, or the deletion of what is being deleted.
 bool HasNoEffect(const match::AdmissionRequest& request);
-// The entry for a request that triggers `rules`, which are not empty.
+// The entry for a request that matches `rules`, which are not empty. That of an excluded user
+// triggers nothing, but keeps a rejected request from being credited with its change.
 JournalEntry EntryFor(const match::AdmissionRequest& request,
-                      std::span<const TriggerRule* const> rules);
+                      std::span<const TriggerRule* const> rules, bool is_excluded);
 // Reads an entry of any format version, with its `request` complete.
 base::Result<doc::Value> ParseEntry(const std::string& text, base::Arena& arena);
 // What a synchronized rule needs of a request to generate the same again; empty if it is not

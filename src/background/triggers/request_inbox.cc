@@ -142,6 +142,9 @@ base::Result<void> RequestInbox::Read(Environment& env, const PolicyView& view,
     }
     batch.decided.push_back(item->first);
     if (fate != Fate::kStored) continue;
+    for (const Value& id : doc::Items(record->entry, "excludedFrom")) {
+      if (id.is_string()) handled.insert(RivalKey(request).append(id.as_string()));
+    }
     PC_ASSIGN(const bool is_own, IsOwnRequest(env.client, request));
     const Value trigger = !request.sub_resource.empty() ? stored[ref.Path()]
                           : request.object.is_null()    ? request.old_object

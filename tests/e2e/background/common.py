@@ -125,3 +125,10 @@ def generating(name, namespace, data):
         "evaluation": {"synchronize": {"enabled": True}}, "matchConstraints": rules("serviceaccounts", operations=("CREATE", "UPDATE")),
         "matchConditions": [{"name": "here", "expression": f"object.metadata.namespace == '{namespace}'"}],
         "generate": [{"expression": f"generator.Apply('{namespace}', [{made}])"}]})
+
+
+def on_delete(name, namespace):
+    """A GeneratingPolicy that makes the ConfigMap NAME-TRIGGER when the trigger is deleted."""
+    policy = generating(name, namespace, "{'v': '1'}")
+    policy["spec"] |= {"evaluation": {}, "matchConstraints": rules("serviceaccounts", operations=["DELETE"])}
+    return policy

@@ -1,19 +1,13 @@
 """Generate and mutate-existing rules."""
 
-import base64
-import random
 import time
 
 from background.common import ALL, LABEL, TRIGGER_NAME, account, becomes, data_of, generates, generating, rule_policy, settle, start, stop, stored, writes
 from safety.installation import eventually
-from safety.objects import mutating, rules, thing, validating
+from safety.objects import mutating, rules, thing
 from stage import check
 
 V1, V2 = {"v": "1"}, {"v": "2"}
-
-
-def user(name):
-    return {"username": name, "groups": ["system:masters"]}
 
 
 def test_takes_over_without_rewriting(site, ns):
@@ -64,6 +58,18 @@ def test_restart_neither_misses_nor_repeats(site, ns):
     check("each object was written once", [call[0] for call in writes(replica, f"/api/v1/namespaces/{ns}/")] == ["POST"] * 10, writes(replica, ns))
 
 
+def test_resync_writes_no_normalized_value(site, ns):
+    site.put(account("default", ns))
+    replica = start(site, "--resync-interval=1s")
+    spec = {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1024Mi"}}}
+    site.enact(generates("claim", ns, match={"names": ["a"]}, kind="PersistentVolumeClaim", data={"spec": spec}))
+    site.put(account("a", ns))
+    claim = thing("PersistentVolumeClaim", "claim-a", ns)
+    becomes("the API server normalizes the quantity", lambda: (stored(site, claim) or {}).get("spec", {}).get("resources"), {"requests": {"storage": "1Gi"}})
+    assert eventually(lambda: replica.proxy.calls.count(("GET", site.api.obj_path(claim))) >= 5)
+    check("it is written once", [call[0] for call in writes(replica, "persistentvolumeclaims")] == ["POST"], writes(replica, "persistentvolumeclaims"))
+
+
 def test_failed_reads_delete_nothing(site, ns):
     replica = start(site)
     source, policy = thing("ConfigMap", "source", ns, data=V1), generates("p", ns, clone={"namespace": ns, "name": "source"})
@@ -102,53 +108,6 @@ def test_last_version_of_a_policy_decides(site, ns):
     site.install("crds")
     assert eventually(lambda: "uninstalled/r are kept" in replica.log(), 90)
     check("deleting the CRD deletes no downstream", data_of(site, "uninstalled-a", ns) == V1)
-
-
-def test_recorded_requests(site, ns):
-    webhook = site.replica(ALL, "--controllers-role=webhook")
-    by = {"by": "{{request.userInfo.username}}"}
-    site.enact(generates("owner", ns, by, {"operations": ["CREATE"]}), generates("changed", ns, by, {"operations": ["UPDATE"]}, synchronize=False),
-               generates("deleted", ns, by, {"operations": ["DELETE"]}),
-               validating("guard", "request.userInfo.username != 'denied'", match=rules("serviceaccounts", operations=("CREATE", "UPDATE", "DELETE"))))
-    check("a dry run passes", site.create(account("dry", ns)).allowed)
-    site.create(account("never", ns), dry=False, user=user("denied"))
-    site.put(account("b", ns), account("c", ns))
-    for name in ("denied", "first"):
-        site.create(account("a", ns), dry=False, user=user(name))
-        site.patch(account("a", ns), account("a", ns, edit=name), user=user(name))
-        site.api.req("DELETE", site.api.obj_path(account("b", ns)), user=user(name))
-    site.create(account("a", ns), dry=False, user=user("too-late"))
-    site.patch(account("a", ns), account("a", ns, edit="again"), user=user("second"))
-    site.api.req("DELETE", site.api.obj_path(account("c", ns)), user=user("denied"))
-    webhook.proxy.fail("-journal-", 500)
-    check("what cannot be recorded is not admitted", "could not be recorded" in site.create(account("lost", ns), dry=False).message)
-    webhook.kill()
-
-    worker = site.replica(ALL, "--controllers-role=worker", "--shutdown-delay=0s", asked=False)
-    for name in ("owner-a", "changed-a", "deleted-b"):
-        becomes(f"{name} has the user of the stored request", lambda name=name: data_of(site, name, ns), {"by": "first"})
-    stop(worker)
-    site.remove(thing("ConfigMap", "owner-a", ns))
-    worker.start()
-    becomes("the requester outlives a restart", lambda: data_of(site, "owner-a", ns), {"by": "first"})
-    for name in ("owner-dry", "owner-never", "owner-lost", "deleted-c"):
-        check(f"{name} is not generated", data_of(site, name, ns) is None)
-
-
-def test_journal_is_neither_filled_nor_misled(site, ns):
-    site.replica(ALL, "--controllers-role=webhook")
-    large = thing("Secret", "large", ns, labels=V1, data={"k": base64.b64encode(random.Random(1).randbytes(600_000)).decode()})
-    site.put(large, account("a", ns))
-    site.enact(generates("was", ns, {"v": "{{request.oldObject.metadata.labels.v}}"}, {"kinds": ["Secret"], "operations": ["UPDATE"]}, synchronize=False),
-               generates("deleted", ns, V1, {"operations": ["DELETE"]}, {"exclude": {"any": [{"subjects": [{"kind": "User", "name": "excluded"}]}]}}),
-               validating("guard", "request.userInfo.username != 'denied'", match=rules("serviceaccounts", operations=["DELETE"])))
-    check("updates without a change take no room", all(site.patch(large, {}).allowed for _ in range(3)))
-    check("a large object is recorded once", site.patch(large, {"metadata": {"labels": V2}}).allowed)
-    assert [site.api.req("DELETE", site.api.obj_path(account("a", ns)), user=user(name))[0] == 200 for name in ("denied", "excluded")] == [False, True]
-    worker = site.replica(ALL, "--controllers-role=worker", asked=False)
-    becomes("its old version is restored", lambda: data_of(site, "was-large", ns), V1)
-    settle(worker)
-    check("a denied request is not credited with another user's deletion", data_of(site, "deleted-a", ns) is None)
 
 
 def test_targets_are_paged(site, ns):

@@ -1,0 +1,93 @@
+#include "background/triggers/request_recorder.h"
+
+#include <algorithm>
+#include <cstdint>
+#include <string>
+#include <utility>
+
+namespace portcullis::background {
+namespace {
+
+constexpr std::size_t kMaxBacklogBytes = std::size_t{4} << 20;
+// Base64 of a little less than the 1 MiB of a Secret.
+constexpr std::size_t kMaxPackedBytes = (std::size_t{1000} << 10) / 3 * 4;
+constexpr std::uint64_t kBacklogRetry = 500;
+
+}  // namespace
+
+RequestRecorder::RequestRecorder(Environment& env)
+    : env_(env), journal_(env), retry_(env.loop(), [this] {
+        for (auto& [shard, backlog] : backlogs_) Retry(backlog);
+      }) {}
+
+void RequestRecorder::Record(JournalEntry entry, bool may_hold,
+                             const std::function<void(bool is_kept)>& done) {
+  // It must not overtake an earlier request for the same object.
+  if (may_hold && !backlogs_[entry.shard].entries.empty()) return done(Hold(std::move(entry)));
+  journal_.Set(entry.shard, entry.key, entry.packed, [this, entry, may_hold, done](bool is_stored) {
+    done(is_stored || (may_hold && Hold(entry)));
+  });
+}
+
+std::size_t RequestRecorder::held() const {
+  std::size_t count = 0;
+  for (const auto& [shard, backlog] : backlogs_) count += backlog.entries.size();
+  return count;
+}
+
+void RequestRecorder::Abandon() {
+  for (auto& [shard, backlog] : backlogs_) {
+    for (const JournalEntry& entry : std::exchange(backlog, {}).entries)
+      Lose(entry, "the replica stopped before the journal could take it");
+  }
+}
+
+bool RequestRecorder::Hold(JournalEntry entry) {
+  Backlog& backlog = backlogs_[entry.shard];
+  const bool is_too_large = entry.packed.size() > kMaxPackedBytes;
+  if (is_too_large || backlog.bytes + entry.packed.size() > kMaxBacklogBytes) {
+    Lose(entry, is_too_large ? "the object is too large for the journal"
+                             : "too many requests are waiting for the journal");
+    return false;
+  }
+  backlog.bytes += entry.packed.size();
+  backlog.entries.push_back(std::move(entry));
+  retry_.StartWithin(kBacklogRetry);
+  return true;
+}
+
+void RequestRecorder::Lose(const JournalEntry& entry, const std::string& why) {
+  if (entry.description.empty()) return;
+  env_.Fail(Controller::kGenerate, "the lost trigger " + entry.description,
+            base::Error(base::ErrorCode::kUnsupported, why));
+  ++env_.counters(Controller::kGenerate).dropped;
+}
+
+void RequestRecorder::Retry(Backlog& backlog) {
+  if (backlog.writing != 0) return;
+  std::size_t bytes = 0;
+  for (const JournalEntry& entry : backlog.entries) {
+    bytes += entry.packed.size();
+    if (backlog.writing != 0 && bytes > JournalWriter::kMaxBatchBytes) break;
+    ++backlog.writing;
+    journal_.Set(
+        entry.shard, entry.key, entry.packed,
+        [this, &backlog, key = entry.key](bool is_stored) { OnRetried(backlog, key, is_stored); });
+  }
+}
+
+void RequestRecorder::OnRetried(Backlog& backlog, const std::string& key, bool is_stored) {
+  const auto entry = std::ranges::find(backlog.entries, key, &JournalEntry::key);
+  if (entry == backlog.entries.end()) return;
+  if (is_stored) {
+    backlog.bytes -= entry->packed.size();
+    backlog.entries.erase(entry);
+  } else if (entry->packed.size() > JournalWriter::kMaxBatchBytes) {
+    // It needs a nearly empty journal, and the others need not wait for that.
+    std::rotate(entry, entry + 1, backlog.entries.end());
+  }
+  if (--backlog.writing != 0) return;
+  is_stored ? Retry(backlog) : retry_.StartWithin(kBacklogRetry);
+}
+
+}  // namespace portcullis::background

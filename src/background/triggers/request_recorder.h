@@ -1,0 +1,49 @@
+#ifndef PORTCULLIS_BACKGROUND_TRIGGERS_REQUEST_RECORDER_H_
+#define PORTCULLIS_BACKGROUND_TRIGGERS_REQUEST_RECORDER_H_
+
+// Writes recorded requests to the journal, on every replica. The entry of a request that is
+// admitted anyway is held in memory while the journal is full or unavailable. Thread of the loop
+// only.
+
+#include <cstddef>
+#include <deque>
+#include <functional>
+#include <map>
+#include <string>
+
+#include "background/triggers/journal.h"
+#include "background/triggers/recorded_request.h"
+
+namespace portcullis::background {
+
+class RequestRecorder {
+ public:
+  explicit RequestRecorder(Environment& env);
+
+  // Calls `done` once, now or later, with whether the entry is stored or held.
+  void Record(JournalEntry entry, bool may_hold, const std::function<void(bool is_kept)>& done);
+  std::size_t held() const;
+  // Logs and counts the held entries as lost.
+  void Abandon();
+
+ private:
+  struct Backlog {
+    std::deque<JournalEntry> entries;  // oldest first
+    std::size_t bytes = 0;
+    std::size_t writing = 0;  // of the first entries
+  };
+
+  bool Hold(JournalEntry entry);
+  void Lose(const JournalEntry& entry, const std::string& why);
+  void Retry(Backlog& backlog);
+  void OnRetried(Backlog& backlog, const std::string& key, bool is_stored);
+
+  Environment& env_;
+  std::map<std::size_t, Backlog> backlogs_;  // by shard
+  JournalWriter journal_;
+  net::Timer retry_;
+};
+
+}  // namespace portcullis::background
+
+#endif  // PORTCULLIS_BACKGROUND_TRIGGERS_REQUEST_RECORDER_H_

@@ -1,0 +1,124 @@
+"""The journal: a request that was stored triggers its rules, and one that was rejected does not."""
+
+import base64
+import random
+
+from background.common import ALL, account, becomes, data_of, generates, on_delete, settle, stop, stored, writes
+from background.generating import V1, V2
+from safety.installation import eventually
+from safety.objects import rules, thing, validating
+from stage import check
+
+REQUEST_SHARDS = [thing("Secret", f"portcullis-journal-{shard}", "portcullis") for shard in (4, 5)]
+
+
+def user(name):
+    return {"username": name, "groups": ["system:masters"]}
+
+
+def fill_journal(site):
+    site.put(*(shard | {"data": {"filler": base64.b64encode(bytes(2**20 - 10)).decode()}} for shard in REQUEST_SHARDS))
+
+
+def test_recorded_requests(site, ns):
+    webhook = site.replica(ALL, "--controllers-role=webhook")
+    by = {"by": "{{request.userInfo.username}}"}
+    site.enact(generates("owner", ns, by, {"operations": ["CREATE"]}), generates("changed", ns, by, {"operations": ["UPDATE"]}, synchronize=False),
+               generates("deleted", ns, by, {"operations": ["DELETE"]}),
+               validating("guard", "request.userInfo.username != 'denied'", match=rules("serviceaccounts", operations=("CREATE", "UPDATE", "DELETE"))))
+    check("a dry run passes", site.create(account("dry", ns)).allowed)
+    site.create(account("never", ns), dry=False, user=user("denied"))
+    site.put(account("b", ns), account("c", ns))
+    for name in ("denied", "first"):
+        site.create(account("a", ns), dry=False, user=user(name))
+        site.patch(account("a", ns), account("a", ns, edit=name), user=user(name))
+        site.api.req("DELETE", site.api.obj_path(account("b", ns)), user=user(name))
+    site.create(account("a", ns), dry=False, user=user("too-late"))
+    site.patch(account("a", ns), account("a", ns, edit="again"), user=user("second"))
+    site.api.req("DELETE", site.api.obj_path(account("c", ns)), user=user("denied"))
+    webhook.proxy.fail("-journal-", 500)
+    check("what cannot be recorded is not admitted", "could not be recorded" in site.create(account("lost", ns), dry=False).message)
+    webhook.kill()
+
+    worker = site.replica(ALL, "--controllers-role=worker", "--shutdown-delay=0s", asked=False)
+    for name in ("owner-a", "changed-a", "deleted-b"):
+        becomes(f"{name} has the user of the stored request", lambda name=name: data_of(site, name, ns), {"by": "first"})
+    stop(worker)
+    site.remove(thing("ConfigMap", "owner-a", ns))
+    worker.start()
+    becomes("the requester outlives a restart", lambda: data_of(site, "owner-a", ns), {"by": "first"})
+    for name in ("owner-dry", "owner-never", "owner-lost", "deleted-c"):
+        check(f"{name} is not generated", data_of(site, name, ns) is None)
+
+
+def test_journal_is_neither_filled_nor_misled(site, ns):
+    site.replica(ALL, "--controllers-role=webhook")
+    large = thing("Secret", "large", ns, labels=V1, data={"k": base64.b64encode(random.Random(1).randbytes(600_000)).decode()})
+    site.put(large, account("a", ns))
+    site.enact(generates("was", ns, {"v": "{{request.oldObject.metadata.labels.v}}"}, {"kinds": ["Secret"], "operations": ["UPDATE"]}, synchronize=False),
+               generates("deleted", ns, V1, {"operations": ["DELETE"]}, {"exclude": {"any": [{"subjects": [{"kind": "User", "name": "excluded"}]}]}}),
+               validating("guard", "request.userInfo.username != 'denied'", match=rules("serviceaccounts", operations=["DELETE"])))
+    check("updates without a change take no room", all(site.patch(large, {}).allowed for _ in range(3)))
+    check("a large object is recorded once", site.patch(large, {"metadata": {"labels": V2}}).allowed)
+    assert [site.api.req("DELETE", site.api.obj_path(account("a", ns)), user=user(name))[0] == 200 for name in ("denied", "excluded")] == [False, True]
+    worker = site.replica(ALL, "--controllers-role=worker", asked=False)
+    becomes("its old version is restored", lambda: data_of(site, "was-large", ns), V1)
+    settle(worker)
+    check("a denied request is not credited with another user's deletion", data_of(site, "deleted-a", ns) is None)
+
+
+def test_full_journal_loses_no_trigger(site, ns):
+    rng, names = random.Random(7), [f"a{i}" for i in range(40)]
+    site.put(*(account(name, ns) for name in names))
+    fill_journal(site)
+    webhook = site.replica(ALL, "--controllers-role=webhook")
+    site.enact(on_delete("p", ns), validating("guard", "request.userInfo.username != 'denied'", match=rules("serviceaccounts", operations=["DELETE"])))
+    deleted = set()
+    for name in rng.sample(names, 30):
+        by = rng.choice(["denied", "allowed", "allowed"])
+        assert (site.api.req("DELETE", site.api.obj_path(account(name, ns)), user=user(by))[0] == 200) == (by == "allowed")
+        deleted |= {name} if by == "allowed" else set()
+    check("the replica holds the requests", eventually(lambda: webhook.metric("portcullis_controller_queued") >= len(deleted)))
+    site.replica(ALL, "--controllers-role=worker", asked=False)
+    for shard in REQUEST_SHARDS:
+        site.patch(shard, {"data": {"filler": None}})
+    becomes("each stored deletion generates", lambda: {name for name in names if data_of(site, f"p-{name}", ns)}, deleted)
+    check("nothing is counted as lost", webhook.metric("portcullis_controller_dropped_total") == 0)
+
+
+def test_lost_triggers_are_named_or_rejected(site, ns):
+    site.put(account("a", ns), account("c", "default"))
+    fill_journal(site)
+    webhook = site.replica(ALL, "--controllers-role=webhook", "--shutdown-delay=0s")
+    policy = on_delete("p", ns)
+    site.enact(policy)
+    check("a GeneratingPolicy admits by default", site.remove(account("a", ns)).allowed)
+    site.patch(policy, {"metadata": {"annotations": {"portcullis/failure-policy": "Fail"}}})
+    assert eventually(lambda: any(hook["name"].startswith("record-fail") for hook in site.registered()))
+    check("with the annotation it rejects", eventually(lambda: site.put(account("d", ns)) or "could not be recorded" in site.remove(account("d", ns)).message))
+    check("a request that fails its matchConditions needs no journal", site.remove(account("c", "default")).allowed)
+    stop(webhook)
+    check("a shutdown names what it could not write", f"the lost trigger DELETE serviceaccounts {ns}/a" in webhook.log(), webhook.log()[-1500:])
+
+
+def test_excluded_users_are_not_mistaken_for_rejected_ones(site, ns):
+    webhook = site.replica(ALL, "--controllers-role=webhook", "--exclude-usernames=excluded")
+    site.put(*(account(name, ns) for name in "abcd"))
+    site.enact(generates("deleted", ns, V1, {"operations": ["DELETE"]}), generates("changed", ns, V1, {"operations": ["UPDATE"]}, synchronize=False),
+               validating("guard", "request.userInfo.username != 'denied'", match=rules("serviceaccounts", operations=["UPDATE", "DELETE"])))
+
+    def delete(name, by):
+        return site.api.req("DELETE", site.api.obj_path(account(name, ns)), user=user(by))[0] == 200
+
+    assert [delete("a", by) for by in ("denied", "excluded")] == [False, True]
+    assert [site.patch(account("b", ns), account("b", ns, edit="x"), user=user(by)).allowed for by in ("denied", "excluded")] == [False, True]
+    assert delete("c", "allowed")
+    webhook.proxy.fail("-journal-", 500)
+    check("an excluded user is admitted without the journal", delete("d", "excluded"))
+    webhook.proxy.heal()
+    worker = site.replica(ALL, "--controllers-role=worker", asked=False)
+    becomes("another user's deletion generates", lambda: data_of(site, "deleted-c", ns), V1)
+    settle(worker)
+    for name in ("deleted-a", "changed-b", "deleted-d"):
+        check(f"{name} is not generated", data_of(site, name, ns) is None)
+    check("the entries are removed", not any(stored(site, shard).get("data") for shard in REQUEST_SHARDS if stored(site, shard)), writes(worker, "journal"))
