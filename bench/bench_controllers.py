@@ -10,6 +10,7 @@ import contextlib
 import importlib
 import os
 import pathlib
+import re
 import sys
 import time
 from collections.abc import Iterator
@@ -25,28 +26,40 @@ def cpu_seconds(pid: int) -> float:
     return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
 
 
+def start(site: Any, controllers: str = common.ALL) -> Any:
+    replica = site.replica(controllers, "--shutdown-delay=0s", direct=True)
+    wait_for_silence(replica)
+    return replica
+
+
 def wait_for_silence(replica: Any) -> None:
-    """Watches the API calls, since each poll of the metrics would cost the server a TLS handshake."""
+    """Polls seldom, since each poll costs the server a TLS handshake."""
     last = None
     while True:
-        calls = sum("leases" not in target for _, target in list(replica.proxy.calls))
-        if calls == last and (replica.metric("portcullis_controller_leader"), replica.metric("portcullis_controller_queued")) == (1, 0):
+        now = re.findall(r"^portcullis_controller_(leader|queued|writes_total)\S* (\S+)", replica.get("/metrics")[1], re.M)
+        if now == last and {("leader", "1"), ("queued", "0")} <= set(now):
             return
-        last = calls
+        last = now
         time.sleep(3)
+
+
+def api_writes(site: Any) -> collections.Counter[str]:
+    """By resource, from all clients, as the API server counts them."""
+    counts: collections.Counter[str] = collections.Counter()
+    pattern = r'^apiserver_request_total{.*dry_run="".*,resource="(\w+)".*verb="(?:POST|PUT|PATCH|APPLY|DELETE)".*} (\d+)'
+    for resource, count in re.findall(pattern, site.kubectl("get", "--raw=/metrics")[1], re.M):
+        counts[resource] += int(count)
+    return counts
 
 
 @contextlib.contextmanager
 def measured(what: str, site: Any, replica: Any) -> Iterator[None]:
-    api = int(pathlib.Path(site.work, "api.pid").read_text())
+    api, written = int(pathlib.Path(site.work, "api.pid").read_text()), api_writes(site)
     before = {pid: cpu_seconds(pid) for pid in (replica.process.pid, api)}
-    replica.proxy.calls.clear()
     yield
     wait_for_silence(replica)
     ours, theirs = (cpu_seconds(pid) - before.get(pid, 0) for pid in (replica.process.pid, api))
-    kinds = ("reports", "events", "configmaps", "secrets", "status", "leases", "webhookconfigurations", "reviews")
-    counts = collections.Counter(next((kind for kind in kinds if kind in target), target) for method, target in replica.proxy.calls if method != "GET")
-    print(f"{what}: CPU {ours:.2f} s, API server {theirs:.2f} s; writes {dict(counts)}", flush=True)
+    print(f"{what}: CPU {ours:.2f} s, API server {theirs:.2f} s; writes {dict(api_writes(site) - written)}", flush=True)
 
 
 def label_policy(name: str, kind: str) -> Any:
@@ -59,7 +72,7 @@ def reports(site: Any) -> None:
     for i in range(1000):
         labels = {f"label-{n}": "set" for n in range(1 if i % 4 else 2, 10)}
         site.put(objects.thing("Pod", f"pod-{i}", "default", labels=labels, spec={"containers": [{"name": "app", "image": "app:1"}]}))
-    replica = common.start(site)
+    replica = start(site)
     with measured("1,000 Pods, 10 new policies, 1,250 failures", site, replica):
         site.enact(*(label_policy(f"label-{n}", "Pod") for n in range(10)))
     with measured("restart and rescan", site, replica):
@@ -70,7 +83,7 @@ def reports(site: Any) -> None:
 def clones(site: Any) -> None:
     source = objects.thing("ConfigMap", "source", "default", data={"v": "1"})
     site.put(source)
-    replica = common.start(site)
+    replica = start(site)
     with measured("clone into 200 new Namespaces", site, replica):
         site.enact(common.generates("clone", "team-*", match={"kinds": ["Namespace"]}, name="clone", namespace=common.TRIGGER_NAME,
                                     clone={"namespace": "default", "name": "source"}))
@@ -81,7 +94,7 @@ def clones(site: Any) -> None:
 
 
 def memory(site: Any) -> None:
-    replica = site.replica("--controllers=all")
+    replica = start(site, "--controllers=all")
     made = 0
     for count in (0, 2000, 20000):
         for i in range(made, count):

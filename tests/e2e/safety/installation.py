@@ -23,7 +23,7 @@ def eventually(condition, seconds=stage.PATIENCE):
 
 
 class Replica(stage.Webhook):
-    """Reaches the API server through `proxy`."""
+    """Reaches the API server through `proxy`, or directly if that is None."""
 
     def __init__(self, site, port, options, proxy):
         self.folder = site.folder / f"replica-{len(site.webhooks)}"
@@ -31,8 +31,9 @@ class Replica(stage.Webhook):
         shutil.copy(f"{site.work}/pki/ca.crt", self.folder)
         self.port, self.proxy = port, proxy
         config = json.loads(site.account.config.read_text())
-        config["clusters"][0]["cluster"] = {"server": f"https://127.0.0.1:{proxy.server_port}", "certificate-authority": "ca.crt",
-                                            "tls-server-name": "localhost"}
+        if proxy:
+            config["clusters"][0]["cluster"] = {"server": f"https://127.0.0.1:{proxy.server_port}", "certificate-authority": "ca.crt",
+                                                "tls-server-name": "localhost"}
         (self.folder / "config").write_text(json.dumps(config))
         self.command = [stage.BINARY, "serve", f"--kubeconfig={self.folder}/config", f"--listen=127.0.0.1:{port}", "--threads=2",
                         f"--register=portcullis/portcullis:{site.port}", *options]
@@ -67,9 +68,10 @@ class Site(stage.Stage):
         self.kubectl("wait", "--for=condition=Established", "crd", "--all")
         self.api.discover()
 
-    def replica(self, *options, asked=True, proxy=None, memory="256MiB"):
+    def replica(self, *options, asked=True, proxy=None, direct=False, memory="256MiB"):
         """`asked`: the Service leads to it."""
-        return Replica(self, self.port if asked else stage.free_port(), [f"--memory-limit={memory}", *options], proxy or FaultProxy(self.work))
+        proxy = None if direct else proxy or FaultProxy(self.work)
+        return Replica(self, self.port if asked else stage.free_port(), [f"--memory-limit={memory}", *options], proxy)
 
     def put(self, *objects):
         for o in objects:
