@@ -84,6 +84,7 @@ ApiClient::CallId ApiClient::Stream(const ApiRequest& request, net::HttpCallback
   http.proxy = server_.proxy;
   http.idle_timeout = request.silence;
   http.new_connection = request.new_connection;
+  http.is_bulk = request.is_bulk;
   if (server_.plugin != nullptr) {
     server_.plugin->Get(loop_, [this, id](const base::Result<Credential>& credential) {
       Authenticate(id, credential);

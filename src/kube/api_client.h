@@ -43,6 +43,7 @@ struct ApiRequest {
   std::string_view body = {};
   std::uint64_t silence = 10'000;  // the call fails after this many milliseconds without a byte
   bool new_connection = false;
+  bool is_bulk = false;  // see net::HttpRequest
 };
 
 // "/apis/apps/v1/namespaces/shop/deployments"; without `ns`, of all namespaces. Parts are escaped.

@@ -14,6 +14,24 @@ CURLM* NewMulti() {
 
 }  // namespace
 
+// Easy handles of finished transfers. A new one takes dozens of allocations.
+class HttpClient::Handles {
+ public:
+  std::shared_ptr<CURL> Lend() {
+    constexpr std::size_t kMaxIdle = 8;
+    if (idle_.empty()) idle_.emplace_back(curl_easy_init(), curl_easy_cleanup);
+    CURL* easy = idle_.back().release();
+    idle_.pop_back();
+    return {easy, [this](CURL* used) {
+              idle_.emplace_back(used, curl_easy_cleanup);
+              if (idle_.size() > kMaxIdle) idle_.pop_back();
+            }};
+  }
+
+ private:
+  std::vector<CurlEasy> idle_;
+};
+
 struct HttpClient::Transfer {
   Transfer(HttpClient& owner, CallId call, HttpRequest what, HttpCallbacks handlers)
       : client(owner),
@@ -21,7 +39,8 @@ struct HttpClient::Transfer {
         request(std::move(what)),
         callbacks(std::move(handlers)),
         idle(owner.loop_, [&owner, call] { owner.Finish(call, kIdleTimeoutError); }),
-        curl(owner.multi_, easy.get(), request, [this] { OnProgress(); }) {
+        curl(request.is_bulk ? owner.bulk_ : owner.multi_, easy.get(), request,
+             [this] { OnProgress(); }) {
     curl_easy_setopt(easy.get(), CURLOPT_PRIVATE, this);
   }
 
@@ -35,12 +54,17 @@ struct HttpClient::Transfer {
   const HttpRequest request;
   const HttpCallbacks callbacks;
   Timer idle;
-  const CurlEasy easy{curl_easy_init(), curl_easy_cleanup};
+  const std::shared_ptr<CURL> easy = client.handles_->Lend();
   CurlTransfer curl;
 };
 
 HttpClient::HttpClient(uv_loop_t* loop)
-    : loop_(loop), multi_(NewMulti()), timer_(loop, [this] { Drive(CURL_SOCKET_TIMEOUT, 0); }) {
+    : loop_(loop),
+      multi_(NewMulti()),
+      bulk_(NewMulti()),
+      timer_(loop, [this] { Drive(CURL_SOCKET_TIMEOUT, 0); }),
+      bulk_timer_(loop, [this] { DriveBulk(); }),
+      handles_(std::make_unique<Handles>()) {
   const curl_socket_callback on_socket = [](CURL*, curl_socket_t socket, int what, void* client,
                                             void*) {
     static_cast<HttpClient*>(client)->WatchSocket(socket, what);
@@ -59,11 +83,15 @@ HttpClient::HttpClient(uv_loop_t* loop)
   curl_multi_setopt(multi_, CURLMOPT_SOCKETDATA, this);
   curl_multi_setopt(multi_, CURLMOPT_TIMERFUNCTION, on_timer);
   curl_multi_setopt(multi_, CURLMOPT_TIMERDATA, this);
+  // By default, the pool shrinks to four connections between two bursts.
+  constexpr long kBulkConnections = 16;
+  curl_multi_setopt(bulk_, CURLMOPT_MAXCONNECTS, kBulkConnections);
 }
 
 HttpClient::~HttpClient() {
   transfers_.clear();
   curl_multi_cleanup(multi_);
+  curl_multi_cleanup(bulk_);
 }
 
 HttpClient::CallId HttpClient::Start(HttpRequest request, HttpCallbacks callbacks) {
@@ -72,6 +100,7 @@ HttpClient::CallId HttpClient::Start(HttpRequest request, HttpCallbacks callback
   Transfer& transfer = *(transfers_[id] = std::make_shared<Transfer>(*this, id, std::move(request),
                                                                      std::move(callbacks)));
   transfer.idle.Start(transfer.curl.has_failed() ? 0 : transfer.request.idle_timeout);
+  if (transfer.request.is_bulk) bulk_timer_.StartWithin(1);
   return id;
 }
 
@@ -100,25 +129,38 @@ void HttpClient::WatchSocket(int socket, int what) {
   });
 }
 
-// Callbacks run after libcurl has returned, because it must not be re-entered.
 void HttpClient::Drive(int socket, int events) {
+  int running = 0;
+  curl_multi_socket_action(multi_, socket, events, &running);
+  Deliver(multi_);
+  // libuv's clock is coarser than libcurl's, which does not ask again for a timer that fired early.
+  long milliseconds = -1;
+  curl_multi_timeout(multi_, &milliseconds);
+  if (milliseconds >= 0) timer_.StartWithin(static_cast<std::uint64_t>(milliseconds) + 1);
+}
+
+void HttpClient::DriveBulk() {
+  constexpr std::uint64_t kBulkPeriod = 20;  // milliseconds
+  int running = 0;
+  curl_multi_perform(bulk_, &running);
+  if (running != 0) bulk_timer_.Start(kBulkPeriod);
+  Deliver(bulk_);
+}
+
+// Callbacks run after libcurl has returned, because it must not be re-entered.
+void HttpClient::Deliver(void* multi) {
   int count = 0;
-  curl_multi_socket_action(multi_, socket, events, &count);
   for (const CallId id : std::exchange(with_data_, {})) {
     if (!transfers_.contains(id)) continue;
     const std::shared_ptr<Transfer> transfer = transfers_[id];
     transfer->callbacks.on_data(transfer->curl.Response());
   }
-  while (const CURLMsg* message = curl_multi_info_read(multi_, &count)) {
+  while (const CURLMsg* message = curl_multi_info_read(multi, &count)) {
     Transfer* transfer = nullptr;
     curl_easy_getinfo(message->easy_handle, CURLINFO_PRIVATE, &transfer);
     transfer->curl.End(message->data.result);
     Finish(transfer->id, {});
   }
-  // libuv's clock is coarser than libcurl's, which does not ask again for a timer that fired early.
-  long milliseconds = -1;
-  curl_multi_timeout(multi_, &milliseconds);
-  if (milliseconds >= 0) timer_.StartWithin(static_cast<std::uint64_t>(milliseconds) + 1);
 }
 
 void HttpClient::Finish(CallId id, std::string error) {

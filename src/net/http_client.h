@@ -45,6 +45,9 @@ struct HttpRequest {
   std::shared_ptr<transport::TrustStore> trust =
       {};                             // in place of the system's CAs; one per client
   std::uint64_t connect_timeout = 0;  // milliseconds; 0: only `idle_timeout` applies
+  // Nobody is waiting for it, so the loop collects such responses every few milliseconds. Waking up
+  // for each one costs more CPU time than handling it.
+  bool is_bulk = false;
 };
 
 struct HttpResponse {
@@ -82,15 +85,21 @@ class HttpClient {
 
  private:
   struct Transfer;
+  class Handles;
 
   void WatchSocket(int socket, int what);
   void Drive(int socket, int events);
+  void DriveBulk();
+  void Deliver(void* multi);
   void Finish(CallId id, std::string error);
 
   uv_loop_t* loop_;
   void* multi_;  // CURLM
+  void* bulk_;   // CURLM, whose sockets are not watched
   Timer timer_;
+  Timer bulk_timer_;
   CallId last_id_ = 0;
+  const std::unique_ptr<Handles> handles_;
   std::map<CallId, std::shared_ptr<Transfer>> transfers_;
   std::set<CallId> with_data_;
   std::map<int, OwnedHandle<uv_poll_t>> sockets_;

@@ -44,9 +44,11 @@ base::Result<Value> Store(const Writer& writer, const Change& change, const Writ
        .method = options.applies ? "PATCH"
                  : creates       ? "POST"
                                  : "PUT",
+       .accept = options.is_bulk ? kube::kMetadataOnly : "application/json",
        .content_type = options.applies ? "application/apply-patch+yaml" : "application/json",
        .body = json::ToString(change.after),
-       .silence = kWriteTimeout},
+       .silence = kWriteTimeout,
+       .is_bulk = options.is_bulk},
       arena);
   const std::int64_t version = CreationOf(answer.object).version;
   if (own != nullptr)

@@ -47,6 +47,7 @@ struct WriteOptions {
   std::string_view subresource = {};
   bool applies = false;  // server-side apply
   bool is_dry_run = false;
+  bool is_bulk = false;  // there is no hurry, and only the metadata is returned
 };
 
 struct DeleteOptions {

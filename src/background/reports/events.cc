@@ -14,6 +14,7 @@ namespace {
 
 constexpr std::size_t kEventsPerSecond = 50;
 constexpr std::size_t kEventBurst = 200;
+constexpr std::size_t kConcurrentEvents = 8;
 constexpr std::size_t kMaxQueuedEvents = 3000;
 constexpr std::size_t kMaxSeries = 2 * kMaxQueuedEvents;
 constexpr std::uint64_t kSeriesUpdate = 10'000;  // milliseconds between two writes of a count
@@ -26,7 +27,7 @@ EventRecorder::EventRecorder(Environment& env)
       tokens_(kEventBurst),
       refill_(env.loop(), [this] { Refill(); }),
       queue_(
-          env.loop(), 2, [this] { return tokens_ != 0; },
+          env.loop(), kConcurrentEvents, [this] { return tokens_ != 0; },
           std::bind_front(&EventRecorder::Send, this)) {}
 
 void EventRecorder::Refill() {
@@ -121,7 +122,8 @@ void EventRecorder::Send(const std::string& key, const controllers::WorkQueue::D
        .method = is_new ? "POST" : "PATCH",
        .accept = kube::kMetadataOnly,
        .content_type = is_new ? "application/json" : "application/merge-patch+json",
-       .body = json::ToString(body)},
+       .body = json::ToString(body),
+       .is_bulk = true},
       on_answer);
 }
 

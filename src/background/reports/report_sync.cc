@@ -159,9 +159,9 @@ base::Result<std::vector<Finding>> ReportSync::Sync(const ApiResource& resource,
   if (results.empty()) {
     PC_TRY(writer_.Delete(ref, stored));
   } else if (stored.is_null()) {
-    PC_TRY(writer_.Create(ref, report, {}, arena));
+    PC_TRY(writer_.Create(ref, report, {.is_bulk = true}, arena));
   } else {
-    PC_TRY(writer_.Update(ref, stored, report, {}, arena));
+    PC_TRY(writer_.Update(ref, stored, report, {.is_bulk = true}, arena));
   }
   return news;
 }
