@@ -22,7 +22,23 @@ void ReportQueue::Scan(const ObjectRef& object, const std::string& uid, std::uin
   Item& item = items_[key];
   item.object = object;
   item.uid = uid;
+  TakeListed(key);
   queue_.Add(key, delay);
+}
+
+void ReportQueue::Scan(const ObjectRef& object, Listed listed) {
+  const std::string key = object.Key();
+  // One that is waiting for a delay or a retry would hold up the next page.
+  const bool is_queued = items_.contains(key);
+  Scan(object, std::string(MetadataField(listed.object, "uid")), 0);
+  if (!is_queued) listed_[key] = std::move(listed);
+}
+
+ReportQueue::Listed ReportQueue::TakeListed(const std::string& key) {
+  auto found = listed_.extract(key);
+  if (found.empty()) return {};
+  if (listed_.empty()) scanner_->OnPageTaken();
+  return std::move(found.mapped());
 }
 
 bool ReportQueue::Expects(const std::string& uid, std::uint64_t digest) {
@@ -51,11 +67,13 @@ void ReportQueue::Observe(const ObjectRef& object, Observation observation) {
   queue_.Add(object.Key(), kUntilStored);
 }
 
-ReportQueue::Outcome ReportQueue::Write(const Item& item, ReportSync& sync, ClusterClient& client,
-                                        ReportSync::Hints hints) {
+ReportQueue::Outcome ReportQueue::Write(const Item& item, const Listed& listed, ReportSync& sync,
+                                        ClusterClient& client, ReportSync::Hints hints) {
   constexpr std::int64_t kLongestAdmission = 10;
   base::Arena arena;
-  const base::Result<doc::Value> object = client.Get(item.object.Path(), arena);
+  const base::Result<doc::Value> object = listed.page != nullptr && item.observations.empty()
+                                              ? listed.object
+                                              : client.Get(item.object.Path(), arena);
   if (!object.ok()) return {object.error(), {}, {}, item.observations};
   Outcome out;
   std::vector<Observation> confirmed;
@@ -93,16 +111,16 @@ void ReportQueue::Reconcile(const std::string& key, const controllers::WorkQueue
   }
   Writer writer = jobs_.LeaderWriter(Controller::kReports);
   if (scanner_ == nullptr) writer.may_write = nullptr;
-  jobs_.Run(
-      [this, key, done, hints, writer, item = std::move(item),
-       views = scanner_ != nullptr ? scanner_->views() : std::vector{env_.view}](Environment& env) {
-        ReportSync sync(writer, views, env.tuning);
-        return [this, key, done, item, views, outcome = Write(item, sync, env.client, hints)] {
-          env_.events->RecordFindings("kyverno-scan", *views.front()->catalog, outcome.object,
-                                      outcome.news, /*is_blocked=*/false);
-          done({Finish(key, item, outcome)});
-        };
-      });
+  jobs_.Run([this, key, done, hints, writer, item = std::move(item), listed = TakeListed(key),
+             views = scanner_ != nullptr ? scanner_->views()
+                                         : std::vector{env_.view}](Environment& env) {
+    ReportSync sync(writer, views, env.tuning);
+    return [this, key, done, item, views, outcome = Write(item, listed, sync, env.client, hints)] {
+      env_.events->RecordFindings("kyverno-scan", *views.front()->catalog, outcome.object,
+                                  outcome.news, /*is_blocked=*/false);
+      done({Finish(key, item, outcome)});
+    };
+  });
 }
 
 bool ReportQueue::Finish(const std::string& key, const Item& item, const Outcome& outcome) {
@@ -120,6 +138,7 @@ bool ReportQueue::Finish(const std::string& key, const Item& item, const Outcome
     return false;
   }
   Item& again = items_[key];
+  TakeListed(key);
   again.object = item.object;
   again.attempts = outcome.error ? item.attempts + 1 : 0;
   again.observations.insert(again.observations.begin(), outcome.unwritten.begin(),

@@ -7,6 +7,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -24,21 +25,33 @@ class ReportQueue {
     // False while policies are changing, so that a report is written once for all of them.
     virtual bool is_settled() const = 0;
     virtual std::vector<ViewPtr> views() const = 0;
+    // has_listed() has become false.
+    virtual void OnPageTaken() = 0;
     // ReportSync::Hints::digest for the object with this UID.
     virtual std::optional<std::uint64_t> DigestOf(const std::string& ns,
                                                   const std::string& uid) const = 0;
   };
 
+  // An object as a list has returned it, which saves reading it again.
+  struct Listed {
+    std::shared_ptr<const base::Arena> page;
+    doc::Value object;
+  };
+
   explicit ReportQueue(Environment& env);
 
   // Borrowed; null while this replica does not lead.
-  void SetScanner(const Scanner* scanner) {
+  void SetScanner(Scanner* scanner) {
     scanner_ = scanner;
     written_.clear();
+    listed_.clear();
     Resume();
   }
   void Resume() { queue_.Resume(); }
   void Scan(const ObjectRef& object, const std::string& uid, std::uint64_t delay);
+  // `listed` must be the current version: a later change leads to the other overload.
+  void Scan(const ObjectRef& object, Listed listed);
+  bool has_listed() const { return !listed_.empty(); }
   void Observe(const ObjectRef& object, Observation observation);
   // Whether a watch event shows what this has written last. Each write is expected once.
   bool Expects(const std::string& uid, std::uint64_t digest);
@@ -60,15 +73,17 @@ class ReportQueue {
     std::vector<Observation> unwritten;
   };
 
-  static Outcome Write(const Item& item, ReportSync& sync, ClusterClient& client,
-                       ReportSync::Hints hints);
+  Listed TakeListed(const std::string& key);
+  static Outcome Write(const Item& item, const Listed& listed, ReportSync& sync,
+                       ClusterClient& client, ReportSync::Hints hints);
   void Reconcile(const std::string& key, const controllers::WorkQueue::Done& done);
   // Returns whether to try again.
   bool Finish(const std::string& key, const Item& item, const Outcome& outcome);
 
   Environment& env_;
-  const Scanner* scanner_ = nullptr;
+  Scanner* scanner_ = nullptr;
   std::map<std::string, Item> items_;             // by ObjectRef::Key
+  std::map<std::string, Listed> listed_;          // the same
   std::size_t findings_ = 0;                      // in all observations
   std::map<std::string, std::uint64_t> written_;  // by UID, until the watch shows it
   Jobs jobs_;

@@ -1,7 +1,6 @@
 #include "background/reports/report_scanner.h"
 
 #include <algorithm>
-#include <deque>
 #include <utility>
 
 #include "background/cluster/objects.h"
@@ -25,8 +24,8 @@ ReportScanner::ReportScanner(Environment& env, ReportQueue& queue)
       settle_(env.loop(), [this] { Settle(); }),
       jobs_(env),
       passes_(
-          env.loop(), 1, [this] { return is_settled_; },
-          std::bind_front(&ReportScanner::ScanAll, this)) {
+          env.loop(), 1, [this] { return is_settled_ && !queue_.has_listed(); },
+          std::bind_front(&ReportScanner::ScanPage, this)) {
   queue_.SetScanner(this);
   Update();
 }
@@ -121,7 +120,7 @@ void ReportScanner::Settle() {
   for (const auto& [name, resource] : wanted) {
     Watched& watched = watched_[name];
     if (!watched.objects) Watch(resource, watched);
-    if (std::exchange(watched.policies, digests[name]) != digests[name]) passes_.Hurry(name);
+    if (std::exchange(watched.policies, digests[name]) != digests[name]) StartPass(watched);
   }
   // Results disappear with their policy, also where nothing is scanned.
   for (const auto& reports : reports_) {
@@ -145,8 +144,7 @@ void ReportScanner::Watch(const ResourcePtr& resource, Watched& watched) {
         return Object{std::string(MetadataField(object, "uid")), ContentHash(object)};
       },
       [this, &watched, was_synced = false]() mutable {
-        if (watched.objects->is_synced() && !std::exchange(was_synced, true))
-          passes_.Hurry(watched.resource->name());
+        if (watched.objects->is_synced() && !std::exchange(was_synced, true)) StartPass(watched);
       });
   watched.objects->Observe(
       [this, &watched](const auto& key, const Object* before, const Object* after) {
@@ -157,35 +155,55 @@ void ReportScanner::Watch(const ResourcePtr& resource, Watched& watched) {
       });
 }
 
+void ReportScanner::StartPass(Watched& watched) {
+  watched.wants_pass = true;
+  passes_.Hurry(watched.resource->name());
+}
+
 // Lists the objects after the watch has begun, so that no change falls between the two.
-void ReportScanner::ScanAll(const std::string& name, const controllers::WorkQueue::Done& done) {
-  const auto watched = watched_.find(name);
-  if (watched == watched_.end() || !watched->second.objects->is_synced()) return done({});
-  jobs_.Run([this, done, resource = watched->second.resource, all = views()](Environment& env) {
+void ReportScanner::ScanPage(const std::string& name, const controllers::WorkQueue::Done& done) {
+  const auto found = watched_.find(name);
+  if (found == watched_.end() || !found->second.objects->is_synced()) return done({});
+  if (found->second.next_page.empty()) found->second.wants_pass = false;
+  jobs_.Run([this, done, resource = found->second.resource, token = found->second.next_page,
+             all = views()](Environment& env) mutable {
     const Writer unused{env.client};
     ReportSync sync(unused, all, env.tuning);
-    auto found = std::make_shared<std::deque<Scanned>>();
-    const base::Result<void> listed = env.client.List(*resource, {}, [&](const doc::Value& object) {
-      Scanned& scanned = found->emplace_back(
-          Scanned{ObjectRef::Of(resource, object), std::string(MetadataField(object, "uid")), {}});
+    const auto page = std::make_shared<base::Arena>();
+    const auto listed = env.client.ListPage(*resource, {}, token, *page);
+    if (!listed.ok()) env.Fail(Controller::kReports, resource->name(), listed.error());
+    std::vector<Scanned> scanned;
+    for (const doc::Value& object : listed.value_or({})) {
+      Scanned& one = scanned.emplace_back(Scanned{ObjectRef::Of(resource, object), object, {}});
       if (const auto findings = sync.Scan(*resource, object); findings.ok()) {
         base::Arena arena;
         std::vector<doc::Value> results;
         for (const Finding& finding : *findings) results.push_back(finding.ToValue(arena));
-        scanned.digest = ResultsDigest(results);
+        one.digest = ResultsDigest(results);
       }
-      return true;
-    });
-    if (!listed.ok()) env.Fail(Controller::kReports, resource->name(), listed.error());
-    return [this, done, found, failed = !listed.ok()] {
-      for (; !found->empty(); found->pop_front()) {
-        const Scanned& one = found->front();
-        if (one.digest != DigestOf(one.object.ns, one.uid) || queue_.IsWriting(one.uid))
-          queue_.Scan(one.object, one.uid, 0);
-      }
-      done({failed});
-    };
+    }
+    return
+        [this, done, resource, token, page, scanned = std::move(scanned), failed = !listed.ok()] {
+          const auto watched = watched_.find(resource->name());
+          if (watched == watched_.end() || watched->second.resource != resource) return done({});
+          for (const Scanned& one : scanned) Enqueue(watched->second, one, page);
+          watched->second.next_page = failed ? "" : token;
+          if (!token.empty() || watched->second.wants_pass) passes_.Add(watched->first);
+          done({failed});
+        };
   });
+}
+
+void ReportScanner::Enqueue(const Watched& watched, const Scanned& one,
+                            const std::shared_ptr<base::Arena>& page) {
+  const std::string uid(MetadataField(one.listed, "uid"));
+  if (one.digest == DigestOf(one.object.ns, uid) && !queue_.IsWriting(uid)) return;
+  // All pages show the cluster as it was at the first.
+  const auto seen = watched.objects->entries().find({one.object.ns, one.object.name});
+  if (seen != watched.objects->entries().end() &&
+      seen->second.version == MetadataField(one.listed, "resourceVersion"))
+    return queue_.Scan(one.object, {page, one.listed});
+  queue_.Scan(one.object, uid, 0);
 }
 
 }  // namespace portcullis::background

@@ -44,21 +44,27 @@ class ReportScanner final : private ReportQueue::Scanner {
     ResourcePtr resource;
     std::uint64_t policies = 0;  // a digest of those that it was last scanned with
     std::optional<kube::Informer<Object>> objects;
+    std::string next_page;    // of the pass that is under way
+    bool wants_pass = false;  // another one
   };
   struct Scanned {
     ObjectRef object;
-    std::string uid;
+    doc::Value listed;
     std::optional<std::uint64_t> digest;  // nullopt: the scan failed
   };
 
   bool is_settled() const override { return is_settled_; }
   std::vector<ViewPtr> views() const override;
+  void OnPageTaken() override { passes_.Resume(); }
   std::optional<std::uint64_t> DigestOf(const std::string& ns,
                                         const std::string& uid) const override;
   void WatchReports();
   void Watch(const ResourcePtr& resource, Watched& watched);
   void Settle();
-  void ScanAll(const std::string& name, const controllers::WorkQueue::Done& done);
+  void StartPass(Watched& watched);
+  void ScanPage(const std::string& name, const controllers::WorkQueue::Done& done);
+  void Enqueue(const Watched& watched, const Scanned& one,
+               const std::shared_ptr<base::Arena>& page);
 
   Environment& env_;
   ReportQueue& queue_;
