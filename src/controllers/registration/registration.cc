@@ -66,6 +66,7 @@ void Registration::OnSecret() {
   const SharedCertificates found = CertificatesIn(secret);
   is_foreign_ = !text.empty() && !IsOurs(secret, service_);
   is_lost_ = false;
+  check_again_ = 0;
   std::string problem;
   if (has_identity_ && found.shown == certificates_.shown) {
     certificates_ = found;
@@ -138,11 +139,11 @@ void Registration::Report() {
 bool Registration::KeepCertificates() {
   if (options_.has_certificate) return true;
   if (!secret_.watch->is_known()) return false;
-  if (is_foreign_ || Waits(secret_)) return has_identity_;
+  const std::uint64_t now = uv_now(client_.loop());
+  if (is_foreign_ || Waits(secret_) || now < check_again_) return has_identity_;
   const std::string& service = options_.service_name;
   const std::string in_namespace = service + "." + options_.service_namespace;
   const std::string names[] = {in_namespace + ".svc", in_namespace, service};
-  const std::uint64_t now = uv_now(client_.loop());
   CertificateNeed need{names, options_.certificate_life, std::time(nullptr)};
   need.early = is_lost_;
   need.trusted = trusted_since_ != 0 && trusted_ == certificates_.authorities &&
@@ -152,7 +153,15 @@ bool Registration::KeepCertificates() {
   base::Arena arena;
   const std::string& text = secret_.watch->text();
   const Value found = text.empty() ? Value::EmptyMap() : *json::Parse(text, arena);
-  if (!next.ok() || *next == CertificatesIn(found)) return has_identity_;
+  if (!next.ok()) return has_identity_;
+  if (*next == CertificatesIn(found)) {
+    // Parsing them at every beat would be a quarter of an idle leader's CPU time.
+    const std::chrono::milliseconds life = options_.certificate_life;
+    if (certificates_.next.certificate.empty())
+      check_again_ =
+          now + std::min<std::uint64_t>(static_cast<std::uint64_t>(life.count()) / 1000, 60'000);
+    return has_identity_;
+  }
   doc::MapBuilder secret(found);
   if (text.empty()) {
     const std::string name = service + "-certificate";

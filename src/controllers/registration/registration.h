@@ -115,6 +115,7 @@ class Registration {
   bool has_identity_ = false;        // that API servers can trust
   bool is_lost_ = false;             // somebody has emptied or broken the Secret
   bool is_foreign_ = false;          // the Secret is kept by somebody else
+  std::uint64_t check_again_ = 0;    // the unchanged certificates: not before
   bool has_service_ = false;
   std::uint64_t look_again_ = 0;  // for the Service: not before
   bool writing_ = false;
