@@ -7,6 +7,7 @@ Takes the binary that PORTCULLIS names, and the API server of `./dev e2e`.
 """
 import collections
 import contextlib
+import http.client
 import importlib
 import os
 import pathlib
@@ -33,14 +34,16 @@ def start(site: Any, controllers: str = common.ALL) -> Any:
 
 
 def wait_for_silence(replica: Any) -> None:
-    """Polls seldom, since each poll costs the server a TLS handshake."""
+    """Polls on one connection, since a TLS handshake costs the server as much as ten writes."""
     last = None
-    while True:
-        now = re.findall(r"^portcullis_controller_(leader|queued|writes_total)\S* (\S+)", replica.get("/metrics")[1], re.M)
-        if now == last and {("leader", "1"), ("queued", "0")} <= set(now):
-            return
-        last = now
-        time.sleep(3)
+    with contextlib.closing(http.client.HTTPSConnection("127.0.0.1", replica.port, context=replica.trust())) as connection:
+        while True:
+            connection.request("GET", "/metrics")
+            now = re.findall(r"^portcullis_controller_(leader|queued|writes_total)\S* (\S+)", connection.getresponse().read().decode(), re.M)
+            if now == last and {("leader", "1"), ("queued", "0")} <= set(now):
+                return
+            last = now
+            time.sleep(3)
 
 
 def api_writes(site: Any) -> collections.Counter[str]:
