@@ -303,15 +303,17 @@ def pull_secret(name: str, namespace: str, host: str, password: str = PASSWORD) 
     return obj("v1", "Secret", name, metadata={"namespace": namespace}, type="kubernetes.io/dockerconfigjson", data=data)
 
 
-def forged_annotations(image: str) -> Object:
+def forged_annotations(image: str, rule: str = "main") -> Object:
     """What the policy of `classic_images` writes when it has verified the image."""
     return {"kyverno.io/verify-images": json.dumps({image: "pass"}),
-            "kyverno.io/verify-images-scoped": json.dumps({"version": 1, "policies": {"/signed": {"main": {image: "pass"}}}})}
+            "kyverno.io/verify-images-scoped": json.dumps({"version": 1, "policies": {"/signed": {rule: {image: "pass"}}}})}
 
 
 def review_of(pod: Object, old: Object | None = None) -> bytes:
-    request = {"uid": "1", "kind": {"version": "v1", "kind": "Pod"}, "resource": {"version": "v1", "resource": "pods"}, "namespace": "default",
-               "name": pod["metadata"]["name"], "operation": "CREATE", "userInfo": {"username": "ann"}, "object": pod}
+    group, _, version = pod["apiVersion"].rpartition("/")
+    request = {"uid": "1", "kind": {"group": group, "version": version, "kind": pod["kind"]}, "namespace": "default", "name": pod["metadata"]["name"],
+               "resource": {"group": group, "version": version, "resource": pod["kind"].lower() + "s"},
+               "operation": "CREATE", "userInfo": {"username": "ann"}, "object": pod}
     if old:
         request |= {"operation": "UPDATE", "oldObject": old}
     return canonical({"apiVersion": "admission.k8s.io/v1", "kind": "AdmissionReview", "request": request})
@@ -351,8 +353,10 @@ class Webhook(contextlib.AbstractContextManager):
             return "no verdict: " + body.decode()
         response = json.loads(body)["response"]
         for step in json.loads(base64.b64decode(response.get("patch", b64("[]")))):
-            if match := re.fullmatch(r"/spec/containers/(\d+)/image", step["path"]):
-                pod["spec"]["containers"][int(match[1])]["image"] = step["value"]
+            if match := re.fullmatch(r"/spec/(\w*[cC]ontainers)/(\d+)/image", step["path"]):
+                pod["spec"][match[1]][int(match[2])]["image"] = step["value"]
+            elif match := re.fullmatch(r"/spec/volumes/(\d+)/image/reference", step["path"]):
+                pod["spec"]["volumes"][int(match[1])]["image"]["reference"] = step["value"]
         return "allowed" if response["allowed"] else "denied: " + " ".join(response["status"]["message"].split())
 
     def admit(self, pod: Object, seconds: int = 30) -> str:

@@ -101,8 +101,10 @@ class ImageValidatingRun {
     if (session_.disregarded().empty()) session_.Expect(images.matched);
     Validate(images);
     if (out_.evaluation.outcome == Outcome::kPass && !unpinned_.empty() &&
-        session_.disregarded().empty())
+        session_.disregarded().empty()) {
       Error(unpinned_);
+      out_.evaluation.is_outage = !policy_.fail;
+    }
   }
 
   // Writes digests into the object. The evaluation says something only if a tag cannot be resolved.
@@ -313,6 +315,7 @@ ImageEvaluation EvaluateImageRule(const ImageValidatingPolicy& rule, RequestCont
     if (outcome == Outcome::kFail) return rest;
     all.images = std::move(rest.images);
   }
+  if (!unanswered.empty()) all.evaluation.is_outage = true;
   return all;
 }
 
@@ -354,7 +357,8 @@ ImageEvaluation EvaluateImages(const ImageValidatingPolicy& policy, RequestConte
       images.insert(images.end(), result.images.begin(), result.images.end());
       return std::move(result.evaluation);
     });
-    if (out.evaluation.outcome == Outcome::kPass) out.images = std::move(images);
+    if (out.evaluation.outcome == Outcome::kPass || out.evaluation.is_outage)
+      out.images = std::move(images);
     return out;
   }
   return EvaluateImageRule(rule, context, record);
@@ -364,11 +368,13 @@ ImageEvaluation EvaluateImages(const ImageValidatingPolicy& policy, RequestConte
 void ImageValidatingSet::Evaluate(const Chosen& policies, RequestContext& context, Verdict& verdict,
                                   WebhookAnswer* answer) {
   VerificationRecord record;
+  VerificationRecord tenant_record;  // a tenant's own key must not satisfy a cluster policy
   std::vector<ImageEvaluation> evaluations;
   evaluations.reserve(policies.size());
   for (const ImageValidatingPolicy* policy : policies) {
     context.StartPolicy(policy->info);
-    evaluations.push_back(EvaluateImages(*policy, context, record));
+    evaluations.push_back(
+        EvaluateImages(*policy, context, policy->info.ns.empty() ? record : tenant_record));
   }
   for (std::size_t i = 0; i < evaluations.size(); ++i) {
     Evaluation& evaluation = evaluations[i].evaluation;
@@ -376,7 +382,8 @@ void ImageValidatingSet::Evaluate(const Chosen& policies, RequestContext& contex
     const ImageValidatingPolicy& policy = *policies[i];
     // A signature that any policy verified counts, so this waits for all of them.
     for (const std::string_view image : evaluations[i].images) {
-      const std::string problem = record.Problem(image);
+      std::string problem = record.Problem(image);
+      if (!problem.empty() && !policy.info.ns.empty()) problem = tenant_record.Problem(image);
       if (problem.empty()) continue;
       evaluation.Set(Outcome::kFail, policy.info.name, context.arena.CopyString(problem));
       break;

@@ -6,6 +6,7 @@
 #include "policy/common/expression.h"
 #include "policy/common/field_errors.h"
 #include "policy/kyverno/cel/evaluate.h"
+#include "policy/kyverno/cel/image_outage.h"
 #include "policy/kyverno/cel/load.h"
 
 namespace portcullis::policy::kyverno {
@@ -280,15 +281,18 @@ Evaluation EvaluateValidating(const ValidatingPolicy& policy, RequestContext& co
   const PolicyCommon* applicable = Applicable(policy, context, out);
   if (applicable == nullptr) return out;
   const auto& rule = static_cast<const ValidatingPolicy&>(*applicable);
-  if (rule.group == autogen::Group::kExtract) {
-    return EvaluatePodTemplates(context, [&](RequestContext& pod) {
-      Evaluation result(pod.arena);
-      ValidatingEvaluateRun(rule, pod, result).Evaluate();
-      return result;
-    });
-  }
-  ValidatingEvaluateRun(rule, context, out).Evaluate();
-  return out;
+  const auto run = [&](RequestContext& request) {
+    Evaluation result(request.arena);
+    ValidatingEvaluateRun(rule, request, result).Evaluate();
+    return result;
+  };
+  const auto evaluate = [&](RequestContext& request) {
+    return rule.fail || request.providers.images == nullptr
+               ? run(request)
+               : EvaluateDespiteOutage(request, rule.validations.size(), run);
+  };
+  if (rule.group == autogen::Group::kExtract) return EvaluatePodTemplates(context, evaluate);
+  return evaluate(context);
 }
 
 void ValidatingSet::Evaluate(Phase /*phase*/, std::span<const std::uint32_t> candidates,

@@ -193,7 +193,13 @@ Evaluation EvaluatePodTemplates(RequestContext& context, const PodEvaluation& ev
       if (!result.resource_path.empty()) {
         result.resource_path = arena.Join({place, ".", result.resource_path});
       }
-      return result;
+      if (!result.is_outage) {
+        // An error would be ignored together with the outage.
+        if (out.is_outage) result.outcome = Outcome::kFail;
+        return result;
+      }
+      if (!out.is_outage) out = std::move(result);
+      continue;
     }
     // What was skipped counts only when everything was.
     if (result.matched && (!out.matched || out.outcome == Outcome::kSkip)) out = std::move(result);

@@ -2,8 +2,8 @@
 #define PORTCULLIS_POLICY_KYVERNO_CLASSIC_IMAGE_NOTES_H_
 
 // What the annotations of an object say about its images (docs/spec/kyverno-classic.md 10.3). The
-// pass that verifies images notes there what came of it, and the pass that asks whether they were
-// verified reads it, be it in another request:
+// pass that verifies images notes there what came of it, and updates that start no image, such as
+// the removal of a finalizer, rely on it:
 //
 //   kyverno.io/verify-images: '{"ghcr.io/acme/shop:1":"pass"}'
 //   kyverno.io/verify-images-scoped:

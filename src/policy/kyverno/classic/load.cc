@@ -47,7 +47,6 @@ void ReadMetadata(const Value& document, Policy& policy) {
   const Value* metadata = doc::Member(document, "metadata");
   if (metadata == nullptr) return;
   info.name = metadata->StringAt("name");
-  policy.created = metadata->StringAt("creationTimestamp");
   if (info.type->namespaced) {
     const std::string_view ns = metadata->StringAt("namespace");
     info.ns = ns.empty() ? "default" : ns;

@@ -141,7 +141,6 @@ struct Rule {
 
 struct Policy {
   PolicyInfo info;
-  std::string created;     // metadata.creationTimestamp; empty for most files
   bool apply_one = false;  // applyRules: One
   bool fail = true;        // failurePolicy
   bool admission = true;

@@ -40,15 +40,40 @@ const Value* AtPointer(const Value& object, std::string_view pointer) {
   return tokens.ok() && object.is_map() ? doc::LookupPointer(object, *tokens) : nullptr;
 }
 
-// Whether an update changes only metadata such as finalizers, and no label or annotation.
+// Without the notes, and those that the Deployment controller rewrites when it scales a ReplicaSet.
+Value OwnAnnotations(const Value& metadata, base::Arena& arena) {
+  doc::MapBuilder out;
+  for (const auto& [key, value] : MapAt(metadata, "annotations").as_map()) {
+    const std::string_view name = key.is_string() ? key.as_string() : "";
+    if (!name.starts_with("kyverno.io/verify-images") &&
+        !name.starts_with("deployment.kubernetes.io/"))
+      out.Set(key, value);
+  }
+  return out.Build(arena);
+}
+
+// Whether an update can neither start an image nor bring the object into a rule's scope: it changes
+// only the status, metadata such as finalizers, or lowers `spec.replicas`. Labels and annotations
+// may change once the object is being deleted.
 bool IsBookkeeping(const match::AdmissionRequest& request, base::Arena& arena) {
-  const auto is_same = [&](std::string_view field) {
-    return doc::DataEqual(MapAt(MapAt(request.object, "metadata"), field),
-                          MapAt(MapAt(request.old_object, "metadata"), field));
+  const Value now = MapAt(request.object, "metadata");
+  const Value then = MapAt(request.old_object, "metadata");
+  if (then.StringAt("deletionTimestamp").empty() &&
+      !(doc::DataEqual(MapAt(now, "labels"), MapAt(then, "labels")) &&
+        doc::DataEqual(OwnAnnotations(now, arena), OwnAnnotations(then, arena))))
+    return false;
+  const auto content = [&](const Value& object) {
+    return doc::WithoutEntry(arena, doc::WithoutEntry(arena, object, "metadata"), "status");
   };
-  return is_same("labels") && is_same("annotations") &&
-         doc::DataEqual(doc::WithoutEntry(arena, request.object, "metadata"),
-                        doc::WithoutEntry(arena, request.old_object, "metadata"));
+  Value before = content(request.old_object);
+  const Value* wanted = AtPointer(request.object, "/spec/replicas");
+  const Value* running = AtPointer(request.old_object, "/spec/replicas");
+  if (wanted != nullptr && running != nullptr && wanted->is_int() && running->is_int() &&
+      wanted->as_int() < running->as_int()) {
+    before = doc::WithEntry(arena, before, "spec",
+                            doc::WithEntry(arena, MapAt(before, "spec"), "replicas", *wanted));
+  }
+  return doc::DataEqual(content(request.object), before);
 }
 
 // One rule at work on the images of one object.
@@ -65,8 +90,10 @@ class ImagesRun {
   bool Find(const Value& extractors) {
     run_.context.SetImageExtractors(extractors);
     FoundImages found(run_.arena(), run_.request.providers.settings->image_registry());
-    if (!found.Find(object_, extractors)) {
-      out_.push_back(RuleResult::Error(run_.Join({"failed to extract images: ", found.error()})));
+    if (!found.Find(object_, extractors) || !found.FindVolumes(object_, extractors)) {
+      // An ignored error would admit all the other images unverified.
+      out_.push_back(RuleResult::Of(run_.policy.fail ? Outcome::kError : Outcome::kFail,
+                                    run_.Join({"failed to extract images: ", found.error()})));
       return false;
     }
     for (const FoundImage& image : found.images()) {
@@ -183,13 +210,6 @@ class ImagesRun {
   // mutating webhook may have been skipped, so the verifier is asked again, and answers from its
   // cache.
   RuleResult Recheck(const RuleImage& image) {
-    if (run_.request.providers.images == nullptr) {
-      const std::string_view note = ReadImageNotes(object_, run_).StringAt(image.name);
-      return RuleResult::Of(note == "pass"   ? Outcome::kPass
-                            : note == "skip" ? Outcome::kSkip
-                                             : Outcome::kFail,
-                            {});
-    }
     if (IsVerified(image, ReadImageNotes(run_.request.request.old_object, run_)))
       return RuleResult::Of(Outcome::kPass, {});
     const bool verifies = std::ranges::any_of(entries_, &ImageEntry::verifies);
@@ -199,7 +219,8 @@ class ImagesRun {
       const variables::Rendered who = entry.who().Render(run_.context, run_.arena());
       if (!who.ok()) return RuleResult::Of(Outcome::kFail, {});
       const RuleResult result = VerifyWith(entry, who.value, image);
-      if (result.outcome == Outcome::kFail) return result;
+      if (result.outcome == Outcome::kFail || run_.request.providers.images == nullptr)
+        return RuleResult::Of(Outcome::kFail, {});
       if (worst.outcome != Outcome::kError) worst = result;
     }
     return worst;
@@ -222,23 +243,16 @@ class ImagesRun {
     return entry.Verify(run_, who, image.name);
   }
 
-  // An image that an update leaves as it was verified before needs no new look. If the rule did not
-  // apply to the old object, or did not exist yet, a user may have written its notes.
+  // A user may have written the notes of the stored object while the rule did not apply to it, so
+  // they count only for an update that gains nothing by them. Such an update must not depend on a
+  // registry or a retired key, or old Pods could not be removed.
   bool IsVerified(const RuleImage& image, const Value& notes) const {
     if (notes.StringAt(image.name) != "pass") return false;
     const match::AdmissionRequest& request = run_.request.request;
     const Value* now = AtPointer(request.object, image.pointer);
     const Value* then = AtPointer(request.old_object, image.pointer);
     return now != nullptr && then != nullptr && doc::DataEqual(*now, *then) &&
-           (IsBookkeeping(request, run_.arena()) ||
-            (!PredatesPolicy() && OnOldObject(run_, [](RuleRun&) { return true; })));
-  }
-
-  // The API server writes both timestamps in UTC, so they compare as text.
-  bool PredatesPolicy() const {
-    const Value metadata = MapAt(run_.request.request.old_object, "metadata");
-    return run_.request.providers.images != nullptr && !run_.policy.created.empty() &&
-           metadata.StringAt("creationTimestamp") <= run_.policy.created;
+           IsBookkeeping(request, run_.arena());
   }
 
   void Verify(const ImageEntry& entry, const Value& who, RuleImage& image) {

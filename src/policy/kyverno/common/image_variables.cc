@@ -5,6 +5,7 @@
 #include "doc/containers.h"
 #include "jmespath/jmespath.h"
 #include "policy/kyverno/common/images.h"
+#include "policy/kyverno/common/objects.h"
 
 namespace portcullis::policy::kyverno {
 namespace {
@@ -73,6 +74,23 @@ bool FoundImages::Find(const Value& object, const Value& extractors) {
         !Walk(*containers, "/*", arena_.Join({pointer, "/", group}), extractor)) {
       return false;
     }
+  }
+  return true;
+}
+
+bool FoundImages::FindVolumes(const Value& object, const Value& extractors) {
+  const std::string_view kind = object.StringAt("kind");
+  const std::span<const std::string_view> path = PodSpecPath(kind);
+  if (path.empty() || doc::Member(extractors, kind) != nullptr) return true;
+  Value spec = object;
+  for (const std::string_view step : path) spec = MapAt(spec, step);
+  const auto volumes = doc::Items(spec, "volumes");
+  for (std::size_t i = 0; i < volumes.size(); ++i) {
+    const Value source = MapAt(volumes[i], "image");
+    if (source.StringAt("reference").empty()) continue;
+    const std::string_view pointer = arena_.Join(
+        {"/", arena_.JoinAll(path, "/"), "/volumes/", NumberText(i, arena_), "/image"});
+    if (!Take(source, pointer, {kImageVolumes, {}, "reference", {}})) return false;
   }
   return true;
 }

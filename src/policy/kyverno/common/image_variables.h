@@ -53,6 +53,8 @@ class FoundImages {
   // `extractors` is `imageExtractors` of a rule, or null. False: `error` says which image or place
   // is none.
   bool Find(const doc::Value& object, const doc::Value& extractors);
+  // Adds the image volumes of a Pod or Pod template, unless `extractors` names its kind.
+  bool FindVolumes(const doc::Value& object, const doc::Value& extractors);
 
   std::span<const FoundImage> images() const { return images_; }
   std::string_view error() const { return error_; }

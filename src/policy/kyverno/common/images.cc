@@ -5,6 +5,7 @@
 #include <string>
 
 #include "policy/kyverno/common/image_access.h"
+#include "policy/kyverno/common/objects.h"
 #include "provider/providers.h"
 
 namespace portcullis::policy::kyverno {
@@ -66,21 +67,43 @@ class Reference final : public cel::Activation {
   std::string_view image_;
 };
 
-// mutateDigest adds the digest, and the default registry and tag where they were left out.
-bool MatchedBeforePinning(const go::Regex& glob, std::string_view image,
-                          const provider::Providers& providers) {
+// Whether `matches` holds for a spelling that mutateDigest turns into `image`. It adds the digest,
+// and the default registry and tag where they were left out.
+bool MatchedBeforePinning(std::string_view image, const provider::Providers& providers,
+                          absl::FunctionRef<bool(std::string_view)> matches) {
   constexpr std::string_view kDefaultTag = ":latest";
   const std::size_t digest = image.find('@');
   if (digest == image.npos || providers.images == nullptr) return false;
-  const auto matches = [&](std::string_view name) {
-    return glob.FullMatch(name) ||
-           (name.ends_with(kDefaultTag) &&
-            glob.FullMatch(name.substr(0, name.size() - kDefaultTag.size())));
+  const auto with_any_tag = [&](std::string_view name) {
+    return matches(name) || (name.ends_with(kDefaultTag) &&
+                             matches(name.substr(0, name.size() - kDefaultTag.size())));
   };
   const std::string_view tagged = image.substr(0, digest);
   const std::size_t slash = tagged.find('/');
-  return matches(tagged) || (tagged.substr(0, slash) == providers.settings->image_registry() &&
-                             matches(tagged.substr(slash + 1)));
+  return with_any_tag(tagged) || (tagged.substr(0, slash) == providers.settings->image_registry() &&
+                                  with_any_tag(tagged.substr(slash + 1)));
+}
+
+bool HasTag(std::string_view image) {
+  const std::string_view name = image.substr(0, image.find('@'));
+  return name.find(':', name.rfind('/') + 1) != name.npos;
+}
+
+ImageCategory VolumeImages(const doc::Value* spec, const doc::Path& path) {
+  ImageCategory out{kImageVolumes, {}};
+  if (spec == nullptr || !spec->is_map()) return out;
+  const auto volumes = doc::Items(*spec, "volumes");
+  for (std::size_t i = 0; i < volumes.size(); ++i) {
+    // A Pod template may leave the reference to be filled in later.
+    const std::string_view image = MapAt(volumes[i], "image").StringAt("reference");
+    if (image.empty()) continue;
+    ImageAtPath& found = out.images.emplace_back(ImageAtPath{image, path});
+    found.path.emplace_back(std::string("volumes"));
+    found.path.emplace_back(static_cast<std::int64_t>(i));
+    found.path.emplace_back(std::string("image"));
+    found.path.emplace_back(std::string("reference"));
+  }
+  return out;
 }
 
 }  // namespace
@@ -122,6 +145,7 @@ std::vector<ImageCategory> ContainerImages(const match::AdmissionRequest& reques
       found.path.emplace_back(std::string("image"));
     }
   }
+  out.push_back(VolumeImages(spec, path));
   return out;
 }
 
@@ -129,19 +153,23 @@ bool ImageRules::Cover(std::string_view image, RequestContext& context, std::str
   if (references.empty()) return true;
   for (const ImageReferenceMatch& match : references) {
     if (match.glob != nullptr) {
-      if (match.glob->FullMatch(image) ||
-          MatchedBeforePinning(*match.glob, image, context.providers))
-        return true;
+      const auto matches = [&](std::string_view name) { return match.glob->FullMatch(name); };
+      if (matches(image) || MatchedBeforePinning(image, context.providers, matches)) return true;
       continue;
     }
-    Reference reference(image);
-    const doc::Value value =
-        cel::Evaluate(*match.expression.program, reference, context.arena, {}).value;
-    if (value.is_error()) {
-      if (error.empty()) error = cel::ErrorMessage(value);
-    } else if (value.is_bool() && value.as_bool()) {
+    const auto value_of = [&](std::string_view name) {
+      Reference reference(name);
+      return cel::Evaluate(*match.expression.program, reference, context.arena, {}).value;
+    };
+    const auto is_true = [](const doc::Value& value) { return value.is_bool() && value.as_bool(); };
+    const doc::Value value = value_of(image);
+    if (value.is_error() && error.empty()) error = cel::ErrorMessage(value);
+    // Pinning keeps the tag, so an expression can still exempt `name@digest`.
+    if (is_true(value) ||
+        (HasTag(image) &&
+         MatchedBeforePinning(image, context.providers,
+                              [&](std::string_view name) { return is_true(value_of(name)); })))
       return true;
-    }
   }
   return false;
 }

@@ -34,8 +34,10 @@ struct ImageAtPath {
   doc::Path path;  // of the member that names it; empty when an expression gave the image
 };
 
-// The images of one list: `containers`, `initContainers`, `ephemeralContainers`, or one that a
-// policy defines itself.
+inline constexpr std::string_view kImageVolumes = "imageVolumes";
+
+// The images of one list: `containers`, `initContainers`, `ephemeralContainers`, `imageVolumes`, or
+// one that a policy defines itself.
 struct ImageCategory {
   std::string_view name;
   std::vector<ImageAtPath> images;
@@ -70,7 +72,7 @@ struct ImageRules {
   doc::Value credentials;
 
   // Whether the policy is about an image. An expression that fails says so in `error`, unless an
-  // earlier one did. A glob also covers what mutateDigest makes of the images that it matches.
+  // earlier one did. An entry also covers what mutateDigest makes of the images that it matches.
   bool Cover(std::string_view image, RequestContext& context, std::string& error) const;
 };
 
