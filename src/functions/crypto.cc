@@ -77,7 +77,10 @@ std::string HmacSha512(std::string_view key, std::string_view data) {
   return Hmac(EVP_sha512(), key, data);
 }
 
-void IgnoreOpenSslConfig() { OPENSSL_init_crypto(OPENSSL_INIT_NO_LOAD_CONFIG, nullptr); }
+void IgnoreOpenSslConfig() {
+  // Freeing OpenSSL's tables at exit only costs time.
+  OPENSSL_init_crypto(OPENSSL_INIT_NO_LOAD_CONFIG | OPENSSL_INIT_NO_ATEXIT, nullptr);
+}
 
 bool EqualInConstantTime(std::string_view a, std::string_view b) {
   return a.size() == b.size() && CRYPTO_memcmp(a.data(), b.data(), a.size()) == 0;

@@ -12,18 +12,17 @@ namespace portcullis::lookup {
 namespace {
 
 // The strings in fields such as `image`, `images` and `sidecarImage`.
-std::size_t CountImageFields(const doc::Value& value, std::string_view field = {}) {
-  std::size_t count = 0;
+void ForEachImageField(const doc::Value& value, absl::FunctionRef<void(std::string_view)> take,
+                       std::string_view field = {}) {
   if (value.is_map()) {
     for (const auto& [key, item] : value.as_map())
-      count += CountImageFields(item, key.is_string() ? key.as_string() : "");
+      ForEachImageField(item, take, key.is_string() ? key.as_string() : "");
   } else if (value.is_list()) {
-    for (const doc::Value& item : value.as_list()) count += CountImageFields(item, field);
+    for (const doc::Value& item : value.as_list()) ForEachImageField(item, take, field);
   } else if (value.is_string()) {
     if (field.ends_with('s')) field.remove_suffix(1);
-    if (field == "image" || field.ends_with("Image")) count = 1;
+    if (field == "image" || field.ends_with("Image")) take(value.as_string());
   }
-  return count;
 }
 
 }  // namespace
@@ -50,8 +49,16 @@ std::unique_ptr<BlockingRunner> BlockingRunner::Fork() const {
   return out;
 }
 
+void BlockingRunner::Expect(const doc::Value& resource) const {
+  ForEachImageField(resource, [&](std::string_view image) {
+    if (const auto name = registry::ParseImageName(image); name.ok()) service_->Expect(*name);
+  });
+}
+
 void BlockingRunner::Prefetch(const doc::Value& resource, absl::FunctionRef<void()> evaluate) {
-  if (CountImageFields(resource) < 2) return;
+  std::size_t images = 0;
+  ForEachImageField(resource, [&](std::string_view /*image*/) { ++images; });
+  if (images < 2) return;
   constexpr int kRounds = 3;  // tags, signatures, attestations
   for (int round = 0; round < kRounds; ++round) {
     base::Arena kept = std::exchange(arena_, base::Arena());

@@ -23,6 +23,8 @@ class BlockingRunner final : public TaskRunner {
   // A runner for another thread, which shares the results.
   std::unique_ptr<BlockingRunner> Fork() const;
 
+  // Notes the images of a resource that will be evaluated later.
+  void Expect(const doc::Value& resource) const;
   // Calls `evaluate` without blocking in it, so that the tasks it needs run in parallel. The caller
   // discards what it computes. Each call costs an evaluation, so there is none unless `resource`
   // names several images.

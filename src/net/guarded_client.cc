@@ -40,6 +40,12 @@ std::vector<go::IpAddress> SystemAddresses(const std::string& host, int flags) {
   return out;
 }
 
+// Also in the spellings that only the C library knows, such as 127.1.
+std::vector<go::IpAddress> LiteralAddresses(const std::string& host) {
+  if (const auto address = go::ParseIpAddress(host); address.ok()) return {*address};
+  return SystemAddresses(host, AI_NUMERICHOST);
+}
+
 bool IsRedirect(const HttpResponse& response) {
   return response.status / 100 == 3 && !response.location.empty();
 }
@@ -74,7 +80,7 @@ base::Result<HttpResponse> GuardedClient::SendTo(const Endpoint& endpoint, HttpR
   if (endpoint.is_tls()) {
     PC_ASSIGN(request.proxy, ProxyFromEnvironment(endpoint.host, endpoint.port));
   }
-  std::vector<go::IpAddress> addresses = SystemAddresses(endpoint.host, AI_NUMERICHOST);
+  std::vector<go::IpAddress> addresses = LiteralAddresses(endpoint.host);
   if (addresses.empty() && request.proxy.empty()) addresses = AddressesOf(endpoint.host);
   for (const go::IpAddress& address : addresses) PC_TRY(guard.CheckAddress(endpoint, address));
   if (addresses.empty() && guard.hosts != nullptr && !guard.hosts->HasName(endpoint))
@@ -103,14 +109,15 @@ base::Result<HttpResponse> GuardedClient::SendTo(const Endpoint& endpoint, HttpR
 base::Result<HttpResponse> GuardedClient::Send(HttpRequest request, const Guard& guard,
                                                TaskBudget& budget) {
   PC_ASSIGN(Endpoint endpoint, ParseEndpoint(request.url));
-  const std::string shown = request.method + " " + endpoint.Shown() + ": ";
-  const auto broken = [&](const std::string& why) {
-    return base::Error(base::ErrorCode::kIo, shown + why);
+  const std::string method = request.method;
+  const auto failure = [&](base::ErrorCode code, const std::string& why) {
+    return base::Error(code, method + " " + ParseEndpoint(request.url)->Shown() + ": " + why);
   };
+  const auto broken = [&](const std::string& why) { return failure(base::ErrorCode::kIo, why); };
   bool left_origin = false;
   for (int redirects = 0; redirects <= kMaxRedirects; ++redirects) {
     base::Result<HttpResponse> response = SendTo(endpoint, request, guard, budget);
-    if (!response.ok()) return base::Error(response.error().code, shown + response.error().message);
+    if (!response.ok()) return failure(response.error().code, response.error().message);
     if (left_origin) response->challenges.clear();
     if (!IsRedirect(*response) || guard.hosts == nullptr) return response;
     base::Result<Endpoint> next = ResolveLocation(endpoint, response->location);

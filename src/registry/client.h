@@ -4,6 +4,7 @@
 // What all registry tasks share: connections, logins, tokens and what is known about each host.
 // Thread-safe.
 
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <string>
@@ -12,6 +13,7 @@
 
 #include "net/guarded_client.h"
 #include "registry/docker_config.h"
+#include "registry/expected_repositories.h"
 #include "signature/fetch.h"
 
 namespace portcullis::registry {
@@ -24,6 +26,16 @@ struct Credentials {
   bool allow_insecure = false;
 
   std::string Fingerprint() const;
+};
+
+struct Authorization {
+  std::string header;  // empty: anonymous
+  std::chrono::steady_clock::time_point expires =
+      std::chrono::steady_clock::now() + std::chrono::minutes(1);
+
+  std::chrono::steady_clock::duration life() const {
+    return expires - std::chrono::steady_clock::now();
+  }
 };
 
 // Where a registry can keep signatures.
@@ -51,6 +63,9 @@ struct Client {
   // These are keyed by repository and credentials.
   net::ExpiringCache<std::string> authorizations{8 * kHostBytes};
   net::ExpiringCache<std::string> contents{8 * kHostBytes};  // and by digest
+  ExpectedRepositories expected;
+  // By repository and login: tokens that were requested together with another repository's.
+  net::ExpiringCache<Authorization> shared_tokens{8 * kHostBytes};
 };
 
 std::int64_t UnixTime();

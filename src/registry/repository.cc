@@ -33,12 +33,13 @@ bool LacksReferrersApi(const net::HttpResponse& response) {
   return response.status == 404 || response.status == 400 || response.status == 406;
 }
 
+bool IsDefinite(int status) { return status / 100 == 4 && status != 408 && status != 429; }
+
 base::Error StatusError(const std::string& request, const net::HttpResponse& response) {
   const int status = response.status;
-  const bool is_definite = status / 100 == 4 && status != 408 && status != 429;
-  return {!is_definite    ? base::ErrorCode::kIo
-          : status == 404 ? base::ErrorCode::kNotFound
-                          : base::ErrorCode::kForbidden,
+  return {!IsDefinite(status) ? base::ErrorCode::kIo
+          : status == 404     ? base::ErrorCode::kNotFound
+                              : base::ErrorCode::kForbidden,
           request + ": " + DescribeFailure(status, response.body)};
 }
 
@@ -68,11 +69,6 @@ bool IsDefaultPlatform(const doc::Value& descriptor) {
 
 }  // namespace
 
-struct Repository::Authorization {
-  std::string header;  // empty: anonymous
-  std::chrono::seconds life{60};
-};
-
 Repository::Repository(Client& client, ImageName image, Credentials credentials,
                        net::TaskBudget& budget)
     : client_(client),
@@ -95,30 +91,39 @@ base::Error Repository::Failure(const std::string& path, const net::HttpResponse
   return StatusError("GET " + Origin() + path.substr(0, path.find('?')), response);
 }
 
+base::Result<void> Repository::FindScheme() {
+  net::HttpRequest request;
+  request.max_buffered = kMaxManifest;
+  request.url = "https://" + host_ + "/v2/";
+  auto response = client_.http.Send(request, guard_, budget_);
+  const bool is_secure = response.ok();
+  if (!is_secure) {
+    request.url = "http://" + host_ + "/v2/";
+    auto plain = client_.http.SendWithRetries(request, guard_, budget_);
+    // A TLS server answers plain HTTP with 400.
+    if (!plain.ok() || plain->status == 400) return response.TakeError();
+    response = std::move(plain);
+  }
+  scheme_ = is_secure ? "https" : "http";
+  client_.schemes.Put(host_, scheme_, kRemembered);
+  if (const Challenge challenge = ParseChallenge(response->challenges);
+      IsDenied(*response) && challenge.is_bearer)
+    Remember(challenge);
+  return {};
+}
+
 base::Result<net::HttpResponse> Repository::Send(const std::string& path, std::size_t max_bytes,
                                                  const std::string& authorization) {
   net::HttpRequest request;
   request.headers = {kAcceptManifests};
   request.max_buffered = max_bytes;
-  if (scheme_.empty()) {
-    request.url = "https://" + host_ + "/v2/";
-    auto secure = client_.http.Send(request, guard_, budget_);
-    if (!secure.ok()) {
-      request.url = "http://" + host_ + "/v2/";
-      const auto plain = client_.http.SendWithRetries(request, guard_, budget_);
-      // A TLS server answers plain HTTP with 400.
-      if (!plain.ok() || plain->status == 400) return secure;
-    }
-    scheme_ = secure.ok() ? "https" : "http";
-    client_.schemes.Put(host_, scheme_, kRemembered);
-  }
   request.url = Origin() + path;
   if (!authorization.empty()) request.headers.push_back(authorization);
   return client_.http.SendWithRetries(std::move(request), guard_, budget_);
 }
 
-base::Result<Repository::Authorization> Repository::Authorize(const Challenge& challenge,
-                                                              const Login& login) {
+base::Result<Authorization> Repository::Authorize(const Challenge& challenge, const Login& login,
+                                                  const std::vector<std::string>& others) {
   const std::string bearer = "Authorization: Bearer ";
   if (!login.registry_token.empty()) return Authorization{bearer + login.registry_token};
   const std::string basic = BasicAuthorization(login);
@@ -128,9 +133,12 @@ base::Result<Repository::Authorization> Repository::Authorize(const Challenge& c
                       !(allows_http_ && net::IsLoopbackHost(realm->host)))) {
     return Broken("the token service of " + host_ + " has no valid HTTPS URL");
   }
-  const std::string query =
-      "scope=" + go::QueryEscape("repository:" + image_.repository + ":pull") +
-      "&service=" + go::QueryEscape(challenge.service);
+  const auto scope = [](const std::string& repository) {
+    return "scope=" + go::QueryEscape("repository:" + repository + ":pull") + "&";
+  };
+  std::string query = scope(image_.repository);
+  for (const std::string& other : others) query += scope(other);
+  query += "service=" + go::QueryEscape(challenge.service);
   net::HttpRequest request;
   request.url = challenge.realm;
   request.max_buffered = kMaxTokenResponse;
@@ -151,12 +159,45 @@ base::Result<Repository::Authorization> Repository::Authorize(const Challenge& c
   if (token.empty()) return Broken(realm->Shown() + " returned no token");
   Authorization out{bearer + token};
   if (const doc::Value* life = answer.Find("expires_in"); life != nullptr && life->is_int()) {
-    out.life = std::chrono::seconds(std::clamp<std::int64_t>(life->as_int(), 60, 3600) - 10);
+    out.expires = std::chrono::steady_clock::now() +
+                  std::chrono::seconds(std::clamp<std::int64_t>(life->as_int(), 60, 3600) - 10);
   }
+  for (const std::string& other : others)
+    client_.shared_tokens.Put(SharedTokenKey(other, login), out, out.life(), out.header.size());
   return out;
 }
 
+std::string Repository::SharedTokenKey(const std::string& repository, const Login& login) const {
+  return Origin() + "/" + repository + " " + login.Fingerprint();
+}
+
+void Repository::Remember(const Challenge& challenge) {
+  client_.challenges.Put(Origin(), challenge, kRemembered,
+                         challenge.realm.size() + challenge.service.size());
+}
+
+void Repository::Remember(const Challenge& challenge, const Authorization& authorization) {
+  Remember(challenge);
+  client_.authorizations.Put(cache_key_, authorization.header, authorization.life(),
+                             authorization.header.size());
+}
+
+std::optional<Authorization> Repository::SharedToken(const Challenge& challenge,
+                                                     const Login& login) {
+  if (!challenge.is_bearer || !login.registry_token.empty() || !login.identity_token.empty() ||
+      !client_.expected.Has(image_.host))
+    return std::nullopt;
+  if (auto known = client_.shared_tokens.Find(SharedTokenKey(image_.repository, login)))
+    return known;
+  const std::vector<std::string> others = client_.expected.TakeOthers(image_);
+  if (others.empty()) return std::nullopt;
+  if (auto granted = Authorize(challenge, login, others); granted.ok()) return *granted;
+  client_.expected.Forget(image_.host);
+  return std::nullopt;
+}
+
 base::Result<net::HttpResponse> Repository::Get(const std::string& path, std::size_t max_bytes) {
+  if (scheme_.empty()) PC_TRY(FindScheme());
   const std::optional<std::string> known = client_.authorizations.Find(cache_key_);
   std::optional<Challenge> challenge = client_.challenges.Find(Origin());
   if (known || !challenge) {
@@ -169,6 +210,13 @@ base::Result<net::HttpResponse> Repository::Get(const std::string& path, std::si
   all.logins.push_back({"anonymous access"});
   std::string denial;
   for (const Login& login : all.logins) {
+    // A token may have fewer scopes than were requested, so a refusal of it proves nothing.
+    if (const std::optional<Authorization> shared = SharedToken(*challenge, login)) {
+      PC_ASSIGN(net::HttpResponse response, Send(path, max_bytes, shared->header));
+      if (response.status == 200) Remember(*challenge, *shared);
+      if (!IsDefinite(response.status)) return response;
+      if (response.status != 404) client_.expected.Forget(image_.host);
+    }
     auto authorization = Authorize(*challenge, login);
     if (!authorization.ok()) {
       client_.challenges.Erase(Origin());  // it may be outdated
@@ -176,12 +224,9 @@ base::Result<net::HttpResponse> Repository::Get(const std::string& path, std::si
       denial = authorization.error().message;
       continue;
     }
-    const std::string& header = authorization->header;
-    PC_ASSIGN(net::HttpResponse response, Send(path, max_bytes, header));
+    PC_ASSIGN(net::HttpResponse response, Send(path, max_bytes, authorization->header));
     if (!IsDenied(response)) {
-      client_.challenges.Put(Origin(), *challenge, kRemembered,
-                             challenge->realm.size() + challenge->service.size());
-      client_.authorizations.Put(cache_key_, header, authorization->life, header.size());
+      Remember(*challenge, *authorization);
       return response;
     }
     client_.challenges.Erase(Origin());

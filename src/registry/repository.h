@@ -7,6 +7,7 @@
 // or broken, so that nothing is known.
 
 #include <cstddef>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -47,12 +48,20 @@ class Repository {
   std::string PathOf(std::string_view kind, const std::string& reference) const;
   base::Error Failure(const std::string& path, const net::HttpResponse& response) const;
   base::Result<std::string> GetContent(std::string_view kind, const std::string& reference);
+  // Asks a host that may use plain HTTP whether it does.
+  base::Result<void> FindScheme();
   // Logs in if needed.
   base::Result<net::HttpResponse> Get(const std::string& path, std::size_t max_bytes);
   base::Result<net::HttpResponse> Send(const std::string& path, std::size_t max_bytes,
                                        const std::string& authorization);
-  struct Authorization;
-  base::Result<Authorization> Authorize(const Challenge& challenge, const Login& login);
+  // Also asks for the scopes of `others`, and leaves the token for them in Client::shared_tokens.
+  base::Result<Authorization> Authorize(const Challenge& challenge, const Login& login,
+                                        const std::vector<std::string>& others = {});
+  // A token for this repository and other expected ones, if there are any.
+  std::optional<Authorization> SharedToken(const Challenge& challenge, const Login& login);
+  std::string SharedTokenKey(const std::string& repository, const Login& login) const;
+  void Remember(const Challenge& challenge);
+  void Remember(const Challenge& challenge, const Authorization& authorization);
 
   Client& client_;
   const ImageName image_;

@@ -35,6 +35,8 @@ class Service {
   const Options& options() const { return options_; }
   net::TaskPool& pool() { return pool_; }
 
+  // Says that the image will probably be read, which saves token requests. It contacts nothing.
+  void Expect(const ImageName& image) { client_.expected.Add(image); }
   // Yields the digest of a tag.
   net::Task Resolve(const ImageName& image, const Credentials& credentials);
   // Yields Repository::GetMetadata. `image` has a digest.

@@ -54,6 +54,9 @@ const EVP_MD* HashNamed(std::string_view name) {
 std::string Digest(std::string_view data, const EVP_MD* hash) {
   unsigned char digest[EVP_MAX_MD_SIZE];
   unsigned size = 0;
+  // OpenSSL looks up the implementation of EVP_sha256() again in every call.
+  static const EVP_MD* const sha256 = EVP_MD_fetch(nullptr, "SHA256", nullptr);
+  if (hash == EVP_sha256() && sha256 != nullptr) hash = sha256;
   PC_CHECK(EVP_Digest(data.data(), data.size(), digest, &size, hash, nullptr) == 1);
   return std::string(View(digest, size));
 }

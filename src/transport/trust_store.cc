@@ -54,6 +54,8 @@ void TrustStore::AddSystemCas() {
 
 bool TrustStore::Install(void* ssl_context) {
   std::call_once(has_system_cas_, [this] { AddSystemCas(); });
+  // libcurl sets this mode, which allocates and frees 16 KiB for every record.
+  SSL_CTX_clear_mode(static_cast<SSL_CTX*>(ssl_context), SSL_MODE_RELEASE_BUFFERS);
   return SSL_CTX_set1_verify_cert_store(static_cast<SSL_CTX*>(ssl_context), store_.get()) == 1;
 }
 

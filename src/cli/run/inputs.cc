@@ -322,6 +322,15 @@ void Inputs::UseRegistry(const registry::Options& options) {
   if (*service != nullptr) remote_ = std::make_unique<lookup::BlockingRunner>(*service);
 }
 
+void Inputs::ExpectImages(input::DocumentStream& resources) const {
+  if (remote_ == nullptr) return;
+  constexpr int kMaxDocuments = 2000;  // large inputs are parsed again
+  input::Document document;
+  for (int i = 0; i < kMaxDocuments && resources.Next(&document); ++i)
+    remote_->Expect(document.root);
+  resources.Rewind();
+}
+
 void Inputs::ReportDoubts(const std::vector<base::Error>& doubts) {
   for (const base::Error& doubt : doubts) {
     if (doubts_.insert(doubt.span.ToString() + doubt.message).second) sink_.Warning(doubt);

@@ -79,6 +79,8 @@ class Inputs {
 
   // Allows the network access that the flags ask for. Before Build.
   void UseRegistry(const registry::Options& options);
+  // Tells the registry client which images the first resources name. Rewinds the stream.
+  void ExpectImages(input::DocumentStream& resources) const;
   // Files and folders with policies, bindings and exceptions.
   void AddPolicies(std::span<const std::string> paths);
   // Policies of the program itself, which stand in no file.

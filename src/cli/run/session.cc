@@ -233,6 +233,7 @@ bool Session::IsChosen(std::string_view file) {
 void Session::EvaluateAll(const Take& take, policy::ExpressionObserver* observer,
                           policy::SilenceObserver* silences) {
   if (args_.scan.enabled) return EvaluateCluster(take, observer, silences);
+  inputs_.ExpectImages(*stream_);
   // Who watches expressions learns of one resource after the other, and asks for itself.
   const bool is_watched = observer != nullptr;
   const Work evaluate = [&](Visit& visit, Worker& worker) {

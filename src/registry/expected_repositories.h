@@ -1,0 +1,35 @@
+#ifndef PORTCULLIS_REGISTRY_EXPECTED_REPOSITORIES_H_
+#define PORTCULLIS_REGISTRY_EXPECTED_REPOSITORIES_H_
+
+// The repositories that a command will probably read, so that one token request can name several of
+// them as scopes. Thread-safe.
+
+#include <deque>
+#include <map>
+#include <mutex>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "registry/protocol.h"
+
+namespace portcullis::registry {
+
+class ExpectedRepositories {
+ public:
+  void Add(const ImageName& image);
+  bool Has(const std::string& host);
+  // The next few on the host of `image`, other than its own. None is returned twice.
+  std::vector<std::string> TakeOthers(const ImageName& image);
+  // For a host whose tokens do not cover several repositories.
+  void Forget(const std::string& host);
+
+ private:
+  std::mutex mutex_;
+  std::set<std::string> names_;                             // all that were added
+  std::map<std::string, std::deque<std::string>> waiting_;  // by host
+};
+
+}  // namespace portcullis::registry
+
+#endif  // PORTCULLIS_REGISTRY_EXPECTED_REPOSITORIES_H_
