@@ -4,10 +4,35 @@
 #include <openssl/pem.h>
 #include <openssl/rsa.h>
 
+#include <tuple>
+#include <utility>
+
 #include "go/encoding.h"
 #include "signature/decode.h"
 
 namespace portcullis::signature {
+namespace {
+
+// Null if OpenSSL refuses the combination. A new context costs a third of an ECDSA verification, so
+// each thread keeps its last one. That holds a reference to its key, whose address stays unique.
+EVP_PKEY_CTX* VerifyingContext(EVP_PKEY* key, const EVP_MD* hash, RsaPadding padding) {
+  thread_local Owned<EVP_PKEY_CTX> last(nullptr, EVP_PKEY_CTX_free);
+  thread_local std::tuple<const EVP_PKEY*, int, RsaPadding> last_use;
+  const std::tuple<const EVP_PKEY*, int, RsaPadding> use(key, EVP_MD_get_type(hash), padding);
+  if (last && use == last_use) return last.get();
+  Owned<EVP_PKEY_CTX> context(EVP_PKEY_CTX_new(key, nullptr), EVP_PKEY_CTX_free);
+  if (!context || EVP_PKEY_verify_init(context.get()) != 1) return nullptr;
+  if (EVP_PKEY_get_base_id(key) == EVP_PKEY_RSA && padding == RsaPadding::kPss &&
+      EVP_PKEY_CTX_set_rsa_padding(context.get(), RSA_PKCS1_PSS_PADDING) != 1) {
+    return nullptr;
+  }
+  if (EVP_PKEY_CTX_set_signature_md(context.get(), hash) != 1) return nullptr;
+  last = std::move(context);
+  last_use = use;
+  return last.get();
+}
+
+}  // namespace
 
 base::Result<std::vector<PemBlock>> ReadPem(std::string_view text) {
   std::string lines;
@@ -111,16 +136,10 @@ bool SignsMessage(EVP_PKEY* key, const EVP_MD* hash, std::string_view message,
 bool SignsDigest(EVP_PKEY* key, const EVP_MD* hash, std::string_view digest,
                  std::string_view signature, RsaPadding padding) {
   const int type = EVP_PKEY_get_base_id(key);
-  if (type != EVP_PKEY_EC && type != EVP_PKEY_RSA) return false;
-  const Owned<EVP_PKEY_CTX> context(EVP_PKEY_CTX_new(key, nullptr), EVP_PKEY_CTX_free);
-  if (!context || EVP_PKEY_verify_init(context.get()) != 1) return false;
-  if (type == EVP_PKEY_RSA && padding == RsaPadding::kPss &&
-      EVP_PKEY_CTX_set_rsa_padding(context.get(), RSA_PKCS1_PSS_PADDING) != 1) {
-    return false;
-  }
-  return EVP_PKEY_CTX_set_signature_md(context.get(), hash) == 1 &&
-         EVP_PKEY_verify(context.get(), Octets(signature), signature.size(), Octets(digest),
-                         digest.size()) == 1;
+  if ((type != EVP_PKEY_EC && type != EVP_PKEY_RSA) || hash == nullptr) return false;
+  EVP_PKEY_CTX* context = VerifyingContext(key, hash, padding);
+  return context != nullptr && EVP_PKEY_verify(context, Octets(signature), signature.size(),
+                                               Octets(digest), digest.size()) == 1;
 }
 
 std::string EcdsaToDer(const EVP_PKEY* key, std::string_view signature) {
