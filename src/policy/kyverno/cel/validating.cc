@@ -6,7 +6,7 @@
 #include "policy/common/expression.h"
 #include "policy/common/field_errors.h"
 #include "policy/kyverno/cel/evaluate.h"
-#include "policy/kyverno/cel/image_outage.h"
+#include "policy/kyverno/cel/outage.h"
 #include "policy/kyverno/cel/load.h"
 
 namespace portcullis::policy::kyverno {
@@ -118,6 +118,7 @@ class ValidatingLoader final : public KindLoader {
       return policy;
     }
     CompileSections(SpecOf(object), *policy, errors);
+    policy->calls_http = UsesHttp(SpecOf(object));
     if (!errors.enough() && policy->mode == Mode::kKubernetes) RequireRules(*policy, errors);
     return policy;
   }
@@ -287,9 +288,7 @@ Evaluation EvaluateValidating(const ValidatingPolicy& policy, RequestContext& co
     return result;
   };
   const auto evaluate = [&](RequestContext& request) {
-    return rule.fail || request.providers.images == nullptr
-               ? run(request)
-               : EvaluateDespiteOutage(request, rule.validations.size(), run);
+    return EvaluateDespiteOutage(rule, request, run);
   };
   if (rule.group == autogen::Group::kExtract) return EvaluatePodTemplates(context, evaluate);
   return evaluate(context);

@@ -38,6 +38,7 @@ ValidationResult EvaluateValidations(const std::vector<Validation>& validations,
 struct ValidatingPolicy final : PolicyCommon {
   std::vector<Validation> validations;
   std::vector<Expression> answers;  // of the modes HTTP and Envoy, instead of validations
+  bool calls_http = false;
 };
 
 std::unique_ptr<KindLoader> NewValidatingLoader();

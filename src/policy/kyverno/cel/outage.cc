@@ -1,5 +1,6 @@
-#include "policy/kyverno/cel/image_outage.h"
+#include "policy/kyverno/cel/outage.h"
 
+#include <cstddef>
 #include <optional>
 #include <span>
 #include <string_view>
@@ -88,13 +89,17 @@ std::optional<doc::Value> WithOtherImage(const doc::Value& object, const ImageSe
 
 }  // namespace
 
-Evaluation EvaluateDespiteOutage(RequestContext& context, std::size_t validations,
+Evaluation EvaluateDespiteOutage(const ValidatingPolicy& policy, RequestContext& context,
                                  absl::FunctionRef<Evaluation(RequestContext&)> evaluate) {
+  const bool calls_http = policy.calls_http && context.purpose == Purpose::kAdmission;
+  if (policy.fail || context.providers.kyverno == nullptr ||
+      (context.providers.images == nullptr && !calls_http))
+    return evaluate(context);
   MetadataWatch watch(*context.providers.kyverno);
   context.image_session = &watch;
   Evaluation all = evaluate(context);
   context.image_session = nullptr;
-  if (all.outcome != Outcome::kError || watch.unanswered().empty()) return all;
+  if (all.outcome != Outcome::kError || (watch.unanswered().empty() && !calls_http)) return all;
   const auto again = [&](const doc::Value& object, std::size_t first_validation) {
     match::AdmissionRequest request = context.request;
     request.object = object;
@@ -104,13 +109,15 @@ Evaluation EvaluateDespiteOutage(RequestContext& context, std::size_t validation
     inner.first_validation = first_validation;
     return evaluate(inner);
   };
-  for (std::size_t first = context.first_validation + 1; first < validations; ++first) {
+  for (std::size_t first = context.first_validation + 1; first < policy.validations.size();
+       ++first) {
     Evaluation later = again(context.request.object, first);
     if (later.outcome == Outcome::kFail) return later;
     if (later.outcome != Outcome::kError) break;
   }
-  while (const auto object =
-             WithOtherImage(context.request.object, watch.unanswered(), context.arena)) {
+  while (!watch.unanswered().empty()) {
+    const auto object = WithOtherImage(context.request.object, watch.unanswered(), context.arena);
+    if (!object) break;
     const std::size_t known = watch.unanswered().size();
     Evaluation rest = again(*object, context.first_validation);
     // An error that no further outage explains denies, as it does in Kyverno.
