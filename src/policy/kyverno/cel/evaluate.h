@@ -95,7 +95,7 @@ struct Evaluation {
   bool matched = false;  // false: it says nothing, and the rest has no meaning
   Outcome outcome = Outcome::kPass;
   bool is_outage = false;  // an error that `failurePolicy: Ignore` may excuse
-  std::string_view rule;  // as Kyverno names it: "", "match", "evaluation", "exception"
+  std::string_view rule;   // as Kyverno names it: "", "match", "evaluation", "exception"
   std::string_view message;
   std::string_view path;  // the deciding member of the policy, if one did
   std::string_view expression;

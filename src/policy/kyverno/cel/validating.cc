@@ -6,8 +6,8 @@
 #include "policy/common/expression.h"
 #include "policy/common/field_errors.h"
 #include "policy/kyverno/cel/evaluate.h"
-#include "policy/kyverno/cel/outage.h"
 #include "policy/kyverno/cel/load.h"
+#include "policy/kyverno/cel/outage.h"
 
 namespace portcullis::policy::kyverno {
 namespace {

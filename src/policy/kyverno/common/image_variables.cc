@@ -88,8 +88,8 @@ bool FoundImages::FindVolumes(const Value& object, const Value& extractors) {
   for (std::size_t i = 0; i < volumes.size(); ++i) {
     const Value source = MapAt(volumes[i], "image");
     if (source.StringAt("reference").empty()) continue;
-    const std::string_view pointer = arena_.Join(
-        {"/", arena_.JoinAll(path, "/"), "/volumes/", NumberText(i, arena_), "/image"});
+    const std::string_view pointer =
+        arena_.Join({"/", arena_.JoinAll(path, "/"), "/volumes/", NumberText(i, arena_), "/image"});
     if (!Take(source, pointer, {kImageVolumes, {}, "reference", {}})) return false;
   }
   return true;

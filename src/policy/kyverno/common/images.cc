@@ -165,10 +165,10 @@ bool ImageRules::Cover(std::string_view image, RequestContext& context, std::str
     const doc::Value value = value_of(image);
     if (value.is_error() && error.empty()) error = cel::ErrorMessage(value);
     // Pinning keeps the tag, so an expression can still exempt `name@digest`.
-    if (is_true(value) ||
-        (HasTag(image) &&
-         MatchedBeforePinning(image, context.providers,
-                              [&](std::string_view name) { return is_true(value_of(name)); })))
+    if (is_true(value) || (HasTag(image) && MatchedBeforePinning(image, context.providers,
+                                                                 [&](std::string_view name) {
+                                                                   return is_true(value_of(name));
+                                                                 })))
       return true;
   }
   return false;
