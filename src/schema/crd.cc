@@ -340,6 +340,8 @@ class Builder {
         kept.Set(arena_.CopyString(name), doc::DeepCopy(arena_, entry.value));
       }
     }
+    if (IsTrue(schema, "additionalProperties"))
+      kept.Set("additionalProperties", doc::Value::Bool(true));
     if (whole_object) {  // these fields get no nodes of their own
       doc::MapBuilder own;
       for (const std::string_view name : {"apiVersion", "kind", "metadata"}) {

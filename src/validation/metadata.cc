@@ -11,8 +11,10 @@ namespace {
 void Owners(const Node& owners) {
   std::string controller;
   absl::flat_hash_set<std::string> seen;
+  // The server drops repeats, except in embedded resources.
+  const bool drops_repeats = owners.Count() > 1 && owners.FieldPath() == "metadata.ownerReferences";
   for (const Node& owner : owners.Each()) {
-    if (owners.Count() > 1 && !seen.insert(owner.Shown()).second) continue;  // the server drops it
+    if (drops_repeats && !seen.insert(owner.Shown()).second) continue;
     for (const std::string_view field : {"apiVersion", "kind", "name", "uid"}) {
       if (owner[field].IsEmpty()) owner[field].Required("must not be empty");
     }
@@ -35,6 +37,7 @@ void Owners(const Node& owners) {
 
 // A prefix may end in a dash. Errors show it as it is written.
 void NamePrefix(const Node& prefix, Check name_rule) {
+  if (name_rule == PathSegment && (prefix == "." || prefix == "..")) return;  // a suffix follows
   Context probe({}, {}, prefix.context().arena);
   name_rule(Node(probe).With(schema::MaskTrailingDash(prefix.Text())));
   if (!probe.errors.empty()) name_rule(prefix);

@@ -1,12 +1,14 @@
 #include "world/object_checks.h"
 
 #include <algorithm>
+#include <optional>
 #include <vector>
 
 #include "apiserver/decode.h"
 #include "base/join.h"
 #include "base/text.h"
 #include "cel/kyverno/authz.h"
+#include "doc/edit.h"
 #include "doc/path.h"
 #include "go/time.h"
 #include "input/document.h"
@@ -98,9 +100,17 @@ std::string NearQuantity(const Value& value) {
   return "did you mean " + number + (upper == 'K' ? 'k' : upper) + " or " + number + upper + "i?";
 }
 
-bool CheckBuiltin(const input::Document& document, const schema::Kind& kind,
+bool CheckDecodes(const input::Document& document, const schema::Kind& kind,
                   input::Diagnostics& out) {
-  const apiserver::DecodeCheck check = apiserver::CheckDecode(*kind.schema, document.root);
+  Value typed = document.root;
+  std::optional<base::Arena> arena;
+  if (kind.custom) {
+    // Only the metadata of a custom resource has a Go type.
+    const Value* metadata = typed.Find("metadata");
+    if (metadata == nullptr) return true;
+    typed = doc::WithEntry(arena.emplace(), Value::EmptyMap(), "metadata", *metadata);
+  }
+  const apiserver::DecodeCheck check = apiserver::CheckDecode(*kind.schema, typed);
   if (check.error.empty()) return true;
   base::Error error(base::ErrorCode::kInvalid, check.error);
   // The first of the findings is the one that the server names.
@@ -329,9 +339,8 @@ bool CheckObject(const input::Document& document, const engine::Snapshot& snapsh
   }
   CheckKeys(document, out);
   if (usable) CheckTimeToLive(document, snapshot.providers.clock, out);
-  if (usable && kind != nullptr && !kind->custom && kind->schema != nullptr &&
-      !IsEncrypted(document.root)) {
-    usable = CheckBuiltin(document, *kind, out);
+  if (usable && kind != nullptr && kind->schema != nullptr && !IsEncrypted(document.root)) {
+    usable = CheckDecodes(document, *kind, out);
   }
   return usable;
 }

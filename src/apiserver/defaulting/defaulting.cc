@@ -2,6 +2,7 @@
 
 #include <span>
 
+#include "apiserver/decode.h"
 #include "apiserver/defaulting/rules.h"
 #include "apiserver/defaulting/steps.h"
 #include "apiserver/plugins.h"
@@ -70,14 +71,22 @@ bool DefaultingSameHandle(const doc::Value& a, const doc::Value& b) {
 }
 
 doc::Value Walk(Workspace& workspace, const doc::Value& value, const schema::Schema& schema,
-                bool root);
+                bool root, bool preserves);
 
 doc::Value WalkBelow(Workspace& workspace, const doc::Value& value, const schema::Schema& schema,
-                     std::string_view name, std::size_t index) {
+                     std::string_view name, std::size_t index, bool preserves = false) {
   workspace.path.push_back({name, index});
-  const doc::Value result = Walk(workspace, value, schema, false);
+  const doc::Value result = Walk(workspace, value, schema, false, preserves);
   workspace.path.pop_back();
   return result;
+}
+
+// For values that the schema says nothing about: every field in them is unknown.
+constexpr schema::Schema kNoSchema;
+
+bool AllowsAnyProperty(const schema::Schema& schema) {
+  return schema.constraints != nullptr &&
+         schema.constraints->Find("additionalProperties") != nullptr;
 }
 
 bool IsObjectField(std::string_view name) {
@@ -87,6 +96,8 @@ bool IsObjectField(std::string_view name) {
 doc::Value WalkMetadata(Workspace& workspace, const doc::Value& metadata) {
   static const schema::Schema* const type =
       schema::FindBuiltinType("io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta");
+  // Normalising would drop `name: []` as empty, and validation would not see the wrong type.
+  if (!CheckDecode(*type, metadata).error.empty()) return metadata;
   workspace.path.push_back({"metadata", 0});
   const doc::Value result = Normalise(workspace, metadata, *type);
   workspace.path.pop_back();
@@ -94,7 +105,7 @@ doc::Value WalkMetadata(Workspace& workspace, const doc::Value& metadata) {
 }
 
 doc::Value WalkObject(Workspace& workspace, const doc::Value& value, const schema::Schema& schema,
-                      bool embedded) {
+                      bool embedded, bool preserves) {
   Fields fields(workspace);
   const std::span<const doc::MapEntry> entries = value.as_map();
   const std::uint32_t* hashes = value.size() == 0 ? nullptr : value.map_rep()->hashes();
@@ -112,7 +123,9 @@ doc::Value WalkObject(Workspace& workspace, const doc::Value& value, const schem
         child = *below->default_value;
       }
       child = WalkBelow(workspace, child, *below, name, 0);
-    } else if (!schema.has(schema::Schema::kPreserveUnknown)) {
+    } else if (AllowsAnyProperty(schema)) {
+      child = WalkBelow(workspace, child, kNoSchema, name, 0);
+    } else if (!preserves) {
       if (workspace.warnings != nullptr) WarnUnknownField(workspace, name);
       fields.set_changed();
       continue;
@@ -130,7 +143,8 @@ doc::Value WalkObject(Workspace& workspace, const doc::Value& value, const schem
   return fields.changed() ? fields.Build() : value;
 }
 
-doc::Value WalkList(Workspace& workspace, const doc::Value& value, const schema::Schema& element) {
+doc::Value WalkList(Workspace& workspace, const doc::Value& value, const schema::Schema& element,
+                    bool preserves) {
   const std::size_t mark = workspace.items.size();
   bool changed = false;
   for (std::size_t i = 0; i < value.size(); ++i) {
@@ -140,7 +154,7 @@ doc::Value WalkList(Workspace& workspace, const doc::Value& value, const schema:
         workspace.rules) {
       child = *element.default_value;
     }
-    child = WalkBelow(workspace, child, element, {}, i);
+    child = WalkBelow(workspace, child, element, {}, i, preserves);
     changed = changed || !DefaultingSameHandle(child, item);
     workspace.items.push_back(child);
   }
@@ -154,17 +168,22 @@ doc::Value WalkList(Workspace& workspace, const doc::Value& value, const schema:
 }
 
 doc::Value Walk(Workspace& workspace, const doc::Value& value, const schema::Schema& schema,
-                bool root) {
+                bool root, bool preserves) {
   if (workspace.path.size() > kDefaultingMaxDepth) return value;
+  // A list passes this on to its items.
+  preserves = preserves || schema.has(schema::Schema::kPreserveUnknown);
   if (value.is_map() &&
       (schema.kind == schema::NodeKind::kObject || schema.kind == schema::NodeKind::kMap ||
        schema.kind == schema::NodeKind::kAny)) {
     // A node without a type and without any rule about its contents keeps them only by the flag.
-    return WalkObject(workspace, value, schema, root || schema.has(schema::Schema::kEmbedded));
+    return WalkObject(workspace, value, schema, root || schema.has(schema::Schema::kEmbedded),
+                      preserves);
   }
   if (value.is_list() && schema.kind == schema::NodeKind::kList && schema.element != nullptr) {
-    return WalkList(workspace, value, *schema.element);
+    return WalkList(workspace, value, *schema.element, preserves);
   }
+  // The schema accepts a list for a string with a format, so only pruning finds objects in it.
+  if (value.is_list() && !preserves) return WalkList(workspace, value, kNoSchema, false);
   return value;
 }
 
@@ -172,7 +191,7 @@ doc::Value Walk(Workspace& workspace, const doc::Value& value, const schema::Sch
 
 doc::Value DefaultCustom(Workspace& workspace, const doc::Value& object,
                          const schema::Schema& schema) {
-  return object.is_map() ? Walk(workspace, object, schema, true) : object;
+  return object.is_map() ? Walk(workspace, object, schema, true, false) : object;
 }
 
 }  // namespace portcullis::apiserver

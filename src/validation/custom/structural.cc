@@ -106,12 +106,16 @@ bool EmbeddedResource(const Position& at) {
   const Node kind = at.node["kind"];
   for (const Node& field : {version, kind}) {
     if (!field) field.Required();
-    if (field && field.IsEmpty()) field.Invalid("must not be empty");
+    if (field && !field.value().is_string()) {
+      field.Invalid("must be a string");
+    } else if (field && field.IsEmpty()) {
+      field.Invalid("must not be empty");
+    }
   }
   if (base::CountByte(version.Text(), '/') > 1)
     version.Invalid(Cat("unexpected GroupVersion string: ", version.Text()));
   const schema::Messages messages = schema::ValidateDns1035Label(go::ToLower(kind.Text()));
-  if (!kind.IsEmpty() && !messages.empty())
+  if (!kind.Text().empty() && !messages.empty())
     kind.Invalid("may have mixed case, but should otherwise match: " + base::Join(messages, ","));
   MetadataTypes(at.node, at.schema);
   Metadata(at.node["metadata"], PathSegment);
