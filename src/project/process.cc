@@ -72,6 +72,13 @@ std::string LastLine(std::string text) {
     std::ranges::replace(text, '\n', ' ');
     return text;
   }
+  // Other versions print it as it is, after any warnings.
+  const std::size_t start = ("\n" + text).find("\nerror: ");
+  if (start != std::string::npos && text.find("fatal: ") == std::string::npos) {
+    text.erase(0, start);
+    std::ranges::replace(text, '\n', ' ');
+    return text.substr(0, text.find_last_not_of(' ') + 1);
+  }
   // Helm and git follow the error with general advice.
   for (const std::string_view mark : {"Error: ", "fatal: "}) {
     if (const std::size_t at = text.find(mark); at != std::string::npos)
