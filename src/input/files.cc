@@ -26,6 +26,10 @@ constexpr std::uint64_t kMaxSpool = std::uint64_t{4} << 30;
 
 bool IsGlob(std::string_view path) { return path.find_first_of("*?[") != std::string_view::npos; }
 
+bool IsSearchedFor(std::string_view path) {
+  return HasManifestExtension(path) || path.substr(path.rfind('/') + 1) == "Kustomization";
+}
+
 // Names of a folder in byte order; hidden ones left out.
 std::vector<std::string> SortedNames(const std::string& folder, std::error_code* error) {
   std::vector<std::string> names;
@@ -115,7 +119,7 @@ class Expander {
       const fs::path entry = prefix + name;
       std::error_code status_error;
       const fs::file_status status = fs::status(entry, status_error);
-      if (!fs::is_directory(status) && !HasManifestExtension(entry.string())) continue;
+      if (!fs::is_directory(status) && !IsSearchedFor(entry.string())) continue;
       if (LeavesOut(entry, status)) continue;
       if (fs::is_directory(status)) {
         if (depth < kMaxFolderDepth) AddFolder(entry, depth + 1);
@@ -137,7 +141,7 @@ class Expander {
   bool AddPlainFile(std::string path, std::string canonical) {
     struct stat info{};
     if (::lstat(path.c_str(), &info) != 0 || !S_ISREG(info.st_mode)) return false;
-    if (!HasManifestExtension(path)) return true;
+    if (!IsSearchedFor(path)) return true;
     if (filter_ != nullptr && filter_->LeavesOut(path, false)) {
       ++left_out_;
       return true;
@@ -286,7 +290,7 @@ class Expander {
       if (any_depth) {
         if (is_folder && depth < kMaxFolderDepth && !fs::is_symlink(path)) {
           WalkGlob(path, segments, next, depth + 1);
-        } else if (next + 1 == segments.size() && HasManifestExtension(path.string())) {
+        } else if (next + 1 == segments.size() && IsSearchedFor(path.string())) {
           AddFile(path.string(), status, true);
         }
       } else if ((is_folder || next + 1 == segments.size()) &&

@@ -69,17 +69,35 @@ void FluxVariables::Load() {
   kustomizations_.clear();
   for (const GitOpsIndex::Object& object : index_.OfKind("Kustomization")) {
     if (!object.document.api_version.starts_with("kustomize.toolkit.fluxcd.io/")) continue;
-    const Value spec = FieldAt(object.document.root, {"spec"});
-    const std::string directory = index_.FluxDirectory(
-        object.document, FieldAt(spec, {"sourceRef"}), spec.StringAt("path", "."));
-    if (directory.empty()) continue;
-    kustomizations_.push_back({object, neighbours_.PartsOf(directory, spec), nullptr});
+    kustomizations_.push_back({object, {}, nullptr});
+    ResolvePath(kustomizations_.back(), FieldAt(object.document.root, {"spec"}));
   }
   // Each round passes values one level further down from parents to children.
   constexpr int kLevels = 3;
   for (int level = 0; level < kLevels; ++level) {
-    for (Kustomization& kustomization : kustomizations_)
-      kustomization.scope = MakeScope(kustomization);
+    for (Kustomization& kustomization : kustomizations_) {
+      ResolveVariablePath(kustomization);
+      if (!kustomization.paths.empty()) kustomization.scope = MakeScope(kustomization);
+    }
+  }
+}
+
+void FluxVariables::ResolvePath(Kustomization& kustomization, const Value& spec) {
+  const std::string directory = index_.FluxDirectory(
+      kustomization.object.document, FieldAt(spec, {"sourceRef"}), spec.StringAt("path", "."));
+  if (!directory.empty()) kustomization.paths.merge(index_.neighbours().PartsOf(directory, spec));
+}
+
+// As in `path: ./apps/${CLUSTER}`.
+void FluxVariables::ResolveVariablePath(Kustomization& child) {
+  const Value& root = child.object.document.root;
+  if (FieldAt(root, {"spec"}).StringAt("path").find("${") == std::string_view::npos) return;
+  const auto resolve = [&](const VariableScope& scope) {
+    ResolvePath(child, FieldAt(Substitute(root, scope, arena_).object, {"spec"}));
+  };
+  resolve(fallback_);
+  for (const Kustomization& parent : kustomizations_) {
+    if (parent.scope != nullptr && parent.paths.contains(child.object.path)) resolve(*parent.scope);
   }
 }
 
@@ -87,8 +105,11 @@ Substituted FluxVariables::PostBuildOf(const Kustomization& kustomization) {
   const input::Document& child = kustomization.object.document;
   Value out = FieldAt(child.root, {"spec", "postBuild"});
   std::vector<const VariableScope*> inherited;
+  int parents = 0;
+  bool is_patched = false;
   for (const Kustomization& parent : kustomizations_) {
     if (&parent == &kustomization || !parent.paths.contains(kustomization.object.path)) continue;
+    ++parents;
     if (parent.scope != nullptr) inherited.push_back(parent.scope);
     for (const Value& patch :
          doc::Items(FieldAt(parent.object.document.root, {"spec"}), "patches")) {
@@ -96,13 +117,16 @@ Substituted FluxVariables::PostBuildOf(const Kustomization& kustomization) {
       const Value body = yaml::Parse(patch.StringAt("patch"), arena_).value_or(Value::Null());
       const Value added = FieldAt(body, {"spec", "postBuild"});
       if (added.is_map()) out = MergeValues(out, added, arena_);
+      is_patched = is_patched || added.is_map();
     }
   }
   // With several parents the inherited values are ambiguous and stay unknown.
-  if (out.is_map() && inherited.size() == 1) return Substitute(out, *inherited[0], arena_);
-  Substituted unchanged;
-  unchanged.object = out;
-  return unchanged;
+  Substituted result;
+  result.object = out;
+  if (out.is_map() && inherited.size() == 1) result = Substitute(out, *inherited[0], arena_);
+  // So is the outcome of their patches, because each parent applies only its own.
+  if (is_patched && parents > 1) result.unresolved.push_back({doc::Path{"postBuild"}, {}});
+  return result;
 }
 
 const VariableScope* FluxVariables::MakeScope(const Kustomization& kustomization) {
@@ -123,8 +147,9 @@ const VariableScope* FluxVariables::MakeScope(const Kustomization& kustomization
         index_.Find(kind, reference.StringAt("name"), kustomization.object.document);
     if (source == nullptr) {
       // Even an optional source may exist in the cluster, and later sources take precedence.
-      scope.missing_source = arena_.Join({kind, " ", reference.StringAt("name"),
-                                          ", which is missing or ambiguous in the repository"});
+      scope.missing_source =
+          arena_.Join({kind, " ", reference.StringAt("name"),
+                       ", which is missing, ambiguous or patched in the repository"});
       scope.certain.clear();
       continue;
     }

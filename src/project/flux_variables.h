@@ -15,7 +15,6 @@
 #include <vector>
 
 #include "project/gitops_index.h"
-#include "project/neighbours.h"
 #include "project/substitution.h"
 
 namespace portcullis::project {
@@ -49,12 +48,13 @@ class FluxVariables {
   };
 
   void Load();
+  void ResolvePath(Kustomization& kustomization, const doc::Value& spec);
+  void ResolveVariablePath(Kustomization& child);
   Substituted PostBuildOf(const Kustomization& kustomization);
   const VariableScope* MakeScope(const Kustomization& kustomization);
   std::vector<const VariableScope*> ScopesOf(std::string_view input);
 
   GitOpsIndex& index_;
-  Neighbours neighbours_;
   base::Arena arena_;
   VariableScope fallback_;  // for files without a postBuild; holds the overrides
   bool is_loaded_ = false;

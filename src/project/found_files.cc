@@ -58,9 +58,14 @@ std::string ShownChart(const std::string& path, const std::string& chart) {
   return shown;
 }
 
-// Helm renders templates with any extension, but a search finds only YAML and JSON files.
+// Helm renders packaged subcharts and templates with any extension, but a search finds only YAML
+// and JSON files.
 bool HasOtherTemplates(const std::string& chart) {
   std::error_code error;
+  for (fs::directory_iterator at(chart + "/charts", error);
+       !error && at != fs::directory_iterator(); at.increment(error)) {
+    if (at->path().extension() == ".tgz") return true;
+  }
   for (fs::recursive_directory_iterator at(chart + "/templates", error);
        !error && at != fs::recursive_directory_iterator(); at.increment(error)) {
     const std::string name = at->path().filename().string();
@@ -114,12 +119,19 @@ std::set<std::string> FoundFiles::ChooseKustomizations(std::span<const input::In
       if (excluded->contains(folder)) continue;
       sorted.kustomizations.insert(shown);
       neighbours_.CollectParts(folder, included);
+      AddBuilt(folder);
     }
   }
   for (const auto& [folder, shown] : candidates) {
     if (!sorted.kustomizations.contains(shown)) sorted.bases.insert(folder);
   }
+  replaced_.insert(included.begin(), included.end());
   return included;
+}
+
+void FoundFiles::AddBuilt(const std::string& path) {
+  if (!accounted_.insert(path).second || neighbours_.HasPatches(path)) return;
+  for (const std::string& part : neighbours_.ListedIn(path)) AddBuilt(part);
 }
 
 // Reading files as written misses what a kustomization patches, generates or takes from elsewhere.
@@ -148,15 +160,22 @@ void FoundFiles::RecordUnbuilt(std::span<const input::InputFile> files,
     std::error_code error;
     return unbuilt.contains(part) || named.contains(part) ||
            (input::HasManifestExtension(part) && searched.contains(ParentOf(part)) &&
-            fs::exists(part, error));
+            !fs::path(part).filename().string().starts_with('.') && fs::exists(part, error));
   };
   for (const auto& [directory, shown] : unbuilt) {
     const bool is_complete = std::ranges::all_of(neighbours_.ListedIn(directory), is_input);
     if (is_complete && !neighbours_.HasPatches(directory)) continue;
     kustomizations_.insert(shown);
+    accounted_.insert(directory);
     if (!is_complete || use == InputUse::kResources)
       record_.Add(use, shown, InputState::kUnchecked, "kustomization that was not built");
   }
+}
+
+bool FoundFiles::IsKustomization(const std::string& path) const {
+  const std::size_t slash = path.rfind('/');
+  return std::ranges::count(kKustomizationNames, std::string_view(path).substr(slash + 1)) != 0 &&
+         std::ranges::count(neighbours_.FilesNamedIn(path.substr(0, slash)), path) != 0;
 }
 
 bool FoundFiles::TakeChartFile(const input::InputFile& file, InputUse use, Sorted& sorted) {
@@ -228,6 +247,9 @@ FoundFiles::Sorted FoundFiles::Sort(std::vector<input::InputFile>& files, InputU
       }
       if (TakeChartFile(file, use, sorted)) continue;
       found_[static_cast<std::size_t>(use)].insert(file.path);
+    } else if (IsKustomization(path)) {
+      // It needs no apiVersion or kind, and hooks name every changed file.
+      found_[static_cast<std::size_t>(use)].insert(file.path);
     }
     kept.push_back(std::move(file));
   }
@@ -269,8 +291,13 @@ void FoundFiles::AddUncheckedRelease(const input::Document& release, InputUse us
                                      const std::string& reason) {
   const std::string text =
       std::string(release.kind) + " " + std::string(release.name()) + ": " + reason;
-  record_.Add(use, release.input, InputState::kUnchecked, text);
-  releases_.push_back(release.Locate({}).ToString() + ": " + text);
+  AddUncheckedRelease(release.input, release.Locate({}).ToString(), use, text);
+}
+
+void FoundFiles::AddUncheckedRelease(std::string_view file, const std::string& location,
+                                     InputUse use, const std::string& reason) {
+  record_.Add(use, file, InputState::kUnchecked, reason);
+  releases_.push_back(location + ": " + reason);
 }
 
 base::ErrorList FoundFiles::Notes(bool lists) const {

@@ -51,6 +51,13 @@ class FoundFiles {
   void Skip(const std::string& path, const std::string& description,
             InputUse use = InputUse::kResources);
   void AddUncheckedRelease(const input::Document& release, InputUse use, const std::string& reason);
+  void AddUncheckedRelease(std::string_view file, const std::string& location, InputUse use,
+                           const std::string& reason);
+  // Whether a kustomization is built or counted as unchecked, or whether a built one includes the
+  // path without changing it. `path` is absolute, as for the next.
+  bool IsAccountedFor(const std::string& path) const { return accounted_.contains(path); }
+  // Whether a built kustomization includes the path.
+  bool IsReplaced(const std::string& path) const { return replaced_.contains(path); }
   // Whether the file lies anywhere in the directory of a chart that Sort has seen.
   bool IsInChart(std::string_view path) const;
 
@@ -64,6 +71,9 @@ class FoundFiles {
                                              Sorted& sorted);
   void RecordUnbuilt(std::span<const input::InputFile> files, const std::set<std::string>& built,
                      InputUse use);
+  void AddBuilt(const std::string& path);
+  // Whether the file is a kustomization that can be read.
+  bool IsKustomization(const std::string& path) const;
   bool TakeChartFile(const input::InputFile& file, InputUse use, Sorted& sorted);
   void SkipNamed(const input::InputFile& file, const std::string& description, InputUse use,
                  Sorted& sorted);
@@ -76,6 +86,8 @@ class FoundFiles {
   std::map<std::string, std::string, std::less<>> absolute_;  // by directory as written
   std::map<std::pair<InputUse, std::string>, bool> judged_;   // answers of Explains
   std::map<std::string, std::string> skipped_;                // descriptions
+  std::set<std::string> accounted_;
+  std::set<std::string> replaced_;
   std::set<std::string> templates_;
   std::set<std::string> charts_;          // as the user would write them
   std::set<std::string> kustomizations_;  // unbuilt ones that change or add objects

@@ -1,5 +1,6 @@
 #include "project/gitops_index.h"
 
+#include <algorithm>
 #include <filesystem>
 #include <map>
 #include <optional>
@@ -15,10 +16,21 @@
 #include "go/text.h"
 #include "input/document_stream.h"
 #include "input/source_names.h"
+#include "project/kustomize_edits.h"
 #include "project/process.h"
 #include "project/render.h"
 
 namespace portcullis::project {
+namespace {
+
+bool IsDataKind(std::string_view kind) { return kind == "ConfigMap" || kind == "Secret"; }
+
+bool IsGitOpsGroup(std::string_view api_version) {
+  return api_version.find("fluxcd.") != std::string_view::npos ||
+         api_version.starts_with("argoproj.io/");
+}
+
+}  // namespace
 
 doc::Value FieldAt(const doc::Value& object, std::initializer_list<std::string_view> keys) {
   const doc::Value* found = doc::LookupKeys(object, keys);
@@ -55,6 +67,20 @@ std::string SourcePath(std::string_view input) {
   return AbsolutePath(std::string(input::RenderedSource(input)));
 }
 
+std::string ShownPath(const std::string& path) {
+  std::error_code error;
+  return std::filesystem::path(path)
+      .lexically_proximate(std::filesystem::current_path(error))
+      .string();
+}
+
+void GitOpsIndex::AddArguments(std::span<const std::string> arguments) {
+  files_.AddInputs(arguments);
+  kinds_.clear();
+  outside_.clear();
+  patches_.clear();
+}
+
 void GitOpsIndex::AddInputs(std::span<const input::InputFile> files) {
   inputs_.insert(inputs_.end(), files.begin(), files.end());
   kinds_.clear();
@@ -66,6 +92,13 @@ void GitOpsIndex::RemoveInputs(std::size_t count) {
   inputs_.resize(inputs_.size() - count);
   resolved_ = inputs_.size();
   kinds_.clear();
+}
+
+const GitOpsIndex::Place& GitOpsIndex::PlaceOf(std::string_view input) {
+  if (const auto known = places_.find(input); known != places_.end()) return known->second;
+  std::string path = SourcePath(input);
+  std::string repository = RepositoryOf(path);
+  return places_.emplace(input, Place{std::move(path), std::move(repository)}).first->second;
 }
 
 void GitOpsIndex::ResolveInputs() {
@@ -88,36 +121,99 @@ bool GitOpsIndex::HasInputIn(const std::string& directory) {
   return first != directories_.end() && first->starts_with(directory + "/");
 }
 
+bool GitOpsIndex::IsInChart(const std::string& file) {
+  return !neighbours_.ChartOf(file.substr(0, file.rfind('/'))).empty();
+}
+
+// An empty `kind` stands for the kinds of Flux and Argo CD.
+void GitOpsIndex::ReadObjects(const input::InputFile& file, std::string_view kind, bool is_input,
+                              std::vector<Object>& objects) {
+  if (file.size > kLargestIndexedFile) return;
+  if (!kind.empty() && input::ReadWhole(file).value_or("").find(kind) == std::string::npos) return;
+  input::InputFile named = file;
+  if (!is_input) named.path = ShownPath(file.path);
+  input::DocumentStream stream({named}, {.arena = &arena_});
+  for (input::Document document; stream.Next(&document);) {
+    document.file = document.input;  // other names die with the stream
+    const bool is_wanted =
+        kind.empty() ? IsGitOpsGroup(document.api_version) : document.kind == kind;
+    if (is_wanted && document.role == input::DocumentRole::kResource)
+      objects.push_back({document, PlaceOf(named.path).path, is_input});
+  }
+}
+
+const std::vector<GitOpsIndex::Object>& GitOpsIndex::OutsideObjects(const std::string& repository) {
+  const auto [known, is_new] = outside_.try_emplace(repository);
+  if (!is_new) return known->second;
+  for (const input::InputFile& file : files_.Outside(repository).gitops) {
+    if (!IsInChart(file.path)) ReadObjects(file, {}, false, known->second);
+  }
+  return known->second;
+}
+
 const std::vector<GitOpsIndex::Object>& GitOpsIndex::OfKind(std::string_view kind) {
   const auto [known, is_new] = kinds_.try_emplace(std::string(kind));
   std::vector<Object>& objects = known->second;
   if (!is_new) return objects;
-  std::set<std::string> seen;
-  const auto read = [&](const input::InputFile& file, bool is_input) {
-    if (file.size > kLargestIndexedFile) return;
-    const auto text = input::ReadWhole(file);
-    if (!text.ok() || text->find(kind) == std::string::npos) return;
-    const std::string path = SourcePath(file.path);
-    if (!seen.insert(IsRendered(file.path) ? file.path : path).second) return;
-    input::DocumentStream stream({file}, {.arena = &arena_});
-    for (input::Document document; stream.Next(&document);) {
-      document.file = document.input;  // other names die with the stream
-      if (document.kind == kind && document.role == input::DocumentRole::kResource)
-        objects.push_back({document, path, is_input});
-    }
-  };
-  for (const input::InputFile& file : inputs_) read(file, true);
+  std::set<std::string_view> read;
+  for (const input::InputFile& file : inputs_) {
+    if (read.insert(file.path).second) ReadObjects(file, kind, true, objects);
+  }
+  std::set<std::string> paths;  // lookup data is both an input and outside
+  for (const Object& object : objects) paths.insert(object.path);
   ResolveInputs();
-  input::Diagnostics ignored;  // these files are not inputs of the run
-  const std::vector<std::string> roots(repositories_.begin(), repositories_.end());
-  for (const input::InputFile& file : input::ExpandPaths(roots, &ignored, &filter_))
-    read(file, false);
+  for (const std::string& repository : repositories_) {
+    if (IsDataKind(kind)) {
+      for (const input::InputFile& file : files_.Outside(repository).all) {
+        if (!paths.contains(file.path)) ReadObjects(file, kind, false, objects);
+      }
+      continue;
+    }
+    for (const Object& object : OutsideObjects(repository)) {
+      if (object.document.kind == kind && !paths.contains(object.path)) objects.push_back(object);
+    }
+  }
   return objects;
+}
+
+void GitOpsIndex::LoadPatches(const std::string& repository, OutsidePatches& patches) {
+  for (const input::InputFile& file : files_.Outside(repository).all) {
+    const std::string_view name = std::string_view(file.path).substr(file.path.rfind('/') + 1);
+    if (std::ranges::count(kKustomizationNames, name) != 0) patches.AddKustomization(file.path);
+  }
+  for (const Object& object : OutsideObjects(repository)) {
+    const input::Document& release = object.document;
+    const doc::Value spec = FieldAt(release.root, {"spec"});
+    const auto add = [&](const std::string& edits, const auto& find_directory) {
+      if (edits.empty()) return;
+      if (const std::string directory = find_directory(); !directory.empty())
+        patches.AddRelease(object.path, directory, edits);
+    };
+    if (release.kind == "Kustomization") {
+      add(FluxEdits(spec), [&] {
+        return FluxDirectory(release, FieldAt(spec, {"sourceRef"}), spec.StringAt("path", "."));
+      });
+    } else if (release.kind == "Application") {
+      for (const doc::Value& source : ArgoSources(spec)) {
+        std::string unsupported;
+        add(ArgoEdits(FieldAt(source, {"kustomize"}), unsupported), [&] {
+          return LocalDirectory(release, source.StringAt("repoURL"), source.StringAt("path"));
+        });
+      }
+    }
+  }
+}
+
+std::vector<OutsideChange> GitOpsIndex::ChangesTo(const input::Document& object) {
+  const auto& [path, repository] = PlaceOf(object.input);
+  const auto [known, is_new] = patches_.try_emplace(repository, neighbours_);
+  if (is_new) LoadPatches(repository, known->second);
+  return known->second.ChangesTo(object, path);
 }
 
 const GitOpsIndex::Object* GitOpsIndex::Find(std::string_view kind, std::string_view name,
                                              const input::Document& from) {
-  const std::filesystem::path here = SourcePath(from.input);
+  const std::filesystem::path here = PlaceOf(from.input).path;
   const Object* best = nullptr;
   bool is_ambiguous = false;
   std::pair<std::ptrdiff_t, bool> best_rank;
@@ -139,7 +235,8 @@ const GitOpsIndex::Object* GitOpsIndex::Find(std::string_view kind, std::string_
     best = &object;
     best_rank = rank;
   }
-  return is_ambiguous ? nullptr : best;
+  if (best == nullptr || is_ambiguous) return nullptr;
+  return IsDataKind(kind) && !ChangesTo(best->document).empty() ? nullptr : best;
 }
 
 // Only the repository's name is compared, so that forks, mirrors and SSH URLs match.
@@ -160,8 +257,7 @@ std::string GitOpsIndex::LocalDirectory(const input::Document& from, std::string
                                         std::string_view path) {
   const std::filesystem::path relative =
       std::filesystem::path(path).relative_path().lexically_normal();
-  const std::string file = SourcePath(from.input);
-  const std::string repository = RepositoryOf(file);
+  const auto& [file, repository] = PlaceOf(from.input);
   if (relative.string().starts_with("..") || !IsRemoteOf(repository, url)) return {};
   // Without git the root is unknown: try the working directory, then those above the file.
   std::vector<std::filesystem::path> roots;

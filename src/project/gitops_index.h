@@ -5,7 +5,6 @@
 // then in the rest of their git repository. Nothing is read until it is needed. One thread.
 
 #include <cstddef>
-#include <cstdint>
 #include <functional>
 #include <map>
 #include <optional>
@@ -18,11 +17,12 @@
 #include "base/arena.h"
 #include "input/document.h"
 #include "input/files.h"
+#include "project/neighbours.h"
+#include "project/outside_patches.h"
+#include "project/repository_files.h"
 #include "project/search.h"
 
 namespace portcullis::project {
-
-constexpr std::uint64_t kLargestIndexedFile = std::uint64_t{8} << 20;
 
 // The value at a chain of keys, or null.
 doc::Value FieldAt(const doc::Value& object, std::initializer_list<std::string_view> keys);
@@ -35,6 +35,8 @@ std::map<std::string, std::optional<std::string>> DataOf(const doc::Value& objec
 
 // The absolute path of an input, or of the source of a rendered one.
 std::string SourcePath(std::string_view input);
+// An absolute path as messages show it.
+std::string ShownPath(const std::string& path);
 
 class GitOpsIndex {
  public:
@@ -44,7 +46,10 @@ class GitOpsIndex {
     bool is_input;
   };
 
-  explicit GitOpsIndex(const SearchOptions& options) : filter_(options) {}
+  explicit GitOpsIndex(const SearchOptions& options) : files_(options) {}
+
+  // Command-line arguments with policies or resources. The rest of a repository is outside.
+  void AddArguments(std::span<const std::string> arguments);
 
   // Invalidates the results of earlier calls, except for the values in them.
   void AddInputs(std::span<const input::InputFile> files);
@@ -54,8 +59,13 @@ class GitOpsIndex {
 
   const std::vector<Object>& OfKind(std::string_view kind);
   // The object that `from` refers to; of several, the one nearest to its file. Null if there
-  // is none, or if equally near ones have different data.
+  // is none, if equally near ones have different data, or if an outside patch changes the data.
   const Object* Find(std::string_view kind, std::string_view name, const input::Document& from);
+
+  // The Flux and Argo CD objects outside the inputs, as written. Helm templates are left out.
+  const std::vector<Object>& OutsideObjects(const std::string& repository);
+  // How kustomizations and releases outside the inputs may change the object.
+  std::vector<OutsideChange> ChangesTo(const input::Document& object);
 
   // Resolves a path relative to the root of the repository at `url`, if that is the repository of
   // `from` (an empty URL is assumed to be). Empty if there is no such directory.
@@ -66,19 +76,38 @@ class GitOpsIndex {
                             std::string_view path);
   // Whether any input lies in this absolute directory.
   bool HasInputIn(const std::string& directory);
+  // Whether the file at an absolute path is a Helm template.
+  bool IsInChart(const std::string& file);
+
+  RepositoryFiles& files() { return files_; }
+  Neighbours& neighbours() { return neighbours_; }
 
  private:
+  struct Place {
+    std::string path;  // see SourcePath
+    std::string repository;
+  };
+
+  // Resolving a path takes a system call for each directory in it, so answers are kept.
+  const Place& PlaceOf(std::string_view input);
   void ResolveInputs();
+  void ReadObjects(const input::InputFile& file, std::string_view kind, bool is_input,
+                   std::vector<Object>& objects);
+  void LoadPatches(const std::string& repository, OutsidePatches& patches);
   bool IsRemoteOf(const std::string& repository, std::string_view url);
 
-  SearchFilter filter_;
+  RepositoryFiles files_;
+  Neighbours neighbours_;
   base::Arena arena_;
   std::vector<input::InputFile> inputs_;
   std::size_t resolved_ = 0;           // how many inputs ResolveInputs has seen
   std::set<std::string> directories_;  // of the inputs, absolute, with a trailing slash
   std::set<std::string> repositories_;
-  std::map<std::string, std::string> remotes_;  // by repository
+  std::map<std::string, Place, std::less<>> places_;  // by input
+  std::map<std::string, std::string> remotes_;        // by repository
   std::map<std::string, std::vector<Object>, std::less<>> kinds_;
+  std::map<std::string, std::vector<Object>> outside_;  // by repository
+  std::map<std::string, OutsidePatches> patches_;       // by repository
 };
 
 }  // namespace portcullis::project

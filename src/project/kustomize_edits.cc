@@ -88,6 +88,14 @@ std::vector<std::string> PostRendererEdits(const Value& spec) {
   return steps;
 }
 
+std::vector<Value> ArgoSources(const Value& spec) {
+  // The hydrator renders its dry source to a branch, which Argo CD then deploys.
+  if (const Value dry = FieldAt(spec, {"sourceHydrator", "drySource"}); dry.is_map()) return {dry};
+  const auto sources = doc::Items(spec, "sources");
+  if (sources.empty()) return {FieldAt(spec, {"source"})};
+  return {sources.begin(), sources.end()};
+}
+
 std::string ArgoEdits(const Value& options, std::string& unsupported) {
   constexpr std::string_view kSameName[] = {"namespace",    "namePrefix",        "nameSuffix",
                                             "commonLabels", "commonAnnotations", "replicas",

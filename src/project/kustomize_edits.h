@@ -15,6 +15,8 @@ namespace portcullis::project {
 std::string FluxEdits(const doc::Value& spec);
 // The post-renderers of a HelmRelease, followed by its `commonMetadata`.
 std::vector<std::string> PostRendererEdits(const doc::Value& spec);
+// The `source` or `sources` in the spec of an Application.
+std::vector<doc::Value> ArgoSources(const doc::Value& spec);
 // `options` is the `kustomize` of an Application. `unsupported` receives a field that is left out.
 std::string ArgoEdits(const doc::Value& options, std::string& unsupported);
 

@@ -1,11 +1,13 @@
 #include "project/neighbours.h"
 
+#include <algorithm>
 #include <filesystem>
 #include <system_error>
 
 #include "base/arena.h"
 #include "doc/edit.h"
 #include "input/files.h"
+#include "project/file_kind.h"
 #include "project/search.h"
 #include "yaml/yaml.h"
 
@@ -15,17 +17,11 @@ namespace {
 namespace fs = std::filesystem;
 using doc::Value;
 
-// Members of a kustomization that change or generate objects.
-constexpr std::string_view kChanges[] = {"patches",         "patchesStrategicMerge",
-                                         "patchesJson6902", "replacements",
-                                         "transformers",    "components",
-                                         "namePrefix",      "nameSuffix",
-                                         "namespace",       "images",
-                                         "replicas",        "commonLabels",
-                                         "labels",          "commonAnnotations",
-                                         "helmCharts",      "vars",
-                                         "generators",      "configMapGenerator",
-                                         "secretGenerator"};
+// Any other member of a kustomization changes or generates objects. Kustomize also accepts
+// deprecated names and any letter case, so listing those would miss some.
+constexpr std::string_view kInertMembers[] = {
+    "apiVersion", "kind",           "metadata",    "resources",  "bases",       "crds",
+    "openapi",    "configurations", "sortOptions", "validators", "helmGlobals", "generatorOptions"};
 
 bool IsFile(const fs::path& path) {
   std::error_code error;
@@ -52,6 +48,7 @@ void Neighbours::Name(const std::string& folder, const Value* file, std::string_
   if (description.empty()) {
     objects_.insert(std::move(path));
   } else {
+    named_[folder].push_back(path);
     files_.emplace(std::move(path), description);
   }
 }
@@ -101,9 +98,10 @@ void Neighbours::ReadKustomization(const std::string& folder, const Value& root)
   for_each("helmCharts", [&](const Value& item) {
     Name(folder, item.is_map() ? item.Find("valuesFile") : nullptr, "Helm values");
   });
-  for (const std::string_view member : kChanges) {
-    const Value* value = root.Find(member);
-    if (value != nullptr && !value->is_null()) folders_[folder] = true;
+  for (const auto& [key, value] : root.as_map()) {
+    const bool is_empty = value.is_null() || (value.is_list() && value.size() == 0);
+    if (!is_empty && std::ranges::count(kInertMembers, key.as_string()) == 0)
+      folders_[folder] = true;
   }
 }
 
@@ -128,7 +126,17 @@ void Neighbours::Read(const std::string& folder) {
   if (!folders_.emplace(folder, false).second) return;
   base::Arena arena;
   for (const std::string_view name : kKustomizationNames) {
-    ReadKustomization(folder, ReadDocument(fs::path(folder) / name, arena));
+    const fs::path file = fs::path(folder) / name;
+    if (!IsFile(file)) continue;
+    const Value root = ReadDocument(file, arena);
+    if (root.is_map()) {
+      named_[folder].push_back(file.string());
+      ReadKustomization(folder, root);
+    } else if (!HoldsNothing(input::ReadWhole({.path = file.string()}).value_or("?"))) {
+      // It may do anything. Building it reports the mistake.
+      ReadKustomization(folder, Value::EmptyMap());
+      folders_[folder] = true;
+    }
   }
   const Value test = ReadDocument(fs::path(folder) / "chainsaw-test.yaml", arena);
   if (test.is_map()) ReadChainsaw(folder, test);
@@ -137,17 +145,28 @@ void Neighbours::Read(const std::string& folder) {
 void Neighbours::CollectParts(const std::string& path, std::set<std::string>& parts) {
   std::error_code error;
   if (!parts.insert(path).second || !fs::is_directory(path, error)) return;
-  if (fs::is_symlink(path, error)) return CollectParts(fs::canonical(path, error).string(), parts);
-  Read(path);
-  if (const auto listed = listed_.find(path); listed != listed_.end()) {
-    for (const std::string& part : listed->second) CollectParts(part, parts);
-    return;
-  }
-  for (fs::directory_iterator entry(path, error); !error && entry != fs::directory_iterator();
+  for (const std::string& entry : EntriesOf(path)) CollectParts(entry, parts);
+}
+
+std::vector<std::string> Neighbours::EntriesOf(const std::string& directory) {
+  std::error_code error;
+  if (fs::is_symlink(directory, error)) return {fs::canonical(directory, error).string()};
+  Read(directory);
+  if (const auto listed = listed_.find(directory); listed != listed_.end()) return listed->second;
+  std::vector<std::string> entries;
+  for (fs::directory_iterator entry(directory, error); !error && entry != fs::directory_iterator();
        entry.increment(error)) {
     if (!entry->path().filename().string().starts_with('.'))
-      CollectParts(entry->path().string(), parts);
+      entries.push_back(entry->path().string());
   }
+  std::ranges::sort(entries);
+  return entries;
+}
+
+std::span<const std::string> Neighbours::FilesNamedIn(const std::string& directory) const {
+  const auto named = named_.find(directory);
+  if (named == named_.end()) return {};
+  return named->second;
 }
 
 std::set<std::string> Neighbours::PartsOf(const std::string& directory, const Value& options) {

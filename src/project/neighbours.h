@@ -41,10 +41,14 @@ class Neighbours {
   // Adds `path` and all that building it includes. A directory without a kustomization includes
   // everything below it, as in Flux.
   void CollectParts(const std::string& path, std::set<std::string>& parts);
-  // The same with the `components` that a Flux or Argo CD object adds in `options`.
+  // What building a directory includes directly.
+  std::vector<std::string> EntriesOf(const std::string& directory);
+  // The same as CollectParts with the `components` that a Flux or Argo CD object adds in `options`.
   std::set<std::string> PartsOf(const std::string& directory, const doc::Value& options);
   // The resources and components that the kustomization of the directory lists directly.
   std::span<const std::string> ListedIn(const std::string& directory) const;
+  // The kustomization of the directory, with its patches and data.
+  std::span<const std::string> FilesNamedIn(const std::string& directory) const;
   // Whether a kustomization lists the file or directory.
   bool IsPart(const std::string& path) const { return parts_.contains(path); }
 
@@ -59,6 +63,7 @@ class Neighbours {
 
   std::map<std::string, std::string> files_;
   std::map<std::string, std::vector<std::string>> listed_;  // by kustomization directory
+  std::map<std::string, std::vector<std::string>> named_;   // likewise
   std::set<std::string> objects_;                           // files that are named as manifests
   std::set<std::string> tops_;                 // folders with kustomizations, components excepted
   std::set<std::string> parts_;                // that kustomizations take in: files and folders

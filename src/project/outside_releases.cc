@@ -1,131 +1,162 @@
 #include "project/outside_releases.h"
 
 #include <algorithm>
-#include <cstddef>
-#include <cstring>
-#include <filesystem>
-#include <functional>
 #include <optional>
 #include <set>
 #include <span>
 #include <string>
 #include <string_view>
-#include <system_error>
 #include <utility>
 #include <vector>
 
-#include "input/document_stream.h"
+#include "project/release_sources.h"
 #include "project/releases.h"
+#include "project/source_coverage.h"
 
 namespace portcullis::project {
 namespace {
 
-// The paths that were passed, as absolute paths; as a filter, it selects all other files.
-class InputPaths final : public input::FolderFilter {
+// Nothing is deployed from an ignored directory, such as build output.
+std::set<std::string> RepositoriesOf(const InputPaths& resources, RepositoryFiles& files) {
+  std::set<std::string> repositories;
+  for (const std::string& path : resources.paths()) {
+    std::string repository = RepositoryOf(path);
+    if (!repository.empty() && !repositories.contains(repository) && !files.IsOmitted(path))
+      repositories.insert(std::move(repository));
+  }
+  return repositories;
+}
+
+class OutsideSearch {
  public:
-  explicit InputPaths(const SearchOptions& options) : filter_(options) {}
+  OutsideSearch(const InputPaths& resources, const std::string& repository, GitOpsIndex& index,
+                FoundFiles& found)
+      : repository_(repository),
+        index_(index),
+        found_(found),
+        missed_(resources, index, found,
+                [this](const std::string& path) { return IsSelected(path); }) {}
 
-  void Add(const std::string& path) {
-    const std::string root = RepositoryOf(path);
-    if (root.empty()) return;
-    const std::string& absolute = *paths_.insert(AbsolutePath(path)).first;
-    // Nothing is deployed from an ignored directory, such as build output.
-    for (std::filesystem::path at = absolute; at != root; at = at.parent_path()) {
-      std::error_code error;
-      if (filter_.LeavesOut(at.string(), std::filesystem::is_directory(at, error))) return;
+  void RecordReleases() {
+    const std::vector<GitOpsIndex::Object>& objects = index_.OutsideObjects(repository_);
+    for (const GitOpsIndex::Object& object : objects) {
+      if (!IsRelease(object.document.api_version, object.document.kind)) continue;
+      releases_.push_back({object, index_.ChangesTo(object.document)});
     }
-    roots_.insert(root);
+    for (const Release& parent : releases_) PassOnChanges(parent);
+    for (const Release& release : releases_) {
+      const input::Document& document = release.object.document;
+      if (!Misses(SourcesOf(document, release.changes, release.inherited, index_))) continue;
+      found_.AddUncheckedRelease(document, InputUse::kResources, Reason(release));
+    }
   }
 
-  bool Contains(std::string_view path) const {
-    for (std::size_t end = path.size(); end != 0 && end != std::string_view::npos;
-         end = path.rfind('/', end - 1)) {
-      if (paths_.contains(path.substr(0, end))) return true;
+  void RecordTemplates() {
+    for (const input::InputFile& file : index_.files().Outside(repository_).gitops) {
+      if (!index_.IsInChart(file.path)) continue;
+      const std::string text = input::ReadWhole(file).value_or("");
+      const auto declares = [&](std::string_view kind) {
+        return text.find(kind) != std::string::npos;
+      };
+      if (!declares("\nkind: Application") && !declares("\nkind: Kustomization")) continue;
+      const std::string shown = ShownPath(file.path);
+      input::Document from;
+      from.input = shown;
+      if (!Misses(SourcesOfTemplate(from, text, index_))) continue;
+      found_.AddUncheckedRelease(shown, shown, InputUse::kResources,
+                                 "this template may deploy the resources with changes that were "
+                                 "not applied; add its chart to the resources and use --render");
     }
-    return false;
-  }
-
-  std::vector<input::InputFile> OtherFiles() {
-    std::vector<std::string> roots;
-    for (const std::string& root : roots_) {
-      if (!Contains(root)) roots.push_back(root);
-    }
-    input::Diagnostics ignored;  // these files are not inputs of the run
-    return input::ExpandPaths(roots, &ignored, this);
-  }
-
-  bool LeavesOut(const std::string& path, bool is_folder) override {
-    return paths_.contains(path) || filter_.LeavesOut(path, is_folder);
   }
 
  private:
-  SearchFilter filter_;
-  std::set<std::string, std::less<>> paths_;
-  std::set<std::string> roots_;
-};
-
-bool MayHoldRelease(const input::InputFile& file) {
-  if (file.size > kLargestIndexedFile) return false;
-  const auto text = input::ReadWhole(file);
-  // Several times faster than find(), which stops at each occurrence of the first letter.
-  const auto has = [&](std::string_view group) {
-    return ::memmem(text->data(), text->size(), group.data(), group.size()) != nullptr;
+  struct Release {
+    const GitOpsIndex::Object& object;
+    std::vector<OutsideChange> changes;
+    ReleaseEffects inherited = {};  // from a parent that is patched
   };
-  return text.ok() && (has("kustomize.toolkit.fluxcd.io/") || has("argoproj.io/"));
-}
 
-// What the releases among the inputs deploy. They select the cluster that is checked.
-std::set<std::string> SelectedParts(GitOpsIndex& index) {
-  std::set<std::string> parts;
-  for (const char* kind : {"Kustomization", "Application"}) {
-    for (const GitOpsIndex::Object& object : index.OfKind(kind)) {
-      if (!object.is_input || !IsRelease(object.document.api_version, kind)) continue;
-      ReleasePlan plan = PlanRelease(object.document, index);
-      for (ReleasePlan::Path& path : plan.paths) parts.merge(path.parts);
+  static std::string Reason(const Release& release) {
+    if (!release.changes.empty()) {
+      return "it is patched by " + ShownPath(release.changes.front().file) +
+             ", which was not applied; add that directory to the resources and use --render";
+    }
+    if (release.object.document.kind.ends_with("Set"))
+      return "it may deploy the resources with changes, and its generators are not evaluated";
+    return "it deploys the resources with an overlay, patches, values or a namespace, which was "
+           "not applied; add this file and its path to the resources and use --render";
+  }
+
+  bool Misses(const std::vector<ReleaseSource>& sources) {
+    return std::ranges::any_of(sources, [this](const ReleaseSource& source) {
+      return missed_.AnyIn(source.path, source.effects);
+    });
+  }
+
+  // A patch can give a release patches or variables for the releases that it deploys.
+  void PassOnChanges(const Release& parent) {
+    if (parent.changes.empty()) return;
+    std::set<std::string> parts;
+    bool substitutes = false;
+    for (const ReleaseSource& source :
+         SourcesOf(parent.object.document, parent.changes, {}, index_)) {
+      index_.neighbours().CollectParts(source.path, parts);
+      substitutes = substitutes || source.effects.substitutes;
+    }
+    for (Release& child : releases_) {
+      if (&child == &parent || !parts.contains(child.object.path)) continue;
+      const input::Document& document = child.object.document;
+      child.inherited.substitutes |=
+          substitutes && document.source.text().find("${") != std::string_view::npos;
+      child.inherited.changes_objects |=
+          std::ranges::any_of(parent.changes, [&](const OutsideChange& change) {
+            const doc::Value& value = change.field.value;
+            return change.field.pointer.find("/components") != std::string::npos ||
+                   (change.field.pointer.find("/patches") != std::string::npos &&
+                    value.is_string() &&
+                    value.as_string().find(document.kind) != std::string_view::npos);
+          });
     }
   }
-  return parts;
-}
+
+  // The releases among the inputs select the cluster that is checked for what they deploy.
+  bool IsSelected(const std::string& path) {
+    if (selected_) return selected_->contains(path);
+    selected_.emplace();
+    for (const char* kind : {"Kustomization", "Application", "HelmRelease"}) {
+      for (const GitOpsIndex::Object& object : index_.OfKind(kind)) {
+        if (!object.is_input || !IsRelease(object.document.api_version, kind)) continue;
+        // Lookup data and old objects are read, but not deployed.
+        if (std::ranges::any_of(releases_, [&](const Release& outside) {
+              return outside.object.path == object.path;
+            }))
+          continue;
+        ReleasePlan plan = PlanRelease(object.document, index_);
+        for (ReleasePlan::Path& planned : plan.paths) selected_->merge(planned.parts);
+        for (const ReleasePlan::Chart& chart : plan.charts) selected_->insert(chart.directory);
+      }
+    }
+    return selected_->contains(path);
+  }
+
+  const std::string& repository_;
+  GitOpsIndex& index_;
+  FoundFiles& found_;
+  MissedResources missed_;
+  std::vector<Release> releases_;
+  std::optional<std::set<std::string>> selected_;
+};
 
 }  // namespace
 
-void RecordOutsideReleases(std::span<const std::string> paths, const SearchOptions& options,
-                           GitOpsIndex& index, FoundFiles& found) {
-  InputPaths inputs(options);
-  bool searches = options.render || options.strict;
-  std::error_code error;
-  for (const std::string& path : paths)
-    searches = searches || std::filesystem::is_directory(path, error);
-  if (!searches) return;  // checking single files must stay fast in a large repository
-  for (const std::string& path : paths) {
-    if (std::filesystem::exists(path, error)) {
-      inputs.Add(path);
-    } else if (input::Diagnostics reported; path != "-") {
-      for (const input::InputFile& match : input::ExpandPaths({&path, 1}, &reported))
-        inputs.Add(match.path);
-    }
-  }
-  std::vector<input::InputFile> files = inputs.OtherFiles();
-  std::erase_if(files, std::not_fn(MayHoldRelease));
-  for (input::InputFile& file : files)
-    file.path = std::filesystem::path(file.path).lexically_proximate(AbsolutePath(".")).string();
-
-  std::optional<std::set<std::string>> selected;
-  const auto is_missed = [&](const std::string& part) {
-    if (!inputs.Contains(part)) return false;
-    if (!selected) selected = SelectedParts(index);
-    return !selected->contains(part);
-  };
-  const auto changes_inputs = [&](const ReleasePlan::Path& path) {
-    return path.changes_objects() && std::ranges::any_of(path.parts, is_missed);
-  };
-  input::DocumentStream stream(std::move(files), {.keep_limit = 0});
-  for (input::Document release; stream.Next(&release, IsRelease);) {
-    if (std::ranges::none_of(PlanRelease(release, index, PlannedPaths::kAll).paths, changes_inputs))
-      continue;
-    found.AddUncheckedRelease(release, InputUse::kResources,
-                              "it patches the resources or sets their namespace, which was not "
-                              "applied; add this file to the resources and use --render");
+void RecordOutsideReleases(std::span<const std::string> paths, GitOpsIndex& index,
+                           FoundFiles& found) {
+  InputPaths resources;
+  resources.Add(paths);
+  for (const std::string& repository : RepositoriesOf(resources, index.files())) {
+    OutsideSearch search(resources, repository, index, found);
+    search.RecordReleases();
+    search.RecordTemplates();
   }
 }
 

@@ -1,22 +1,21 @@
 #ifndef PORTCULLIS_PROJECT_OUTSIDE_RELEASES_H_
 #define PORTCULLIS_PROJECT_OUTSIDE_RELEASES_H_
 
-// Finds the Flux Kustomizations and Argo CD Applications that change the inputs but are not among
-// them, by searching the rest of the git repository. One thread.
+// Finds the Flux and Argo CD objects in the rest of the git repository that deploy the resources
+// in a form that the run does not check (docs/gitops.md, "What a run guarantees"). One thread.
 
 #include <span>
 #include <string>
 
 #include "project/found_files.h"
 #include "project/gitops_index.h"
-#include "project/search.h"
 
 namespace portcullis::project {
 
 // Records each such release as unchecked. `paths` are the command-line arguments, whose files
-// `index` must already have.
-void RecordOutsideReleases(std::span<const std::string> paths, const SearchOptions& options,
-                           GitOpsIndex& index, FoundFiles& found);
+// `index` and `found` must already have.
+void RecordOutsideReleases(std::span<const std::string> paths, GitOpsIndex& index,
+                           FoundFiles& found);
 
 }  // namespace portcullis::project
 

@@ -21,18 +21,6 @@ using doc::Value;
 
 bool IsTrue(const Value& value) { return value.is_bool() && value.as_bool(); }
 
-// Whether the file has a namespaced object without a namespace.
-bool LacksNamespace(const std::string& path) {
-  if (!input::HasManifestExtension(path)) return false;
-  constexpr std::string_view kMarker = "?";
-  input::DocumentStream stream({{.path = path, .release_namespace = kMarker}});
-  for (input::Document document; stream.Next(&document);) {
-    if (document.namespace_name() == kMarker && document.role != input::DocumentRole::kToolConfig)
-      return true;
-  }
-  return false;
-}
-
 // Kinds that deploy other objects and are only counted.
 bool IsUnsupportedRelease(std::string_view api_version, std::string_view kind) {
   return (kind == "ResourceSet" && api_version.starts_with("fluxcd.controlplane.io/")) ||
@@ -42,8 +30,8 @@ bool IsUnsupportedRelease(std::string_view api_version, std::string_view kind) {
 
 class ReleasePlanner {
  public:
-  ReleasePlanner(const input::Document& release, GitOpsIndex& index, PlannedPaths paths)
-      : release_(release), spec_(FieldAt(release.root, {"spec"})), index_(index), paths_(paths) {}
+  ReleasePlanner(const input::Document& release, GitOpsIndex& index)
+      : release_(release), spec_(FieldAt(release.root, {"spec"})), index_(index) {}
 
   ReleasePlan Plan() {
     if (IsUnsupportedRelease(release_.api_version, release_.kind)) {
@@ -54,10 +42,8 @@ class ReleasePlanner {
       AddFluxKustomization();
     } else if (release_.kind == "ApplicationSet") {
       Unchecked("its generators are not evaluated");
-    } else if (doc::Items(spec_, "sources").empty()) {
-      AddArgoSource(FieldAt(spec_, {"source"}));
     } else {
-      for (const Value& source : doc::Items(spec_, "sources")) AddArgoSource(source);
+      for (const Value& source : ArgoSources(spec_)) AddArgoSource(source);
     }
     return std::move(plan_);
   }
@@ -79,21 +65,19 @@ class ReleasePlanner {
 
   bool RequireInputs(const std::string& directory) {
     if (directory.empty()) return Unchecked("its path is not in this repository");
-    return paths_ == PlannedPaths::kAll || index_.HasInputIn(directory) ||
-           Unchecked("its path is not among the inputs");
+    return index_.HasInputIn(directory) || Unchecked("its path is not among the inputs");
   }
 
   void AddFluxKustomization() {
     const std::string directory =
         index_.FluxDirectory(release_, FieldAt(spec_, {"sourceRef"}), spec_.StringAt("path", "."));
     if (!RequireInputs(directory)) return;
-    // The root of any repository exists here too, and moving all of this one is hardly meant.
-    if (spec_.StringAt("path").find_first_not_of("./") == std::string_view::npos &&
-        !spec_.StringAt("targetNamespace").empty()) {
+    if (MovesWholeRepository(spec_.StringAt("path"), spec_)) {
       Unchecked("it deploys a whole repository to one namespace");
       return;
     }
-    plan_.paths.push_back({directory, FluxEdits(spec_), {}, neighbours_.PartsOf(directory, spec_)});
+    plan_.paths.push_back(
+        {directory, FluxEdits(spec_), {}, index_.neighbours().PartsOf(directory, spec_)});
     if (plan_.paths.back().edits.find("${") != std::string::npos &&
         doc::Member(spec_, "postBuild") == nullptr)
       Unchecked("it patches its manifests with a variable that has no value");
@@ -102,7 +86,7 @@ class ReleasePlanner {
   void AddArgoPath(const Value& source, const std::string& directory) {
     const std::string ns(FieldAt(spec_, {"destination"}).StringAt("namespace"));
     const Value options = FieldAt(source, {"kustomize"});
-    const std::set<std::string> parts = neighbours_.PartsOf(directory, options);
+    const std::set<std::string> parts = index_.neighbours().PartsOf(directory, options);
     base::Arena arena;
     if (const Value kustomization = ReadKustomizationIn(directory, arena).value_or(Value::Null());
         kustomization.is_map()) {
@@ -122,11 +106,6 @@ class ReleasePlanner {
       if (input::HasManifestExtension(file))
         plan_.paths.push_back({file, {}, LacksNamespace(file) ? ns : "", {file}});
     }
-  }
-
-  static bool IsChart(const std::string& directory) {
-    std::error_code error;
-    return !directory.empty() && std::filesystem::exists(directory + "/Chart.yaml", error);
   }
 
   // `path` is relative to the root of the repository.
@@ -149,7 +128,8 @@ class ReleasePlanner {
     const std::string key(reference.StringAt("valuesKey", "values.yaml"));
     const auto value = source == nullptr ? std::nullopt : DataOf(source->document.root)[key];
     if (!value) {
-      Unchecked("its values in " + kind + " " + name + " are missing, ambiguous or encrypted");
+      Unchecked("its values in " + kind + " " + name +
+                " are missing, ambiguous, patched or encrypted");
       return source == nullptr && IsTrue(FieldAt(reference, {"optional"}));
     }
     if (const std::string target(reference.StringAt("targetPath")); !target.empty()) {
@@ -211,6 +191,8 @@ class ReleasePlanner {
     if (path.empty() && !source.StringAt("ref").empty()) return;  // it only provides values files
     const std::string directory = index_.LocalDirectory(release_, source.StringAt("repoURL"), path);
     Unsupported(source, {"plugin"});
+    if (!directory.empty() && HasArgoOverrides(directory, release_.name()))
+      Unchecked("its overrides in .argocd-source files are not applied");
     if (!IsChart(directory)) {
       if (RequireInputs(directory)) AddArgoPath(source, directory);
       return;
@@ -242,8 +224,6 @@ class ReleasePlanner {
   const input::Document& release_;
   Value spec_;
   GitOpsIndex& index_;
-  PlannedPaths paths_;
-  Neighbours neighbours_;
   ReleasePlan plan_;
 };
 
@@ -257,8 +237,36 @@ bool IsRelease(std::string_view api_version, std::string_view kind) {
          api_version.starts_with("argoproj.io/");
 }
 
-ReleasePlan PlanRelease(const input::Document& release, GitOpsIndex& index, PlannedPaths paths) {
-  return ReleasePlanner(release, index, paths).Plan();
+ReleasePlan PlanRelease(const input::Document& release, GitOpsIndex& index) {
+  return ReleasePlanner(release, index).Plan();
+}
+
+bool IsChart(const std::string& directory) {
+  std::error_code error;
+  return !directory.empty() && std::filesystem::exists(directory + "/Chart.yaml", error);
+}
+
+bool LacksNamespace(const std::string& path) {
+  if (!input::HasManifestExtension(path)) return false;
+  constexpr std::string_view kMarker = "?";
+  input::DocumentStream stream({{.path = path, .release_namespace = kMarker}});
+  for (input::Document document; stream.Next(&document);) {
+    if (document.namespace_name() == kMarker && document.role != input::DocumentRole::kToolConfig)
+      return true;
+  }
+  return false;
+}
+
+bool MovesWholeRepository(std::string_view path, const doc::Value& spec) {
+  return path.find_first_not_of("./") == std::string_view::npos &&
+         !spec.StringAt("targetNamespace").empty();
+}
+
+bool HasArgoOverrides(const std::string& directory, std::string_view application) {
+  const std::string stem = directory + "/.argocd-source";
+  std::error_code error;
+  return std::filesystem::exists(stem + ".yaml", error) ||
+         std::filesystem::exists(stem + "-" + std::string(application) + ".yaml", error);
 }
 
 }  // namespace portcullis::project

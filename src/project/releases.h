@@ -4,7 +4,6 @@
 // Objects that make a GitOps controller deploy other objects: Flux HelmReleases and Kustomizations,
 // Argo CD Applications and ApplicationSets (docs/gitops.md). One thread.
 
-#include <cstdint>
 #include <set>
 #include <string>
 #include <string_view>
@@ -37,10 +36,16 @@ struct ReleasePlan {
   std::vector<Path> paths = {};
 };
 
-enum class PlannedPaths : std::uint8_t { kAmongInputs, kAll };
+ReleasePlan PlanRelease(const input::Document& release, GitOpsIndex& index);
 
-ReleasePlan PlanRelease(const input::Document& release, GitOpsIndex& index,
-                        PlannedPaths paths = PlannedPaths::kAmongInputs);
+bool IsChart(const std::string& directory);
+// Whether the file has a namespaced object without a namespace.
+bool LacksNamespace(const std::string& path);
+// Whether a Flux Kustomization with this path sets the namespace of a repository's root. The root
+// of any repository exists here too, and moving all of this one is hardly meant.
+bool MovesWholeRepository(std::string_view path, const doc::Value& spec);
+// Whether the directory has a file that overrides the parameters of an Argo CD Application.
+bool HasArgoOverrides(const std::string& directory, std::string_view application);
 
 }  // namespace portcullis::project
 

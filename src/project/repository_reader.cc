@@ -1,6 +1,7 @@
 #include "project/repository_reader.h"
 
 #include <algorithm>
+#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -11,6 +12,8 @@
 #include "project/file_kind.h"
 #include "project/outside_releases.h"
 #include "project/release_renderer.h"
+#include "project/release_sources.h"
+#include "project/source_coverage.h"
 
 namespace portcullis::project {
 
@@ -25,14 +28,15 @@ std::vector<input::InputFile> RepositoryReader::Expand(std::span<const std::stri
                                                        InputUse use, input::Diagnostics& problems) {
   std::vector<input::InputFile> files = input::ExpandPaths(paths, &problems, &filter_);
   const FoundFiles::Sorted sorted = found_.Sort(files, use);
+  bases_.insert(sorted.bases.begin(), sorted.bases.end());
+  if (use != InputUse::kLookups && (options_.gitops || options_.render)) index_.AddArguments(paths);
   if (options_.render) {
     Render(sorted, use, files, problems);
   } else if (options_.gitops) {
     index_.AddInputs(files);
   }
   variables_.Invalidate();
-  if (options_.gitops && use == InputUse::kResources)
-    RecordOutsideReleases(paths, options_, index_, found_);
+  if (options_.gitops && use == InputUse::kResources) RecordOutsideReleases(paths, index_, found_);
   for (const input::InputFile& file : files) found_.record().Expect(use, file.path);
   for (const input::Diagnostic& problem : problems) {
     if (problem.severity == input::Severity::kError)
@@ -75,15 +79,43 @@ std::vector<Substituted> RepositoryReader::Variants(const input::Document& docum
   return variables_.Variants(document, arena);
 }
 
-bool RepositoryReader::NoteUncheckedRelease(const input::Document& document, InputUse use) {
-  if (!options_.gitops || !IsRelease(document.api_version, document.kind)) return false;
-  ReleasePlan plan = PlanRelease(document, index_);
-  if (!plan.charts.empty() && !options_.render) plan.unchecked = "its chart is local; use --render";
+std::string RepositoryReader::WhyUnchecked(const input::Document& release) {
+  const ReleasePlan plan = PlanRelease(release, index_);
   if (!options_.render && std::ranges::any_of(plan.paths, &ReleasePlan::Path::changes_objects))
-    plan.unchecked = "it patches its manifests or sets their namespace; use --render";
-  if (plan.unchecked.empty()) return false;
-  found_.AddUncheckedRelease(document, use, plan.unchecked);
-  return true;
+    return "it patches its manifests or sets their namespace; use --render";
+  if (!options_.render && !plan.charts.empty()) return "its chart is local; use --render";
+  if (!plan.unchecked.empty()) return plan.unchecked;
+  for (const OutsideChange& change : index_.ChangesTo(release)) {
+    // An outside release that patches an input is recorded itself.
+    if (change.is_by_release) continue;
+    return "it is patched by " + ShownPath(change.file) +
+           ", which was not applied; add that directory to the resources and use --render";
+  }
+  for (const ReleasePlan::Path& path : plan.paths) {
+    if (path.changes_objects() || bases_.contains(path.source)) continue;  // it was built whole
+    const std::string part = FirstUncheckedPart(path.source, index_, found_);
+    if (part.empty()) continue;
+    return "it also deploys " + ShownPath(part) +
+           (found_.IsReplaced(part) ? ", which was only checked as part of an overlay"
+                                    : ", which is not among the inputs");
+  }
+  return {};
+}
+
+bool RepositoryReader::NoteUncheckedRelease(const input::Document& document, InputUse use,
+                                            const ChangedFiles* changed) {
+  if (!options_.gitops || !IsRelease(document.api_version, document.kind)) return false;
+  if (changed != nullptr) {
+    std::set<std::string> parts;
+    for (const ReleaseSource& source : SourcesOf(document, index_.ChangesTo(document), {}, index_))
+      index_.neighbours().CollectParts(source.path, parts);
+    if (std::ranges::none_of(parts,
+                             [&](const std::string& part) { return changed->Contains(part); }))
+      return false;
+  }
+  const std::string reason = WhyUnchecked(document);
+  if (!reason.empty()) found_.AddUncheckedRelease(document, use, reason);
+  return !reason.empty();
 }
 
 }  // namespace portcullis::project

@@ -5,6 +5,7 @@
 // renders kustomizations, releases and charts, and records what became of each file. Policies,
 // resources and lookup data all take this route. One thread.
 
+#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -14,6 +15,7 @@
 #include "project/found_files.h"
 #include "project/gitops_index.h"
 #include "project/releases.h"
+#include "project/revisions.h"
 #include "project/search.h"
 
 namespace portcullis::project {
@@ -30,19 +32,23 @@ class RepositoryReader {
   std::vector<Substituted> Variants(const input::Document& document, base::Arena& arena);
 
   // If the document deploys objects that this run does not see, records that and returns true.
-  bool NoteUncheckedRelease(const input::Document& document, InputUse use);
+  // With `changed`, only if it deploys one of those files.
+  bool NoteUncheckedRelease(const input::Document& document, InputUse use,
+                            const ChangedFiles* changed = nullptr);
 
   FoundFiles& found() { return found_; }
 
  private:
   void Render(const FoundFiles::Sorted& sorted, InputUse use, std::vector<input::InputFile>& files,
               input::Diagnostics& problems);
+  std::string WhyUnchecked(const input::Document& release);
 
   SearchOptions options_;
   SearchFilter filter_;
   FoundFiles found_;
   GitOpsIndex index_;
   FluxVariables variables_;
+  std::set<std::string> bases_;  // see FoundFiles::Sorted
   base::Arena arena_;
 };
 

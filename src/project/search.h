@@ -33,7 +33,6 @@ struct SearchOptions {
   std::vector<std::string> helm_set = {};        // KEY=VALUE, for the same charts
   std::vector<std::string> flux_variables = {};  // NAME=VALUE
   std::vector<std::string> kustomize_flags = {};
-  bool strict = false;  // look for outside releases even for single files
 };
 
 class SearchFilter final : public input::FolderFilter {

@@ -60,12 +60,6 @@ world::Options OptionsOf(const Args& args) {
   return out;
 }
 
-project::SearchOptions SearchOptionsOf(const Args& args) {
-  project::SearchOptions out = args.search;
-  out.strict = args.strict;
-  return out;
-}
-
 // Shows warnings of the API server (`unknown field "spec.foo"`) with their places.
 void ReportServerWarnings(const input::Document& document, const std::vector<std::string>& texts,
                           DiagnosticSink& sink) {
@@ -126,7 +120,7 @@ base::Error UnreadPayload(const input::Document& document, policy::DocumentForm 
 }  // namespace
 
 Session::Session(const Args& args, DiagnosticSink& sink)
-    : args_(args), sink_(sink), inputs_(OptionsOf(args), sink, SearchOptionsOf(args)) {}
+    : args_(args), sink_(sink), inputs_(OptionsOf(args), sink, args.search) {}
 
 void Session::Load() {
   inputs_.UseRegistry(args_.registry);
@@ -345,7 +339,11 @@ void Session::ForEachResource(std::size_t threads, const Work& work,
       const auto has_changed = [&](const std::string& file) { return changed->Contains(file); };
       if (IsUnderTest(document, validate_mode()) && !IsChosen(document.file) &&
           (variant.scope == nullptr || std::ranges::none_of(variant.scope->files, has_changed))) {
-        inputs_.RecordResource(document, project::InputState::kSkipped, "unchanged");
+        // An unchanged release still decides how the changed files deploy.
+        input::Document release = document;
+        release.root = variant.object;
+        if (!inputs_.reader().NoteUncheckedRelease(release, project::InputUse::kResources, changed))
+          inputs_.RecordResource(document, project::InputState::kSkipped, "unchanged");
         continue;
       }
       std::unique_ptr<Visit> visit = run.Spare();

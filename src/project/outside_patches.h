@@ -1,0 +1,57 @@
+#ifndef PORTCULLIS_PROJECT_OUTSIDE_PATCHES_H_
+#define PORTCULLIS_PROJECT_OUTSIDE_PATCHES_H_
+
+// The patches that a run does not apply, because their kustomization or release is outside the
+// inputs. They tell whether a release, or the data that it reads, deploys as written. One thread.
+
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "base/arena.h"
+#include "project/neighbours.h"
+#include "project/patch_fields.h"
+
+namespace portcullis::project {
+
+// A field of an object that may deploy with another value.
+struct OutsideChange {
+  PatchedField field;
+  std::string file;  // of the kustomization or release, absolute
+  bool is_by_release;
+};
+
+class OutsidePatches {
+ public:
+  // `neighbours` is borrowed.
+  explicit OutsidePatches(Neighbours& neighbours) : neighbours_(neighbours) {}
+
+  void AddKustomization(const std::string& file);
+  // A release in `file` that deploys `directory` with `edits` (overlay.h).
+  void AddRelease(const std::string& file, const std::string& directory, const std::string& edits);
+
+  // The changes to an object in the file at `path` that affect what it deploys or provides.
+  std::vector<OutsideChange> ChangesTo(const input::Document& object, const std::string& path);
+
+ private:
+  struct Overlay {
+    std::string file;
+    std::string directory;
+    doc::Value kustomization;
+    bool is_release;
+    std::vector<PatchFields> patches;
+    std::optional<std::set<std::string>> parts = {};  // collected when a patch may select
+  };
+
+  void Add(Overlay overlay);
+  bool Includes(Overlay& overlay, const std::string& path);
+
+  Neighbours& neighbours_;
+  base::Arena arena_;
+  std::vector<Overlay> overlays_;
+};
+
+}  // namespace portcullis::project
+
+#endif  // PORTCULLIS_PROJECT_OUTSIDE_PATCHES_H_

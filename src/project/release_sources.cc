@@ -1,0 +1,232 @@
+#include "project/release_sources.h"
+
+#include <algorithm>
+#include <cstddef>
+#include <filesystem>
+#include <functional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <system_error>
+#include <utility>
+#include <vector>
+
+#include "doc/edit.h"
+#include "json/json.h"
+#include "project/kustomize_edits.h"
+#include "project/releases.h"
+
+namespace portcullis::project {
+namespace {
+
+using doc::Value;
+
+// Variables, template actions and patterns begin with one of these.
+constexpr std::string_view kOpenPathMarks = "${<*?[";
+
+bool IsOpenPath(std::string_view path) {
+  return path.find_first_of(kOpenPathMarks) != std::string_view::npos;
+}
+
+// The values of a key anywhere in YAML or JSON that need not parse.
+std::vector<std::string> ValuesInText(std::string_view text, std::string_view key) {
+  std::vector<std::string> values;
+  for (std::size_t at = text.find(key); at != std::string_view::npos; at = text.find(key, at + 1)) {
+    std::string_view rest = text.substr(at + key.size());
+    if (rest.starts_with('"')) rest.remove_prefix(1);
+    if (!rest.starts_with(':')) continue;
+    rest.remove_prefix(std::min(rest.find_first_not_of(" \"'", 1), rest.size()));
+    rest = rest.substr(0, rest.find_first_of("\"',} \r\n"));
+    if (!rest.empty()) values.emplace_back(rest);
+  }
+  return values;
+}
+
+class SourceFinder {
+ public:
+  SourceFinder(const input::Document& release, std::span<const OutsideChange> changes,
+               ReleaseEffects inherited, GitOpsIndex& index)
+      : release_(release), index_(index), added_(inherited) {
+    for (const OutsideChange& change : changes) AddChange(change.field);
+  }
+
+  void AddFluxKustomization(const Value& spec) {
+    ReleaseEffects effects;
+    effects.changes_objects = !FluxEdits(spec).empty();
+    const std::string_view written = spec.StringAt("path", ".");
+    // Its variables are only known for the path as written.
+    effects.substitutes =
+        (!new_paths_.empty() || IsOpenPath(written)) && doc::Member(spec, "postBuild") != nullptr;
+    const Value source = FieldAt(spec, {"sourceRef"});
+    for (const std::string& path : PathsFor(written)) {
+      if (MovesWholeRepository(path, spec)) continue;
+      Add(path, effects, spec, true,
+          [&](std::string_view part) { return index_.FluxDirectory(release_, source, part); });
+    }
+  }
+
+  void AddHelmRelease(const Value& chart) {
+    const Value source = FieldAt(chart, {"sourceRef"});
+    if (source.StringAt("kind") != "GitRepository" && !moves_source_) return;
+    for (const std::string& path : PathsFor(chart.StringAt("chart"))) {
+      Add(path, {.renders_charts = true}, {}, false,
+          [&](std::string_view part) { return index_.FluxDirectory(release_, source, part); });
+    }
+  }
+
+  void AddArgoSource(const Value& source, bool has_namespace) {
+    const Value options = FieldAt(source, {"kustomize"});
+    std::string unsupported;
+    ReleaseEffects effects{.sets_namespace = has_namespace, .renders_charts = true};
+    effects.changes_objects = !ArgoEdits(options, unsupported).empty() || !unsupported.empty() ||
+                              doc::Member(source, "plugin") != nullptr;
+    const Value recurse = FieldAt(source, {"directory", "recurse"});
+    const bool recurses = added_.changes_objects || (recurse.is_bool() && recurse.as_bool());
+    const std::string_view url = source.StringAt("repoURL");
+    for (const std::string& path : PathsFor(source.StringAt("path"))) {
+      // Without a path it names a remote chart, or only provides values files.
+      if (path.empty()) continue;
+      Add(path, effects, options, recurses, [&](std::string_view part) {
+        return index_.LocalDirectory(release_, IsOpenPath(url) ? "" : url, part);
+      });
+    }
+  }
+
+  // A generator of releases may deploy every path that it mentions.
+  void AddGenerator(std::string_view text, ReleaseEffects effects) {
+    const auto local = [&](std::string_view url, std::string_view path) {
+      return index_.LocalDirectory(release_, url, path);
+    };
+    const std::vector<std::string> urls = ValuesInText(text, "repoURL");
+    const auto is_remote = [&](const std::string& url) {
+      return !IsOpenPath(url) && local(url, ".").empty();
+    };
+    if (!urls.empty() && !moves_source_ && std::ranges::all_of(urls, is_remote)) return;
+    std::vector<std::string> paths = ValuesInText(text, "path");
+    paths.insert(paths.end(), new_paths_.begin(), new_paths_.end());
+    // `{{ path }}` stands for one of the others, if there are any.
+    const auto is_placeholder = [](const std::string& path) {
+      return path.find_first_of("${<") == 0;
+    };
+    if (!std::ranges::all_of(paths, is_placeholder)) std::erase_if(paths, is_placeholder);
+    for (const std::string& path : paths)
+      Add(path, effects, {}, true, [&](std::string_view part) { return local("", part); });
+  }
+
+  std::vector<ReleaseSource> Take() { return std::move(sources_); }
+
+ private:
+  using Resolve = std::function<std::string(std::string_view)>;
+
+  void AddChange(const PatchedField& field) {
+    const std::string& pointer = field.pointer;
+    const bool is_path =
+        pointer.ends_with("/path") && pointer.find("/patches") == std::string::npos;
+    if (pointer.starts_with("/spec/postBuild")) {
+      added_.substitutes = true;
+    } else if (is_path || pointer == "/spec/chart/spec/chart") {
+      new_paths_.emplace_back(field.value.is_string() ? field.value.as_string() : "*");
+    } else if (pointer.ends_with("/repoURL") || pointer.find("/sourceRef") != std::string::npos) {
+      moves_source_ = true;
+    } else if (pointer.ends_with("/destination/namespace")) {
+      added_.sets_namespace = true;
+    } else {
+      added_.changes_objects = true;
+    }
+  }
+
+  std::vector<std::string> PathsFor(std::string_view written) const {
+    std::vector<std::string> paths = new_paths_;
+    paths.emplace_back(written);
+    return paths;
+  }
+
+  void Add(std::string_view path, ReleaseEffects effects, const Value& options, bool recurses,
+           const Resolve& resolve) {
+    effects.changes_objects |= added_.changes_objects;
+    effects.sets_namespace |= added_.sets_namespace;
+    effects.substitutes |= added_.substitutes;
+    const bool is_open = IsOpenPath(path);
+    // An open path may be any directory below its fixed part.
+    if (is_open) path = path.substr(0, path.rfind('/', path.find_first_of(kOpenPathMarks)) + 1);
+    const std::string directory =
+        moves_source_ ? index_.LocalDirectory(release_, "", path) : resolve(path);
+    if (directory.empty()) return;
+    if (is_open) return AddTree(directory, effects);
+    // Flux has no such files, and only Argo CD renders both manifests and charts.
+    effects.changes_objects |=
+        effects.renders_charts && HasArgoOverrides(directory, release_.name());
+    for (const Value& component : doc::Items(options, "components")) {
+      if (component.is_string())
+        sources_.push_back(
+            {AbsolutePath(directory + "/" + std::string(component.as_string())), effects});
+    }
+    Neighbours& neighbours = index_.neighbours();
+    neighbours.Read(directory);
+    if (recurses || neighbours.IsBuildable(directory) || IsChart(directory))
+      return sources_.push_back({directory, effects});
+    for (const std::string& entry : neighbours.EntriesOf(directory)) {
+      if (std::error_code error; !std::filesystem::is_directory(entry, error))
+        sources_.push_back({entry, effects});
+    }
+  }
+
+  void AddTree(const std::string& directory, ReleaseEffects effects) {
+    namespace fs = std::filesystem;
+    sources_.push_back({directory, effects});
+    std::error_code error;
+    for (fs::directory_iterator at(directory, error); !error && at != fs::directory_iterator();
+         at.increment(error)) {
+      std::error_code ignored;
+      if (at->is_directory(ignored) && !at->is_symlink(ignored) &&
+          !at->path().filename().string().starts_with('.'))
+        AddTree(at->path().string(), effects);
+    }
+  }
+
+  const input::Document& release_;
+  GitOpsIndex& index_;
+  ReleaseEffects added_;                // by patches
+  std::vector<std::string> new_paths_;  // that patches may set
+  bool moves_source_ = false;           // a patch may point it at this repository
+  std::vector<ReleaseSource> sources_;
+};
+
+}  // namespace
+
+std::vector<ReleaseSource> SourcesOf(const input::Document& release,
+                                     std::span<const OutsideChange> changes,
+                                     ReleaseEffects inherited, GitOpsIndex& index) {
+  SourceFinder finder(release, changes, inherited, index);
+  const Value spec = FieldAt(release.root, {"spec"});
+  if (release.kind == "Kustomization") {
+    finder.AddFluxKustomization(spec);
+  } else if (release.kind == "HelmRelease") {
+    finder.AddHelmRelease(FieldAt(spec, {"chart", "spec"}));
+  } else if (release.kind == "Application") {
+    const bool has_namespace = !FieldAt(spec, {"destination"}).StringAt("namespace").empty();
+    for (const Value& source : ArgoSources(spec)) finder.AddArgoSource(source, has_namespace);
+  } else {
+    const std::string text = json::ToString(spec);
+    const auto has = [&](std::string_view key) { return text.find(key) != std::string::npos; };
+    finder.AddGenerator(
+        text, {.changes_objects = release.kind != "ApplicationSet" || has("\"kustomize\":") ||
+                                  has("\"plugin\":") || has("\"templatePatch\":"),
+               .sets_namespace = has("\"namespace\":"),
+               .renders_charts = true});
+  }
+  return finder.Take();
+}
+
+std::vector<ReleaseSource> SourcesOfTemplate(const input::Document& from, std::string_view text,
+                                             GitOpsIndex& index) {
+  const std::string file = SourcePath(from.input);
+  const std::string& chart = index.neighbours().ChartOf(file.substr(0, file.rfind('/')));
+  SourceFinder finder(from, {}, {}, index);
+  finder.AddGenerator(
+      std::string(text) + "\n" + input::ReadWhole({.path = chart + "/values.yaml"}).value_or(""),
+      {.changes_objects = true, .renders_charts = true});
+  return finder.Take();
+}
+
+}  // namespace portcullis::project

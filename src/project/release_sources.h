@@ -1,0 +1,35 @@
+#ifndef PORTCULLIS_PROJECT_RELEASE_SOURCES_H_
+#define PORTCULLIS_PROJECT_RELEASE_SOURCES_H_
+
+// The paths of its own repository that a release may deploy, and what it does to them. Unlike a
+// plan (releases.h) this reads no manifests, and it also covers releases that are templates or
+// that something patches, by assuming the widest meaning. One thread.
+
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "project/gitops_index.h"
+#include "project/outside_patches.h"
+#include "project/source_coverage.h"
+
+namespace portcullis::project {
+
+struct ReleaseSource {
+  std::string path;  // absolute
+  ReleaseEffects effects;
+};
+
+// `inherited` adds to the effects of every source.
+std::vector<ReleaseSource> SourcesOf(const input::Document& release,
+                                     std::span<const OutsideChange> changes,
+                                     ReleaseEffects inherited, GitOpsIndex& index);
+
+// For a Helm template that renders releases. `from` names its file.
+std::vector<ReleaseSource> SourcesOfTemplate(const input::Document& from, std::string_view text,
+                                             GitOpsIndex& index);
+
+}  // namespace portcullis::project
+
+#endif  // PORTCULLIS_PROJECT_RELEASE_SOURCES_H_
