@@ -300,6 +300,13 @@ void FoundFiles::AddUncheckedRelease(std::string_view file, const std::string& l
   releases_.push_back(location + ": " + reason);
 }
 
+void FoundFiles::AddUnselectedRelease(const input::Document& release) {
+  const std::string name = std::string(release.kind) + " " + std::string(release.name());
+  record_.Add(InputUse::kResources, release.input, InputState::kSkipped,
+              name + ": a release among the inputs deploys the same files");
+  unselected_.push_back(release.Locate({}).ToString() + ": " + name);
+}
+
 base::ErrorList FoundFiles::Notes(bool lists) const {
   constexpr std::string_view kNextLine = "\n    ";
   const std::string more = lists ? "" : " (-v lists them)";
@@ -331,6 +338,13 @@ base::ErrorList FoundFiles::Notes(bool lists) const {
                  Count(releases_.size(), "Flux or Argo CD object", "Flux or Argo CD objects") +
                  " were not checked" + more,
              lists ? base::Join(releases_, kNextLine) : releases_.front()));
+  }
+  if (!unselected_.empty()) {
+    notes.push_back(Note("left out " +
+                             Count(unselected_.size(), "other release", "other releases") +
+                             " of the same files; the releases among the inputs select the cluster" +
+                             more,
+                         lists ? base::Join(unselected_, kNextLine) : unselected_.front()));
   }
   return notes;
 }

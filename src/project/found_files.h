@@ -53,6 +53,8 @@ class FoundFiles {
   void AddUncheckedRelease(const input::Document& release, InputUse use, const std::string& reason);
   void AddUncheckedRelease(std::string_view file, const std::string& location, InputUse use,
                            const std::string& reason);
+  // A release outside the inputs that gives way to one among them.
+  void AddUnselectedRelease(const input::Document& release);
   // Whether a kustomization is built or counted as unchecked, or whether a built one includes the
   // path without changing it. `path` is absolute, as for the next.
   bool IsAccountedFor(const std::string& path) const { return accounted_.contains(path); }
@@ -92,6 +94,7 @@ class FoundFiles {
   std::set<std::string> charts_;          // as the user would write them
   std::set<std::string> kustomizations_;  // unbuilt ones that change or add objects
   std::vector<std::string> releases_;     // unchecked ones, with location and reason
+  std::vector<std::string> unselected_;
 };
 
 }  // namespace portcullis::project

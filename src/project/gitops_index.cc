@@ -140,6 +140,9 @@ void GitOpsIndex::ReadObjects(const input::InputFile& file, std::string_view kin
     if (is_wanted && document.role == input::DocumentRole::kResource)
       objects.push_back({document, PlaceOf(named.path).path, is_input});
   }
+  if (std::ranges::count(stream.diagnostics(), input::Severity::kError,
+                         &input::Diagnostic::severity) != 0)
+    with_errors_.insert(file.path);
 }
 
 const std::vector<GitOpsIndex::Object>& GitOpsIndex::OutsideObjects(const std::string& repository) {

@@ -64,6 +64,8 @@ class GitOpsIndex {
 
   // The Flux and Argo CD objects outside the inputs, as written. Helm templates are left out.
   const std::vector<Object>& OutsideObjects(const std::string& repository);
+  // Whether a file that those were read from could not be parsed completely.
+  bool HasErrors(const std::string& file) const { return with_errors_.contains(file); }
   // How kustomizations and releases outside the inputs may change the object.
   std::vector<OutsideChange> ChangesTo(const input::Document& object);
 
@@ -103,6 +105,7 @@ class GitOpsIndex {
   std::size_t resolved_ = 0;           // how many inputs ResolveInputs has seen
   std::set<std::string> directories_;  // of the inputs, absolute, with a trailing slash
   std::set<std::string> repositories_;
+  std::set<std::string> with_errors_;
   std::map<std::string, Place, std::less<>> places_;  // by input
   std::map<std::string, std::string> remotes_;        // by repository
   std::map<std::string, std::vector<Object>, std::less<>> kinds_;

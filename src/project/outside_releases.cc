@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "project/file_kind.h"
 #include "project/release_sources.h"
 #include "project/releases.h"
 #include "project/source_coverage.h"
@@ -34,6 +35,7 @@ class OutsideSearch {
       : repository_(repository),
         index_(index),
         found_(found),
+        changed_(resources, index, found, [](const std::string&) { return false; }),
         missed_(resources, index, found,
                 [this](const std::string& path) { return IsSelected(path); }) {}
 
@@ -46,15 +48,22 @@ class OutsideSearch {
     for (const Release& parent : releases_) PassOnChanges(parent);
     for (const Release& release : releases_) {
       const input::Document& document = release.object.document;
-      if (!Misses(SourcesOf(document, release.changes, release.inherited, index_))) continue;
-      found_.AddUncheckedRelease(document, InputUse::kResources, Reason(release));
+      const auto sources = SourcesOf(document, release.changes, release.inherited, index_);
+      if (!AnyIn(changed_, sources)) continue;
+      if (AnyIn(missed_, sources)) {
+        found_.AddUncheckedRelease(document, InputUse::kResources, Reason(release));
+      } else if (!found_.IsReplaced(release.object.path)) {
+        found_.AddUnselectedRelease(document);
+      }
     }
   }
 
-  void RecordTemplates() {
+  void RecordUnparsedFiles() {
     for (const input::InputFile& file : index_.files().Outside(repository_).gitops) {
-      if (!index_.IsInChart(file.path)) continue;
+      const bool is_template = index_.IsInChart(file.path);
+      if (!is_template && !index_.HasErrors(file.path)) continue;
       const std::string text = input::ReadWhole(file).value_or("");
+      if (!is_template && HasTemplateActions(text)) continue;  // no controller renders it
       const auto declares = [&](std::string_view kind) {
         return text.find(kind) != std::string::npos;
       };
@@ -62,10 +71,13 @@ class OutsideSearch {
       const std::string shown = ShownPath(file.path);
       input::Document from;
       from.input = shown;
-      if (!Misses(SourcesOfTemplate(from, text, index_))) continue;
-      found_.AddUncheckedRelease(shown, shown, InputUse::kResources,
-                                 "this template may deploy the resources with changes that were "
-                                 "not applied; add its chart to the resources and use --render");
+      if (!AnyIn(missed_, SourcesOfTemplate(from, text, index_))) continue;
+      found_.AddUncheckedRelease(
+          shown, shown, InputUse::kResources,
+          is_template ? "this template may deploy the resources with changes that were "
+                        "not applied; add its chart to the resources and use --render"
+                      : "it may deploy the resources, but cannot be parsed; add it to the "
+                        "resources to see why");
     }
   }
 
@@ -87,9 +99,9 @@ class OutsideSearch {
            "not applied; add this file and its path to the resources and use --render";
   }
 
-  bool Misses(const std::vector<ReleaseSource>& sources) {
-    return std::ranges::any_of(sources, [this](const ReleaseSource& source) {
-      return missed_.AnyIn(source.path, source.effects);
+  static bool AnyIn(MissedResources& resources, const std::vector<ReleaseSource>& sources) {
+    return std::ranges::any_of(sources, [&](const ReleaseSource& source) {
+      return resources.AnyIn(source.path, source.effects);
     });
   }
 
@@ -142,6 +154,7 @@ class OutsideSearch {
   const std::string& repository_;
   GitOpsIndex& index_;
   FoundFiles& found_;
+  MissedResources changed_;  // whatever the releases among the inputs deploy
   MissedResources missed_;
   std::vector<Release> releases_;
   std::optional<std::set<std::string>> selected_;
@@ -156,7 +169,7 @@ void RecordOutsideReleases(std::span<const std::string> paths, GitOpsIndex& inde
   for (const std::string& repository : RepositoriesOf(resources, index.files())) {
     OutsideSearch search(resources, repository, index, found);
     search.RecordReleases();
-    search.RecordTemplates();
+    search.RecordUnparsedFiles();
   }
 }
 

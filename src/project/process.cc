@@ -72,6 +72,11 @@ std::string LastLine(std::string text) {
     std::ranges::replace(text, '\n', ' ');
     return text;
   }
+  constexpr std::string_view kLineStart = "\"command failed\" err=\"";
+  if (const std::size_t at = text.find(kLineStart); at != std::string::npos) {
+    text.erase(0, at + kLineStart.size());
+    return text.substr(0, text.rfind('"'));
+  }
   // Other versions print it as it is, after any warnings.
   const std::size_t start = ("\n" + text).find("\nerror: ");
   if (start != std::string::npos && text.find("fatal: ") == std::string::npos) {

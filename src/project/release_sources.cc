@@ -222,10 +222,11 @@ std::vector<ReleaseSource> SourcesOfTemplate(const input::Document& from, std::s
                                              GitOpsIndex& index) {
   const std::string file = SourcePath(from.input);
   const std::string& chart = index.neighbours().ChartOf(file.substr(0, file.rfind('/')));
+  const std::string values =
+      chart.empty() ? "" : input::ReadWhole({.path = chart + "/values.yaml"}).value_or("");
   SourceFinder finder(from, {}, {}, index);
-  finder.AddGenerator(
-      std::string(text) + "\n" + input::ReadWhole({.path = chart + "/values.yaml"}).value_or(""),
-      {.changes_objects = true, .renders_charts = true});
+  finder.AddGenerator(std::string(text) + "\n" + values,
+                      {.changes_objects = true, .renders_charts = true});
   return finder.Take();
 }
 

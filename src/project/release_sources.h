@@ -26,7 +26,7 @@ std::vector<ReleaseSource> SourcesOf(const input::Document& release,
                                      std::span<const OutsideChange> changes,
                                      ReleaseEffects inherited, GitOpsIndex& index);
 
-// For a Helm template that renders releases. `from` names its file.
+// For a Helm template of releases, or other text that cannot be parsed. `from` names its file.
 std::vector<ReleaseSource> SourcesOfTemplate(const input::Document& from, std::string_view text,
                                              GitOpsIndex& index);
 

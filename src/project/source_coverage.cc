@@ -79,9 +79,9 @@ bool MissedResources::Search(const std::string& path, ReleaseEffects effects) {
     return is_resource && IsAffected(path, effects) && IsDeployedFile(path, neighbours) && counts();
   }
   if (effects.renders_charts && IsChart(path)) return resources_.Overlaps(path) && counts();
+  if (is_resource && found_.IsAccountedFor(path)) return IsAffected(path, effects) && counts();
   const std::vector<std::string> entries = neighbours.EntriesOf(path);
   if (neighbours.HasPatches(path)) {
-    if (is_resource && found_.IsAccountedFor(path)) return IsAffected(path, effects) && counts();
     const auto is_named = [&](const std::string& file) { return resources_.Contains(file); };
     if ((is_resource || std::ranges::any_of(neighbours.FilesNamedIn(path), is_named)) && counts())
       return true;
