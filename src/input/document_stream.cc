@@ -215,6 +215,14 @@ bool DocumentStream::Accept(Document* document) {
     OpenItems(*document);
     return false;
   }
+  // A forgotten dash or a misspelled key would hide the objects in it from every policy.
+  if (document->kind == "List" && document->api_version == "v1") {
+    base::Error error(base::ErrorCode::kInvalid, "a List needs a list of objects in items",
+                      "items");
+    error.span = document->LocateField("items");
+    Report(Severity::kError, std::move(error));
+    return false;
+  }
   document->role = RoleOf(document->api_version, document->kind);
   Normalize(*document, *root_file_, root_is_json_, *arena_);
   return true;
