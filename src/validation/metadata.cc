@@ -45,8 +45,8 @@ void NamePrefix(const Node& prefix, Check name_rule) {
 
 }  // namespace
 
-void Metadata(const Node& metadata, Check name_rule) {
-  if (const Node prefix = metadata["generateName"]) NamePrefix(prefix, name_rule);
+void Metadata(const Node& metadata, Check name_rule, Check prefix_rule) {
+  if (const Node prefix = metadata["generateName"]) NamePrefix(prefix, prefix_rule);
   if (const Node name = metadata["name"]) name_rule(name);
   if (const Node ns = metadata["namespace"]) DnsLabel(ns);
   NonNegative(metadata["generation"]);

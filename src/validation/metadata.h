@@ -7,8 +7,8 @@
 
 namespace portcullis::validation {
 
-// `name_rule` checks a name or prefix that is set; whether one must be is the caller's rule.
-void Metadata(const Node& metadata, Check name_rule);
+// The rules check a name and a generateName that are set; whether one must be is the caller's rule.
+void Metadata(const Node& metadata, Check name_rule, Check prefix_rule);
 void Labels(const Node& labels);
 void Annotations(const Node& annotations);
 // The bytes of all keys and values of a string map.

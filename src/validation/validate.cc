@@ -79,7 +79,8 @@ Result Validate(const doc::Value& object, const doc::Value& old, const schema::T
   const bool gets_name = !kind->custom && kind->kind == "LimitRange";  // the server makes one up
   if (metadata["name"].IsEmpty() && !gets_name)
     metadata["name"].Required("name or generateName is required");
-  Metadata(metadata, NameRule(*kind));
+  const Check name_rule = NameRule(*kind);
+  Metadata(metadata, name_rule, kind->custom && old.is_map() ? PathSegment : name_rule);
   if (old.is_map()) CheckMetadataUpdate(metadata);
   Coverage coverage = Coverage::kFull;
   if (kind->custom) {

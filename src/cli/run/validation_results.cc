@@ -7,6 +7,7 @@
 #include "base/text.h"
 #include "doc/path.h"
 #include "engine/validate_object.h"
+#include "json/json.h"
 #include "report/findings.h"
 #include "world/object_checks.h"
 
@@ -85,6 +86,19 @@ void WarnOfNodePorts(const input::Document& document, DiagnosticSink& sink) {
   }
 }
 
+// The field's value for reports, which say that a field without one is not set. A long value is
+// left out whole, because a part of a secret could not be masked.
+std::string ValueText(const doc::Value& object, std::string_view path) {
+  constexpr std::size_t kLongest = 100;
+  const auto steps = doc::ParsePath(path);
+  const doc::Value* value = path.empty() || !steps.ok() ? nullptr : doc::Lookup(object, *steps);
+  if (value == nullptr || value->is_null()) return {};
+  if (value->is_map() && value->size() != 0) return "{...}";
+  if (value->is_list() && value->size() != 0) return "[...]";
+  if (value->is_string() && value->size() > kLongest) return "\"...\"";
+  return json::ToString(*value);
+}
+
 // Whether no further CRD could make a cluster serve the unknown kind of this document.
 bool CannotBeServed(const input::Document& document, const schema::TypeTable& types) {
   const std::string_view group = schema::ParseApiVersion(document.api_version).group;
@@ -119,6 +133,7 @@ void AddValidationRows(ValidateMode mode, const ManifestFindings& findings,
     row.action = "Deny";
     row.message = arena.CopyString(message);
     row.path = arena.CopyString(path);
+    row.value = arena.CopyString(ValueText(result.changed ? result.object : document.root, path));
   };
   std::erase_if(findings.problems, [&](const input::Diagnostic& problem) {
     const base::Error& error = problem.error;

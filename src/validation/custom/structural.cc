@@ -118,7 +118,7 @@ bool EmbeddedResource(const Position& at) {
   if (!kind.Text().empty() && !messages.empty())
     kind.Invalid("may have mixed case, but should otherwise match: " + base::Join(messages, ","));
   MetadataTypes(at.node, at.schema);
-  Metadata(at.node["metadata"], PathSegment);
+  Metadata(at.node["metadata"], PathSegment, PathSegment);
   return true;
 }
 
