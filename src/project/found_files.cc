@@ -340,11 +340,10 @@ base::ErrorList FoundFiles::Notes(bool lists) const {
              lists ? base::Join(releases_, kNextLine) : releases_.front()));
   }
   if (!unselected_.empty()) {
-    notes.push_back(Note("left out " +
-                             Count(unselected_.size(), "other release", "other releases") +
-                             " of the same files; the releases among the inputs select the cluster" +
-                             more,
-                         lists ? base::Join(unselected_, kNextLine) : unselected_.front()));
+    notes.push_back(
+        Note("left out " + Count(unselected_.size(), "other release", "other releases") +
+                 " of the same files; the releases among the inputs select the cluster" + more,
+             lists ? base::Join(unselected_, kNextLine) : unselected_.front()));
   }
   return notes;
 }
