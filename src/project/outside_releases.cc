@@ -135,7 +135,7 @@ class OutsideSearch {
   bool IsSelected(const std::string& path) {
     if (selected_) return selected_->contains(path);
     selected_.emplace();
-    for (const char* kind : {"Kustomization", "Application", "HelmRelease"}) {
+    for (const char* kind : {"Kustomization", "Application", "HelmRelease", "FluxInstance"}) {
       for (const GitOpsIndex::Object& object : index_.OfKind(kind)) {
         if (!object.is_input || !IsRelease(object.document.api_version, kind)) continue;
         // Lookup data and old objects are read, but not deployed.

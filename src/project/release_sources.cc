@@ -197,6 +197,11 @@ class SourceFinder {
 std::vector<ReleaseSource> SourcesOf(const input::Document& release,
                                      std::span<const OutsideChange> changes,
                                      ReleaseEffects inherited, GitOpsIndex& index) {
+  if (release.kind == "FluxInstance") {
+    std::string directory = SyncDirectory(release, index);
+    if (directory.empty()) return {};
+    return {{std::move(directory), {}}};
+  }
   SourceFinder finder(release, changes, inherited, index);
   const Value spec = FieldAt(release.root, {"spec"});
   if (release.kind == "Kustomization") {

@@ -40,6 +40,8 @@ class ReleasePlanner {
       AddHelmRelease();
     } else if (release_.kind == "Kustomization") {
       AddFluxKustomization();
+    } else if (release_.kind == "FluxInstance") {
+      AddFluxInstance();
     } else if (release_.kind == "ApplicationSet") {
       Unchecked("its generators are not evaluated");
     } else {
@@ -81,6 +83,13 @@ class ReleasePlanner {
     if (plan_.paths.back().edits.find("${") != std::string::npos &&
         doc::Member(spec_, "postBuild") == nullptr)
       Unchecked("it patches its manifests with a variable that has no value");
+  }
+
+  void AddFluxInstance() {
+    if (doc::Member(spec_, "sync") == nullptr) return;
+    const std::string directory = SyncDirectory(release_, index_);
+    if (RequireInputs(directory))
+      plan_.paths.push_back({directory, {}, {}, index_.neighbours().PartsOf(directory, {})});
   }
 
   void AddArgoPath(const Value& source, const std::string& directory) {
@@ -231,6 +240,7 @@ class ReleasePlanner {
 
 bool IsRelease(std::string_view api_version, std::string_view kind) {
   if (IsUnsupportedRelease(api_version, kind)) return true;
+  if (kind == "FluxInstance") return api_version.starts_with("fluxcd.controlplane.io/");
   if (kind == "HelmRelease") return api_version.starts_with("helm.toolkit.fluxcd.io/");
   if (kind == "Kustomization") return api_version.starts_with("kustomize.toolkit.fluxcd.io/");
   return (kind == "Application" || kind == "ApplicationSet") &&
@@ -239,6 +249,13 @@ bool IsRelease(std::string_view api_version, std::string_view kind) {
 
 ReleasePlan PlanRelease(const input::Document& release, GitOpsIndex& index) {
   return ReleasePlanner(release, index).Plan();
+}
+
+std::string SyncDirectory(const input::Document& instance, GitOpsIndex& index) {
+  const doc::Value sync = FieldAt(instance.root, {"spec", "sync"});
+  if (sync.StringAt("kind") == "GitRepository")
+    return index.LocalDirectory(instance, sync.StringAt("url"), sync.StringAt("path"));
+  return index.FluxDirectory(instance, sync, sync.StringAt("path"));
 }
 
 bool IsChart(const std::string& directory) {

@@ -38,6 +38,8 @@ struct ReleasePlan {
 
 ReleasePlan PlanRelease(const input::Document& release, GitOpsIndex& index);
 
+// The directory from which a FluxInstance syncs its cluster; empty if it is not in this repository.
+std::string SyncDirectory(const input::Document& instance, GitOpsIndex& index);
 bool IsChart(const std::string& directory);
 // Whether the file has a namespaced object without a namespace.
 bool LacksNamespace(const std::string& path);
