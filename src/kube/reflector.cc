@@ -120,7 +120,8 @@ void Reflector::Watch() {
   call_ = client_.Stream({.target = target,
                           .accept = target_.metadata_only ? kMetadataOnly : "application/json",
                           .silence = kDeadAfter,
-                          .new_connection = std::exchange(new_connection_, false)},
+                          .new_connection = std::exchange(new_connection_, false),
+                          .is_bulk = target_.is_bulk},
                          {[this](net::HttpResponse& response) { OnEvents(response); },
                           [this](net::HttpResponse& response) { OnWatchEnd(response); }});
 }

@@ -28,6 +28,7 @@ struct WatchTarget {
   std::string name = {};  // only this object, for which RBAC on its name is enough
   int page_size = 500;
   std::string label_selector = {};
+  bool is_bulk = false;  // events may arrive a moment later; see net::HttpRequest
   bool metadata_only = false;
 
   std::string Describe() const {

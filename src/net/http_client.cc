@@ -1,5 +1,6 @@
 #include "net/http_client.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "net/curl_transfer.h"
@@ -140,10 +141,18 @@ void HttpClient::Drive(int socket, int events) {
 }
 
 void HttpClient::DriveBulk() {
-  constexpr std::uint64_t kBulkPeriod = 20;  // milliseconds
+  constexpr std::uint64_t kBusyPeriod = 20;
+  constexpr std::uint64_t kQuietPeriod = 250;
   int running = 0;
   curl_multi_perform(bulk_, &running);
-  if (running != 0) bulk_timer_.Start(kBulkPeriod);
+  const auto is_busy = [this](const auto& item) {
+    Transfer& transfer = *item.second;
+    return transfer.request.is_bulk &&
+           (!transfer.callbacks.on_data || with_data_.contains(item.first) ||
+            transfer.curl.Response().status == 0);
+  };
+  if (running != 0)
+    bulk_timer_.Start(std::ranges::any_of(transfers_, is_busy) ? kBusyPeriod : kQuietPeriod);
   Deliver(bulk_);
 }
 

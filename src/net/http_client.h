@@ -45,8 +45,8 @@ struct HttpRequest {
   std::shared_ptr<transport::TrustStore> trust =
       {};                             // in place of the system's CAs; one per client
   std::uint64_t connect_timeout = 0;  // milliseconds; 0: only `idle_timeout` applies
-  // Nobody is waiting for it, so the loop collects such responses every few milliseconds. Waking up
-  // for each one costs more CPU time than handling it.
+  // Nobody is waiting for it, so the loop collects such responses in batches: every 20 ms, or every
+  // 250 ms from a quiet stream. Waking up for each one costs more CPU time than handling it.
   bool is_bulk = false;
 };
 

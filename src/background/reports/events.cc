@@ -33,10 +33,13 @@ EventRecorder::EventRecorder(Environment& env)
 void EventRecorder::Refill() {
   tokens_ = std::min(tokens_ + kEventsPerSecond, kEventBurst);
   queue_.Resume();
-  const std::uint64_t life = series_.size() >= kMaxSeries ? kSeriesUpdate : kSeriesLife;
-  std::erase_if(series_, [&](const auto& item) {
-    return item.second.unsent == nullptr && uv_now(env_.loop()) - item.second.last > life;
-  });
+  if (const std::uint64_t now = uv_now(env_.loop()); now - pruned_ >= kSeriesUpdate) {
+    pruned_ = now;
+    const std::uint64_t life = series_.size() >= kMaxSeries ? kSeriesUpdate : kSeriesLife;
+    std::erase_if(series_, [&](const auto& item) {
+      return item.second.unsent == nullptr && now - item.second.last > life;
+    });
+  }
   if (!series_.empty()) refill_.Start(tokens_ == kEventBurst ? kSeriesLife : 1000);
 }
 

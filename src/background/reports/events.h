@@ -50,6 +50,7 @@ class EventRecorder {
 
   Environment& env_;
   std::map<std::string, Series> series_;
+  std::uint64_t pruned_ = 0;
   std::size_t tokens_;
   net::Timer refill_;
   controllers::WorkQueue queue_;

@@ -59,7 +59,8 @@ void ReportScanner::WatchReports() {
         env_.client.api(), env_.complaints,
         kube::WatchTarget{.path = resource->Path(),
                           .page_size = 100,
-                          .label_selector = std::string(kManagedByLabel) + "=kyverno"},
+                          .label_selector = std::string(kManagedByLabel) + "=kyverno",
+                          .is_bulk = true},
         store, [] {});
     reports_[i]->Observe([this, i](const auto& key, const Report* before, const Report* after) {
       const Report& report = after != nullptr ? *after : *before;

@@ -2,6 +2,7 @@
 
 import datetime
 import json
+import random
 
 from background.common import ALL, becomes, data_of, settle, start, stop, stored, writes
 from safety.installation import eventually
@@ -45,6 +46,25 @@ def test_reports_are_written_once(site, ns):
     becomes("it expires, and deleted reports return", lambda: results(site, ns), wanted)
     site.remove(audit(ns))
     becomes("reports go with their last policy", lambda: results(site, ns), {})
+
+
+def test_scan_writes_current_results_from_pages(site, ns):
+    rng, names = random.Random(3), [f"c{i:03}" for i in range(320)]
+    site.put(*(thing("ConfigMap", name, ns) for name in names))
+    replica = start(site)
+    replica.proxy.fault = lambda target: "hang" if "configmaps?limit=100&continue=" in target and writes(replica, f"{ns}/policyreports") else None
+    site.put(audit(ns))
+    assert eventually(lambda: results(site, ns))
+    changed = rng.sample(names, 30)
+    for name in changed:
+        assert site.patch(thing("ConfigMap", name, ns), {"metadata": {"labels": {"bad": ""}}}).allowed
+    wanted = {name: ["fail" if name in changed else "pass"] for name in names}
+    assert eventually(lambda: all(results(site, ns).get(name) == ["fail"] for name in changed))
+    replica.proxy.heal()
+    settle(replica)
+    check("an outdated page overwrites no newer result", results(site, ns) == wanted)
+    read = {target.rpartition("/")[2] for method, target in replica.proxy.calls if method == "GET" and f"{ns}/configmaps/" in target}
+    check("only changed objects are read again", read == set(changed), read)
 
 
 def test_admission_results_of_any_replica(site, ns):
