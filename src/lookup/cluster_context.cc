@@ -34,6 +34,13 @@ std::optional<std::string> SelectorQuery(const Value& labels) {
   return "?labelSelector=" + go::QueryEscape(selector);
 }
 
+// False for a resource that a built-in API group lacks.
+bool MayExist(const ResourceName& resource) {
+  return resource.group.find('.') != std::string_view::npos ||
+         schema::TypeTable::Builtin().PreferredResource(resource.group, resource.resource) !=
+             nullptr;
+}
+
 Lookup MustExist(Lookup answer) {
   return answer.state == Lookup::State::kNotFound ? Lookup::Failed(kNoSuchPath) : std::move(answer);
 }
@@ -88,7 +95,10 @@ Lookup ClusterContext::ApiPath(std::string_view url_path, base::Arena& arena) co
     return files_.ApiPath(url_path, arena);
   const base::Result<std::string> target =
       PathTarget(url_path, session_.tenant(), session_.allowed());
-  if (!target.ok()) return Lookup::Failed(target.error().message);
+  if (!target.ok()) {
+    return is_resource && MayExist(name.resource) ? Lookup::Refused(target.error().message)
+                                                  : Lookup::Failed(target.error().message);
+  }
   if (is_resource && Cached(name.resource, name.ns) != nullptr) {
     // It fails for queries other than label equality.
     if (Lookup cached = DocumentKyvernoContext::ApiPath(url_path, arena); cached.found())
@@ -116,10 +126,10 @@ Lookup ClusterContext::PostResource(const ResourceName& resource, std::string_vi
 }
 
 Lookup ClusterContext::Http(const provider::HttpCall& call, base::Arena& arena) const {
-  if (!call.url.starts_with('/')) return Lookup::Failed("calls to services need --allow-http");
+  if (!call.url.starts_with('/')) return Lookup::Refused("calls to services need --allow-http");
   if (call.method != "POST" || call.url != kAccessReviewPath || !session_.tenant().empty())
-    return Lookup::Failed("only SubjectAccessReviews can be posted to the API server: " +
-                          std::string(call.url));
+    return Lookup::Refused("only SubjectAccessReviews can be posted to the API server: " +
+                           std::string(call.url));
   Lookup answer = AnswerAccessReview(call.body, authorizer_, arena);
   if (!answer.found()) return answer;
   doc::MapBuilder out;

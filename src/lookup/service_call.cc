@@ -76,7 +76,7 @@ Lookup CallService(const provider::HttpCall& call, TaskRunner& runner, base::Are
   const auto endpoint = net::ParseEndpoint(call.url);
   if (!endpoint.ok()) return Lookup::Failed(endpoint.error().message);
   if (runner.service() == nullptr)
-    return Lookup::Failed("--allow-http does not allow the host " + endpoint->url.host);
+    return Lookup::Refused("--allow-http does not allow the host " + endpoint->url.host);
   const auto request = RequestOf(call);
   if (!request.ok()) return Lookup::Failed(request.error().message);
   std::string key = request->method + " " + request->url + "\n" + request->body + "\n";
@@ -90,6 +90,8 @@ Lookup CallService(const provider::HttpCall& call, TaskRunner& runner, base::Are
                  : runner.StartTask(key, runner.service()->Call(*request, endpoint->url.host));
   }
   if (answer->state == TaskAnswer::State::kUndecided) runner.NoteUndecided(answer->text);
+  if (answer->state == TaskAnswer::State::kRefused)
+    return Lookup::Refused(std::string(answer->text));
   if (!answer->is_done()) return Lookup::Failed(std::string(answer->text));
   return ReadServiceResponse(answer->text, call.is_api_call, arena);
 }

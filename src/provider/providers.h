@@ -44,12 +44,15 @@ struct Lookup {
   State state = State::kNotFound;
   doc::Value object;  // kFound
   std::string error;  // kError: the text of the failure
+  // kError: our own settings forbid the call, so a policy's `default` must not hide the failure.
+  bool is_refused = false;
 
   bool found() const { return state == State::kFound; }
   static Lookup Found(const doc::Value& object) { return {State::kFound, object, {}}; }
   static Lookup NotFound() { return {}; }
   static Lookup Unknown() { return {State::kUnknown, {}, {}}; }
   static Lookup Failed(std::string text) { return {State::kError, {}, std::move(text)}; }
+  static Lookup Refused(std::string text) { return {State::kError, {}, std::move(text), true}; }
 };
 
 // The time. Nothing that evaluates a policy reads the system's clock: a whole run sees one moment,

@@ -152,7 +152,7 @@ void Loader::Tell(const LoadedPolicies& loaded) {
   for (const lookup::Unreadable& item : loaded.unreadable) {
     if (!is_new("unreadable " + item.what + "\n" + item.why + "\n" + item.reader)) continue;
     state_.log.Write(telemetry::Level::kError,
-                     "cannot read a resource that a policy needs; its failurePolicy applies",
+                     "cannot read a resource that a policy needs; its lookups fail",
                      {{"resource", item.what}, {"problem", item.why}, {"policy", item.reader}});
   }
   if (!loaded.missing.empty() && is_new("missing " + loaded.missing)) {

@@ -61,6 +61,19 @@ def test_paths(site):
         check(path, text in message, message)
 
 
+def test_default_hides_no_refused_call(site):
+    site.replica("--look-up=configmaps")
+    calls = [({"urlPath": "/api/v1/namespaces/default/configmaps/missing"}, None), ({"urlPath": "/api/v1/namespaces/default/nonsense"}, None),
+             ({"urlPath": "/api/v1/services"}, "does not allow it"), ({"urlPath": "/apis/example.com/v1/things"}, "does not allow it"),
+             ({"urlPath": "/apis/authentication.k8s.io/v1/tokenreviews", "method": "POST"}, "only SubjectAccessReviews"),
+             ({"service": {"url": f"https://127.0.0.1:{site.port}/readyz"}}, "--allow-http")]
+    site.enact(*(classic(f"p{i}", deny("{{ got }}", "NotEquals", 0), match=SECRETS | {"names": [f"s{i}"]},
+                         context=[{"name": "got", "apiCall": call | {"default": 0}}]) for i, (call, _) in enumerate(calls)))
+    for i, (call, text) in enumerate(calls):
+        answer = site.create(thing("Secret", f"s{i}", "default"))
+        check(str(call), answer.allowed if text is None else text in " ".join(answer.message.split()), answer)
+
+
 def test_failing_lookup_stays_with_its_policy(site):
     replica = site.replica("--look-up=services", "--cached-look-ups")
     quick = {"failurePolicy": "Ignore", "webhookConfiguration": {"timeoutSeconds": 3}}

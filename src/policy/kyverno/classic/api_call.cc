@@ -133,7 +133,7 @@ ApiCall::Response ApiCall::Get(std::string_view path, Context& context) const {
                                      ? std::string_view(found.error)
                                  : found.state == Lookup::State::kNotFound ? "not found"
                                                                            : kNoAnswer;
-  return {{}, arena.Join({"failed to GET resource with raw url: ", path, ": ", cause}), true};
+  return {{}, arena.Join({"failed to GET resource with raw url: ", path, ": ", cause}), !found.is_refused};
 }
 
 ApiCall::Response ApiCall::Call(std::string_view url, const Value& service,
@@ -160,7 +160,7 @@ ApiCall::Response ApiCall::Call(std::string_view url, const Value& service,
     return {{},
             arena.Join({"failed to execute HTTP request for APICall ", entry_, ": ",
                         answer.error.empty() ? kNoAnswer : std::string_view(answer.error)}),
-            true};
+            !answer.is_refused};
   }
   const Value* status = answer.object.Find("statusCode");
   const Value* body = answer.object.Find("body");
