@@ -5,6 +5,7 @@
 #include <string>
 #include <utility>
 
+#include "server/policy_warnings.h"
 #include "webhooks/protected_requests.h"
 
 namespace portcullis::server {
@@ -76,6 +77,8 @@ void Attempt::CheckPolicy(const doc::Value& policy, engine::Answer& answer) {
   if (!in_.state.permissions) return;
   session_.emplace(*in_.state.cluster, in_.review.memo, in_.arena, in_.review.deadline);
   CheckPermissions(policy, *in_.state.permissions, *in_.generation.snapshot->types, *session_,
+                   PolicyWarnings(policy, in_.generation, session_->allowed(),
+                                  in_.state.permissions->exception_namespaces),
                    answer);
 }
 

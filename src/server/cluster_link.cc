@@ -35,7 +35,8 @@ void ClusterLink::StartControllers(const ServerOptions& options, ServerState& st
   status_.emplace(*manager_, state.log, std::bind_front(&ClusterWatch::Find, &watch_),
                   options.kyverno_compat || options.controllers.reports,
                   options.tuning.controllers_account);
-  state.permissions = {options.controllers, options.tuning, options.kyverno_compat};
+  state.permissions = {options.controllers, options.tuning, options.kyverno_compat,
+                       options.exception_namespaces};
   if (options.controllers.native_policies)
     native_.emplace(*manager_, state.log, [this] { registration_->Update(); });
 

@@ -67,9 +67,10 @@ class PermissionChecker {
 
 void CheckPermissions(const doc::Value& policy, const PermissionSettings& settings,
                       const schema::TypeTable& types, lookup::Session& session,
-                      engine::Answer& answer) {
+                      const std::vector<std::string>& others, engine::Answer& answer) {
   auto needs = controllers::RequirementsOf(policy, settings.enabled, types);
   std::set<std::string> warnings(needs.warnings.begin(), needs.warnings.end());
+  warnings.insert(others.begin(), others.end());
   if (constexpr std::size_t kMaxPermissions = 256; needs.permissions.size() > kMaxPermissions) {
     needs.permissions.resize(kMaxPermissions);
     warnings.insert("the policy names too many resources to check all permissions");

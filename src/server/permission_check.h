@@ -17,13 +17,14 @@ struct PermissionSettings {
   controllers::Selection enabled;
   controllers::Tuning tuning;
   bool kyverno_compat = false;
+  std::vector<std::string> exception_namespaces = {};
 };
 
-// Adds a denial or warnings to `answer`, which is void if the session then waits. A review that
-// fails gives a warning, so that policies can always be repaired.
+// Adds a denial or warnings, also `others`, to `answer`, which is void if the session then waits. A
+// review that fails gives a warning, so that policies can always be repaired.
 void CheckPermissions(const doc::Value& policy, const PermissionSettings& settings,
                       const schema::TypeTable& types, lookup::Session& session,
-                      engine::Answer& answer);
+                      const std::vector<std::string>& others, engine::Answer& answer);
 
 }  // namespace portcullis::server
 

@@ -16,6 +16,7 @@
 #include "policy/common/kinds.h"
 #include "provider/providers.h"
 #include "schema/schema.h"
+#include "server/policy_warnings.h"
 #include "server/stand_in.h"
 #include "world/builder.h"
 #include "world/policy_notes.h"
@@ -218,12 +219,8 @@ std::vector<std::string> PolicyFolder::Stamps() const {
 bool PolicyFolder::HasChanged() const { return Stamps() != stamps_; }
 
 bool PolicyFolder::IsGranted(const Document& document) const {
-  if (document.role != input::DocumentRole::kException) return true;
-  const std::string_view ns =
-      document.namespace_name().empty() ? "default" : document.namespace_name();
-  return std::ranges::any_of(options_.exceptions, [ns](const std::string& granted) {
-    return granted == "*" || granted == ns;
-  });
+  return document.role != input::DocumentRole::kException ||
+         GrantsExceptions(options_.exceptions, document.namespace_name());
 }
 
 // Whether the problem hides what is written in a file or a folder. That a folder is empty is no

@@ -1,7 +1,9 @@
 """A policy that the controllers could not carry out is denied, or gets a warning, when it is written."""
 
+import re
+
 from safety.installation import eventually
-from safety.objects import CEL, grant, rules, thing
+from safety.objects import CEL, classic, grant, rules, thing, validating
 from stage import check, config_map
 
 SELF = "system:serviceaccount:portcullis:portcullis"
@@ -49,6 +51,27 @@ def test_permissions_of_controllers(site):
     site.expect("cleanup cannot use that role", CLEANUP, "cleanup controller has no permission to delete kind Deployment")
     site.put(*grant("janitors", "apps", "deployments", "list delete", {"kind": "Group", "name": "system:serviceaccounts:janitors"}))
     site.expect("the groups of its account count", CLEANUP)
+
+
+def test_policies_that_cannot_work_here(site):
+    site.replica("--look-up=configmaps", "--exception-namespace=granted")
+    site.namespace("granted")
+    warns(site, validating("typo", match=rules("pod")), "spec.matchConstraints.resourceRules: no resource")
+
+    def reads(resource):
+        return [{"name": "found", "apiCall": {"urlPath": f"/api/v1/{resource}"}}]
+
+    def exception(ns):
+        return thing("PolicyException", "e", ns, CEL, spec={"policyRefs": [{"name": "p", "kind": "ValidatingPolicy"}]})
+
+    warns(site, classic("p", context=reads("services")), "cannot read services: --look-up does not allow it")
+    warns(site, validating("p", "size(resource.List('v1', 'services', '').items) == 0"), "cannot read services")
+    warns(site, exception("default"), "is ignored: its namespace is not in --exception-namespace")
+    for fine in (validating("p"), classic("p", context=reads("configmaps")), exception("granted")):
+        answer = site.create(fine)
+        check("one that works gets no such warning", answer.allowed and not re.search("no resource|cannot read|is ignored", str(answer.warnings)), answer.warnings)
+    answer = site.create(policy(context=reads("services"), generate=DEPLOYMENT | {"data": {"spec": {}}}))
+    check("--look-up does not apply to a generate rule", "--look-up" not in str(answer.warnings), answer.warnings)
 
 
 def test_controllers_that_are_off(site):

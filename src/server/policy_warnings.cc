@@ -1,0 +1,66 @@
+#include "server/policy_warnings.h"
+
+#include <algorithm>
+#include <cstddef>
+
+#include "background/catalog.h"
+#include "background/cluster/objects.h"
+#include "world/policy_notes.h"
+
+namespace portcullis::server {
+namespace {
+
+// --look-up does not apply to the controllers.
+bool OnlyControllersRun(const doc::Value& policy) {
+  const policy::PolicyKind* kind = policy::FindPolicyKind(policy.StringAt("kind"));
+  const std::size_t rules = doc::Items(background::MapAt(policy, "spec"), "rules").size();
+  return (kind != nullptr && kind->verb == policy::Verb::kDelete) ||
+         background::ReadTriggerRules(policy).size() == std::max<std::size_t>(rules, 1);
+}
+
+}  // namespace
+
+bool GrantsExceptions(std::span<const std::string> exception_namespaces, std::string_view ns) {
+  return std::ranges::any_of(exception_namespaces, [ns](const std::string& granted) {
+    return granted == "*" || granted == (ns.empty() ? "default" : ns);
+  });
+}
+
+std::vector<std::string> PolicyWarnings(const doc::Value& policy, const Generation& generation,
+                                        const std::vector<lookup::AllowedLookUp>& allowed,
+                                        std::span<const std::string> exception_namespaces) {
+  input::Document document;
+  document.root = policy;
+  document.api_version = policy.StringAt("apiVersion");
+  document.kind = policy.StringAt("kind");
+  if (document.kind == "PolicyException") {
+    if (GrantsExceptions(exception_namespaces, document.namespace_name())) return {};
+    return {
+        "this PolicyException is ignored: its namespace is not in --exception-namespace (chart "
+        "value exceptionNamespaces)"};
+  }
+  const schema::TypeTable& types = *generation.snapshot->types;
+  engine::PolicySetBuilder builder;
+  const policy::LoadReport report = builder.Add(
+      {.value = policy, .span = {}, .types = &types, .replaced = {}}, policy::LoadMode::kWebhook);
+  const auto set = builder.Build(/*unbound_deny=*/false);
+  std::vector<std::string> out;
+  world::RuleChecker checker(types);
+  for (const engine::PolicySet::Member& member : set->families()) {
+    for (std::size_t i = 0; i < member.set->size(); ++i) {
+      for (const world::RuleChecker::Finding& finding : checker.Check(member.set->index_entry(i)))
+        out.push_back("spec.matchConstraints.resourceRules: " + finding.text +
+                      (finding.hint.empty() ? "" : " (" + finding.hint + ")"));
+    }
+  }
+  if (OnlyControllersRun(policy)) return out;
+  world::PolicyReads reads;
+  reads.AddPolicy(document, report);
+  const lookup::WantedObjects wanted =
+      lookup::ChooseObjects(reads, *generation.snapshot, *generation.files, allowed, false);
+  for (const lookup::Unreadable& item : wanted.refused)
+    out.push_back("the policy cannot read " + item.what + ": " + item.why);
+  return out;
+}
+
+}  // namespace portcullis::server
