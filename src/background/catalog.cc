@@ -89,6 +89,10 @@ TriggerRule ReadClassicRule(const Value& spec, const Value& rule) {
     out.reads_requester = out.reads_requester || filter.names_users();
   const Value written[] = {rule, MapAt(spec, "webhookConfiguration"), Value::Bool(out.on_existing)};
   ReadDependencies(Value::List(written), out);
+  // The request has the version that it replaces, and a watch shows the new one.
+  out.reads_old_object = out.reads_old_object ||
+                         (!out.generates && Mentions(json::ToString(rule),
+                                                     {"request.object.metadata.resourceVersion"}));
   out.has_random_context = Mentions(json::ToString(FieldAt(rule, {"context"})), {"random("});
   return out;
 }
