@@ -29,6 +29,14 @@ bool IsControllerKey(std::string_view key) {
                              [key](std::string_view prefix) { return key.starts_with(prefix); });
 }
 
+// Replacing the object could destroy data, such as the volume of a claim.
+base::Error WithRemedy(base::Error error) {
+  if (error.code == base::ErrorCode::kInvalid &&
+      error.message.find("immutable") != std::string::npos)
+    error.message += "; delete the object to have it generated again";
+  return error;
+}
+
 }  // namespace
 
 std::string_view GenerateLabel(const Value& object, std::string_view name) {
@@ -163,13 +171,13 @@ base::Result<bool> Synchronize(const Writer& writer, const ObjectRef& ref, const
     base::Result<Value> tried = dry_run(object);
     if (is_invalid(tried) && is_covered) return false;
     if (is_invalid(tried) && !applies) tried = dry_run(merged);
-    if (!tried.ok()) return tried.error();
+    if (!tried.ok()) return WithRemedy(tried.error());
     if (!differs(*tried)) return false;
   }
   base::Result<Value> stored = writer.Update(ref, live, object, {.applies = applies}, arena);
   // A controller may have filled in an immutable field, such as the volume of a claim.
   if (is_invalid(stored) && !applies) stored = writer.Update(ref, live, merged, {}, arena);
-  if (!stored.ok()) return stored.error();
+  if (!stored.ok()) return WithRemedy(stored.error());
   return differs(*stored);
 }
 

@@ -1,5 +1,6 @@
 """Generate and mutate-existing rules."""
 
+import re
 import time
 
 from background.common import ALL, LABEL, TRIGGER_NAME, account, becomes, data_of, generates, generating, rule_policy, settle, start, stop, stored, writes
@@ -177,6 +178,33 @@ def test_mutates_once_and_through_subresources(site, ns):
     becomes("deployments/scale", lambda: stored(site, app)["spec"]["replicas"], 3)
     settle(replica)
     check("its own write is no trigger", data_of(site, "counter", ns) == {"marks": "-x"}, data_of(site, "counter", ns))
+
+
+def test_rule_sees_the_version_of_the_request(site, ns):
+    start(site)
+    site.put(account("a", ns), thing("ConfigMap", "target", ns, data=V1))
+    site.enact(rule_policy("p", ns, mutate={"targets": [{"apiVersion": "v1", "kind": "ConfigMap", "name": "target", "namespace": ns}],
+                                            "patchStrategicMerge": {"data": {"v": "{{request.object.metadata.resourceVersion}}"}}}))
+    replaced = site.get(account("a", ns))["metadata"]["resourceVersion"]
+    site.patch(account("a", ns), account("a", ns, edit="x"))
+    becomes("it is the one that the update replaces", lambda: data_of(site, "target", ns), {"v": replaced})
+
+
+def test_messages_name_a_remedy_that_works(site, ns):
+    replica = start(site)
+    taken, policy = thing("ConfigMap", "p-a", ns, data=V2), generates("p", ns, V1)
+    site.put(taken)
+    site.enact(policy, generates("fixed", ns, data={"immutable": True, "data": V1}))
+    site.put(account("a", ns))
+    assert eventually(lambda: "to hand it over" in replica.log())
+    site.kubectl("label", "-n", ns, "configmap/p-a", *re.search('to hand it over, label it ([^"]+)', replica.log())[1].split())
+    becomes("a labelled object is taken over", lambda: data_of(site, "p-a", ns), V1)
+    becomes("an immutable object is generated", lambda: data_of(site, "fixed-a", ns), V1)
+    site.patch(generates("fixed", ns), generates("fixed", ns, data={"immutable": True, "data": V2}))
+    assert eventually(lambda: "delete the object to have it generated again" in replica.log())
+    check("it is not replaced", data_of(site, "fixed-a", ns) == V1)
+    site.remove(thing("ConfigMap", "fixed-a", ns))
+    becomes("it is generated again", lambda: data_of(site, "fixed-a", ns), V2)
 
 
 def test_targets_with_kind_patterns(site, ns):
