@@ -18,6 +18,7 @@
 #include "input/source_names.h"
 #include "project/kustomize_edits.h"
 #include "project/process.h"
+#include "project/release_sources.h"
 #include "project/render.h"
 
 namespace portcullis::project {
@@ -203,6 +204,16 @@ void GitOpsIndex::LoadPatches(const std::string& repository, OutsidePatches& pat
           return LocalDirectory(release, source.StringAt("repoURL"), source.StringAt("path"));
         });
       }
+    }
+  }
+  // A patch can change the patches of a parent, and those the patches of its children in turn.
+  for (bool has_new = true; std::exchange(has_new, false);) {
+    for (const Object& parent : OutsideObjects(repository)) {
+      if (parent.document.kind != "Kustomization") continue;
+      const std::vector<OutsideChange> changes = patches.ChangesTo(parent.document, parent.path);
+      if (changes.empty()) continue;
+      for (const ReleaseSource& source : SourcesOf(parent.document, changes, {}, *this))
+        has_new |= patches.AddNested(parent.document, source.path, changes);
     }
   }
 }

@@ -1,11 +1,14 @@
 #include "project/outside_patches.h"
 
 #include <algorithm>
+#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
+#include "doc/edit.h"
+#include "json/json.h"
 #include "project/overlay.h"
 #include "yaml/yaml.h"
 
@@ -52,6 +55,56 @@ bool IsMergedPostBuild(const PatchFields& patch, const PatchedField& field,
          patch.target.StringAt("annotationSelector").empty();
 }
 
+doc::Value MapWith(std::string_view key, const doc::Value& value, base::Arena& arena) {
+  doc::MapBuilder map;
+  map.Set(key, value);
+  return map.Build(arena);
+}
+
+// The part of a Flux Kustomization's spec that `field`, one of `changes`, may put into effect.
+// A patch whose target is not certain gets an empty one, which selects everything.
+doc::Value NestedEdits(const doc::Value& spec, const PatchedField& field,
+                       std::span<const OutsideChange> changes, base::Arena& arena) {
+  const auto& [pointer, value] = field;
+  if (pointer == "/spec/path" || pointer.starts_with("/spec/sourceRef")) return spec;
+  std::vector<doc::Value> items;
+  const bool is_component = pointer.starts_with("/spec/components");
+  if (is_component && value.is_string()) {
+    items.push_back(value);
+    return MapWith("components", doc::MakeList(arena, items), arena);
+  }
+  if (!is_component && !pointer.starts_with("/spec/patches")) return doc::Value::Null();
+  const auto add = [&](std::string_view text, const doc::Value& target) {
+    doc::MapBuilder item;
+    item.Set("patch", doc::Value::String(text));
+    item.Set("target", target);
+    items.push_back(item.Build(arena));
+  };
+  const std::string entry =
+      pointer.substr(0, pointer.find('/', std::string_view("/spec/patches/").size()));
+  const auto values_at = [&](const char* member) {
+    std::vector<doc::Value> values;
+    for (const OutsideChange& change : changes) {
+      if (change.field.pointer == entry + member) values.push_back(change.field.value);
+    }
+    return values;
+  };
+  const std::size_t texts = values_at("/patch").size();
+  if (pointer == entry + "/patch" && value.is_string()) {
+    const std::vector<doc::Value> kinds = values_at("/target/kind");
+    add(value.as_string(), texts == 1 && kinds.size() == 1 ? MapWith("kind", kinds[0], arena)
+                                                           : doc::Value::EmptyMap());
+  } else if (is_component || pointer == "/spec/patches" || pointer == entry + "/patch") {
+    // A replacement may supply any patch. Removed fields have unknown values too.
+    add("[{op: remove, path: /spec/path}, {op: remove, path: /spec/targetNamespace}]",
+        doc::Value::EmptyMap());
+  } else if (texts == 0) {  // a written patch gets another target
+    for (const doc::Value& written : doc::Items(spec, "patches"))
+      add(written.StringAt("patch"), doc::Value::EmptyMap());
+  }
+  return MapWith("patches", doc::MakeList(arena, items), arena);
+}
+
 }  // namespace
 
 void OutsidePatches::AddKustomization(const std::string& file) {
@@ -65,6 +118,20 @@ void OutsidePatches::AddRelease(const std::string& file, const std::string& dire
                                 const std::string& edits) {
   const auto root = yaml::Parse(arena_.CopyString(edits), arena_);
   if (root.ok()) Add({file, directory, *root, true, {}});
+}
+
+bool OutsidePatches::AddNested(const input::Document& parent, const std::string& directory,
+                               std::span<const OutsideChange> changes) {
+  const doc::Value* spec = doc::Member(parent.root, "spec");
+  const std::size_t known = nested_.size();
+  for (const OutsideChange& change : changes) {
+    const doc::Value edits =
+        NestedEdits(spec == nullptr ? doc::Value::Null() : *spec, change.field, changes, arena_);
+    // Releases can deploy themselves and each other, so the same edits come round again.
+    if (edits.is_map() && nested_.insert(directory + "\n" + json::ToString(edits)).second)
+      Add({change.file, directory, edits, false, {}});
+  }
+  return nested_.size() != known;
 }
 
 void OutsidePatches::Add(Overlay overlay) {

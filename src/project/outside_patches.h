@@ -6,6 +6,7 @@
 
 #include <optional>
 #include <set>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -30,6 +31,10 @@ class OutsidePatches {
   void AddKustomization(const std::string& file);
   // A release in `file` that deploys `directory` with `edits` (overlay.h).
   void AddRelease(const std::string& file, const std::string& directory, const std::string& edits);
+  // The patches with which a Flux Kustomization deploys `directory` once it has `changes`.
+  // Returns whether any of them is new.
+  bool AddNested(const input::Document& parent, const std::string& directory,
+                 std::span<const OutsideChange> changes);
 
   // The changes to an object in the file at `path` that affect what it deploys or provides.
   std::vector<OutsideChange> ChangesTo(const input::Document& object, const std::string& path);
@@ -50,6 +55,7 @@ class OutsidePatches {
   Neighbours& neighbours_;
   base::Arena arena_;
   std::vector<Overlay> overlays_;
+  std::set<std::string> nested_;  // what AddNested has seen
 };
 
 }  // namespace portcullis::project

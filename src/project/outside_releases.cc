@@ -105,7 +105,7 @@ class OutsideSearch {
     });
   }
 
-  // A patch can give a release patches or variables for the releases that it deploys.
+  // A patch can give a release variables for the releases that it deploys.
   void PassOnChanges(const Release& parent) {
     if (parent.changes.empty()) return;
     std::set<std::string> parts;
@@ -120,14 +120,6 @@ class OutsideSearch {
       const input::Document& document = child.object.document;
       child.inherited.substitutes |=
           substitutes && document.source.text().find("${") != std::string_view::npos;
-      child.inherited.changes_objects |=
-          std::ranges::any_of(parent.changes, [&](const OutsideChange& change) {
-            const doc::Value& value = change.field.value;
-            return change.field.pointer.find("/components") != std::string::npos ||
-                   (change.field.pointer.find("/patches") != std::string::npos &&
-                    value.is_string() &&
-                    value.as_string().find(document.kind) != std::string_view::npos);
-          });
     }
   }
 

@@ -16,6 +16,27 @@
 #include "project/source_coverage.h"
 
 namespace portcullis::project {
+namespace {
+
+// Whether a Flux Kustomization's patches may send the releases that it deploys to other files.
+bool MayRedirectChildren(const input::Document& release, std::span<const OutsideChange> changes) {
+  const auto is_nested = [](const PatchedField& field) {
+    return field.pointer.starts_with("/spec/patches") ||
+           field.pointer.starts_with("/spec/components");
+  };
+  const auto redirects = [&](const PatchedField& field) {
+    return is_nested(field) || field.pointer == "/spec/path" ||
+           field.pointer.starts_with("/spec/source");
+  };
+  base::Arena arena;
+  return std::ranges::any_of(changes, is_nested, &OutsideChange::field) ||
+         std::ranges::any_of(PatchFieldsOf(FieldAt(release.root, {"spec"}), {}, arena),
+                             [&](const PatchFields& patch) {
+                               return std::ranges::any_of(patch.fields, redirects);
+                             });
+}
+
+}  // namespace
 
 RepositoryReader::RepositoryReader(const SearchOptions& options)
     : options_(options),
@@ -105,7 +126,7 @@ std::string RepositoryReader::WhyUnchecked(const input::Document& release) {
 bool RepositoryReader::NoteUncheckedRelease(const input::Document& document, InputUse use,
                                             const ChangedFiles* changed) {
   if (!options_.gitops || !IsRelease(document.api_version, document.kind)) return false;
-  if (changed != nullptr) {
+  if (changed != nullptr && !MayRedirectChildren(document, index_.ChangesTo(document))) {
     std::set<std::string> parts;
     for (const ReleaseSource& source : SourcesOf(document, index_.ChangesTo(document), {}, index_))
       index_.neighbours().CollectParts(source.path, parts);
