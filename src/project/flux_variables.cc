@@ -12,6 +12,8 @@
 
 #include "doc/edit.h"
 #include "json/json.h"
+#include "project/release_sources.h"
+#include "project/releases.h"
 #include "yaml/yaml.h"
 
 namespace portcullis::project {
@@ -78,6 +80,32 @@ void FluxVariables::Load() {
     for (Kustomization& kustomization : kustomizations_) {
       ResolveVariablePath(kustomization);
       if (!kustomization.paths.empty()) kustomization.scope = MakeScope(kustomization);
+    }
+  }
+  LoadPlainReleases();
+}
+
+void FluxVariables::LoadPlainReleases() {
+  plain_releases_.clear();
+  if (std::ranges::none_of(kustomizations_,
+                           [](const Kustomization& one) { return one.scope != nullptr; }))
+    return;
+  const auto add = [this](const GitOpsIndex::Object& object, std::set<std::string> paths) {
+    VariableScope& scope = scopes_.emplace_back();
+    scope.mode = VariableScope::Mode::kTypedFields;
+    scope.files.push_back(object.path);
+    plain_releases_.push_back({object, std::move(paths), &scope});
+  };
+  for (const Kustomization& one : kustomizations_) {
+    if (one.scope == nullptr) add(one.object, one.paths);
+  }
+  for (const char* kind : {"Application", "ApplicationSet", "FluxInstance"}) {
+    for (const GitOpsIndex::Object& object : index_.OfKind(kind)) {
+      if (!IsRelease(object.document.api_version, kind)) continue;
+      std::set<std::string> paths;
+      for (const ReleaseSource& source : SourcesOf(object.document, {}, {}, index_))
+        index_.neighbours().CollectParts(source.path, paths);
+      add(object, std::move(paths));
     }
   }
 }
@@ -182,16 +210,22 @@ std::vector<const VariableScope*> FluxVariables::ScopesOf(std::string_view input
   if (kustomizations_.empty()) return {&fallback_};
   const std::string path = SourcePath(input);
   const auto owners = owners_.find(input);
+  const auto deploys = [&](const auto& release) {
+    return release.paths.contains(path) &&
+           (owners == owners_.end() || owners->second.contains(ReleaseId(release.object.document)));
+  };
   // Naming one cluster's directory on the command line selects that cluster.
   for (const bool is_input : {true, false}) {
     std::vector<const VariableScope*> scopes;
     for (const Kustomization& one : kustomizations_) {
-      if (owners != owners_.end() && !owners->second.contains(ReleaseId(one.object.document)))
-        continue;
-      if (one.scope != nullptr && one.object.is_input == is_input && one.paths.contains(path))
+      if (one.scope != nullptr && one.object.is_input == is_input && deploys(one))
         scopes.push_back(one.scope);
     }
-    if (!scopes.empty()) return scopes;
+    if (scopes.empty()) continue;
+    for (const PlainRelease& one : plain_releases_) {
+      if ((one.object.is_input || !is_input) && deploys(one)) scopes.push_back(one.scope);
+    }
+    return scopes;
   }
   return {&fallback_};
 }
@@ -210,6 +244,15 @@ std::vector<Substituted> FluxVariables::Variants(const input::Document& document
       return other.unknown.size() == variant.unknown.size() &&
              doc::DataEqual(other.object, variant.object);
     };
+    if (scope->mode == VariableScope::Mode::kTypedFields && !variants.empty()) {
+      // A plain release. Its form is checked as written, unless a field cannot hold the variable.
+      if (variant.scope != nullptr) {
+        variant.unresolved.insert(
+            variant.unresolved.begin(),
+            {{}, ShownPath(scope->files.front()) + " deploys it without substituting variables"});
+      }
+      variant.scope = scope;
+    }
     if (variant.scope == nullptr) continue;
     const auto same = std::ranges::find_if(variants, is_same);
     if (same == variants.end()) {

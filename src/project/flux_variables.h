@@ -46,8 +46,15 @@ class FluxVariables {
     std::set<std::string> paths;  // the files and directories that it deploys
     const VariableScope* scope;   // null without postBuild
   };
+  // A release of any kind that substitutes nothing.
+  struct PlainRelease {
+    GitOpsIndex::Object object;
+    std::set<std::string> paths;
+    const VariableScope* scope;  // has no values, and names the release's file
+  };
 
   void Load();
+  void LoadPlainReleases();
   void ResolvePath(Kustomization& kustomization, const doc::Value& spec);
   void ResolveVariablePath(Kustomization& child);
   Substituted PostBuildOf(const Kustomization& kustomization);
@@ -59,6 +66,7 @@ class FluxVariables {
   VariableScope fallback_;  // for files without a postBuild; holds the overrides
   bool is_loaded_ = false;
   std::vector<Kustomization> kustomizations_;
+  std::vector<PlainRelease> plain_releases_;
   std::deque<VariableScope> scopes_;
   std::map<std::string, VariableScope, std::less<>> helm_outputs_;
   std::map<std::string, std::set<std::string>, std::less<>> owners_;

@@ -20,6 +20,7 @@ void Session::ReportVariables(Visit& visit) {
   }
   const project::VariableScope* scope = visit.variables.scope;
   if (scope == nullptr || scope->mode != project::VariableScope::Mode::kTypedFields) return;
+  if (!scope->files.empty()) return;  // only some of its releases lack postBuild
   base::Error warning(
       base::ErrorCode::kNotFound,
       "the object uses ${...}, but no Flux Kustomization with postBuild includes it");
