@@ -15,6 +15,7 @@
 #include <dirent.h>
 #include <unordered_set>
 #include "base/text.h"
+#include "input/helmfile.h"
 
 namespace portcullis::input {
 namespace {
@@ -25,10 +26,6 @@ constexpr int kMaxFolderDepth = 256;
 constexpr std::uint64_t kMaxSpool = std::uint64_t{4} << 30;
 
 bool IsGlob(std::string_view path) { return path.find_first_of("*?[") != std::string_view::npos; }
-
-bool IsSearchedFor(std::string_view path) {
-  return HasManifestExtension(path) || path.substr(path.rfind('/') + 1) == "Kustomization";
-}
 
 // Names of a folder in byte order; hidden ones left out.
 std::vector<std::string> SortedNames(const std::string& folder, std::error_code* error) {
@@ -73,6 +70,12 @@ class Expander {
   std::vector<InputFile> Take() { return std::move(files_); }
 
  private:
+  // Only the search of a repository, which has a filter, accounts for Helmfiles.
+  bool IsSearchedFor(std::string_view path) const {
+    return HasManifestExtension(path) || path.substr(path.rfind('/') + 1) == "Kustomization" ||
+           (filter_ != nullptr && HasHelmfileName(path));
+  }
+
   void Fail(const std::string& path, base::ErrorCode code, std::string message,
             std::string hint = {}) {
     base::Error error(code, std::move(message));

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "base/join.h"
+#include "input/helmfile.h"
 #include "project/file_kind.h"
 #include "project/search.h"
 
@@ -211,6 +212,22 @@ bool FoundFiles::TakeChartFile(const input::InputFile& file, InputUse use, Sorte
   return true;
 }
 
+bool FoundFiles::TakeHelmfile(const input::InputFile& file, InputUse use) {
+  if (!file.from_folder && use != InputUse::kResources) return false;
+  const auto text = input::ReadWhole(file);
+  if (!text.ok() || HoldsNothing(*text) ||
+      KindOfFile(file.path, *text).role != FileKind::Role::kOther)
+    return false;
+  if (use == InputUse::kLookups) {
+    Skip(file.path, "Helmfile", use);
+  } else {
+    AddUncheckedRelease(file.path, file.path, use,
+                        "a Helmfile is not rendered; use: helmfile template -f " +
+                            Quoted(file.path) + " | portcullis apply ... -r -");
+  }
+  return true;
+}
+
 void FoundFiles::SkipNamed(const input::InputFile& file, const std::string& description,
                            InputUse use, Sorted& sorted) {
   Skip(file.path, description, use);
@@ -236,6 +253,7 @@ FoundFiles::Sorted FoundFiles::Sort(std::vector<input::InputFile>& files, InputU
   for (input::InputFile& file : files) {
     path.assign(FolderOf(file.path)).append("/").append(file.path, file.path.rfind('/') + 1);
     file.kustomized = neighbours_.IsPart(path);
+    if (input::HasHelmfileName(path) && TakeHelmfile(file, use)) continue;
     if (file.from_folder) {
       if (included.contains(path)) {
         record_.Add(use, file.path, InputState::kSkipped, "replaced by the built kustomization");
@@ -335,7 +353,7 @@ base::ErrorList FoundFiles::Notes(bool lists) const {
   if (!releases_.empty()) {
     notes.push_back(
         Note("the workloads of " +
-                 Count(releases_.size(), "Flux or Argo CD object", "Flux or Argo CD objects") +
+                 Count(releases_.size(), "release or template", "releases or templates") +
                  " were not checked" + more,
              lists ? base::Join(releases_, kNextLine) : releases_.front()));
   }

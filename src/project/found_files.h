@@ -77,6 +77,7 @@ class FoundFiles {
   // Whether the file is a kustomization that can be read.
   bool IsKustomization(const std::string& path) const;
   bool TakeChartFile(const input::InputFile& file, InputUse use, Sorted& sorted);
+  bool TakeHelmfile(const input::InputFile& file, InputUse use);
   void SkipNamed(const input::InputFile& file, const std::string& description, InputUse use,
                  Sorted& sorted);
   void AddTemplate(const std::string& path, InputUse use);

@@ -21,6 +21,10 @@ using doc::Value;
 
 bool IsTrue(const Value& value) { return value.is_bool() && value.as_bool(); }
 
+bool IsOpenShiftTemplate(std::string_view api_version, std::string_view kind) {
+  return kind == "Template" && api_version.starts_with("template.openshift.io/");
+}
+
 // Kinds that deploy other objects and are only counted.
 bool IsUnsupportedRelease(std::string_view api_version, std::string_view kind) {
   return (kind == "ResourceSet" && api_version.starts_with("fluxcd.controlplane.io/")) ||
@@ -34,7 +38,11 @@ class ReleasePlanner {
       : release_(release), spec_(FieldAt(release.root, {"spec"})), index_(index) {}
 
   ReleasePlan Plan() {
-    if (IsUnsupportedRelease(release_.api_version, release_.kind)) {
+    if (IsOpenShiftTemplate(release_.api_version, release_.kind)) {
+      Unchecked(
+          "its objects are not processed; use: oc process --local -o yaml -f FILE | "
+          "portcullis apply ... -r -");
+    } else if (IsUnsupportedRelease(release_.api_version, release_.kind)) {
       Unchecked("this kind is not rendered");
     } else if (release_.kind == "HelmRelease") {
       AddHelmRelease();
@@ -239,7 +247,8 @@ class ReleasePlanner {
 }  // namespace
 
 bool IsRelease(std::string_view api_version, std::string_view kind) {
-  if (IsUnsupportedRelease(api_version, kind)) return true;
+  if (IsUnsupportedRelease(api_version, kind) || IsOpenShiftTemplate(api_version, kind))
+    return true;
   if (kind == "FluxInstance") return api_version.starts_with("fluxcd.controlplane.io/");
   if (kind == "HelmRelease") return api_version.starts_with("helm.toolkit.fluxcd.io/");
   if (kind == "Kustomization") return api_version.starts_with("kustomize.toolkit.fluxcd.io/");
