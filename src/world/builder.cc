@@ -46,6 +46,12 @@ std::string KindAndName(const Document& document) {
   return std::string(document.kind) + " " + std::string(document.name());
 }
 
+bool HaveSameSpec(const Document& a, const Document& b) {
+  const Value* spec = a.root.Find("spec");
+  const Value* other = b.root.Find("spec");
+  return spec != nullptr && other != nullptr && doc::DataEqual(*spec, *other);
+}
+
 // Where the object is written; nowhere when it has no document of its own.
 base::SourceSpan SpanOf(const Document& document) {
   return document.source.text().empty() ? base::SourceSpan() : document.Locate({});
@@ -74,8 +80,9 @@ struct Builder::State {
   std::shared_ptr<const provider::Clock> clock;
   std::shared_ptr<const provider::VariableValues> variables;
   ContentHash hash;
-  ContentHash kinds;         // of the CustomResourceDefinitions alone
-  std::string folder = ".";  // of the document that names files
+  ContentHash kinds;                                // of the CustomResourceDefinitions alone
+  std::string folder = ".";                         // of the document that names files
+  std::map<std::string_view, Document> given_crds;  // not under test; valid until Build
 };
 
 Builder::Builder(Options options) : options_(std::move(options)), policies_(options_.known) {
@@ -193,6 +200,17 @@ bool Builder::IsWanted(const Document& document, Given given) {
 }
 
 void Builder::Define(const Document& document, Given given) {
+  if (document.role == DocumentRole::kCrd && !document.source.text().empty()) {
+    const auto first = state_->given_crds.find(document.name());
+    if (given != Given::kResource) {
+      state_->given_crds.try_emplace(document.name(), document);
+    } else if (first != state_->given_crds.end() && !HaveSameSpec(first->second, document)) {
+      ReportAt(document, Severity::kWarning,
+               {base::ErrorCode::kDuplicate, KindAndName(document) +
+                                                 " is overridden by a different definition at " +
+                                                 first->second.Locate({}).ToString()});
+    }
+  }
   const bool is_lookup =
       document.role == DocumentRole::kCrd || document.role == DocumentRole::kNamespace;
   if (is_lookup && !IsWanted(document, given)) return;
