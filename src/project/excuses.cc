@@ -106,14 +106,18 @@ void Excuses::WriteBaseline(input::Diagnostics& problems) {
     problems.push_back({input::Severity::kError, std::move(kept)});
     return;
   }
+  const std::size_t count = baseline_.found();
+  const std::string findings = std::to_string(count) + (count == 1 ? " finding" : " findings");
+  if (options_.dry_run) {
+    confirmation_ =
+        options_.baseline + ": baseline not written (dry run); this run has " + findings;
+    return;
+  }
   if (auto written = WriteWhole(options_.baseline, baseline_.Text()); !written.ok()) {
     problems.push_back({input::Severity::kError, written.TakeError()});
     return;
   }
-  const std::size_t count = baseline_.found();
-  base::Error note =
-      OutputError(options_.baseline, "baseline written, with " + std::to_string(count) +
-                                         (count == 1 ? " finding" : " findings"));
+  base::Error note = OutputError(options_.baseline, "baseline written, with " + findings);
   if (const std::size_t others = baseline_.untouched(); others != 0) {
     note.message += " from this run, and " + std::to_string(others) +
                     " kept for resources or policies outside it";

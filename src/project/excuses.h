@@ -28,6 +28,7 @@ struct ExcuseOptions {
   std::string baseline;  // a file; empty: none
   // Write all findings of this run to that file. They are old ones from then on.
   bool update_baseline = false;
+  bool dry_run = false;        // only say what the update would write
   bool allow_ignores = false;  // comments and annotations in manifests
   bool lists = false;          // name what is only counted otherwise
 };
@@ -67,7 +68,7 @@ class Excuses {
   // but worth knowing, goes to `notes`.
   void Finish(input::Diagnostics& problems, base::ErrorList& notes);
 
-  // After Finish: a line saying that the baseline was written; empty if it was not.
+  // After Finish: a line about the update of the baseline; empty if there was none.
   const std::string& confirmation() const { return confirmation_; }
 
  private:

@@ -102,6 +102,7 @@ class ApplyRun {
         session_(args, sink_),
         excuses_({.baseline = args.apply.baseline,
                   .update_baseline = args.apply.update_baseline,
+                  .dry_run = args.apply.dry_run,
                   .allow_ignores = args.apply.allow_ignores,
                   .lists = args.verbose}),
         mutated_(args.output_path),
