@@ -23,6 +23,7 @@ constexpr doc::Field kFinding[] = {
     {"path", doc::FieldType::kString},
     {"count", doc::FieldType::kInteger},
     {"digest", doc::FieldType::kString},
+    {"source", doc::FieldType::kString},
     {"value", doc::FieldType::kString},
     {"version", doc::FieldType::kInteger},
 };
@@ -36,6 +37,11 @@ std::int64_t VersionOf(const Value& object, std::int64_t fallback) {
 }
 
 FindingId PolicyAndResource(const FindingId& id) { return {id.policy, {}, id.resource, {}}; }
+
+FindingId WithSource(FindingId id, std::string source) {
+  id.source = std::move(source);
+  return id;
+}
 
 // List items without a name may change places.
 FindingId WithoutIndexes(FindingId id) {
@@ -68,6 +74,7 @@ std::string FindingId::ToString() const {
   if (!rule.empty()) out += "/" + rule;
   out += " on " + resource;
   if (!path.empty()) out += " at " + path;
+  if (!source.empty()) out += " in " + source;
   return out;
 }
 
@@ -143,8 +150,9 @@ input::Diagnostics Baseline::Read(const std::string& path) {
       if (!item.is_map()) continue;
       const Value* count = item.Find("count");
       const auto text = [&item](std::string_view key) { return std::string(item.StringAt(key)); };
-      const FindingId id{text("policy"), text("rule"), text("resource"), text("path"),
-                         text("digest")};
+      const FindingId id{text("policy"), text("rule"),   text("resource"),
+                         text("path"),   text("digest"), text("source")};
+      if (!id.source.empty()) sourced_.insert(WithSource(PolicyAndResource(id), id.source));
       if (VersionOf(item, version) < kBaselineVersion) coarse_.insert(PolicyAndResource(id));
       for (std::string_view rest = item.StringAt("value"); !rest.empty();) {
         const std::string value(rest.substr(0, rest.find(' ')));
@@ -160,46 +168,102 @@ input::Diagnostics Baseline::Read(const std::string& path) {
   return problems;
 }
 
-bool Baseline::Covers(const FindingId& id, bool is_detail) {
-  Count& count = counts_[id];
-  ++count.found;
-  if (is_detail) {
-    ++count.details;
-  } else {
-    ++found_;
-  }
-  if (!coarse_.contains(PolicyAndResource(id))) return count.found <= count.known;
-  if (is_detail) ++tolerated_;
-  return is_detail || count.found - count.details <= count.known;
+bool Baseline::HasVersion1(const FindingId& id) const {
+  return coarse_.contains(PolicyAndResource(id)) &&
+         !sourced_.contains(WithSource(PolicyAndResource(id), id.source));
 }
 
-bool Baseline::AcceptsValue(const FindingId& id, const std::string& value) {
-  if (!has_details_ || value.empty()) return true;
-  Count& count = counts_[id];
-  count.found_values.insert(value);
-  if (!count.known_values.empty()) return values_[WithoutIndexes(id)].contains(value);
-  if (count.known != 0) ++without_value_;
-  return true;
+std::vector<FindingId> Baseline::Alike(FindingId id) const {
+  id.source.clear();
+  std::vector<FindingId> out;
+  for (auto at = counts_.lower_bound(id); at != counts_.end() && WithSource(at->first, {}) == id;
+       ++at) {
+    if (at->second.known != 0) out.push_back(at->first);
+  }
+  return out;
+}
+
+std::vector<std::string> Baseline::OtherSources(const FindingId& id) const {
+  std::vector<std::string> out;
+  for (const FindingId& entry : Alike(id)) {
+    if (!entry.source.empty() && entry.source != id.source) out.push_back(entry.source);
+  }
+  return out;
+}
+
+bool Baseline::AcceptsValue(const FindingId& entry, const std::string& value) const {
+  return value.empty() || counts_.at(entry).known_values.empty() ||
+         values_.at(WithoutIndexes(entry)).contains(value);
+}
+
+FindingId Baseline::EntryFor(const FindingId& id, const std::string& value) const {
+  if (HasVersion1(id)) return WithSource(id, {});
+  if (const Count& own = counts_.at(id); own.used < own.known) return id;
+  // A source with entries of its own was recorded as it is, and was not moved there.
+  if (sourced_.contains(WithSource(PolicyAndResource(id), id.source))) return id;
+  const bool is_file = id.source != kStdinSource && id.source != kClusterSource;
+  FindingId best = id;
+  for (const FindingId& entry : Alike(id)) {
+    const Count& count = counts_.at(entry);
+    if (count.used >= count.known) continue;
+    if (!entry.source.empty() && !(is_file && sources_.IsGone(entry.source, entry.resource)))
+      continue;
+    if (AcceptsValue(entry, value)) return entry;
+    best = entry;
+  }
+  return best;
+}
+
+Baseline::Match Baseline::Covers(const FindingId& id, const std::string& value, bool is_detail) {
+  const std::string recorded = has_details_ ? value : std::string();
+  Count& own = counts_[id];
+  ++own.found;
+  if (!recorded.empty()) own.found_values.insert(recorded);
+  const FindingId entry = EntryFor(id, recorded);
+  Count& count = counts_[entry];
+  ++count.used;
+  if (!is_detail) ++found_;
+  if (is_detail && HasVersion1(id)) {
+    ++count.details;
+    ++tolerated_;
+  } else if (count.used - count.details > count.known) {
+    return Match::kNew;
+  }
+  if (!AcceptsValue(entry, recorded)) return Match::kOtherValue;
+  if (!recorded.empty() && count.known != 0 && count.known_values.empty()) ++without_value_;
+  if (entry.source != id.source) ++(entry.source.empty() ? without_source_ : moved_);
+  return Match::kOld;
 }
 
 bool Baseline::CoversInVersion1(const FindingId& id) {
-  Count& count = counts_[id];
+  Count& count = counts_[WithSource(id, {})];
   return ++count.found_in_version1 <= count.known;
+}
+
+bool Baseline::IsTouched(const FindingId& id) const {
+  return met_.contains(id.resource) && policies_.contains(id.policy) &&
+         (id.source.empty() || met_sources_.contains(id.source) ||
+          sources_.IsGone(id.source, id.resource));
+}
+
+std::int64_t Baseline::Kept(const FindingId& id, const Count& count) const {
+  if (!IsTouched(id)) return count.known;
+  // What is left of an entry without a source may belong to a file that took no part.
+  const std::int64_t left = count.known - count.used;
+  return id.source.empty() && left > 0 && sources_.IsDefinedOutsideInputs(id.resource) ? left : 0;
 }
 
 std::vector<FindingId> Baseline::Outdated() const {
   std::vector<FindingId> out;
   for (const auto& [id, count] : counts_) {
-    if (count.found < count.known && IsTouched(id)) out.push_back(id);
+    if (count.used < count.known && IsTouched(id)) out.push_back(id);
   }
   return out;
 }
 
 std::size_t Baseline::untouched() const {
   std::size_t out = 0;
-  for (const auto& [id, count] : counts_) {
-    if (!IsTouched(id)) out += static_cast<std::size_t>(count.known);
-  }
+  for (const auto& [id, count] : counts_) out += static_cast<std::size_t>(Kept(id, count));
   return out;
 }
 
@@ -208,7 +272,8 @@ std::string Baseline::Text() const {
   if (has_details_) out += "version: " + std::to_string(kBaselineVersion) + "\n";
   std::string lines;
   for (const auto& [id, count] : counts_) {
-    const std::int64_t number = IsTouched(id) ? count.found : std::max(count.found, count.known);
+    const std::int64_t kept = Kept(id, count);
+    const std::int64_t number = std::max(count.found, kept);
     if (number == 0) continue;
     lines += "- {policy: ";
     AppendText(lines, id.policy);
@@ -219,13 +284,16 @@ std::string Baseline::Text() const {
       lines += key;
       AppendText(lines, *text);
     }
-    if (const auto& values = IsTouched(id) ? count.found_values : count.known_values;
-        !values.empty()) {
+    if (const auto& values = kept == 0 ? count.found_values : count.known_values; !values.empty()) {
       lines += ", value: ";
       AppendText(lines, base::Join(values, " "));
     }
     if (number > 1) lines += ", count: " + std::to_string(number);
-    if (has_details_ && !IsTouched(id) && coarse_.contains(PolicyAndResource(id)))
+    if (!id.source.empty()) {
+      lines += ", source: ";
+      AppendText(lines, id.source);
+    }
+    if (has_details_ && id.source.empty() && coarse_.contains(PolicyAndResource(id)))
       lines += ", version: 1";
     lines += "}\n";
   }

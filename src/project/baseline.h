@@ -3,7 +3,8 @@
 
 // Findings that were there before: a file lists them, and only new ones count. A finding is known
 // by its policy, rule, resource and member, and never by a line, so that manifests may be moved and
-// written anew. Of several alike the first ones count as old.
+// written anew. Of several alike the first ones count as old. An entry covers a finding in another
+// source (baseline_sources.h) only if its own is gone, or if it names none.
 //
 //   findings:
 //   - {policy: tag, resource: Pod/default/web, path: "spec.containers[app].image"}
@@ -20,6 +21,7 @@
 #include "base/error.h"
 #include "doc/value.h"
 #include "input/document.h"
+#include "project/baseline_sources.h"
 
 namespace portcullis::project {
 
@@ -29,6 +31,7 @@ struct FindingId {
   std::string resource;     // Kind/namespace/name
   std::string path;         // of the member, see StablePath
   std::string digest = {};  // see violations.h
+  std::string source = {};  // last, so that entries that differ only in it are neighbours
 
   auto operator<=>(const FindingId&) const = default;
   std::string ToString() const;
@@ -44,27 +47,37 @@ std::string ValueDigest(const doc::Value& object, std::string_view path);
 
 class Baseline {
  public:
+  enum class Match : std::uint8_t { kOld, kNew, kOtherValue };
+
+  // `sources` is borrowed.
+  explicit Baseline(BaselineSources& sources) : sources_(sources) {}
+
   // Reads a file. What is wrong with it is told with its place, and the rest counts.
   input::Diagnostics Read(const std::string& path);
 
-  // Whether one more finding of this kind is an old one.
+  // Whether one more finding of this kind is an old one. `value` is its ValueDigest, or empty.
   // A detail (violations.h) is not counted, and version 1 entries of its rule tolerate it.
-  bool Covers(const FindingId& id, bool is_detail = false);
-  // Records the ValueDigest of a finding. False if the file lists other values for its field.
-  bool AcceptsValue(const FindingId& id, const std::string& value);
-  bool HasVersion1(const std::string& policy, const std::string& resource) const {
-    return coarse_.contains({policy, {}, resource, {}});
-  }
+  Match Covers(const FindingId& id, const std::string& value, bool is_detail);
+  // Whether version 1 entries decide about the policy, resource and source of `id`.
+  bool HasVersion1(const FindingId& id) const;
   // Like Covers, with a separate count for the findings as version 1 enumerates them.
   bool CoversInVersion1(const FindingId& id);
   // How many suppressed findings have a value that the file does not record.
   std::size_t without_value() const { return without_value_; }
+  // How many findings were suppressed by entries without a source, and by those of a gone one.
+  std::size_t without_source() const { return without_source_; }
+  std::size_t moved() const { return moved_; }
+  // The sources with an entry that would cover the finding if it were theirs.
+  std::vector<std::string> OtherSources(const FindingId& id) const;
   // The caller passes details to Covers, so Text() writes version 2.
   void RecordDetails() { has_details_ = true; }
   // How many details were tolerated only because their entries are of version 1.
   std::size_t tolerated() const { return tolerated_; }
   // The resource was evaluated: what it does not fail any more is outdated.
-  void Meet(const std::string& resource) { met_.insert(resource); }
+  void Meet(const std::string& resource, const std::string& source) {
+    met_.insert(resource);
+    met_sources_.insert(source);
+  }
   // The policy takes part. Findings of others are neither new nor gone.
   void Have(const std::string& policy) { policies_.insert(policy); }
 
@@ -80,17 +93,28 @@ class Baseline {
  private:
   struct Count {
     std::int64_t known = 0;
-    std::int64_t found = 0;
-    std::int64_t details = 0;  // of those found
+    std::int64_t found = 0;    // in this very source
+    std::int64_t used = 0;     // findings of any source that were charged to the entry
+    std::int64_t details = 0;  // of those used
     std::int64_t found_in_version1 = 0;
     std::set<std::string> known_values;
     std::set<std::string> found_values;
   };
-  bool IsTouched(const FindingId& id) const {
-    return met_.contains(id.resource) && policies_.contains(id.policy);
-  }
+  bool IsTouched(const FindingId& id) const;
+  // How many of the entry's findings an update keeps although this run did not see them.
+  std::int64_t Kept(const FindingId& id, const Count& count) const;
+  // The entries that differ from `id` only in their source.
+  std::vector<FindingId> Alike(FindingId id) const;
+  bool AcceptsValue(const FindingId& entry, const std::string& value) const;
+  // The entry that a finding is charged to; `id` itself if there is none.
+  FindingId EntryFor(const FindingId& id, const std::string& value) const;
 
+  BaselineSources& sources_;
   std::map<FindingId, Count> counts_;
+  std::set<FindingId> sourced_;  // policy, resource and source of the file's entries
+  std::set<std::string> met_sources_;
+  std::size_t without_source_ = 0;
+  std::size_t moved_ = 0;
   std::set<std::string> met_;  // resources
   std::set<std::string> policies_;
   std::size_t found_ = 0;

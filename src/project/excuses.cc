@@ -4,6 +4,7 @@
 #include <system_error>
 #include <utility>
 
+#include "base/join.h"
 #include "project/output_file.h"
 
 namespace portcullis::project {
@@ -30,7 +31,9 @@ void Excuses::Start(const input::Document& document, std::string resource) {
   if (options_.baseline.empty()) return;
   document_ = document;
   resource_ = std::move(resource);
-  baseline_.Meet(resource_);
+  source_ = options_.is_cluster ? std::string(kClusterSource) : sources_.Of(document);
+  has_unnamed_source_ = has_unnamed_source_ || source_ == kStdinSource || options_.is_cluster;
+  baseline_.Meet(resource_, source_);
 }
 
 std::string Excuses::ReasonFor(std::string_view policy, std::string_view rule,
@@ -41,10 +44,13 @@ std::string Excuses::ReasonFor(std::string_view policy, std::string_view rule,
   }
   if (options_.baseline.empty()) return {};
   const FindingId id{std::string(policy), std::string(rule), resource_,
-                     StablePath(document_.root, path), std::string(digest)};
-  bool is_old = baseline_.Covers(id, is_detail);
-  if (digest.empty() && !baseline_.AcceptsValue(id, ValueDigest(document_.root, path)) && is_old) {
-    is_old = false;
+                     StablePath(document_.root, path), std::string(digest), source_};
+  const Baseline::Match match =
+      baseline_.Covers(id, digest.empty() ? ValueDigest(document_.root, path) : "", is_detail);
+  const bool is_old = match == Baseline::Match::kOld;
+  if (match == Baseline::Match::kNew) {
+    for (std::string& source : baseline_.OtherSources(id)) other_sources_.insert(std::move(source));
+  } else if (!is_old) {
     changed_values_.push_back(OutputError(
         options_.baseline, "the baseline records a different value for " + id.ToString()));
     changed_values_.back().hint = "fix the field, or accept its new value with --update-baseline";
@@ -81,7 +87,12 @@ void Excuses::Finish(input::Diagnostics& problems, base::ErrorList& notes) {
     notes.push_back(
         OutputError(options_.baseline, "some baseline entries suppress any value of their field"));
     notes.back().hint = "rewrite the file with --update-baseline to make it stricter";
+  } else if (baseline_.without_source() != 0 && !has_unnamed_source_) {
+    notes.push_back(OutputError(options_.baseline,
+                                "some baseline entries suppress their finding in any file"));
+    notes.back().hint = "rewrite the file with --update-baseline on all inputs to make it stricter";
   }
+  NoteSources(notes);
   notes.insert(notes.end(), changed_values_.begin(), changed_values_.end());
   const std::vector<FindingId> outdated = baseline_.Outdated();
   if (outdated.empty()) return;
@@ -96,6 +107,26 @@ void Excuses::Finish(input::Diagnostics& problems, base::ErrorList& notes) {
     if (options_.lists) note.hint += (note.hint.empty() ? "" : "\n    ") + id.ToString();
   }
   notes.push_back(std::move(note));
+}
+
+void Excuses::NoteSources(base::ErrorList& notes) const {
+  constexpr std::size_t kMostSources = 3;
+  if (baseline_.moved() != 0) {
+    notes.push_back(OutputError(options_.baseline,
+                                "some baseline entries suppress a finding in another file, because "
+                                "their source no longer defines the resource"));
+    notes.back().hint = "record the move with --update-baseline";
+  }
+  if (other_sources_.empty()) return;
+  const std::vector<std::string> sources(other_sources_.begin(), other_sources_.end());
+  notes.push_back(OutputError(options_.baseline, "the baseline lists some of these findings only for " +
+                                                     base::JoinSome(sources, kMostSources)));
+  if (!has_unnamed_source_) return;
+  notes.back().hint =
+      options_.is_cluster
+          ? "entries for files do not apply to a cluster; give each cluster its own baseline"
+          : "the source of standard input is unknown; pass the directory with -r and --render, or "
+            "give each stream its own baseline";
 }
 
 void Excuses::WriteBaseline(input::Diagnostics& problems) {
@@ -125,6 +156,10 @@ void Excuses::WriteBaseline(input::Diagnostics& problems) {
   }
   confirmation_ =
       options_.baseline + ": " + note.message + (note.hint.empty() ? "" : "; " + note.hint);
+  if (has_unnamed_source_) {
+    confirmation_ += options_.is_cluster ? "; give each cluster its own baseline"
+                                         : "; give each stream its own baseline";
+  }
 }
 
 }  // namespace portcullis::project

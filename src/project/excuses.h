@@ -14,6 +14,7 @@
 // Resources come one after the other. One thread.
 
 #include <cstddef>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -31,6 +32,8 @@ struct ExcuseOptions {
   bool dry_run = false;        // only say what the update would write
   bool allow_ignores = false;  // comments and annotations in manifests
   bool lists = false;          // name what is only counted otherwise
+  bool is_cluster = false;     // the resources come from a cluster
+  std::vector<std::string> inputs = {};  // or from these paths
 };
 
 class Excuses {
@@ -58,7 +61,8 @@ class Excuses {
 
   // Whether version 1 entries decide about this policy on the current resource.
   bool UsesVersion1(const std::string& policy) const {
-    return !options_.update_baseline && baseline_.HasVersion1(policy, resource_);
+    return !options_.update_baseline &&
+           baseline_.HasVersion1({policy, {}, resource_, {}, {}, source_});
   }
   // Whether they, or an inline ignore, suppress one more such finding.
   bool IsSuppressedInVersion1(const std::string& policy, std::string_view rule,
@@ -72,14 +76,19 @@ class Excuses {
   const std::string& confirmation() const { return confirmation_; }
 
  private:
+  void NoteSources(base::ErrorList& notes) const;
   void WriteBaseline(input::Diagnostics& problems);
 
   ExcuseOptions options_;
-  Baseline baseline_;
+  BaselineSources sources_{options_.baseline, options_.inputs};
+  Baseline baseline_{sources_};
+  bool has_unnamed_source_ = false;  // a resource came from a stream or a cluster
   bool is_readable_ = true;  // nobody's policies are replaced by a baseline
   Ignores ignores_;
   input::Document document_;
   std::string resource_;
+  std::string source_;
+  std::set<std::string> other_sources_;  // whose entries did not cover a finding alike
   std::string confirmation_;
   base::ErrorList changed_values_;
 };

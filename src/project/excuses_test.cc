@@ -121,7 +121,7 @@ TEST(BaselineTest, KnowsFindingsByMemberNotByLine) {
   input::Diagnostics problems;
   base::ErrorList notes;
   {
-    Excuses excuses({path, true, false, false});
+    Excuses excuses({.baseline = path, .update_baseline = true});
     excuses.Load(problems);
     excuses.Have("tag");
     excuses.Start(before.at(0), "Pod/default/a");
@@ -133,10 +133,11 @@ TEST(BaselineTest, KnowsFindingsByMemberNotByLine) {
   const auto text = input::ReadWhole({.path = path});
   EXPECT_EQ(text.value_or("").substr(text.value_or("").find('\n') + 1),
             "findings:\n"
-            "- {policy: tag, resource: Pod/default/a, path: \"spec.containers[db].image\"}\n"
-            "- {policy: tag, rule: r, resource: Pod/default/a, count: 2}\n");
+            "- {policy: tag, resource: Pod/default/a, path: \"spec.containers[db].image\", "
+            "source: (stdin)}\n"
+            "- {policy: tag, rule: r, resource: Pod/default/a, count: 2, source: (stdin)}\n");
   {
-    Excuses excuses({path, false, false, true});
+    Excuses excuses({.baseline = path, .lists = true});
     excuses.Load(problems);
     excuses.Have("tag");
     excuses.Start(after.at(0), "Pod/default/a");
@@ -146,11 +147,11 @@ TEST(BaselineTest, KnowsFindingsByMemberNotByLine) {
     notes.clear();
     excuses.Finish(problems, notes);
     ASSERT_EQ(notes.size(), 1U);
-    EXPECT_EQ(notes[0].hint, "tag/r on Pod/default/a");
+    EXPECT_EQ(notes[0].hint, "tag/r on Pod/default/a in (stdin)");
   }
   EXPECT_TRUE(problems.empty()) << Texts(problems);
   std::ofstream(path) << "findings:\n- {policy: a, resorce: b}\n";
-  Excuses excuses({path, false, false, false});
+  Excuses excuses({.baseline = path});
   excuses.Load(problems);
   excuses.Have("tag");
   EXPECT_EQ(Texts(problems), "2:15 unknown key\n2:3 Required value\n");

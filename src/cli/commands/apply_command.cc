@@ -104,7 +104,9 @@ class ApplyRun {
                   .update_baseline = args.apply.update_baseline,
                   .dry_run = args.apply.dry_run,
                   .allow_ignores = args.apply.allow_ignores,
-                  .lists = args.verbose}),
+                  .lists = args.verbose,
+                  .is_cluster = args.scan.enabled,
+                  .inputs = args.resources}),
         mutated_(args.output_path),
         why_(session_, secrets_, report::Style(UseColor(args, STDERR_FILENO))) {}
 
