@@ -209,7 +209,8 @@ void GitOpsIndex::LoadPatches(const std::string& repository, OutsidePatches& pat
   // A patch can change the patches of a parent, and those the patches of its children in turn.
   for (bool has_new = true; std::exchange(has_new, false);) {
     for (const Object& parent : OutsideObjects(repository)) {
-      if (parent.document.kind != "Kustomization") continue;
+      if (parent.document.kind != "Kustomization" && parent.document.kind != "Application")
+        continue;
       const std::vector<OutsideChange> changes = patches.ChangesTo(parent.document, parent.path);
       if (changes.empty()) continue;
       for (const ReleaseSource& source : SourcesOf(parent.document, changes, {}, *this))

@@ -1,6 +1,7 @@
 #include "project/outside_patches.h"
 
 #include <algorithm>
+#include <cstddef>
 #include <span>
 #include <string>
 #include <string_view>
@@ -9,6 +10,8 @@
 
 #include "doc/edit.h"
 #include "json/json.h"
+#include "project/gitops_index.h"
+#include "project/kustomize_edits.h"
 #include "project/overlay.h"
 #include "yaml/yaml.h"
 
@@ -105,6 +108,20 @@ doc::Value NestedEdits(const doc::Value& spec, const PatchedField& field,
   return MapWith("patches", doc::MakeList(arena, items), arena);
 }
 
+// A change to an Application, as the same change to a Flux Kustomization would be written.
+OutsideChange AsFluxChange(OutsideChange change) {
+  constexpr std::string_view kOptions = "/kustomize";
+  std::string& pointer = change.field.pointer;
+  if (pointer.ends_with(kOptions)) {
+    pointer = "/spec/patches";
+  } else if (const std::size_t at = pointer.find(kOptions); at != std::string::npos) {
+    pointer.replace(0, at + kOptions.size(), "/spec");
+  } else if (pointer.ends_with("/path") || pointer.ends_with("/repoURL")) {
+    pointer = "/spec/path";
+  }
+  return change;
+}
+
 }  // namespace
 
 void OutsidePatches::AddKustomization(const std::string& file) {
@@ -122,14 +139,23 @@ void OutsidePatches::AddRelease(const std::string& file, const std::string& dire
 
 bool OutsidePatches::AddNested(const input::Document& parent, const std::string& directory,
                                std::span<const OutsideChange> changes) {
-  const doc::Value* spec = doc::Member(parent.root, "spec");
+  std::vector<doc::Value> specs = {FieldAt(parent.root, {"spec"})};
+  std::vector<OutsideChange> own(changes.begin(), changes.end());
+  if (parent.kind == "Application") {
+    const doc::Value spec = specs.front();
+    specs.clear();
+    for (const doc::Value& source : ArgoSources(spec))
+      specs.push_back(FieldAt(source, {"kustomize"}));
+    std::ranges::transform(own, own.begin(), AsFluxChange);
+  }
   const std::size_t known = nested_.size();
-  for (const OutsideChange& change : changes) {
-    const doc::Value edits =
-        NestedEdits(spec == nullptr ? doc::Value::Null() : *spec, change.field, changes, arena_);
-    // Releases can deploy themselves and each other, so the same edits come round again.
-    if (edits.is_map() && nested_.insert(directory + "\n" + json::ToString(edits)).second)
-      Add({change.file, directory, edits, false, {}});
+  for (const doc::Value& spec : specs) {
+    for (const OutsideChange& change : own) {
+      const doc::Value edits = NestedEdits(spec, change.field, own, arena_);
+      // Releases can deploy themselves and each other, so the same edits come round again.
+      if (edits.is_map() && nested_.insert(directory + "\n" + json::ToString(edits)).second)
+        Add({change.file, directory, edits, false, {}});
+    }
   }
   return nested_.size() != known;
 }

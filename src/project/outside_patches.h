@@ -31,8 +31,8 @@ class OutsidePatches {
   void AddKustomization(const std::string& file);
   // A release in `file` that deploys `directory` with `edits` (overlay.h).
   void AddRelease(const std::string& file, const std::string& directory, const std::string& edits);
-  // The patches with which a Flux Kustomization deploys `directory` once it has `changes`.
-  // Returns whether any of them is new.
+  // The patches with which a Flux Kustomization or an Application deploys `directory` once it has
+  // `changes`. Returns whether any of them is new.
   bool AddNested(const input::Document& parent, const std::string& directory,
                  std::span<const OutsideChange> changes);
 

@@ -140,15 +140,23 @@ class PatchCollector {
   void AddTransformer(const Value& item, const std::string& directory) {
     const Loaded loaded = Load(item.is_string() ? item.as_string() : "", directory);
     bool is_understood = !loaded.documents.empty();
+    bool may_redirect = loaded.documents.empty();
     for (const Value& transformer : loaded.documents) {
       const std::string_view kind = transformer.StringAt("kind");
       if (kind == "PatchTransformer") {
         AddPatch(transformer, directory);
       } else if (kind != "LabelTransformer" && kind != "AnnotationsTransformer") {
         is_understood = false;
+        may_redirect =
+            may_redirect || (kind != "NamespaceTransformer" && kind != "ImageTagTransformer" &&
+                             kind != "ReplicaCountTransformer");
       }
     }
     if (!is_understood) patches_.push_back({Value::Null(), {{"", Value::Null()}}});
+    // It may point a release, or that release's children, at any path.
+    if (may_redirect)
+      patches_.push_back(
+          {Value::Null(), {{"/spec/path", Value::Null()}, {"/spec/patches", Value::Null()}}});
   }
 
   base::Arena& arena_;
