@@ -212,6 +212,8 @@ void ValidationNotes::Add(const input::Document& document, const engine::Manifes
   checked_any_ = checked_any_ || coverage != Coverage::kNone;
   // A DELETE has no object to validate.
   if (coverage == Coverage::kFull || result.answer.object.is_null()) return;
+  if (coverage == Coverage::kNone && input::IsPolicyRole(document.role))
+    has_policy_without_schema_ = true;
   ++(coverage == Coverage::kNone ? without_schema_ : partial_)[std::string(document.kind)];
 }
 
@@ -231,6 +233,11 @@ void ValidationNotes::Finish() {
   if (without_schema_.empty()) return;
   base::Error missing = note(without_schema_, " not validated, for lack of a schema: ");
   missing.hint = "pass the CRDs with --crd";
+  if (has_policy_without_schema_) {
+    missing.hint +=
+        "; `portcullis crds` prints those of Kyverno's policy kinds, and `portcullis check` checks "
+        "the policies themselves";
+  }
   sink_.Warning(missing);
 }
 

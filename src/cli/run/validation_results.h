@@ -58,6 +58,7 @@ class ValidationNotes {
   DiagnosticSink& sink_;
   KindCounts partial_;
   KindCounts without_schema_;
+  bool has_policy_without_schema_ = false;
   bool checked_any_ = false;
 };
 
