@@ -13,6 +13,7 @@
 
 #include <set>
 #include <tuple>
+#include "base/join.h"
 #include "base/text.h"
 #include "cli/args/pod_security.h"
 #include "cli/commands/commands.h"
@@ -22,6 +23,7 @@
 #include "cli/run/fix_plan.h"
 #include "cli/run/mutated_output.h"
 #include "cli/run/policy_uses.h"
+#include "cli/run/registry_notice.h"
 #include "cli/run/result_maker.h"
 #include "cli/run/result_outputs.h"
 #include "cli/run/session.h"
@@ -29,6 +31,7 @@
 #include "cli/scan/live_cluster.h"
 #include "doc/path.h"
 #include "engine/policy_set.h"
+#include "input/source_names.h"
 #include "policy/common/kinds.h"
 #include "project/excuses.h"
 #include "report/findings.h"
@@ -173,6 +176,7 @@ class ApplyRun {
       if (!session_.has_user()) uses_.WarnOfUsers(session_.set(), session_.policies(), sink_);
     }
     validation_.Finish();
+    registry_.Finish(sink_);
     ReportNothing(std::move(reason));
     TellLeftOut();
     sink_.Finish();
@@ -265,6 +269,7 @@ class ApplyRun {
         ++summary_.ignored;
       }
       summary_.Count(outcome);
+      if (ignored.empty()) registry_.Add(row.message);
       // Failures of policies that do not score are warnings.
       explained = explained || row.outcome == Outcome::kFail || row.outcome == Outcome::kError ||
                   row.outcome == Outcome::kWarn;
@@ -307,6 +312,8 @@ class ApplyRun {
                             "the object was not changed: " + broken->policy->name + " failed");
         refused.span = document.Locate({});
         sink_.Error(refused);
+      } else if (args_.apply.fix && project::IsRendered(document.input)) {
+        unfixed_.emplace(input::RenderedSource(document.input));
       } else if (args_.apply.fix) {
         if (const auto fixed = PlanFix(session_, document, result, arena_, sink_))
           Told(changes_.Add(document, fixed->object, result.answer.rows));
@@ -408,6 +415,15 @@ class ApplyRun {
       std::fprintf(stderr, "%s\n", counts.c_str());
     }
     for (const base::Error& error : errors) sink_.Error(error);
+    if (unfixed_.empty()) return;
+    constexpr std::size_t kMostSources = 5;
+    const std::vector<std::string> sources(unfixed_.begin(), unfixed_.end());
+    base::Error rendered(base::ErrorCode::kUnsupported,
+                         "not fixed: rendered objects cannot be written back to " +
+                             base::JoinSome(sources, kMostSources));
+    rendered.hint =
+        "edit the chart or overlay, or run --fix without --render on its plain manifests";
+    sink_.Error(rendered);
   }
 
   void Told(const base::Result<void>& done) {
@@ -465,6 +481,13 @@ class ApplyRun {
 
   // `reason`: why most of the policies matched nothing.
   void ReportNothing(std::string reason) {
+    // Helm also calls a post-renderer for a chart that renders nothing, so this is no error.
+    if (args_.apply.post_renderer && summary_.resources == 0 && sink_.errors() == 0) {
+      base::Error empty(base::ErrorCode::kNotFound,
+                        "the input has no manifests: nothing was checked");
+      empty.hint = "check that the command before --post-renderer succeeded";
+      sink_.Warning(empty);
+    }
     if (args_.allow_empty || (args_.scan.enabled && (IsPartial() || sink_.errors() != 0))) return;
     if (session_.is_narrowed()) {
       if (!uses_.empty() || validation_.checked_any()) return;
@@ -517,6 +540,8 @@ class ApplyRun {
   Explainer why_;
   report::Summary summary_;
   std::size_t left_out_ = 0;  // findings that nobody asked for
+  std::set<std::string> unfixed_;  // sources of rendered objects that --fix would change
+  RegistryNotice registry_;
   PolicyUses uses_;
   ValidationNotes validation_{args_.apply.validate, sink_};
 };

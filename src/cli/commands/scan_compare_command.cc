@@ -17,6 +17,7 @@
 #include "background/reports/report_sync.h"
 #include "base/join.h"
 #include "cli/commands/commands.h"
+#include "cli/run/registry_notice.h"
 #include "cli/run/session.h"
 #include "cli/scan/item_output.h"
 #include "cli/scan/live_cluster.h"
@@ -40,6 +41,7 @@ class ReportComparison {
     if (outcome.nothing_evaluated && !args_.allow_empty && sink_.errors() == 0)
       sink_.Warning({base::ErrorCode::kNotFound,
                      "there are no results to compare (--allow-empty makes this exit 0)"});
+    registry_.Finish(sink_);
     outcome.input_errors = sink_.errors();
     outcome.warnings = sink_.warnings();
     output_.Finish({{"equal", equal_},
@@ -178,6 +180,7 @@ class ReportComparison {
         sides.message = catalog_.FindReported(check.source, check.policy) == nullptr
                             ? "the policy is not loaded, or has reporting turned off"
                             : why_none;
+      registry_.Add(sides.message);
       const std::string reported =
           sides.reported.empty() ? "none" : base::Join(sides.reported, ",");
       const std::string ours = sides.ours.empty() ? "none" : base::Join(sides.ours, ",");
@@ -205,6 +208,7 @@ class ReportComparison {
   ItemOutput output_{args_.format, "portcullis/report-comparison/v1", "differences"};
   std::set<StoredResult> distinct_;
   std::map<std::string, StoredReport> stored_;  // by UID, or by name if the report has none
+  RegistryNotice registry_;
   std::size_t equal_ = 0;
   std::size_t ignored_ = 0;
 };

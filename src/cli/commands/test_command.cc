@@ -11,6 +11,7 @@
 
 #include "cli/commands/commands.h"
 #include "cli/commands/test_inputs.h"
+#include "cli/run/registry_notice.h"
 #include "cli/run/diagnostics.h"
 #include "cli/run/ordered_work.h"
 #include "cli/run/test_source.h"
@@ -63,6 +64,7 @@ class TestRun {
     general_ = collector_.Take();
     RunFiles();
     if (documents_ == 0) ReportNoTests();
+    registry_.Finish(sink_);
     std::vector<input::Diagnostic> late = collector_.Take();
     general_.insert(general_.end(), late.begin(), late.end());
     summary_.warnings = sink_.warnings();
@@ -217,6 +219,7 @@ class TestRun {
     }
     for (const testfile::Row& row : suite.rows) {
       ++(row.ok ? summary_.passed : summary_.failed);
+      if (!row.ok) registry_.Add(row.message);
     }
     writer_->Add(suite);
     secrets_.Forget();
@@ -254,6 +257,7 @@ class TestRun {
   std::size_t documents_ = 0;
   std::vector<input::Diagnostic> general_;
   report::TestSummary summary_;
+  RegistryNotice registry_;
 };
 
 }  // namespace

@@ -59,6 +59,8 @@ std::string_view ByteOrderMark(const input::InputFile& input) {
   return {};
 }
 
+constexpr const char* kUtf16Refusal = "it is written in UTF-16; save it as UTF-8";
+
 bool IsUtf16(const input::InputFile& input) {
   std::FILE* file = std::fopen(input.path.c_str(), "rbe");
   if (file == nullptr) return false;
@@ -208,7 +210,7 @@ base::ErrorList FileChanges::Write(std::span<const input::InputFile> files) {
       continue;
     }
     if (IsUtf16(input)) {
-      errors.push_back(Refusal(input.path, "it is written in UTF-16; save it as UTF-8"));
+      errors.push_back(Refusal(input.path, kUtf16Refusal));
       continue;
     }
     const auto text = ReadText(input);
@@ -236,6 +238,10 @@ std::string FileChanges::Diff(std::span<const input::InputFile> files, input::Se
   for (const input::InputFile& input : files) {
     const File* file = Find(input);
     if (file == nullptr || file->edits.empty()) continue;
+    if (input.spool == nullptr && IsUtf16(input)) {
+      errors->push_back(Refusal(input.path, kUtf16Refusal));
+      continue;
+    }
     const auto text = ReadText(input);
     const base::Result<std::string> changed =
         text.ok() ? Changed(input, *file, *text, EditsOf(*file, *text), &mask) : text.error();

@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "cli/run/fix_images.h"
 #include "cli/run/validation_results.h"
 #include "json/json.h"
 #include "policy/common/kinds.h"
@@ -20,8 +21,13 @@ using PolicyList = std::vector<const policy::PolicyInfo*>;
 
 class FixPlanner {
  public:
-  FixPlanner(Session& session, const input::Document& document, base::Arena& arena)
-      : session_(session), document_(document), arena_(arena) {}
+  // `default_namespace` replaces the one that is assumed for an object without a namespace.
+  FixPlanner(Session& session, const input::Document& document, base::Arena& arena,
+             std::string_view default_namespace = {})
+      : session_(session),
+        document_(document),
+        arena_(arena),
+        default_namespace_(default_namespace) {}
 
   // Applies the policies in `listed`, or all others. Each round runs at a later time, which exposes
   // policies that write timestamps.
@@ -31,11 +37,18 @@ class FixPlanner {
     changed.root = object;
     Session::Trial trial;
     trial.only = [&](const policy::PolicyInfo& policy) {
-      return (std::ranges::find(listed, &policy) != listed.end()) == only_listed;
+      // Autogen rules have a PolicyInfo of their own, so addresses cannot be compared.
+      return std::ranges::any_of(listed, [&](const policy::PolicyInfo* other) {
+               return other->name == policy.name && other->ns == policy.ns &&
+                      other->type == policy.type;
+             }) == only_listed;
     };
     trial.round = round;
     trial.for_output = true;
-    return session_.Try(changed, trial, arena_);
+    trial.default_namespace = default_namespace_;
+    ManifestResult result = session_.Try(changed, trial, arena_);
+    result.object = WithoutVerificationNotes(object, result.object, arena_);
+    return result;
   }
 
   // One policy's change may trigger another, so a few rounds are normal. False if it never ends.
@@ -68,7 +81,27 @@ class FixPlanner {
   Session& session_;
   const input::Document& document_;
   base::Arena& arena_;
+  std::string_view default_namespace_;
 };
+
+// Whether `fixed` would be different if the manifest, which names no namespace, went to another.
+bool DependsOnAssumedNamespace(Session& session, const input::Document& document,
+                               const PolicyList& excluded, const doc::Value& fixed,
+                               base::Arena& arena) {
+  constexpr std::string_view kOther = "portcullis-other-namespace";
+  if (!document.namespace_name().empty() || session.NamespaceOf(document).empty()) return false;
+  const auto fixed_in = [&](std::string_view ns) {
+    FixPlanner planner(session, document, arena, ns);
+    ManifestResult result = planner.Apply(document.root, excluded, false, 0);
+    planner.Settle(result, excluded, false);
+    return result.object;
+  };
+  const doc::Value other = fixed_in(kOther);
+  if (doc::DataEqual(other, fixed)) return false;
+  // A random value differs in every evaluation, so then only a copy of the name is evidence.
+  return doc::DataEqual(fixed_in({}), fixed) ||
+         json::ToString(other).find(kOther) != std::string::npos;
+}
 
 std::size_t Occurrences(std::string_view text, std::string_view part) {
   std::size_t count = 0;
@@ -111,8 +144,18 @@ std::optional<ManifestResult> PlanFix(Session& session, const input::Document& d
                   "make the change with `sops edit`");
   }
   FixPlanner planner(session, document, arena);
-  PolicyList excluded;
+  PolicyList excluded = PoliciesThatMustNotPin(first.answer.rows, session.policies());
   ManifestResult result = first;
+  result.object = WithoutVerificationNotes(document.root, first.object, arena);
+  if (!excluded.empty()) {
+    const doc::Value pinned = result.object;
+    result = planner.Apply(document.root, excluded, false, 0);
+    if (!doc::DataEqual(pinned, result.object)) {
+      report(input::Severity::kWarning,
+             "an image failed verification, so the policies that verify images were left out",
+             "digests are written once all images of the object verify");
+    }
+  }
   while (!planner.Settle(result, excluded, false)) {
     const PolicyList repeating = planner.Repeating(result);
     if (repeating.empty())
@@ -127,6 +170,12 @@ std::optional<ManifestResult> PlanFix(Session& session, const input::Document& d
     result = planner.Apply(document.root, excluded, false, 0);
   }
   if (doc::DataEqual(result.object, document.root)) return std::nullopt;
+  if (DependsOnAssumedNamespace(session, document, excluded, result.object, arena)) {
+    return report(input::Severity::kError,
+                  "the change depends on the namespace, and the manifest has none",
+                  "set metadata.namespace, or supply {{request.namespace}} with "
+                  "--set request.namespace=NAME");
+  }
   if (const auto check = world::CheckChangedObject(result.object, session.types());
       !check.refusal.empty()) {
     return report(input::Severity::kError,

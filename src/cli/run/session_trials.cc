@@ -55,6 +55,7 @@ engine::ManifestResult Session::Try(const input::Document& document, const Trial
     options.providers = &providers;
     options.first_validation = trial.first_validation;
     options.only = trial.only;
+    if (!trial.default_namespace.empty()) options.facts.default_namespace = trial.default_namespace;
     if (!trial.for_output) options.spelled_fields = engine::ManifestOptions::Spelled::kNever;
     input::Diagnostics reported;  // with the resource itself, as are the doubts
     result =

@@ -1,0 +1,34 @@
+#ifndef PORTCULLIS_CLI_RUN_REGISTRY_NOTICE_H_
+#define PORTCULLIS_CLI_RUN_REGISTRY_NOTICE_H_
+
+// Names `--registry` once per run if a result needed it. The results cannot say so themselves,
+// because the engine that words them has no flags. One thread.
+
+#include <string_view>
+
+#include "base/error.h"
+#include "cli/run/diagnostics.h"
+
+namespace portcullis::cli {
+
+class RegistryNotice {
+ public:
+  // The message of a result.
+  void Add(std::string_view message) {
+    is_needed_ = is_needed_ || message.find("no registry access") != std::string_view::npos;
+  }
+
+  void Finish(DiagnosticSink& sink) const {
+    if (!is_needed_) return;
+    base::Error note(base::ErrorCode::kNotFound, "some results need data from an image registry");
+    note.hint = "pass --registry to allow registry access";
+    sink.Advice(note);
+  }
+
+ private:
+  bool is_needed_ = false;
+};
+
+}  // namespace portcullis::cli
+
+#endif  // PORTCULLIS_CLI_RUN_REGISTRY_NOTICE_H_
