@@ -104,7 +104,7 @@ bool BaselineSources::IsGone(const std::string& source, const std::string& resou
 
 bool BaselineSources::IsDefinedOutsideInputs(const std::string& resource) {
   if (outside_) return outside_->MayDefine(resource);
-  Contents& outside = outside_.emplace();
+  Contents& outside = outside_.emplace(Contents{});
   // A stream or a cluster may stand for any of the files.
   if (inputs_.empty() || std::ranges::count(inputs_, "-") != 0) return false;
   std::vector<std::filesystem::path> inputs;

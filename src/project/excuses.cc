@@ -43,8 +43,9 @@ std::string Excuses::ReasonFor(std::string_view policy, std::string_view rule,
     if (reason != nullptr) return *reason;
   }
   if (options_.baseline.empty()) return {};
-  const FindingId id{std::string(policy), std::string(rule), resource_,
-                     StablePath(document_.root, path), std::string(digest), source_};
+  const FindingId id{std::string(policy), std::string(rule),
+                     resource_,           StablePath(document_.root, path),
+                     std::string(digest), source_};
   const Baseline::Match match =
       baseline_.Covers(id, digest.empty() ? ValueDigest(document_.root, path) : "", is_detail);
   const bool is_old = match == Baseline::Match::kOld;
@@ -88,8 +89,8 @@ void Excuses::Finish(input::Diagnostics& problems, base::ErrorList& notes) {
         OutputError(options_.baseline, "some baseline entries suppress any value of their field"));
     notes.back().hint = "rewrite the file with --update-baseline to make it stricter";
   } else if (baseline_.without_source() != 0 && !has_unnamed_source_) {
-    notes.push_back(OutputError(options_.baseline,
-                                "some baseline entries suppress their finding in any file"));
+    notes.push_back(
+        OutputError(options_.baseline, "some baseline entries suppress their finding in any file"));
     notes.back().hint = "rewrite the file with --update-baseline on all inputs to make it stricter";
   }
   NoteSources(notes);
@@ -119,8 +120,9 @@ void Excuses::NoteSources(base::ErrorList& notes) const {
   }
   if (other_sources_.empty()) return;
   const std::vector<std::string> sources(other_sources_.begin(), other_sources_.end());
-  notes.push_back(OutputError(options_.baseline, "the baseline lists some of these findings only for " +
-                                                     base::JoinSome(sources, kMostSources)));
+  notes.push_back(
+      OutputError(options_.baseline, "the baseline lists some of these findings only for " +
+                                         base::JoinSome(sources, kMostSources)));
   if (!has_unnamed_source_) return;
   notes.back().hint =
       options_.is_cluster

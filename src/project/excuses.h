@@ -29,10 +29,10 @@ struct ExcuseOptions {
   std::string baseline;  // a file; empty: none
   // Write all findings of this run to that file. They are old ones from then on.
   bool update_baseline = false;
-  bool dry_run = false;        // only say what the update would write
-  bool allow_ignores = false;  // comments and annotations in manifests
-  bool lists = false;          // name what is only counted otherwise
-  bool is_cluster = false;     // the resources come from a cluster
+  bool dry_run = false;                  // only say what the update would write
+  bool allow_ignores = false;            // comments and annotations in manifests
+  bool lists = false;                    // name what is only counted otherwise
+  bool is_cluster = false;               // the resources come from a cluster
   std::vector<std::string> inputs = {};  // or from these paths
 };
 
@@ -83,7 +83,7 @@ class Excuses {
   BaselineSources sources_{options_.baseline, options_.inputs};
   Baseline baseline_{sources_};
   bool has_unnamed_source_ = false;  // a resource came from a stream or a cluster
-  bool is_readable_ = true;  // nobody's policies are replaced by a baseline
+  bool is_readable_ = true;          // nobody's policies are replaced by a baseline
   Ignores ignores_;
   input::Document document_;
   std::string resource_;

@@ -539,7 +539,7 @@ class ApplyRun {
   ResultMaker results_;
   Explainer why_;
   report::Summary summary_;
-  std::size_t left_out_ = 0;  // findings that nobody asked for
+  std::size_t left_out_ = 0;       // findings that nobody asked for
   std::set<std::string> unfixed_;  // sources of rendered objects that --fix would change
   RegistryNotice registry_;
   PolicyUses uses_;

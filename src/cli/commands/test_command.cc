@@ -11,9 +11,9 @@
 
 #include "cli/commands/commands.h"
 #include "cli/commands/test_inputs.h"
-#include "cli/run/registry_notice.h"
 #include "cli/run/diagnostics.h"
 #include "cli/run/ordered_work.h"
+#include "cli/run/registry_notice.h"
 #include "cli/run/test_source.h"
 #include "report/test_report.h"
 #include "testfile/match.h"

@@ -52,9 +52,9 @@ class Session {
   // An extra evaluation of a changed form of the current resource. It reports nothing.
   struct Trial {
     std::function<bool(const policy::PolicyInfo&)> only;
-    std::size_t first_validation = 0;  // see engine::Options
-    int round = 0;                     // each round moves the clock forward
-    bool for_output = false;           // the mutated object is needed, not only the rows
+    std::size_t first_validation = 0;    // see engine::Options
+    int round = 0;                       // each round moves the clock forward
+    bool for_output = false;             // the mutated object is needed, not only the rows
     std::string_view default_namespace;  // of an object that names none; empty: as in the run
   };
   // One policy, and those that may mutate the object before it.
