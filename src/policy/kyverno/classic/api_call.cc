@@ -133,7 +133,9 @@ ApiCall::Response ApiCall::Get(std::string_view path, Context& context) const {
                                      ? std::string_view(found.error)
                                  : found.state == Lookup::State::kNotFound ? "not found"
                                                                            : kNoAnswer;
-  return {{}, arena.Join({"failed to GET resource with raw url: ", path, ": ", cause}), !found.is_refused};
+  return {{},
+          arena.Join({"failed to GET resource with raw url: ", path, ": ", cause}),
+          !found.is_refused};
 }
 
 ApiCall::Response ApiCall::Call(std::string_view url, const Value& service,
