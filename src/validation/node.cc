@@ -4,6 +4,7 @@
 #include <cmath>
 
 #include "base/join.h"
+#include "base/shorten.h"
 #include "go/text.h"
 #include "json/json.h"
 
@@ -168,10 +169,12 @@ void Node::Report(Reason reason, std::string_view shown, std::string_view detail
   auto& errors = context_->errors;
   if (errors.size() >= Context::kMaxErrors) return;
   base::Arena& arena = context_->arena;
-  errors.push_back({reason, arena.CopyString(FieldPath()),
-                    arena.Join({kReasons[static_cast<int>(reason)], shown.empty() ? "" : ": ",
-                                shown, detail.empty() ? "" : ": ", detail}),
-                    arena.CopyString(doc::RenderPath(SourcePath()))});
+  constexpr std::size_t kMaxQuoted = 16'384;
+  errors.push_back(
+      {reason, arena.CopyString(base::Shortened(FieldPath(), kMaxQuoted)),
+       arena.Join({kReasons[static_cast<int>(reason)], shown.empty() ? "" : ": ",
+                   base::Shortened(shown, kMaxQuoted), detail.empty() ? "" : ": ", detail}),
+       arena.CopyString(doc::RenderPath(SourcePath()))});
 }
 
 void Node::Invalid(std::string_view detail) const {

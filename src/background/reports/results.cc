@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "background/cluster/objects.h"
+#include "base/shorten.h"
 #include "json/json.h"
 
 namespace portcullis::background {
@@ -35,13 +36,6 @@ Value Subject::ToValue(base::Arena& arena) const {
                        {"uid", uid}});
 }
 
-std::string Shortened(std::string text, std::size_t size) {
-  if (text.size() <= size) return text;
-  size -= 3;
-  while (size > 0 && (static_cast<unsigned char>(text[size]) & 0xC0U) == 0x80) --size;
-  return text.substr(0, size) + "...";
-}
-
 Finding Finding::Of(const PolicyEntry& policy, const policy::ResultRow& row,
                     const input::SecretMask& secrets) {
   // One policy must not make a report too large for the others.
@@ -51,10 +45,10 @@ Finding Finding::Of(const PolicyEntry& policy, const policy::ResultRow& row,
   out.type = policy.TypeOf(row.rule).value_or(RuleType::kValidate);
   out.rule = row.rule;
   out.outcome = row.outcome;
-  out.message = Shortened(secrets.Masked(std::string(row.message)), kMaxText);
+  out.message = base::Shortened(secrets.Masked(std::string(row.message)), kMaxText);
   std::size_t size = 0;
   for (const auto& [key, value] : row.properties) {
-    std::string text = Shortened(secrets.Masked(std::string(value)), kMaxText);
+    std::string text = base::Shortened(secrets.Masked(std::string(value)), kMaxText);
     size += key.size() + text.size();
     if (size <= 2 * kMaxText || key == "process")
       out.properties[std::string(key)] = std::move(text);
@@ -88,7 +82,7 @@ Value Finding::ToValue(base::Arena& arena) const {
                        {"result", policy::OutcomeName(outcome)},
                        {"message", message},
                        {"scored", info.scored ? Value::Bool(true) : Value()},
-                       {"category", Shortened(info.category, 1024)},
+                       {"category", base::Shortened(info.category, 1024)},
                        {"severity", severity},
                        {"properties", properties.empty() ? Value() : pairs.Build(arena)}});
 }

@@ -58,8 +58,6 @@ base::Result<void> ScanObject(Evaluator& evaluator, const controllers::Tuning& t
 
 // Equal for equal entries of `results`, whatever their timestamps and order.
 std::uint64_t ResultsDigest(std::span<const doc::Value> results);
-// At most `size` bytes of valid UTF-8, ending in "..." if it was cut.
-std::string Shortened(std::string text, std::size_t size);
 
 }  // namespace portcullis::background
 

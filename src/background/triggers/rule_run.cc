@@ -4,6 +4,7 @@
 #include <cstddef>
 
 #include "background/triggers/rule_evaluation.h"
+#include "base/shorten.h"
 
 namespace portcullis::background {
 
@@ -19,7 +20,7 @@ RuleOutcome RunRule(Writer writer, const PolicyView& view, const RuleTask& task,
   if (const base::Result<void> ended = run->Run(trigger, object); !ended.ok())
     out.error = ended.error();
   if (!out.error) return out;
-  out.error->message = Shortened(run->Masked(out.error->message), 4096);
+  out.error->message = base::Shortened(run->Masked(out.error->message), 4096);
   out.findings.resize(std::min<std::size_t>(out.findings.size(), IsTransient(*out.error) ? 0 : 1));
   for (Finding& finding : out.findings) {
     finding.outcome = Outcome::kError;
