@@ -28,7 +28,7 @@ def milliseconds(call: Callable[[], object]) -> float:
 def latency(site: Any) -> None:
     replica = site.replica()
     named = [{"name": "slow", "expression": "object.metadata.name == 'slow'"}]
-    site.enact(objects.slow("slow", 120, matchConditions=named), objects.validating("quick", objects.NOT_BAD))
+    site.enact(*(objects.slow(f"slow-{i}", 200, matchConditions=named) for i in range(2)), objects.validating("quick", objects.NOT_BAD))
 
     def review(name: str) -> None:
         answer = replica.review(objects.thing("ConfigMap", name, "default"), "configmaps", "/admit/validate?timeout=30s")
