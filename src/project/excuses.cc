@@ -88,7 +88,7 @@ void Excuses::Finish(input::Diagnostics& problems, base::ErrorList& notes) {
     notes.push_back(
         OutputError(options_.baseline, "some baseline entries suppress any value of their field"));
     notes.back().hint = "rewrite the file with --update-baseline to make it stricter";
-  } else if (baseline_.without_source() != 0 && !has_unnamed_source_) {
+  } else if (baseline_.without_source() != 0) {
     notes.push_back(
         OutputError(options_.baseline, "some baseline entries suppress their finding in any file"));
     notes.back().hint = "rewrite the file with --update-baseline on all inputs to make it stricter";
