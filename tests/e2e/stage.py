@@ -25,12 +25,13 @@ import time
 ROOT = pathlib.Path(__file__).resolve().parent.parent.parent
 sys.path.insert(0, str(ROOT / "tests/record"))
 sys.dont_write_bytecode = True
+import programs  # noqa: E402
 import server  # noqa: E402
 from cluster import ADM, FAMILIES, Cluster  # noqa: E402
 
 os.environ["PORTCULLIS_REGISTRY_HOSTS"] = "127.0.0.1,localhost"  # servers contact no public registry
 BINARY = os.environ.get("PORTCULLIS", str(ROOT / "build/release/bin/portcullis"))
-CACHE = pathlib.Path(os.environ.get("XDG_CACHE_HOME", pathlib.Path.home() / ".cache")) / "portcullis"
+CACHE = programs.CACHE
 PATIENCE = 30  # seconds for what takes milliseconds on an idle machine
 PORTS = range(*map(int, os.environ.get("PORTCULLIS_E2E_PORTS", "20000-32000").split("-")))  # ./run gives each scenario its own
 SERVICE = "e2e/webhook"
@@ -83,11 +84,7 @@ def wait_for(condition, patience=None):
 # ---------------------------------------------------------------- the API server
 def binaries():
     """The folder with kube-apiserver, etcd and kubectl, or None."""
-    places = [os.environ.get("KUBEBUILDER_ASSETS"), *sorted(CACHE.glob("apiserver-*"))[::-1]]
-    for place in filter(None, places):
-        if all(os.access(os.path.join(place, name), os.X_OK) for name in ("kube-apiserver", "etcd", "kubectl")):
-            return str(place)
-    return None
+    return programs.api_server()
 
 
 @contextlib.contextmanager

@@ -47,7 +47,6 @@ class Cluster:
         self.gen = 0
         self.active = []  # policies created and not yet deleted
         self.sentinel = []  # sentinel objects
-        self.stale = set(FAMILIES.values())  # policy families that changed since the last sentinel
         self.audit_pos, self.audit = 0, {}
         self.ca = base64.b64encode(open(os.path.join(work, "pki", "ca.crt"), "rb").read()).decode()
         for _ in range(600):
@@ -59,6 +58,8 @@ class Cluster:
             time.sleep(0.5)
         self.version = self.api.req("GET", "/version")[2]["gitVersion"].lstrip("v")
         self.api.discover()
+        self.served = [kind for kind in FAMILIES if (ADM, kind) in self.api.kinds]  # older servers lack some
+        self.stale = {FAMILIES[kind] for kind in self.served}  # policy families that changed since the last sentinel
 
     def must_create(self, o, also=()):
         status, _, answer = self.api.create(o)
@@ -74,7 +75,7 @@ class Cluster:
 
     def world(self, objects):
         """Creates what every scenario may rely on, and the webhooks that capture requests."""
-        for kind in FAMILIES:  # left by an interrupted run
+        for kind in self.served:  # left by an interrupted run
             for o in self.api.req("GET", self.api.path(ADM, kind))[2].get("items", []):
                 if o["metadata"]["name"] != KEEPER:
                     self.api.delete({"apiVersion": ADM, "kind": kind, "metadata": o["metadata"]})

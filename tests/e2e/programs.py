@@ -1,0 +1,48 @@
+"""Finds and installs the programs of a test cluster. PORTCULLIS_KUBERNETES chooses the version, such as 1.30."""
+
+import fcntl
+import os
+import pathlib
+import shutil
+import subprocess
+import sys
+
+CACHE = pathlib.Path(os.environ.get("XDG_CACHE_HOME", pathlib.Path.home() / ".cache")) / "portcullis"
+BUILD_SERVER = pathlib.Path(__file__).resolve().parent.parent / "record/build_server"
+BUILT = "1.37"  # by BUILD_SERVER; other versions come from conda-forge
+NEWEST_PACKAGED = "1.34"
+
+
+def version() -> str:
+    return os.environ.get("PORTCULLIS_KUBERNETES") or BUILT
+
+
+def packaged(release: str) -> pathlib.Path:
+    """The folder with conda-forge's control plane of that minor version, which is installed on first use."""
+    prefix = CACHE / f"kubernetes-{release}"
+    CACHE.mkdir(parents=True, exist_ok=True)
+    with open(CACHE / "packages.lock", "w") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        if not (prefix / "bin/kube-apiserver").exists():
+            if not shutil.which("micromamba"):
+                sys.exit(f"Kubernetes {release} is installed with micromamba, which is not on the PATH")
+            # The dependencies are a kubelet and its tools, which nothing here starts.
+            command = ["micromamba", "create", "-y", "-q", "-p", str(prefix), "-c", "conda-forge", "--no-deps",
+                       f"kubernetes-server={release}", f"kubernetes-client={release}", "etcd"]
+            if subprocess.run(command, stdout=sys.stderr).returncode:
+                sys.exit(f"conda-forge's Kubernetes {release} could not be installed")
+    return prefix / "bin"
+
+
+def built() -> list[pathlib.Path]:
+    return sorted(CACHE.glob("apiserver-*"), reverse=True)
+
+
+def api_server() -> str | None:
+    """The folder with kube-apiserver, etcd and kubectl, or None if they have to be built."""
+    if version() != BUILT:
+        return str(packaged(version()))
+    for place in filter(None, [os.environ.get("KUBEBUILDER_ASSETS"), *built()]):
+        if all(os.access(os.path.join(place, name), os.X_OK) for name in ("kube-apiserver", "etcd", "kubectl")):
+            return str(place)
+    return None
