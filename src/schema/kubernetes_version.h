@@ -1,0 +1,53 @@
+#ifndef PORTCULLIS_SCHEMA_KUBERNETES_VERSION_H_
+#define PORTCULLIS_SCHEMA_KUBERNETES_VERSION_H_
+
+// The Kubernetes versions that Portcullis knows, and the one that this process targets
+// (docs/kubernetes-versions.md). A version is its minor number: 34 is 1.34.
+//
+// A process has one target cluster. The target is set before policies are loaded, and any thread
+// may read it.
+
+#include <atomic>
+#include <charconv>
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace portcullis::schema {
+
+inline constexpr int kOldestKubernetes = 30;
+// The version of the built-in schemas, and the default target.
+inline constexpr int kNewestKubernetes = 37;
+
+namespace internal {
+inline std::atomic<int> target_kubernetes = kNewestKubernetes;
+}  // namespace internal
+
+inline int TargetKubernetes() {
+  return internal::target_kubernetes.load(std::memory_order_relaxed);
+}
+
+// `minor` is between kOldestKubernetes and kNewestKubernetes.
+inline void SetTargetKubernetes(int minor) {
+  internal::target_kubernetes.store(minor, std::memory_order_relaxed);
+}
+
+// "1.34"
+inline std::string KubernetesName(int minor = TargetKubernetes()) {
+  return "1." + std::to_string(minor);
+}
+
+// The minor number of "1.34", "v1.34.2" or "v1.34.2-eks-1a2b", whether or not the version is known.
+inline std::optional<int> ParseKubernetesVersion(std::string_view text) {
+  if (text.starts_with('v')) text.remove_prefix(1);
+  if (!text.starts_with("1.")) return std::nullopt;
+  const char* const end = text.data() + text.size();
+  int minor = 0;
+  const auto [rest, error] = std::from_chars(text.data() + 2, end, minor);
+  if (error != std::errc() || minor < 0 || (rest != end && *rest != '.')) return std::nullopt;
+  return minor;
+}
+
+}  // namespace portcullis::schema
+
+#endif  // PORTCULLIS_SCHEMA_KUBERNETES_VERSION_H_
