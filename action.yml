@@ -37,6 +37,7 @@ runs:
         POLICIES: ${{ inputs.policies }}
         RESOURCES: ${{ inputs.resources }}
         ARGUMENTS: ${{ inputs.arguments }}
+        JOB_TOKEN: ${{ github.token }}
       run: '"$GITHUB_ACTION_PATH/package/github-action" check'
     - name: Tell code scanning
       if: always() && inputs.code-scanning == 'true' && steps.check.outputs.sarif != ''

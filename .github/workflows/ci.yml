@@ -12,7 +12,10 @@ permissions:
 jobs:
   checks:
     runs-on: ubuntu-24.04
-    container: debian:12
+    container:
+      image: debian:12
+      # The live suites create network namespaces, and the sanitizers use ptrace and turn off address randomization.
+      options: --init --cap-add SYS_ADMIN --cap-add NET_ADMIN --cap-add SYS_PTRACE --security-opt seccomp=unconfined --shm-size 1g
     timeout-minutes: 90
     steps:
       - name: Install what the actions need

@@ -22,6 +22,7 @@ jobs:
       - name: Install what the other steps need
         run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git gh
       - uses: actions/checkout@v6
+        with: {persist-credentials: false}
       - name: Check that the tag is the version
         run: grep -qF "project(portcullis VERSION ${GITHUB_REF_NAME#v} " CMakeLists.txt
       # Here alone the build for arm64 is made and tried.
