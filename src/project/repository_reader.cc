@@ -10,10 +10,10 @@
 
 #include "input/document_stream.h"
 #include "project/file_kind.h"
-#include "project/outside_releases.h"
-#include "project/release_renderer.h"
-#include "project/release_sources.h"
-#include "project/source_coverage.h"
+#include "project/gitops/outside_releases.h"
+#include "project/gitops/release_renderer.h"
+#include "project/gitops/release_sources.h"
+#include "project/gitops/source_coverage.h"
 
 namespace portcullis::project {
 namespace {

@@ -11,10 +11,10 @@
 #include <string_view>
 #include <vector>
 
-#include "project/flux_variables.h"
 #include "project/found_files.h"
-#include "project/gitops_index.h"
-#include "project/releases.h"
+#include "project/gitops/flux_variables.h"
+#include "project/gitops/gitops_index.h"
+#include "project/gitops/releases.h"
 #include "project/revisions.h"
 #include "project/search.h"
 

@@ -8,7 +8,7 @@
 
 #include "cli/run/session.h"
 #include "cli/run/unknown_values.h"
-#include "project/releases.h"
+#include "project/gitops/releases.h"
 
 namespace portcullis::cli {
 

@@ -9,7 +9,7 @@
 #include <span>
 
 #include "cli/run/session.h"
-#include "project/substitution.h"
+#include "project/gitops/substitution.h"
 
 namespace portcullis::cli {
 

@@ -15,7 +15,7 @@
 #include "cli/run/diagnostics.h"
 #include "engine/manifest.h"
 #include "input/document.h"
-#include "project/substitution.h"
+#include "project/gitops/substitution.h"
 
 namespace portcullis::cli {
 

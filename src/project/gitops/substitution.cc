@@ -1,4 +1,4 @@
-#include "project/substitution.h"
+#include "project/gitops/substitution.h"
 
 #include <algorithm>
 #include <charconv>

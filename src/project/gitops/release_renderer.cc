@@ -1,4 +1,4 @@
-#include "project/release_renderer.h"
+#include "project/gitops/release_renderer.h"
 
 #include <algorithm>
 #include <filesystem>
@@ -12,7 +12,7 @@
 #include "input/document_stream.h"
 #include "input/source_names.h"
 #include "project/file_kind.h"
-#include "project/overlay.h"
+#include "project/gitops/overlay.h"
 
 namespace portcullis::project {
 namespace {

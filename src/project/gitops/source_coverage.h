@@ -1,5 +1,5 @@
-#ifndef PORTCULLIS_PROJECT_SOURCE_COVERAGE_H_
-#define PORTCULLIS_PROJECT_SOURCE_COVERAGE_H_
+#ifndef PORTCULLIS_PROJECT_GITOPS_SOURCE_COVERAGE_H_
+#define PORTCULLIS_PROJECT_GITOPS_SOURCE_COVERAGE_H_
 
 // Compares the manifests that a release deploys with those that a run checks, by following the
 // release's path through directories and kustomizations. Paths are absolute. One thread.
@@ -11,7 +11,7 @@
 #include <utility>
 
 #include "project/found_files.h"
-#include "project/gitops_index.h"
+#include "project/gitops/gitops_index.h"
 #include "project/repository_files.h"
 
 namespace portcullis::project {
@@ -58,4 +58,4 @@ class MissedResources {
 
 }  // namespace portcullis::project
 
-#endif  // PORTCULLIS_PROJECT_SOURCE_COVERAGE_H_
+#endif  // PORTCULLIS_PROJECT_GITOPS_SOURCE_COVERAGE_H_

@@ -1,4 +1,4 @@
-#include "project/source_coverage.h"
+#include "project/gitops/source_coverage.h"
 
 #include <algorithm>
 #include <filesystem>
@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "input/document_stream.h"
-#include "project/overlay.h"
-#include "project/releases.h"
+#include "project/gitops/overlay.h"
+#include "project/gitops/releases.h"
 
 namespace portcullis::project {
 namespace {

@@ -1,4 +1,4 @@
-#include "project/gitops_index.h"
+#include "project/gitops/gitops_index.h"
 
 #include <algorithm>
 #include <filesystem>
@@ -16,9 +16,9 @@
 #include "go/text.h"
 #include "input/document_stream.h"
 #include "input/source_names.h"
-#include "project/kustomize_edits.h"
+#include "project/gitops/kustomize_edits.h"
+#include "project/gitops/release_sources.h"
 #include "project/process.h"
-#include "project/release_sources.h"
 #include "project/render.h"
 
 namespace portcullis::project {

@@ -1,5 +1,5 @@
-#ifndef PORTCULLIS_PROJECT_RELEASE_SOURCES_H_
-#define PORTCULLIS_PROJECT_RELEASE_SOURCES_H_
+#ifndef PORTCULLIS_PROJECT_GITOPS_RELEASE_SOURCES_H_
+#define PORTCULLIS_PROJECT_GITOPS_RELEASE_SOURCES_H_
 
 // The paths of its own repository that a release may deploy, and what it does to them. Unlike a
 // plan (releases.h) this reads no manifests, and it also covers releases that are templates or
@@ -10,9 +10,9 @@
 #include <string_view>
 #include <vector>
 
-#include "project/gitops_index.h"
-#include "project/outside_patches.h"
-#include "project/source_coverage.h"
+#include "project/gitops/gitops_index.h"
+#include "project/gitops/outside_patches.h"
+#include "project/gitops/source_coverage.h"
 
 namespace portcullis::project {
 
@@ -32,4 +32,4 @@ std::vector<ReleaseSource> SourcesOfTemplate(const input::Document& from, std::s
 
 }  // namespace portcullis::project
 
-#endif  // PORTCULLIS_PROJECT_RELEASE_SOURCES_H_
+#endif  // PORTCULLIS_PROJECT_GITOPS_RELEASE_SOURCES_H_

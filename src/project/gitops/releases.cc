@@ -1,4 +1,4 @@
-#include "project/releases.h"
+#include "project/gitops/releases.h"
 
 #include <algorithm>
 #include <filesystem>
@@ -10,9 +10,9 @@
 
 #include "input/document_stream.h"
 #include "json/json.h"
-#include "project/kustomize_edits.h"
+#include "project/gitops/kustomize_edits.h"
+#include "project/gitops/overlay.h"
 #include "project/neighbours.h"
-#include "project/overlay.h"
 
 namespace portcullis::project {
 namespace {

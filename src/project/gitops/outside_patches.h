@@ -1,5 +1,5 @@
-#ifndef PORTCULLIS_PROJECT_OUTSIDE_PATCHES_H_
-#define PORTCULLIS_PROJECT_OUTSIDE_PATCHES_H_
+#ifndef PORTCULLIS_PROJECT_GITOPS_OUTSIDE_PATCHES_H_
+#define PORTCULLIS_PROJECT_GITOPS_OUTSIDE_PATCHES_H_
 
 // The patches that a run does not apply, because their kustomization or release is outside the
 // inputs. They tell whether a release, or the data that it reads, deploys as written. One thread.
@@ -11,8 +11,8 @@
 #include <vector>
 
 #include "base/arena.h"
+#include "project/gitops/patch_fields.h"
 #include "project/neighbours.h"
-#include "project/patch_fields.h"
 
 namespace portcullis::project {
 
@@ -60,4 +60,4 @@ class OutsidePatches {
 
 }  // namespace portcullis::project
 
-#endif  // PORTCULLIS_PROJECT_OUTSIDE_PATCHES_H_
+#endif  // PORTCULLIS_PROJECT_GITOPS_OUTSIDE_PATCHES_H_

@@ -1,5 +1,5 @@
-#ifndef PORTCULLIS_PROJECT_RELEASE_RENDERER_H_
-#define PORTCULLIS_PROJECT_RELEASE_RENDERER_H_
+#ifndef PORTCULLIS_PROJECT_GITOPS_RELEASE_RENDERER_H_
+#define PORTCULLIS_PROJECT_GITOPS_RELEASE_RENDERER_H_
 
 // Replaces the sources of a repository with what its Flux and Argo CD objects deploy. A release can
 // create or patch other releases, so rendering repeats until the result is stable; each distinct
@@ -10,8 +10,8 @@
 #include <string>
 #include <vector>
 
-#include "project/flux_variables.h"
-#include "project/releases.h"
+#include "project/gitops/flux_variables.h"
+#include "project/gitops/releases.h"
 #include "project/search.h"
 
 namespace portcullis::project {
@@ -66,4 +66,4 @@ class ReleaseRenderer {
 
 }  // namespace portcullis::project
 
-#endif  // PORTCULLIS_PROJECT_RELEASE_RENDERER_H_
+#endif  // PORTCULLIS_PROJECT_GITOPS_RELEASE_RENDERER_H_

@@ -1,4 +1,4 @@
-#include "project/kustomize_edits.h"
+#include "project/gitops/kustomize_edits.h"
 
 #include <algorithm>
 #include <cstddef>
@@ -9,7 +9,7 @@
 
 #include "doc/edit.h"
 #include "json/json.h"
-#include "project/gitops_index.h"
+#include "project/gitops/gitops_index.h"
 #include "yaml/yaml.h"
 
 namespace portcullis::project {

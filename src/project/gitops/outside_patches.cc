@@ -1,4 +1,4 @@
-#include "project/outside_patches.h"
+#include "project/gitops/outside_patches.h"
 
 #include <algorithm>
 #include <cstddef>
@@ -10,9 +10,9 @@
 
 #include "doc/edit.h"
 #include "json/json.h"
-#include "project/gitops_index.h"
-#include "project/kustomize_edits.h"
-#include "project/overlay.h"
+#include "project/gitops/gitops_index.h"
+#include "project/gitops/kustomize_edits.h"
+#include "project/gitops/overlay.h"
 #include "yaml/yaml.h"
 
 namespace portcullis::project {

@@ -1,4 +1,4 @@
-#include "project/overlay.h"
+#include "project/gitops/overlay.h"
 
 #include <algorithm>
 #include <filesystem>

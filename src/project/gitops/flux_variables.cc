@@ -1,4 +1,4 @@
-#include "project/flux_variables.h"
+#include "project/gitops/flux_variables.h"
 
 #include <algorithm>
 #include <cstddef>
@@ -12,8 +12,8 @@
 
 #include "doc/edit.h"
 #include "json/json.h"
-#include "project/release_sources.h"
-#include "project/releases.h"
+#include "project/gitops/release_sources.h"
+#include "project/gitops/releases.h"
 #include "yaml/yaml.h"
 
 namespace portcullis::project {

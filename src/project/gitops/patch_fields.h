@@ -1,5 +1,5 @@
-#ifndef PORTCULLIS_PROJECT_PATCH_FIELDS_H_
-#define PORTCULLIS_PROJECT_PATCH_FIELDS_H_
+#ifndef PORTCULLIS_PROJECT_GITOPS_PATCH_FIELDS_H_
+#define PORTCULLIS_PROJECT_GITOPS_PATCH_FIELDS_H_
 
 // Which fields of which objects a kustomization may change, found without building it. The answer
 // errs towards a change: selectors and regular expressions are taken to match. Values live in the
@@ -35,4 +35,4 @@ std::vector<PatchFields> PatchFieldsOf(const doc::Value& kustomization,
 
 }  // namespace portcullis::project
 
-#endif  // PORTCULLIS_PROJECT_PATCH_FIELDS_H_
+#endif  // PORTCULLIS_PROJECT_GITOPS_PATCH_FIELDS_H_

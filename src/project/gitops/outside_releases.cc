@@ -1,4 +1,4 @@
-#include "project/outside_releases.h"
+#include "project/gitops/outside_releases.h"
 
 #include <algorithm>
 #include <optional>
@@ -10,9 +10,9 @@
 #include <vector>
 
 #include "project/file_kind.h"
-#include "project/release_sources.h"
-#include "project/releases.h"
-#include "project/source_coverage.h"
+#include "project/gitops/release_sources.h"
+#include "project/gitops/releases.h"
+#include "project/gitops/source_coverage.h"
 
 namespace portcullis::project {
 namespace {

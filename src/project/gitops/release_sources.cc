@@ -1,4 +1,4 @@
-#include "project/release_sources.h"
+#include "project/gitops/release_sources.h"
 
 #include <algorithm>
 #include <cstddef>
@@ -13,8 +13,8 @@
 
 #include "doc/edit.h"
 #include "json/json.h"
-#include "project/kustomize_edits.h"
-#include "project/releases.h"
+#include "project/gitops/kustomize_edits.h"
+#include "project/gitops/releases.h"
 
 namespace portcullis::project {
 namespace {

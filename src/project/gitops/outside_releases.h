@@ -1,5 +1,5 @@
-#ifndef PORTCULLIS_PROJECT_OUTSIDE_RELEASES_H_
-#define PORTCULLIS_PROJECT_OUTSIDE_RELEASES_H_
+#ifndef PORTCULLIS_PROJECT_GITOPS_OUTSIDE_RELEASES_H_
+#define PORTCULLIS_PROJECT_GITOPS_OUTSIDE_RELEASES_H_
 
 // Finds the Flux and Argo CD objects in the rest of the git repository that deploy the resources
 // in a form that the run does not check (docs/gitops.md, "What a run guarantees"). One thread.
@@ -8,7 +8,7 @@
 #include <string>
 
 #include "project/found_files.h"
-#include "project/gitops_index.h"
+#include "project/gitops/gitops_index.h"
 
 namespace portcullis::project {
 
@@ -19,4 +19,4 @@ void RecordOutsideReleases(std::span<const std::string> paths, GitOpsIndex& inde
 
 }  // namespace portcullis::project
 
-#endif  // PORTCULLIS_PROJECT_OUTSIDE_RELEASES_H_
+#endif  // PORTCULLIS_PROJECT_GITOPS_OUTSIDE_RELEASES_H_

@@ -1,5 +1,5 @@
-#ifndef PORTCULLIS_PROJECT_FLUX_VARIABLES_H_
-#define PORTCULLIS_PROJECT_FLUX_VARIABLES_H_
+#ifndef PORTCULLIS_PROJECT_GITOPS_FLUX_VARIABLES_H_
+#define PORTCULLIS_PROJECT_GITOPS_FLUX_VARIABLES_H_
 
 // Decides which Flux Kustomizations deploy a file, and with which `postBuild` variables. A file
 // that several clusters share has one variant for each distinct result. One thread.
@@ -14,8 +14,8 @@
 #include <utility>
 #include <vector>
 
-#include "project/gitops_index.h"
-#include "project/substitution.h"
+#include "project/gitops/gitops_index.h"
+#include "project/gitops/substitution.h"
 
 namespace portcullis::project {
 
@@ -74,4 +74,4 @@ class FluxVariables {
 
 }  // namespace portcullis::project
 
-#endif  // PORTCULLIS_PROJECT_FLUX_VARIABLES_H_
+#endif  // PORTCULLIS_PROJECT_GITOPS_FLUX_VARIABLES_H_

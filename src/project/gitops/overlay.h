@@ -1,5 +1,5 @@
-#ifndef PORTCULLIS_PROJECT_OVERLAY_H_
-#define PORTCULLIS_PROJECT_OVERLAY_H_
+#ifndef PORTCULLIS_PROJECT_GITOPS_OVERLAY_H_
+#define PORTCULLIS_PROJECT_GITOPS_OVERLAY_H_
 
 // Builds manifests with the changes that a Flux or Argo CD object adds to them. `edits` is a JSON
 // object with fields of a kustomization. The checkout is never written to. Thread-safe.
@@ -26,4 +26,4 @@ base::Result<std::string> PostRender(std::string_view manifests, const std::stri
 
 }  // namespace portcullis::project
 
-#endif  // PORTCULLIS_PROJECT_OVERLAY_H_
+#endif  // PORTCULLIS_PROJECT_GITOPS_OVERLAY_H_

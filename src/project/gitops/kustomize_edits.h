@@ -1,5 +1,5 @@
-#ifndef PORTCULLIS_PROJECT_KUSTOMIZE_EDITS_H_
-#define PORTCULLIS_PROJECT_KUSTOMIZE_EDITS_H_
+#ifndef PORTCULLIS_PROJECT_GITOPS_KUSTOMIZE_EDITS_H_
+#define PORTCULLIS_PROJECT_GITOPS_KUSTOMIZE_EDITS_H_
 
 // Translates the fields with which Flux and Argo CD change manifests into the fields of a
 // kustomization, as JSON (overlay.h). The result is empty if nothing is changed. Pure functions.
@@ -22,4 +22,4 @@ std::string ArgoEdits(const doc::Value& options, std::string& unsupported);
 
 }  // namespace portcullis::project
 
-#endif  // PORTCULLIS_PROJECT_KUSTOMIZE_EDITS_H_
+#endif  // PORTCULLIS_PROJECT_GITOPS_KUSTOMIZE_EDITS_H_

@@ -1,5 +1,5 @@
-#ifndef PORTCULLIS_PROJECT_SUBSTITUTION_H_
-#define PORTCULLIS_PROJECT_SUBSTITUTION_H_
+#ifndef PORTCULLIS_PROJECT_GITOPS_SUBSTITUTION_H_
+#define PORTCULLIS_PROJECT_GITOPS_SUBSTITUTION_H_
 
 // Flux's post-build substitution of `${VAR}` in one object (docs/gitops.md). It works on parsed
 // values, so findings keep their line and column. Pure functions.
@@ -65,4 +65,4 @@ Substituted Substitute(const doc::Value& object, const VariableScope& scope, bas
 
 }  // namespace portcullis::project
 
-#endif  // PORTCULLIS_PROJECT_SUBSTITUTION_H_
+#endif  // PORTCULLIS_PROJECT_GITOPS_SUBSTITUTION_H_

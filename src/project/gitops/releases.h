@@ -1,5 +1,5 @@
-#ifndef PORTCULLIS_PROJECT_RELEASES_H_
-#define PORTCULLIS_PROJECT_RELEASES_H_
+#ifndef PORTCULLIS_PROJECT_GITOPS_RELEASES_H_
+#define PORTCULLIS_PROJECT_GITOPS_RELEASES_H_
 
 // Objects that make a GitOps controller deploy other objects: Flux HelmReleases and Kustomizations,
 // Argo CD Applications and ApplicationSets (docs/gitops.md). One thread.
@@ -9,7 +9,7 @@
 #include <string_view>
 #include <vector>
 
-#include "project/gitops_index.h"
+#include "project/gitops/gitops_index.h"
 #include "project/render.h"
 
 namespace portcullis::project {
@@ -51,4 +51,4 @@ bool HasArgoOverrides(const std::string& directory, std::string_view application
 
 }  // namespace portcullis::project
 
-#endif  // PORTCULLIS_PROJECT_RELEASES_H_
+#endif  // PORTCULLIS_PROJECT_GITOPS_RELEASES_H_

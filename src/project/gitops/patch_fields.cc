@@ -1,4 +1,4 @@
-#include "project/patch_fields.h"
+#include "project/gitops/patch_fields.h"
 
 #include <algorithm>
 #include <cstddef>
@@ -10,7 +10,7 @@
 
 #include "doc/edit.h"
 #include "input/document_stream.h"
-#include "project/overlay.h"
+#include "project/gitops/overlay.h"
 #include "project/search.h"
 
 namespace portcullis::project {

@@ -1,5 +1,5 @@
-#ifndef PORTCULLIS_PROJECT_GITOPS_INDEX_H_
-#define PORTCULLIS_PROJECT_GITOPS_INDEX_H_
+#ifndef PORTCULLIS_PROJECT_GITOPS_GITOPS_INDEX_H_
+#define PORTCULLIS_PROJECT_GITOPS_GITOPS_INDEX_H_
 
 // Finds the objects and directories that Flux and Argo CD objects refer to: among the inputs first,
 // then in the rest of their git repository. Nothing is read until it is needed. One thread.
@@ -17,8 +17,8 @@
 #include "base/arena.h"
 #include "input/document.h"
 #include "input/files.h"
+#include "project/gitops/outside_patches.h"
 #include "project/neighbours.h"
-#include "project/outside_patches.h"
 #include "project/repository_files.h"
 #include "project/search.h"
 
@@ -115,4 +115,4 @@ class GitOpsIndex {
 
 }  // namespace portcullis::project
 
-#endif  // PORTCULLIS_PROJECT_GITOPS_INDEX_H_
+#endif  // PORTCULLIS_PROJECT_GITOPS_GITOPS_INDEX_H_
