@@ -50,14 +50,6 @@ void Environment::Fail(Controller controller, const std::string& subject,
              {"problem", error.message}});
 }
 
-void Jobs::Run(std::function<Continuation(Environment&)> job) {
-  env_.pool.Run([&env = env_, alive = std::weak_ptr(alive_), job = std::move(job)] {
-    env.client.Post([alive, next = job(env)] {
-      if (!alive.expired()) next();
-    });
-  });
-}
-
 Writer Jobs::LeaderWriter(Controller controller) const {
   return {.client = env_.client,
           .may_write = [&env = env_,

@@ -107,14 +107,36 @@ struct Environment : RuntimeOptions {
   EventRecorder* events = nullptr;
 };
 
-// Controllers keep their state on the loop, without locks. What blocks runs as a job: in the pool,
-// on copies, returning a function that continues on the loop unless this has been destroyed.
+// Controllers keep their state on the loop, without locks. What blocks runs as a job in the pool.
+// A job can outlive its controller, because losing the Lease destroys the controller at once.
 class Jobs {
  public:
-  using Continuation = std::function<void()>;
-
   explicit Jobs(Environment& env) : env_(env) {}
-  void Run(std::function<Continuation(Environment& env)> job);
+
+  // Calls `work(env)` in the pool, and then `then(result)` on the loop unless this has been
+  // destroyed. Only `then` may capture `this`. The result may borrow from what `work` captures.
+  template <typename Work, typename Then>
+  void Run(Work work, Then then) {
+    env_.pool.Run([&env = env_, alive = std::weak_ptr(alive_),
+                   job = std::make_shared<std::pair<Work, Then>>(std::move(work),
+                                                                 std::move(then))]() mutable {
+      auto result = std::make_shared<decltype(job->first(env))>(job->first(env));
+      env.client.Post([alive, job = std::move(job), result = std::move(result)] {
+        if (!alive.expired()) job->second(std::move(*result));
+      });
+    });
+  }
+  // A function that `work` may call. It passes copies of its arguments to `callback` on the loop,
+  // unless this has been destroyed.
+  template <typename Callback>
+  auto OnLoop(Callback callback) const {
+    return [&client = env_.client, alive = std::weak_ptr(alive_),
+            callback = std::move(callback)](const auto&... arguments) {
+      client.Post([alive, call = std::bind_front(callback, arguments...)] {
+        if (!alive.expired()) call();
+      });
+    };
+  }
   // It writes only while this exists and the replica leads.
   Writer LeaderWriter(Controller controller) const;
 

@@ -79,14 +79,12 @@ Runtime::~Runtime() {
 }
 
 void Runtime::Discover() {
-  parts_->jobs.Run([this](Environment& env) {
-    const base::Result<void> found = env.client.Discover();
-    env.complaints.Tell("discovery", found.ok() ? "" : found.error().message);
-    return [this, ok = found.ok()] {
-      parts_->discovery.StartWithin(ok ? 30'000 : 1000);
-      Refresh();
-    };
-  });
+  parts_->jobs.Run([](Environment& env) { return env.client.Discover(); },
+                   [this](const base::Result<void>& found) {
+                     env_.complaints.Tell("discovery", found.ok() ? "" : found.error().message);
+                     parts_->discovery.StartWithin(found.ok() ? 30'000 : 1000);
+                     Refresh();
+                   });
 }
 
 void Runtime::OnLoaded() {

@@ -122,23 +122,32 @@ void CleanupController::Reconcile(const std::string& key,
   writer.may_write = [leads = writer.may_write, token = std::weak_ptr(schedule.token)] {
     return leads() && !token.expired();
   };
-  jobs_.Run([this, key, done, writer, view = env_.view, policy = &*found, last = schedule.last,
-             attempts = schedule.attempts](Environment& env) mutable {
-    const base::Result<void> ran = RunIfDue(env, writer, *view, *policy, last, attempts);
-    if (!ran.ok()) env.Fail(Controller::kCleanup, key, ran.error());
-    return [this, key, done, last, attempts, failed = !ran.ok(), next = NextRun(*policy, last)] {
-      if (schedules_.contains(key)) {
-        schedules_[key].last = last;
-        schedules_[key].attempts = attempts;
-      }
-      done({failed, 2000});
-      // The wall clock can jump, so long waits are taken in parts.
-      if (next)
-        queue_.Add(key, static_cast<std::uint64_t>(
-                            std::clamp<std::int64_t>(*next - NowSeconds(), 1, 3600)) *
-                            1000);
-    };
-  });
+  struct Ran {
+    std::int64_t last = 0;
+    unsigned attempts = 0;
+    bool failed = false;
+    std::optional<std::int64_t> next = {};
+  };
+  jobs_.Run(
+      [key, writer, view = env_.view, policy = &*found,
+       ran = Ran{schedule.last, schedule.attempts}](Environment& env) mutable {
+        const base::Result<void> ended =
+            RunIfDue(env, writer, *view, *policy, ran.last, ran.attempts);
+        if (!ended.ok()) env.Fail(Controller::kCleanup, key, ended.error());
+        return Ran{ran.last, ran.attempts, !ended.ok(), NextRun(*policy, ran.last)};
+      },
+      [this, key, done](const Ran& ran) {
+        if (schedules_.contains(key)) {
+          schedules_[key].last = ran.last;
+          schedules_[key].attempts = ran.attempts;
+        }
+        done({ran.failed, 2000});
+        // The wall clock can jump, so long waits are taken in parts.
+        if (ran.next)
+          queue_.Add(key, static_cast<std::uint64_t>(
+                              std::clamp<std::int64_t>(*ran.next - NowSeconds(), 1, 3600)) *
+                              1000);
+      });
 }
 
 }  // namespace portcullis::background

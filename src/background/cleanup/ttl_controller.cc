@@ -20,20 +20,18 @@ TtlController::TtlController(Environment& env)
 }
 
 void TtlController::Survey() {
-  jobs_.Run([this](Environment& env) {
-    const auto found = DeletableResources(env.client);
-    env.complaints.Tell("find the resources for TTL labels",
-                        found.ok() ? "" : found.error().message);
-    return [this, ok = found.ok(), all = found.ok() ? *found : std::vector<ResourcePtr>()] {
-      survey_.StartWithin(ok ? 60'000 : 2000);
-      if (!ok) return;
-      std::erase_if(watched_, [&](const auto& item) {
-        return std::ranges::none_of(
-            all, [&](const ResourcePtr& one) { return *one == *item.second.resource; });
-      });
-      for (const ResourcePtr& resource : all) Watch(resource);
-    };
-  });
+  jobs_.Run([](Environment& env) { return DeletableResources(env.client); },
+            [this](const base::Result<std::vector<ResourcePtr>>& found) {
+              env_.complaints.Tell("find the resources for TTL labels",
+                                   found.ok() ? "" : found.error().message);
+              survey_.StartWithin(found.ok() ? 60'000 : 2000);
+              if (!found.ok()) return;
+              std::erase_if(watched_, [&](const auto& item) {
+                return std::ranges::none_of(
+                    *found, [&](const ResourcePtr& one) { return *one == *item.second.resource; });
+              });
+              for (const ResourcePtr& resource : *found) Watch(resource);
+            });
 }
 
 void TtlController::Watch(const ResourcePtr& resource) {
@@ -75,20 +73,18 @@ void TtlController::Reconcile(const std::string& key, const controllers::WorkQue
     done({});
     return Schedule(key, *entry->second.stored);
   }
-  jobs_.Run([ref, done, view = env_.view,
-             writer = jobs_.LeaderWriter(Controller::kTtl)](Environment& env) {
-    base::Arena arena;
-    const base::Result<doc::Value> object = env.client.ListOne(ref, arena);
-    const base::Result<void> expired =
-        object.ok()
-            ? Deleter(writer, *view, env.tuning.cleanup_account).Expire(ref.resource, *object)
-            : object.error();
-    if (!expired.ok()) env.Fail(Controller::kTtl, ref.Describe(), expired.error());
-    return [done, result = controllers::WorkQueue::Result{
-                      !expired.ok(), expired.ok() || IsTransient(expired.error()) ? 0U : 60'000U}] {
-      done(result);
-    };
-  });
+  jobs_.Run(
+      [ref, view = env_.view,
+       writer = jobs_.LeaderWriter(Controller::kTtl)](Environment& env) -> base::Result<void> {
+        base::Arena arena;
+        PC_ASSIGN(const doc::Value object, env.client.ListOne(ref, arena));
+        return Deleter(writer, *view, env.tuning.cleanup_account).Expire(ref.resource, object);
+      },
+      [this, ref, done](const base::Result<void>& expired) {
+        if (expired.ok()) return done({});
+        env_.Fail(Controller::kTtl, ref.Describe(), expired.error());
+        done({true, IsTransient(expired.error()) ? 0U : 60'000U});
+      });
 }
 
 }  // namespace portcullis::background

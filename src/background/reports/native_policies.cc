@@ -63,14 +63,13 @@ void NativePolicies::Load() {
     for (const auto& [key, entry] : informer.entries()) text += entry.stored + "\n---\n";
   }
   if (text == std::exchange(loaded_, text)) return;
-  jobs_.Run([this, text](Environment& env) {
-    return [this, text, catalog = CompileNative(env, text)] {
-      if (text != loaded_) return;
-      catalog_ = catalog;
-      is_ready_ = true;
-      changed_();
-    };
-  });
+  jobs_.Run([text](Environment& env) { return CompileNative(env, text); },
+            [this, text](std::shared_ptr<const Catalog> catalog) {
+              if (text != loaded_) return;
+              catalog_ = std::move(catalog);
+              is_ready_ = true;
+              changed_();
+            });
 }
 
 }  // namespace portcullis::background

@@ -98,29 +98,30 @@ ReportQueue::Outcome ReportQueue::Write(const Item& item, const Listed& listed, 
 }
 
 void ReportQueue::Reconcile(const std::string& key, const controllers::WorkQueue::Done& done) {
-  Item item = std::move(items_.extract(key).mapped());
+  const Item item = std::move(items_.extract(key).mapped());
   if (scanner_ == nullptr && item.observations.empty()) return done({});
   ReportSync::Hints hints{scanner_ != nullptr && item.attempts == 0 && !written_.contains(item.uid)
                               ? scanner_->DigestOf(item.object.ns, item.uid)
                               : std::nullopt,
                           scanner_ == nullptr};
   if (scanner_ != nullptr) {
-    hints.will_write = [this, &client = env_.client](const std::string& uid, std::uint64_t digest) {
-      client.Post([this, uid, digest] { written_[uid] = digest; });
-    };
+    hints.will_write = jobs_.OnLoop(
+        [this](const std::string& uid, std::uint64_t digest) { written_[uid] = digest; });
   }
   Writer writer = jobs_.LeaderWriter(Controller::kReports);
   if (scanner_ == nullptr) writer.may_write = nullptr;
-  jobs_.Run([this, key, done, hints, writer, item = std::move(item), listed = TakeListed(key),
-             views = scanner_ != nullptr ? scanner_->views()
-                                         : std::vector{env_.view}](Environment& env) {
-    ReportSync sync(writer, views, env.tuning);
-    return [this, key, done, item, views, outcome = Write(item, listed, sync, env.client, hints)] {
-      env_.events->RecordFindings("kyverno-scan", *views.front()->catalog, outcome.object,
-                                  outcome.news, /*is_blocked=*/false);
-      done({Finish(key, item, outcome)});
-    };
-  });
+  const std::vector<ViewPtr> views =
+      scanner_ != nullptr ? scanner_->views() : std::vector{env_.view};
+  jobs_.Run(
+      [hints, writer, item, listed = TakeListed(key), views](Environment& env) {
+        ReportSync sync(writer, views, env.tuning);
+        return Write(item, listed, sync, env.client, hints);
+      },
+      [this, key, done, item, views](const Outcome& outcome) {
+        env_.events->RecordFindings("kyverno-scan", *views.front()->catalog, outcome.object,
+                                    outcome.news, /*is_blocked=*/false);
+        done({Finish(key, item, outcome)});
+      });
 }
 
 bool ReportQueue::Finish(const std::string& key, const Item& item, const Outcome& outcome) {

@@ -166,33 +166,38 @@ void ReportScanner::ScanPage(const std::string& name, const controllers::WorkQue
   const auto found = watched_.find(name);
   if (found == watched_.end() || !found->second.objects->is_synced()) return done({});
   if (found->second.next_page.empty()) found->second.wants_pass = false;
-  jobs_.Run([this, done, resource = found->second.resource, token = found->second.next_page,
-             all = views()](Environment& env) mutable {
-    const Writer unused{env.client};
-    ReportSync sync(unused, all, env.tuning);
-    const auto page = std::make_shared<base::Arena>();
-    const auto listed = env.client.ListPage(*resource, {}, token, *page);
-    if (!listed.ok()) env.Fail(Controller::kReports, resource->name(), listed.error());
-    std::vector<Scanned> scanned;
-    for (const doc::Value& object : listed.value_or({})) {
-      Scanned& one = scanned.emplace_back(Scanned{ObjectRef::Of(resource, object), object, {}});
-      if (const auto findings = sync.Scan(*resource, object); findings.ok()) {
-        base::Arena arena;
-        std::vector<doc::Value> results;
-        for (const Finding& finding : *findings) results.push_back(finding.ToValue(arena));
-        one.digest = ResultsDigest(results);
-      }
+  const ResourcePtr resource = found->second.resource;
+  jobs_.Run([resource, token = found->second.next_page,
+             all = views()](Environment& env) { return ReadPage(env, all, resource, token); },
+            [this, done, resource](const Page& page) {
+              const auto watched = watched_.find(resource->name());
+              if (watched == watched_.end() || watched->second.resource != resource)
+                return done({});
+              for (const Scanned& one : page.scanned) Enqueue(watched->second, one, page.arena);
+              watched->second.next_page = page.failed ? "" : page.next;
+              if (!page.next.empty() || watched->second.wants_pass) passes_.Add(watched->first);
+              done({page.failed});
+            });
+}
+
+ReportScanner::Page ReportScanner::ReadPage(Environment& env, const std::vector<ViewPtr>& views,
+                                            const ResourcePtr& resource, const std::string& token) {
+  const Writer unused{env.client};
+  ReportSync sync(unused, views, env.tuning);
+  Page page{std::make_shared<base::Arena>(), token};
+  const auto listed = env.client.ListPage(*resource, {}, page.next, *page.arena);
+  page.failed = !listed.ok();
+  if (page.failed) env.Fail(Controller::kReports, resource->name(), listed.error());
+  for (const doc::Value& object : listed.value_or({})) {
+    Scanned& one = page.scanned.emplace_back(Scanned{ObjectRef::Of(resource, object), object, {}});
+    if (const auto findings = sync.Scan(*resource, object); findings.ok()) {
+      base::Arena arena;
+      std::vector<doc::Value> results;
+      for (const Finding& finding : *findings) results.push_back(finding.ToValue(arena));
+      one.digest = ResultsDigest(results);
     }
-    return
-        [this, done, resource, token, page, scanned = std::move(scanned), failed = !listed.ok()] {
-          const auto watched = watched_.find(resource->name());
-          if (watched == watched_.end() || watched->second.resource != resource) return done({});
-          for (const Scanned& one : scanned) Enqueue(watched->second, one, page);
-          watched->second.next_page = failed ? "" : token;
-          if (!token.empty() || watched->second.wants_pass) passes_.Add(watched->first);
-          done({failed});
-        };
-  });
+  }
+  return page;
 }
 
 void ReportScanner::Enqueue(const Watched& watched, const Scanned& one,

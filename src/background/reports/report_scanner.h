@@ -52,6 +52,12 @@ class ReportScanner final : private ReportQueue::Scanner {
     doc::Value listed;
     std::optional<std::uint64_t> digest;  // nullopt: the scan failed
   };
+  struct Page {
+    std::shared_ptr<base::Arena> arena;
+    std::string next;  // the token of the next page
+    std::vector<Scanned> scanned = {};
+    bool failed = false;
+  };
 
   bool is_settled() const override { return is_settled_; }
   std::vector<ViewPtr> views() const override;
@@ -63,6 +69,9 @@ class ReportScanner final : private ReportQueue::Scanner {
   void Settle();
   void StartPass(Watched& watched);
   void ScanPage(const std::string& name, const controllers::WorkQueue::Done& done);
+  // Blocks.
+  static Page ReadPage(Environment& env, const std::vector<ViewPtr>& views,
+                       const ResourcePtr& resource, const std::string& token);
   void Enqueue(const Watched& watched, const Scanned& one,
                const std::shared_ptr<base::Arena>& page);
 

@@ -36,17 +36,16 @@ GeneratedObjects::GeneratedObjects(Environment& env, Notify notify, std::functio
 
 void GeneratedObjects::Search() {
   if (std::exchange(is_searching_, true)) return;
-  jobs_.Run([this](Environment& env) {
-    const auto found = ResourcesWithDownstreams(env.client);
-    env.complaints.Tell("search for generated objects", found.ok() ? "" : found.error().message);
-    return [this, ok = found.ok(), all = found.ok() ? *found : std::vector<ResourcePtr>()] {
-      is_searching_ = false;
-      if (!ok) return retry_.Start(1000);
-      for (const ResourcePtr& resource : all) Watch(resource);
-      has_searched_ = true;
-      synced_();
-    };
-  });
+  jobs_.Run([](Environment& env) { return ResourcesWithDownstreams(env.client); },
+            [this](const base::Result<std::vector<ResourcePtr>>& found) {
+              env_.complaints.Tell("search for generated objects",
+                                   found.ok() ? "" : found.error().message);
+              is_searching_ = false;
+              if (!found.ok()) return retry_.Start(1000);
+              for (const ResourcePtr& resource : *found) Watch(resource);
+              has_searched_ = true;
+              synced_();
+            });
 }
 
 void GeneratedObjects::Watch(const ResourcePtr& resource) {

@@ -173,20 +173,22 @@ base::Result<void> RequestInbox::Read(Environment& env, const PolicyView& view,
 void RequestInbox::Reconcile(const std::string& key, const controllers::WorkQueue::Done& done) {
   if (const auto open = open_.find(key); open != open_.end())
     return open->second->accepted.empty() ? Remove(key, done) : done({});
-  jobs_.Run([this, key, done, view = env_.view](Environment& env) {
-    auto batch = std::make_shared<Batch>();
-    batch->shard = static_cast<std::size_t>(key.front() - '0');
-    if (const base::Result<void> read = Read(env, *view, key.substr(1), *batch); !read.ok()) {
-      env.Fail(Controller::kGenerate, "a recorded request", read.error());
-      *batch = {batch->shard, {}, {}, true};
-    }
-    return [this, key, done, batch] {
-      if (batch->decided.empty()) return done({batch->waits});
-      open_[key] = batch;
-      done({});
-      Handle(key);
-    };
-  });
+  jobs_.Run(
+      [key, view = env_.view](Environment& env) {
+        auto batch = std::make_shared<Batch>();
+        batch->shard = static_cast<std::size_t>(key.front() - '0');
+        if (const base::Result<void> read = Read(env, *view, key.substr(1), *batch); !read.ok()) {
+          env.Fail(Controller::kGenerate, "a recorded request", read.error());
+          *batch = {batch->shard, {}, {}, true};
+        }
+        return batch;
+      },
+      [this, key, done](const std::shared_ptr<Batch>& batch) {
+        if (batch->decided.empty()) return done({batch->waits});
+        open_[key] = batch;
+        done({});
+        Handle(key);
+      });
 }
 
 void RequestInbox::Handle(const std::string& key) {

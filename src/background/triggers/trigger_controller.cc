@@ -21,7 +21,8 @@ struct StoredState {
   std::map<std::string, std::string> origins;
 };
 
-base::Result<void> ReadState(Environment& env, StoredState& out) {
+base::Result<StoredState> ReadState(Environment& env) {
+  StoredState out;
   PC_ASSIGN(const auto entries, ReadJournal(env, kCheckpointShard));
   if (const auto found = entries.find(kCheckpointKey); found != entries.end()) {
     base::Result<Checkpoint> parsed = Checkpoint::Parse(found->second);
@@ -35,7 +36,7 @@ base::Result<void> ReadState(Environment& env, StoredState& out) {
     PC_ASSIGN(auto origins, ReadJournal(env, shard));
     out.origins.merge(origins);
   }
-  return {};
+  return out;
 }
 
 bool IsInScope(const TriggerRule& rule, const ObjectRef& object) {
@@ -64,20 +65,16 @@ TriggerController::TriggerController(Environment& env, ReportQueue& reports)
 }
 
 void TriggerController::Load() {
-  jobs_.Run([this](Environment& env) {
-    auto state = std::make_shared<StoredState>();
-    const base::Result<void> read = ReadState(env, *state);
-    env.complaints.Tell("read the journal", read.ok() ? "" : read.error().message);
-    return [this, state, ok = read.ok()] {
-      if (!ok) return load_.Start(1000);
-      saved_ = checkpoint_ = state->checkpoint;
-      if (checkpoint_.start == 0) checkpoint_.start = env_.started;
-      queue_.emplace(env_, triggers_, generated_, reports_, std::move(state->origins));
-      inbox_.emplace(env_, std::bind_front(&TriggerController::OnRequest, this));
-      Update();
-      Save();
-      Tidy();
-    };
+  jobs_.Run(&ReadState, [this](base::Result<StoredState> state) {
+    env_.complaints.Tell("read the journal", state.ok() ? "" : state.error().message);
+    if (!state.ok()) return load_.Start(1000);
+    saved_ = checkpoint_ = state->checkpoint;
+    if (checkpoint_.start == 0) checkpoint_.start = env_.started;
+    queue_.emplace(env_, triggers_, generated_, reports_, std::move(state->origins));
+    inbox_.emplace(env_, std::bind_front(&TriggerController::OnRequest, this));
+    Update();
+    Save();
+    Tidy();
   });
 }
 
@@ -137,30 +134,27 @@ void TriggerController::ReconcileRule(const std::string& id,
                          rule.synchronizes && !rule.orphans,
                          rule.clones_list,
                          rule.policy->uid};
-  jobs_.Run([this, id, done, state, fresh, digest = rule.digest](Environment& env) {
-    const base::Result<Moment> written = WrittenAt(env.client, id, fresh);
-    if (!written.ok()) env.Fail(Controller::kGenerate, id, written.error());
-    return [this, id, done, state, fresh, digest,
-            at = written.ok() ? std::optional(*written) : std::nullopt] {
-      if (!at || state->rule == nullptr) return done({true});
-      RuleRecord& record = checkpoint_.rules[id];
-      const RuleRecord old = std::exchange(record, fresh);
-      const bool is_known = old.since != Moment() && old.policy_uid == fresh.policy_uid;
-      record.since = is_known && old.match_digest == fresh.match_digest ? old.since : *at;
-      record.digest = is_known ? old.digest : 0;
-      record.version = at->version;
-      if (record.digest == digest && state->digest == 0) record = old;
-      state->is_new = record.digest != digest || state->digest != 0;
-      state->is_redefined = state->is_new && (record.digest != 0 || state->digest != 0);
-      state->digest = digest;
-      state->since = record.since;
-      state->written = *at;
-      state->swept.clear();
-      save_.StartWithin(0);
-      SweepNew();
-      done({});
-    };
-  });
+  jobs_.Run([id, fresh](Environment& env) { return WrittenAt(env.client, id, fresh); },
+            [this, id, done, state, fresh, digest = rule.digest](const base::Result<Moment>& at) {
+              if (!at.ok()) env_.Fail(Controller::kGenerate, id, at.error());
+              if (!at.ok() || state->rule == nullptr) return done({true});
+              RuleRecord& record = checkpoint_.rules[id];
+              const RuleRecord old = std::exchange(record, fresh);
+              const bool is_known = old.since != Moment() && old.policy_uid == fresh.policy_uid;
+              record.since = is_known && old.match_digest == fresh.match_digest ? old.since : *at;
+              record.digest = is_known ? old.digest : 0;
+              record.version = at->version;
+              if (record.digest == digest && state->digest == 0) record = old;
+              state->is_new = record.digest != digest || state->digest != 0;
+              state->is_redefined = state->is_new && (record.digest != 0 || state->digest != 0);
+              state->digest = digest;
+              state->since = record.since;
+              state->written = *at;
+              state->swept.clear();
+              save_.StartWithin(0);
+              SweepNew();
+              done({});
+            });
 }
 
 void TriggerController::Remove(const std::string& id, const controllers::WorkQueue::Done& done) {
@@ -176,26 +170,26 @@ void TriggerController::Remove(const std::string& id, const controllers::WorkQue
     is_busy = is_busy || item.rule->id == id;
   });
   if (is_busy) return done({true});
-  jobs_.Run([this, id, done, view = env_.view, last = record->second,
-             recent = policy_versions_[KindOfRule(id)][0], resources = generated_.resources(),
-             confirmed = generated_.Confirmed(id),
-             writer = jobs_.LeaderWriter(Controller::kGenerate)](Environment&) {
-    const base::Result<bool> removed =
-        RemoveRule(writer, *view, id, last, recent, resources, confirmed);
-    return [this, id, done, is_gone = removed.ok() && *removed,
-            error = removed.ok() ? std::nullopt : std::optional(removed.error())] {
-      if (error && removal_failures_.try_emplace(id).second)
-        env_.Fail(Controller::kGenerate, "the removed rule " + id, *error);
-      if (error && (IsTransient(*error) || ++removal_failures_[id] < Environment::kMaxAttempts))
-        return done({true});
-      if (error)
-        env_.Fail(Controller::kGenerate, "the downstreams of the removed rule " + id + " are kept",
-                  *error);
-      removal_failures_.erase(id);
-      if ((error || is_gone) && !rules_.contains(id)) checkpoint_.rules.erase(id);
-      done({});
-    };
-  });
+  jobs_.Run(
+      [id, view = env_.view, last = record->second, recent = policy_versions_[KindOfRule(id)][0],
+       resources = generated_.resources(), confirmed = generated_.Confirmed(id),
+       writer = jobs_.LeaderWriter(Controller::kGenerate)](Environment&) {
+        return RemoveRule(writer, *view, id, last, recent, resources, confirmed);
+      },
+      [this, id, done](const base::Result<bool>& removed) {
+        const bool is_gone = removed.ok() && *removed;
+        const auto error = removed.ok() ? std::nullopt : std::optional(removed.error());
+        if (error && removal_failures_.try_emplace(id).second)
+          env_.Fail(Controller::kGenerate, "the removed rule " + id, *error);
+        if (error && (IsTransient(*error) || ++removal_failures_[id] < Environment::kMaxAttempts))
+          return done({true});
+        if (error)
+          env_.Fail(Controller::kGenerate,
+                    "the downstreams of the removed rule " + id + " are kept", *error);
+        removal_failures_.erase(id);
+        if ((error || is_gone) && !rules_.contains(id)) checkpoint_.rules.erase(id);
+        done({});
+      });
 }
 
 void TriggerController::SweepNew() {
@@ -366,14 +360,14 @@ void TriggerController::Tidy() {
     if (!item.second.deletes || item.second.api_version.empty() ||
         !kinds.insert(KindOfRule(item.first)).second)
       continue;
-    jobs_.Run([this, item](Environment& env) {
-      const base::Result<std::int64_t> current =
-          CurrentVersion(env.client, item.first, item.second);
-      return [this, kind = KindOfRule(item.first), version = current.ok() ? *current : 0] {
-        auto& versions = policy_versions_[kind];
-        if (version != 0) versions = {versions[1] != 0 ? versions[1] : version, version};
-      };
-    });
+    jobs_.Run(
+        [item](Environment& env) {
+          return CurrentVersion(env.client, item.first, item.second).value_or(0);
+        },
+        [this, kind = KindOfRule(item.first)](std::int64_t version) {
+          auto& versions = policy_versions_[kind];
+          if (version != 0) versions = {versions[1] != 0 ? versions[1] : version, version};
+        });
   }
   queue_->Tidy(ids, may_exist);
 }

@@ -165,31 +165,32 @@ void TriggerQueue::Reconcile(const std::string& uid, const controllers::WorkQueu
     work.running.push_back(std::move(item));
   }
   ++running_;
-  jobs_.Run([this, run, done,
-             writer = jobs_.LeaderWriter(Controller::kGenerate)](Environment& env) mutable {
-    writer.own = &env.own_writes;
-    for (std::size_t i = 0; i < run->tasks.size(); ++i) {
-      writer.writes = &env.counters(ControllerOf(*run->tasks[i].rule)).writes;
-      base::Result<RuleOutcome> outcome = run->Execute(writer, i);
-      run->outcomes.push_back(outcome.ok() ? std::move(*outcome) : RuleOutcome());
-      if (!outcome.ok()) run->outcomes.back().error = outcome.error();
-    }
-    return [this, run, done] {
-      --running_;
-      Work& ended = work_.at(run->uid);
-      bool retries = false;
-      std::size_t number = 0;
-      for (Item& item : std::exchange(ended.running, {})) {
-        if (!Finish(*run, number++, item)) continue;
-        retries = true;
-        Merge(ended.waiting, std::move(item));
-      }
-      const bool is_throttled =
-          !ended.waiting.empty() && writes_[run->uid] > kWritesBeforeThrottling;
-      if (ended.waiting.empty()) work_.erase(run->uid);
-      done({retries || is_throttled, is_throttled ? kThrottle : 0});
-    };
-  });
+  jobs_.Run(
+      [run, writer = jobs_.LeaderWriter(Controller::kGenerate)](Environment& env) mutable {
+        writer.own = &env.own_writes;
+        for (std::size_t i = 0; i < run->tasks.size(); ++i) {
+          writer.writes = &env.counters(ControllerOf(*run->tasks[i].rule)).writes;
+          base::Result<RuleOutcome> outcome = run->Execute(writer, i);
+          run->outcomes.push_back(outcome.ok() ? std::move(*outcome) : RuleOutcome());
+          if (!outcome.ok()) run->outcomes.back().error = outcome.error();
+        }
+        return run;
+      },
+      [this, done](const std::shared_ptr<Run>& ran) {
+        --running_;
+        Work& ended = work_.at(ran->uid);
+        bool retries = false;
+        std::size_t number = 0;
+        for (Item& item : std::exchange(ended.running, {})) {
+          if (!Finish(*ran, number++, item)) continue;
+          retries = true;
+          Merge(ended.waiting, std::move(item));
+        }
+        const bool is_throttled =
+            !ended.waiting.empty() && writes_[ran->uid] > kWritesBeforeThrottling;
+        if (ended.waiting.empty()) work_.erase(ran->uid);
+        done({retries || is_throttled, is_throttled ? kThrottle : 0});
+      });
 }
 
 bool TriggerQueue::Finish(const Run& run, std::size_t number, Item& item) {
