@@ -52,8 +52,10 @@ void Environment::Fail(Controller controller, const std::string& subject,
 
 Writer Jobs::LeaderWriter(Controller controller) const {
   return {.client = env_.client,
-          .may_write = [&env = env_,
-                        alive = std::weak_ptr(alive_)] { return !alive.expired() && env.leads(); },
+          .may_write =
+              [&env = env_, alive = std::weak_ptr(alive_)] {
+                return !alive.expired() && env.leads() && !env.paused;
+              },
           .writes = &env_.counters(controller).writes,
           .log = controller == Controller::kReports ? nullptr : &env_.log};
 }

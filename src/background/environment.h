@@ -98,6 +98,7 @@ struct Environment : RuntimeOptions {
                                    "a controller has recovered"};
   std::array<Counters, kControllerNames.size()> all_counters;
   std::atomic<std::chrono::steady_clock::time_point> leads_until;
+  std::atomic<bool> paused{false};  // nothing may be written but the journal and the Lease
   const std::int64_t started = std::time(nullptr);
   OwnWrites own_writes;
   ThreadPool pool;
@@ -137,7 +138,7 @@ class Jobs {
       });
     };
   }
-  // It writes only while this exists and the replica leads.
+  // It writes only while this exists, the replica leads and the controllers are not paused.
   Writer LeaderWriter(Controller controller) const;
 
  private:

@@ -17,7 +17,7 @@ base::Result<void> CheckWrite(const Writer& writer, const ObjectRef& ref) {
     return base::Error(base::ErrorCode::kForbidden, "a policy in namespace " + writer.tenant +
                                                         " cannot write " + ref.Describe());
   if (writer.may_write && !writer.may_write())
-    return Transient("this replica is no longer the leader");
+    return Transient("the controllers are paused, or this replica is no longer their leader");
   return {};
 }
 

@@ -62,7 +62,7 @@ struct Writer {
   ClusterClient& client;
   // Set: writes are told to it instead of being sent.
   std::function<void(const Change&)> plan = {};
-  // Asked before each write: whether this replica still leads.
+  // Asked before each write: whether it is still allowed.
   std::function<bool()> may_write = {};
   std::atomic<std::uint64_t>* writes = nullptr;
   telemetry::Log* log = nullptr;  // for deletions

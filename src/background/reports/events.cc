@@ -28,7 +28,7 @@ EventRecorder::EventRecorder(Environment& env)
       tokens_(kEventBurst),
       refill_(env.loop(), [this] { Refill(); }),
       queue_(
-          env.loop(), kConcurrentEvents, [this] { return tokens_ != 0; },
+          env.loop(), kConcurrentEvents, [this] { return tokens_ != 0 && !env_.paused; },
           std::bind_front(&EventRecorder::Send, this)) {}
 
 void EventRecorder::Refill() {

@@ -35,6 +35,8 @@ class EventRecorder {
   // The events for the results of a request or a scan.
   void RecordFindings(std::string_view component, const Catalog& catalog, const Subject& object,
                       std::span<const Finding> findings, bool is_blocked);
+  // A pause has ended.
+  void Resume() { queue_.Resume(); }
 
  private:
   struct Series {

@@ -13,7 +13,8 @@ ReportQueue::ReportQueue(Environment& env)
       queue_(
           env.loop(), 3,
           [this] {
-            return env_.view != nullptr && (scanner_ == nullptr || scanner_->is_settled());
+            return env_.view != nullptr && !env_.paused &&
+                   (scanner_ == nullptr || scanner_->is_settled());
           },
           std::bind_front(&ReportQueue::Reconcile, this)) {}
 
@@ -109,7 +110,7 @@ void ReportQueue::Reconcile(const std::string& key, const controllers::WorkQueue
         [this](const std::string& uid, std::uint64_t digest) { written_[uid] = digest; });
   }
   Writer writer = jobs_.LeaderWriter(Controller::kReports);
-  if (scanner_ == nullptr) writer.may_write = nullptr;
+  if (scanner_ == nullptr) writer.may_write = [&env = env_] { return !env.paused; };
   const std::vector<ViewPtr> views =
       scanner_ != nullptr ? scanner_->views() : std::vector{env_.view};
   jobs_.Run(
