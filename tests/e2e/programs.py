@@ -46,3 +46,25 @@ def api_server() -> str | None:
         if all(os.access(os.path.join(place, name), os.X_OK) for name in ("kube-apiserver", "etcd", "kubectl")):
             return str(place)
     return None
+
+
+def find(name: str) -> str | None:
+    """A program beside the API server, on the PATH, or in the cache of BUILD_SERVER."""
+    return shutil.which(name, path=":".join(map(str, filter(None, [api_server(), os.environ["PATH"], *built()]))))
+
+
+def build(*names: str) -> None:
+    """Builds those of BUILD_SERVER's further programs that are missing, and the API server if it is."""
+    missing = [name for name in names if not find(name)]
+    if missing or not api_server():
+        print(f"building {', '.join(missing) or 'the API server'} with Go, once; this takes several minutes", flush=True)
+        if subprocess.run([str(BUILD_SERVER), "", *missing], stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL).returncode:
+            sys.exit("the build failed")
+
+
+def component(name: str) -> str:
+    """kube-controller-manager or kube-scheduler. Unless BUILD_SERVER was asked for it, a prebuilt older one saves minutes of compiling."""
+    if shutil.which("micromamba"):
+        return shutil.which(name, path=api_server() or "") or str(packaged(NEWEST_PACKAGED) / name)
+    build(name)
+    return str(find(name))

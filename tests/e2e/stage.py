@@ -98,11 +98,7 @@ def shared_server():
         server.start(work, place, DISABLED)
         yield {"work": work, "binaries": place, "ports": ports}
     finally:
-        # The data is discarded, and a graceful stop would wait for open watches.
-        for name in ("api.pid", "etcd.pid"):
-            if pid := server.alive(os.path.join(work, name)):
-                os.kill(pid, signal.SIGKILL)
-        server.stop(work)
+        server.kill(work)
         shutil.rmtree(work, ignore_errors=True)
 
 

@@ -141,6 +141,14 @@ def stop(work, pidfiles=("api.pid", "etcd.pid")):
                     os.kill(pid, signal.SIGKILL)
 
 
+def kill(work):
+    """For data that is discarded: a graceful stop would wait for open watches."""
+    for name in ("api.pid", "etcd.pid"):
+        if pid := alive(os.path.join(work, name)):
+            os.kill(pid, signal.SIGKILL)
+    stop(work)
+
+
 class Api:
     def __init__(self):
         self.ctx = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)

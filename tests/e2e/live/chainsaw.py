@@ -6,7 +6,8 @@ import re
 import subprocess
 from collections.abc import Iterator
 
-from control_plane import ControlPlane, Object, eventually, flags, path_of
+import programs
+from whole_cluster.control_plane import ControlPlane, Object, eventually, flags, path_of
 
 SUITE_SECONDS = 400
 CONFIG = "/api/v1/namespaces/kyverno/configmaps/kyverno"
@@ -24,7 +25,7 @@ SWEPT = [
 @contextlib.contextmanager
 def restored(cluster: ControlPlane) -> Iterator[None]:
     def present() -> list[str]:
-        return [path_of(collection, item) for collection in SWEPT for item in cluster.call("GET", collection).get("items") or []
+        return [path_of(collection, item) for collection in SWEPT for item in cluster.items(collection)
                 if not item["metadata"]["name"].startswith("chainsaw-")]
 
     before, config = set(present()), cluster.call("GET", CONFIG)
@@ -44,12 +45,18 @@ def first_error(log: str) -> str:
     return "\n".join(line.removeprefix(" " * 8)[:400] for line in text.splitlines() if line.strip(" -") not in ("", "=== ERROR")) or "no output"
 
 
+def failing_step(error: str) -> str:
+    """The step, the operation and its object at the start of `first_error`: `step-02 | ASSERT v1/Pod @ shop/web`."""
+    line = re.sub(r"\s+", " ", error.splitlines()[0]).strip()
+    return re.sub(r"chainsaw-[a-z]+-[a-z]+", "$NAMESPACE", line)
+
+
 def shorten_sleeps(suite: pathlib.Path, seconds: float) -> None:
     test = suite / "chainsaw-test.yaml"
     test.write_text(re.sub(r"(sleep:\s+duration: )(\d+)s", lambda found: f"{found[1]}{min(int(found[2]), seconds)}s", test.read_text()))
 
 
-def play(cluster: ControlPlane, suite: str, timeout: int | None) -> str:
+def play(cluster: ControlPlane, suite: str, timeout: int | None, server_log: pathlib.Path) -> str:
     """Why the suite failed; empty if it passed."""
     # Upstream waits up to 3 s. With no delay, cleanup can outrun the watch that removes a deleted policy.
     options: Object = {"cleanup-delay": "100ms", "exec-timeout": "30s", "fast-namespace-deletion": "true"}
@@ -59,9 +66,9 @@ def play(cluster: ControlPlane, suite: str, timeout: int | None) -> str:
     if timeout:
         options |= {f"{step}-timeout": f"{timeout}s" for step in ("apply", "assert", "error")}
     log = cluster.work.parent / (suite.replace("/", "__") + ".log")
-    server_log = cluster.work / "portcullis.log"
     logged_before = server_log.stat().st_size
-    with restored(cluster), cluster.process(["chainsaw", "test", "--no-color", *flags(options), f"suites/{suite}"], log) as process:
+    command = [str(programs.find("chainsaw")), "test", "--no-color", *flags(options), f"suites/{suite}"]
+    with restored(cluster), cluster.process(command, log) as process:
         try:
             process.wait(SUITE_SECONDS)
         except subprocess.TimeoutExpired:

@@ -41,5 +41,6 @@ def select(table: pathlib.Path, prefixes: list[str], features: set[str], without
     return sorted(chosen)
 
 
-def known_failures() -> dict[str, str]:
-    return {row["suite"]: row["cause"] for row in read_table(HERE / "known_failures.tsv")}
+def known_failures() -> dict[str, dict[str, str]]:
+    """The failing `step` and its `cause`, by suite."""
+    return {row["suite"]: row for row in read_table(HERE / "known_failures.tsv")}

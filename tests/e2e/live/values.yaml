@@ -1,5 +1,8 @@
 # The chart's values for the suites. The rules are what Kyverno's controllers may do in its own conformance runs.
 kyvernoCompat: true
+replicas: 1
+autoscaling: {enabled: false}
+extraArgs: [--log-format=text]
 exceptionNamespaces: ["*"]
 lookUp: [configmaps, secrets, pods, services, serviceaccounts, nodes, namespaces, apps/deployments, networking.k8s.io/ingresses]
 userRoles: true

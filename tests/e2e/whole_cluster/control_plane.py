@@ -1,4 +1,4 @@
-"""The cluster that the suites expect: an API server, a controller manager, and the names of a kind cluster."""
+"""etcd, the API server, the controller manager and the scheduler, with the names of a kind cluster, which Kyverno's suites expect."""
 
 import base64
 import contextlib
@@ -14,6 +14,7 @@ from collections.abc import Callable, Iterator
 from typing import Any
 
 import stage  # adds tests/record to the module path
+import programs
 import server
 
 Object = dict[str, Any]
@@ -24,12 +25,16 @@ USERS = {
     "admin": ("admin", "system:masters"),
     "suite": ("kubernetes-admin", "kubeadm:cluster-admins"),
     "manager": ("system:kube-controller-manager", "system:masters"),
-    "portcullis": ("system:serviceaccount:portcullis:portcullis", "system:serviceaccounts,system:serviceaccounts:portcullis"),
+    "scheduler": ("system:kube-scheduler", "system:masters"),
+    "kubelet": (f"system:node:{NODE}", "system:nodes,system:masters"),
 }
-CONTROLLERS = (
-    "garbagecollector,namespace,serviceaccount,serviceaccount-token,root-ca-cert-publisher,clusterrole-aggregation,deployment,replicaset,"
-    "replicationcontroller,statefulset,daemonset,job,cronjob,resourcequota,disruption,csrsigning,pvc-protection,pv-protection"
-)
+# Writes, and also the reads of the release's accounts. Leases and Events never come to rest.
+AUDIT_POLICY = {"apiVersion": "audit.k8s.io/v1", "kind": "Policy", "omitStages": ["RequestReceived"], "rules": [
+    {"level": "None", "resources": [{"group": "coordination.k8s.io"}]},
+    {"level": "Metadata", "userGroups": ["system:serviceaccounts:portcullis"]},
+    {"level": "None", "verbs": ["get", "list", "watch"]},
+    {"level": "None", "resources": [{"group": group, "resources": ["events"]} for group in ("", "events.k8s.io")]},
+    {"level": "Metadata"}]}
 # Suites were written for a `kubectl debug` that adds no capabilities by default.
 KUBERC = {"apiVersion": "kubectl.config.k8s.io/v1beta1", "kind": "Preference",
           "defaults": [{"command": "debug", "options": [{"name": "profile", "default": "legacy"}]}]}
@@ -61,18 +66,19 @@ def path_of(collection: str, item: Object) -> str:
 class ControlPlane:
     """Listens on fixed ports, so it needs a network namespace of its own."""
 
-    def __init__(self, work: pathlib.Path, binaries: str) -> None:
-        self.work, self.binaries = work, binaries
+    def __init__(self, work: pathlib.Path) -> None:
+        self.work, self.binaries = work, str(programs.api_server())
+        self.audit_log = work / "audit.log"
         self.clients = threading.local()
         self.trust = stage.probe_trust()
         # Nothing else is inherited: no proxy, no credentials, no other cluster.
-        self.environment = {"PATH": f"{binaries}:{os.environ['PATH']}", "HOME": str(work), "KUBECONFIG": str(work / "suite.kubeconfig"),
+        self.environment = {"PATH": f"{self.binaries}:{os.environ['PATH']}", "HOME": str(work), "KUBECONFIG": str(work / "suite.kubeconfig"),
                             "PORTCULLIS_REGISTRY_HOSTS": os.environ["PORTCULLIS_REGISTRY_HOSTS"],
                             "KUBERC": str(work / "kuberc"), "GOGC": "400"}
         (work / "kuberc").write_text(json.dumps(KUBERC))
 
     def run(self, *command: str | pathlib.Path) -> str:
-        done = subprocess.run(command, cwd=self.work, env=self.environment, capture_output=True, text=True, timeout=300)
+        done = subprocess.run(command, env=self.environment, capture_output=True, text=True, timeout=300)
         if done.returncode:
             raise SystemExit(f"{command[0]}: {done.stderr}")
         return done.stdout
@@ -93,13 +99,20 @@ class ControlPlane:
         if not eventually(condition, 180):
             raise SystemExit(f"{what} is not ready; see the logs in {self.work}")
 
-    def call(self, method: str, path: str, body: Object | None = None, user: Object | None = None) -> Object:
-        """The response, or {} for an error status."""
+    def request(self, method: str, path: str, body: Object | None = None, user: Object | None = None) -> stage.Answer:
+        """From any thread. A PATCH is a merge patch."""
         if not hasattr(self.clients, "api"):
             self.clients.api = server.Api()
         content_type = "application/merge-patch+json" if method == "PATCH" else "application/json"
-        status, _, response = self.clients.api.req(method, path, body, user=user, ctype=content_type)
-        return response if status < 300 else {}
+        return stage.Answer(*self.clients.api.req(method, path, body, user=user, ctype=content_type))
+
+    def call(self, method: str, path: str, body: Object | None = None, user: Object | None = None) -> Object:
+        """The response, or {} for an error status."""
+        answer = self.request(method, path, body, user)
+        return answer.document if answer.allowed else {}
+
+    def items(self, collection: str) -> list[Object]:
+        return self.call("GET", collection).get("items") or []
 
     def stream(self, path: str, accept: str = "application/json") -> Iterator[Object]:
         """The JSON lines of a response, as they arrive."""
@@ -107,43 +120,66 @@ class ControlPlane:
             connection.request("GET", path, headers={"Authorization": "Bearer admintoken", "Accept": accept})
             yield from map(json.loads, connection.getresponse())
 
+    def follow(self, collection: str, react: Callable[[str, Object], None]) -> None:
+        """Calls `react` with the type and the object of each event, on a thread of its own, until the process ends."""
+        def watch() -> None:
+            version = ""
+            while True:
+                with contextlib.suppress(*NO_ANSWER):
+                    for event in self.stream(f"{collection}?watch=1&allowWatchBookmarks=true&resourceVersion={version}"):
+                        version = event.get("object", {}).get("metadata", {}).get("resourceVersion", "")  # an error has none
+                        if event.get("type") in ("ADDED", "MODIFIED", "DELETED"):
+                            react(event["type"], event["object"])
+                time.sleep(0.2)
+
+        threading.Thread(target=watch, daemon=True).start()
+
     def bind(self, role: str, kind: str, name: str) -> Object:
         return self.call("POST", f"{RBAC}/clusterrolebindings", {
             "metadata": {"name": f"{name}:{role}"}, "roleRef": {"kind": "ClusterRole", "name": role}, "subjects": [{"kind": kind, "name": name}]})
 
-    def write_kubeconfig(self, user: str) -> str:
+    def write_kubeconfig(self, user: str, token: str = "") -> str:
+        """`user`: one of USERS, or any name if there is a token."""
         authority = base64.b64encode((self.work / "pki/ca.crt").read_bytes()).decode()
         cluster = {"server": f"https://127.0.0.1:{server.PORTS.api}", "certificate-authority-data": authority}
         path = self.work / f"{user}.kubeconfig"
         path.write_text(json.dumps({
             "apiVersion": "v1", "kind": "Config", "current-context": "kind-kind", "clusters": [{"name": "kind-kind", "cluster": cluster}],
-            "users": [{"name": user, "user": {"token": user + "token"}}],
+            "users": [{"name": user, "user": {"token": token or user + "token"}}],
             "contexts": [{"name": "kind-kind", "context": {"cluster": "kind-kind", "user": user}}]}))
         return str(path)
 
     @contextlib.contextmanager
-    def api_server(self) -> Iterator[None]:
-        pki, tokens = self.work / "pki", self.work / "users.csv"
+    def api_server(self, audit: bool) -> Iterator[None]:
+        pki, tokens, audit_policy = self.work / "pki", self.work / "users.csv", self.work / "audited.json"
         tokens.write_text("".join(f'{user}token,{name},{user},"{groups}"\n' for user, (name, groups) in USERS.items()))
+        audit_policy.write_text(json.dumps(AUDIT_POLICY))
         os.environ["GOGC"] = self.environment["GOGC"]
         try:
-            server.start(self.work, self.binaries, "TaintNodesByCondition", {
+            server.start(self.work, self.binaries, "", {
                 "advertise-address": "127.0.0.1", "endpoint-reconciler-type": "none", "service-cluster-ip-range": "10.96.0.0/16",
+                "enable-aggregator-routing": "true",  # there is no kube-proxy, so webhook calls go straight to a Service's endpoints
                 "tls-cert-file": pki / "hook.crt", "tls-private-key-file": pki / "hook.key", "client-ca-file": pki / "ca.crt",
-                "token-auth-file": tokens, "audit-log-path": "", "enable-priority-and-fairness": "false", "profiling": "false"})
+                "audit-policy-file": audit_policy, "audit-log-path": self.audit_log if audit else "", "audit-log-maxsize": 10_000,
+                "token-auth-file": tokens, "enable-priority-and-fairness": "false", "profiling": "false"})
             self.require("the API server", lambda: self.call("GET", "/readyz") and self.bind("cluster-admin", "Group", USERS["suite"][1]))
             self.write_kubeconfig("suite")
             yield
         finally:
-            server.stop(self.work)
+            server.kill(self.work)
 
     @contextlib.contextmanager
-    def controller_manager(self) -> Iterator[None]:
-        options = flags({
-            "kubeconfig": self.write_kubeconfig("manager"), "secure-port": 0, "leader-elect": "false", "controllers": CONTROLLERS,
-            "use-service-account-credentials": "true", "service-account-private-key-file": "pki/sa.key", "root-ca-file": "pki/ca.crt",
-            "cluster-signing-cert-file": "pki/ca.crt", "cluster-signing-key-file": "pki/ca.key", "kube-api-qps": 200, "kube-api-burst": 400})
-        with self.process(["kube-controller-manager", *options], self.work / "kube-controller-manager.log"):
+    def component(self, name: str, user: str, options: Object) -> Iterator[None]:
+        common = {"kubeconfig": self.write_kubeconfig(user), "secure-port": 0, "leader-elect": "false", "kube-api-qps": 200, "kube-api-burst": 400}
+        with self.process([programs.component(name), *flags(common | options)], self.work / f"{name}.log"):
+            yield
+
+    @contextlib.contextmanager
+    def controllers(self) -> Iterator[None]:
+        """The controller manager with its default controllers, each with its own account, and the scheduler."""
+        manager = {"use-service-account-credentials": "true", "service-account-private-key-file": "pki/sa.key", "root-ca-file": "pki/ca.crt",
+                   "cluster-signing-cert-file": "pki/ca.crt", "cluster-signing-key-file": "pki/ca.key", "flex-volume-plugin-dir": self.work / "plugins"}
+        with self.component("kube-controller-manager", "manager", manager), self.component("kube-scheduler", "scheduler", {}):
             self.require("the default service account", lambda: self.call("GET", "/api/v1/namespaces/default/serviceaccounts/default"))
             self.require("ClusterRole aggregation", lambda: self.call("GET", f"{RBAC}/clusterroles/view").get("rules"))
             yield

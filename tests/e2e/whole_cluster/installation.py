@@ -1,58 +1,95 @@
-"""Portcullis in place of the Kyverno installation that the suites expect."""
+"""Starts a whole cluster, and installs the chart into it with Helm."""
 
 import contextlib
-import http.client
 import os
 import pathlib
-import subprocess
+import shutil
+import sys
+import tempfile
 from collections.abc import Iterator
 
+import programs
 import stage
-import yaml
-from control_plane import ControlPlane, flags
 from operators import find_helm
 
-PORT = 9443
-HERE = pathlib.Path(__file__).resolve().parent
+from whole_cluster import isolation, local_pods, nodes
+from whole_cluster.control_plane import ControlPlane, Object
+from whole_cluster.local_pods import NAMESPACE, LocalPod
+
 CHART = stage.ROOT / "deploy/chart"
+DEPLOYMENTS = f"/apis/apps/v1/namespaces/{NAMESPACE}/deployments"
 
 
-def install(cluster: ControlPlane, corpus: pathlib.Path, own_crds: bool) -> list[str]:
-    """Installs the chart, except that the replica is a local process. Returns its flags."""
-    crds = CHART.glob("*-crds/crds.yaml") if own_crds else (corpus / "crds").rglob("*.yaml")
-    cluster.run("kubectl", "create", "--validate=false", *(f"--filename={path}" for path in [*crds, HERE / "kyverno.yaml"]))
-    cluster.call("POST", "/api/v1/namespaces", {"metadata": {"name": "portcullis"}})
-    rendered = cluster.run(find_helm(), "template", "portcullis", CHART, "--namespace=portcullis", "--no-hooks", "--values", HERE / "values.yaml")
-    objects = [item for item in yaml.load_all(rendered, yaml.CSafeLoader) if item]
-    [deployment] = [item for item in objects if item["kind"] == "Deployment"]
-    objects.remove(deployment)
-    (cluster.work / "chart.yaml").write_text(yaml.safe_dump_all(objects))
-    cluster.run("kubectl", "create", "--validate=false", "--filename=chart.yaml")
-    cluster.call("PATCH", "/api/v1/namespaces/portcullis/services/portcullis", {"spec": {"type": "ExternalName", "externalName": "localhost"}})
-    for role in ("view", "portcullis-aggregated-admission"):  # policies ask what this account may do
-        cluster.bind(role, "User", "system:serviceaccount:kyverno:kyverno-admission-controller")
-    arguments = deployment["spec"]["template"]["spec"]["containers"][0]["args"][1:]
-    return [flag for flag in arguments if flag.split("=")[0] not in ("--policies", "--in-cluster", "--listen", "--register")]
+def install_programs() -> None:
+    if not os.access(stage.BINARY, os.X_OK):
+        sys.exit(f"no executable at {stage.BINARY}: run ./dev build, or name one in PORTCULLIS")
+    if not find_helm():
+        sys.exit("there is no helm, and no micromamba to install it")
+    programs.build("kwok")
+    for name in ("kube-controller-manager", "kube-scheduler"):
+        programs.component(name)
 
 
-def is_ready() -> bool:
-    with contextlib.closing(http.client.HTTPSConnection("127.0.0.1", PORT, timeout=5, context=stage.probe_trust())) as probe:
-        probe.request("GET", "/readyz")
-        return probe.getresponse().status == 200
+def isolate() -> None:
+    """A program calls this first: it starts again without a network, once everything is installed."""
+    if not isolation.is_isolated():
+        install_programs()
+        isolation.isolate()
+
+
+def has_rolled_out(deployment: Object) -> bool:
+    status = deployment.get("status", {})
+    counts = {status.get(name, 0) for name in ("replicas", "updatedReplicas", "readyReplicas")}
+    return status.get("observedGeneration") == deployment["metadata"]["generation"] and counts == {deployment["spec"]["replicas"]}
+
+
+class WholeCluster(ControlPlane):
+    def __init__(self, work: pathlib.Path) -> None:
+        super().__init__(work)
+        self.pods: dict[str, LocalPod] = {}
+
+    def helm(self, *arguments: str | pathlib.Path) -> str:
+        return self.run(str(find_helm()), *arguments, f"--namespace={NAMESPACE}")
+
+    def install(self, *options: str, chart: pathlib.Path = CHART) -> None:
+        """`options`: for Helm, such as --set=replicas=1. Returns when Portcullis has registered its webhooks."""
+        self.helm("install", "portcullis", chart, "--create-namespace", *options)
+        self.wait_for_rollout()
+        self.require("the webhook configuration", lambda: self.items("/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations"))
+
+    def wait_for_rollout(self) -> None:
+        def is_done() -> bool:
+            if crashed := [pod for pod in list(self.pods.values()) if len(pod.crashes) > 1 and pod.is_alive()]:
+                sys.exit(f"Portcullis does not start: {crashed[0].log.read_text()[-2000:]}")
+            deployments = self.items(DEPLOYMENTS)
+            replicas = {o["metadata"]["name"]: o["spec"]["replicas"] for o in deployments}
+            scalers = self.items(f"/apis/autoscaling/v2/namespaces/{NAMESPACE}/horizontalpodautoscalers")
+            return (all(map(has_rolled_out, deployments)) and len(self.replicas()) == sum(replicas.values())
+                    and all(replicas[o["spec"]["scaleTargetRef"]["name"]] >= o["spec"]["minReplicas"] for o in scalers))
+
+        self.require("Portcullis", is_done)
+
+    def replicas(self) -> list[LocalPod]:
+        """The Pods of the release's Deployments, including those that are stopping."""
+        return [pod for pod in list(self.pods.values()) if pod.is_alive() and pod.pod["spec"]["restartPolicy"] == "Always"]
+
+    def crashes(self) -> list[str]:
+        return [f"{pod.name} exited with {pod.crashes}: {pod.log.read_text()[-2000:]}" for pod in list(self.pods.values()) if pod.crashes]
 
 
 @contextlib.contextmanager
-def replica(cluster: ControlPlane, wanted_flags: list[str], extra_flags: list[str]) -> Iterator[subprocess.Popen[bytes]]:
-    """Runs the server with `extra_flags`, and those of `wanted_flags` that it has."""
-    serve = [os.path.abspath(stage.BINARY), "serve"]
-    usage = cluster.run(*serve, "--help")
-    options = [flag for flag in wanted_flags if flag.split("=")[0] in usage] + flags({
-        "kubeconfig": cluster.write_kubeconfig("portcullis"), "listen": f"127.0.0.1:{PORT}", "register": f"portcullis/portcullis:{PORT}",
-        "shutdown-delay": "0s", "log-format": "text"})
-    with cluster.process([*serve, *options, *extra_flags], cluster.work / "portcullis.log") as process:
-        cluster.require("Portcullis", lambda: process.poll() is not None or is_ready())
-        if process.poll() is not None:
-            raise SystemExit(f"Portcullis does not start; see {cluster.work}/portcullis.log")
-        yield process
-        process.terminate()  # releases the Lease for the next one
-        process.wait(stage.PATIENCE)
+def whole_cluster(work: pathlib.Path | None = None, node_count: int = 2, audit: bool = False) -> Iterator[WholeCluster]:
+    """A cluster without Portcullis. Its logs stay in `work`; without one they are removed unless a check has failed."""
+    if not isolation.is_isolated():
+        sys.exit("a whole cluster needs a network namespace of its own: call isolate() first")
+    cluster = WholeCluster((work or pathlib.Path(tempfile.mkdtemp(prefix="portcullis-cluster-"))).resolve())
+    (cluster.work / "images").mkdir(exist_ok=True)
+    try:
+        with cluster.api_server(audit), cluster.controllers(), nodes.running(cluster, node_count), local_pods.running(cluster) as cluster.pods:
+            yield cluster
+    finally:
+        shutil.rmtree(cluster.work / "etcd", ignore_errors=True)
+    if stage.counts["failed"]:
+        print(f"the cluster's logs are in {cluster.work}")
+    elif not work:
+        shutil.rmtree(cluster.work, ignore_errors=True)

@@ -1,40 +1,18 @@
-"""Substitutes for the scheduler and the kubelet, and a faster namespace controller."""
+"""A faster namespace controller, because nearly every suite waits for the deletion of a Namespace."""
 
 import base64
 import contextlib
 import http.client
 import json
-import threading
 import time
-from collections.abc import Callable
 
-from control_plane import NO_ANSWER, NODE, ControlPlane, Object, path_of
+from whole_cluster.control_plane import ControlPlane, Object, path_of  # adds tests/record to the module path
 from server import PORTS
 
-KUBELET = {"username": f"system:node:{NODE}", "groups": ["system:nodes", "system:masters"]}
-SCHEDULER = {"username": "system:kube-scheduler", "groups": ["system:masters"]}
+NAMESPACES = "/api/v1/namespaces"
 DISCOVERY = "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList"
 # Resources that have another name in etcd.
 STORED_AS = {"ingresses": "ingress", "replicationcontrollers": "controllers"}
-
-
-def advance_pod(cluster: ControlPlane, path: str, pod: Object) -> None:
-    """A Pod is bound, is ready at once, and disappears when it is deleted."""
-    metadata = pod["metadata"]
-    if "deletionTimestamp" in metadata:
-        if any(owner["kind"] == "Job" for owner in metadata.get("ownerReferences", [])):
-            time.sleep(2)  # a suite expects the Pod of a deleted Job to use some of its grace period
-        cluster.call("DELETE", path, {"gracePeriodSeconds": 0, "preconditions": {"uid": metadata["uid"]}}, KUBELET)
-    elif "nodeName" not in pod["spec"]:
-        cluster.call("POST", path + "/binding", {"metadata": {"name": metadata["name"]}, "target": {"kind": "Node", "name": NODE}}, SCHEDULER)
-    elif pod["status"]["phase"] == "Pending":
-        running = {"ready": True, "started": True, "state": {"running": {}}}
-        status = {
-            "phase": "Running",
-            "conditions": [{"type": name, "status": "True"} for name in ("Initialized", "Ready", "ContainersReady", "PodScheduled")],
-            "containerStatuses": [{"name": c["name"], "image": c["image"], **running} for c in pod["spec"]["containers"]],
-        }
-        cluster.call("PATCH", path + "/status", {"status": status}, KUBELET)
 
 
 def stored_resources(namespace: str) -> set[str]:
@@ -76,19 +54,5 @@ def finish_namespace(cluster: ControlPlane, path: str, namespace: Object) -> Non
             cluster.call("DELETE", url + "?propagationPolicy=Background")
 
 
-def follow(cluster: ControlPlane, collection: str, react: Callable[[ControlPlane, str, Object], None]) -> None:
-    while True:
-        with contextlib.suppress(*NO_ANSWER):
-            for event in cluster.stream(collection + "?watch=1&timeoutSeconds=60"):
-                if event.get("type") in ("ADDED", "MODIFIED"):
-                    react(cluster, path_of(collection, event["object"]), event["object"])
-        time.sleep(0.2)
-
-
 def start(cluster: ControlPlane) -> None:
-    """They run until the process ends. The Node has no address, so nothing connects to it."""
-    cluster.call("POST", "/api/v1/nodes", {
-        "metadata": {"name": NODE, "labels": {"kubernetes.io/hostname": NODE, "kubernetes.io/os": "linux"}},
-        "status": {"conditions": [{"type": "Ready", "status": "True"}]}})
-    for collection, react in (("/api/v1/pods", advance_pod), ("/api/v1/namespaces", finish_namespace)):
-        threading.Thread(target=follow, args=(cluster, collection, react), daemon=True).start()
+    cluster.follow(NAMESPACES, lambda event, o: None if event == "DELETED" else finish_namespace(cluster, path_of(NAMESPACES, o), o))
