@@ -19,6 +19,7 @@ generate:
     - &network {apiGroups: [networking.k8s.io], resources: [ingresses, ingressclasses, networkpolicies], verbs: *manage}
     - &rbac {apiGroups: [rbac.authorization.k8s.io], resources: [roles, rolebindings], verbs: *manage}
     - &claims {apiGroups: [resource.k8s.io], resources: [resourceclaims, resourceclaimtemplates], verbs: *manage}
+    - &events {apiGroups: ["", events.k8s.io], resources: [events], verbs: [get, list, watch, create, update, patch]}
 mutateExisting:
   aggregate: background
   view: true
@@ -27,6 +28,7 @@ mutateExisting:
     - {<<: *network, verbs: *change}
     - {<<: *rbac, verbs: *change}
     - {<<: *claims, verbs: *change}
+    - {<<: *events, verbs: *change}
 cleanup:
   aggregate: cleanup
   rules:

@@ -30,7 +30,7 @@ exceptionNamespaces: []
 # Take over a Kyverno installation: read the ConfigMap kyverno/kyverno, use Kyverno's webhook names, and bind the ClusterRole `view`.
 kyvernoCompat: false
 
-# Image verification and image metadata. For registries on ports other than 443, add networkPolicy.extraEgress.
+# Image verification and image metadata. The NetworkPolicy opens port 443, and the ports that `hosts` names.
 registry:
   enabled: true
   hosts: [] # if not empty, the only hosts that may be contacted: [registry.example.com, "*.example.net"]
@@ -106,6 +106,9 @@ tolerations: []
 affinity: {}
 topologySpreadConstraints: [] # if empty, replicas prefer different nodes and zones
 priorityClassName: system-cluster-critical
+# A ResourceQuota for that class, if it is a system class. Without one, GKE creates no Pods.
+resourceQuota:
+  enabled: true
 
 # If not empty, these replace the defaults, which meet the restricted Pod Security Standard as user 65532.
 podSecurityContext: {}

@@ -17,4 +17,13 @@ patches:
       - {op: add, path: /spec/template/spec/containers/0/args/-, value: --register=portcullis/portcullis}
   - target: {kind: NetworkPolicy, name: portcullis} # API servers have no Pods that a selector could name
     patch: |-
-      - {op: add, path: /spec/egress, value: [{ports: [{port: 443}, {port: 6443}, {port: 8443}]}, {ports: [{port: 53, protocol: UDP}, {port: 53, protocol: TCP}]}]}
+      - op: add
+        path: /spec/egress
+        value:
+          - ports: [{port: 443}, {port: 6443}, {port: 8443}] # the API server
+          - ports: [{port: 53, protocol: UDP}, {port: 53, protocol: TCP}, {port: 5353, protocol: UDP}, {port: 5353, protocol: TCP}] # OpenShift's DNS Pods use 5353
+          - ports: [{port: 443}] # registries, TUF and Rekor
+          - ports: [{port: 80}] # OCSP and CRLs, but no metadata service
+            to:
+              - ipBlock: {cidr: 0.0.0.0/0, except: [169.254.0.0/16, 168.63.129.16/32, 100.100.100.200/32]}
+              - ipBlock: {cidr: "2000::/3"}

@@ -5,7 +5,7 @@ kind: Kustomization
 namespace: portcullis
 labels:
   - pairs: {app.kubernetes.io/name: portcullis, app.kubernetes.io/part-of: portcullis}
-resources: [namespace.yaml, deployment.yaml, service.yaml, budget.yaml, scaling.yaml, network.yaml]
+resources: [namespace.yaml, quota.yaml, deployment.yaml, service.yaml, budget.yaml, scaling.yaml, network.yaml]
 # Without hashes in their names: the server notices changes by itself, and need not start again.
 generatorOptions: {disableNameSuffixHash: true}
 configMapGenerator:

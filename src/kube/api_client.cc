@@ -1,5 +1,6 @@
 #include "kube/api_client.h"
 
+#include <algorithm>
 #include <optional>
 #include <utility>
 
@@ -42,6 +43,14 @@ ApiAnswer ReadAnswer(const net::HttpResponse& response, base::Arena& arena) {
   return out;
 }
 
+std::optional<std::uint64_t> RetryDelay(const ApiRequest& request,
+                                        const net::HttpResponse& response) {
+  if (response.status == 429 || (response.status >= 500 && response.has_retry_after))
+    return std::max<std::uint64_t>(response.retry_after, 100);
+  if (response.is_cut_off && request.method == "GET") return 1000;
+  return std::nullopt;
+}
+
 struct ApiClient::Pending {
   net::HttpRequest request;
   net::HttpCallbacks callbacks;
@@ -69,7 +78,8 @@ ApiClient::CallId ApiClient::Stream(const ApiRequest& request, net::HttpCallback
   Pending& call = *(pending_[id] = std::make_unique<Pending>());
   call.callbacks = std::move(callbacks);
   net::HttpRequest& http = call.request;
-  http.url = "https://" + HostAndPort(server_.certificate_name, server_.port) + server_.path;
+  http.url = (server_.is_tls ? "https://" : "http://") +
+             HostAndPort(server_.certificate_name, server_.port) + server_.path;
   http.url += request.target;
   http.method = request.method;
   http.headers = server_.headers;

@@ -16,6 +16,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 
 #include "base/error.h"
@@ -69,6 +70,12 @@ struct ApiAnswer {
 
 // The object lives in `arena` and in the response.
 ApiAnswer ReadAnswer(const net::HttpResponse& response, base::Arena& arena);
+
+// The milliseconds after which a request should be sent again, as in client-go: after a 429, a 5xx
+// with Retry-After, or a GET whose connection broke. Empty: it should not.
+std::optional<std::uint64_t> RetryDelay(const ApiRequest& request,
+                                        const net::HttpResponse& response);
+inline constexpr int kMaxRetries = 10;
 
 class ApiClient {
  public:

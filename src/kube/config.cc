@@ -1,17 +1,20 @@
 #include "kube/config.h"
 
+#include <cctype>
 #include <cstdlib>
 #include <filesystem>
 #include <utility>
 
 #include "base/arena.h"
 #include "base/small_file.h"
+#include "doc/edit.h"
 #include "doc/path.h"
 #include "doc/value.h"
 #include "go/encoding.h"
 #include "go/text.h"
 #include "go/url.h"
-#include "yaml/yaml.h"
+#include "kube/kubeconfig_file.h"
+#include "kube/oidc_login.h"
 
 namespace portcullis::kube {
 namespace {
@@ -22,31 +25,20 @@ constexpr const char* kAccount = "/var/run/secrets/kubernetes.io/serviceaccount"
 
 base::Error ConfigError(std::string text) { return {base::ErrorCode::kInvalid, std::move(text)}; }
 
-// The member `inner` of the item of `list` that has this name.
-const Value* FindNamed(const Value& config, std::string_view list, std::string_view name,
-                       std::string_view inner) {
-  const Value* items = config.Find(list);
-  if (items == nullptr || !items->is_list()) return nullptr;
-  for (const Value& item : items->as_list()) {
-    if (!item.is_map() || item.StringAt("name") != name) continue;
-    const Value* found = item.Find(inner);
-    return found != nullptr && found->is_map() ? found : nullptr;
-  }
-  return nullptr;
-}
+// A context, cluster or user, and the file that defines it.
+struct Entry {
+  std::string name;
+  Value fields = Value::EmptyMap();
+  std::string path = {};  // empty: no file has it
 
-// `NAME-data` in base64, or the file that `NAME` names, relative to the kubeconfig.
-base::Result<std::string> TextOf(const Value& map, const std::string& name,
-                                 const std::filesystem::path& folder) {
-  if (const std::string_view data = map.StringAt(name + "-data"); !data.empty()) {
-    auto text = go::Base64Decode(data);
-    if (text.ok()) return text;
-    return ConfigError(name + "-data: " + text.error().message);
+  std::filesystem::path folder() const { return std::filesystem::path(path).parent_path(); }
+
+  template <typename T>
+  base::Result<T> Named(base::Result<T> result) const {
+    if (result.ok()) return result;
+    return ConfigError(path + ": " + result.error().message);
   }
-  const std::string_view file = map.StringAt(name);
-  if (file.empty()) return std::string();
-  return base::ReadSmallFile((folder / file).string());
-}
+};
 
 // The authorities that the system trusts, for clusters that name none.
 base::Result<std::string> SystemAuthorities() {
@@ -60,67 +52,149 @@ base::Result<std::string> SystemAuthorities() {
   return ConfigError("the cluster names no certificate-authority, and the system has none");
 }
 
-// The headers by which a user acts as another one.
-base::Result<std::vector<std::string>> ActingAs(const Value& user) {
-  if (user.Find("as-user-extra") != nullptr) {
-    return ConfigError("users[].user.as-user-extra is not supported");
+// Percent-encodes what a header's name cannot hold.
+std::string HeaderName(std::string_view text) {
+  constexpr std::string_view kMarks = "!#$&'*+-.^_`|~";
+  constexpr std::string_view kDigits = "0123456789ABCDEF";
+  std::string out;
+  for (const char c : text) {
+    const auto byte = static_cast<unsigned char>(c);
+    if ((byte < 128 && std::isalnum(byte) != 0) || kMarks.find(c) != kMarks.npos) {
+      out += c;
+    } else {
+      out.append({'%', kDigits[byte / 16], kDigits[byte % 16]});
+    }
   }
-  std::vector<std::string> out;
-  const auto add = [&](std::string_view name, std::string_view value) {
-    if (!value.empty()) out.emplace_back(name).append(": ").append(value);
-    return value.find_first_of("\r\n") == std::string_view::npos;
-  };
-  bool good = add("Impersonate-User", user.StringAt("as"));
-  good = add("Impersonate-Uid", user.StringAt("as-uid")) && good;
-  for (const Value& group : doc::Items(user, "as-groups")) {
-    if (group.is_string()) good = add("Impersonate-Group", group.as_string()) && good;
-  }
-  if (!good) return ConfigError("users[].user.as has a line break");
   return out;
 }
 
-base::Result<ApiServer> ReadContext(const Value& cluster, const Value& user,
-                                    const std::filesystem::path& folder) {
-  for (const char* name : {"auth-provider", "username"}) {
-    if (user.Find(name) == nullptr) continue;
-    return ConfigError("users with `" + std::string(name) +
-                       "` are not supported: Kubernetes has removed that method");
+// The headers by which a user acts as another one.
+base::Result<std::vector<std::string>> ActingAs(const Value& user) {
+  std::vector<std::string> out;
+  const auto add = [&](const std::string& name, std::string_view value) {
+    if (!value.empty()) out.emplace_back("Impersonate-" + name).append(": ").append(value);
+  };
+  const auto add_all = [&](const std::string& name, const Value& owner, std::string_view list) {
+    for (const Value& item : doc::Items(owner, list)) {
+      if (item.is_string()) add(name, item.as_string());
+    }
+  };
+  add("User", user.StringAt("as"));
+  add("Uid", user.StringAt("as-uid"));
+  add_all("Group", user, "as-groups");
+  const Value extra = SectionOf(user, "as-user-extra");
+  for (const doc::MapEntry& entry : extra.as_map()) {
+    if (entry.key.is_string())
+      add_all("Extra-" + HeaderName(entry.key.as_string()), extra, entry.key.as_string());
   }
-  PC_ASSIGN(const go::Url url, go::ParseUrl(cluster.StringAt("server")));
-  if (url.scheme != "https" || url.Hostname().empty()) {
-    return ConfigError("the server must be an https:// URL");
+  if (!out.empty() && user.StringAt("as").empty())
+    return ConfigError("users[].user.as-uid, as-groups and as-user-extra need `as`");
+  for (const std::string& header : out) {
+    if (header.find_first_of("\r\n") != header.npos)
+      return ConfigError("users[].user.as has a line break");
+  }
+  return out;
+}
+
+// The cluster as an exec plugin is told about it.
+Value ClusterInfo(const Value& cluster, const std::string& authorities, base::Arena& arena) {
+  doc::MapBuilder out;
+  for (const char* name : {"server", "tls-server-name", "proxy-url"}) {
+    if (!cluster.StringAt(name).empty()) out.Set(name, *cluster.Find(name));
+  }
+  for (const char* name : {"insecure-skip-tls-verify", "disable-compression"}) {
+    if (IsSet(cluster, name)) out.Set(name, Value::Bool(true));
+  }
+  if (!authorities.empty())
+    out.Set("certificate-authority-data", doc::MakeString(arena, go::Base64Encode(authorities)));
+  const Value* entry = FindNamed(cluster, "extension", "client.authentication.k8s.io/exec");
+  const Value* extension = entry == nullptr ? nullptr : entry->Find("extension");
+  out.Set("config", extension == nullptr ? Value() : *extension);
+  return out.Build(arena);
+}
+
+// The address and proxy.
+base::Result<ApiServer> ReadAddress(const Value& cluster) {
+  const std::string server(cluster.StringAt("server"));
+  PC_ASSIGN(const go::Url url,
+            go::ParseUrl(server.find("://") == server.npos ? "http://" + server : server));
+  if ((url.scheme != "https" && url.scheme != "http") || url.Hostname().empty()) {
+    return ConfigError("the server must be an https:// or http:// URL");
   }
   ApiServer out;
+  out.is_tls = url.scheme == "https";
   out.host = url.Hostname();
-  PC_ASSIGN(out.port, net::ReadPort(url.Port(), out.port));
-  out.path = url.path;
+  PC_ASSIGN(out.port, net::ReadPort(url.Port(), out.is_tls ? 443 : 80));
+  out.path = url.EscapedPath();
   while (out.path.ends_with('/')) out.path.pop_back();
-  out.certificate_name = cluster.StringAt("tls-server-name", out.host);
+  if (out.is_tls) out.certificate_name = cluster.StringAt("tls-server-name");
+  if (out.certificate_name.empty()) out.certificate_name = out.host;
   if (const std::string_view proxy = cluster.StringAt("proxy-url"); !proxy.empty()) {
     PC_ASSIGN(out.proxy, net::ParseProxy(proxy));
   } else {
-    PC_ASSIGN(out.proxy, net::ProxyFromEnvironment(out.host, out.port));
+    PC_ASSIGN(out.proxy, net::ProxyFromEnvironment(out.host, out.port, out.is_tls));
   }
-  PC_ASSIGN(std::string authorities, TextOf(cluster, "certificate-authority", folder));
-  const Value* insecure = cluster.Find("insecure-skip-tls-verify");
-  if (insecure != nullptr && insecure->is_bool() && insecure->as_bool()) {
-    authorities.clear();  // anybody is trusted
-  } else if (authorities.empty()) {
-    PC_ASSIGN(authorities, SystemAuthorities());
+  return out;
+}
+
+// `authorities` are those that the connection trusts.
+base::Result<void> ReadLogin(const Entry& entry, const Value& cluster_info, std::string authorities,
+                             Attendance attendance, ApiServer& out) {
+  const Value& user = entry.fields;
+  PC_ASSIGN(const std::string certificate, DataOrFile(user, "client-certificate", entry.folder()));
+  std::string key;
+  if (!certificate.empty()) {
+    PC_ASSIGN(key, DataOrFile(user, "client-key", entry.folder()));
   }
-  PC_ASSIGN(const std::string certificate, TextOf(user, "client-certificate", folder));
-  PC_ASSIGN(const std::string key, TextOf(user, "client-key", folder));
   PC_ASSIGN(out.trust, MakeTlsOptions(authorities, certificate, key));
-  PC_ASSIGN(out.headers, ActingAs(user));
   out.token = user.StringAt("token");
   if (const std::string_view file = user.StringAt("tokenFile"); !file.empty()) {
-    out.token_file = (folder / file).string();
+    out.token_file = (entry.folder() / file).string();
   }
+  const bool has_token = !out.token.empty() || !out.token_file.empty();
+  const std::string username(user.StringAt("username"));
+  if (!username.empty()) {
+    if (has_token) return ConfigError("a user cannot have both a token and a username");
+    out.headers.push_back(
+        "Authorization: Basic " +
+        go::Base64Encode(username + ":" + std::string(user.StringAt("password"))));
+  }
+  // As in kubectl, a login in the file comes before one that has to be fetched.
+  if (has_token || !username.empty()) return {};
+  const Value provider = SectionOf(user, "auth-provider");
   if (const Value* exec = user.Find("exec"); exec != nullptr && !exec->is_null()) {
     if (!exec->is_map()) return ConfigError("users[].user.exec is not an object");
-    PC_ASSIGN(out.plugin,
-              CredentialPlugin::Read(*exec, folder.string(), cluster, std::move(authorities)));
+    if (provider.size() != 0) return ConfigError("a user cannot have both exec and auth-provider");
+    if (!certificate.empty()) return {};
+    PC_ASSIGN(out.plugin, CredentialPlugin::Read(*exec, entry.folder().string(), cluster_info,
+                                                 std::move(authorities), attendance));
+  } else if (const std::string name(provider.StringAt("name")); name == "oidc") {
+    PC_ASSIGN(out.plugin, ReadOidcLogin(SectionOf(provider, "config"), entry.path, entry.name));
+  } else if (provider.size() != 0) {
+    return ConfigError("the auth-provider \"" + name +
+                       "\" is not supported, by kubectl either: use the cloud's exec plugin");
   }
+  return {};
+}
+
+base::Result<ApiServer> ReadContext(const Entry& cluster, const Entry& user,
+                                    Attendance attendance) {
+  PC_ASSIGN(ApiServer out, cluster.Named(ReadAddress(cluster.fields)));
+  PC_ASSIGN(out.headers, user.Named(ActingAs(user.fields)));
+  if (!out.is_tls) return out;
+  if (user.path.empty() && !user.name.empty())
+    return ConfigError(cluster.path + ": the user " + user.name + " does not exist");
+  PC_ASSIGN(std::string authorities,
+            cluster.Named(DataOrFile(cluster.fields, "certificate-authority", cluster.folder())));
+  base::Arena arena;
+  const Value info = ClusterInfo(cluster.fields, authorities, arena);
+  if (IsSet(cluster.fields, "insecure-skip-tls-verify")) {
+    authorities.clear();  // anybody is trusted
+  } else if (authorities.empty()) {
+    PC_ASSIGN(authorities, cluster.Named(SystemAuthorities()));
+  }
+  const Entry& source = user.path.empty() ? cluster : user;
+  PC_TRY(source.Named(ReadLogin(user, info, std::move(authorities), attendance, out)));
   return out;
 }
 
@@ -128,29 +202,41 @@ base::Result<ApiServer> ReadContext(const Value& cluster, const Value& user,
 
 base::Result<std::string> ApiServer::Token() const {
   if (token_file.empty()) return token;
-  PC_ASSIGN(const std::string text, base::ReadSmallFile(token_file));
-  return std::string(go::TrimSpace(text));
+  const base::Result<std::string> text = base::ReadSmallFile(token_file);
+  if (text.ok()) return std::string(go::TrimSpace(*text));
+  if (token.empty()) return text.error();
+  return token;
 }
 
-base::Result<ApiServer> ReadKubeconfig(const std::string& path, std::string_view chosen) {
-  PC_ASSIGN(const std::string text, base::ReadSmallFile(path));
+base::Result<ApiServer> ReadKubeconfig(const std::string& path, std::string_view context) {
+  return ReadKubeconfigs({path}, context, Attendance::kUnattended);
+}
+
+base::Result<ApiServer> ReadKubeconfigs(const std::vector<std::string>& paths,
+                                        std::string_view chosen, Attendance attendance) {
   base::Arena arena;
-  const base::Result<Value> parsed = yaml::Parse(text, arena);
-  if (!parsed.ok()) return ConfigError(path + ": " + parsed.error().message);
-  const Value& config = *parsed;
-  if (!config.is_map()) return ConfigError(path + " is not a kubeconfig");
-  const std::string name(chosen.empty() ? config.StringAt("current-context") : chosen);
-  if (name.empty()) return ConfigError(path + " has no current-context: name one with --context");
-  const Value* context = FindNamed(config, "contexts", name, "context");
-  if (context == nullptr) return ConfigError(path + ": the context " + name + " does not exist");
-  const Value* cluster = FindNamed(config, "clusters", context->StringAt("cluster"), "cluster");
-  if (cluster == nullptr) return ConfigError(path + ": the cluster of the context does not exist");
-  const Value* named_user = FindNamed(config, "users", context->StringAt("user"), "user");
-  base::Result<ApiServer> out =
-      ReadContext(*cluster, named_user == nullptr ? Value::EmptyMap() : *named_user,
-                  std::filesystem::path(path).parent_path());
-  if (out.ok()) return out;
-  return ConfigError(path + ": " + out.error().message);
+  std::vector<Value> files;
+  std::string all;
+  for (const std::string& path : paths) {
+    PC_ASSIGN(const Value file, ParseKubeconfig(path, arena));
+    files.push_back(file);
+    if (chosen.empty()) chosen = files.back().StringAt("current-context");
+    all.append(all.empty() ? "" : ":").append(path);
+  }
+  const auto find = [&](std::string_view kind, std::string_view name) {
+    for (std::size_t i = 0; i < files.size(); ++i) {
+      if (const Value* item = FindNamed(files[i], kind, name))
+        return Entry{std::string(name), SectionOf(*item, kind), paths[i]};
+    }
+    return Entry{std::string(name)};
+  };
+  if (chosen.empty()) return ConfigError(all + " has no current-context: name one with --context");
+  const Entry context = find("context", chosen);
+  if (context.path.empty())
+    return ConfigError(all + ": the context " + context.name + " does not exist");
+  const Entry cluster = find("cluster", context.fields.StringAt("cluster"));
+  if (cluster.path.empty()) return ConfigError(all + ": the cluster of the context does not exist");
+  return ReadContext(cluster, find("user", context.fields.StringAt("user")), attendance);
 }
 
 base::Result<ApiServer> InClusterServer() {

@@ -27,9 +27,10 @@ struct ApiServer {
   std::shared_ptr<const net::TlsOptions> trust;
   std::string token;
   std::string token_file;
-  std::shared_ptr<CredentialPlugin> plugin;  // knows token and certificate; null: there is none
-  std::vector<std::string> headers;          // for impersonation
+  std::shared_ptr<CredentialSource> plugin;  // knows token and certificate; null: there is none
+  std::vector<std::string> headers;          // for impersonation, or a password
   std::string proxy;                         // a URL; empty: none
+  bool is_tls = true;                        // false for `kubectl proxy`, which gets no credentials
 
   // The token to send now; empty: none, a certificate says who we are. Without the plug-in's.
   base::Result<std::string> Token() const;
@@ -38,6 +39,11 @@ struct ApiServer {
 // What a context of the file says; empty: the current one. What is not supported is an error that
 // names it.
 base::Result<ApiServer> ReadKubeconfig(const std::string& path, std::string_view context = {});
+
+// The same for the files of $KUBECONFIG. The first file that has a context, cluster or user of a
+// name decides what it is, and relative paths start at that file.
+base::Result<ApiServer> ReadKubeconfigs(const std::vector<std::string>& paths,
+                                        std::string_view context, Attendance attendance);
 
 // The service account of the Pod that this process runs in.
 base::Result<ApiServer> InClusterServer();

@@ -1,10 +1,13 @@
 #include "kube/credential_plugin.h"
 
+#include <unistd.h>
+
 #include <algorithm>
 #include <array>
 #include <csignal>
 #include <ctime>
 #include <filesystem>
+#include <span>
 #include <utility>
 
 #include "base/arena.h"
@@ -12,7 +15,9 @@
 #include "go/text.h"
 #include "go/time.h"
 #include "json/json.h"
+#include "kube/kubeconfig_file.h"
 #include "transport/tls.h"
+#include "yaml/yaml.h"
 
 extern char** environ;
 
@@ -23,7 +28,7 @@ using doc::Value;
 
 constexpr std::string_view kExecGroup = "client.authentication.k8s.io/";
 constexpr std::uint64_t kPluginPatience = 60'000;  // milliseconds
-constexpr std::uint64_t kLastWords = 1000;         // after that
+constexpr std::uint64_t kLastWords = 1000;         // after its end
 constexpr std::int64_t kMargin = 5;                // seconds before the end of a credential
 constexpr std::size_t kMaxPrinted = std::size_t{1} << 20;
 
@@ -45,10 +50,10 @@ void SetVariable(std::vector<std::string>& environment, std::string variable) {
 }
 
 // The credential that the program is asked for.
-std::string RequestText(std::string_view api_version, const Value* cluster) {
+std::string RequestText(std::string_view api_version, bool is_interactive, const Value* cluster) {
   base::Arena arena;
   doc::MapBuilder spec;
-  spec.Set("interactive", Value::Bool(false));
+  spec.Set("interactive", Value::Bool(is_interactive));
   if (cluster != nullptr) spec.Set("cluster", *cluster);
   doc::MapBuilder out;
   out.Set("apiVersion", Value::String(api_version));
@@ -70,7 +75,8 @@ base::Result<std::shared_ptr<const net::TlsOptions>> MakeTlsOptions(std::string_
 base::Result<Credential> ReadCredential(std::string_view text, std::string_view api_version,
                                         std::string_view authorities) {
   base::Arena arena;
-  const base::Result<Value> parsed = json::Parse(text, arena, {.input_outlives = true});
+  base::Result<Value> parsed = json::Parse(text, arena, {.input_outlives = true});
+  if (!parsed.ok()) parsed = yaml::Parse(text, arena);
   if (!parsed.ok() || !parsed->is_map() || parsed->StringAt("kind") != "ExecCredential") {
     return PluginError("it did not print an ExecCredential");
   }
@@ -104,7 +110,8 @@ base::Result<Credential> ReadCredential(std::string_view text, std::string_view 
 base::Result<std::shared_ptr<CredentialPlugin>> CredentialPlugin::Read(const Value& exec,
                                                                        const std::string& folder,
                                                                        const Value& cluster,
-                                                                       std::string authorities) {
+                                                                       std::string authorities,
+                                                                       Attendance attendance) {
   std::shared_ptr<CredentialPlugin> out(new CredentialPlugin);
   out->api_version_ = exec.StringAt("apiVersion");
   if (out->api_version_ != std::string(kExecGroup) + "v1" &&
@@ -112,7 +119,10 @@ base::Result<std::shared_ptr<CredentialPlugin>> CredentialPlugin::Read(const Val
     return PluginError("users[].user.exec.apiVersion " + out->api_version_ +
                        " is not supported: use client.authentication.k8s.io/v1 or v1beta1");
   }
-  if (exec.StringAt("interactiveMode") == "Always") {
+  const std::string_view mode = exec.StringAt("interactiveMode");
+  out->is_attended_ = attendance == Attendance::kAttended;
+  out->is_interactive_ = out->is_attended_ && mode != "Never" && ::isatty(STDIN_FILENO) == 1;
+  if (mode == "Always" && !out->is_interactive_) {
     return PluginError("users[].user.exec needs a terminal (interactiveMode: Always)");
   }
   out->command_ = exec.StringAt("command");
@@ -128,11 +138,9 @@ base::Result<std::shared_ptr<CredentialPlugin>> CredentialPlugin::Read(const Val
     SetVariable(out->environment_, std::string(variable.StringAt("name")) + "=" +
                                        std::string(variable.StringAt("value")));
   }
-  const Value* wants_cluster = exec.Find("provideClusterInfo");
-  const bool tells =
-      wants_cluster != nullptr && wants_cluster->is_bool() && wants_cluster->as_bool();
+  const Value* told = IsSet(exec, "provideClusterInfo") ? &cluster : nullptr;
   SetVariable(out->environment_,
-              "KUBERNETES_EXEC_INFO=" + RequestText(out->api_version_, tells ? &cluster : nullptr));
+              "KUBERNETES_EXEC_INFO=" + RequestText(out->api_version_, out->is_interactive_, told));
   out->install_hint_ = exec.StringAt("installHint");
   out->authorities_ = std::move(authorities);
   return out;
@@ -154,7 +162,6 @@ struct CredentialPlugin::Run {
   int unfinished = 3;  // the process and its pipes
   std::int64_t status = 0;
   int signal = 0;
-  bool has_ended = false;  // the process; what it started may still hold the pipes
   bool is_late = false;
 
   void Finish() {
@@ -168,9 +175,11 @@ struct CredentialPlugin::Run {
 
   base::Result<Credential> Result(const CredentialPlugin& owner) const {
     const std::string name = "the credential plugin " + owner.command_ + ": ";
-    if (is_late) return PluginError(name + "it timed out after one minute");
+    const std::string said(go::TrimSpace(pipes[1].text));
+    if (is_late)
+      return PluginError(name + "it timed out after one minute" +
+                         (said.empty() ? "" : ": " + said));
     if (status != 0 || signal != 0) {
-      const std::string said(go::TrimSpace(pipes[1].text));
       return PluginError(name +
                          (said.empty() ? "it failed with status " + std::to_string(status) : said));
     }
@@ -217,6 +226,15 @@ void CredentialPlugin::Start(uv_loop_t* loop) {
     streams[i + 1].flags = static_cast<uv_stdio_flags>(UV_CREATE_PIPE | UV_WRITABLE_PIPE);
     streams[i + 1].data.stream = reinterpret_cast<uv_stream_t*>(&run_->pipes[i].handle);
   }
+  const auto inherit = [&](int descriptor) {
+    uv_stdio_container_t& stream = streams[static_cast<std::size_t>(descriptor)];
+    stream.flags = UV_INHERIT_FD;
+    stream.data.fd = descriptor;
+  };
+  if (is_interactive_) inherit(STDIN_FILENO);
+  if (is_attended_) inherit(STDERR_FILENO);
+  const std::span<Run::Pipe> piped(run_->pipes.data(), is_attended_ ? 1 : 2);
+  run_->unfinished = 1 + static_cast<int>(piped.size());
   std::vector<char*> arguments = {command_.data()};
   for (std::string& argument : arguments_) arguments.push_back(argument.data());
   arguments.push_back(nullptr);
@@ -238,7 +256,13 @@ void CredentialPlugin::Start(uv_loop_t* loop) {
     auto* run = static_cast<Run*>(process->data);
     run->status = status;
     run->signal = signal;
-    run->has_ended = true;
+    // What it started, such as a browser, may keep the pipes open.
+    const uv_timer_cb give_up = [](uv_timer_t* timer) {
+      auto* ended = static_cast<Run*>(timer->data);
+      ended->unfinished = 1;
+      ended->Finish();
+    };
+    uv_timer_start(&run->timer, give_up, kLastWords, 0);
     run->Finish();
   };
   const int result = uv_spawn(loop, &run_->process, &options);
@@ -250,20 +274,13 @@ void CredentialPlugin::Start(uv_loop_t* loop) {
                     uv_strerror(result) + (install_hint_.empty() ? "" : "\n" + install_hint_)));
     return;
   }
-  uv_timer_start(
-      &run_->timer,
-      [](uv_timer_t* timer) {
-        auto* run = static_cast<Run*>(timer->data);
-        run->is_late = true;
-        if (!run->has_ended) {
-          uv_process_kill(&run->process, SIGKILL);
-          return;
-        }
-        run->unfinished = 1;
-        run->Finish();
-      },
-      kPluginPatience, kLastWords);
-  for (Run::Pipe& pipe : run_->pipes) {
+  const uv_timer_cb end_late = [](uv_timer_t* timer) {
+    auto* run = static_cast<Run*>(timer->data);
+    run->is_late = true;
+    uv_process_kill(&run->process, SIGKILL);
+  };
+  if (!is_attended_) uv_timer_start(&run_->timer, end_late, kPluginPatience, 0);
+  for (Run::Pipe& pipe : piped) {
     uv_read_start(
         reinterpret_cast<uv_stream_t*>(&pipe.handle),
         [](uv_handle_t* handle, std::size_t, uv_buf_t* buffer) {

@@ -5,7 +5,7 @@
 //
 // It gets an ExecCredential in KUBERNETES_EXEC_INFO and prints one with a token or a certificate
 // (client.authentication.k8s.io/v1 or v1beta1). The answer is used until it expires or the server
-// refuses it. The program has no terminal and a minute of time.
+// refuses it.
 //
 // The thread of one loop.
 
@@ -20,15 +20,14 @@
 
 #include "base/error.h"
 #include "doc/value.h"
-#include "net/http_client.h"
+#include "kube/credential_source.h"
 
 namespace portcullis::kube {
 
-// How to show who we are.
-struct Credential {
-  std::string token;                             // empty: none
-  std::shared_ptr<const net::TlsOptions> trust;  // with our certificate; null: we have none
-  std::int64_t expires = 0;                      // seconds since 1970; 0: it does not
+// Whether a person can see and answer the program's prompts.
+enum class Attendance : std::uint8_t {
+  kUnattended,  // it has a minute, and its standard error becomes the message if it fails
+  kAttended,    // it has any time, our standard error, and our standard input if that is a terminal
 };
 
 // Checks the PEM texts.
@@ -40,25 +39,17 @@ base::Result<std::shared_ptr<const net::TlsOptions>> MakeTlsOptions(std::string_
 base::Result<Credential> ReadCredential(std::string_view text, std::string_view api_version,
                                         std::string_view authorities);
 
-class CredentialPlugin {
+class CredentialPlugin final : public CredentialSource {
  public:
   // `exec` as in the kubeconfig, whose folder relative commands begin at. `cluster` is what
   // programs that ask for it are told.
-  static base::Result<std::shared_ptr<CredentialPlugin>> Read(const doc::Value& exec,
-                                                              const std::string& folder,
-                                                              const doc::Value& cluster,
-                                                              std::string authorities);
-  ~CredentialPlugin() = default;
-  CredentialPlugin(const CredentialPlugin&) = delete;
-  CredentialPlugin& operator=(const CredentialPlugin&) = delete;
+  static base::Result<std::shared_ptr<CredentialPlugin>> Read(
+      const doc::Value& exec, const std::string& folder, const doc::Value& cluster,
+      std::string authorities, Attendance attendance = Attendance::kUnattended);
 
-  using Reader = std::function<void(const base::Result<Credential>& credential)>;
-  // Calls `reader` once, maybe from here.
-  void Get(uv_loop_t* loop, Reader reader);
-  // The server did not take it: ask again next time.
-  void Forget() { known_ = {}; }
-  // Ends the program; who waits for it gets an error.
-  void Stop();
+  void Get(uv_loop_t* loop, Reader reader) override;
+  void Forget() override { known_ = {}; }
+  void Stop() override;
 
  private:
   struct Run;
@@ -73,6 +64,8 @@ class CredentialPlugin {
   std::string api_version_;
   std::string install_hint_;
   std::string authorities_;
+  bool is_attended_ = false;
+  bool is_interactive_ = false;
   Credential known_;  // nothing in it: none
   std::vector<Reader> readers_;
   Run* run_ = nullptr;  // belongs to the loop

@@ -42,10 +42,13 @@ void SetTrust(CURL* easy, transport::TrustStore* trust) {
 }
 
 void KeepHeader(std::string_view line, HttpResponse& response) {
+  if (go::EqualFold(line.substr(0, line.find(':')), "retry-after")) response.has_retry_after = true;
   for (const auto& [name, kept] :
        {std::pair<std::string_view, std::string*>{"location:", &response.location},
         {"www-authenticate:", &response.challenges},
-        {"link:", &response.links}}) {
+        {"link:", &response.links},
+        {"content-type:", &response.content_type},
+        {"docker-content-digest:", &response.content_digest}}) {
     if (!go::EqualFold(line.substr(0, name.size()), name)) continue;
     kept->append(kept->empty() ? "" : ", ").append(go::TrimSpace(line.substr(name.size())));
   }
@@ -131,6 +134,7 @@ void CurlTransfer::Configure() {
   curl_easy_setopt(easy_, CURLOPT_URL, request_.url.c_str());
   curl_easy_setopt(easy_, CURLOPT_PATH_AS_IS, 1L);
   curl_easy_setopt(easy_, CURLOPT_CUSTOMREQUEST, request_.method.c_str());
+  if (request_.method == "HEAD") curl_easy_setopt(easy_, CURLOPT_NOBODY, 1L);
   curl_easy_setopt(easy_, CURLOPT_HTTP_VERSION, static_cast<long>(CURL_HTTP_VERSION_1_1));
   curl_easy_setopt(easy_, CURLOPT_SSLVERSION, static_cast<long>(CURL_SSLVERSION_TLSv1_2));
   curl_easy_setopt(easy_, CURLOPT_USERAGENT, "portcullis");
@@ -188,6 +192,10 @@ void CurlTransfer::End(CURLcode code) {
   curl_easy_getinfo(easy_, CURLINFO_REQUEST_SIZE, &sent);
   response_.is_unreachable =
       sent == 0 && (code == CURLE_COULDNT_CONNECT || code == CURLE_OPERATION_TIMEDOUT);
+  // A TLS alert, such as for a rejected client certificate, has the same code as a reset.
+  const bool is_reset = (code == CURLE_RECV_ERROR || code == CURLE_SEND_ERROR) &&
+                        std::strstr(details_.data(), "alert") == nullptr;
+  response_.is_cut_off = is_reset || code == CURLE_GOT_NOTHING || code == CURLE_PARTIAL_FILE;
   Fail(ErrorOf(code));
 }
 

@@ -77,8 +77,9 @@ base::Result<HttpResponse> GuardedClient::SendTo(const Endpoint& endpoint, HttpR
   std::call_once(started_, [this] { connections_ = std::make_unique<ConnectionPool>(); });
   request.url = endpoint.url.ToString();
   if (request.tls == nullptr) request.trust = trust_;
-  if (endpoint.is_tls()) {
-    PC_ASSIGN(request.proxy, ProxyFromEnvironment(endpoint.host, endpoint.port));
+  // Plain HTTP without a host list goes to a cloud's agent on the node, whose tokens no proxy sees.
+  if (endpoint.is_tls() || guard.hosts != nullptr) {
+    PC_ASSIGN(request.proxy, ProxyFromEnvironment(endpoint.host, endpoint.port, endpoint.is_tls()));
   }
   std::vector<go::IpAddress> addresses = LiteralAddresses(endpoint.host);
   if (addresses.empty() && request.proxy.empty()) addresses = AddressesOf(endpoint.host);
@@ -123,11 +124,15 @@ base::Result<HttpResponse> GuardedClient::Send(HttpRequest request, const Guard&
     base::Result<Endpoint> next = ResolveLocation(endpoint, response->location);
     if (!next.ok()) return broken("redirect to an " + next.error().message);
     if (endpoint.is_tls() && !next->is_tls()) return broken("redirect from HTTPS to HTTP");
-    if (response->status < 307) {
+    if (response->status < 307 && request.method != "HEAD") {
       request.method = "GET";
       request.body.clear();
     }
     if (next->host != endpoint.host || next->port != endpoint.port) {
+      if (request.stays_at_origin) {
+        response->location = next->url.ToString();
+        return response;
+      }
       if (!request.body.empty()) return broken("redirect of a POST to another host");
       std::erase_if(request.headers,
                     [](const std::string& line) { return !line.starts_with("Accept:"); });

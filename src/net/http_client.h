@@ -48,6 +48,8 @@ struct HttpRequest {
   // Nobody is waiting for it, so the loop collects such responses in batches: every 20 ms, or every
   // 250 ms from a quiet stream. Waking up for each one costs more CPU time than handling it.
   bool is_bulk = false;
+  // GuardedClient returns a redirect to another origin, with an absolute `location`.
+  bool stays_at_origin = false;
 };
 
 struct HttpResponse {
@@ -60,6 +62,10 @@ struct HttpResponse {
   std::string location = {};
   std::string challenges = {};  // WWW-Authenticate
   std::string links = {};
+  std::string content_type = {};
+  std::string content_digest = {};  // Docker-Content-Digest
+  bool has_retry_after = false;
+  bool is_cut_off = false;  // the connection was closed or reset before the response was complete
 };
 
 struct HttpCallbacks {

@@ -89,8 +89,10 @@ bool IsExcepted(std::string_view no_proxy, const std::string& host, std::uint16_
   return false;
 }
 
-base::Result<std::string> ProxyFromEnvironment(const std::string& host, std::uint16_t port) {
-  const std::string url = FromEnvironment("HTTPS_PROXY", "https_proxy");
+base::Result<std::string> ProxyFromEnvironment(const std::string& host, std::uint16_t port,
+                                               bool is_tls) {
+  const char* variable = is_tls ? "HTTPS_PROXY" : "HTTP_PROXY";
+  const std::string url = FromEnvironment(variable, is_tls ? "https_proxy" : "http_proxy");
   if (url.empty() || IsLocal(host) ||
       IsExcepted(FromEnvironment("NO_PROXY", "no_proxy"), host, port)) {
     return std::string();
@@ -98,7 +100,7 @@ base::Result<std::string> ProxyFromEnvironment(const std::string& host, std::uin
   auto proxy = ParseProxy(url);
   if (proxy.ok()) return proxy;
   base::Error error = proxy.TakeError();
-  error.message = "HTTPS_PROXY: " + error.message;
+  error.message = std::string(variable) + ": " + error.message;
   return error;
 }
 

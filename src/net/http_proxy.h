@@ -17,8 +17,9 @@ namespace portcullis::net {
 // Checks `[scheme://][user:password@]host[:port]` and returns it with its scheme and port.
 base::Result<std::string> ParseProxy(std::string_view url);
 
-// What HTTPS_PROXY and NO_PROXY say about a host; empty: no proxy.
-base::Result<std::string> ProxyFromEnvironment(const std::string& host, std::uint16_t port);
+// What HTTPS_PROXY, or HTTP_PROXY without TLS, and NO_PROXY say about a host; empty: no proxy.
+base::Result<std::string> ProxyFromEnvironment(const std::string& host, std::uint16_t port,
+                                               bool is_tls = true);
 
 // Whether a list as in NO_PROXY names the host: `*`, names with all below them, `.below.only`,
 // addresses and networks, each maybe with a port.

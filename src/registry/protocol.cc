@@ -81,6 +81,7 @@ Challenge ParseChallenge(std::string_view headers) {
     const std::string value = TakeHeaderWord(headers);
     if (out.is_bearer && name == "realm") out.realm = value;
     if (out.is_bearer && name == "service") out.service = value;
+    if (out.is_bearer && name == "scope") out.scope = value;
   }
   return out;
 }

@@ -36,6 +36,7 @@ struct Challenge {
   bool is_bearer = false;
   std::string realm;
   std::string service;
+  std::string scope;  // of the request that was denied
 };
 // The Bearer challenge in WWW-Authenticate headers. Without one, Basic is assumed.
 Challenge ParseChallenge(std::string_view headers);

@@ -7,6 +7,7 @@
 
 #include "doc/edit.h"
 #include "go/encoding.h"
+#include "go/text.h"
 #include "json/json.h"
 
 namespace portcullis::registry {
@@ -17,6 +18,7 @@ constexpr std::size_t kMaxBlob = std::size_t{32} << 20;
 constexpr std::size_t kMaxTokenResponse = std::size_t{256} << 10;
 constexpr int kMaxReferrerPages = 20;
 constexpr std::chrono::minutes kRemembered(5);
+constexpr const char* kBearer = "Authorization: Bearer ";
 constexpr const char* kAcceptManifests =
     "Accept: application/vnd.oci.image.manifest.v1+json,application/vnd.oci.image.index.v1+json,"
     "application/vnd.docker.distribution.manifest.v2+json,"
@@ -28,9 +30,23 @@ bool IsDenied(const net::HttpResponse& response) {
   return response.status == 401 || response.status == 403;
 }
 
-// The specification asks for 404. Like go-containerregistry, this also accepts 400 and 406.
+bool IsMoved(const net::HttpResponse& response) {
+  return response.status / 100 == 3 && !response.location.empty();
+}
+
+// The specification asks for 404. Like go-containerregistry, this also accepts 400, 406 and an
+// answer that is no index. A redirect is left only if it leads to a web page.
 bool LacksReferrersApi(const net::HttpResponse& response) {
-  return response.status == 404 || response.status == 400 || response.status == 406;
+  if (response.status == 200) {
+    return !response.content_type.starts_with("application/vnd.oci.image.index.v1+json") &&
+           !go::TrimSpace(response.body).starts_with('{');
+  }
+  return response.status == 404 || response.status == 400 || response.status == 406 ||
+         response.status == 501 || IsMoved(response);
+}
+
+std::string PullScope(const std::string& repository) {
+  return "repository:" + repository + ":pull";
 }
 
 bool IsDefinite(int status) { return status / 100 == 4 && status != 408 && status != 429; }
@@ -112,32 +128,80 @@ base::Result<void> Repository::FindScheme() {
   return {};
 }
 
-base::Result<net::HttpResponse> Repository::Send(const std::string& path, std::size_t max_bytes,
-                                                 const std::string& authorization) {
+base::Result<net::HttpResponse> Repository::SendTo(const Read& read, std::string url,
+                                                   const std::string& authorization) {
   net::HttpRequest request;
   request.headers = {kAcceptManifests};
-  request.max_buffered = max_bytes;
-  request.url = Origin() + path;
+  request.max_buffered = read.max_bytes;
+  request.url = std::move(url);
+  request.stays_at_origin = true;
   if (!authorization.empty()) request.headers.push_back(authorization);
-  return client_.http.SendWithRetries(std::move(request), guard_, budget_);
+  if (read.kind != Read::Kind::kHead)
+    return client_.http.SendWithRetries(std::move(request), guard_, budget_);
+  request.method = "HEAD";  // its retry is a GET
+  return client_.http.Send(std::move(request), guard_, budget_);
+}
+
+base::Result<net::HttpResponse> Repository::SendElsewhere(const Read& read,
+                                                          const net::Endpoint& to) {
+  const std::string key = "via " + image_.Name() + " " + to.Origin();
+  PC_ASSIGN(net::HttpResponse response,
+            SendTo(read, to.url.ToString(), client_.authorizations.Find(key).value_or("")));
+  const Challenge challenge = ParseChallenge(response.challenges);
+  if (!IsDenied(response) || !challenge.is_bearer) return response;
+  const auto token = RequestToken(
+      challenge, {}, {challenge.scope.empty() ? PullScope(image_.repository) : challenge.scope});
+  if (!token.ok() && token.error().code == base::ErrorCode::kIo) return token.error();
+  if (!token.ok()) return response;
+  client_.authorizations.Put(key, token->header, token->life(), token->header.size());
+  return SendTo(read, to.url.ToString(), token->header);
+}
+
+base::Result<net::HttpResponse> Repository::Send(const Read& read,
+                                                 const std::string& authorization) {
+  constexpr int kMaxHosts = 5;
+  const bool wants_referrers = read.kind == Read::Kind::kReferrers;
+  PC_ASSIGN(net::HttpResponse response, SendTo(read, Origin() + read.path, authorization));
+  for (int hosts = 0; IsMoved(response); ++hosts) {
+    // GHCR has no referrers API, and answers with "See Other" and a rate-limited web page.
+    if (wants_referrers && response.status == 303) break;
+    if (hosts == kMaxHosts) return Broken("GET " + Origin() + read.path + ": too many redirects");
+    PC_ASSIGN(const net::Endpoint to, net::ParseEndpoint(response.location));
+    PC_ASSIGN(net::HttpResponse next, SendElsewhere(read, to));
+    if (wants_referrers && !IsMoved(next) && !to.url.path.starts_with("/v2/") &&
+        next.content_type.starts_with("text/html"))
+      break;
+    response = std::move(next);
+    response.challenges.clear();  // the registry's logins must not answer them
+  }
+  return response;
 }
 
 base::Result<Authorization> Repository::Authorize(const Challenge& challenge, const Login& login,
                                                   const std::vector<std::string>& others) {
-  const std::string bearer = "Authorization: Bearer ";
-  if (!login.registry_token.empty()) return Authorization{bearer + login.registry_token};
+  if (!login.registry_token.empty()) return Authorization{kBearer + login.registry_token};
+  if (!challenge.is_bearer) return Authorization{BasicAuthorization(login)};
+  std::vector<std::string> scopes = {PullScope(image_.repository)};
+  // Some token services read only the first scope.
+  if (!challenge.scope.empty() && challenge.scope != scopes.front())
+    scopes.insert(scopes.begin(), challenge.scope);
+  for (const std::string& other : others) scopes.push_back(PullScope(other));
+  PC_ASSIGN(const Authorization out, RequestToken(challenge, login, scopes));
+  for (const std::string& other : others)
+    client_.shared_tokens.Put(SharedTokenKey(other, login), out, out.life(), out.header.size());
+  return out;
+}
+
+base::Result<Authorization> Repository::RequestToken(const Challenge& challenge, const Login& login,
+                                                     const std::vector<std::string>& scopes) {
   const std::string basic = BasicAuthorization(login);
-  if (!challenge.is_bearer) return Authorization{basic};
   const auto realm = net::ParseEndpoint(challenge.realm);
   if (!realm.ok() || (!realm->is_tls() && !credentials_.allow_insecure &&
                       !(allows_http_ && net::IsLoopbackHost(realm->host)))) {
     return Broken("the token service of " + host_ + " has no valid HTTPS URL");
   }
-  const auto scope = [](const std::string& repository) {
-    return "scope=" + go::QueryEscape("repository:" + repository + ":pull") + "&";
-  };
-  std::string query = scope(image_.repository);
-  for (const std::string& other : others) query += scope(other);
+  std::string query;
+  for (const std::string& scope : scopes) query += "scope=" + go::QueryEscape(scope) + "&";
   query += "service=" + go::QueryEscape(challenge.service);
   net::HttpRequest request;
   request.url = challenge.realm;
@@ -157,13 +221,11 @@ base::Result<Authorization> Repository::Authorize(const Challenge& challenge, co
   std::string token(answer.StringAt("token"));
   if (token.empty()) token = answer.StringAt("access_token");
   if (token.empty()) return Broken(realm->Shown() + " returned no token");
-  Authorization out{bearer + token};
+  Authorization out{kBearer + token};
   if (const doc::Value* life = answer.Find("expires_in"); life != nullptr && life->is_int()) {
     out.expires = std::chrono::steady_clock::now() +
                   std::chrono::seconds(std::clamp<std::int64_t>(life->as_int(), 60, 3600) - 10);
   }
-  for (const std::string& other : others)
-    client_.shared_tokens.Put(SharedTokenKey(other, login), out, out.life(), out.header.size());
   return out;
 }
 
@@ -171,7 +233,8 @@ std::string Repository::SharedTokenKey(const std::string& repository, const Logi
   return Origin() + "/" + repository + " " + login.Fingerprint();
 }
 
-void Repository::Remember(const Challenge& challenge) {
+void Repository::Remember(Challenge challenge) {
+  challenge.scope.clear();  // the host's other repositories share the rest
   client_.challenges.Put(Origin(), challenge, kRemembered,
                          challenge.realm.size() + challenge.service.size());
 }
@@ -196,12 +259,35 @@ std::optional<Authorization> Repository::SharedToken(const Challenge& challenge,
   return std::nullopt;
 }
 
-base::Result<net::HttpResponse> Repository::Get(const std::string& path, std::size_t max_bytes) {
+base::Result<net::HttpResponse> Repository::SendAs(const Read& read, const Login& login,
+                                                   Challenge challenge) {
+  for (bool may_repeat = true;; may_repeat = false) {
+    auto authorization = Authorize(challenge, login);
+    if (!authorization.ok()) {
+      client_.challenges.Erase(Origin());  // it may be outdated
+      return authorization.TakeError();
+    }
+    PC_ASSIGN(net::HttpResponse response, Send(read, authorization->header));
+    if (!IsDenied(response)) {
+      Remember(challenge, *authorization);
+      return response;
+    }
+    client_.challenges.Erase(Origin());
+    // Behind a proxy that adds a path prefix, the scope is not the image's repository.
+    const std::string scope = ParseChallenge(response.challenges).scope;
+    if (!may_repeat || scope.empty() || scope == challenge.scope ||
+        scope == PullScope(image_.repository))
+      return response;
+    challenge.scope = scope;
+  }
+}
+
+base::Result<net::HttpResponse> Repository::Get(const Read& read) {
   if (scheme_.empty()) PC_TRY(FindScheme());
   const std::optional<std::string> known = client_.authorizations.Find(cache_key_);
   std::optional<Challenge> challenge = client_.challenges.Find(Origin());
   if (known || !challenge) {
-    PC_ASSIGN(net::HttpResponse response, Send(path, max_bytes, known.value_or("")));
+    PC_ASSIGN(net::HttpResponse response, Send(read, known.value_or("")));
     if (!IsDenied(response)) return response;
     if (!challenge || !response.challenges.empty()) challenge = ParseChallenge(response.challenges);
   }
@@ -212,25 +298,15 @@ base::Result<net::HttpResponse> Repository::Get(const std::string& path, std::si
   for (const Login& login : all.logins) {
     // A token may have fewer scopes than were requested, so a refusal of it proves nothing.
     if (const std::optional<Authorization> shared = SharedToken(*challenge, login)) {
-      PC_ASSIGN(net::HttpResponse response, Send(path, max_bytes, shared->header));
+      PC_ASSIGN(net::HttpResponse response, Send(read, shared->header));
       if (response.status == 200) Remember(*challenge, *shared);
       if (!IsDefinite(response.status)) return response;
       if (response.status != 404) client_.expected.Forget(image_.host);
     }
-    auto authorization = Authorize(*challenge, login);
-    if (!authorization.ok()) {
-      client_.challenges.Erase(Origin());  // it may be outdated
-      if (authorization.error().code == base::ErrorCode::kIo) return authorization.TakeError();
-      denial = authorization.error().message;
-      continue;
-    }
-    PC_ASSIGN(net::HttpResponse response, Send(path, max_bytes, authorization->header));
-    if (!IsDenied(response)) {
-      Remember(*challenge, *authorization);
+    auto response = SendAs(read, login, *challenge);
+    if (response.ok() ? !IsDenied(*response) : response.error().code == base::ErrorCode::kIo)
       return response;
-    }
-    client_.challenges.Erase(Origin());
-    denial = Failure(path, response).message;
+    denial = response.ok() ? Failure(read.path, *response).message : response.error().message;
   }
   return base::Error(base::ErrorCode::kForbidden, denial + "; tried " + SourcesTried(all));
 }
@@ -243,7 +319,7 @@ base::Result<std::string> Repository::GetContent(std::string_view kind,
     return std::move(*known);
   }
   const std::string path = PathOf(kind, reference);
-  PC_ASSIGN(net::HttpResponse response, Get(path, kind == "blobs" ? kMaxBlob : kMaxManifest));
+  PC_ASSIGN(net::HttpResponse response, Get({path, kind == "blobs" ? kMaxBlob : kMaxManifest}));
   if (response.status != 200) return Failure(path, response);
   const std::string digest = DigestOf(response.body);
   if (IsDigest(reference) && digest != reference)
@@ -269,6 +345,19 @@ base::Result<Manifest> Repository::GetManifest(const std::string& reference) {
   return Manifest{document, DigestOf(text), text.size()};
 }
 
+base::Result<std::string> Repository::Resolve(const std::string& reference) {
+  if (!IsDigest(reference)) {
+    if (scheme_.empty()) PC_TRY(FindScheme());
+    // HEAD has no body that could explain a failure, and some registries do not answer it.
+    const auto head = Get({PathOf("manifests", go::PathEscape(reference)), 0, Read::Kind::kHead});
+    if (head.ok() && head->status == 200 && IsDigest(head->content_digest))
+      return head->content_digest;
+    if (budget_.is_late() && !head.ok()) return head.error();
+  }
+  PC_ASSIGN(const Manifest manifest, GetManifest(reference));
+  return manifest.digest;
+}
+
 base::Result<Manifest> Repository::GetChild(const doc::Value& descriptor) {
   PC_ASSIGN(const std::string digest, DigestIn(descriptor));
   return GetManifest(digest);
@@ -283,7 +372,7 @@ base::Result<std::vector<doc::Value>> Repository::GetReferrers(const std::string
   std::vector<doc::Value> out;
   std::string path = PathOf("referrers", digest);
   for (int page = 0; page < kMaxReferrerPages; ++page) {
-    auto response = Get(path, kMaxManifest);
+    auto response = Get({path, kMaxManifest, Read::Kind::kReferrers});
     if (page == 0 && response.ok() && LacksReferrersApi(*response)) return out;
     if (response.ok() && response->status != 200) response = Failure(path, *response);
     if (!response.ok()) return response.TakeError();

@@ -1,12 +1,13 @@
 #ifndef PORTCULLIS_REGISTRY_REPOSITORY_H_
 #define PORTCULLIS_REGISTRY_REPOSITORY_H_
 
-// Reads one repository of a registry, for one task. Digests are computed from the bytes received.
+// Reads one repository of a registry, for one task. Content is checked against its digest.
 //
 // Error codes: kNotFound for 404, kForbidden if access is denied, and kIo if the registry is slow
 // or broken, so that nothing is known.
 
 #include <cstddef>
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -30,6 +31,9 @@ class Repository {
 
   // By tag or digest.
   base::Result<Manifest> GetManifest(const std::string& reference);
+  // The digest of the manifest. A tag is resolved with HEAD, which Docker Hub does not count as a
+  // pull.
+  base::Result<std::string> Resolve(const std::string& reference);
   // The manifest or blob that an OCI descriptor names.
   base::Result<Manifest> GetChild(const doc::Value& descriptor);
   base::Result<std::string> GetBlob(const doc::Value& descriptor);
@@ -44,6 +48,13 @@ class Repository {
   const net::Guard& guard() const { return guard_; }
 
  private:
+  struct Read {
+    enum class Kind : std::uint8_t { kContent, kHead, kReferrers };
+    std::string path;
+    std::size_t max_bytes = 0;
+    Kind kind = Kind::kContent;
+  };
+
   std::string Origin() const { return scheme_ + "://" + host_; }
   std::string PathOf(std::string_view kind, const std::string& reference) const;
   base::Error Failure(const std::string& path, const net::HttpResponse& response) const;
@@ -51,16 +62,24 @@ class Repository {
   // Asks a host that may use plain HTTP whether it does.
   base::Result<void> FindScheme();
   // Logs in if needed.
-  base::Result<net::HttpResponse> Get(const std::string& path, std::size_t max_bytes);
-  base::Result<net::HttpResponse> Send(const std::string& path, std::size_t max_bytes,
-                                       const std::string& authorization);
+  base::Result<net::HttpResponse> Get(const Read& read);
+  // Gets a token for the scope that the registry asks for, and keeps it if it is accepted.
+  base::Result<net::HttpResponse> SendAs(const Read& read, const Login& login, Challenge challenge);
+  // Follows redirects. Other hosts never get `authorization`.
+  base::Result<net::HttpResponse> Send(const Read& read, const std::string& authorization);
+  // To a host that the registry redirected to, with an anonymous token if that host asks for one.
+  base::Result<net::HttpResponse> SendElsewhere(const Read& read, const net::Endpoint& to);
+  base::Result<net::HttpResponse> SendTo(const Read& read, std::string url,
+                                         const std::string& authorization);
+  base::Result<Authorization> RequestToken(const Challenge& challenge, const Login& login,
+                                           const std::vector<std::string>& scopes);
   // Also asks for the scopes of `others`, and leaves the token for them in Client::shared_tokens.
   base::Result<Authorization> Authorize(const Challenge& challenge, const Login& login,
                                         const std::vector<std::string>& others = {});
   // A token for this repository and other expected ones, if there are any.
   std::optional<Authorization> SharedToken(const Challenge& challenge, const Login& login);
   std::string SharedTokenKey(const std::string& repository, const Login& login) const;
-  void Remember(const Challenge& challenge);
+  void Remember(Challenge challenge);
   void Remember(const Challenge& challenge, const Authorization& authorization);
 
   Client& client_;

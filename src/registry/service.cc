@@ -158,9 +158,7 @@ base::Result<std::shared_ptr<Service>> Service::Create(const Options& options, s
 net::Task Service::Resolve(const ImageName& image, const Credentials& credentials) {
   return {"resolve " + image.Name() + ":" + image.reference() + " " + credentials.Fingerprint(),
           image.host, [=, this](net::TaskBudget& budget) -> net::TaskResult {
-            Repository repository(client_, image, credentials, budget);
-            PC_ASSIGN(const Manifest manifest, repository.GetManifest(image.reference()));
-            return manifest.digest;
+            return Repository(client_, image, credentials, budget).Resolve(image.reference());
           }};
 }
 
@@ -237,6 +235,9 @@ net::TaskResult Service::RunVerification(const Verification& verification,
   const auto create = [&]() -> base::Result<signature::Verifier> {
     PC_ASSIGN(signature::Attestor read, signature::ReadAttestor(cosign, is_classic));
     if (skips_annotations) read.annotations.clear();
+    // Kyverno asks for no SCT here, and GitHub's certificates for private repositories have none.
+    if (is_classic && search.formats.front() == Format::kBundle && read.ctlog_keys.empty())
+      read.ignore_sct = true;
     return signature::Verifier::Create(read);
   };
   PC_ASSIGN(

@@ -10,7 +10,7 @@
 namespace portcullis::registry {
 namespace {
 
-constexpr std::size_t kMaxCandidates = 100;  // referrers of a digest, or layers of a manifest
+constexpr std::size_t kMaxCandidates = 1000;  // referrers of a digest, or layers of a manifest
 constexpr std::size_t kMaxReasons = 5;
 constexpr std::string_view kBundleType = "application/vnd.dev.sigstore.bundle";
 

@@ -82,7 +82,7 @@ TEST(Kubeconfig, CurrentContext) {
       read(server + authority, "client-certificate-data: " + go::Base64Encode(pair->certificate) +
                                    ", client-key-data: " + go::Base64Encode(pair->key))
           .ok());
-  EXPECT_FALSE(read("server: 'http://a'," + authority, "token: a").ok());
+  EXPECT_FALSE(read("server: 'ftp://a'," + authority, "token: a").ok());
   EXPECT_TRUE(read(server + "insecure-skip-tls-verify: true", "token: a").ok());
   EXPECT_FALSE(kube::ReadKubeconfig(folder + "/nothing").ok());
 
@@ -91,8 +91,8 @@ TEST(Kubeconfig, CurrentContext) {
     return config.ok() ? "none" : config.error().message.substr(folder.size() + 9);
   };
   EXPECT_EQ(problem("", "as: eve, as-groups: [a, b]"), "none");
-  EXPECT_EQ(problem("", "username: eve"),
-            "users with `username` are not supported: Kubernetes has removed that method");
+  EXPECT_EQ(problem("", "username: eve, token: a"),
+            "a user cannot have both a token and a username");
   EXPECT_EQ(problem("", "exec: {command: aws}"),
             "users[].user.exec.apiVersion  is not supported: use client.authentication.k8s.io/v1 "
             "or v1beta1");

@@ -22,9 +22,10 @@ spec:
         {{- range $settings.apiServerPorts | default (list 443 6443 8443) }}
         - port: {{ . }}
         {{- end }}
-    - ports: [{port: 53, protocol: UDP}, {port: 53, protocol: TCP}]
+    - ports: [{port: 53, protocol: UDP}, {port: 53, protocol: TCP}, {port: 5353, protocol: UDP}, {port: 5353, protocol: TCP}] # OpenShift's DNS Pods use 5353
     {{- with $settings.extraEgress }}
     {{- toYaml . | nindent 4 }}
     {{- end }}
+    {{- include "portcullis.egress" $ | trim | nindent 4 }}
 {{- end }}
 {{- end }}

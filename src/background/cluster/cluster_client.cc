@@ -127,11 +127,12 @@ net::HttpResponse ClusterClient::Exchange(const kube::ApiRequest& request) {
 
 kube::ApiAnswer ClusterClient::Call(const kube::ApiRequest& request, base::Arena& arena) {
   net::HttpResponse response = Exchange(request);
-  for (int retries = 0; response.status == 429 && retries < 3; ++retries) {
+  for (int retries = 0; retries < kube::kMaxRetries; ++retries) {
+    const auto delay = kube::RetryDelay(request, response);
+    if (!delay) break;
     std::unique_lock lock(mutex_);
-    progress_.wait_for(
-        lock, std::chrono::milliseconds(std::max<std::uint64_t>(response.retry_after, 100)),
-        [this] { return interrupted_.load(); });
+    progress_.wait_for(lock, std::chrono::milliseconds(*delay),
+                       [this] { return interrupted_.load(); });
     lock.unlock();
     response = Exchange(request);
   }

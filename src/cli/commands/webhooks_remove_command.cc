@@ -23,7 +23,8 @@ int RunWebhooksRemove(const Args& args) {
     PC_ASSIGN(const kube::ApiServer cluster,
               args.serve.in_cluster
                   ? kube::InClusterServer()
-                  : kube::ReadKubeconfig(args.serve.kubeconfig, args.serve.context));
+                  : kube::ReadKubeconfigs({args.serve.kubeconfig}, args.serve.context,
+                                          kube::Attendance::kAttended));
     return controllers::Unregister(
         cluster, target.service_namespace, target.service_name, [](std::string_view path) {
           std::printf("deleted %.*s\n", static_cast<int>(path.size()), path.data());

@@ -10,7 +10,7 @@
 namespace portcullis::cli {
 
 // Uses `path`, or else $KUBECONFIG, ~/.kube/config or the service account of the Pod.
-base::Result<kube::ApiServer> FindApiServer(const std::string& path, std::string context);
+base::Result<kube::ApiServer> FindApiServer(const std::string& path, const std::string& context);
 
 }  // namespace portcullis::cli
 

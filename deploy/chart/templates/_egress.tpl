@@ -1,0 +1,47 @@
+{{- /* The NetworkPolicy rules for what the values turn on: registries, cloud identities, HTTP calls and proxies. */}}
+{{- define "portcullis.egress" -}}
+{{- $registry := .Values.registry | default dict }}
+{{- $ports := list }}
+{{- $addresses := list }}
+{{- range .Values.allowHTTP }}
+{{- $addresses = append $addresses . }}
+{{- if not (regexMatch ":[0-9]+$" .) }}{{ $ports = concat $ports (list 80 443) }}{{ end }}
+{{- end }}
+{{- range .Values.extraEnv }}
+{{- if and .value (has (upper .name) (list "HTTPS_PROXY" "HTTP_PROXY")) }}
+{{- $addresses = append $addresses .value }}
+{{- if not (regexMatch ":[0-9]+/?$" .value) }}{{ $ports = append $ports (hasPrefix "https:" .value | ternary 443 80) }}{{ end }}
+{{- end }}
+{{- end }}
+{{- $verifies := ne (toString $registry.enabled) "false" }}
+{{- if $verifies }}
+{{- $ports = concat $ports (list 443) ($registry.allowInsecure | default false | ternary (list 80) list) }}
+{{- $addresses = concat $addresses ($registry.hosts | default list) (list ($registry.tufMirror | default "")) }}
+{{- end }}
+{{- range $addresses }}
+{{- $host := regexReplaceAll "^([a-z0-9]+://)?([^/@]*@)?([^/]*).*$" . "${3}" }}
+{{- with regexFind ":[0-9]+$" $host }}{{ $ports = append $ports (trimPrefix ":" . | atoi) }}{{ end }}
+{{- end }}
+{{- with uniq $ports }}
+- ports:
+    {{- range . }}
+    - port: {{ . }}
+    {{- end }}
+{{- end }}
+{{- if $verifies }}
+- ports: [{port: 80}] # OCSP and CRLs, but no metadata service
+  to:
+    - ipBlock: {cidr: 0.0.0.0/0, except: [169.254.0.0/16, 168.63.129.16/32, 100.100.100.200/32]}
+    - ipBlock: {cidr: "2000::/3"}
+{{- if has "amazon" ($registry.providers | default list) }}
+- ports: [{port: 80}] # the EKS Pod Identity agent
+  to: [{ipBlock: {cidr: 169.254.170.23/32}}, {ipBlock: {cidr: "fd00:ec2::23/128"}}]
+{{- end }}
+{{- if has "google" ($registry.providers | default list) }}
+- ports: [{port: 80}, {port: 8080}] # GKE's metadata server with Dataplane V2
+  to: [{ipBlock: {cidr: 169.254.169.254/32}}]
+- ports: [{port: 987}, {port: 988}] # and with Calico
+  to: [{ipBlock: {cidr: 169.254.169.252/32}}]
+{{- end }}
+{{- end }}
+{{- end }}

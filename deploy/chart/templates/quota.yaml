@@ -1,0 +1,14 @@
+{{- $class := dig "priorityClassName" "system-cluster-critical" (merge dict .Values) }}
+{{- if and (has $class (list "system-cluster-critical" "system-node-critical")) (dig "resourceQuota" "enabled" true (merge dict .Values)) }}
+# GKE admits Pods of a system priority class only in a namespace with a quota for that class. This one sets no real limit.
+apiVersion: v1
+kind: ResourceQuota
+metadata:
+  name: portcullis
+  namespace: {{ .Release.Namespace }}
+  labels: {{- include "portcullis.labels" . | nindent 4 }}
+spec:
+  hard: {pods: 1G}
+  scopeSelector:
+    matchExpressions: [{scopeName: PriorityClass, operator: In, values: [{{ $class }}]}]
+{{- end }}
