@@ -8,11 +8,13 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "base/join.h"
 #include "functions/crypto.h"
 #include "go/text.h"
+#include "go/unix_time.h"
 #include "policy/common/kinds.h"
 #include "report/findings.h"
 #include "report/output.h"
@@ -62,8 +64,12 @@ std::vector<std::string_view> ChildKinds(std::string_view kind) {
 
 class ExceptionWriter final : public FileWriter {
  public:
-  ExceptionWriter(const WriterOptions& options, std::int64_t ttl_ns)
-      : FileWriter(options), as_json_(options.as_json), ttl_ns_(ttl_ns) {}
+  ExceptionWriter(const WriterOptions& options, std::int64_t ttl_ns, std::string ns)
+      : FileWriter(options),
+        as_json_(options.as_json),
+        now_ns_(options.now_ns),
+        ttl_ns_(ttl_ns),
+        ns_(std::move(ns)) {}
 
   bool Wants(policy::Outcome outcome) const override { return outcome == policy::Outcome::kFail; }
   void Add(const Diagnostic& /*diagnostic*/) override {}
@@ -83,6 +89,7 @@ class ExceptionWriter final : public FileWriter {
       arena_.Reset();
       Members metadata;
       metadata.Add("name", NameFor(result, results.resource, key));
+      if (!ns_.empty()) metadata.Add("namespace", std::string_view(ns_));
       if (ttl_ns_ > 0)
         metadata.Add("labels", Map("cleanup.kyverno.io/ttl",
                                    doc::MakeString(arena_, go::GoDuration(ttl_ns_))));
@@ -204,11 +211,15 @@ class ExceptionWriter final : public FileWriter {
     Members spec;
     spec.Add("policyRefs", ListOf(reference.Build(arena_)));
     spec.Add("matchConditions", ListOf(condition.Build(arena_)));
+    if (ttl_ns_ > 0)
+      spec.Add("expiresAt", arena_.CopyString(go::FormatTimeAfter(now_ns_, ttl_ns_)));
     return spec.Build(arena_);
   }
 
   bool as_json_;
+  std::int64_t now_ns_;
   std::int64_t ttl_ns_;
+  std::string ns_;
   base::Arena arena_;
   std::set<std::string> written_;
   std::set<std::string> names_;
@@ -217,8 +228,9 @@ class ExceptionWriter final : public FileWriter {
 
 }  // namespace
 
-std::unique_ptr<Writer> MakeExceptionWriter(const WriterOptions& options, std::int64_t ttl_ns) {
-  return std::make_unique<ExceptionWriter>(options, ttl_ns);
+std::unique_ptr<Writer> MakeExceptionWriter(const WriterOptions& options, std::int64_t ttl_ns,
+                                            std::string ns) {
+  return std::make_unique<ExceptionWriter>(options, ttl_ns, std::move(ns));
 }
 
 }  // namespace portcullis::report

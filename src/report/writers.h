@@ -24,8 +24,10 @@ std::unique_ptr<Writer> MakeHtmlWriter(const WriterOptions& options);
 // another command; findings go to standard error.
 std::unique_ptr<Writer> MakeObjectsWriter(const WriterOptions& options);
 
-// PolicyExceptions for the failures. `ttl_ns` becomes their cleanup label; 0: none.
-std::unique_ptr<Writer> MakeExceptionWriter(const WriterOptions& options, std::int64_t ttl_ns);
+// PolicyExceptions for the failures. `ttl_ns` becomes their cleanup label and, for the CEL kinds,
+// their expiry; 0: none. `ns` is their namespace; empty: none.
+std::unique_ptr<Writer> MakeExceptionWriter(const WriterOptions& options, std::int64_t ttl_ns,
+                                            std::string ns = {});
 
 }  // namespace portcullis::report
 

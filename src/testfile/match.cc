@@ -339,6 +339,8 @@ class Matcher {
     row.message = rule.message;
     row.ok = row.actual == row.expected;
     row.reason = row.ok ? "Ok" : "Want " + row.expected + ", got " + row.actual;
+    if (row.ok || !rule.exceptions.empty()) return;
+    for (const std::string& why : rule.withheld) row.message += "\nnot exempted by " + why;
   }
 
   // False when the row does not count because its object is not in the file.
@@ -506,7 +508,7 @@ Rows MatchExpectations(const MatchInput& input) {
   std::map<std::string, SubjectIndex> indexes;  // by operation
   for (const auto& [operation, evaluated] : input.runs) indexes.try_emplace(operation, evaluated);
   for (const Expectation& expectation : input.expectations) {
-    const auto run = input.runs.find(expectation.operation);
+    const auto run = input.runs.find(expectation.run());
     const bool is_there = run != input.runs.end();
     Matcher(input, expectation, is_there ? &run->second : nullptr,
             is_there ? &indexes.at(run->first) : nullptr, out)

@@ -36,6 +36,7 @@ struct RuleResponse {
   policy::Outcome outcome = policy::Outcome::kPass;
   std::string message;
   std::vector<std::string> exceptions;
+  std::vector<std::string> withheld;  // exceptions that do not apply: "namespace/name: reason"
   bool generates = false;
   std::vector<doc::Value> generated;
 };
@@ -64,7 +65,7 @@ struct Evaluated {
   std::vector<Subject> targets;  // of mutateExisting; `object` of the response is the new target
 };
 
-// By operation of an expectation; "" is the default run.
+// By Expectation::run(); "" is the default run.
 using Runs = std::map<std::string, Evaluated>;
 
 // What is known about the policies of a Test beside their responses.

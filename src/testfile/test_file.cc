@@ -7,6 +7,7 @@
 #include "base/join.h"
 #include "base/text.h"
 #include "doc/path.h"
+#include "go/unix_time.h"
 
 namespace portcullis::testfile {
 namespace {
@@ -42,6 +43,18 @@ void TakeDeprecated(Fields& fields, std::string_view old_name, std::string_view 
       "`" + std::string(old_name) + "` is deprecated: write `" + std::string(new_name) + "`",
       fields.PathOf(old_name));
   if (target.empty()) target = text;
+}
+
+std::optional<std::int64_t> DecodeNow(Fields& fields, Problems& problems) {
+  const std::string text = fields.Text("now");
+  if (text.empty()) return std::nullopt;
+  const auto time = go::ParseUnixNanoseconds(text);
+  if (!time) {
+    problems.Error(base::ErrorCode::kInvalid,
+                   "\"" + text + "\" is not an RFC 3339 time such as 2026-01-31T12:00:00Z",
+                   fields.PathOf("now"));
+  }
+  return time;
 }
 
 ResourceSpec DecodeSpec(const Value& value, const std::string& path, Problems& problems) {
@@ -86,6 +99,7 @@ Expectation DecodeExpectation(const Value& value, const std::string& path, Probl
   }
   out.kind = fields.Text("kind");
   out.operation = fields.Text("operation");
+  out.now_ns = DecodeNow(fields, problems);
   out.patched_resources = fields.Text("patchedResources");
   out.generated_resources = fields.Texts("generatedResources");
   const std::string generated = fields.Text("generatedResource");
@@ -189,6 +203,7 @@ TestFile DecodeTest(const Value& root, Problems& problems) {
   out.variables = fields.Text("variables");
   out.userinfo = fields.Text("userinfo");
   out.context = fields.Text("context");
+  out.now_ns = DecodeNow(fields, problems);
   out.values = fields.Map("values");
   out.cluster_resources = fields.Texts("clusterResources");
   out.json_payloads = fields.Texts("jsonPayloads");

@@ -139,8 +139,9 @@ struct Expectation {
   bool has_resources = false;  // `resources` is there, maybe empty
   std::vector<ResourceSpec> specs;
   std::string kind;
-  std::string operation;          // CREATE, UPDATE, DELETE; empty: the default run
-  std::string patched_resources;  // file
+  std::string operation;               // CREATE, UPDATE, DELETE; empty: the default run
+  std::optional<std::int64_t> now_ns;  // `now`, since 1970; none: that of the test
+  std::string patched_resources;       // file
   std::vector<std::string> generated_resources;
   std::string clone_source;
   bool fail_on_missing = false;
@@ -149,6 +150,8 @@ struct Expectation {
   // The last segment of `policy`, and what stands before it.
   std::string_view policy_name() const;
   std::string_view policy_namespace() const;
+  // Equal for expectations that one evaluation answers; empty for the default one.
+  std::string run() const { return now_ns ? operation + "@" + std::to_string(*now_ns) : operation; }
 };
 
 // One entry of `checks`: assertion trees about the responses that it selects.
@@ -162,7 +165,8 @@ struct TestFile {
   std::string name;
   std::vector<std::string> policies, resources, target_resources, param_resources, exceptions;
   std::string variables, userinfo, context;
-  doc::Value values;  // inline; null: `variables` counts
+  std::optional<std::int64_t> now_ns;  // `now`, since 1970; none: that of the run
+  doc::Value values;                   // inline; null: `variables` counts
   std::vector<std::string> cluster_resources;
   std::vector<std::string> json_payloads, http_payloads, envoy_payloads;
   doc::Value api_call_responses, global_context_entries;  // lists; null when absent

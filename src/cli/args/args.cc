@@ -12,7 +12,7 @@
 #include "base/processors.h"
 #include "base/text.h"
 #include "cli/args/args_parts.h"
-#include "go/time.h"
+#include "go/unix_time.h"
 #include "report/results.h"
 
 namespace portcullis::cli {
@@ -146,15 +146,6 @@ void AddOwnCommands(CLI::App& root, Parsed& parsed) {
 }
 
 // Nanoseconds since 1970; nothing for other texts and for times beyond the years 1678 to 2262.
-std::optional<std::int64_t> ParseNow(const std::string& text) {
-  const auto instant = go::ParseRfc3339(text, go::TimeRules::kStrict);
-  if (!instant) return std::nullopt;
-  constexpr std::int64_t kSecond = 1'000'000'000;
-  constexpr std::int64_t kMax = std::numeric_limits<std::int64_t>::max() / kSecond - 1;
-  if (instant->seconds > kMax || instant->seconds < -kMax) return std::nullopt;
-  return instant->seconds * kSecond + instant->nanos;
-}
-
 // `check` needs no more of a configuration than which policies there are.
 bool ReadsConfig(const Args& args) {
   if (args.scan.enabled) return false;  // the configuration describes a repository
@@ -182,7 +173,7 @@ bool Finish(Parsed& parsed) {
   }
   if (parsed.table) args.format = "table";
   if (parsed.policy_report) args.format = "report";
-  if (!args.now.empty() && !ParseNow(args.now)) {
+  if (!args.now.empty() && !go::ParseUnixNanoseconds(args.now)) {
     std::fprintf(stderr,
                  "error: --now: \"%s\" is not an RFC 3339 time such as 2026-01-31T12:00:00Z\n",
                  args.now.c_str());
@@ -311,7 +302,7 @@ std::size_t ThreadCount(const Args& args) {
 }
 
 std::int64_t RunTime(const Args& args) {
-  if (const auto given = ParseNow(args.now)) return *given;
+  if (const auto given = go::ParseUnixNanoseconds(args.now)) return *given;
   using std::chrono::duration_cast;
   using std::chrono::nanoseconds;
   return duration_cast<nanoseconds>(std::chrono::system_clock::now().time_since_epoch()).count();

@@ -39,7 +39,11 @@ constexpr CreateOption kCreateOptions[] = {
     {"user-info", "-c,--cluster-role", "ClusterRoles"},
     {"exception", "name", "name of the PolicyException", true},
     {"exception", "--namespace", "its namespace"},
-    {"exception", "--policy-rules", "rules to exempt from: POLICY,RULE,...", true},
+    {"exception", "--policy-rules", "classic rules to exempt from: POLICY,RULE,..."},
+    {"exception", "--policy",
+     "CEL policies to exempt from: [KIND/]NAME (default kind: ValidatingPolicy)"},
+    {"exception", "--condition", "with --policy: CEL expression that exempt resources must meet"},
+    {"exception", "--expires", "with --policy: RFC 3339 time, duration or never (default: 720h)"},
     {"exception", "--any", kResourceFilter},
     {"exception", "--all", kResourceFilter},
     {"cluster-role", "name", "name of the permission", true},
@@ -79,9 +83,11 @@ void AddCreate(CLI::App& root, Args& args) {
       const std::string key = names.substr(names.find_first_not_of('-', names.find(',') + 1));
       app->add_option(names, args.create.options[key], option.help)->required(option.required);
     }
-    if (kind == "exception")
+    if (kind == "exception") {
       app->add_flag("-b,--background", args.create.background,
                     "also apply to background scans (default: true)");
+      app->add_option("--now", args.now, "time from which a duration in --expires counts");
+    }
     app->callback([&args, kind] {
       args.command = Command::kCreate;
       args.create.kind = kind;

@@ -44,6 +44,8 @@ void AddPolicyCommands(CLI::App& root, Parsed& parsed) {
   check->add_option("--crd,--crd-path,--crd-paths", args.crds, "CustomResourceDefinitions")
       ->delimiter(',');
   check->add_flag("--strict", args.strict, "treat warnings as errors");
+  check->add_option("--now", args.now,
+                    "time for the expiry of exceptions, such as 2026-01-31T12:00:00Z");
   AddSearch(check, parsed);
   AddConfig(check, parsed);
   AddOutput(check, parsed);

@@ -36,7 +36,7 @@ void AddClusterSelection(CLI::App* app, Args& args) {
                 "evaluate the cluster's policies in addition to local ones or --pss");
   app->add_option("--exception-namespace", args.serve.exception_namespaces,
                   "namespaces whose PolicyExceptions apply (default: all with the cluster's "
-                  "policies, otherwise none)")
+                  "policies, otherwise none); --generate-exceptions writes the first one")
       ->delimiter(',');
   app->add_option("--page-size,--batch-size", args.scan.page_size,
                   "objects per list request (default: 100)")
@@ -72,10 +72,10 @@ void AddClusterOptions(CLI::App* apply, Parsed& parsed) {
 void CheckClusterOptions(const CLI::App& apply, Parsed& parsed) {
   Args& args = parsed.args;
   if (!args.scan.enabled) {
-    RejectOptions(
-        apply,
-        {"--kubeconfig", "--context", "--namespace", "--cluster-policies", "--exception-namespace"},
-        " needs a cluster: add --cluster", parsed);
+    RejectOptions(apply, {"--kubeconfig", "--context", "--namespace", "--cluster-policies"},
+                  " needs a cluster: add --cluster", parsed);
+    if (!args.apply.generate_exceptions)
+      RejectOptions(apply, {"--exception-namespace"}, " needs a cluster: add --cluster", parsed);
     if (args.scan.cluster_scoped_only)
       parsed.refused = "--cluster-wide-resources needs a cluster: add --cluster";
     return;

@@ -9,6 +9,7 @@
 #include "cli/commands/check_report.h"
 #include "cli/commands/commands.h"
 #include "cli/run/inputs.h"
+#include "go/unix_time.h"
 #include "guide/error_help.h"
 #include "policy/native/validating/type_check.h"
 #include "world/unknown_members.h"
@@ -80,20 +81,27 @@ class CheckCheckRun {
         if (source.loaded) CheckBinding(document);
         continue;
       }
-      ++count_;
+      ++(document.role == input::DocumentRole::kException ? exceptions_ : count_);
       if (!source.loaded) continue;
+      CheckExpiry(document);
       CheckMembers(document);
       CheckVariables(document);
       CheckParamKind(document);
     }
-    report_.Print({{"policy", "policies", count_}, {"binding", "bindings", bindings_}});
+    const CheckReport::Count policies{"policy", "policies", count_};
+    const CheckReport::Count bindings{"binding", "bindings", bindings_};
+    if (exceptions_ == 0) {
+      report_.Print({policies, bindings});
+    } else {
+      report_.Print({policies, bindings, {"exception", "exceptions", exceptions_}});
+    }
     RunOutcome outcome;
     outcome.input_errors = sink_.errors();
     // Warnings are the findings of this command.
     outcome.failures =
         args_.strict ? sink_.warnings() + inputs_.record().Count(project::InputState::kUnchecked)
                      : 0;
-    outcome.nothing_evaluated = count_ == 0;
+    outcome.nothing_evaluated = count_ + exceptions_ == 0;
     return ExitStatus(outcome, args_);
   }
 
@@ -155,6 +163,26 @@ class CheckCheckRun {
     }
   }
 
+  void CheckExpiry(const input::Document& document) {
+    constexpr std::int64_t kDay = std::int64_t{24} * 60 * 60;
+    constexpr std::int64_t kSoon = 14 * kDay;
+    const Value* written = doc::LookupKeys(document.root, {"spec", "expiresAt"});
+    if (written == nullptr || !written->is_string()) return;
+    const std::string time(written->as_string());
+    const auto expiry = go::ParseRfc3339(time, go::TimeRules::kStrict);
+    if (!expiry) return;
+    const std::int64_t left = expiry->seconds - RunTime(args_) / go::kUnixSecond;
+    if (left > kSoon) return;
+    const std::string days = left < kDay       ? "less than a day"
+                             : left < 2 * kDay ? "1 day"
+                                               : std::to_string(left / kDay) + " days";
+    Warn(document, {"spec", "expiresAt"},
+         "PolicyException " + std::string(document.name()) +
+             (left <= 0 ? " expired at " : " expires in " + days + ", at ") + time,
+         left <= 0 ? "it exempts nothing: remove or extend it"
+                   : "fix the resources that it exempts, or extend it");
+  }
+
   void CheckParamKind(const input::Document& document) {
     const Value* kind = doc::LookupKeys(document.root, {"spec", "paramKind"});
     if (kind == nullptr || !kind->is_map()) return;
@@ -206,6 +234,7 @@ class CheckCheckRun {
   std::shared_ptr<const engine::Snapshot> snapshot_;
   std::size_t count_ = 0;
   std::size_t bindings_ = 0;
+  std::size_t exceptions_ = 0;
 };
 
 }  // namespace

@@ -1,6 +1,7 @@
 // `create`: the scaffolding commands of `kyverno create`, in the current schemas.
 
 #include <cstddef>
+#include <cstdint>
 #include <cstdio>
 #include <map>
 #include <span>
@@ -8,9 +9,14 @@
 #include <string_view>
 #include <vector>
 
+#include "base/join.h"
 #include "cli/commands/commands.h"
 #include "doc/edit.h"
+#include "go/text.h"
+#include "go/unix_time.h"
 #include "json/json.h"
+#include "policy/common/kinds.h"
+#include "policy/kyverno/cel/exceptions.h"
 #include "project/output_file.h"
 #include "report/results.h"
 #include "yaml/yaml.h"
@@ -22,7 +28,7 @@ using doc::Value;
 
 class Scaffold {
  public:
-  explicit Scaffold(const CreateArgs& args) : args_(args) {}
+  Scaffold(const CreateArgs& args, std::int64_t now_ns) : args_(args), now_ns_(now_ns) {}
 
   base::Result<Value> Build() {
     if (args_.kind == "test") Test();
@@ -163,9 +169,30 @@ class Scaffold {
     Set(root_, {"userInfo", "groups"}, List(All("group")));
   }
 
+  // One filter of --any or --all, as `resources` of a classic exception.
+  Value Filter(const Words& words) {
+    Value filter = Value::EmptyMap();
+    for (const std::string& word : words) {
+      const doc::MapEntry entry = Assignments({&word, 1}).as_map().front();
+      const std::string key(entry.key.as_string());
+      if (key != "kind" && key != "name" && key != "namespace" && key != "operation")
+        error_ = "expected kind=, name=, namespace= or operation=: " + word;
+      Append(filter, {key + "s"}, entry.value);
+    }
+    return filter;
+  }
+
   void Exception() {
-    Start("kyverno.io/v2", "PolicyException", One("name"));
+    const bool is_cel = !All("policy").empty();
+    if (is_cel == !All("policy-rules").empty()) {
+      error_ = "pass either --policy-rules for classic policies or --policy for CEL policies";
+      return;
+    }
+    Start(is_cel ? "policies.kyverno.io/v1" : "kyverno.io/v2", "PolicyException", One("name"));
     Set(root_, {"metadata", "namespace"}, One("namespace"));
+    if (is_cel) return CelException();
+    if (!One("expires").empty() || !One("condition").empty())
+      error_ = "--expires and --condition need --policy: a classic exception has no such fields";
     Set(root_, {"spec", "background"}, Value::Bool(args_.background));
     for (const Words& words : Each("policy-rules", 2)) {
       Value target = Named("policyName", words[0]);
@@ -174,17 +201,79 @@ class Scaffold {
     }
     for (const char* option : {"any", "all"}) {
       for (const Words& words : Each(option, 1)) {
-        Value filter = Value::EmptyMap();
-        for (const std::string& word : words) {
-          const doc::MapEntry entry = Assignments({&word, 1}).as_map().front();
-          const std::string key(entry.key.as_string());
-          if (key != "kind" && key != "name" && key != "namespace" && key != "operation")
-            error_ = "expected kind=, name=, namespace= or operation=: " + word;
-          Append(filter, {"resources", key + "s"}, entry.value);
-        }
-        Append(root_, {"spec", "match", option}, filter);
+        Value entry = Value::EmptyMap();
+        Set(entry, {"resources"}, Filter(words));
+        Append(root_, {"spec", "match", option}, entry);
       }
     }
+  }
+
+  void CelException() {
+    for (const std::string& word : All("policy")) {
+      const std::size_t slash = word.find('/');
+      const std::string kind =
+          slash == std::string::npos ? "ValidatingPolicy" : word.substr(0, slash);
+      const policy::PolicyKind* known = policy::FindPolicyKind(kind);
+      if (known == nullptr || known->family != policy::Family::kKyvernoCel)
+        error_ = "--policy: " + kind + " is not a kind of policies.kyverno.io";
+      Value reference = Named("name", word.substr(slash + 1));
+      Set(reference, {"kind"}, kind);
+      Append(root_, {"spec", "policyRefs"}, reference);
+    }
+    for (const auto& [option, operation] : {std::pair("any", " || "), {"all", " && "}}) {
+      AddCondition(option, base::Join(Each(option, 1), operation, [this](const Words& words) {
+                     return FilterExpression(Filter(words));
+                   }));
+    }
+    std::size_t number = 0;
+    for (const std::string& expression : args_.options.at("condition"))
+      AddCondition("condition-" + std::to_string(++number), expression);
+    if (doc::LookupKeys(root_, {"spec", "matchConditions"}) == nullptr)
+      error_ = "pass --any, --all or --condition: without one, every resource would be exempt";
+    Set(root_, {"spec", "expiresAt"}, Expiry());
+    policy::FieldErrors errors;
+    Words warnings;
+    policy::kyverno::LoadException(root_, errors, warnings);
+    if (error_.empty() && !errors.empty())
+      error_ = errors.list().front().path + ": " + errors.list().front().message;
+  }
+
+  void AddCondition(const std::string& name, const std::string& expression) {
+    if (expression.empty()) return;
+    Value condition = Named("name", name);
+    Set(condition, {"expression"}, expression);
+    Append(root_, {"spec", "matchConditions"}, condition);
+  }
+
+  std::string FilterExpression(const Value& filter) {
+    return base::Join(filter.as_map(), " && ", [this](const doc::MapEntry& entry) {
+      const std::string_view key = entry.key.as_string();
+      const std::string field = key == "kinds"
+                                    ? "request.kind.kind"
+                                    : "request." + std::string(key.substr(0, key.size() - 1));
+      const std::string any = base::Join(entry.value.as_list(), " || ", [&](const Value& value) {
+        std::string_view text = value.as_string();
+        const bool is_prefix = text.ends_with('*');
+        if (is_prefix) text.remove_suffix(1);
+        if (text.find_first_of("*?") != std::string_view::npos)
+          error_ = "with --policy, the only wildcard is a * at the end: " + std::string(text);
+        return is_prefix ? field + ".startsWith(" + go::GoQuote(text) + ")"
+                         : field + " == " + go::GoQuote(text);
+      });
+      return entry.value.size() == 1 ? any : "(" + any + ")";
+    });
+  }
+
+  std::string Expiry() {
+    std::string text = One("expires", "720h");
+    if (text == "never") return {};
+    if (go::ParseUnixNanoseconds(text)) return text;
+    const std::int64_t duration = go::ParseGoDuration(text).value_or(0);
+    if (duration <= 0)
+      error_ =
+          "--expires: expected a time such as 2026-01-31T12:00:00Z, a duration such as 48h, or "
+          "never";
+    return go::FormatTimeAfter(now_ns_, duration);
   }
 
   void ClusterRole() {
@@ -209,13 +298,14 @@ class Scaffold {
   }
 
   const CreateArgs& args_;
+  std::int64_t now_ns_;
   base::Arena arena_;
   Value root_;
   std::string error_;
 };
 
-base::Result<void> WriteScaffold(const CreateArgs& args) {
-  Scaffold scaffold(args);
+base::Result<void> WriteScaffold(const CreateArgs& args, std::int64_t now_ns) {
+  Scaffold scaffold(args, now_ns);
   PC_ASSIGN(const Value document, scaffold.Build());
   const std::string text = yaml::ToString(document);
   if (!args.output.empty()) return project::WriteWhole(args.output, text);
@@ -226,7 +316,7 @@ base::Result<void> WriteScaffold(const CreateArgs& args) {
 }  // namespace
 
 int RunCreate(const Args& args) {
-  const auto written = WriteScaffold(args.create);
+  const auto written = WriteScaffold(args.create, RunTime(args));
   if (written.ok()) return kExitClean;
   std::fputs(
       report::DiagnosticText(report::Printable({input::Severity::kError, written.error()}), false)

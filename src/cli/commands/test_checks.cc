@@ -262,6 +262,7 @@ void ResponseBuilder::AddRow(const policy::ResultRow& row) {
   rule.outcome = row.outcome;
   rule.message = row.message;
   rule.exceptions.assign(row.exceptions.begin(), row.exceptions.end());
+  rule.withheld.assign(row.withheld_exceptions.begin(), row.withheld_exceptions.end());
   rule.generates = info.type->verb == policy::Verb::kGenerate;
   if (info.type->family == policy::Family::kNative && !response.rules.empty()) {
     testfile::RuleResponse& first = response.rules.front();

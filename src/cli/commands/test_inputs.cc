@@ -46,13 +46,15 @@ TestInputs::TestInputs(const testfile::TestFile& test, const TestSource::Documen
       document_(document),
       folder_(std::move(folder)),
       sink_(sink),
-      inputs_(OptionsOf(now_ns), sink) {}
+      now_ns_(test.now_ns.value_or(now_ns)),
+      clock_(std::make_shared<provider::FixedClock>(now_ns_)),
+      inputs_(OptionsOf(), sink) {}
 
-world::Options TestInputs::OptionsOf(std::int64_t now_ns) {
+world::Options TestInputs::OptionsOf() const {
   world::Options out;
   out.unbound_deny = true;
   out.lenient = true;
-  out.clock = std::make_shared<provider::FixedClock>(now_ns);
+  out.clock = clock_;
   return out;
 }
 
@@ -207,17 +209,19 @@ const Value* TestInputs::PolicyDocument(const testfile::Response& response) cons
 // ---- evaluation ---------------------------------------------------------------------------------
 
 void TestInputs::Evaluate() {
-  EvaluateRun("", runs_[""]);
-  EvaluatePayloads(runs_[""]);
+  EvaluateRun("", now_ns_, runs_[""]);
   for (const testfile::Expectation& expectation : test_.results) {
-    const std::string& operation = expectation.operation;
-    if (operation.empty() || runs_.count(operation) != 0) continue;
-    EvaluateRun(operation, runs_[operation]);
+    const auto [run, is_new] = runs_.try_emplace(expectation.run());
+    if (is_new)
+      EvaluateRun(expectation.operation, expectation.now_ns.value_or(now_ns_), run->second);
   }
 }
 
-void TestInputs::EvaluateRun(const std::string& operation, testfile::Evaluated& out) {
+void TestInputs::EvaluateRun(const std::string& operation, std::int64_t now_ns,
+                             testfile::Evaluated& out) {
+  *clock_ = provider::FixedClock(now_ns);
   for (const input::Document& document : resources_) EvaluateResource(document, operation, out);
+  if (operation.empty()) EvaluatePayloads(out);
 }
 
 void TestInputs::EvaluatePayloads(testfile::Evaluated& out) {

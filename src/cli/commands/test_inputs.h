@@ -31,7 +31,7 @@ class TestInputs final : public testfile::ExpectedObjects {
 
   void UseRegistry(const registry::Options& options) { inputs_.UseRegistry(options); }
   void Load();
-  // Evaluates the default run and one for every operation that an expectation asks for.
+  // Evaluates the default run and one for every operation and time that an expectation asks for.
   void Evaluate();
 
   const testfile::Runs& runs() const { return runs_; }
@@ -48,14 +48,14 @@ class TestInputs final : public testfile::ExpectedObjects {
     bool records_empty = false;  // answers also for resources that it does not match
   };
 
-  static world::Options OptionsOf(std::int64_t now_ns);
+  world::Options OptionsOf() const;
   std::string PathOf(const std::string& file) const;
   std::vector<std::string> PathsOf(const std::vector<std::string>& files) const;
   void LoadContext();
   void LoadClusterResources();
   void LoadResources();
   void CollectFacts();
-  void EvaluateRun(const std::string& operation, testfile::Evaluated& out);
+  void EvaluateRun(const std::string& operation, std::int64_t now_ns, testfile::Evaluated& out);
   void EvaluateResource(const input::Document& document, const std::string& operation,
                         testfile::Evaluated& out);
   void LoadPayloads();
@@ -67,7 +67,9 @@ class TestInputs final : public testfile::ExpectedObjects {
   const TestSource::Document& document_;
   std::string folder_;
   DiagnosticSink& sink_;
-  base::Arena arena_;  // values of all evaluations: the rows refer to them
+  base::Arena arena_;    // values of all evaluations: the rows refer to them
+  std::int64_t now_ns_;  // of the default run
+  std::shared_ptr<provider::FixedClock> clock_;  // set for each run
   Inputs inputs_;
   std::shared_ptr<const engine::Snapshot> snapshot_;
   std::vector<std::unique_ptr<TestSource>> sources_;

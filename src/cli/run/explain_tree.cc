@@ -5,6 +5,7 @@
 #include "cel/eval/program.h"
 #include "cel/eval/value_json.h"
 #include "cel/syntax/ast.h"
+#include "guide/plain_value.h"
 #include "json/json.h"
 #include "report/output.h"
 
@@ -184,7 +185,7 @@ std::string ValueText(const doc::Value& value, std::size_t max) {
         const cel::StructRep& fields = cel::AsStruct(value);
         return Shorten(std::string(fields.type_name) + StructText(fields.fields), max);
       }
-      return "<" + std::string(value.host()->type->name) + ">";
+      return Shorten(guide::PlainValue(value), max);
     case doc::Tag::kOptional:
       return value.has_value() ? "optional(" + ValueText(value.held(), max) + ")"
                                : "optional.none()";

@@ -96,7 +96,11 @@ ResultOutputs::ResultOutputs(const Args& args, const input::SecretMask& secrets)
   writers.push_back(report::MakeGuardedWriter(
       args.apply.generate_exceptions
           ? report::MakeExceptionWriter(shown,
-                                        go::ParseGoDuration(args.apply.exception_ttl).value_or(0))
+                                        go::ParseGoDuration(args.apply.exception_ttl).value_or(0),
+                                        args.serve.exception_namespaces.empty() ||
+                                                args.serve.exception_namespaces.front() == "*"
+                                            ? ""
+                                            : args.serve.exception_namespaces.front())
       : only_objects ? report::MakeObjectsWriter(shown)
                      : report::MakeWriter(args.format, shown),
       secrets));
