@@ -2,14 +2,13 @@
 #define PORTCULLIS_POLICY_KYVERNO_CLASSIC_IMAGE_NOTES_H_
 
 // What the annotations of an object say about its images (docs/spec/kyverno-classic.md 10.3). The
-// pass that verifies images notes there what came of it, and updates that start no image, such as
-// the removal of a finalizer, rely on it:
+// pass that verifies images notes there what came of it:
 //
 //   kyverno.io/verify-images: '{"ghcr.io/acme/shop:1":"pass"}'
 //   kyverno.io/verify-images-scoped:
 //     '{"version":1,"policies":{"/p":{"r":{"ghcr.io/acme/shop:1":"pass"}}}}'
 //
-// Only the second one is ever read, for it says who verified. Pure; new values live in the arena of
+// Anyone may write annotations, so no verdict relies on them. Pure; new values live in the arena of
 // the request.
 
 #include "doc/value.h"

@@ -10,6 +10,7 @@
 #include "policy/kyverno/classic/image_entry.h"
 #include "policy/kyverno/classic/image_notes.h"
 #include "policy/kyverno/classic/run.h"
+#include "policy/kyverno/common/image_updates.h"
 #include "policy/kyverno/common/image_variables.h"
 #include "policy/kyverno/common/objects.h"
 
@@ -38,42 +39,6 @@ struct RuleImage {
 const Value* AtPointer(const Value& object, std::string_view pointer) {
   const auto tokens = doc::ParsePointer(pointer);
   return tokens.ok() && object.is_map() ? doc::LookupPointer(object, *tokens) : nullptr;
-}
-
-// Without the notes, and those that the Deployment controller rewrites when it scales a ReplicaSet.
-Value OwnAnnotations(const Value& metadata, base::Arena& arena) {
-  doc::MapBuilder out;
-  for (const auto& [key, value] : MapAt(metadata, "annotations").as_map()) {
-    const std::string_view name = key.is_string() ? key.as_string() : "";
-    if (!name.starts_with("kyverno.io/verify-images") &&
-        !name.starts_with("deployment.kubernetes.io/"))
-      out.Set(key, value);
-  }
-  return out.Build(arena);
-}
-
-// Whether an update can neither start an image nor bring the object into a rule's scope: it changes
-// only the status, metadata such as finalizers, or lowers `spec.replicas`. Labels and annotations
-// may change once the object is being deleted.
-bool IsBookkeeping(const match::AdmissionRequest& request, base::Arena& arena) {
-  const Value now = MapAt(request.object, "metadata");
-  const Value then = MapAt(request.old_object, "metadata");
-  if (then.StringAt("deletionTimestamp").empty() &&
-      !(doc::DataEqual(MapAt(now, "labels"), MapAt(then, "labels")) &&
-        doc::DataEqual(OwnAnnotations(now, arena), OwnAnnotations(then, arena))))
-    return false;
-  const auto content = [&](const Value& object) {
-    return doc::WithoutEntry(arena, doc::WithoutEntry(arena, object, "metadata"), "status");
-  };
-  Value before = content(request.old_object);
-  const Value* wanted = AtPointer(request.object, "/spec/replicas");
-  const Value* running = AtPointer(request.old_object, "/spec/replicas");
-  if (wanted != nullptr && running != nullptr && wanted->is_int() && running->is_int() &&
-      wanted->as_int() < running->as_int()) {
-    before = doc::WithEntry(arena, before, "spec",
-                            doc::WithEntry(arena, MapAt(before, "spec"), "replicas", *wanted));
-  }
-  return doc::DataEqual(content(request.object), before);
 }
 
 // One rule at work on the images of one object.
@@ -106,10 +71,28 @@ class ImagesRun {
     return !images_.empty();
   }
 
+  // Puts back the digests that an update only leaves out. True: the object has changed.
+  bool RestoreDigests() {
+    const Value written = object_;
+    for (const RuleImage& image : images_) {
+      const auto pins = [&](const ImageEntry& entry) {
+        return entry.mutate_digest() && Covers(entry, image);
+      };
+      if (!image.digest.empty() || std::ranges::none_of(entries_, pins)) continue;
+      const doc::Path path = PathOf(image);
+      const Pinning pinning = PinningOf(run_.request, path);
+      if (pinning.action != Pinning::Action::kRestore) continue;
+      object_ =
+          doc::SetAt(run_.arena(), object_, path, Value::String(pinning.stored)).value_or(object_);
+    }
+    if (object_.bits() == written.bits()) return false;
+    run_.context.ReplaceObject(object_);
+    return true;
+  }
+
   // The mutating pass: verifies signatures and attestations, writes digests, and notes in the
-  // object what came of it, for later updates.
+  // object what came of it.
   void Verify() {
-    const Value before = ReadImageNotes(run_.request.request.old_object, run_);
     bool verifies = false;
     for (const ImageEntry& entry : entries_) {
       const variables::Rendered who = entry.who().Render(run_.context, run_.arena());
@@ -119,15 +102,10 @@ class ImagesRun {
         continue;
       }
       verifies = verifies || entry.verifies();
-      for (RuleImage& image : images_) {
-        if (IsVerified(image, before)) {
-          Note(image, ImageStatus::kVerified);
-        } else {
-          Verify(entry, who.value, image);
-        }
-      }
+      for (RuleImage& image : images_) Verify(entry, who.value, image);
     }
-    if (verifies) object_ = WithImageNotes(object_, Notes(), run_);
+    if (verifies && !MirrorsItsOwner(run_.request.request))
+      object_ = WithImageNotes(object_, Notes(), run_);
     if (!doc::DataEqual(object_, run_.request.request.object)) {
       run_.context.ReplaceObject(object_);
     }
@@ -143,7 +121,8 @@ class ImagesRun {
       checks = true;
       for (const RuleImage& image : images_) {
         if (!Covers(entry, image)) continue;
-        if (entry.verify_digest() && image.digest.empty()) {
+        if (entry.verify_digest() && image.digest.empty() &&
+            !(entry.mutate_digest() && KeepsTag(image))) {
           const std::string_view problem = PinningProblem(entry, image);
           if (problem.empty())
             return Add(entry, image, Outcome::kFail, {"missing digest for ", image.name});
@@ -174,6 +153,15 @@ class ImagesRun {
   }
 
  private:
+  doc::Path PathOf(const RuleImage& image) const {
+    const auto tokens = doc::ParsePointer(image.pointer);
+    return tokens.ok() ? doc::PointerToPath(object_, *tokens) : doc::Path();
+  }
+
+  bool KeepsTag(const RuleImage& image) const {
+    return PinningOf(run_.request, PathOf(image)).action == Pinning::Action::kLeave;
+  }
+
   // Whether the image may be the result of mutateDigest.
   bool IsPinnedTag(const RuleImage& image) const {
     return run_.request.providers.images != nullptr && !image.found.parts.digest.empty() &&
@@ -210,8 +198,6 @@ class ImagesRun {
   // mutating webhook may have been skipped, so the verifier is asked again, and answers from its
   // cache.
   RuleResult Recheck(const RuleImage& image) {
-    if (IsVerified(image, ReadImageNotes(run_.request.request.old_object, run_)))
-      return RuleResult::Of(Outcome::kPass, {});
     const bool verifies = std::ranges::any_of(entries_, &ImageEntry::verifies);
     RuleResult worst = RuleResult::Of(verifies ? Outcome::kSkip : Outcome::kFail, {});
     for (const ImageEntry& entry : entries_) {
@@ -243,18 +229,6 @@ class ImagesRun {
     return entry.Verify(run_, who, image.name);
   }
 
-  // A user may have written the notes of the stored object while the rule did not apply to it, so
-  // they count only for an update that gains nothing by them. Such an update must not depend on a
-  // registry or a retired key, or old Pods could not be removed.
-  bool IsVerified(const RuleImage& image, const Value& notes) const {
-    if (notes.StringAt(image.name) != "pass") return false;
-    const match::AdmissionRequest& request = run_.request.request;
-    const Value* now = AtPointer(request.object, image.pointer);
-    const Value* then = AtPointer(request.old_object, image.pointer);
-    return now != nullptr && then != nullptr && doc::DataEqual(*now, *then) &&
-           IsBookkeeping(request, run_.arena());
-  }
-
   void Verify(const ImageEntry& entry, const Value& who, RuleImage& image) {
     const bool is_skipped = !Covers(entry, image) || IsSkipped(entry, image);
     std::optional<RuleResult> result;
@@ -273,7 +247,7 @@ class ImagesRun {
     // Skipped images are pinned too, where that is possible.
     const bool pins =
         !is_skipped || (Covers(entry, image) && run_.request.providers.images != nullptr);
-    if (pins && entry.mutate_digest() && image.digest.empty()) {
+    if (pins && entry.mutate_digest() && image.digest.empty() && !KeepsTag(image)) {
       const provider::Lookup digest = FindDigest(entry, who, image);
       if (!digest.found()) {
         Add(entry, image, Outcome::kError,
@@ -307,9 +281,9 @@ class ImagesRun {
 
   // Writes the digest behind the name of the image. From then on the digest names it.
   bool Pin(RuleImage& image, std::string_view digest) {
-    const auto tokens = doc::ParsePointer(image.pointer);
-    if (!tokens.ok()) return false;
-    auto changed = doc::SetAt(run_.arena(), object_, doc::PointerToPath(object_, *tokens),
+    const doc::Path path = PathOf(image);
+    if (path.empty()) return false;
+    auto changed = doc::SetAt(run_.arena(), object_, path,
                               Value::String(run_.Join({image.name, "@", digest})));
     if (!changed.ok()) return false;
     object_ = changed.value();
@@ -345,8 +319,7 @@ class ImagesRun {
     result.rule_path = entry.path();
     const Value* written = AtPointer(object_, image.pointer);
     if (result.outcome != Outcome::kPass && run_.request.explain_failures && written != nullptr) {
-      const auto tokens = doc::ParsePointer(image.pointer);
-      result.path = run_.arena().CopyString(doc::RenderPath(doc::PointerToPath(object_, *tokens)));
+      result.path = run_.arena().CopyString(doc::RenderPath(PathOf(image)));
       result.value = Shown(*written, run_.arena());
     }
     return result;
@@ -372,13 +345,15 @@ class VerifyImagesBody final : public RuleBody {
   void Run(RuleRun& run, RuleResults& out) const override {
     // Images of what goes are of no interest.
     if (run.request.request.object.is_null()) return;
+    // An Audit rule denies nothing, and its result stays in the reports.
+    if (StartsNothing(run.request) &&
+        ActionOf(run.policy, run.rule, run.request) == Action::kEnforce)
+      return;
     ImagesRun images(entries_, run, out);
     if (!images.Find(extractors_)) return;
-    if (run.pass == Pass::kMutating) {
-      images.Verify();
-    } else {
-      images.Check();
-    }
+    if (run.pass == Pass::kValidating) return images.Check();
+    if (images.RestoreDigests()) return Run(run, out);
+    images.Verify();
   }
 
  private:
