@@ -118,6 +118,13 @@
   why: Kyverno evaluates them on the controller as they are written, which fails
   when: {exceptions.**.expression: "*object.spec*", request.kind.kind: [Deployment, StatefulSet, DaemonSet, ReplicaSet, Job, CronJob]}
   exactly: "allowed"
+- id: failed-exceptions-are-named
+  kind: kyverno-admission
+  data: kyverno-admission
+  what: a denial names the exception whose conditions could not be evaluated
+  why: Kyverno only logs the error, so the user cannot tell why the exception did not apply
+  when: {exceptions.**.key: "*request.object*"}
+  answer: "its conditions cannot be evaluated"
 - id: mutations-of-controllers
   permissive: true
   kind: kyverno-admission

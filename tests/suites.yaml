@@ -17,7 +17,7 @@
 # Kyverno rewrites rules for Pod controllers as text; of CEL policies its own admission fails on what comes out.
 - {data: autogen, kind: autogen, may_differ: 12}
 # Most differing cases probe Kyverno's handling of numbers and of malformed reviews.
-- {data: kyverno-admission, kind: kyverno-admission, may_differ: 66}
+- {data: kyverno-admission, kind: kyverno-admission, may_differ: 67}
 # Half of the cases that differ are about what the command line does otherwise than Kyverno's own webhook and the API server;
 # the others about patches and loops that lose, reorder or execute data.
 - {data: kyverno-golden, kind: kyverno-golden, may_differ: 35}

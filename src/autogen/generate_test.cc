@@ -396,7 +396,7 @@ TEST_F(GenerateTest, NativeValidating) {
 metadata: {name: a}
 spec:
   policyRefs: [{kind: ValidatingPolicy, name: p}]
-  matchConditions: [{name: x, expression: 'object.a // c'}, {name: y, expression: object.b}]
+  matchConditions: [{name: x, expression: 'has(object.a) // c'}, {name: y, expression: has(object.b)}]
 )yaml"),
       Parse("{metadata: {name: b}, spec: {policyRefs: [{kind: ValidatingPolicy, name: p}], images: "
             "[\"it's\"]}}"),
@@ -410,7 +410,7 @@ spec:
   EXPECT_EQ(spec.StringAt("failurePolicy"), "Ignore");
   EXPECT_NE(spec.Find("matchConstraints"), nullptr);
   EXPECT_EQ(json::ToString(*spec.Find("matchConditions")),
-            R"json([{"name":"a","expression":"!((object.a // c\n) && (object.b))"},)json"
+            R"json([{"name":"a","expression":"!((has(object.a) // c\n) && (has(object.b)))"},)json"
             R"json({"name":"m","expression":"object.metadata.name in []"}])json");
   EXPECT_EQ(json::ToString(*spec.Find("validations")),
             R"json([{"expression":"object.spec.all(c, c in variables.allowedImages)"}])json");
@@ -458,9 +458,8 @@ spec:
             R"({"policyName":"vpol-p-defaults","validationActions":["Audit"]})");
   const doc::Value& spec = *forms[1].objects[0].Find("spec");
   EXPECT_EQ(json::ToString(*spec.Find("validations")),
-            R"json([{"expression":"!has(object.spec.template.spec.hostNetwork)"}])json");
-  EXPECT_EQ(json::ToString(*spec.Find("matchConditions")),
-            R"json([{"name":"x","expression":"!(object.spec.template.spec.hostPID)"}])json");
+            R"json([{"expression":"(!has(object.spec.template.spec.hostNetwork)) || )json"
+            R"json((object.spec.template.spec.hostPID)","message":"failed validation"}])json");
 }
 
 TEST_F(GenerateTest, NativeMutating) {

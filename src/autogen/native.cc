@@ -1,5 +1,7 @@
 #include "autogen/native.h"
 
+#include "autogen/failing_conditions.h"
+
 #include <algorithm>
 #include <array>
 #include <initializer_list>
@@ -16,6 +18,12 @@ namespace portcullis::autogen {
 namespace {
 
 // One translation: of a policy, or of what it says about Pod controllers.
+// Behind a comment at the end of an expression nothing else may follow on its line.
+std::string Parenthesised(std::string_view expression) {
+  const bool comment = expression.find("//") != std::string_view::npos;
+  return "(" + std::string(expression) + (comment ? "\n)" : ")");
+}
+
 class Translation {
  public:
   Translation(const doc::Value& policy, std::span<const doc::Value> exceptions, base::Arena& arena)
@@ -42,7 +50,7 @@ class Translation {
     CheckKind();
     if (form_.refusals.empty()) CheckSpec();
     if (!form_.refusals.empty()) return std::move(form_);
-    folded_ = FoldExceptions(policy_, exceptions_, /*controls=*/!mutating_);
+    folded_ = FoldExceptions(policy_, exceptions_, /*controls=*/true);
     Append(form_.refusals, folded_.refusals);
     Append(form_.warnings, folded_.warnings);
     if (!form_.refusals.empty()) return std::move(form_);
@@ -146,8 +154,8 @@ class Translation {
   bool IsAboutPolicy(const doc::Value& exception) const {
     const std::array one{exception};
     const FoldedExceptions folded = FoldExceptions(policy_, one, false);
-    return !folded.exemptions.empty() || folded.allowed_images != "[]" ||
-           folded.allowed_values != "[]";
+    return !folded.exemptions.empty() || !folded.alternatives.empty() || !folded.refusals.empty() ||
+           folded.allowed_images != "[]" || folded.allowed_values != "[]";
   }
 
   // The lists of exceptions: literals where a native policy has no variables, else variables,
@@ -250,6 +258,22 @@ class Translation {
     if (list != nullptr && list->is_list()) to.Set(field, Expressions(*list, members, true));
   }
 
+  // `error || true` is true, so an exception that fails denies only what the validation denies.
+  void AddAlternatives(doc::MapBuilder& spec) {
+    const doc::Value* own = spec.Find("validations");
+    if (own == nullptr || folded_.alternatives.empty()) return;
+    doc::ListBuilder validations(*own);
+    for (doc::Value& validation : validations.items()) {
+      std::string text = Parenthesised(validation.StringAt("expression"));
+      for (const std::string& exempt : folded_.alternatives) text += " || " + exempt;
+      // The API server wants a message beside an expression of several lines.
+      if (validation.StringAt("message").empty())
+        validation = doc::WithEntry(arena_, validation, "message", Text("failed validation"));
+      validation = doc::WithEntry(arena_, validation, "expression", Text(text));
+    }
+    spec.Set("validations", validations.Build(arena_));
+  }
+
   doc::Value PolicySpec() {
     doc::MapBuilder spec;
     if (const doc::Value* policy = spec_->Find("failurePolicy")) spec.Set("failurePolicy", *policy);
@@ -262,6 +286,7 @@ class Translation {
     if (variables.size() != 0) spec.Set("variables", variables);
     if (!mutating_) {
       Copy(spec, "validations", {"expression", "messageExpression"});
+      AddAlternatives(spec);
       Copy(spec, "auditAnnotations", {"valueExpression"});
       return spec.Build(arena_);
     }
@@ -382,12 +407,6 @@ std::string ListLiteral(std::span<const doc::Value> items) {
   return list + "]";
 }
 
-// Behind a comment at the end of an expression nothing else may follow on its line.
-std::string Parenthesised(std::string_view expression) {
-  const bool comment = expression.find("//") != std::string_view::npos;
-  return "(" + std::string(expression) + (comment ? "\n)" : ")");
-}
-
 bool RefersTo(const doc::Value& exception, std::string_view kind, std::string_view name) {
   for (const doc::Value& ref : ListAt(*exception.Find("spec"), "policyRefs")) {
     if (ref.StringAt("kind") == kind && ref.StringAt("name") == name) return true;
@@ -444,6 +463,11 @@ FoldedExceptions FoldExceptions(const doc::Value& policy, std::span<const doc::V
       folded.refusals.push_back(title + " expires, and a native policy cannot");
       continue;
     }
+    if (const std::string_view mode = spec->StringAt("evaluationMode");
+        !mode.empty() && mode != "Kubernetes") {
+      folded.warnings.push_back(title + " is for another evaluation mode, and is left out");
+      continue;
+    }
     const Conjunction all = ConditionsOf(*spec, controls);
     const std::span<const doc::Value> images = ListAt(*spec, "images");
     const std::span<const doc::Value> values = ListAt(*spec, "allowedValues");
@@ -453,6 +477,16 @@ FoldedExceptions FoldExceptions(const doc::Value& policy, std::span<const doc::V
     if (spec->StringAt("reportResult") == "pass") {
       folded.warnings.push_back(title +
                                 " sets reportResult, but native policies do not produce reports");
+    }
+    if (all.count != 0 && MayFail(all.expression, policy)) {
+      const doc::Value* failure = doc::LookupKeys(policy, {"spec", "failurePolicy"});
+      if (kind.ends_with("ValidatingPolicy") && images.empty() && values.empty() &&
+          (failure == nullptr || !failure->is_string() || failure->as_string() != "Ignore")) {
+        folded.alternatives.push_back(all.expression);
+      } else {
+        folded.refusals.push_back(title + " may fail to evaluate; guard its fields with has()");
+      }
+      continue;
     }
     if (images.empty() && values.empty()) {
       Exemption exemption;

@@ -39,6 +39,8 @@ struct Exemption {
 
 struct FoldedExceptions {
   std::vector<Exemption> exemptions;
+  // True for what is exempt, and may fail: each becomes an alternative to every validation.
+  std::vector<std::string> alternatives;
   std::string allowed_images;  // expressions of type list(string)
   std::string allowed_values;
   std::vector<std::string> refusals;

@@ -345,9 +345,13 @@ bool PolicyFolder::Build(const std::vector<Document>& documents, const ClusterOb
                   [](const Document& document) { return document.kind == "Secret"; });
   std::set<std::string_view> places;
   for (const auto& object : objects) places.insert(object->place);
+  // An invalid exception stays in the set, where it stops the policies that write or delete.
+  std::set<std::string> invalid_exceptions;
   for (const Document& document : documents) {
-    if (!IsGranted(document) || attempt.replaced.contains(world::KeyOfPolicy(document))) {
-      continue;
+    if (!IsGranted(document)) continue;
+    if (std::string key = world::KeyOfPolicy(document); attempt.replaced.contains(key)) {
+      if (document.role != input::DocumentRole::kException) continue;
+      invalid_exceptions.insert(std::move(key));
     }
     // A folder should hold policies; a cluster has much else.
     const bool is_object = places.contains(document.file) && !input::IsPolicyRole(document.role);
@@ -378,6 +382,7 @@ bool PolicyFolder::Build(const std::vector<Document>& documents, const ClusterOb
     if (source.unsupported) continue;
     std::string key = world::KeyOfPolicy(document);
     if (!source.loaded) {
+      if (invalid_exceptions.contains(key)) continue;
       Replace(document, ProblemOf(source, builder.types()), attempt);
       is_final = is_final && attempt.replaced[key].text.empty();
       continue;

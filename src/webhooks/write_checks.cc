@@ -48,8 +48,13 @@ void CheckConditionNames(const Value& spec, base::Arena& arena, policy::FieldErr
 // Of a document that loads. The classic loader checks such fields itself.
 base::ErrorList WebhookFieldErrors(const Value& object, base::Arena& arena) {
   const policy::PolicyKind* kind = policy::FindPolicyKind(object.StringAt("kind"));
-  if (kind == nullptr || kind->family != policy::Family::kKyvernoCel) return {};
   using policy::kyverno::ObjectAt;
+  if (object.StringAt("kind") == "PolicyException") {
+    policy::FieldErrors errors;
+    CheckConditionNames(ObjectAt(object, "spec"), arena, errors);
+    return errors.list();
+  }
+  if (kind == nullptr || kind->family != policy::Family::kKyvernoCel) return {};
   constexpr std::string_view kPath = "spec.matchConstraints";
   const Value spec = ObjectAt(object, "spec");
   const Value constraints = ObjectAt(spec, "matchConstraints");

@@ -168,6 +168,7 @@ void EventRecorder::RecordFindings(std::string_view component, const Catalog& ca
       Record({component, "PolicyApplied", mutated ? "Resource Mutated" : "Resource Passed", policy,
               object, object.Describe() + (mutated ? " is successfully mutated" : ": pass")});
     }
+    if (finding.outcome == Outcome::kError) continue;  // its exceptions exempted nothing
     for (const std::string& key : finding.exceptions) {
       const std::size_t slash = key.find('/');
       const Subject exception{

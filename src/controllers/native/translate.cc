@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "autogen/classic.h"
+#include "autogen/failing_conditions.h"
 #include "autogen/generate.h"
 #include "base/join.h"
 #include "base/text.h"
@@ -164,6 +165,9 @@ class CelTranslator : NativeBuilder {
       return Parenthesized(condition.StringAt("expression"));
     });
     if (conditions.size() != 1) holds = Parenthesized(conditions.empty() ? "true" : holds);
+    // Its error would deny a compliant object.
+    if (autogen::MayFail(holds, policy_))
+      Refuse("a PolicyException that may fail to evaluate; guard its fields with has()");
     if (!HasContent(exception, "images") && !HasContent(exception, "allowedValues")) {
       AddCondition(std::string(conditions.empty() ? "exception" : conditions[0].StringAt("name")),
                    std::string("!").append(holds));

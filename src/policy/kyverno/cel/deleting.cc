@@ -96,7 +96,7 @@ class DeletingRun {
       activation_.Bind("namespaceObject", request.object);
     }
     activation_.BindVariables();
-    const Grants grants = GrantsOf(policy_, {.partial = false}, activation_, context_, out_);
+    const Grants grants = GrantsOf(policy_, Effect::kWrites, activation_, context_, out_);
     if (context_.observer != nullptr)
       ExpressionDisplay(policy_, grants, context_).ShowCommon(kPath);
     if (grants.full) return Exempt(grants, out_);

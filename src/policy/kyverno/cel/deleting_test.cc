@@ -56,7 +56,9 @@ TEST_F(DeletingPolicies, AnyExceptionKeeps) {
                 "  images: [a]\n"),
             "");
   Start(kDeletingPod, "pods");
-  EXPECT_EQ(Run(), "p 'exception' skip: rule is skipped due to policy exception: default/e\n");
+  EXPECT_EQ(Run(),
+            "p 'p' error: failed to evaluate policy: stopped by PolicyException default/e: it "
+            "lists images, but the policy does not read exceptions.allowedImages\n");
 }
 
 TEST_F(DeletingPolicies, RefusedAtLoad) {

@@ -93,17 +93,24 @@ const PolicyCommon* Applicable(const PolicyCommon& policy, RequestContext& conte
   return rule;
 }
 
-Grants GrantsOf(const PolicyCommon& policy, GrantRules rules, Activation& activation,
+Grants GrantsOf(const PolicyCommon& policy, Effect effect, Activation& activation,
                 RequestContext& context, Evaluation& out) {
   if (policy.exceptions.empty()) return Grants(context.arena);
-  rules.explain = context.explain_failures;
-  rules.now_ns = cel::NowOf(&context);
+  const GrantRules rules{.effect = effect,
+                         .read = policy.exception_lists,
+                         .mode = policy.mode == Mode::kJson ? "JSON" : "Kubernetes",
+                         .explain = context.explain_failures,
+                         .now_ns = cel::NowOf(&context)};
   Grants grants = kyverno::Evaluate(policy.exceptions, rules, activation, context.arena);
   // What narrows the policy leaves no mark on its result.
   if (grants.full) {
     for (const PolicyException* exception : grants.granted) {
       out.exceptions.push_back(exception->key);
     }
+  } else if (grants.stopped_by != nullptr) {
+    out.exceptions.push_back(grants.stopped_by->key);
+  } else if (!grants.errors.empty()) {
+    out.properties.emplace_back(kExceptionErrors, context.arena.JoinAll(grants.errors, "; "));
   }
   if (context.silences != nullptr) {
     for (const PolicyException* exception : grants.granted)
@@ -348,8 +355,9 @@ void WebhookAnswer::Add(const PolicyCommon& policy, const Evaluation& evaluation
   const bool failed = evaluation.outcome == Outcome::kFail;
   if (!failed && evaluation.outcome != Outcome::kError) return;
   base::Arena& arena = evaluation.arena();
-  const std::string_view text = arena.Join(
-      {"Policy ", policy.info.name, failed ? " failed: " : " error: ", evaluation.message});
+  const std::string_view text =
+      arena.Join({"Policy ", policy.info.name, failed ? " failed: " : " error: ",
+                  WithExceptionErrors(evaluation.message, evaluation.properties, arena)});
   // Kyverno denies on an error whatever the failurePolicy. It has no budget, though: there the
   // webhook call times out, which Ignore covers.
   const bool ignored =

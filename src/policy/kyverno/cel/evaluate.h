@@ -7,7 +7,7 @@
 //
 //   const PolicyCommon* rule = Applicable(policy, context, out);  // is it about this request?
 //   Activation activation(*rule, context);                        // what its expressions see
-//   Grants grants = GrantsOf(*rule, {}, activation, context, out);
+//   Grants grants = GrantsOf(*rule, effect, activation, context, out);
 //   if (grants.full) return Exempt(grants, out);  // an exception excuses the object
 //   activation.EvaluateConditions(rule->match_conditions);
 //   ...                                                           // what the kind is for
@@ -102,7 +102,7 @@ struct Evaluation {
   std::string_view resource_path;  // the deciding member of the resource, when it was asked for
   std::string_view value;
   TextPairs properties;
-  TextList exceptions;  // those that excuse the object: "namespace/name"
+  TextList exceptions;  // those that excuse the object or stop the policy: "namespace/name"
   TextList withheld;    // why others do not: "namespace/name: reason"
 
   void Set(Outcome the_outcome, std::string_view the_rule, std::string_view the_message) {
@@ -125,9 +125,8 @@ struct Evaluation {
 const PolicyCommon* Applicable(const PolicyCommon& policy, RequestContext& context,
                                Evaluation& out);
 
-// What the exceptions of the policy grant. `rules` says how the kind uses them; the rest of it is
-// filled in here. What the row of a report tells of the exceptions goes to `out`.
-Grants GrantsOf(const PolicyCommon& policy, GrantRules rules, Activation& activation,
+// What the exceptions of the policy grant. What the row of a report tells of them goes to `out`.
+Grants GrantsOf(const PolicyCommon& policy, Effect effect, Activation& activation,
                 RequestContext& context, Evaluation& out);
 // The result of a policy that is not evaluated because exceptions excuse the object.
 void Exempt(const Grants& grants, Evaluation& out);

@@ -6,6 +6,8 @@
 #include <string_view>
 
 #include "cel/kyverno/libraries.h"
+#include "cel/syntax/ast.h"
+#include "cel/syntax/parser.h"
 #include "go/text.h"
 #include "go/time.h"
 
@@ -52,6 +54,28 @@ bool LooksUpObjects(const Expression& expression) {
   return std::any_of(names.begin(), names.end(), [](const std::string& name) {
     return name == "resource" || name == "globalContext";
   });
+}
+
+void ExceptionLists::AddThoseOf(const Expression& expression) {
+  if (!expression) return;
+  const auto names = expression.program->variables();
+  if (std::ranges::find(names, "exceptions") == names.end()) return;
+  cel::Ast ast;
+  cel::Issues issues;
+  cel::ParserOptions options;
+  options.bind_macro = true;
+  options.two_variable_macros = true;
+  ExceptionLists named;
+  const bool is_parsed = cel::Parse(expression.source, options, ast, issues);
+  for (cel::ExprId id = 1; is_parsed && id < ast.size(); ++id) {
+    const cel::Expr& node = ast.node(id);
+    if (node.kind != cel::ExprKind::kSelect) continue;
+    named.images = named.images || node.name == "allowedImages";
+    named.values = named.values || node.name == "allowedValues";
+  }
+  // An expression that hands `exceptions` on as a whole may lead to both.
+  images = images || named.images || !named.values;
+  values = values || named.values || !named.images;
 }
 
 namespace {
@@ -156,8 +180,17 @@ std::int64_t PriorityOf(const Value& metadata) {
 
 bool PolicyException::RefersTo(std::string_view policy_kind, std::string_view policy_name) const {
   return std::any_of(refs.begin(), refs.end(), [&](const PolicyRef& ref) {
-    return ref.kind == policy_kind && ref.name == policy_name;
+    // The kind may be what makes the exception invalid.
+    return ref.name == policy_name && (ref.kind == policy_kind || ref.kind.empty());
   });
+}
+
+std::string_view PolicyException::Unread(const ExceptionLists& read) const {
+  if (!images.empty() && !read.images)
+    return "it lists images, but the policy does not read exceptions.allowedImages";
+  if (!allowed_values.empty() && !read.values)
+    return "it lists allowedValues, but the policy does not read exceptions.allowedValues";
+  return {};
 }
 
 base::Result<std::shared_ptr<const Form>> RewriteForm(const Form& form, const Rewrite& rewrite) {
@@ -248,10 +281,16 @@ std::string_view ControlMessage(const Validation& control, PolicyActivation& act
   return arena.Join({"failed expression: ", control.expression.source});
 }
 
-enum class Attempt : std::uint8_t { kGranted, kNotMatched, kWithheld, kError };
+enum class Attempt : std::uint8_t {
+  kGranted,
+  kNotMatched,
+  kWithheld,  // it matches, and one of its controls is false
+  kUnusable,  // it matches, and is invalid or for another evaluation mode
+  kError,
+};
 
-// One exception on one request. kWithheld: `text` is the message of the control that withheld it;
-// otherwise it says why it was not granted.
+// One exception on one request. `text` says why it is not granted; for kWithheld that is the
+// message of the control.
 Attempt Try(const Attached& attached, const GrantRules& rules, PolicyActivation& activation,
             base::Arena& arena, std::string_view& text) {
   const PolicyException& exception = *attached.exception;
@@ -262,21 +301,47 @@ Attempt Try(const Attached& attached, const GrantRules& rules, PolicyActivation&
   using State = ConditionsResult::State;
   const Form& form = attached.form();
   const ConditionsResult match = activation.EvaluateConditions(form.conditions);
-  if (match.state == State::kError && rules.fail) {
-    text = match.error;
-    return Attempt::kError;
-  }
-  if (match.state != State::kTrue) {
+  if (match.state == State::kFalse) {
     text = arena.Join({"spec.matchConditions[", std::to_string(match.decided), "] is not true"});
     return Attempt::kNotMatched;
   }
-  if (!rules.controls) return Attempt::kGranted;
+  if (!exception.problem.empty()) {
+    text = arena.Join({"it is invalid: ", exception.problem});
+    return Attempt::kUnusable;
+  }
+  if (!exception.IsFor(rules.mode)) {
+    text = arena.Join({"it is for evaluation mode \"", exception.evaluation_mode, "\""});
+    return Attempt::kUnusable;
+  }
+  if (match.state == State::kError) {
+    text = arena.Join({"its matchConditions cannot be evaluated: ", match.error});
+    return Attempt::kError;
+  }
   for (const Validation& control : form.controls) {
-    if (IsTrue(activation.Evaluate(control.expression))) continue;
+    const Evaluated result = activation.Evaluate(control.expression);
+    if (IsTrue(result)) continue;
     text = ControlMessage(control, activation, arena);
-    return Attempt::kWithheld;
+    if (result.state == Evaluated::State::kValue) return Attempt::kWithheld;
+    text = arena.Join({text, ": its validations cannot be evaluated: ", result.error});
+    return Attempt::kError;
   }
   return Attempt::kGranted;
+}
+
+// Notes why an exception has no effect, or not the one that it asks for.
+void Withhold(const PolicyException& exception, Attempt result, std::string_view text,
+              const GrantRules& rules, base::Arena& arena, Grants& out) {
+  if (rules.explain) out.withheld.push_back(arena.Join({exception.key, ": ", text}));
+  if (result == Attempt::kNotMatched) return;
+  if (rules.effect == Effect::kWrites) {
+    if (out.stopped_by != nullptr) return;
+    out.stopped_by = &exception;
+    out.error = arena.Join({"stopped by PolicyException ", exception.key, ": ", text});
+  } else if (result == Attempt::kError) {
+    out.errors.push_back(arena.Join({exception.key, ": ", text}));
+  } else if (result == Attempt::kWithheld && out.control_message.empty()) {
+    out.control_message = text;
+  }
 }
 
 }  // namespace
@@ -290,24 +355,24 @@ Grants Evaluate(std::span<const Attached> exceptions, const GrantRules& rules,
     std::string_view text;
     const Attempt result = Try(attached, rules, activation, arena, text);
     if (result != Attempt::kGranted) {
-      if (rules.explain) out.withheld.push_back(arena.Join({exception.key, ": ", text}));
-      std::string_view& first = result == Attempt::kError ? out.error : out.control_message;
-      if (result != Attempt::kNotMatched && first.empty()) first = text;
+      Withhold(exception, result, text, rules, arena, out);
       continue;
     }
     out.granted.push_back(&exception);
-    if (exception.full() || !rules.partial) {
+    if (exception.full()) {
       // The highest priority chooses the result; of equals the first.
       if (!out.full || exception.priority > best_priority) {
         best_priority = exception.priority > 0 ? exception.priority : 0;
         out.report_pass = exception.report_pass;
       }
       out.full = true;
-    } else {
-      out.images.insert(out.images.end(), exception.images.begin(), exception.images.end());
-      out.allowed_values.insert(out.allowed_values.end(), exception.allowed_values.begin(),
-                                exception.allowed_values.end());
+      continue;
     }
+    if (const std::string_view unread = exception.Unread(rules.read); !unread.empty())
+      Withhold(exception, Attempt::kUnusable, unread, rules, arena, out);
+    out.images.insert(out.images.end(), exception.images.begin(), exception.images.end());
+    out.allowed_values.insert(out.allowed_values.end(), exception.allowed_values.begin(),
+                              exception.allowed_values.end());
   }
   return out;
 }

@@ -36,6 +36,14 @@ void AddProblem(const Expression& expression, std::string path, FieldErrors& err
 // Whether it reads objects of the cluster: the variables `resource` and `globalContext`.
 bool LooksUpObjects(const Expression& expression);
 
+// Which lists of its exceptions a policy reads.
+struct ExceptionLists {
+  bool images = false;  // `exceptions.allowedImages`
+  bool values = false;  // `exceptions.allowedValues`
+
+  void AddThoseOf(const Expression& expression);
+};
+
 struct PolicyRef {
   std::string name;
   std::string kind;
@@ -63,10 +71,18 @@ struct PolicyException {
   std::string expires_at;                     // as written
   std::optional<std::int64_t> expires_at_ns;  // since 1970
   std::int64_t priority = 0;                  // label polex.kyverno.io/priority
+  // Not empty: why the exception is invalid. It then exempts nothing, and `form` has only the
+  // conditions that compile, so that it matches all that its author may have meant.
+  std::string problem;
 
   bool RefersTo(std::string_view policy_kind, std::string_view policy_name) const;
   // Nothing but an exemption from the whole policy.
   bool full() const { return images.empty() && allowed_values.empty(); }
+  // Why a policy that reads these lists cannot honour the exception; empty if it can.
+  std::string_view Unread(const ExceptionLists& read) const;
+  bool IsFor(std::string_view mode) const {
+    return evaluation_mode.empty() || evaluation_mode == mode;
+  }
 };
 
 // An exception as one policy, or one variant of a policy, uses it. Its expressions have exactly one
@@ -89,13 +105,20 @@ PolicyException LoadException(const doc::Value& object, FieldErrors& errors,
 using Rewrite = std::function<base::Result<std::string>(std::string_view)>;
 base::Result<std::shared_ptr<const Form>> RewriteForm(const Form& form, const Rewrite& rewrite);
 
-// How a kind of policies uses its exceptions.
+// What a policy does to the objects that are not exempt. That decides which side is safe when an
+// exception is invalid, fails to evaluate or cannot be honoured.
+enum class Effect : std::uint8_t {
+  kAdmits,  // it judges or changes a request: the exception exempts nothing
+  kWrites,  // it generates, changes or deletes stored objects: the exception stops it
+};
+
+// How a policy uses its exceptions.
 struct GrantRules {
-  bool fail = true;         // errors of conditions are errors, not false
-  bool partial = true;      // images and values narrow the exemption instead of granting it
-  bool controls = false;    // controls are evaluated; otherwise an exception grants without
-  bool explain = false;     // fill Grants::withheld
-  std::int64_t now_ns = 0;  // since 1970: what expired then grants nothing
+  Effect effect = Effect::kAdmits;
+  ExceptionLists read = {};
+  std::string_view mode = "Kubernetes";  // as `evaluationMode` names it
+  bool explain = false;                  // fill Grants::withheld
+  std::int64_t now_ns = 0;               // since 1970: what expired then grants nothing
 };
 
 struct Grants {
@@ -103,6 +126,7 @@ struct Grants {
       : granted(base::ArenaAllocator<const PolicyException*>(arena)),
         images(base::ArenaAllocator<std::string_view>(arena)),
         allowed_values(base::ArenaAllocator<std::string_view>(arena)),
+        errors(base::ArenaAllocator<std::string_view>(arena)),
         withheld(base::ArenaAllocator<std::string_view>(arena)) {}
 
   bool full = false;         // the policy is not evaluated
@@ -111,8 +135,11 @@ struct Grants {
   TextList images;  // of partial grants, in order
   TextList allowed_values;
   std::string_view control_message;  // of the first control that withheld a grant
-  std::string_view error;            // of the first exception whose conditions failed
-  TextList withheld;                 // "namespace/name: reason"
+  // Effect::kWrites: the first exception that stops the policy, and the error that says so.
+  const PolicyException* stopped_by = nullptr;
+  std::string_view error;
+  TextList errors;    // of those that failed to evaluate: "namespace/name: reason"
+  TextList withheld;  // of all that grant nothing, in the same form
 };
 
 // `exceptions` refer to the policy.

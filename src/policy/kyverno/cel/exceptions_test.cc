@@ -141,11 +141,14 @@ TEST(Grants, PriorityChoosesTheResult) {
   EXPECT_TRUE(grants.report_pass);
   EXPECT_EQ(grants.granted.size(), 3U);
 
-  // Where images do not narrow, any match exempts.
+  // Images that the policy does not read exempt nothing, and stop a policy that writes.
   const std::span<const Attached> last(&attached[2], 1);
   EXPECT_FALSE(Evaluate(last, rules, activation, arena).full);
-  rules.partial = false;
-  EXPECT_TRUE(Evaluate(last, rules, activation, arena).full);
+  EXPECT_EQ(Evaluate(last, rules, activation, arena).stopped_by, nullptr);
+  rules.effect = Effect::kWrites;
+  EXPECT_EQ(Evaluate(last, rules, activation, arena).stopped_by, attached[2].exception.get());
+  rules.read.images = true;
+  EXPECT_EQ(Evaluate(last, rules, activation, arena).stopped_by, nullptr);
 }
 
 }  // namespace

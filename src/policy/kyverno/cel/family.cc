@@ -129,10 +129,13 @@ class KyvernoLoader final : public FamilyLoader {
       Take(*out, document.span);
       return out;
     }
-    if (!exception) {
-      const doc::Value* metadata = doc::Member(document.value, "metadata");
-      kind->refused.emplace_back(metadata == nullptr ? "" : metadata->StringAt("name"));
+    if (exception) {
+      out->exception = InvalidException(document, report);
+      Take(*out, document.span);
+      return out;
     }
+    const doc::Value* metadata = doc::Member(document.value, "metadata");
+    kind->refused.emplace_back(metadata == nullptr ? "" : metadata->StringAt("name"));
     return nullptr;
   }
 
@@ -144,7 +147,8 @@ class KyvernoLoader final : public FamilyLoader {
     } else {
       auto exception = std::make_shared<PolicyException>(*loaded.exception);
       exception->span = span;
-      exceptions_.push_back(std::move(exception));
+      auto& list = exception->problem.empty() ? exceptions_ : invalid_exceptions_;
+      list.push_back(std::move(exception));
     }
   }
 
@@ -185,6 +189,35 @@ class KyvernoLoader final : public FamilyLoader {
     return false;
   }
 
+  // Every such call fails. A policy in a file still loads, so that it denies what it matches.
+  static bool AllowsGlobalContext(const PolicyCommon& policy, const SourceDocument& document,
+                                  LoadMode mode, base::Arena& arena, LoadReport& report) {
+    if (policy.info.ns.empty() || !policy.reads_global_context) return true;
+    FieldErrors errors;
+    errors.Forbidden("spec", "globalContext.* is not allowed in namespaced policies");
+    if (mode == LoadMode::kStrict) {
+      report.notes.push_back({errors.list().front(), true});
+      report.notes.back().error.hint = "make it a cluster-wide policy, or use resource.Get";
+      return true;
+    }
+    report.refusal = RefusalOf(errors, {}, arena);
+    AddErrors(errors.list(), document, report);
+    return false;
+  }
+
+  // What can be read of an exception whose errors are in `report`.
+  static std::shared_ptr<const PolicyException> InvalidException(const SourceDocument& document,
+                                                                 const LoadReport& report) {
+    FieldErrors errors;
+    std::vector<std::string> warnings;
+    auto out = std::make_shared<PolicyException>(LoadException(document.value, errors, warnings));
+    std::erase_if(out->form.conditions,
+                  [](const NamedExpression& condition) { return !condition.expression; });
+    out->form.controls.clear();
+    out->problem = "see " + report.errors.front().path;
+    return out;
+  }
+
   static std::shared_ptr<const PolicyCommon> ReadPolicy(const Kind& kind,
                                                         const SourceDocument& document,
                                                         LoadMode mode, base::Arena& arena,
@@ -200,6 +233,7 @@ class KyvernoLoader final : public FamilyLoader {
       AddErrors(errors.list(), document, report);
       return nullptr;
     }
+    if (!AllowsGlobalContext(*policy, document, mode, arena, report)) return nullptr;
     report.looks_up_objects = policy->looks_up_objects;
     AddVariants(*kind.loader, document.value, arena, *policy, report.warnings);
     NoteOperations(document.value, report);
@@ -235,7 +269,7 @@ class KyvernoLoader final : public FamilyLoader {
     return nullptr;
   }
 
-  // Every reference names a policy that exists, and a kind that honours what the exception asks.
+  // Every reference names a policy that exists.
   void CheckRefs(const PolicyException& exception, base::ErrorList& notes) const {
     for (std::size_t i = 0; i < exception.refs.size(); ++i) {
       const PolicyRef& ref = exception.refs[i];
@@ -263,11 +297,6 @@ class KyvernoLoader final : public FamilyLoader {
                              exception.span));
         notes.back().path = path + "name";
       }
-      if (!exception.form.controls.empty() && !kind->loader->honours_controls()) {
-        notes.push_back(Note(base::ErrorCode::kUnsupported,
-                             title + ": validations are ignored for " + ref.kind + " " + ref.name,
-                             exception.span));
-      }
     }
   }
 
@@ -285,27 +314,44 @@ class KyvernoLoader final : public FamilyLoader {
   void Attach(PolicyCommon& policy, base::ErrorList& notes) const {
     for (const auto& exception : exceptions_) {
       if (!exception->RefersTo(policy.info.kind, policy.info.name)) continue;
-      if (!Handled(*exception, policy, notes)) continue;
+      NoteUnhonoured(*exception, policy, notes);
       policy.exceptions.push_back({exception, nullptr});
       for (const auto& variant : policy.variants) {
         AttachTo(*variant, exception, notes);
       }
     }
+    for (const auto& exception : invalid_exceptions_) {
+      if (!exception->RefersTo(policy.info.kind, policy.info.name)) continue;
+      policy.exceptions.push_back({exception, nullptr});
+      for (const auto& variant : policy.variants)
+        variant->exceptions.push_back({exception, nullptr});
+    }
   }
 
-  static bool Handled(const PolicyException& exception, const PolicyCommon& policy,
-                      base::ErrorList& notes) {
-    const std::string& mode = exception.evaluation_mode;
-    if (mode.empty() || mode == (policy.mode == Mode::kJson ? "JSON" : "Kubernetes")) return true;
-    notes.push_back(Note(base::ErrorCode::kUnsupported,
-                         "PolicyException " + exception.key + " is for evaluation mode \"" + mode +
-                             "\" and does not apply to policy " + policy.info.name,
-                         exception.span));
-    return false;
+  static void NoteUnhonoured(const PolicyException& exception, const PolicyCommon& policy,
+                             base::ErrorList& notes) {
+    const std::string title = "PolicyException " + exception.key;
+    if (!exception.IsFor(policy.mode == Mode::kJson ? "JSON" : "Kubernetes")) {
+      notes.push_back(Note(base::ErrorCode::kUnsupported,
+                           title + " is for evaluation mode \"" + exception.evaluation_mode +
+                               "\" and does not apply to policy " + policy.info.name,
+                           exception.span));
+    }
+    const std::string_view unread = exception.Unread(policy.exception_lists);
+    if (unread.empty()) return;
+    notes.push_back(Note(
+        base::ErrorCode::kUnsupported,
+        title + " for " + policy.info.kind + " " + policy.info.name + ": " + std::string(unread),
+        exception.span));
+    notes.back().hint = policy.info.type->verb == Verb::kVerifyImages
+                            ? "this kind cannot read it: narrow the policy's matchImageReferences"
+                            : "read the list in the policy, or select objects with matchConditions";
   }
 
   std::vector<Kind> kinds_;
   std::vector<std::shared_ptr<PolicyException>> exceptions_;
+  // They exempt nothing, but stop the policies that write. A valid namesake does not replace one.
+  std::vector<std::shared_ptr<PolicyException>> invalid_exceptions_;
 };
 
 }  // namespace

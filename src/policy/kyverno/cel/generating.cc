@@ -215,7 +215,7 @@ class GeneratingRun {
       MatchWithoutLookups(policy_, activation_, out_);
       return false;
     }
-    const Grants grants = GrantsOf(policy_, {}, activation_, context_, out_);
+    const Grants grants = GrantsOf(policy_, Effect::kWrites, activation_, context_, out_);
     if (context_.observer != nullptr) Show(grants);
     if (grants.full) {
       Exempt(grants, out_);
@@ -266,11 +266,26 @@ class GeneratingRun {
     return false;
   }
 
+  // resource.Get gives null for a missing object, which the error of its use does not say.
+  std::string NullVariables() {
+    std::string out;
+    for (const NamedExpression& variable : policy_.variables) {
+      if (!LooksUpObjects(variable.expression) ||
+          !activation_.ValueOf(variable.expression).is_null())
+        continue;
+      out.append("; variables.")
+          .append(variable.name)
+          .append(" is null: the object does not exist");
+    }
+    return out;
+  }
+
   bool Generate(const Generation& generation, std::string& error) {
     if (generation.documents == nullptr) {
       // Whether it says true or false does not matter.
       const doc::Value value = activation_.ValueOf(generation.expression);
       if (value.is_error()) error = cel::ErrorMessage(value);
+      if (value.is_error() && policy_.looks_up_objects) error += NullVariables();
       return error.empty();
     }
     std::vector<doc::Value> rendered;

@@ -9,6 +9,7 @@
 #include "policy/common/expression.h"
 #include "policy/kyverno/cel/evaluate.h"
 #include "policy/kyverno/cel/load.h"
+#include "policy/kyverno/common/image_updates.h"
 #include "policy/kyverno/common/images.h"
 
 namespace portcullis::policy::kyverno {
@@ -128,14 +129,11 @@ class ImageValidatingRun {
     const ConditionsResult conditions = activation_.EvaluateConditions(policy_.match_conditions);
     if (conditions.state == State::kError && policy_.fail) Error(conditions.error);
     if (conditions.state != State::kTrue) return false;
-    const Grants grants = GrantsOf(policy_, {.fail = policy_.fail, .partial = false}, activation_,
-                                   context_, out_.evaluation);
-    if (grants.full) {
-      Exempt(grants, out_.evaluation);
-    } else if (!grants.error.empty()) {
-      Error(grants.error);
-    }
-    return !grants.full && grants.error.empty();
+    const Grants grants =
+        GrantsOf(policy_, Effect::kAdmits, activation_, context_, out_.evaluation);
+    if (grants.full) Exempt(grants, out_.evaluation);
+    control_message_ = grants.control_message;
+    return !grants.full;
   }
 
   provider::Lookup DigestOf(std::string_view image) {
@@ -152,6 +150,11 @@ class ImageValidatingRun {
         !functions::ParseCanonicalImage(image.image, parts, error,
                                         context_.providers.settings->image_registry()))
       return;
+    const Pinning pinning = PinningOf(context_, image.path);
+    if (pinning.action == Pinning::Action::kLeave) return;
+    if (pinning.action == Pinning::Action::kRestore &&
+        policy_.images.Cover(pinning.stored, context_, error))
+      return Write(image, pinning.stored);
     const std::string_view name =
         arena.Join({parts.registry, parts.registry.empty() ? "" : "/", parts.path, ":", parts.tag});
     const provider::Lookup digest = DigestOf(name);
@@ -166,11 +169,21 @@ class ImageValidatingRun {
     // Pinning must not take the image out of the policy's own patterns, or it would go unverified.
     for (const std::string_view spelling : {name, image.image}) {
       const std::string_view pinned = arena.Join({spelling, "@", digest.object.as_string()});
-      if (!policy_.images.Cover(pinned, context_, error)) continue;
-      doc::Value& object = context_.request.object;
-      object = doc::SetAt(arena, object, image.path, doc::Value::String(pinned)).value_or(object);
-      return context_.ForgetRequestValue();
+      if (policy_.images.Cover(pinned, context_, error)) return Write(image, pinned);
     }
+  }
+
+  void Write(const ImageAtPath& image, std::string_view pinned) {
+    doc::Value& object = context_.request.object;
+    object =
+        doc::SetAt(context_.arena, object, image.path, doc::Value::String(pinned)).value_or(object);
+    context_.ForgetRequestValue();
+  }
+
+  // Whether mutateDigest leaves the image alone, so that verifyDigest cannot ask for a digest.
+  bool KeepsTag(const ImageAtPath& image) const {
+    return policy_.mutate_digest && !image.path.empty() &&
+           PinningOf(context_, image.path).action == Pinning::Action::kLeave;
   }
 
   void Show() {
@@ -185,7 +198,7 @@ class ImageValidatingRun {
       if (!functions::ParseImageReference(image.image, reference)) {
         Fail(context_.arena.Join({"failed to parse image reference ", image.image,
                                   ": could not parse reference: ", image.image}));
-      } else if (reference.digest.empty()) {
+      } else if (reference.digest.empty() && !KeepsTag(image)) {
         // If an unavailable registry kept it from being pinned, failurePolicy decides.
         if (const provider::Lookup digest = DigestOf(image.image);
             digest.state == provider::Lookup::State::kError) {
@@ -248,7 +261,7 @@ class ImageValidatingRun {
     std::string_view error;
     if (!Annotate(policy_, activation_, "'", out, error)) return Error(error);
     if (!passed) {
-      Fail(result.message);
+      Fail(control_message_.empty() ? result.message : control_message_);
       kyverno::Blame(policy_.validations[result.index].expression, activation_, context_, out);
       return;
     }
@@ -274,6 +287,7 @@ class ImageValidatingRun {
   Activation activation_;
   ImageVerification session_;
   ImageEvaluation& out_;
+  std::string_view control_message_;
   std::string_view unpinned_;  // an error, unless another image fails
 };
 
@@ -347,6 +361,8 @@ bool ImageValidatingSet::Mutate(std::span<const std::uint32_t> candidates, int p
 ImageEvaluation EvaluateImages(const ImageValidatingPolicy& policy, RequestContext& context,
                                VerificationRecord& record) {
   ImageEvaluation out(context.arena);
+  // A policy that only audits denies nothing, and its result stays in the reports.
+  if (policy.deny && StartsNothing(context)) return out;
   const PolicyCommon* applicable = Applicable(policy, context, out.evaluation);
   if (applicable == nullptr) return out;
   const auto& rule = static_cast<const ImageValidatingPolicy&>(*applicable);

@@ -74,6 +74,9 @@ Scope::Scope(std::shared_ptr<const cel::Env> environment, PolicyCommon& policy)
 Expression Scope::Compile(std::string_view source, ResultType wanted, std::string path,
                           FieldErrors& errors) const {
   Expression out = kyverno::Compile(env_, source, wanted);
+  policy_.exception_lists.AddThoseOf(out);
+  if (out && std::ranges::count(out.program->variables(), "globalContext") != 0)
+    policy_.reads_global_context = true;
   if (!out) AddProblem(out, std::move(path), errors);
   policy_.looks_up_objects = policy_.looks_up_objects || LooksUpObjects(out);
   return out;

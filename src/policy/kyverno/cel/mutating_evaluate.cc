@@ -46,8 +46,9 @@ class MutatingEvaluateRun {
                       Evaluation& out)
       : policy_(policy), activation_(activation), context_(context), out_(out) {}
 
-  void Evaluate(std::span<const NamedExpression> conditions, std::string_view conditions_path) {
-    const Grants grants = GrantsOf(policy_, {}, activation_, context_, out_);
+  void Evaluate(std::span<const NamedExpression> conditions, std::string_view conditions_path,
+                Effect effect) {
+    const Grants grants = GrantsOf(policy_, effect, activation_, context_, out_);
     if (context_.observer != nullptr) Show(grants);
     if (grants.full) return Exempt(grants, out_);
     if (!grants.error.empty()) return Fail(grants.error, out_);
@@ -160,7 +161,7 @@ class TargetRun {
 
   void Evaluate(Evaluation& out) {
     MutatingEvaluateRun(policy_, activation_, context_, out)
-        .Evaluate(policy_.targets.conditions, "spec.targetMatchConditions");
+        .Evaluate(policy_.targets.conditions, "spec.targetMatchConditions", Effect::kWrites);
   }
 
   const match::AdmissionRequest& request() const { return request_; }
@@ -201,8 +202,10 @@ Evaluation EvaluateMutating(const MutatingPolicy& policy, const doc::Value& orig
   }
   Activation activation(rule, context);
   activation.KeepRequestObject(original);
+  // A controller applies the policy to an object that is stored already.
+  const Effect effect = context.reconciling != nullptr ? Effect::kWrites : Effect::kAdmits;
   MutatingEvaluateRun(rule, activation, context, out)
-      .Evaluate(rule.match_conditions, "spec.matchConditions");
+      .Evaluate(rule.match_conditions, "spec.matchConditions", effect);
   return out;
 }
 

@@ -56,6 +56,8 @@ struct PolicyCommon {
   std::vector<NamedExpression> match_conditions;
   std::vector<NamedExpression> variables;
   std::vector<AuditAnnotation> audit_annotations;
+  bool reads_global_context = false;
+  ExceptionLists exception_lists;    // that its expressions read
   std::vector<Attached> exceptions;  // that refer to it, by key
   // An expression reads `resource` or `globalContext`, or it changes existing objects.
   bool looks_up_objects = false;
@@ -91,8 +93,6 @@ class KindLoader {
   virtual std::unique_ptr<PolicyCommon> Copy(const PolicyCommon& policy) const = 0;
   // What Kyverno's webhook answers to a policy with these errors. Requires some.
   virtual Status Refusal(const FieldErrors& errors, base::Arena& arena) const = 0;
-  // Whether exceptions may hold back an exemption with `validations`.
-  virtual bool honours_controls() const { return false; }
   // The set of all policies of the kind, given in evaluation order.
   virtual std::unique_ptr<KindSet> Build(PolicyList policies) const = 0;
 };

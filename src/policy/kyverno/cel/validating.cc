@@ -128,8 +128,6 @@ class ValidatingLoader final : public KindLoader {
                      arena);
   }
 
-  bool honours_controls() const override { return true; }
-
   std::unique_ptr<KindSet> Build(PolicyList policies) const override {
     return std::make_unique<ValidatingSet>(std::move(policies));
   }
@@ -204,11 +202,9 @@ class ValidatingEvaluateRun {
       : policy_(policy), context_(context), activation_(policy, context), out_(out) {}
 
   void Evaluate() {
-    const Grants grants =
-        GrantsOf(policy_, {.fail = policy_.fail, .controls = true}, activation_, context_, out_);
+    const Grants grants = GrantsOf(policy_, Effect::kAdmits, activation_, context_, out_);
     if (context_.observer != nullptr) Show(grants);
     if (grants.full) return Exempt(grants, out_);
-    if (!grants.error.empty()) return ContextError(grants.error);
     activation_.BindExceptions(grants.images, grants.allowed_values);
 
     using State = ConditionsResult::State;

@@ -214,7 +214,7 @@ TEST_F(ValidatingPolicies, Exceptions) {
       {{all + "images: [nginx]"}, "pass : success"},
       {{all + "images: [other]"}, "fail : m"},
       {{all + "images: [other]", all}, skip + "ns/e0, ns/e1"},
-      {{bad}, "error evaluation: failed to load context: no such key: nope"},
+      {{bad}, "fail : m"},
       {{bad, all}, skip + "ns/e1"},
       {{all + "expiresAt: '2001-01-01T00:00:00Z'"}, "fail : m"},
       {{all + "expiresAt: '2201-01-01T00:00:00Z'"}, skip + "ns/e0"},

@@ -118,15 +118,17 @@ void WebhookAnswer::Add(const Policy& policy, const RuleAnswer& answer, Action a
   if (result.outcome == Outcome::kPass || result.outcome == Outcome::kSkip) return;
   const bool enforced = action == Action::kEnforce;
   const bool failed = result.outcome == Outcome::kFail;
+  const std::string_view message =
+      WithExceptionErrors(result.message, result.properties, request_.arena);
   if (enforced) {
-    objections_.push_back({policy.info.name, answer.rule->name, result.message});
+    objections_.push_back({policy.info.name, answer.rule->name, message});
     if (failed || policy.fail) blocks_ = true;
   }
   // An error that does not block is told whatever the policy says about warnings.
   const bool tolerated = enforced && !failed && !policy.fail;
   if (policy.emit_warning || tolerated) {
     warnings_.push_back(request_.arena.Join({"policy ", policy.info.name, ".", answer.rule->name,
-                                             ": ", OneLine(result.message, request_.arena)}));
+                                             ": ", OneLine(message, request_.arena)}));
   }
 }
 

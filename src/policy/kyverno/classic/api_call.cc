@@ -2,6 +2,7 @@
 
 #include <span>
 #include <utility>
+#include "go/text.h"
 
 #include "doc/containers.h"
 #include "policy/kyverno/classic/context.h"
@@ -34,9 +35,14 @@ std::string_view TakeStep(std::string_view& path) {
   return step;
 }
 
-// Steps that would lead elsewhere than the path says.
-bool IsRelative(std::string_view path) {
-  path = path.substr(0, path.find('?'));
+// Steps that would lead elsewhere than the path says, also once the server has decoded them.
+bool IsRelative(std::string_view url) {
+  std::string decoded = go::ToLower(url.substr(0, url.find('?')));
+  for (const auto& [escape, plain] : {std::pair("%2e", "."), {"%2f", "/"}}) {
+    for (std::size_t at = 0; (at = decoded.find(escape, at)) != std::string::npos;)
+      decoded.replace(at, std::string_view(escape).size(), plain);
+  }
+  std::string_view path = decoded;
   while (!path.empty()) {
     const std::string_view step = TakeStep(path);
     if (step == "." || step == "..") return true;

@@ -101,9 +101,10 @@ bool IsForeign(std::string_view member) {
 
 class AuthorNotes {
  public:
+  // `is_stored`: the document has the defaults of its CRD, which its author did not write.
   AuthorNotes(const schema::TypeTable& types, base::Arena& arena,
-              std::vector<LoadReport::Note>& notes)
-      : types_(types), arena_(arena), notes_(notes) {}
+              std::vector<LoadReport::Note>& notes, bool is_stored)
+      : types_(types), arena_(arena), notes_(notes), is_stored_(is_stored) {}
 
   // `match`, `exclude` and the expressions of a rule, an exception or a clean-up policy.
   void Part(const Value& part, const std::string& path) {
@@ -132,7 +133,7 @@ class AuthorNotes {
     }
     const Value* validate = doc::Member(rule, "validate");
     const Value* allow = doc::LookupKeys(rule, {"validate", "allowExistingViolations"});
-    if (allow != nullptr && allow->is_bool() && allow->as_bool() &&
+    if (!is_stored_ && allow != nullptr && allow->is_bool() && allow->as_bool() &&
         doc::Member(*validate, "cel") != nullptr) {
       Say(path + ".validate.allowExistingViolations",
           "allowExistingViolations has no effect on validate.cel rules",
@@ -299,6 +300,7 @@ class AuthorNotes {
   const schema::TypeTable& types_;
   base::Arena& arena_;
   std::vector<LoadReport::Note>& notes_;
+  bool is_stored_;
   std::vector<std::string> defined_;  // variables
 };
 
@@ -309,7 +311,7 @@ void AddAuthorNotes(const SourceDocument& document, base::Arena& arena,
   const Value* spec = doc::Member(document.value, "spec");
   if (spec == nullptr) return;
   AuthorNotes author(document.types == nullptr ? schema::TypeTable::Builtin() : *document.types,
-                     arena, notes);
+                     arena, notes, doc::LookupKeys(document.value, {"metadata", "uid"}) != nullptr);
   const std::span<const Value> rules = doc::Items(*spec, "rules");
   if (rules.empty()) author.Part(*spec, "spec");
   for (std::size_t i = 0; i < rules.size(); ++i) author.Rule(rules[i], Index("spec.rules", i));

@@ -394,6 +394,9 @@ bool CheckContext(const CheckedRule& rule, FieldErrors& errors) {
   const Value* validate = doc::Member(rule.rule(), "validate");
   std::string problem;
   ForEachEntry(rule.rule(), [&](const Value& entry) {
+    if (problem.empty() && rule.policy.namespaced &&
+        doc::Member(entry, "globalReference") != nullptr)
+      problem = "globalReference is not allowed in namespaced policies";
     if (problem.empty()) problem = ContextEntries::ProblemOf(entry);
   });
   if (problem.empty() && validate != nullptr && doc::Member(*validate, "cel") != nullptr &&

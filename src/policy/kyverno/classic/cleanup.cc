@@ -110,6 +110,8 @@ class CleanupRun {
       return Outcome::kError;
     }
     if (!holds.holds) return Outcome::kFail;
+    message = Objection();
+    if (!message.empty()) return Outcome::kError;
     message = "resource matched";
     return Outcome::kPass;
   }
@@ -129,8 +131,25 @@ class CleanupRun {
   }
 
  private:
+  static constexpr Requester kNobody{};
+
+  // Not empty: an exception may be meant to keep the object.
+  std::string_view Objection() {
+    using State = ExceptionAnswer::State;
+    const ExceptedRule rule{{}, {}, true, false};
+    for (const auto& exception : policy_.exceptions) {
+      const ExceptionAnswer answer = Ask(*exception, rule, SubjectOf(request_, kNobody), context_);
+      if (answer.state == State::kNotMatched) continue;
+      return StoppedBy(*exception,
+                       answer.state == State::kApplies
+                           ? "cleanup policies have no exceptions; use spec.exclude"
+                           : answer.why,
+                       request_.arena);
+    }
+    return {};
+  }
+
   bool Matches() {
-    static constexpr Requester kNobody{};
     Subject subject = SubjectOf(request_, kNobody);
     const std::string& ns = policy_.info.ns;
     if (!ns.empty() && request_.request.ns != ns) return false;

@@ -16,6 +16,7 @@
 #include "policy/common/field_errors.h"
 #include "policy/kyverno/classic/conditions.h"
 #include "policy/kyverno/classic/context_entries.h"
+#include "policy/kyverno/classic/exceptions.h"
 #include "policy/kyverno/classic/match.h"
 
 namespace portcullis::policy::kyverno::classic {
@@ -41,6 +42,8 @@ struct CleanupPolicy {
   Block exclude;
   ContextEntries entries;
   Conditions conditions;
+  // Those that name it. The kind has no exceptions, so one that matches stops the deletion.
+  std::vector<std::shared_ptr<const Exception>> exceptions;
   bool looks_up_objects = false;
 };
 

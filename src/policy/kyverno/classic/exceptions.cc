@@ -3,7 +3,9 @@
 #include <algorithm>
 
 #include "base/join.h"
+#include "doc/edit.h"
 #include "pattern/operators.h"
+#include "policy/kyverno/common/objects.h"
 
 namespace portcullis::policy::kyverno::classic {
 namespace {
@@ -70,52 +72,98 @@ std::shared_ptr<Exception> LoadException(const Value& object, base::Arena& arena
   return out;
 }
 
-// As the kinds of exceptions read filters.
-constexpr MatchRules kExceptionRules{
-    .operations = false, .namespaces_are_selected = true, .users_are_asked = true};
-
-base::ArenaVector<const Exception*> ApplicableExceptions(
-    std::span<const std::shared_ptr<const Exception>> exceptions, std::string_view policy,
-    std::string_view rule, const Subject& subject, Context& context) {
-  base::ArenaVector<const Exception*> out{base::ArenaAllocator<const Exception*>(context.arena())};
-  for (const auto& exception : exceptions) {
-    if (!exception->Names(policy, rule) || !exception->match.Matches(subject, kExceptionRules)) {
-      continue;
-    }
-    const ConditionsAnswer holds = exception->conditions.Evaluate(context, context.arena());
-    if (holds.error.empty() && holds.holds) out.push_back(exception.get());
+std::shared_ptr<Exception> LoadInvalidException(const Value& object, base::Arena& arena,
+                                                const base::ErrorList& errors) {
+  const Value spec = MapAt(object, "spec");
+  doc::MapBuilder usable;
+  usable.Set("exceptions", Value::List(doc::Items(spec, "exceptions")));
+  if (std::ranges::none_of(
+          errors, [](const base::Error& error) { return error.path.starts_with("spec.match"); }))
+    usable.Set("match", MapAt(spec, "match"));
+  FieldErrors ignored;
+  std::shared_ptr<Exception> out =
+      LoadException(doc::WithEntry(arena, object, "spec", usable.Build(arena)), arena, ignored);
+  out->problem = "see " + errors.front().path;
+  out->has_match = !std::ranges::all_of(out->match.filters(), &Filter::empty);
+  for (Exception::Ref& ref : out->refs) {
+    if (ref.rules.empty()) ref.rules.emplace_back("*");
   }
   return out;
 }
 
+namespace {
+
+// Why the labels that a namespaceSelector of the exception needs cannot be read; empty if they can.
+std::string_view NamespaceError(const Exception& exception, const Subject& subject,
+                                base::Arena& arena) {
+  const std::string_view ns = MetadataText(subject.object, "namespace");
+  if (ns.empty() || subject.namespaces == nullptr ||
+      std::ranges::none_of(exception.match.filters(), &Filter::has_namespace_selector))
+    return {};
+  const provider::Lookup found = subject.namespaces->Find(ns);
+  if (found.state != provider::Lookup::State::kError) return {};
+  return arena.Join({"its namespaceSelector cannot be evaluated: ", found.error});
+}
+
+}  // namespace
+
+ExceptionAnswer Ask(const Exception& exception, const ExceptedRule& rule, const Subject& subject,
+                    Context& context, bool explains) {
+  using State = ExceptionAnswer::State;
+  base::Arena& arena = context.arena();
+  if (exception.has_match) {
+    if (const std::string_view error = NamespaceError(exception, subject, arena); !error.empty())
+      return {State::kError, error};
+    // Controllers also evaluate stored objects, for which the operation is a guess.
+    const MatchRules rules{
+        .operations = !rule.writes, .namespaces_are_selected = true, .users_are_asked = true};
+    std::string_view unknown_namespace;
+    Subject asked = subject;
+    asked.unknown_namespace = &unknown_namespace;
+    std::string mismatch;
+    if (!exception.match.Matches(asked, rules, explains ? &mismatch : nullptr)) {
+      if (!unknown_namespace.empty())
+        return {State::kError, arena.CopyString(match::UnknownNamespace(unknown_namespace))};
+      return {State::kNotMatched, explains ? arena.Join({"it matches ", mismatch}) : ""};
+    }
+  }
+  if (!exception.problem.empty())
+    return {State::kUnusable, arena.Join({"it is invalid: ", exception.problem})};
+  const ConditionsAnswer holds = exception.conditions.Evaluate(context, arena);
+  if (!holds.error.empty())
+    return {State::kError, arena.Join({"its conditions cannot be evaluated: ", holds.error})};
+  if (!holds.holds) {
+    return {State::kNotMatched, arena.Join({"its conditions are not met",
+                                            holds.message.empty() ? "" : ": ", holds.message})};
+  }
+  if (!exception.controls.empty() && !rule.takes_controls)
+    return {State::kUnusable, "it lists podSecurity controls, but this is not a podSecurity rule"};
+  return {};
+}
+
+std::string_view StoppedBy(const Exception& exception, std::string_view why, base::Arena& arena) {
+  return arena.Join({"stopped by PolicyException ", exception.Key(), ": ", why});
+}
+
 TextList WithheldExceptions(std::span<const std::shared_ptr<const Exception>> exceptions,
-                            std::string_view policy, std::string_view rule,
-                            std::span<const std::string_view> named, const Subject& subject,
-                            Context& context) {
+                            const ExceptedRule& rule, std::span<const std::string_view> named,
+                            const Subject& subject, Context& context) {
   base::Arena& arena = context.arena();
   TextList out{base::ArenaAllocator<std::string_view>(arena)};
   for (const auto& exception : exceptions) {
     const auto say = [&](std::initializer_list<std::string_view> why) {
       out.push_back(arena.Join({exception->Key(), ": ", arena.Join(why)}));
     };
-    if (!exception->Names(policy, rule)) {
+    if (!exception->Names(rule.policy, rule.name)) {
       const auto other = std::ranges::find_if(
-          named, [&](std::string_view name) { return exception->Names(policy, name); });
+          named, [&](std::string_view name) { return exception->Names(rule.policy, name); });
       if (other == named.end()) continue;
-      say({"it names the rule ", *other, ", which for a ", subject.kind.kind, " is called ", rule});
+      say({"it names the rule ", *other, ", which for a ", subject.kind.kind, " is called ",
+           rule.name});
       continue;
     }
-    std::string mismatch;
-    if (!exception->match.Matches(subject, kExceptionRules, &mismatch)) {
-      say({"it matches ", mismatch});
-      continue;
-    }
-    const ConditionsAnswer holds = exception->conditions.Evaluate(context, arena);
-    if (!holds.error.empty()) {
-      say({"its conditions cannot be evaluated: ", holds.error});
-    } else if (!holds.holds) {
-      say({"its conditions are not met", holds.message.empty() ? "" : ": ", holds.message});
-    }
+    const ExceptionAnswer answer = Ask(*exception, rule, subject, context, true);
+    if (answer.state != ExceptionAnswer::State::kApplies) say({answer.why});
   }
   return out;
 }

@@ -4,6 +4,7 @@
 // PolicyExceptions of kyverno.io: which objects a rule leaves alone (docs/spec/kyverno-classic.md
 // 12). An exception never changes once it is loaded, and is shared by threads.
 
+#include <cstdint>
 #include <memory>
 #include <span>
 #include <string>
@@ -36,6 +37,9 @@ struct Exception {
   Conditions conditions;
   // Controls of Pod Security that it excuses; none: the whole rule.
   std::vector<podsecurity::Exclusion> controls;
+  // Not empty: why the exception is invalid. It then exempts nothing.
+  std::string problem;
+  bool has_match = true;  // false: its `match` is invalid, so it may be meant for any object
 
   std::string Key() const { return ns.empty() ? name : ns + "/" + name; }
   bool Names(std::string_view policy, std::string_view rule) const;
@@ -45,18 +49,37 @@ struct Exception {
 std::shared_ptr<Exception> LoadException(const doc::Value& object, base::Arena& arena,
                                          FieldErrors& errors);
 
-// Those of `exceptions` that name the rule and are about the request. One whose conditions fail
-// with an error excuses nothing.
-base::ArenaVector<const Exception*> ApplicableExceptions(
-    std::span<const std::shared_ptr<const Exception>> exceptions, std::string_view policy,
-    std::string_view rule, const Subject& subject, Context& context);
+// What can be read of an exception with these errors. Requires some.
+std::shared_ptr<Exception> LoadInvalidException(const doc::Value& object, base::Arena& arena,
+                                                const base::ErrorList& errors);
+
+// The rule that exceptions are asked about.
+struct ExceptedRule {
+  std::string_view policy;
+  std::string_view name;
+  // It generates, changes or deletes stored objects. An exception that is invalid, fails to
+  // evaluate or cannot be honoured then stops it. For other rules such a one exempts nothing.
+  bool writes = false;
+  bool takes_controls = false;  // it is a `podSecurity` rule
+};
+
+// Whether one exception, which names the rule, applies to the request.
+struct ExceptionAnswer {
+  enum class State : std::uint8_t { kApplies, kNotMatched, kUnusable, kError };
+  State state = State::kApplies;
+  std::string_view why = {};  // of kNotMatched only if `explains`
+};
+ExceptionAnswer Ask(const Exception& exception, const ExceptedRule& rule, const Subject& subject,
+                    Context& context, bool explains = false);
+
+// The error of a rule that writes, for an answer that is kUnusable or kError.
+std::string_view StoppedBy(const Exception& exception, std::string_view why, base::Arena& arena);
 
 // Why those that are about this rule do not excuse the object: "namespace/name: reason". `named`:
 // what else the rule is called for other kinds of objects, for exceptions that name that instead.
 TextList WithheldExceptions(std::span<const std::shared_ptr<const Exception>> exceptions,
-                            std::string_view policy, std::string_view rule,
-                            std::span<const std::string_view> named, const Subject& subject,
-                            Context& context);
+                            const ExceptedRule& rule, std::span<const std::string_view> named,
+                            const Subject& subject, Context& context);
 
 // "namespace/name, namespace/name".
 std::string KeysOf(std::span<const Exception* const> exceptions);

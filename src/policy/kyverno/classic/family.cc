@@ -90,7 +90,8 @@ class ClassicLoader final : public FamilyLoader {
                                                : entry   ? kGlobalEntryFields
                                                : strict  ? kStrictPolicyFields
                                                          : kPolicyFields;
-    if (!ReadFields(document, fields, mode, arena, report)) return nullptr;
+    if (!ReadFields(document, fields, mode, arena, report))
+      return exception ? AddInvalidException(document, arena, report) : nullptr;
     if (entry && mode != LoadMode::kWebhook && !HasOneSource(document, arena, report)) {
       return nullptr;
     }
@@ -134,7 +135,7 @@ class ClassicLoader final : public FamilyLoader {
       error.span = document.span;
       report.errors.push_back(std::move(error));
     }
-    return nullptr;
+    return exception ? AddInvalidException(document, arena, report) : nullptr;
   }
 
   void Take(const LoadedDocument& document, const base::SourceSpan& span) override {
@@ -144,7 +145,8 @@ class ClassicLoader final : public FamilyLoader {
     if (loaded.exception == nullptr) return;
     auto exception = std::make_shared<Exception>(*loaded.exception);
     exception->span = span;
-    exceptions_.push_back(std::move(exception));
+    auto& list = exception->problem.empty() ? exceptions_ : invalid_exceptions_;
+    list.push_back(std::move(exception));
   }
 
   FamilySets Finish(bool /*unbound_deny*/) override {
@@ -159,6 +161,8 @@ class ClassicLoader final : public FamilyLoader {
     });
     base::ErrorList notes;
     for (const auto& exception : exceptions_) Attach(exception, notes);
+    base::ErrorList unheard;  // their errors say enough
+    for (const auto& exception : invalid_exceptions_) Attach(exception, unheard);
     FamilySets sets;
     sets.push_back(std::make_unique<ClassicSet>(std::move(policies_), std::move(notes)));
     sets.push_back(std::make_unique<CleanupSet>(std::move(cleanups_)));
@@ -166,6 +170,15 @@ class ClassicLoader final : public FamilyLoader {
   }
 
  private:
+  std::shared_ptr<const LoadedDocument> AddInvalidException(const SourceDocument& document,
+                                                            base::Arena& arena,
+                                                            const LoadReport& report) {
+    auto out = std::make_shared<Loaded>();
+    out->exception = LoadInvalidException(document.value, arena, report.errors);
+    Take(*out, document.span);
+    return out;
+  }
+
   // What the schema of the kind says. False: the document cannot be used.
   static bool ReadFields(const SourceDocument& document, std::span<const doc::Field> fields,
                          LoadMode mode, base::Arena& arena, LoadReport& report) {
@@ -209,13 +222,33 @@ class ClassicLoader final : public FamilyLoader {
         CheckRules(*exception, i, **found, notes);
         continue;
       }
+      const auto cleanup = std::ranges::find_if(cleanups_, [&](const auto& policy) {
+        const PolicyInfo& info = policy->info;
+        return (info.ns.empty() ? info.name : info.ns + "/" + info.name) == name;
+      });
       base::Error note(base::ErrorCode::kNotFound,
                        "PolicyException " + exception->Key() + " refers to policy " + name +
-                           ", which does not exist",
+                           (cleanup == cleanups_.end() ? ", which does not exist"
+                                                       : ", which does not support exceptions"),
                        Index("spec.exceptions", i) + ".policyName");
+      if (cleanup != cleanups_.end()) {
+        (*cleanup)->exceptions.push_back(exception);
+        note.hint =
+            "use spec.exclude; until then, each object that it matches is kept with an error";
+      } else {
+        note.hint = OtherSpelling(name);
+      }
       note.span = exception->span;
       notes.push_back(std::move(note));
     }
+  }
+
+  // A hint for a name that lacks the namespace of its policy, or has a wrong one.
+  std::string OtherSpelling(std::string_view name) const {
+    const std::string_view bare = name.substr(name.rfind('/') + 1);
+    const auto found = std::ranges::find_if(
+        policies_, [&](const auto& policy) { return policy->info.name == bare; });
+    return found == policies_.end() ? "" : "did you mean \"" + (*found)->Key() + "\"?";
   }
 
   // Names of rules that the policy does not have.
@@ -228,6 +261,19 @@ class ClassicLoader final : public FamilyLoader {
       return std::ranges::any_of(
           names, [&](std::string_view name) { return pattern::MatchWildcard(pattern, name); });
     };
+    const auto takes_controls = [&](const auto& rule) {
+      return exception.Names(policy.Key(), rule->name) && rule->body != nullptr &&
+             rule->body->takes_partial_exceptions();
+    };
+    if (!exception.controls.empty() && std::ranges::any_of(wanted, names_rule) &&
+        std::ranges::none_of(policy.rules, takes_controls)) {
+      notes.emplace_back(base::ErrorCode::kUnsupported,
+                         "PolicyException " + exception.Key() +
+                             " lists podSecurity controls, but " +
+                             "names no podSecurity rule of policy " + policy.Key(),
+                         "spec.podSecurity");
+      notes.back().span = exception.span;
+    }
     const bool names_any = std::ranges::any_of(wanted, names_rule);
     for (std::size_t i = 0; i < wanted.size(); ++i) {
       // Who names a rule and those generated from it need not know whether there are any.
@@ -246,6 +292,8 @@ class ClassicLoader final : public FamilyLoader {
   std::vector<std::unique_ptr<Policy>> policies_;
   std::vector<std::unique_ptr<CleanupPolicy>> cleanups_;
   std::vector<std::shared_ptr<Exception>> exceptions_;
+  // They exempt nothing, but stop the rules that write. A valid namesake does not replace one.
+  std::vector<std::shared_ptr<Exception>> invalid_exceptions_;
 };
 
 }  // namespace

@@ -8,6 +8,7 @@
 #include "policy/kyverno/classic/shown_variables.h"
 #include "policy/kyverno/classic/validate.h"
 #include "policy/kyverno/common/produced.h"
+#include "policy/kyverno/common/report.h"
 #include "schema/schema.h"
 
 namespace portcullis::policy::kyverno::classic {
@@ -63,6 +64,15 @@ bool Triggers(const Rule& rule, const match::AdmissionRequest& request) {
     return std::find(filter.operations.begin(), filter.operations.end(),
                      match::Operation::kDelete) != filter.operations.end();
   });
+}
+
+void NameFailedExceptions(const TextList& errors, RuleResults& results, base::Arena& arena) {
+  for (RuleResult& result : results) {
+    TextPairs all{base::ArenaAllocator<TextPair>(arena)};
+    all.assign(result.properties.begin(), result.properties.end());
+    all.emplace_back(kExceptionErrors, arena.JoinAll(errors, "; "));
+    result.properties = all;
+  }
 }
 
 }  // namespace
@@ -256,8 +266,10 @@ void PolicyRun::EvaluateRule(const Rule& rule, const Subject& subject, RuleResul
   }
   if (match_only) return out.push_back({});
   RuleRun run{policy_, rule, context_, request_, {}, pass_};
-  if (!Excuse(run, subject, out)) {
+  TextList errors{base::ArenaAllocator<std::string_view>(request_.arena)};
+  if (!Excuse(run, subject, out, errors)) {
     rule.body->Run(run, out);
+    if (!errors.empty()) NameFailedExceptions(errors, out, request_.arena);
     if (request_.explain_failures && !policy_.exceptions.empty()) {
       ExplainExceptions(rule, subject, out);
     }
@@ -276,11 +288,35 @@ void PolicyRun::EvaluateRule(const Rule& rule, const Subject& subject, RuleResul
   }
 }
 
-bool PolicyRun::Excuse(RuleRun& run, const Subject& subject, RuleResults& out) {
+ExceptedRule PolicyRun::AsExcepted(const Rule& rule) const {
+  return {request_.arena.CopyString(policy_.Key()), rule.name,
+          rule.kind == RuleKind::kGenerate || rule.kind == RuleKind::kMutateExisting,
+          rule.body->takes_partial_exceptions()};
+}
+
+bool PolicyRun::Excuse(RuleRun& run, const Subject& subject, RuleResults& out, TextList& errors) {
   if (policy_.exceptions.empty()) return false;
-  const auto applicable =
-      ApplicableExceptions(policy_.exceptions, policy_.Key(), run.rule.name, subject, context_);
-  if (applicable.empty()) return false;
+  using State = ExceptionAnswer::State;
+  base::Arena& arena = request_.arena;
+  const ExceptedRule rule = AsExcepted(run.rule);
+  base::ArenaVector<const Exception*> applicable{base::ArenaAllocator<const Exception*>(arena)};
+  std::optional<RuleResult> stop;
+  for (const auto& exception : policy_.exceptions) {
+    if (!exception->Names(rule.policy, rule.name)) continue;
+    const ExceptionAnswer answer = Ask(*exception, rule, subject, context_);
+    if (answer.state == State::kApplies) {
+      applicable.push_back(exception.get());
+    } else if (answer.state != State::kNotMatched && rule.writes && !stop) {
+      stop = RuleResult::Error(StoppedBy(*exception, answer.why, arena));
+      stop->exceptions = {arena.New<std::string_view>(arena.CopyString(exception->Key())), 1};
+    } else if (answer.state == State::kError) {
+      errors.push_back(arena.Join({exception->Key(), ": ", answer.why}));
+    }
+  }
+  if (applicable.empty()) {
+    if (stop) out.push_back(*stop);
+    return stop.has_value();
+  }
   RuleResult result;
   result.outcome = Outcome::kSkip;
   if (run.rule.body->takes_partial_exceptions()) {
@@ -292,11 +328,9 @@ bool PolicyRun::Excuse(RuleRun& run, const Subject& subject, RuleResults& out) {
     }
     result.message = run.Join({"rule is skipped due to policy exception ", (*whole)->Key()});
   } else {
-    const bool follows =
-        run.rule.kind == RuleKind::kGenerate || run.rule.kind == RuleKind::kMutateExisting;
     // Kyverno leaves out the blank.
-    result.message = run.Join({follows ? "rule is skipped due to policy exception "
-                                       : "rule is skipped due to policy exceptions",
+    result.message = run.Join({rule.writes ? "rule is skipped due to policy exception "
+                                           : "rule is skipped due to policy exceptions",
                                KeysOf(applicable)});
   }
   TextList keys{base::ArenaAllocator<std::string_view>(request_.arena)};
@@ -315,7 +349,7 @@ void PolicyRun::ExplainExceptions(const Rule& rule, const Subject& subject, Rule
     if (same && other->name != rule.name) named.push_back(other->name);
   }
   const TextList withheld =
-      WithheldExceptions(policy_.exceptions, policy_.Key(), rule.name, named, subject, context_);
+      WithheldExceptions(policy_.exceptions, AsExcepted(rule), named, subject, context_);
   for (RuleResult& result : out) result.withheld = withheld;
 }
 

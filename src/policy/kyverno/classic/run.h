@@ -44,8 +44,10 @@ class PolicyRun {
   PolicyPart PartOf(const Rule& rule) const;
   bool Matches(const Rule& rule, const Subject& subject) const;
   void EvaluateRule(const Rule& rule, const Subject& subject, RuleResults& out);
-  // What the exceptions say instead of the rule. False: the rule is evaluated.
-  bool Excuse(RuleRun& run, const Subject& subject, RuleResults& out);
+  ExceptedRule AsExcepted(const Rule& rule) const;
+  // What the exceptions say instead of the rule. False: the rule is evaluated, and `errors` names
+  // those that failed to evaluate.
+  bool Excuse(RuleRun& run, const Subject& subject, RuleResults& out, TextList& errors);
   // Says in the results why exceptions did not excuse the object.
   void ExplainExceptions(const Rule& rule, const Subject& subject, RuleResults& out);
 

@@ -129,15 +129,21 @@ bool FoundImages::Walk(const Value& at, std::string_view steps, std::string_view
     const Value* member = at.Find(step);
     return member == nullptr || below(*member, step);
   }
+  // A wildcard passes over scalars, and takes a list within a list as part of the outer one.
   if (at.is_list()) {
     for (std::size_t i = 0; i < at.size(); ++i) {
-      if (!below(at.as_list()[i], NumberText(i, arena_))) return false;
+      const Value& item = at.as_list()[i];
+      const std::string_view number = NumberText(i, arena_);
+      if (item.is_map() && !below(item, number)) return false;
+      if (item.is_list() && !Walk(item, steps, arena_.Join({pointer, "/", number}), extractor))
+        return false;
     }
     return true;
   }
-  if (!at.is_map()) return Fail("invalid type");
+  if (!at.is_map()) return true;
   for (const doc::MapEntry& entry : at.as_map()) {
-    if (!below(entry.value, entry.key.as_string())) return false;
+    const bool is_scalar = !entry.value.is_map() && !entry.value.is_list();
+    if (!is_scalar && !below(entry.value, entry.key.as_string())) return false;
   }
   return true;
 }

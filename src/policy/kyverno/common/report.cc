@@ -44,4 +44,12 @@ std::span<const TextPair> WithProcess(std::span<const TextPair> properties,
   return {out, properties.size() + 1};
 }
 
+std::string_view WithExceptionErrors(std::string_view message, std::span<const TextPair> properties,
+                                     base::Arena& arena) {
+  for (const auto& [key, value] : properties) {
+    if (key == kExceptionErrors) return arena.Join({message, " (not exempted by ", value, ")"});
+  }
+  return message;
+}
+
 }  // namespace portcullis::policy::kyverno

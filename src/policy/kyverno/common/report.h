@@ -23,6 +23,13 @@ std::string_view MessageOf(std::span<const TextPair> properties, Outcome outcome
 std::span<const TextPair> WithProcess(std::span<const TextPair> properties,
                                       std::string_view process, base::Arena& arena);
 
+// The property of a result that names the exceptions which could not be evaluated, with the errors.
+inline constexpr std::string_view kExceptionErrors = "exceptionErrors";
+
+// A message for a webhook's answer, which has no properties: it names those exceptions itself.
+std::string_view WithExceptionErrors(std::string_view message, std::span<const TextPair> properties,
+                                     base::Arena& arena);
+
 }  // namespace portcullis::policy::kyverno
 
 #endif  // PORTCULLIS_POLICY_KYVERNO_COMMON_REPORT_H_

@@ -1,0 +1,165 @@
+#include "autogen/failing_conditions.h"
+
+#include <algorithm>
+#include <functional>
+#include <initializer_list>
+#include <set>
+#include <string>
+
+#include "cel/syntax/ast.h"
+#include "cel/syntax/parser.h"
+#include "doc/path.h"
+#include "schema/schema.h"
+
+namespace portcullis::autogen {
+namespace {
+
+// Such as "object/metadata/name".
+using PresentFields = std::set<std::string, std::less<>>;
+
+bool IsOneOf(std::string_view name, std::initializer_list<std::string_view> names) {
+  return std::ranges::find(names, name) != names.end();
+}
+
+bool ListsAny(const doc::Value& rule, std::string_view list,
+              std::initializer_list<std::string_view> names) {
+  return std::ranges::any_of(doc::Items(rule, list), [&](const doc::Value& item) {
+    return item.is_string() && IsOneOf(item.as_string(), names);
+  });
+}
+
+bool IsNamespacedRule(const doc::Value& rule) {
+  if (rule.StringAt("scope") == "Namespaced") return true;
+  return std::ranges::all_of(doc::Items(rule, "resources"), [&](const doc::Value& resource) {
+    const std::string_view name = resource.is_string() ? resource.as_string() : "";
+    return std::ranges::any_of(doc::Items(rule, "apiGroups"), [&](const doc::Value& group) {
+      const schema::Kind* kind = schema::TypeTable::Builtin().FindResource(
+          group.is_string() ? group.as_string() : "", "v1", name.substr(0, name.find('/')));
+      return kind != nullptr && kind->namespaced;
+    });
+  });
+}
+
+PresentFields FieldsOfEveryRequest(const doc::Value& policy) {
+  bool has_object = true;
+  bool has_name = true;
+  bool has_namespace = true;
+  const doc::Value* constraints = doc::LookupKeys(policy, {"spec", "matchConstraints"});
+  for (const doc::Value& rule :
+       doc::Items(constraints == nullptr ? doc::Value() : *constraints, "resourceRules")) {
+    has_object = has_object && !ListsAny(rule, "operations", {"*", "DELETE", "CONNECT"});
+    has_namespace = has_namespace && IsNamespacedRule(rule);
+    // The API server generates a name after mutation, and controllers leave these names to it.
+    has_name = has_name && !(policy.StringAt("kind") == "MutatingPolicy" &&
+                             ListsAny(rule, "resources", {"*", "*/*", "pods", "jobs"}));
+  }
+  PresentFields out = {"request/operation",         "request/kind",     "request/kind/group",
+                       "request/kind/kind",         "request/resource", "request/resource/group",
+                       "request/resource/resource", "request/userInfo", "request/userInfo/username",
+                       "request/userInfo/groups"};
+  if (has_name) out.emplace("request/name");
+  if (has_namespace) out.emplace("request/namespace");
+  if (!has_object) return out;
+  out.insert({"object", "object/apiVersion", "object/kind", "object/metadata"});
+  if (has_name) out.emplace("object/metadata/name");
+  if (has_namespace) out.emplace("object/metadata/namespace");
+  return out;
+}
+
+class FailureSearch {
+ public:
+  explicit FailureSearch(const cel::Ast& ast) : ast_(ast) {}
+
+  bool IsSafe(cel::ExprId id, const PresentFields& present) const {
+    const cel::Expr& node = ast_.node(id);
+    switch (node.kind) {
+      case cel::ExprKind::kConst:
+        return true;
+      case cel::ExprKind::kIdent:
+        return present.contains(node.name) ||
+               !IsOneOf(node.name, {"object", "oldObject", "namespaceObject"});
+      case cel::ExprKind::kSelect:
+        return node.test_only ? IsSafe(node.target, present) : present.contains(FieldOf(id));
+      case cel::ExprKind::kList:
+        return AreOperandsSafe(node, present);
+      case cel::ExprKind::kCall:
+        return node.name == "_[_]" ? present.contains(FieldOf(id)) : IsCallSafe(node, present);
+      case cel::ExprKind::kComprehension: {
+        const cel::Comprehension& loop = ast_.comprehension(node);
+        return IsSafe(loop.range, present) && IsSafe(loop.step, present);
+      }
+      default:
+        return false;
+    }
+  }
+
+ private:
+  bool AreOperandsSafe(const cel::Expr& node, const PresentFields& present) const {
+    return (node.target == cel::kNoExpr || IsSafe(node.target, present)) &&
+           std::ranges::all_of(ast_.children(node), [&](const cel::Child& child) {
+             return IsSafe(child.expr, present);
+           });
+  }
+
+  bool IsCallSafe(const cel::Expr& call, const PresentFields& present) const {
+    if (!IsOneOf(call.name, {"_&&_", "_||_"})) {
+      return IsOneOf(call.name, {"!_", "_==_", "_!=_", "@in", "_?._", "_[?_]", "orValue",
+                                 "hasValue", "startsWith", "endsWith", "contains"}) &&
+             AreOperandsSafe(call, present);
+    }
+    // A later operand matters only if the earlier ones do not decide.
+    PresentFields guarded = present;
+    return std::ranges::all_of(ast_.children(call), [&](const cel::Child& child) {
+      const bool is_safe = IsSafe(child.expr, guarded);
+      AddGuarded(child.expr, call.name == "_&&_", guarded);
+      return is_safe;
+    });
+  }
+
+  // Adds the fields that are present if the expression has this value.
+  void AddGuarded(cel::ExprId id, bool value, PresentFields& present) const {
+    const cel::Expr& node = ast_.node(id);
+    const auto operands = ast_.children(node);
+    std::string field;
+    if (node.kind == cel::ExprKind::kSelect && node.test_only && value) field = FieldOf(id);
+    if (node.kind == cel::ExprKind::kCall) {
+      if (node.name == "@in" && value) field = EntryOf(operands[1].expr, operands[0].expr);
+      if (node.name == "!_") AddGuarded(operands[0].expr, !value, present);
+      if (node.name == (value ? "_&&_" : "_||_")) {
+        for (const cel::Child& operand : operands) AddGuarded(operand.expr, value, present);
+      }
+    }
+    if (!field.empty()) present.insert(std::move(field));
+  }
+
+  // Empty: the expression is not a field.
+  std::string FieldOf(cel::ExprId id) const {
+    const cel::Expr& node = ast_.node(id);
+    if (node.kind == cel::ExprKind::kIdent) return std::string(node.name);
+    if (node.kind == cel::ExprKind::kSelect) return Below(node.target, node.name);
+    if (node.kind != cel::ExprKind::kCall || node.name != "_[_]") return {};
+    return EntryOf(ast_.children(node)[0].expr, ast_.children(node)[1].expr);
+  }
+  std::string EntryOf(cel::ExprId map, cel::ExprId key) const {
+    const cel::Expr& node = ast_.node(key);
+    const bool is_literal = node.kind == cel::ExprKind::kConst && node.value.is_string();
+    return is_literal ? Below(map, node.value.as_string()) : std::string();
+  }
+  std::string Below(cel::ExprId parent, std::string_view name) const {
+    const std::string field = FieldOf(parent);
+    return field.empty() ? field : field + "/" + doc::EscapePointerToken(name);
+  }
+
+  const cel::Ast& ast_;
+};
+
+}  // namespace
+
+bool MayFail(std::string_view condition, const doc::Value& policy) {
+  cel::Ast ast;
+  cel::Issues issues;
+  return !cel::Parse(condition, {}, ast, issues) ||
+         !FailureSearch(ast).IsSafe(ast.root, FieldsOfEveryRequest(policy));
+}
+
+}  // namespace portcullis::autogen
