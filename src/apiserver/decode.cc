@@ -239,9 +239,17 @@ class Decoder {
     }
   }
 
+  // The server trims the JSON text, in which a tab or a line break is an escape and so stays.
+  static std::string_view WithoutSpaces(std::string_view text) {
+    while (text.starts_with(' ')) text.remove_prefix(1);
+    while (text.ends_with(' ')) text.remove_suffix(1);
+    return text;
+  }
+
   void VisitQuantity(const doc::Value& value) {
     if (value.is_number()) return;
-    const auto parsed = schema::Quantity::Parse(value.is_string() ? value.as_string() : "{");
+    const auto parsed =
+        schema::Quantity::Parse(value.is_string() ? WithoutSpaces(value.as_string()) : "{");
     if (!parsed.ok()) AddError(parsed.error().message);
   }
 

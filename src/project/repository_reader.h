@@ -30,6 +30,9 @@ class RepositoryReader {
 
   // The document with its Flux variables substituted; empty if it has none.
   std::vector<Substituted> Variants(const input::Document& document, base::Arena& arena);
+  bool IsDeployedByFlux(const input::Document& document) {
+    return options_.gitops && variables_.Deploys(document.input);
+  }
 
   // If the document deploys objects that this run does not see, records that and returns true.
   // With `changed`, only if it deploys one of those files.

@@ -32,6 +32,10 @@ inline void SetTargetKubernetes(int minor) {
   internal::target_kubernetes.store(minor, std::memory_order_relaxed);
 }
 
+// The version whose CEL libraries a new expression may use. It is the one before the target, so
+// that the cluster can be rolled back.
+inline int NewExpressionsVersion() { return TargetKubernetes() - 1; }
+
 // "1.34"
 inline std::string KubernetesName(int minor = TargetKubernetes()) {
   return "1." + std::to_string(minor);

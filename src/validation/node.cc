@@ -16,6 +16,23 @@ constexpr std::string_view kReasons[] = {"Invalid value", "Invalid value",     "
                                          "Forbidden",     "Unsupported value", "Duplicate value",
                                          "Not found",     "Too long",          "Too many"};
 
+Reason ReasonOf(base::ErrorCode code) {
+  switch (code) {
+    case base::ErrorCode::kRequired:
+      return Reason::kRequired;
+    case base::ErrorCode::kDuplicate:
+      return Reason::kDuplicate;
+    case base::ErrorCode::kUnsupported:
+      return Reason::kNotSupported;
+    case base::ErrorCode::kForbidden:
+      return Reason::kForbidden;
+    case base::ErrorCode::kTooMany:
+      return Reason::kTooMany;
+    default:
+      return Reason::kInvalid;
+  }
+}
+
 // Selects the errors at or below a path.
 auto Within(const doc::Path& path) {
   return [prefix = doc::RenderPath(path)](const FieldError& error) {
@@ -138,7 +155,7 @@ std::string Node::FieldPath() const {
   std::string path;
   for (const Step* step : Steps()) {
     if (!step->named) continue;
-    if (step->style == Style::kField) {
+    if (step->style == Style::kField || step->style == Style::kAlias) {
       path += Cat(path.empty() ? "" : ".", step->name);
     } else {
       path += step->style == Style::kKey ? Cat("[", step->name, "]") : Cat("[", step->index, "]");
@@ -150,6 +167,7 @@ std::string Node::FieldPath() const {
 doc::Path Node::SourcePath() const {
   doc::Path path;
   for (const Step* step : Steps()) {
+    if (step->style == Style::kAlias) continue;
     path.push_back(step->style == Style::kItem ? doc::PathStep(std::int64_t{step->index})
                                                : doc::PathStep(std::string(step->name)));
   }
@@ -203,6 +221,23 @@ void Node::TooLong(std::size_t limit) const {
 void Node::TooMany(std::size_t limit) const {
   Report(Reason::kTooMany, Cat(Count()),
          Cat("must have at most ", limit, limit == 1 ? " item" : " items"));
+}
+
+void Node::Adopt(const FieldError& error) const {
+  if (context_->errors.size() >= Context::kMaxErrors) return;
+  base::Arena& arena = context_->arena;
+  const auto below = [&](const std::string& parent, std::string_view path) {
+    const bool has_dot = !parent.empty() && !path.empty() && !path.starts_with('[');
+    return arena.Join({parent, has_dot ? "." : "", path});
+  };
+  context_->errors.push_back({error.reason, below(FieldPath(), error.field),
+                              arena.CopyString(error.message),
+                              below(doc::RenderPath(SourcePath()), error.source)});
+}
+
+void Node::Adopt(const base::ErrorList& errors) const {
+  for (const base::Error& error : errors)
+    Adopt({ReasonOf(error.code), error.path, error.message, error.path});
 }
 
 bool Node::HasErrors() const {

@@ -62,6 +62,10 @@ class Node {
   Node With(std::string_view text) const { return With(doc::Value::String(text)); }
   // The same value, whose errors name the parent's path but keep their own source line.
   Node Unnamed() const;
+  // The same value and source line, where the server's errors use another name for the field.
+  Node Named(std::string_view name) const {
+    return Unnamed().Child(Style::kAlias, name, 0, &value_);
+  }
 
   explicit operator bool() const { return !value_.is_null(); }
   bool operator==(std::string_view text) const { return Text() == text; }
@@ -105,12 +109,16 @@ class Node {
   void TooLong(std::size_t limit) const;
   void TooMany(std::size_t limit) const;
 
+  // Takes errors whose paths start at this node.
+  void Adopt(const FieldError& error) const;
+  void Adopt(const base::ErrorList& errors) const;
+
   // Of errors at or below this node.
   bool HasErrors() const;
   void DropErrors() const;
 
  private:
-  enum class Style : std::uint8_t { kRoot, kField, kKey, kItem };
+  enum class Style : std::uint8_t { kRoot, kField, kKey, kItem, kAlias };
   struct Step {
     const Step* parent = nullptr;
     std::string_view name;

@@ -6,6 +6,7 @@
 #include "validation/builtin/rules.h"
 #include "validation/builtin/server_paths.h"
 #include "validation/builtin/updates.h"
+#include "validation/crd/definition.h"
 #include "validation/custom/structural.h"
 #include "validation/metadata.h"
 
@@ -14,7 +15,8 @@ namespace {
 
 // Built-in kinds whose names are DNS subdomains. The rest need only be a URL path segment.
 constexpr std::string_view kSubdomainKinds =
-    "Deployment Pod ConfigMap Secret DaemonSet ReplicaSet Job CronJob Ingress NetworkPolicy "
+    "CSIDriver Deployment Pod ConfigMap Secret DaemonSet ReplicaSet Job CronJob Ingress "
+    "NetworkPolicy "
     "ServiceAccount PersistentVolumeClaim PersistentVolume StorageClass HorizontalPodAutoscaler "
     "ResourceQuota LimitRange PriorityClass ReplicationController PodTemplate Node Endpoints "
     "EndpointSlice IngressClass RuntimeClass Lease ControllerRevision CSINode CSIStorageCapacity "
@@ -27,10 +29,19 @@ constexpr std::string_view kFullyCheckedKinds =
     "Deployment Pod Service ConfigMap Secret StatefulSet DaemonSet ReplicaSet Job CronJob Ingress "
     "NetworkPolicy Namespace ServiceAccount PersistentVolumeClaim PersistentVolume StorageClass "
     "Role ClusterRole RoleBinding ClusterRoleBinding HorizontalPodAutoscaler PodDisruptionBudget "
-    "ResourceQuota LimitRange PriorityClass ReplicationController PodTemplate";
+    "ResourceQuota LimitRange PriorityClass ReplicationController PodTemplate "
+    "CustomResourceDefinition APIService Endpoints EndpointSlice IngressClass RuntimeClass Lease "
+    "CSIDriver VolumeAttributesClass FlowSchema PriorityLevelConfiguration ServiceCIDR Event";
+
+// Some of their rules are missing: a Node's status, and the signature of a certificate request.
+constexpr std::string_view kPartlyCheckedKinds = "Node CertificateSigningRequest";
+
+// Their finalizers need no domain.
+constexpr std::string_view kAnyFinalizerKinds =
+    "PodDisruptionBudget CustomResourceDefinition APIService RuntimeClass Lease";
 
 Check NameRule(const schema::Kind& kind) {
-  if (kind.custom) return Subdomain;
+  if (kind.custom || kind.group == "events.k8s.io") return Subdomain;
   if (IsOneOf(kind.kind, "Service StatefulSet Namespace")) return DnsLabel;
   return IsOneOf(kind.kind, kSubdomainKinds) ? Subdomain : PathSegment;
 }
@@ -46,12 +57,18 @@ void ValidateBuiltin(Context& context, const schema::Kind& kind, const schema::T
   }
   if (context.old.is_map()) context.object = WithAssignedFields(Node(context));
   const Node object(context);
-  if (kind.kind != "PodDisruptionBudget") {
+  if (!IsOneOf(kind.kind, kAnyFinalizerKinds) && (kind.kind != "Event" || !kind.group.empty())) {
     for (const Node& finalizer : object["metadata"]["finalizers"].Each())
       FinalizerDomain(finalizer);
   }
-  ApplyRules(object, *schema);
+  const bool is_definition = kind.kind == "CustomResourceDefinition";
+  if (is_definition) {
+    ValidateDefinition(object);
+  } else {
+    ApplyRules(object, *schema);
+  }
   if (context.old.is_map()) CheckUpdate(object);
+  if (is_definition) return;  // its paths hold the author's own names
   for (FieldError& error : context.errors) error.field = ServerPath(error.field, context.arena);
 }
 
@@ -88,6 +105,7 @@ Result Validate(const doc::Value& object, const doc::Value& old, const schema::T
   } else if (IsOneOf(kind->kind, kFullyCheckedKinds)) {
     ValidateBuiltin(context, *kind, types);
   } else {
+    if (IsOneOf(kind->kind, kPartlyCheckedKinds)) ValidateBuiltin(context, *kind, types);
     coverage = Coverage::kPartial;
   }
   RemoveRepeats(context.errors);

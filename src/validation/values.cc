@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/join.h"
 #include "base/text.h"
 #include "go/regex.h"
 #include "go/text.h"
@@ -39,12 +40,19 @@ bool MatchesPattern(std::string_view text, std::string_view pattern) {
 }
 
 void DnsLabel(const Node& node) { node.InvalidFor(schema::ValidateDns1123Label(node.Text())); }
+void Dns1035Label(const Node& node) { node.InvalidFor(schema::ValidateDns1035Label(node.Text())); }
 void Subdomain(const Node& node) { node.InvalidFor(schema::ValidateDns1123Subdomain(node.Text())); }
 void QualifiedName(const Node& node) {
   node.InvalidFor(schema::ValidateQualifiedName(node.Text()));
 }
 void LabelValue(const Node& node) { node.InvalidFor(schema::ValidateLabelValue(node.Text())); }
 void PathSegment(const Node& node) { node.InvalidFor(schema::ValidatePathSegment(node.Text())); }
+
+void KindName(const Node& node) {
+  const schema::Messages messages = schema::ValidateDns1035Label(go::ToLower(node.Text()));
+  if (!messages.empty())
+    node.Invalid("may have mixed case, but should otherwise match: " + base::Join(messages, ","));
+}
 
 void ConfigKey(const Node& node) {
   const std::string_view key = node.Text();
@@ -168,6 +176,20 @@ void Cidr(const Node& node) {
     return node.Invalid("must not have leading 0s in IP or prefix length");
   if (prefix->address.Is4In6()) return node.Invalid("must not have an IPv4-mapped IPv6 address");
   if (prefix->Masked() != *prefix) node.Invalid("must not have bits set beyond the prefix length");
+}
+
+void CanonicalIp(const Node& node) {
+  Ip(node);
+  const auto address = go::ParseIpAddress(node.Text());
+  if (address.ok() && !node.HasErrors() && node != address->ToString())
+    node.Invalid(Cat("must be in canonical form (\"", address->ToString(), "\")"));
+}
+
+void CanonicalCidr(const Node& node) {
+  Cidr(node);
+  const auto prefix = go::ParseIpPrefix(node.Text());
+  if (prefix.ok() && !node.HasErrors() && node != prefix->ToString())
+    node.Invalid(Cat("must be in canonical form (\"", prefix->ToString(), "\")"));
 }
 
 void UniqueBy(const Node& list, std::string_view field) {

@@ -25,6 +25,8 @@ inline bool HasPart(std::string_view text, std::string_view part) {
 
 void NotEmpty(const Node& node);
 void DnsLabel(const Node& node);
+void Dns1035Label(const Node& node);  // also starts with a letter
+void KindName(const Node& node);
 void Subdomain(const Node& node);
 void QualifiedName(const Node& node);
 void LabelValue(const Node& node);
@@ -59,6 +61,9 @@ std::optional<go::IpAddress> ParseLenientIp(std::string_view text);
 std::optional<go::IpPrefix> ParseLenientCidr(std::string_view text);
 void Ip(const Node& node);
 void Cidr(const Node& node);
+// Newer fields also require the address to be written as Go prints it.
+void CanonicalIp(const Node& node);
+void CanonicalCidr(const Node& node);
 
 // Reports the items of a list whose non-empty `field` repeats.
 void UniqueBy(const Node& list, std::string_view field);

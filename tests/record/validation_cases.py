@@ -1,6 +1,7 @@
 """Seeded edits of valid manifests, what an API server answers to them, and whether `portcullis validate` agrees."""
 
 import collections
+import contextlib
 import copy
 import dataclasses
 import json
@@ -21,6 +22,11 @@ FIXED = [["apiVersion"], ["kind"], ["status"], ["metadata", "namespace"]]
 PATCHED = ("Job", "Pod", "PersistentVolumeClaim")  # a PUT would drop what the server assigned to them
 KEPT_IF_OMITTED = ("storageClassName", "dataSource", "appArmorProfile")  # the server may have assigned them
 CLUSTER_STATE = re.compile("failed to allocate|not configured|already allocated|serviceAccountName is not set")
+# What the server adds to the real error in a CRD's schema.
+FOLLOW_UP = re.compile(
+    "must result in valid metadata|failed to construct type information|rule compile error"
+    '| in body must be of type (?!(?:string|integer|number|boolean|array|object|integer,string): )[^ ]*: "(?:string|integer|object|array)"'
+)
 TEXTS = ["", "..", "/a/../b", "a b", "a.b", "0", "-1", "150%", "1500m", "10.0.0.01", "fd00::1", "a/b/c", "a" * 260]
 
 Object = dict[str, Any]
@@ -127,6 +133,15 @@ def install(api: Any, crds: list[Object]) -> None:
     api.discover()
 
 
+def abridged(message: str) -> str:
+    """The first line, without a value that is a whole schema."""
+    reason, _, rest = message.partition(": ")
+    if len(rest) > 600 and rest.startswith(("{", "[")):
+        with contextlib.suppress(ValueError):
+            message = reason + ": {}" + rest[json.JSONDecoder().raw_decode(rest)[1] :]
+    return message.split("\n")[0]
+
+
 def ask(api: Any, objects: list[Object], cases: list[Case]) -> list[Case]:
     """The cases with the server's answers, except those that depend on the state of the cluster."""
     query = "?dryRun=All&fieldValidation=Strict"
@@ -145,7 +160,10 @@ def ask(api: Any, objects: list[Object], cases: list[Case]) -> list[Case]:
                     raise RuntimeError(created["message"])
             url = api.obj_path(original, case.update) + query
             if stored is None:
-                status, _, body = api.req("POST", url, edited)
+                try:
+                    status, _, body = api.req("POST", url, edited)
+                except ConnectionResetError:  # it also panics on some CRDs with selectable fields
+                    continue
             elif original["kind"] in PATCHED:
                 patch = merge_patch(original, edited)
                 status, _, body = api.req("PATCH", url, patch, ctype="application/merge-patch+json")
@@ -154,7 +172,7 @@ def ask(api: Any, objects: list[Object], cases: list[Case]) -> list[Case]:
                 status, _, body = api.req("PUT", url, edited)
             if status in (400, 422) and not CLUSTER_STATE.search(body["message"]):
                 causes = body.get("details", {}).get("causes", [])
-                case.causes = [[c["field"], c["message"].split("\n")[0]] for c in causes if c.get("field", "patch") != "patch"]
+                case.causes = [[c["field"], abridged(c["message"])] for c in causes if c.get("field", "patch") != "patch"]
             elif status >= 300:
                 continue
             answered.append(case)
@@ -186,6 +204,10 @@ def validate(binary: str, manifests: list[Object], crds: list[Object], old: list
 def has_cause(messages: list[str], field: str, message: str) -> bool:
     """The server prints some values as Go's internal types, or as generated for one request. Those may differ."""
     prefix = "" if field == "<nil>" else field + ": "
+    if "openAPIV3Schema" in field and FOLLOW_UP.search(message):
+        return True
+    # The type of `self` has a random name, and `ask` keeps only the first line.
+    message, *messages = (re.sub(r"selfType[\w.@]*", "selfType", text.split("\n")[0]) for text in (message, *messages))
     reason, _, rest = message.partition(": ")
     if rest.startswith(("{", "[", "null")) or (field.endswith("nodePort") and rest.isdigit()):
         detail = rest[json.JSONDecoder().raw_decode(rest)[1] :]
@@ -209,22 +231,24 @@ def compare(binary: str, objects: list[Object], crds: list[Object], cases: list[
                 yield case, ""
 
 
-def save(cases: list[Case]) -> None:
+def save(cases: list[Case], name: str = "answers.json") -> None:
     """Keeps one case for each kind of answer, and for each accepted field."""
     messages: dict[str, int] = {}
     kept: dict[str, str] = {}
     for case in sorted(cases, key=lambda case: (case.base, len(json.dumps(case.value)))):
         shape = [[field.rsplit(".", 2)[-2:], re.sub(r'".*"', "", text)[:70]] for field, text in case.causes or []]
         key = re.sub(r"\d+", "", str(shape or (case.update, case.path[-2:] if case.causes is None else "")))
+        if case.path[-1] == "x-kubernetes-validations":  # each rule has a cost of its own
+            key += json.dumps(case.value)
         if key not in kept:
             causes = case.causes and [[field, messages.setdefault(text, len(messages))] for field, text in case.causes]
             kept[key] = json.dumps([case.base, case.path, case.value, case.update, causes], separators=(",", ":"))
     rows, texts = ",\n".join(kept.values()), ",\n".join(map(json.dumps, messages))
-    (DATA / "answers.json").write_text(f'{{"cases": [\n{rows}\n], "messages": [\n{texts}\n]}}\n')
+    (DATA / name).write_text(f'{{"cases": [\n{rows}\n], "messages": [\n{texts}\n]}}\n')
 
 
-def recorded() -> list[Case]:
-    data = json.loads((DATA / "answers.json").read_text())
+def recorded(name: str = "answers.json") -> list[Case]:
+    data = json.loads((DATA / name).read_text())
     return [
         Case(base, path, value, update, causes and [[field, data["messages"][text]] for field, text in causes])
         for base, path, value, update, causes in data["cases"]

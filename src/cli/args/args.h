@@ -95,6 +95,7 @@ struct ApplyArgs {
   bool generate_exceptions = false;
   std::string exception_ttl = "720h";
   ValidateMode validate = ValidateMode::kWarn;
+  bool server_side = false;  // all manifests are deployed with server-side apply
   bool audit_warn = false;
   bool show_passes = false;
   std::vector<std::string> why;  // policies whose decisions are explained beside the results
@@ -183,7 +184,9 @@ struct Args {
 
   // apply, check, explain
   std::vector<std::string> policies;
-  std::string pss;  // LEVEL[:VERSION] of the Pod Security Standards (pod_security.h)
+  bool static_manifests = false;  // `check`: `policies` are directories that an API server reads
+  int kubernetes = 0;             // minor number of --kubernetes-version; 0: not given
+  std::string pss;                // LEVEL[:VERSION] of the Pod Security Standards (pod_security.h)
   std::vector<std::string> exceptions;  // files with PolicyExceptions
   bool exceptions_within_resources = false;
   std::vector<std::string> payloads;  // --json: documents of any form

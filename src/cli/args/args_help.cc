@@ -24,7 +24,7 @@ const std::vector<Group>& GroupsOfApply() {
         "--exceptions-within-resources"}},
       {"Requests",
        {"--operation", "--old", "--userinfo", "--authorizer", "--now", "--values-file", "--set",
-        "--defaulting", "--validate"}},
+        "--defaulting", "--validate", "--server-side"}},
       {"Cluster",
        {"--cluster", "--kubeconfig", "--context", "--namespace", "--all-namespaces", "--selector",
         "--cluster-wide-resources", "--cluster-policies", "--exception-namespace", "--page-size",

@@ -46,6 +46,8 @@ void AddPolicyCommands(CLI::App& root, Parsed& parsed) {
   check->add_flag("--strict", args.strict, "treat warnings as errors");
   check->add_option("--now", args.now,
                     "time for the expiry of exceptions, such as 2026-01-31T12:00:00Z");
+  check->add_flag("--static-manifests", args.static_manifests,
+                  "check each directory as an API server's staticManifestsDir");
   AddSearch(check, parsed);
   AddConfig(check, parsed);
   AddOutput(check, parsed);

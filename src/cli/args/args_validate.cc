@@ -3,6 +3,14 @@
 #include "cli/args/args_parts.h"
 
 namespace portcullis::cli {
+namespace {
+
+void AddServerSide(CLI::App* app, Args& args) {
+  app->add_flag("--server-side", args.apply.server_side,
+                "reject repeated list entries, as server-side apply does (implied for Flux)");
+}
+
+}  // namespace
 
 void AddValidateMode(CLI::App* app, Parsed& parsed) {
   const auto set = [&args = parsed.args](const std::string& word) {
@@ -14,6 +22,7 @@ void AddValidateMode(CLI::App* app, Parsed& parsed) {
          "--validate", set,
          "objects that the API server would reject: warn (default), strict (they fail) or off")
       ->check(CLI::IsMember({"warn", "strict", "off"}));
+  AddServerSide(app, parsed.args);
 }
 
 void AddValidate(CLI::App& root, Parsed& parsed) {
@@ -35,6 +44,7 @@ void AddValidate(CLI::App& root, Parsed& parsed) {
   app->add_flag("--show-secrets", args.show_secrets, "do not mask the values of Secrets");
   app->add_flag("--strict", args.strict, "exit 3 on a warning, such as a kind without a schema");
   app->add_flag("--allow-empty", args.allow_empty, "exit 0 when nothing could be validated");
+  AddServerSide(app, args);
   AddSearch(app, parsed);
   AddProject(app, parsed);
   AddThreads(app, args);

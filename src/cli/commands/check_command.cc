@@ -8,10 +8,13 @@
 
 #include "cli/commands/check_report.h"
 #include "cli/commands/commands.h"
+#include "cli/commands/static_manifests.h"
 #include "cli/run/inputs.h"
 #include "go/unix_time.h"
 #include "guide/error_help.h"
 #include "policy/native/validating/type_check.h"
+#include "webhooks/dispatch.h"
+#include "webhooks/simulated.h"
 #include "world/unknown_members.h"
 
 namespace portcullis::cli {
@@ -70,12 +73,17 @@ class CheckCheckRun {
         inputs_(OptionsOfCheck(), sink_, args.search) {}
 
   int Run() {
-    inputs_.AddPolicies(args_.policies);
+    if (args_.static_manifests) {
+      AddStaticManifests(args_.policies, inputs_, sink_);
+    } else {
+      inputs_.AddPolicies(args_.policies);
+    }
     inputs_.AddCrds(args_.crds);
     snapshot_ = inputs_.Build();
     inputs_.ReportFound(args_.verbose);
     for (const world::PolicySource& source : sources()) {
       const input::Document& document = source.document;
+      if (!args_.static_manifests && HasStaticName(document)) CheckStaticObject(document, sink_);
       if (document.role == input::DocumentRole::kNativeBinding) {
         ++bindings_;
         if (source.loaded) CheckBinding(document);
@@ -106,9 +114,11 @@ class CheckCheckRun {
   }
 
  private:
-  static world::Options OptionsOfCheck() {
+  world::Options OptionsOfCheck() {
     world::Options out;
     out.unbound_deny = true;
+    if (args_.static_manifests)
+      out.more_policies = [this] { return webhooks::NewHookLoader(hooks_); };
     return out;
   }
   const std::vector<world::PolicySource>& sources() { return inputs_.builder().policies().all(); }
@@ -230,6 +240,7 @@ class CheckCheckRun {
   const Args& args_;
   CheckReport report_;
   DiagnosticSink& sink_;
+  webhooks::SimulatedHooks hooks_;  // never called
   Inputs inputs_;
   std::shared_ptr<const engine::Snapshot> snapshot_;
   std::size_t count_ = 0;

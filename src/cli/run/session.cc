@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "cli/args/pod_security.h"
+#include "cli/run/deployment_checks.h"
 #include "cli/run/ordered_work.h"
 #include "cli/run/parallel_read.h"
 #include "cli/run/validation_results.h"
@@ -306,7 +307,7 @@ void Session::ForEachResource(std::size_t threads, const Work& work,
       [&](Visit& visit, std::size_t number) {
         Worker& worker = workers[number];
         if (Check(visit, worker)) work(visit, worker);
-        AddValidation(visit);
+        AddValidation(visit, worker);
         visit.doubts = worker.outlook.TakeDoubts();
         visit.secrets = worker.secrets.Take();
       },
@@ -335,6 +336,7 @@ void Session::ForEachResource(std::size_t threads, const Work& work,
         inputs_.reader().Variants(document, *variable_memory);
     if (variants.empty()) variants.emplace_back().object = document.root;
     if (IsUnderTest(document, validate_mode())) values_.Meet(document.name());
+    const bool is_server_side = IsServerSide(args_, document, inputs_.reader());
     for (project::Substituted& variant : variants) {
       const auto has_changed = [&](const std::string& file) { return changed->Contains(file); };
       if (IsUnderTest(document, validate_mode()) && !IsChosen(document.file) &&
@@ -348,6 +350,7 @@ void Session::ForEachResource(std::size_t threads, const Work& work,
       }
       std::unique_ptr<Visit> visit = run.Spare();
       visit->document = document;
+      visit->is_server_side = is_server_side;
       visit->unsubstituted = std::exchange(visit->document.root, variant.object);
       visit->variables = std::move(variant);
       visit->variable_memory = variable_memory;
@@ -391,13 +394,18 @@ bool Session::Check(Visit& visit, Worker& worker) const {
   return visit.is_usable;
 }
 
-void Session::AddValidation(Visit& visit) const {
+void Session::AddValidation(Visit& visit, const Worker& worker) const {
   // For `validate`, an object that the server cannot decode is invalid like any other.
   if (validate_mode() == ValidateMode::kOnly && !visit.is_usable && !visit.problems.empty()) {
     visit.is_usable = true;
     visit.result.emplace();
   }
   if (!visit.result) return;
+  const Deployment deployment{visit.document, types(), worker.outlook.providers().namespaces,
+                              validate_mode(), visit.is_server_side};
+  if (args_.pss.empty() && PodSecurityOf(args_))
+    ExcusePrivileged(deployment, *visit.result, visit.arena);
+  CheckDeployment(deployment, *visit.result, visit.problems, visit.arena);
   AddValidationRows(
       validate_mode(),
       {visit.document, visit.problems, visit.server_warnings, visit.variables.unknown}, types(),

@@ -120,6 +120,7 @@ class Session {
     project::Substituted variables;
     doc::Value unsubstituted;
     std::shared_ptr<base::Arena> variable_memory;
+    bool is_server_side = false;
     bool is_unchecked = false;  // a result may depend on an unresolved variable
 
     base::Arena arena;
@@ -148,7 +149,7 @@ class Session {
                        const std::function<void(Visit&)>& tell);
   // Whether the document is a usable object under test.
   bool Check(Visit& visit, Worker& worker) const;
-  void AddValidation(Visit& visit) const;
+  void AddValidation(Visit& visit, const Worker& worker) const;
   static void AddError(base::Error error, Visit& visit);
   void TellProblems(const Visit& visit);
   void CountResource(const Visit& visit);

@@ -230,6 +230,14 @@ std::vector<const VariableScope*> FluxVariables::ScopesOf(std::string_view input
   return {&fallback_};
 }
 
+bool FluxVariables::Deploys(std::string_view input) {
+  if (helm_outputs_.contains(input)) return false;
+  if (!is_loaded_) Load();
+  const std::string path = SourcePath(input);
+  return std::ranges::any_of(kustomizations_,
+                             [&](const Kustomization& one) { return one.paths.contains(path); });
+}
+
 std::vector<Substituted> FluxVariables::Variants(const input::Document& document,
                                                  base::Arena& arena) {
   std::vector<Substituted> variants;

@@ -30,6 +30,9 @@ class FluxVariables {
   // The object as each Kustomization deploys it; empty if it has no variables.
   std::vector<Substituted> Variants(const input::Document& document, base::Arena& arena);
 
+  // Whether a Kustomization applies the objects of this file or rendered output.
+  bool Deploys(std::string_view input);
+
   // Call after the index has changed.
   void Invalidate() { is_loaded_ = false; }
   // Flux does not substitute in Helm output, but unknown variables may reach it through values.

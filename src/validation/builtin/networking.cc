@@ -1,4 +1,4 @@
-// Ingresses and NetworkPolicies.
+// Ingresses, IngressClasses, NetworkPolicies and ServiceCIDRs.
 
 #include "schema/names.h"
 #include "validation/builtin/rules.h"
@@ -38,18 +38,19 @@ void IngressPath(const Node& entry) {
   }
 }
 
+void TypedReference(const Node& reference) {
+  if (reference["apiGroup"]) Subdomain(reference["apiGroup"]);
+  for (const std::string_view field : {"kind", "name"}) {
+    NotEmpty(reference[field]);
+    PathSegment(reference[field]);
+  }
+}
+
 void IngressBackend(const Node& backend) {
   if (backend.IsEmpty()) return backend.With("").Invalid("resource or service backend is required");
   if (backend.Count() > 1)
     return backend.With("").Invalid("cannot set both resource and service backends");
-  if (const Node resource = backend["resource"]) {
-    if (resource["apiGroup"]) Subdomain(resource["apiGroup"]);
-    for (const std::string_view field : {"kind", "name"}) {
-      NotEmpty(resource[field]);
-      PathSegment(resource[field]);
-    }
-    return;
-  }
+  if (const Node resource = backend["resource"]) return TypedReference(resource);
   const Node port = backend["service"].Unnamed()["port"].Unnamed();
   if (port.IsEmpty()) port.Required("port name or number is required");
   if (port.Count() > 1) port.With("").Invalid("cannot set both port name & port number");
@@ -64,6 +65,38 @@ void Ingress(const Node& ingress) {
   const Node name = spec["ingressClassName"];
   if (!ingress.Old() && annotation && name && name != annotation.Text())
     annotation.Invalid("must match `ingressClassName` when both are specified");
+}
+
+void IngressController(const Node& controller) {
+  constexpr std::string_view kPath = R"([A-Za-z0-9/\-._~%!$&'()*+,;=:]+)";
+  const std::string_view text = controller.Text();
+  if (text.size() > 250) controller.TooLong(250);
+  const std::size_t slash = text.find('/');
+  if (slash == 0 || slash >= text.size() - 1)
+    return controller.Invalid(R"(must be a domain-prefixed path (such as "acme.io/foo"))");
+  Subdomain(controller.With(text.substr(0, slash)));
+  if (const Node path = controller.With(text.substr(slash + 1));
+      !MatchesPattern(path.Text(), kPath))
+    path.Invalid(Cat("Invalid path (regex used for validation is '", kPath, "')"));
+}
+
+void IngressParameters(const Node& reference) {
+  TypedReference(reference);
+  const Node ns = reference["namespace"];
+  if (reference["scope"] == "Cluster" && ns) ns.Forbidden("`parameters.scope` is set to 'Cluster'");
+  if (reference["scope"] != "Namespace") return;
+  if (!ns) return ns.Required("`parameters.scope` is set to 'Namespace'");
+  DnsLabel(ns);
+}
+
+void ServiceRanges(const Node& cidrs) {
+  if (cidrs.Count() > 2) return cidrs.Invalid("may only hold up to 2 values");
+  for (const Node& cidr : cidrs.Each()) CanonicalCidr(cidr);
+  const auto first = ParseLenientCidr(cidrs.Item(0).Text());
+  const auto second = ParseLenientCidr(cidrs.Item(1).Text());
+  if (first && second && first->address.v6 == second->address.v6)
+    cidrs.Invalid(
+        "may specify no more than one IP for each IP family, i.e 192.168.0.0/24 and 2001:db8::/64");
 }
 
 void PortRange(const Node& range) {
@@ -110,6 +143,10 @@ constexpr Rule kNetworkingRows[] = {
     {"IngressBackend", IngressBackend},
     {"IngressServiceBackend", "name", kRequired, DnsLabel},
     {"ServiceBackendPort", "name number", kIfSet, Port},
+    {"IngressClassSpec", "controller", kRequired, IngressController},
+    {"IngressClassParametersReference", "scope", kIfSet, "Cluster Namespace"},
+    {"IngressClassParametersReference", IngressParameters},
+    {"ServiceCIDRSpec", "cidrs", kRequired, ServiceRanges, "at least one CIDR required"},
     {"NetworkPolicySpec NetworkPolicyPeer", "podSelector", kIfSet, Selector},
     {"NetworkPolicySpec", "policyTypes", kEach, "Ingress Egress"},
     {"NetworkPolicySpec", "policyTypes", kIfSet, PolicyTypes},

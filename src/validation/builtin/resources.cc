@@ -93,7 +93,7 @@ void ContainerResources(const Node& resources) {
 }
 
 void Overhead(const Node& overhead) {
-  Requirements(overhead, overhead.Field("limits", overhead.value()), ContainerResourceName);
+  OverheadAmounts(overhead, overhead.Field("limits", overhead.value()));
 }
 
 // The most that the containers need at one time: sidecars keep running, init containers do not.
@@ -286,6 +286,10 @@ constexpr Rule kResourceRows[] = {
 }  // namespace
 
 constinit const RuleTable kResourceRules{"core.v1", kResourceRows};
+
+void OverheadAmounts(const Node& overhead, const Node& amounts) {
+  Requirements(overhead, amounts, ContainerResourceName);
+}
 
 void ContainerResourceName(const Node& name) {
   const std::string_view text = name.Text();

@@ -17,14 +17,18 @@ using RulesByType = std::vector<std::vector<FieldRule>>;
 RulesByType IndexRules() {
   RulesByType index(schema::kBuiltinTypes.size());
   for (const RuleTable* table :
-       {&kAutoscalingRules, &kBatchRules, &kConfigRules, &kContainerRules, &kControllerRules,
-        &kDisruptionRules, &kNetworkingRules, &kPodRules, &kPriorityRules, &kRbacRules,
-        &kResourceRules, &kSchedulingRules, &kSecurityRules, &kServiceRules, &kStorageClassRules,
-        &kStorageRules, &kVolumeRules, &kWorkloadRules}) {
+       {&kAutoscalingRules,   &kBatchRules,        &kConfigRules,        &kContainerRules,
+        &kControllerRules,    &kDisruptionRules,   &kNetworkingRules,    &kPodRules,
+        &kPriorityRules,      &kRbacRules,         &kResourceRules,      &kSchedulingRules,
+        &kSecurityRules,      &kServiceRules,      &kStorageClassRules,  &kStorageRules,
+        &kVolumeRules,        &kWorkloadRules,     &kApiServiceRules,    &kCoreClusterRules,
+        &kEndpointSliceRules, &kEndpointsRules,    &kEventRules,         &kFlowControlRules,
+        &kLeaseRules,         &kRuntimeClassRules, &kSigningRequestRules}) {
     for (const Rule& rule : table->rules) {
       for (const std::string_view name : Split(rule.types)) {
+        const char* prefix = table->package.starts_with("io.k8s.") ? "" : "io.k8s.api.";
         const schema::Schema* type =
-            schema::FindBuiltinType(Cat("io.k8s.api.", table->package, ".", name));
+            schema::FindBuiltinType(Cat(prefix, table->package, ".", name));
         PC_CHECK(type != nullptr);
         for (const std::string_view field : Split(rule.fields)) {
           PC_DCHECK(field.empty() || type->FindField(field) != nullptr);

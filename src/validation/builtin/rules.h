@@ -47,14 +47,16 @@ struct Rule {
 };
 
 struct RuleTable {
-  std::string_view package;  // of its types, below io.k8s.api: "core.v1"
+  std::string_view package;  // of its types, in full or below io.k8s.api: "core.v1"
   std::span<const Rule> rules;
 };
 
 extern const RuleTable kAutoscalingRules, kBatchRules, kConfigRules, kContainerRules,
     kControllerRules, kDisruptionRules, kNetworkingRules, kPodRules, kPriorityRules, kRbacRules,
     kResourceRules, kSchedulingRules, kSecurityRules, kServiceRules, kStorageClassRules,
-    kStorageRules, kVolumeRules, kWorkloadRules;
+    kStorageRules, kVolumeRules, kWorkloadRules, kApiServiceRules, kCoreClusterRules,
+    kEndpointSliceRules, kEndpointsRules, kEventRules, kFlowControlRules, kLeaseRules,
+    kRuntimeClassRules, kSigningRequestRules;
 
 void ApplyRules(const Node& node, const schema::Schema& schema);
 
@@ -71,6 +73,8 @@ inline constexpr std::string_view kPersistentSources =
 
 // Checks that several tables use.
 void ContainerResourceName(const Node& name);
+void OverheadAmounts(const Node& overhead, const Node& amounts);
+void SignerName(const Node& name);
 void DownwardField(const Node& reference, std::string_view supported);
 NameSet ContainerNames(const Node& pod_spec);
 void TemplateMatches(const Node& selector, const Node& pod_template);

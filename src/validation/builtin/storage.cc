@@ -92,6 +92,28 @@ void AllowedTopologies(const Node& terms) {
   }
 }
 
+void DriverSettings(const Node& spec) {
+  NameSet audiences;
+  for (const Node& request : spec["tokenRequests"].Each()) {
+    const Node seconds = request["expirationSeconds"];
+    if (!audiences.insert(request["audience"].Text()).second) {
+      request["audience"].Duplicate();
+    } else if (seconds && seconds.Int() < 600) {
+      seconds.Invalid("may not specify a duration less than 10 minutes");
+    } else if (seconds.Int() > std::int64_t{1} << 32) {
+      seconds.Invalid("may not specify a duration larger than 2^32 seconds");
+    }
+  }
+  for (const Node& mode : spec["volumeLifecycleModes"].Each()) {
+    if (mode != "Persistent" && mode != "Ephemeral")
+      mode.Unnamed().NotSupported("Persistent Ephemeral");
+  }
+  if (const Node period = spec["nodeAllocatableUpdatePeriodSeconds"]; period && period.Int() < 10)
+    period.Invalid("must be greater than or equal to 10 seconds");
+  if (const Node in_secrets = spec["serviceAccountTokenInSecrets"]; in_secrets && audiences.empty())
+    in_secrets.Invalid("serviceAccountTokenInSecrets is set but no tokenRequests are specified");
+}
+
 constexpr std::string_view kVolumeAndClaim = "PersistentVolumeSpec PersistentVolumeClaimSpec";
 
 constexpr Rule kStorageRows[] = {
@@ -120,6 +142,11 @@ constexpr Rule kStorageClassRows[] = {
     {"StorageClass", "reclaimPolicy", kIfFilled, "Delete Retain"},
     {"StorageClass", "volumeBindingMode", kIfSet, "Immediate WaitForFirstConsumer"},
     {"StorageClass", "allowedTopologies", kIfSet, AllowedTopologies},
+    {"VolumeAttributesClass", "driverName", kRequired, Provisioner},
+    {"VolumeAttributesClass", "parameters", kRequired, ClassParameters,
+     "must contain at least one key/value pair"},
+    {"CSIDriverSpec", "fsGroupPolicy", kIfSet, "File None ReadWriteOnceWithFSType"},
+    {"CSIDriverSpec", DriverSettings},
 };
 
 }  // namespace

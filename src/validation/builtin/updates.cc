@@ -285,6 +285,34 @@ void PriorityUpdate(const Node& object) {
   if (Changed(object["value"])) object["value"].Forbidden("may not be changed in an update.");
 }
 
+void DriverUpdate(const Node& driver) {
+  Immutable(driver["spec"]["attachRequired"].Named("attachedRequired"));
+}
+
+void AttributesClassUpdate(const Node& object) {
+  for (const std::string_view field : {"driverName", "parameters"}) {
+    if (Changed(object[field]))
+      object[field].Forbidden(Cat("updates to ", field, " are forbidden."));
+  }
+}
+
+// A range of the other IP family may be added.
+void ServiceRangeUpdate(const Node& object) {
+  const Node cidrs = object["spec"]["cidrs"];
+  if (cidrs.Count() < Stored(cidrs).Count()) return Immutable(cidrs);
+  for (const Node& old : Stored(cidrs).Each()) Immutable(cidrs.Item(old.index()));
+}
+
+void EventUpdate(const Node& event) {
+  if (event["apiVersion"] == "v1") return;
+  Immutable(event["regarding"].Named("involvedObject"));
+  Immutable(event["note"].Named("message"));
+  for (const std::string_view field :
+       Split("reason type eventTime action related reportingController reportingInstance")) {
+    if (Changed(event[field])) event[field].Invalid(kImmutable);
+  }
+}
+
 struct UpdateRule {
   std::string_view kinds;
   std::string_view immutable;  // paths
@@ -312,6 +340,14 @@ constexpr UpdateRule kUpdateRules[] = {
     {"RoleBinding ClusterRoleBinding", "roleRef"},
     {"ResourceQuota", "", QuotaUpdate},
     {"PriorityClass", "preemptionPolicy", PriorityUpdate},
+    {"CustomResourceDefinition", "spec.scope spec.names.kind spec.group spec.names.plural"},
+    {"EndpointSlice", "addressType"},
+    {"IngressClass", "spec.controller"},
+    {"RuntimeClass", "handler"},
+    {"CSIDriver", "spec.volumeLifecycleModes", DriverUpdate},
+    {"VolumeAttributesClass", "", AttributesClassUpdate},
+    {"ServiceCIDR", "", ServiceRangeUpdate},
+    {"Event", "", EventUpdate},
 };
 
 const UpdateRule* UpdateRuleOf(const Node& object) {

@@ -92,28 +92,6 @@ void TokenLifetime(const Node& seconds) {
     seconds.Invalid("may not specify a duration larger than 2^32 seconds");
 }
 
-void SignerName(const Node& name) {
-  if (name.IsEmpty()) return name.Required();
-  const std::vector<std::string_view> parts = Split(name.Text(), '/');
-  if (parts.size() != 2)
-    return name.Invalid(
-        "must be a fully qualified domain and path of the form 'example.com/signer-name'");
-  if (parts[0].size() > 253) name.TooLong(253);
-  for (const bool domain : {true, false}) {
-    const std::string_view part = parts[domain ? 0 : 1];
-    for (const std::string_view label : Split(part, '.')) {
-      const schema::Messages messages =
-          domain ? schema::ValidateDns1123Label(label) : schema::ValidateDns1123Subdomain(label);
-      for (const std::string& message : messages)
-        name.With(part).Invalid(Cat("validating label ", go::GoQuote(label), ": ", message));
-      if (!messages.empty()) break;
-    }
-  }
-  if (!HasPart(parts[0], "."))
-    name.With(parts[0]).Invalid("should be a domain with at least two segments separated by dots");
-  if (name.Text().size() > 571) name.TooLong(571);
-}
-
 void TrustBundle(const Node& bundle) {
   const Node name = bundle["name"];
   const Node signer = bundle["signerName"];
@@ -332,6 +310,28 @@ constexpr Rule kVolumeRows[] = {
 };
 
 }  // namespace
+
+void SignerName(const Node& name) {
+  if (name.IsEmpty()) return name.Required();
+  const std::vector<std::string_view> parts = Split(name.Text(), '/');
+  if (parts.size() != 2)
+    return name.Invalid(
+        "must be a fully qualified domain and path of the form 'example.com/signer-name'");
+  if (parts[0].size() > 253) name.TooLong(253);
+  for (const bool domain : {true, false}) {
+    const std::string_view part = parts[domain ? 0 : 1];
+    for (const std::string_view label : Split(part, '.')) {
+      const schema::Messages messages =
+          domain ? schema::ValidateDns1123Label(label) : schema::ValidateDns1123Subdomain(label);
+      for (const std::string& message : messages)
+        name.With(part).Invalid(Cat("validating label ", go::GoQuote(label), ": ", message));
+      if (!messages.empty()) break;
+    }
+  }
+  if (!HasPart(parts[0], "."))
+    name.With(parts[0]).Invalid("should be a domain with at least two segments separated by dots");
+  if (name.Text().size() > 571) name.TooLong(571);
+}
 
 constinit const RuleTable kVolumeRules{"core.v1", kVolumeRows};
 

@@ -5,12 +5,9 @@
 #include "absl/container/flat_hash_map.h"
 #include "absl/functional/function_ref.h"
 #include "apiserver/decode.h"
-#include "base/join.h"
 #include "base/text.h"
 #include "doc/edit.h"
 #include "doc/go_text.h"
-#include "go/text.h"
-#include "schema/names.h"
 #include "validation/custom/cel_rules.h"
 #include "validation/custom/keywords.h"
 #include "validation/metadata.h"
@@ -114,9 +111,7 @@ bool EmbeddedResource(const Position& at) {
   }
   if (base::CountByte(version.Text(), '/') > 1)
     version.Invalid(Cat("unexpected GroupVersion string: ", version.Text()));
-  const schema::Messages messages = schema::ValidateDns1035Label(go::ToLower(kind.Text()));
-  if (!kind.Text().empty() && !messages.empty())
-    kind.Invalid("may have mixed case, but should otherwise match: " + base::Join(messages, ","));
+  if (!kind.Text().empty()) KindName(kind);
   MetadataTypes(at.node, at.schema);
   Metadata(at.node["metadata"], PathSegment, PathSegment);
   return true;
@@ -151,6 +146,14 @@ bool BlocksRules(const FieldError& error) {
          error.reason == kNotSupported || error.reason == kTooLong || error.reason == kTooMany;
 }
 
+void RunRules(const Position& top) {
+  CelRules rules;
+  Walk(top, Keys::kBracketed, [&](const Position& at) {
+    rules.Check(at.node, at.schema, at.old == nullptr ? doc::Value() : *at.old, at.unchanged);
+    return at.schema.has(Schema::kHasRules);
+  });
+}
+
 }  // namespace
 
 void ValidateCustom(const Node& object, const schema::Kind& kind) {
@@ -180,11 +183,17 @@ void ValidateCustom(const Node& object, const schema::Kind& kind) {
                          "correct the existing "
                          "errors to complete validation");
   }
-  CelRules rules;
-  Walk(root, Keys::kBracketed, [&](const Position& at) {
-    rules.Check(at.node, at.schema, at.old == nullptr ? doc::Value() : *at.old, at.unchanged);
-    return at.schema.has(Schema::kHasRules);
-  });
+  RunRules(root);
+}
+
+void ValidateDefault(const Node& value, const Schema& schema) {
+  const auto& errors = value.context().errors;
+  const Position fresh{value, schema, nullptr, false};
+  Walk(fresh, Keys::kBracketed, EmbeddedResource);
+  if (errors.empty()) Walk(fresh, Keys::kDotted, SchemaKeywords);
+  // The default must pass both as a value that an update keeps and as a new one.
+  if (errors.empty()) RunRules({value, schema, &value.value(), false});
+  if (errors.empty()) RunRules(fresh);
 }
 
 }  // namespace portcullis::validation

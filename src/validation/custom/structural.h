@@ -11,6 +11,9 @@ namespace portcullis::validation {
 
 void ValidateCustom(const Node& object, const schema::Kind& kind);
 
+// The default of one field, which is the root of its own Context.
+void ValidateDefault(const Node& value, const schema::Schema& schema);
+
 }  // namespace portcullis::validation
 
 #endif  // PORTCULLIS_VALIDATION_CUSTOM_STRUCTURAL_H_

@@ -7,14 +7,13 @@
 #include "cel/check/environments.h"
 #include "cel/check/schema_types.h"
 #include "go/text.h"
+#include "schema/kubernetes_version.h"
 #include "schema/names.h"
 
 namespace portcullis::policy::native {
 namespace {
 
 constexpr std::size_t kMaxMatchConditions = 64;
-// New expressions may use what a server one minor version older knows too (5.6).
-constexpr int kCompatibilityVersion = 36;
 
 // The API server's words.
 std::string WordProblem(const ExpressionProblem& problem) {
@@ -66,7 +65,8 @@ struct PolicyScope::Impl {
     options.has_request_resource = authorizer;
     options.map_types = mutation;
     options.or_value_of_any = by_kyverno;
-    options.version = kCompatibilityVersion;
+    // Kyverno brings its own libraries, whatever the cluster's version.
+    options.version = by_kyverno ? schema::kNewestKubernetes - 1 : schema::NewExpressionsVersion();
     std::shared_ptr<const cel::Env> parent = cel::AdmissionEnvironment(options);
     if (variables == nullptr || place == Place::kMatchCondition) return parent;
     std::shared_ptr<const cel::Env>& child = children[authorizer ? 1 : 0][mutation ? 1 : 0];

@@ -1,0 +1,134 @@
+#include "cli/run/deployment_checks.h"
+
+#include <algorithm>
+#include <string>
+#include <utility>
+
+#include "base/text.h"
+#include "validation/deployment_rules.h"
+
+namespace portcullis::cli {
+namespace {
+
+using validation::Node;
+
+// Null unless the object has a Namespace that is among the inputs.
+doc::Value NamespaceObjectOf(const Deployment& deployment, const doc::Value& object) {
+  const doc::Value* metadata = object.is_map() ? object.Find("metadata") : nullptr;
+  const std::string_view name = metadata == nullptr ? "" : metadata->StringAt("namespace");
+  if (name.empty() || deployment.namespaces == nullptr) return {};
+  return deployment.namespaces->Find(name).object;
+}
+
+// Whether an unknown kind is a slip rather than a custom resource: its API version is built in, or
+// its group nearly is that of a built-in kind of the same name, as in `apps.k8s.io`.
+bool IsMisplacedBuiltIn(const input::Document& document) {
+  constexpr std::size_t kMostTypos = 2;
+  const schema::TypeTable& built_in = schema::TypeTable::Builtin();
+  const auto [group, version] = schema::ParseApiVersion(document.api_version);
+  if (built_in.HasGroupVersion(group, version)) return true;
+  for (const schema::Kind* kind : built_in.KindsNamed(document.kind)) {
+    const std::string real(kind->group.empty() ? "core" : kind->group);
+    if (group == real + ".k8s.io") return true;
+    // The `x-k8s.io` groups have kinds of their own under the same names.
+    if (!group.ends_with("x-k8s.io") && base::EditDistance(group, real, kMostTypos) <= kMostTypos)
+      return true;
+  }
+  return false;
+}
+
+// Makes an error of the warning that no API has the kind.
+void RejectMisplacedKind(const Node& manifest, input::Diagnostics& problems) {
+  std::erase_if(problems, [&](const input::Diagnostic& problem) {
+    const base::Error& error = problem.error;
+    if (problem.severity == input::Severity::kError || error.code != base::ErrorCode::kNotFound)
+      return false;
+    const std::string message = error.message + (error.hint.empty() ? "" : " (" + error.hint + ")");
+    manifest.Adopt(validation::FieldError{validation::Reason::kNotFound, {}, message, error.path});
+    return true;
+  });
+}
+
+void WarnOfEach(const validation::Context& found, const input::Document& document,
+                std::string_view prefix, input::Diagnostics& problems) {
+  for (const validation::FieldError& error : found.errors) {
+    base::Error warning(base::ErrorCode::kForbidden, std::string(prefix) + error.ToString());
+    warning.span = document.LocateField(error.source);
+    problems.push_back({input::Severity::kWarning, std::move(warning)});
+  }
+}
+
+void CheckBuiltInKind(const Deployment& deployment, const schema::Kind& kind, const Node& manifest,
+                      const doc::Value& object, input::Diagnostics& problems) {
+  if (deployment.is_server_side) validation::CheckListKeys(manifest, *kind.schema);
+  const bool is_pod = kind.kind == "Pod";
+  const bool warns = deployment.mode >= ValidateMode::kStrict;
+  if (!kind.group.empty() && kind.group != "apps" && kind.group != "batch") return;
+  if (!is_pod && (!warns || kind.kind == "ConfigMap" || kind.kind == "Secret")) return;
+  const doc::Value namespace_object = NamespaceObjectOf(deployment, object);
+  if (is_pod && namespace_object.is_map())
+    validation::CheckPodSecurity(manifest.With(object), namespace_object);
+  if (!warns) return;
+  validation::Context doubts(manifest.value(), {}, manifest.context().arena);
+  if (is_pod) {
+    validation::CheckClassFields(Node(doubts));
+  } else if (namespace_object.is_map()) {
+    validation::CheckPodSecurity(Node(doubts).With(object), namespace_object);
+  }
+  WarnOfEach(doubts, deployment.document,
+             is_pod ? "admission may reject the Pod: " : "its Pods will be rejected: ", problems);
+}
+
+}  // namespace
+
+bool IsServerSide(const Args& args, const input::Document& document,
+                  project::RepositoryReader& reader) {
+  if (args.apply.server_side) return true;
+  if (args.apply.validate < ValidateMode::kStrict) return false;
+  const schema::Kind* kind = schema::TypeTable::Builtin().FindKindOf(document.root);
+  if (kind == nullptr || kind->schema == nullptr) return false;
+  // Asking about Flux reads the whole repository, so ask only if the answer matters.
+  base::Arena arena;
+  validation::Context found(document.root, {}, arena);
+  validation::CheckListKeys(Node(found), *kind->schema);
+  return !found.errors.empty() && reader.IsDeployedByFlux(document);
+}
+
+void CheckDeployment(const Deployment& deployment, engine::ManifestResult& result,
+                     input::Diagnostics& problems, base::Arena& arena) {
+  const doc::Value& object = result.answer.object;
+  if (deployment.mode == ValidateMode::kOff || !object.is_map()) return;
+  const input::Document& document = deployment.document;
+  validation::Context found(document.root, {}, arena);
+  const schema::Kind* kind = deployment.types.FindKind(document.api_version, document.kind);
+  if (kind == nullptr) {
+    if (deployment.mode >= ValidateMode::kStrict && IsMisplacedBuiltIn(document))
+      RejectMisplacedKind(Node(found), problems);
+  } else if (!kind->custom && kind->schema != nullptr) {
+    CheckBuiltInKind(deployment, *kind, Node(found), object, problems);
+  }
+  if (found.errors.empty()) return;
+  auto& errors = result.answer.validation.errors;
+  found.errors.insert(found.errors.begin(), errors.begin(), errors.end());
+  errors = {found.errors.data(), found.errors.size()};
+}
+
+void ExcusePrivileged(const Deployment& deployment, engine::ManifestResult& result,
+                      base::Arena& arena) {
+  engine::Answer& answer = result.answer;
+  if (std::ranges::count(answer.rows, policy::Outcome::kFail, &policy::ResultRow::outcome) == 0)
+    return;
+  const doc::Value namespace_object = NamespaceObjectOf(deployment, answer.object);
+  if (validation::EnforcedLevel(namespace_object) != podsecurity::Level::kPrivileged) return;
+  base::ArenaVector<policy::ResultRow> rows(answer.rows.begin(), answer.rows.end(),
+                                            base::ArenaAllocator<policy::ResultRow>(arena));
+  for (policy::ResultRow& row : rows) {
+    if (row.outcome != policy::Outcome::kFail) continue;
+    row.outcome = policy::Outcome::kSkip;
+    row.message = "the Namespace enforces the Pod Security level privileged";
+  }
+  answer.rows = {rows.data(), rows.size()};
+  answer.allowed = true;
+}
+
+}  // namespace portcullis::cli

@@ -1,0 +1,42 @@
+#ifndef PORTCULLIS_CLI_RUN_DEPLOYMENT_CHECKS_H_
+#define PORTCULLIS_CLI_RUN_DEPLOYMENT_CHECKS_H_
+
+// What the target cluster would say about a manifest beyond the rules of its kind: whether it
+// serves the API, what the object's Namespace enforces, and what server-side apply rejects.
+//
+
+#include "base/arena.h"
+#include "cli/args/args.h"
+#include "engine/manifest.h"
+#include "input/document.h"
+#include "project/repository_reader.h"
+#include "provider/providers.h"
+
+namespace portcullis::cli {
+
+// Whether to apply the rules of server-side apply: on request, and where validation counts also to
+// what Flux deploys. For the thread that owns `reader`.
+bool IsServerSide(const Args& args, const input::Document& document,
+                  project::RepositoryReader& reader);
+
+struct Deployment {
+  const input::Document& document;
+  const schema::TypeTable& types;
+  const provider::Namespaces* namespaces;  // as seen from the document; may be null
+  ValidateMode mode;
+  bool is_server_side;
+};
+
+// Adds errors to the validation in `result`. Where validation counts, it also adds to `problems` a
+// warning for what the cluster may reject later, or depending on its own objects.
+void CheckDeployment(const Deployment& deployment, engine::ManifestResult& result,
+                     input::Diagnostics& problems, base::Arena& arena);
+
+// For a run that checks the Pod Security Standards only because it has no policies: turns the
+// failures into skips if the object's Namespace enforces the level `privileged`.
+void ExcusePrivileged(const Deployment& deployment, engine::ManifestResult& result,
+                      base::Arena& arena);
+
+}  // namespace portcullis::cli
+
+#endif  // PORTCULLIS_CLI_RUN_DEPLOYMENT_CHECKS_H_

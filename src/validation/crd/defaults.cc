@@ -1,0 +1,60 @@
+// Each default in a CRD's schema must be a valid value of its own field.
+
+#include <algorithm>
+
+#include "validation/crd/definition.h"
+#include "validation/custom/structural.h"
+
+namespace portcullis::validation {
+namespace {
+
+bool HasUnknownFields(const doc::Value& value, const schema::Schema* schema, bool preserves) {
+  if (schema != nullptr && schema->origin != schema::Origin::kCustom) return false;  // metadata
+  // A list passes this on to its items.
+  preserves = preserves || (schema != nullptr && schema->has(schema::Schema::kPreserveUnknown));
+  if (value.is_list()) {
+    return std::ranges::any_of(value.as_list(), [&](const doc::Value& item) {
+      return HasUnknownFields(item, schema == nullptr ? nullptr : schema->element, preserves);
+    });
+  }
+  return value.is_map() && std::ranges::any_of(value.as_map(), [&](const doc::MapEntry& entry) {
+           const schema::Schema* field =
+               schema == nullptr ? nullptr : schema->Child(entry.key.as_string());
+           return field == nullptr ? !preserves : HasUnknownFields(entry.value, field, false);
+         });
+}
+
+void DefaultsBelow(const Node& written, const schema::Schema* schema) {
+  if (schema == nullptr || schema->origin != schema::Origin::kCustom) return;
+  // The server ignores x-kubernetes-int-or-string on an object or a list here.
+  if (schema->kind == schema::NodeKind::kIntOrString &&
+      IsOneOf(written["type"].Text(), "object array"))
+    return;
+  if (const Node value = written["default"]) {
+    if (HasUnknownFields(value.value(), schema, false))
+      value.Invalid("must not have unknown fields");
+    // Messages name fields from the default down.
+    Context own(value.value(), {}, value.context().arena);
+    ValidateDefault(Node(own), *schema);
+    for (FieldError& error : own.errors) {
+      // The server writes `default.[0]`.
+      const bool is_item = error.field.starts_with('[');
+      (is_item ? value.Named("default.") : value).Adopt(error);
+    }
+  }
+  if (const Node items = written["items"]; items && schema->kind == schema::NodeKind::kList)
+    DefaultsBelow(items, schema->element);
+  for (const Node& property : written["properties"].Each())
+    DefaultsBelow(property, schema->Child(property.name()));
+}
+
+}  // namespace
+
+void ValidateDefaults(const Node& schema) {
+  base::ErrorList errors;  // all have been reported
+  const schema::Schema* built =
+      schema::BuildCustomSchema(schema.value(), {}, schema.context().arena, errors);
+  if (errors.empty()) DefaultsBelow(schema, built);
+}
+
+}  // namespace portcullis::validation
