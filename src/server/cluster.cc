@@ -241,6 +241,13 @@ bool ClusterWatch::IsComplete() const {
          });
 }
 
+// A CRD says more about its kind than discovery does, and says it sooner.
+void ClusterWatch::AddServedKinds(ClusterPolicies& out) const {
+  for (const auto& [name, definition] : discovery_.served()) {
+    if (Find(definition->path).object == nullptr) out.objects.push_back(definition);
+  }
+}
+
 void ClusterWatch::Publish() {
   const bool awaits_kinds = AwaitsKinds();
   if (!policies_ && (awaits_kinds || !IsComplete())) return;
@@ -255,6 +262,7 @@ void ClusterWatch::Publish() {
         !informer.is_synced() && IsUnavailable(informer) && Now() - kind.added >= kKindPatience;
     if (kind.resource.required && !is_given_up) out.epoch = std::min(out.epoch, informer.epoch());
   }
+  AddServedKinds(out);
   if (policies_) out.epoch = std::max(out.epoch, policies_->epoch);
   if (config_ && !config_->entries().empty())
     out.kyverno_config = config_->entries().begin()->second.stored;

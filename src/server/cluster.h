@@ -62,6 +62,7 @@ class ClusterWatch final : public ClusterSource {
   void BeginEpoch();
   bool AwaitsKinds();
   bool IsComplete() const;
+  void AddServedKinds(ClusterPolicies& out) const;
   void Publish();
   std::uint64_t Now() const { return uv_now(client_.loop()); }
 

@@ -36,6 +36,8 @@ Value WithoutProse(const Value& schema, base::Arena& arena) {
   return out.Build(arena);
 }
 
+}  // namespace
+
 std::string CrdText(const Value& crd, bool with_schemas) {
   base::Arena arena;
   const Value* found = doc::Member(crd, "spec");
@@ -60,8 +62,6 @@ std::string CrdText(const Value& crd, bool with_schemas) {
                                  versions.Build(arena)));
   return json::ToString(out.Build(arena));
 }
-
-}  // namespace
 
 void StoreCrd(const Value& crd, controllers::ClusterObject& out) {
   out.text = CrdText(crd, false);

@@ -16,6 +16,8 @@
 
 namespace portcullis::server {
 
+// The parts of a CRD that the server needs, as JSON.
+std::string CrdText(const doc::Value& crd, bool with_schemas);
 // Sets `text` and `packed`.
 void StoreCrd(const doc::Value& crd, controllers::ClusterObject& out);
 

@@ -89,6 +89,7 @@ void Discovery::Send() {
     resources_.clear();
     for (const lookup::ClusterResource& resource : WantedResources(answer.object, native_))
       resources_[QualifiedName(resource)] = resource;
+    served_ = ServedKindsOf(answer.object, served_);
     timer_.Start(epoch_ == wanted_epoch_ ? net::Jitter(kPeriod) : 0);
     found_();
   };

@@ -11,6 +11,7 @@
 
 #include "kube/api_client.h"
 #include "lookup/look_ups.h"
+#include "server/served_kinds.h"
 #include "telemetry/complaints.h"
 
 namespace portcullis::server {
@@ -32,6 +33,7 @@ class Discovery {
 
   // By QualifiedName; empty before the first success.
   const std::map<std::string, lookup::ClusterResource>& resources() const { return resources_; }
+  const ServedKinds& served() const { return served_; }
   // As kube::Reflector::Relist.
   void Refresh(std::uint64_t epoch);
   std::uint64_t epoch() const { return epoch_; }
@@ -51,6 +53,7 @@ class Discovery {
   std::uint64_t wanted_epoch_ = 0;
   std::uint64_t epoch_ = 0;
   std::map<std::string, lookup::ClusterResource> resources_;
+  ServedKinds served_;
 };
 
 }  // namespace portcullis::server

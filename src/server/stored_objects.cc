@@ -76,7 +76,7 @@ StoredDocument StoreDocument(const lookup::ClusterResource& resource, const Valu
     made.text = json::ToString(doc::WithoutEntry(
         arena, Typed(resource, object, {"managedFields", "resourceVersion"}, arena), "status"));
     if (const Value* status = doc::Member(object, "status")) out.status = json::ToString(*status);
-  } else if (name.ends_with(".kyverno.io")) {  // these kinds are built in
+  } else if (name.ends_with(".kyverno.io")) {  // discovery says enough about these
     out.defines_policies = DefinesPolicies(object);
     return out;
   } else {
