@@ -5,117 +5,28 @@
 #include <span>
 
 #include "background/cluster/objects.h"
-#include "json/json.h"
-#include "policy/kyverno/classic/match.h"
+#include "policy/kyverno/cel/facts.h"
+#include "policy/kyverno/classic/facts.h"
 
 namespace portcullis::background {
 namespace {
 
 using doc::Value;
 using match::Operation;
-using policy::kyverno::classic::Block;
 
 constexpr std::uint8_t BitOf(Operation operation) {
   return static_cast<std::uint8_t>(1U << static_cast<unsigned>(operation));
 }
 
-bool Mentions(std::string_view text, std::initializer_list<std::string_view> words) {
-  return std::ranges::any_of(
-      words, [text](std::string_view word) { return text.find(word) != std::string_view::npos; });
-}
-
-// Errs towards true, which costs a record per request or a skipped resync.
-void ReadDependencies(const Value& written, TriggerRule& out) {
-  const std::string text = json::ToString(written);
-  out.digest = static_cast<std::int64_t>(HashOf(written));
-  out.reads_requester =
-      out.reads_requester ||
-      Mentions(text, {"userInfo", "request.roles", "request.clusterRoles", "request.options",
-                      "request.uid", "authorizer", "{{request}}", "{{ request }}"});
-  // The variable, but not the field of a Pod.
-  for (std::size_t at = 0; (at = text.find("serviceAccountName", at + 1)) != std::string::npos;) {
-    if (text[at - 1] != '.' && text.compare(at, 20, "serviceAccountName\":") != 0)
-      out.reads_requester = true;
-  }
-  out.reads_old_object = Mentions(text, {"oldObject"});
-  out.reads_trigger =
-      out.reads_requester || out.reads_old_object || Mentions(text, {"request", "images"});
-  out.is_volatile = Mentions(text, {"random(", "time_now", "time_since(", "now("});
-}
-
-RuleType ClassicType(const Value& rule) {
-  if (MapAt(rule, "generate").size() != 0) return RuleType::kGenerate;
-  if (!doc::Items(rule, "verifyImages").empty()) return RuleType::kVerifyImages;
-  const Value mutate = MapAt(rule, "mutate");
-  if (mutate.size() == 0) return RuleType::kValidate;
-  return doc::Items(mutate, "targets").empty() ? RuleType::kMutate : RuleType::kMutateExisting;
-}
-
-bool HasTargets(const Value& spec) {
-  const Value targets = MapAt(spec, "targetMatchConstraints");
-  return !targets.StringAt("expression").empty() || !doc::Items(targets, "resourceRules").empty();
-}
-
-TriggerRule ReadClassicRule(const Value& spec, const Value& rule) {
+TriggerRule TriggerRuleOf(const policy::FollowUp& follow_up, const Value& document) {
+  const policy::PolicyKind& kind = *policy::FindPolicyKind(document.StringAt("kind"));
+  const std::string_view ns =
+      kind.namespaced ? MapAt(document, "metadata").StringAt("namespace", "default") : "";
   TriggerRule out;
-  out.name = rule.StringAt("name");
-  const Value generate = MapAt(rule, "generate");
-  out.generates = generate.size() != 0;
-  out.synchronizes = FlagAt(generate, {"synchronize"});
-  out.orphans = FlagAt(generate, {"orphanDownstreamOnPolicyDelete"});
-  out.on_existing = out.generates ? FlagAt(generate, {"generateExisting"},
-                                           FlagAt(spec, {"generateExisting"}) ||
-                                               FlagAt(spec, {"generateExistingOnPolicyUpdate"}))
-                                  : FlagAt(rule, {"mutate", "mutateExistingOnPolicyUpdate"},
-                                           FlagAt(spec, {"mutateExistingOnPolicyUpdate"}));
-  out.skips_own_requests = FlagAt(rule, {"skipBackgroundRequests"}, true);
-  const std::span<const Value> loops = doc::Items(generate, "foreach");
-  for (const Value& part : loops.empty() ? std::span(&generate, 1) : loops) {
-    out.clones_list = out.clones_list || MapAt(part, "cloneList").size() != 0;
-    out.has_sources = out.has_sources || out.clones_list || MapAt(part, "clone").size() != 0;
-  }
-  out.has_one_target = loops.empty() && !out.clones_list;
-  const Block match = Block::Compile(MapAt(rule, "match"));
-  const Block exclude = Block::Compile(MapAt(rule, "exclude"));
-  out.match_digest = static_cast<std::int64_t>(HashOf(MapAt(rule, "match")));
-  out.on_create = false;
-  for (const auto& filter : match.filters()) {
-    out.on_create = out.on_create || filter.operations.empty() ||
-                    std::ranges::count(filter.operations, Operation::kCreate) != 0;
-    out.on_delete = out.on_delete || std::ranges::count(filter.operations, Operation::kDelete) != 0;
-    out.reads_requester = out.reads_requester || filter.names_users();
-  }
-  for (const auto& filter : exclude.filters())
-    out.reads_requester = out.reads_requester || filter.names_users();
-  const Value written[] = {rule, MapAt(spec, "webhookConfiguration"), Value::Bool(out.on_existing)};
-  ReadDependencies(Value::List(written), out);
-  // The request has the version that it replaces, and a watch shows the new one.
-  out.reads_old_object = out.reads_old_object ||
-                         (!out.generates && Mentions(json::ToString(rule),
-                                                     {"request.object.metadata.resourceVersion"}));
-  out.has_random_context = Mentions(json::ToString(FieldAt(rule, {"context"})), {"random("});
-  return out;
-}
-
-TriggerRule ReadCelRule(const Value& spec, bool generates) {
-  const auto is_enabled = [&](std::string_view name) {
-    return FlagAt(spec, {"evaluation", name, "enabled"});
-  };
-  TriggerRule out;
-  out.generates = out.has_sources = generates;
-  out.synchronizes = is_enabled("synchronize");
-  out.orphans = is_enabled("orphanDownstreamOnPolicyDelete");
-  out.on_existing = !generates || is_enabled("generateExisting");
-  out.mutates_trigger = !generates && !HasTargets(spec);
-  out.on_requests = !out.mutates_trigger;  // the webhook has mutated those
-  out.skips_own_requests = FlagAt(spec, {"evaluation", "skipBackgroundRequests"}, true);
-  out.match_digest = static_cast<std::int64_t>(HashOf(MapAt(spec, "matchConstraints")));
-  unsigned operations = 0;
-  for (const Value& rule : doc::Items(MapAt(spec, "matchConstraints"), "resourceRules"))
-    operations |= match::Rule::FromValue(rule).operations;
-  out.on_create = (operations & BitOf(Operation::kCreate)) != 0;
-  out.on_delete = (operations & BitOf(Operation::kDelete)) != 0;
-  ReadDependencies(spec, out);
+  static_cast<policy::FollowUpRule&>(out) = follow_up.rule;
+  out.id = RuleId(kind.name, ns, MetadataField(document, "name"), out.name);
+  out.digest = static_cast<std::int64_t>(HashOf(follow_up.definition));
+  out.match_digest = static_cast<std::int64_t>(HashOf(follow_up.match));
   return out;
 }
 
@@ -187,22 +98,13 @@ std::vector<TriggerRule> ReadTriggerRules(const Value& policy) {
   const policy::PolicyKind* kind = policy::FindPolicyKind(policy.StringAt("kind"));
   std::vector<TriggerRule> out;
   if (kind == nullptr) return out;
-  const Value spec = MapAt(policy, "spec");
-  for (const Value& rule : doc::Items(spec, "rules")) {
-    const RuleType type = ClassicType(rule);
-    if (type == RuleType::kGenerate || type == RuleType::kMutateExisting)
-      out.push_back(ReadClassicRule(spec, rule));
-  }
-  const bool generates = kind->verb == policy::Verb::kGenerate;
-  if (generates || FlagAt(spec, {"evaluation", "mutateExisting", "enabled"}))
-    out.push_back(ReadCelRule(spec, generates));
-  const std::string_view ns =
-      kind->namespaced ? MapAt(policy, "metadata").StringAt("namespace", "default") : "";
-  for (TriggerRule& rule : out) {
-    rule.id = RuleId(kind->name, ns, MetadataField(policy, "name"), rule.name);
-    rule.applies = FlagAt(spec, {"useServerSideApply"});
-    rule.on_requests = rule.on_requests && !webhooks::SkipsAdmission(spec);
-  }
+  base::Arena arena;
+  const policy::PolicyFacts facts =
+      kind->family == policy::Family::kKyvernoClassic
+          ? policy::kyverno::classic::FactsOf(policy, arena)
+          : policy::kyverno::FactsOf(policy, policy::Reads::WholeRequest());
+  for (const policy::FollowUp& follow_up : facts.follow_ups)
+    out.push_back(TriggerRuleOf(follow_up, policy));
   return out;
 }
 
@@ -212,7 +114,7 @@ Catalog::Catalog(world::Builder& builder, std::shared_ptr<const engine::Snapshot
     for (std::size_t i = 0; i < member.set->size(); ++i) {
       const world::PolicySource* source = builder.policies().Find(member.set->info(i).span);
       if (source == nullptr || member.set->info(i).type == nullptr) continue;
-      AddPolicy(*member.set, i, source->document.root);
+      AddPolicy(*member.set, i, *source);
       for (const auto& param : source->report.params)
         param_kinds_.emplace(param.api_version, param.kind);
     }
@@ -230,16 +132,12 @@ Catalog::Catalog(world::Builder& builder, std::shared_ptr<const engine::Snapshot
   }
 }
 
-void Catalog::AddPolicy(const policy::FamilySet& set, std::size_t number, const Value& document) {
+void Catalog::AddPolicy(const policy::FamilySet& set, std::size_t number,
+                        const world::PolicySource& source) {
   const policy::PolicyInfo& info = set.info(number);
-  const Value spec = MapAt(document, "spec");
-  const std::span<const Value> written = doc::Items(spec, "rules");
+  const Value& document = source.document.root;
+  const policy::PolicyFacts& facts = source.report.facts;
   std::vector<std::string> unknown;
-  const auto resources_of = [&](const Value& rule) {
-    policy::IndexEntry index;
-    AddToIndex(Block::Compile(MapAt(rule, "match")), index);
-    return webhooks::ResourceRulesOf(info, index, {&rule, 1}, *snapshot_->types, unknown);
-  };
   PolicyEntry& entry = policies_.emplace_back();
   entry.info = &info;
   entry.api_version = document.StringAt("apiVersion");
@@ -251,17 +149,15 @@ void Catalog::AddPolicy(const policy::FamilySet& set, std::size_t number, const 
   const Value identity[] = {Value::String(info.ns), Value::String(info.name),
                             Value::Uint(ContentHash(document))};
   entry.digest = static_cast<std::int64_t>(HashOf(Value::List(identity)));
-  entry.resources = doc::Member(spec, "match") != nullptr
-                        ? resources_of(spec)
-                        : webhooks::ResourceRulesOf(info, set.index_entry(number), written,
-                                                    *snapshot_->types, unknown);
-  for (const Value& rule : written) entry.rules.emplace(rule.StringAt("name"), ClassicType(rule));
+  entry.resources = webhooks::ResourceRulesOf(info, facts.index.value_or(set.index_entry(number)),
+                                              facts.matchers, *snapshot_->types, unknown);
+  entry.rules = facts.rules;
   switch (info.type->verb) {
     case policy::Verb::kVerifyImages:
       entry.type = RuleType::kVerifyImages;
       break;
     case policy::Verb::kMutate:
-      entry.type = HasTargets(spec) ? RuleType::kMutateExisting : RuleType::kMutate;
+      entry.type = facts.has_targets ? RuleType::kMutateExisting : RuleType::kMutate;
       break;
     case policy::Verb::kGenerate:
       entry.type = RuleType::kGenerate;
@@ -277,27 +173,29 @@ void Catalog::AddPolicy(const policy::FamilySet& set, std::size_t number, const 
                       labels.Find("reports.kyverno.io/disabled") == nullptr &&
                       (info.type->family != policy::Family::kNative ||
                        labels.StringAt("reports.kyverno.io/enabled") == "true");
-  entry.allows_scans = FlagAt(spec, {"background"}, true) &&
-                       FlagAt(spec, {"evaluation", "background", "enabled"}, true);
-  entry.schedule = spec.StringAt("schedule");
-  entry.propagation = spec.StringAt("deletionPropagationPolicy");
-  if (const Value* param = doc::Member(spec, "paramKind"))
+  entry.allows_scans = facts.allows_scans;
+  entry.schedule = facts.schedule;
+  entry.propagation = facts.propagation;
+  if (const Value* param = doc::LookupKeys(document, {"spec", "paramKind"}))
     param_kinds_.emplace(param->StringAt("apiVersion"), param->StringAt("kind"));
   by_info_[&info] = &entry;
   if (entry.is_reported) reported_[{info.type->source, entry.Name()}] = &entry;
 
-  for (TriggerRule& rule : ReadTriggerRules(document)) {
+  for (const policy::FollowUp& follow_up : facts.follow_ups) {
+    TriggerRule& rule = rules_.emplace_back(TriggerRuleOf(follow_up, document));
     rule.policy = &entry;
-    rule.resources = entry.resources;
+    // Only a recorded request shows whether such an exception applies.
+    rule.reads_requester = rule.reads_requester || info.exception_reads.requester;
+    rule.reads_old_object = rule.reads_old_object || info.exception_reads.old_object;
+    rule.reads_old_content = rule.reads_old_content || info.exception_reads.old_object;
     const auto is_variant = [&](std::string_view name) {
       return name != rule.name && rule.Owns(name);
     };
-    for (const Value& one : written) {
-      if (one.StringAt("name") == rule.name &&
-          std::ranges::none_of(set.rule_names(number), is_variant))
-        rule.resources = resources_of(one);
-    }
-    rules_.push_back(std::move(rule));
+    rule.resources =
+        !follow_up.index || std::ranges::any_of(set.rule_names(number), is_variant)
+            ? entry.resources
+            : webhooks::ResourceRulesOf(info, *follow_up.index, {&follow_up.written, 1},
+                                        *snapshot_->types, unknown);
   }
 }
 

@@ -23,14 +23,7 @@
 
 namespace portcullis::background {
 
-enum class RuleType : std::uint8_t {
-  kValidate,
-  kVerifyImages,
-  kMutate,
-  kMutateExisting,
-  kGenerate,
-  kDelete
-};
+using policy::RuleType;
 
 struct PolicyEntry {
   const policy::PolicyInfo* info = nullptr;
@@ -56,32 +49,13 @@ struct PolicyEntry {
   bool Scans(RuleType wanted) const;
 };
 
-// A generate or mutate-existing rule. A CEL policy is one rule without a name.
-struct TriggerRule {
+// A generate or mutate-existing rule of a policy in the catalog.
+struct TriggerRule : policy::FollowUpRule {
   const PolicyEntry* policy = nullptr;
-  std::string name;
   std::string id;  // RuleId
   std::int64_t digest = 0;
   std::int64_t match_digest = 0;
   std::vector<match::Rule> resources;
-  bool generates = false;
-  bool synchronizes = false;
-  bool orphans = false;      // downstreams outlive the rule
-  bool applies = false;      // useServerSideApply
-  bool has_sources = false;  // what it reads may be cloned
-  bool clones_list = false;
-  bool has_one_target = false;
-  bool mutates_trigger = false;  // a MutatingPolicy without targets
-  bool on_existing = false;      // triggers that are older than the rule
-  bool on_requests = true;
-  bool on_create = true;
-  bool on_delete = false;
-  bool skips_own_requests = true;
-  bool reads_requester = false;
-  bool reads_old_object = false;
-  bool is_volatile = false;         // it uses the time or random values
-  bool has_random_context = false;  // all targets share it, so they need one evaluation
-  bool reads_trigger = true;        // false: it does the same for every trigger that it applies to
 
   // Whether a watch tells all that the rule needs to know about creations and updates.
   bool follows_watch() const {
@@ -102,7 +76,8 @@ struct TriggerRule {
 // "ClusterPolicy//defaults/add-quota".
 std::string RuleId(std::string_view kind, std::string_view ns, std::string_view policy,
                    std::string_view rule);
-// The rules of a policy document, without `policy` and `resources`.
+// The rules of any version of a policy, also of one that is rejected. They lack `policy` and
+// `resources`, and those of a CEL policy count as reading the whole request.
 std::vector<TriggerRule> ReadTriggerRules(const doc::Value& policy);
 
 class Catalog {
@@ -134,7 +109,8 @@ class Catalog {
                                                    world::Builder& builder) const;
 
  private:
-  void AddPolicy(const policy::FamilySet& set, std::size_t number, const doc::Value& document);
+  void AddPolicy(const policy::FamilySet& set, std::size_t number,
+                 const world::PolicySource& source);
 
   const std::shared_ptr<const engine::Snapshot> snapshot_;
   const world::DocumentKyvernoContext& files_;

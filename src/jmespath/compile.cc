@@ -174,10 +174,13 @@ class Compiler {
   }
 
   void AskForMember(std::span<const PathStep> steps) {
-    const PathStep& step = steps.front();
-    if (step.is_index() || step.hole >= 0) return;
-    out_.root_members.emplace_back(step.key);
-    out_.root_uses.emplace_back(step.key, steps.size() > 1 ? steps[1].key : std::string_view());
+    if (steps.front().is_index()) return;
+    KeyPath& path = out_.root_paths.emplace_back();
+    for (const PathStep& step : steps) {
+      if (step.is_index() || step.hole >= 0) break;
+      path.push_back(step.key);
+    }
+    if (!path.empty()) out_.root_members.emplace_back(path.front());
   }
 
   // `a | b | c` is a tree that leans to the left, and so are `a || b || c` and `a && b && c`.
@@ -267,6 +270,10 @@ class Compiler {
       code.function = FindAssertionFunction(node.name);
     }
     if (code.function == nullptr) out_.unknown_functions.emplace_back(node.name);
+    const Source source =
+        code.function == nullptr ? Source::kArguments : code.function->row->source;
+    out_.reads_clock = out_.reads_clock || source == Source::kClock;
+    out_.is_random = out_.is_random || source == Source::kRandom;
     code.parts = Copy(arguments);
     return Add(code);
   }

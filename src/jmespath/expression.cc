@@ -36,10 +36,17 @@ Answer Expression::Evaluate(Root& root, Host& host, base::Arena& arena,
 const std::string& Expression::text() const { return program_->tree->text(); }
 
 bool Expression::Reads(std::string_view member, std::string_view below) const {
-  const auto& uses = program_->compiled.root_uses;
-  return std::any_of(uses.begin(), uses.end(),
-                     [&](const auto& use) { return use.first == member && use.second == below; });
+  return std::ranges::any_of(root_paths(), [&](const KeyPath& path) {
+    return !path.empty() && path[0] == member &&
+           (path.size() > 1 ? path[1] : std::string_view()) == below;
+  });
 }
+
+std::span<const KeyPath> Expression::root_paths() const { return program_->compiled.root_paths; }
+
+bool Expression::reads_clock() const { return program_->compiled.reads_clock; }
+
+bool Expression::is_random() const { return program_->compiled.is_random; }
 
 std::span<const std::string> Expression::root_members() const {
   return program_->compiled.root_members;

@@ -82,6 +82,9 @@ enum class Type : std::uint8_t {
 };
 std::string_view TypeName(Type type);
 
+// What a result depends on beside the arguments.
+enum class Source : std::uint8_t { kArguments, kClock, kRandom };
+
 // One row of a table. Parameters are separated by ", ", their types by "|"; "..." behind the last
 // one: any number of them, at least one. `kAnyArity` instead: the arguments are not looked at.
 struct FunctionRow {
@@ -90,6 +93,7 @@ struct FunctionRow {
   std::string_view result;
   Implementation run;
   std::string_view note = {};  // what `jp function` says about it
+  Source source = Source::kArguments;
 };
 inline constexpr std::string_view kAnyArity = "*";
 

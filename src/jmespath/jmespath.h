@@ -18,6 +18,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "base/arena.h"
 #include "base/error.h"
@@ -81,6 +82,9 @@ struct ParseOptions {
 // The function whose name is nearest to a misspelt one; empty when none is near.
 std::string_view ClosestFunction(std::string_view name);
 
+// The keys that a path begins with, up to its first index or hole: {"request", "object", "spec"}.
+using KeyPath = std::vector<std::string_view>;
+
 class Expression {
  public:
   // Error: `SyntaxError: Incomplete expression` and the like, without the text of the expression.
@@ -99,6 +103,11 @@ class Expression {
   std::span<const std::string> root_members() const;
   // Whether it reads `member.below` of the root; with an empty `below`: the member as a whole.
   bool Reads(std::string_view member, std::string_view below) const;
+  // The paths that start at the root. An empty one starts with a hole.
+  std::span<const KeyPath> root_paths() const;
+  // Whether it calls a function that depends on the current time, or one that gives random values.
+  bool reads_clock() const;
+  bool is_random() const;
   // Whether it uses the root as a whole.
   bool reads_whole_root() const;
   // The functions that it calls and that do not exist. It compiles, and fails where it is

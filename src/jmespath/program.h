@@ -77,8 +77,9 @@ struct Compiled {
   base::Arena arena;
   const Code* code = nullptr;
   std::vector<std::string> root_members;
-  // Members of the root with the next key of the path, which is empty where none follows.
-  std::vector<std::pair<std::string_view, std::string_view>> root_uses;
+  std::vector<KeyPath> root_paths;
+  bool reads_clock = false;
+  bool is_random = false;
   bool reads_whole_root = false;
   std::vector<std::string> unknown_functions;
   // Lists and maps of the expression hold so many parts, one inside the other, that a value may

@@ -3,19 +3,16 @@
 #include <algorithm>
 #include <cstddef>
 
-#include "background/catalog.h"
-#include "background/cluster/objects.h"
 #include "world/policy_notes.h"
 
 namespace portcullis::server {
 namespace {
 
 // --look-up does not apply to the controllers.
-bool OnlyControllersRun(const doc::Value& policy) {
-  const policy::PolicyKind* kind = policy::FindPolicyKind(policy.StringAt("kind"));
-  const std::size_t rules = doc::Items(background::MapAt(policy, "spec"), "rules").size();
+bool OnlyControllersRun(std::string_view kind_name, const policy::PolicyFacts& facts) {
+  const policy::PolicyKind* kind = policy::FindPolicyKind(kind_name);
   return (kind != nullptr && kind->verb == policy::Verb::kDelete) ||
-         background::ReadTriggerRules(policy).size() == std::max<std::size_t>(rules, 1);
+         facts.follow_ups.size() == std::max<std::size_t>(facts.rules.size(), 1);
 }
 
 }  // namespace
@@ -53,7 +50,7 @@ std::vector<std::string> PolicyWarnings(const doc::Value& policy, const Generati
                       (finding.hint.empty() ? "" : " (" + finding.hint + ")"));
     }
   }
-  if (OnlyControllersRun(policy)) return out;
+  if (OnlyControllersRun(document.kind, report.facts)) return out;
   world::PolicyReads reads;
   reads.AddPolicy(document, report);
   const lookup::WantedObjects wanted =

@@ -65,10 +65,12 @@ using CostFunction = std::uint64_t (*)(std::span<const doc::Value> args,
 
 enum OverloadFlags : std::uint8_t {
   kDefault = 0,
-  kMember = 1,     // receiver style: args[0] is the receiver
-  kUnguarded = 2,  // called whatever the run-time types are (docs/spec/cel.md 9.5)
-  kNonStrict = 4,  // called with error arguments too
-  kTracked = 8,    // `cost` is an overload tracker: it wins over the function's cost (18.3)
+  kMember = 1,       // receiver style: args[0] is the receiver
+  kUnguarded = 2,    // called whatever the run-time types are (docs/spec/cel.md 9.5)
+  kNonStrict = 4,    // called with error arguments too
+  kTracked = 8,      // `cost` is an overload tracker: it wins over the function's cost (18.3)
+  kReadsClock = 16,  // the result depends on the current time
+  kRandom = 32,      // the result differs from call to call
 };
 
 struct Overload {

@@ -241,7 +241,7 @@ Value ToCron(CallContext& context, Args args) noexcept {
 }
 
 constexpr Overload kTimeOverloads[] = {
-    {"time_now", "time.now", "() -> timestamp", Now},
+    {"time_now", "time.now", "() -> timestamp", Now, kReadsClock},
     {"time_truncate", "time.truncate", "(timestamp, duration) -> timestamp", Truncate},
     {"time_to_cron", "time.toCron", "(timestamp) -> string", ToCron},
 };
@@ -302,8 +302,8 @@ Value FromPattern(CallContext& context, Args args) noexcept {
 }
 
 constexpr Overload kRandomOverloads[] = {
-    {"random_default_expr_non_prefixed", "random", "() -> string", DefaultRandom},
-    {"random_string_non_prefixed", "random", "(string) -> string", FromPattern},
+    {"random_default_expr_non_prefixed", "random", "() -> string", DefaultRandom, kRandom},
+    {"random_string_non_prefixed", "random", "(string) -> string", FromPattern, kRandom},
     {"random_default_expr_prefixed", "random.random", "() -> string", DefaultRandom},
     {"random_string_prefixed", "random.random", "(string) -> string", FromPattern},
 };
@@ -352,8 +352,8 @@ Value FetchKeys(CallContext& context, Args args) noexcept {
 }
 
 constexpr Overload kJwtOverloads[] = {
-    {"decode_string_string", "jwt.Decode", "(string, string) -> dyn", JwtDecode},
-    {"decode_string_set", "jwt.Decode", "(string, jwk.Set) -> dyn", JwtDecode},
+    {"decode_string_string", "jwt.Decode", "(string, string) -> dyn", JwtDecode, kReadsClock},
+    {"decode_string_set", "jwt.Decode", "(string, jwk.Set) -> dyn", JwtDecode, kReadsClock},
     {"fetch_string", "jwks.Fetch", "(string) -> jwk.Set", FetchKeys},
 };
 

@@ -20,7 +20,10 @@
 #include "doc/value.h"
 #include "match/request.h"
 #include "policy/common/context.h"
+#include "policy/common/facts.h"
+#include "policy/common/index_entry.h"
 #include "policy/common/kinds.h"
+#include "policy/common/reads.h"
 #include "policy/common/verdict.h"
 
 namespace portcullis::schema {
@@ -72,6 +75,7 @@ struct LoadReport {
     std::string_view name;  // empty: chosen by labels
   };
   std::vector<Param> params;
+  PolicyFacts facts;  // of a Kyverno policy that is accepted
 };
 
 struct PolicyInfo {
@@ -86,22 +90,9 @@ struct PolicyInfo {
   bool scored = true;            // false: reports count its failures as warnings
   bool fails_open = false;       // failurePolicy: Ignore. Kyverno has an endpoint for each kind
   bool background_only = false;  // spec.evaluation.admission.enabled is false
-};
-
-// Matching for the index: a superset of what the policy matches. Rules with no groups match any.
-struct IndexEntry {
-  std::vector<match::Rule> rules;
-  bool equivalent = false;  // other versions and groups of a resource match too
-
-  // Families whose policies name kinds and not resources: the kinds of the objects that they are
-  // about, beside what `rules` says.
-  struct KindUse {
-    std::string kind;             // empty: any, and parts of objects such as `scale`
-    std::uint8_t operations = 0;  // bit per match::Operation
-    // Patterns of the versions that are meant.
-    std::string group = "*", version = "*";
-  };
-  std::vector<KindUse> kinds;
+  // Of a Kyverno policy: what its rules read, and what the exceptions that name it read.
+  Reads reads = {};
+  Reads exception_reads = {};
 };
 
 // What a mutating family keeps between the passes of one request.

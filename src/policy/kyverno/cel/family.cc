@@ -8,6 +8,7 @@
 #include "policy/common/field_errors.h"
 #include "policy/kyverno/cel/deleting.h"
 #include "policy/kyverno/cel/exceptions.h"
+#include "policy/kyverno/cel/facts.h"
 #include "policy/kyverno/cel/fields.h"
 #include "policy/kyverno/cel/generating.h"
 #include "policy/kyverno/cel/image_validating.h"
@@ -235,6 +236,7 @@ class KyvernoLoader final : public FamilyLoader {
     }
     if (!AllowsGlobalContext(*policy, document, mode, arena, report)) return nullptr;
     report.looks_up_objects = policy->looks_up_objects;
+    report.facts = FactsOf(document.value, policy->info.reads);
     AddVariants(*kind.loader, document.value, arena, *policy, report.warnings);
     NoteOperations(document.value, report);
     return policy;

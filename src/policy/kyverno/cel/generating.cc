@@ -62,15 +62,6 @@ void LoadGeneration(const doc::Value& value, const std::string& path, const Scop
   policy.generations.push_back(std::move(generation));
 }
 
-void LoadSwitches(const doc::Value& spec, GeneratingPolicy& policy) {
-  const doc::Value evaluation = ObjectAt(spec, "evaluation");
-  policy.generate_existing = IsEnabled(evaluation, "generateExisting", false);
-  policy.synchronize = IsEnabled(evaluation, "synchronize", false);
-  policy.orphan_downstream = IsEnabled(evaluation, "orphanDownstreamOnPolicyDelete", false);
-  policy.skip_background_requests = BoolAt(evaluation, "skipBackgroundRequests", true);
-  policy.server_side_apply = BoolAt(spec, "useServerSideApply", false);
-}
-
 // Section by section; behind one with problems that are enough, nothing more is looked at.
 void CompileSections(const doc::Value& spec, base::Arena& arena, GeneratingPolicy& policy,
                      FieldErrors& errors) {
@@ -102,7 +93,8 @@ class GeneratingLoader final : public KindLoader {
     policy->cost_limit = kUnlimitedCost;
     if (errors.enough()) return policy;
     const doc::Value spec = SpecOf(object);
-    LoadSwitches(spec, *policy);
+    policy->skip_background_requests =
+        BoolAt(ObjectAt(spec, "evaluation"), "skipBackgroundRequests", true);
     CompileSections(spec, arena, *policy, errors);
     if (!errors.enough()) RequireRules(*policy, errors);
     return policy;

@@ -29,11 +29,7 @@ struct Generation {
 
 struct GeneratingPolicy final : PolicyCommon {
   std::vector<Generation> generations;
-  bool generate_existing = false;  // evaluation.generateExisting
-  bool synchronize = false;        // evaluation.synchronize
-  bool orphan_downstream = false;  // evaluation.orphanDownstreamOnPolicyDelete
   bool skip_background_requests = true;
-  bool server_side_apply = false;
 };
 
 std::unique_ptr<KindLoader> NewGeneratingLoader();

@@ -79,6 +79,7 @@ Expression Scope::Compile(std::string_view source, ResultType wanted, std::strin
     policy_.reads_global_context = true;
   if (!out) AddProblem(out, std::move(path), errors);
   policy_.looks_up_objects = policy_.looks_up_objects || LooksUpObjects(out);
+  policy_.info.reads |= ReadsOf(out);
   return out;
 }
 
@@ -89,11 +90,6 @@ void Scope::Declare(std::string_view name, const Expression& expression) {
 doc::Value ObjectAt(const doc::Value& object, std::string_view name) {
   const doc::Value* part = doc::Member(object, name);
   return part == nullptr || !part->is_map() ? doc::Value::EmptyMap() : *part;
-}
-
-bool BoolAt(const doc::Value& object, std::string_view name, bool otherwise) {
-  const doc::Value* value = doc::Member(object, name);
-  return value == nullptr || !value->is_bool() ? otherwise : value->as_bool();
 }
 
 doc::Value SpecOf(const doc::Value& object) { return ObjectAt(object, "spec"); }

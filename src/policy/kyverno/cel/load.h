@@ -24,6 +24,7 @@
 #include "policy/kyverno/cel/evaluate.h"
 #include "policy/kyverno/cel/exceptions.h"
 #include "policy/kyverno/cel/policy.h"
+#include "policy/kyverno/common/objects.h"
 
 namespace portcullis::policy::kyverno {
 
@@ -77,7 +78,6 @@ Status RefusalOf(const FieldErrors& errors, std::string_view compiler, base::Are
 
 // A member that is an object; an empty one when there is none.
 doc::Value ObjectAt(const doc::Value& object, std::string_view name);
-bool BoolAt(const doc::Value& object, std::string_view name, bool otherwise);
 // `evaluation.NAME.enabled`, which is true when absent.
 bool IsEnabled(const doc::Value& evaluation, std::string_view name, bool otherwise = true);
 

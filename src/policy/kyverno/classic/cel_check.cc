@@ -77,6 +77,10 @@ class CelCheck final : public Check {
           go::TrimSpace(!own.empty() || !message.is_string() ? own : message.as_string());
     }
     if (const Value* ref = doc::Member(cel, "paramRef")) ReadParamRef(*ref);
+    compile.cel_reads |= ReadsOf(policy_.core.match_conditions);
+    compile.cel_reads |= ReadsOf(policy_.core.variables);
+    for (const Validation& validation : policy_.validations)
+      compile.cel_reads |= ReadsOf(validation.expression);
     for (const base::Error& error : errors.list()) {
       if (compile_error_.empty()) compile_error_ = error.path + ": " + error.message;
     }

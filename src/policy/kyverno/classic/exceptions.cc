@@ -5,6 +5,7 @@
 #include "base/join.h"
 #include "doc/edit.h"
 #include "pattern/operators.h"
+#include "policy/kyverno/classic/facts.h"
 #include "policy/kyverno/common/objects.h"
 
 namespace portcullis::policy::kyverno::classic {
@@ -68,6 +69,7 @@ std::shared_ptr<Exception> LoadException(const Value& object, base::Arena& arena
   if (const Value* conditions = doc::Member(*spec, "conditions")) {
     out->conditions = Conditions::Compile(*conditions, "spec.conditions", arena);
   }
+  out->reads = ReadsOfRule(*spec);
   out->controls = ReadControls(doc::Items(*spec, "podSecurity"));
   return out;
 }

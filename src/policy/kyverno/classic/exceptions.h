@@ -35,6 +35,7 @@ struct Exception {
   std::vector<Ref> refs;
   Block match;
   Conditions conditions;
+  Reads reads;
   // Controls of Pod Security that it excuses; none: the whole rule.
   std::vector<podsecurity::Exclusion> controls;
   // Not empty: why the exception is invalid. It then exempts nothing.

@@ -10,6 +10,7 @@
 #include "policy/kyverno/classic/author_notes.h"
 #include "policy/kyverno/classic/cleanup.h"
 #include "policy/kyverno/classic/exceptions.h"
+#include "policy/kyverno/classic/facts.h"
 #include "policy/kyverno/classic/fields.h"
 #include "policy/kyverno/classic/load.h"
 #include "policy/kyverno/classic/policy_checks.h"
@@ -123,6 +124,7 @@ class ClassicLoader final : public FamilyLoader {
     if (mode != LoadMode::kStrict) AddDeprecations(object, report.warnings);
     if (errors.empty()) {
       report.stored = object;
+      if (!exception && !entry) report.facts = FactsOf(object, arena);
       if (mode == LoadMode::kStrict) {
         AddAuthorNotes(document, arena, report.notes);
         report.user_path = UserVariablePath(document.value, arena);

@@ -4,6 +4,7 @@
 
 #include "doc/path.h"
 #include "policy/common/report_annotations.h"
+#include "policy/kyverno/classic/facts.h"
 #include "policy/kyverno/classic/generate.h"
 #include "policy/kyverno/classic/mutate.h"
 #include "policy/kyverno/classic/validate.h"
@@ -140,6 +141,8 @@ std::unique_ptr<const Rule> CompileRule(const autogen::ComputedRule& computed, b
   CompileBody(rule, compile, *out);
   out->looks_up_objects = compile.looks_up_objects || out->kind == RuleKind::kMutateExisting ||
                           out->kind == RuleKind::kGenerate;
+  out->reads = compile.cel_reads;
+  if (!computed.generated) out->reads |= ReadsOfRule(rule);
   return out->body == nullptr ? nullptr : std::move(out);
 }
 
@@ -156,12 +159,14 @@ std::unique_ptr<Policy> LoadPolicy(const Value& document, base::Arena& arena, Fi
   if (spec == nullptr) return policy;
   ReadSettings(*spec, *policy);
   policy->request_conditions = RequestConditions::Compile(*spec, errors);
+  policy->info.reads = policy->request_conditions.reads();
   const autogen::ComputedRules rules = autogen::ClassicRules(document, arena);
   for (const autogen::ComputedRule& computed : rules.rules) {
     std::unique_ptr<const Rule> rule = CompileRule(computed, arena, errors);
     if (rule == nullptr) continue;
     AddParams(computed.rule, *policy);
     policy->looks_up_objects = policy->looks_up_objects || rule->looks_up_objects;
+    policy->info.reads |= rule->reads;
     policy->rules.push_back(std::move(rule));
   }
   return policy;

@@ -131,6 +131,7 @@ struct Rule {
   variables::Template report_properties;
   bool skip_background_requests = true;
   bool looks_up_objects = false;
+  Reads reads;  // of an author's rule; the generated ones read the same
 
   bool has_action = false;
   Action action = Action::kAudit;  // `failureAction` of the rule itself

@@ -30,6 +30,7 @@ class RequestConditions {
 
   // Whether all hold. One that cannot be evaluated leaves the policy in force.
   bool Hold(RequestContext& context) const;
+  Reads reads() const { return ReadsOf(core_.match_conditions); }
 
  private:
   native::PolicyCore core_;  // of which only the conditions are used

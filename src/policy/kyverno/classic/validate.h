@@ -33,6 +33,7 @@ struct CompileContext {
   FieldErrors& errors;
   std::string rule_path;          // in the policy: "spec.rules[0]"
   bool looks_up_objects = false;  // some entry so far
+  Reads cel_reads = {};           // of the CEL expressions so far
 
   // The `context` of the rule, of a loop or of a target, which stands at `path`.
   ContextEntries Entries(const doc::Value& holder, const std::string& path) {

@@ -1,0 +1,100 @@
+#include "policy/common/reads.h"
+
+#include <algorithm>
+#include <array>
+#include <cstdint>
+#include <optional>
+
+#include "policy/common/expression.h"
+
+namespace portcullis::policy {
+namespace {
+
+// `a.b`, `a.?b` or `a['b']`.
+struct KeySelection {
+  cel::ExprId operand = cel::kNoExpr;
+  std::string_view key;
+};
+
+std::optional<KeySelection> KeySelectionOf(const cel::Ast& ast, const cel::Expr& node) {
+  if (node.kind == cel::ExprKind::kSelect) return KeySelection{node.target, node.name};
+  if (node.kind != cel::ExprKind::kCall || node.count != 2 ||
+      (node.name != "_?._" && node.name != "_[_]" && node.name != "_[?_]"))
+    return std::nullopt;
+  const cel::Expr& key = ast.node(ast.children(node)[1].expr);
+  if (key.kind != cel::ExprKind::kConst || !key.value.is_string()) return std::nullopt;
+  return KeySelection{ast.children(node)[0].expr, key.value.as_string()};
+}
+
+// The name of a variable may have dots: `authorizer.requestResource`.
+std::string_view FirstName(std::string_view name) {
+  if (name.starts_with('.')) name.remove_prefix(1);
+  return name.substr(0, name.find('.'));
+}
+
+}  // namespace
+
+Reads Reads::WholeRequest() {
+  return {.object = true, .request = true, .requester = true, .roles = true, .old_object = true};
+}
+
+Reads& Reads::operator|=(const Reads& other) {
+  for (bool Reads::* const field :
+       {&Reads::object, &Reads::request, &Reads::requester, &Reads::roles, &Reads::old_object,
+        &Reads::resource_version, &Reads::clock, &Reads::random})
+    this->*field = this->*field || other.*field;
+  return *this;
+}
+
+Reads ReadsOf(std::span<const std::string_view> path) {
+  constexpr std::array<std::string_view, 4> kVersion = {"request", "object", "metadata",
+                                                        "resourceVersion"};
+  if (path.empty() || (path[0] == "request" && path.size() == 1)) return Reads::WholeRequest();
+  const std::string_view variable = path[0];
+  const std::string_view field = variable == "request" ? path[1] : std::string_view();
+  Reads out;
+  out.object = variable == "object";
+  out.roles = field == "roles" || field == "clusterRoles";
+  out.requester = out.roles || field == "userInfo" || field == "options" || field == "uid" ||
+                  variable == "authorizer" || variable == "serviceAccountName" ||
+                  variable == "serviceAccountNamespace";
+  out.old_object = variable == "oldObject" || field == "oldObject";
+  out.resource_version = std::ranges::equal(path, kVersion);
+  out.request = out.requester || out.old_object || variable == "request" || variable == "images" ||
+                variable == "namespaceObject";
+  return out;
+}
+
+Reads ReadsOf(const Expression& expression) {
+  Reads out;
+  if (!expression) return out;
+  const cel::CheckedAst& checked = expression.program->checked();
+  const cel::Ast& ast = checked.ast;
+  // For each node, the selection that is made on it.
+  std::vector<cel::ExprId> selected_by(ast.size(), cel::kNoExpr);
+  for (cel::ExprId id = 1; id < ast.size(); ++id) {
+    if (const auto selection = KeySelectionOf(ast, ast.node(id)))
+      selected_by[selection->operand] = id;
+  }
+  for (cel::ExprId id = 1; id < ast.size(); ++id) {
+    const cel::Reference& reference = checked.references[id];
+    for (const cel::OverloadDecl* overload : reference.overloads) {
+      out.clock = out.clock || (overload->spec->flags & cel::kReadsClock) != 0;
+      out.random = out.random || (overload->spec->flags & cel::kRandom) != 0;
+    }
+    if (reference.kind != cel::Reference::Kind::kVariable) continue;
+    std::vector<std::string_view> path = {FirstName(reference.name)};
+    for (cel::ExprId at = selected_by[id]; at != cel::kNoExpr; at = selected_by[at])
+      path.push_back(KeySelectionOf(ast, ast.node(at)).value_or(KeySelection()).key);
+    out |= ReadsOf(path);
+  }
+  return out;
+}
+
+Reads ReadsOf(const std::vector<NamedExpression>& expressions) {
+  Reads out;
+  for (const NamedExpression& one : expressions) out |= ReadsOf(one.expression);
+  return out;
+}
+
+}  // namespace portcullis::policy

@@ -1,0 +1,57 @@
+#include "policy/kyverno/cel/facts.h"
+
+#include "policy/common/kinds.h"
+#include "policy/kyverno/cel/load.h"
+
+namespace portcullis::policy::kyverno {
+namespace {
+
+void ReadTriggerOperations(const doc::Value& constraints, FollowUpRule& out) {
+  unsigned operations = 0;
+  for (const doc::Value& rule : doc::Items(constraints, "resourceRules"))
+    operations |= match::Rule::FromValue(rule).operations;
+  const auto has = [operations](match::Operation operation) {
+    return (operations & (1U << static_cast<unsigned>(operation))) != 0;
+  };
+  out.on_create = has(match::Operation::kCreate);
+  out.on_delete = has(match::Operation::kDelete);
+}
+
+}  // namespace
+
+PolicyFacts FactsOf(const doc::Value& document, const Reads& reads) {
+  const doc::Value spec = SpecOf(document);
+  const doc::Value evaluation = ObjectAt(spec, "evaluation");
+  const doc::Value targets = ObjectAt(spec, "targetMatchConstraints");
+  const bool computes_targets = !targets.StringAt("expression").empty();
+  PolicyFacts out;
+  out.has_targets = computes_targets || !doc::Items(targets, "resourceRules").empty();
+  out.allows_scans = IsEnabled(evaluation, "background");
+  out.schedule = spec.StringAt("schedule");
+  out.propagation = spec.StringAt("deletionPropagationPolicy");
+
+  const PolicyKind* kind = FindPolicyKind(document.StringAt("kind"));
+  const bool generates = kind != nullptr && kind->verb == Verb::kGenerate;
+  if (!generates && !IsEnabled(evaluation, "mutateExisting", false)) return out;
+  FollowUp& follow_up = out.follow_ups.emplace_back();
+  follow_up.definition = spec;
+  follow_up.match = ObjectAt(spec, "matchConstraints");
+  FollowUpRule& rule = follow_up.rule;
+  rule.generates = rule.has_sources = generates;
+  rule.synchronizes = IsEnabled(evaluation, "synchronize", false);
+  rule.orphans = IsEnabled(evaluation, "orphanDownstreamOnPolicyDelete", false);
+  rule.applies = BoolAt(spec, "useServerSideApply", false);
+  rule.on_existing = !generates || IsEnabled(evaluation, "generateExisting", false);
+  rule.mutates_trigger = !generates && !out.has_targets;
+  // The webhook has mutated the objects of requests already.
+  rule.on_requests = !rule.mutates_trigger && IsEnabled(evaluation, "admission");
+  rule.skips_own_requests = BoolAt(evaluation, "skipBackgroundRequests", true);
+  ReadTriggerOperations(follow_up.match, rule);
+  rule.SetReads(reads);
+  // With listed targets, `object` is the target wherever it decides what is written.
+  const bool object_is_trigger = computes_targets || !out.has_targets;
+  rule.reads_trigger = rule.reads_trigger || (reads.object && object_is_trigger);
+  return out;
+}
+
+}  // namespace portcullis::policy::kyverno

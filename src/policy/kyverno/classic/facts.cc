@@ -1,0 +1,194 @@
+#include "policy/kyverno/classic/facts.h"
+
+#include <algorithm>
+#include <array>
+#include <span>
+#include <string>
+#include <string_view>
+
+#include "doc/edit.h"
+#include "jmespath/jmespath.h"
+#include "policy/kyverno/classic/match.h"
+#include "policy/kyverno/classic/policy_checks.h"
+#include "policy/kyverno/classic/request_conditions.h"
+#include "policy/kyverno/common/objects.h"
+#include "variables/template.h"
+
+namespace portcullis::policy::kyverno::classic {
+namespace {
+
+using doc::Value;
+
+// What an expression starts from: the variables of the rule, or a value such as a response.
+enum class QueryRoot : std::uint8_t { kVariables, kValue };
+
+Reads ReadsOfQuery(const jmespath::Expression& expression, QueryRoot root) {
+  Reads out{.clock = expression.reads_clock(), .random = expression.is_random()};
+  if (root == QueryRoot::kValue) return out;
+  if (expression.reads_whole_root()) out |= Reads::WholeRequest();
+  for (const jmespath::KeyPath& path : expression.root_paths()) out |= ReadsOf(path);
+  return out;
+}
+
+// The text may have `{{ }}` variables, which are counted by themselves.
+Reads ReadsOfQuery(std::string_view text, QueryRoot root) {
+  base::Arena arena;
+  const auto compiled = variables::Template::Compile(Value::String(text), {}, arena);
+  // In a JSON literal only a number can stand for a variable.
+  for (const std::string_view stand_in : {jmespath::kHole, std::string_view("0")}) {
+    std::string filled(text);
+    for (const variables::Hole& hole : compiled.holes()) {
+      if (const std::size_t at = filled.find(hole.text); at != std::string::npos)
+        filled.replace(at, hole.text.size(), stand_in);
+    }
+    if (const auto parsed = jmespath::Expression::Parse(filled); parsed.ok())
+      return ReadsOfQuery(*parsed, root);
+  }
+  return compiled.holes().empty() || root == QueryRoot::kValue ? Reads() : Reads::WholeRequest();
+}
+
+Reads ReadsOfVariables(const Value& part) {
+  constexpr std::size_t kBraces = 2;
+  base::Arena arena;
+  const auto compiled = variables::Template::Compile(part, {}, arena);
+  Reads out;
+  for (const variables::Hole& hole : compiled.holes()) {
+    if (hole.expression != nullptr) {
+      out |= ReadsOfQuery(*hole.expression, QueryRoot::kVariables);
+    } else if (hole.error.empty()) {
+      const std::string_view text = hole.text;
+      out |= ReadsOfQuery(text.substr(kBraces, text.size() - 2 * kBraces), QueryRoot::kVariables);
+    }
+  }
+  return out;
+}
+
+// The expressions that `context` entries have without braces.
+Reads ReadsOfEntryQueries(const Value& holder) {
+  Reads out;
+  for (const Value& entry : doc::Items(holder, "context")) {
+    for (const std::string_view source :
+         {"variable", "apiCall", "globalReference", "imageRegistry"}) {
+      const Value body = MapAt(entry, source);
+      const bool has_value = source != "variable" || doc::Member(body, "value") != nullptr;
+      if (const std::string_view query = body.StringAt("jmesPath"); !query.empty())
+        out |= ReadsOfQuery(query, has_value ? QueryRoot::kValue : QueryRoot::kVariables);
+    }
+  }
+  return out;
+}
+
+// The same for a rule with its loops and targets, and the lists of those loops.
+Reads ReadsOfQueries(const Value& part) {
+  Reads out = ReadsOfEntryQueries(part);
+  if (const std::string_view list = part.StringAt("list"); !list.empty())
+    out |= ReadsOfQuery(list, QueryRoot::kVariables);
+  for (const std::string_view body : {"validate", "mutate", "generate"}) {
+    if (const Value* inner = doc::Member(part, body)) out |= ReadsOfQueries(*inner);
+  }
+  for (const std::string_view list : {"foreach", "targets"}) {
+    for (const Value& inner : doc::Items(part, list)) out |= ReadsOfQueries(inner);
+  }
+  return out;
+}
+
+RuleType TypeOfRule(const Value& rule) {
+  if (IsFilled(rule, "generate")) return RuleType::kGenerate;
+  if (IsFilled(rule, "verifyImages")) return RuleType::kVerifyImages;
+  if (!IsFilled(rule, "mutate")) return RuleType::kValidate;
+  return IsFilled(MapAt(rule, "mutate"), "targets") ? RuleType::kMutateExisting : RuleType::kMutate;
+}
+
+void ReadDownstreams(const Value& generate, FollowUpRule& out) {
+  out.synchronizes = IsOn(generate, "synchronize");
+  out.orphans = IsOn(generate, "orphanDownstreamOnPolicyDelete");
+  const std::span<const Value> loops = doc::Items(generate, "foreach");
+  for (const Value& part : loops.empty() ? std::span(&generate, 1) : loops) {
+    out.clones_list = out.clones_list || IsFilled(part, "cloneList");
+    out.has_sources = out.has_sources || out.clones_list || IsFilled(part, "clone");
+  }
+  out.has_one_target = loops.empty() && !out.clones_list;
+}
+
+FollowUp FollowUpOf(const Value& spec, const Value& rule, base::Arena& arena) {
+  using match::Operation;
+  FollowUp follow_up{
+      .rule = {}, .definition = {}, .match = MapAt(rule, "match"), .written = rule, .index = {}};
+  FollowUpRule& out = follow_up.rule;
+  out.name = rule.StringAt("name");
+  const Value generate = MapAt(rule, "generate");
+  out.generates = generate.size() != 0;
+  ReadDownstreams(generate, out);
+  out.applies = IsOn(spec, "useServerSideApply");
+  out.on_existing = out.generates ? BoolAt(generate, "generateExisting",
+                                           IsOn(spec, "generateExisting") ||
+                                               IsOn(spec, "generateExistingOnPolicyUpdate"))
+                                  : BoolAt(MapAt(rule, "mutate"), "mutateExistingOnPolicyUpdate",
+                                           IsOn(spec, "mutateExistingOnPolicyUpdate"));
+  out.on_requests = BoolAt(spec, "admission", true);
+  out.skips_own_requests = BoolAt(rule, "skipBackgroundRequests", true);
+
+  const Block block = Block::Compile(follow_up.match);
+  AddToIndex(block, follow_up.index.emplace());
+  out.on_create = false;
+  for (const Filter& filter : block.filters()) {
+    out.on_create = out.on_create || filter.operations.empty() ||
+                    std::ranges::count(filter.operations, Operation::kCreate) != 0;
+    out.on_delete = out.on_delete || std::ranges::count(filter.operations, Operation::kDelete) != 0;
+  }
+
+  FieldErrors ignored;
+  Reads reads = ReadsOfRule(rule);
+  reads |= RequestConditions::Compile(spec, ignored).reads();
+  out.SetReads(reads);
+  // The request has the version that it replaces, and a watch shows the new one.
+  out.reads_old_object = out.reads_old_object || (!out.generates && reads.resource_version);
+  const Value* context = doc::Member(rule, "context");
+  out.has_random_context =
+      context != nullptr && (ReadsOfVariables(*context).random || ReadsOfEntryQueries(rule).random);
+
+  const std::array definition{rule, MapAt(spec, "webhookConfiguration"),
+                              Value::Bool(out.on_existing)};
+  follow_up.definition = doc::MakeList(arena, definition);
+  return follow_up;
+}
+
+}  // namespace
+
+Reads ReadsOfRule(const Value& rule) {
+  Reads out = ReadsOfVariables(rule);
+  out |= ReadsOfQueries(rule);
+  for (const std::string_view section : {"match", "exclude"}) {
+    const Block block = Block::Compile(MapAt(rule, section));
+    for (const Filter& filter : block.filters()) {
+      out |= Reads{.request = filter.names_users(),
+                   .requester = filter.names_users(),
+                   .roles = !filter.roles.empty() || !filter.cluster_roles.empty()};
+    }
+  }
+  // An assertion tree has its expressions in its keys, and can reach the whole request.
+  if (IsFilled(MapAt(rule, "validate"), "assert")) out.requester = out.old_object = true;
+  return out;
+}
+
+PolicyFacts FactsOf(const Value& document, base::Arena& arena) {
+  const Value spec = MapAt(document, "spec");
+  PolicyFacts out;
+  out.allows_scans = BoolAt(spec, "background", true);
+  out.schedule = spec.StringAt("schedule");
+  out.propagation = spec.StringAt("deletionPropagationPolicy");
+  if (const Value* selection = doc::Member(spec, "match")) {
+    out.matchers.push_back(spec);
+    AddToIndex(Block::Compile(*selection), out.index.emplace());
+  }
+  for (const Value& rule : doc::Items(spec, "rules")) {
+    const RuleType type = TypeOfRule(rule);
+    out.rules.emplace(rule.StringAt("name"), type);
+    out.matchers.push_back(rule);
+    if (type == RuleType::kGenerate || type == RuleType::kMutateExisting)
+      out.follow_ups.push_back(FollowUpOf(spec, rule, arena));
+  }
+  return out;
+}
+
+}  // namespace portcullis::policy::kyverno::classic
