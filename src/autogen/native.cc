@@ -9,6 +9,7 @@
 
 #include "autogen/controllers.h"
 #include "autogen/mover.h"
+#include "autogen/skips.h"
 #include "base/join.h"
 #include "doc/edit.h"
 #include "doc/path.h"
@@ -16,6 +17,24 @@
 namespace portcullis::autogen {
 
 namespace {
+
+// Whether an expression in this part of a policy or exception names `userInfo` or `authorizer`.
+bool NamesRequester(const doc::Value& value, std::string_view field = {}) {
+  if (value.is_string() && field == "expression") {
+    const std::string_view source = value.as_string();
+    return std::ranges::any_of(Tokenize(source), [source](const cel::Token& token) {
+      const std::string_view text = token.Text(source);
+      return text == "authorizer" || text == "userInfo" || text == "'userInfo'" ||
+             text == "\"userInfo\"";
+    });
+  }
+  if (value.is_list())
+    return std::ranges::any_of(value.as_list(),
+                               [](const auto& item) { return NamesRequester(item); });
+  return value.is_map() && std::ranges::any_of(value.as_map(), [](const doc::MapEntry& entry) {
+           return entry.key.is_string() && NamesRequester(entry.value, entry.key.as_string());
+         });
+}
 
 // One translation: of a policy, or of what it says about Pod controllers.
 // Behind a comment at the end of an expression nothing else may follow on its line.
@@ -44,6 +63,7 @@ class Translation {
       Refuse("a patch path is computed, so it cannot be rewritten for a native policy");
     }
     MoveExceptions(variant.group);
+    if (variant.group != Group::kExtract) skips_ = SkipConditions(RuleOf(variant));
   }
 
   NativeForm Run() {
@@ -158,6 +178,19 @@ class Translation {
            folded.allowed_images != "[]" || folded.allowed_values != "[]";
   }
 
+  GeneratedRule RuleOf(const Variant& variant) const {
+    const auto asks_who = [this](const doc::Value& exception) {
+      return IsAboutPolicy(exception) && NamesRequester(exception);
+    };
+    return {
+        .group = variant.group,
+        .effect =
+            mutating_ ? GeneratedRule::Effect::kMutatesChanges : GeneratedRule::Effect::kChecks,
+        .sees_every_pod = !NamesRequester(policy_) && std::ranges::none_of(exceptions_, asks_who),
+        .covers_deployments =
+            std::ranges::count(variant.targets, "Deployment", &Target::kind) != 0};
+  }
+
   // The lists of exceptions: literals where a native policy has no variables, else variables,
   // unless the policy has some of these names.
   void NameLists() {
@@ -225,20 +258,20 @@ class Translation {
     if (own != nullptr) {
       for (const doc::Value& condition : own->as_list()) names.emplace(condition.StringAt("name"));
     }
-    for (const Exemption& exemption : folded_.exemptions) {
-      std::string name = exemption.name;
-      for (int i = 2; !names.insert(name).second; ++i) {
-        name = exemption.name + "-" + std::to_string(i);
-      }
+    const auto add = [&](const std::string& wanted_name, std::string_view expression) {
+      std::string name = wanted_name;
+      for (int i = 2; !names.insert(name).second; ++i) name = wanted_name + "-" + std::to_string(i);
       doc::MapBuilder condition;
       condition.Set("name", Text(name));
-      condition.Set("expression", Text(exemption.expression));
+      condition.Set("expression", Text(expression));
       conditions.Add(condition.Build(arena_));
-    }
+    };
+    for (const Exemption& exemption : folded_.exemptions) add(exemption.name, exemption.expression);
     if (own != nullptr) {
       const doc::Value moved = Expressions(*own, {"expression"}, false);
       for (const doc::Value& condition : moved.as_list()) conditions.Add(condition);
     }
+    for (const SkipCondition& skip : skips_) add(std::string(skip.name), skip.expression);
     return conditions.Build(arena_);
   }
 
@@ -339,6 +372,7 @@ class Translation {
   const doc::Value* spec_;
   std::string suffix_;  // of the names of rules for Pod controllers
   bool mutating_;
+  std::vector<SkipCondition> skips_;
   FoldedExceptions folded_;
   std::string images_;  // what stands for `exceptions.allowedImages` without variables
   std::string values_;

@@ -25,6 +25,7 @@ void Configure(policy::RequestContext& context, const Options& options) {
   context.observer = options.observer;
   context.silences = options.silences;
   context.ignore_errors = options.ignore_errors;
+  context.may_exempt_pod_creator = options.may_exempt_pod_creator;
   context.policy_steps = context.steps_left = options.limits.steps;
   context.arena_limit = context.arena.bytes_used() + options.limits.memory;
   context.arena_reserve = options.limits.memory / 64;

@@ -91,6 +91,8 @@ struct Options {
   bool reinvoke = true;
   // An evaluation error never denies under failurePolicy Ignore, also where it does in Kyverno.
   bool ignore_errors = false;
+  // The caller may admit the Pods of the ReplicaSet controller without evaluating them.
+  bool may_exempt_pod_creator = false;
   Limits limits;
 
   // What is kept. None of these changes the answer.

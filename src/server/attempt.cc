@@ -44,6 +44,8 @@ bool Attempt::Prepare(const match::AdmissionRequest& request, engine::Options& o
       return false;
     in_.review.is_user_excluded = true;
   }
+  options.may_exempt_pod_creator =
+      generation.settings->filter().MayExemptPodCreator(request, providers_.authorizer);
   providers_.settings = &generation.settings->kyverno();
   options.providers = &providers_;
   if (in_.review.masks_secrets) {

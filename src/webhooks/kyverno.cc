@@ -198,6 +198,9 @@ base::Result<engine::Answer> KyvernoEndpoint::Answer(const engine::Snapshot& sna
     return AnswerWrite(*snapshot.types, request, WriteEndpoint::kKyvernoPolicy, arena);
   }
   if (IsFiltered(snapshot, request)) return engine::Answer();
+  if (request.kind.kind == "ReplicaSet" &&
+      FilterOfFiles(snapshot).MayExemptPodCreator(request, snapshot.providers.authorizer))
+    options.may_exempt_pod_creator = true;
   if (work_ == Work::kClassic) {
     request.object = WithNamespace(request.object, request, arena);
     request.old_object = WithNamespace(request.old_object, request, arena);

@@ -7,6 +7,7 @@
 #include "absl/strings/str_split.h"
 #include "base/text.h"
 #include "go/text.h"
+#include "json/json.h"
 #include "policy/kyverno/classic/match.h"
 
 namespace portcullis::webhooks {
@@ -65,6 +66,10 @@ void RequestFilter::Add(const Value& settings) {
     for (const std::string_view item : SplitTrimmed(settings.StringAt(key)))
       list->emplace_back(item);
   }
+  base::Arena arena;
+  const base::Result<Value> conditions = json::Parse(settings.StringAt("matchConditions"), arena);
+  has_conditions_ =
+      has_conditions_ || (conditions.ok() && conditions->is_list() && conditions->size() != 0);
   for (std::string_view text = settings.StringAt("resourceFilters");;) {
     const std::size_t open = text.find('[');
     const std::size_t close = text.find(']', open);
@@ -121,15 +126,33 @@ bool RequestFilter::ExemptsResource(const match::AdmissionRequest& request) cons
   });
 }
 
-bool IsFiltered(const engine::Snapshot& snapshot, const match::AdmissionRequest& request) {
-  if (snapshot.providers.params == nullptr) return false;
+bool RequestFilter::MayExemptPodCreator(const match::AdmissionRequest& request,
+                                        const provider::Authorizer* roles) const {
+  if (request.kind.kind != "ReplicaSet") return false;
+  // With and without --use-service-account-credentials.
+  static base::Arena arena;
+  static const Value kCreators = *json::Parse(R"([
+    {"username": "system:serviceaccount:kube-system:replicaset-controller",
+     "groups": ["system:serviceaccounts", "system:serviceaccounts:kube-system", "system:authenticated"]},
+    {"username": "system:kube-controller-manager", "groups": ["system:authenticated"]}])",
+                                              arena);
+  return has_conditions_ || std::ranges::any_of(kCreators.as_list(), [&](const Value& user) {
+           return ExemptsUser(user, roles);
+         });
+}
+
+RequestFilter FilterOfFiles(const engine::Snapshot& snapshot) {
+  RequestFilter out;
+  if (snapshot.providers.params == nullptr) return out;
   const provider::Lookup found =
       snapshot.providers.params->Find("v1", "ConfigMap", "kyverno", "kyverno");
-  const Value* config = found.found() ? doc::Member(found.object, "data") : nullptr;
-  if (config == nullptr) return false;
-  RequestFilter filter;
-  filter.Add(*config);
-  return filter.Exempts(request, snapshot.providers.authorizer);
+  if (const Value* config = found.found() ? doc::Member(found.object, "data") : nullptr)
+    out.Add(*config);
+  return out;
+}
+
+bool IsFiltered(const engine::Snapshot& snapshot, const match::AdmissionRequest& request) {
+  return FilterOfFiles(snapshot).Exempts(request, snapshot.providers.authorizer);
 }
 
 }  // namespace portcullis::webhooks

@@ -28,6 +28,9 @@ class RequestFilter {
   bool Exempts(const match::AdmissionRequest& request, const provider::Authorizer* roles) const;
   // The same, whoever sends it.
   bool ExemptsResource(const match::AdmissionRequest& request) const;
+  // For a request about a ReplicaSet: whether the Pods that its controller creates may be exempt.
+  bool MayExemptPodCreator(const match::AdmissionRequest& request,
+                           const provider::Authorizer* roles) const;
 
   // Whether the text consists of `[kind,namespace,name]` entries and nothing else.
   static bool IsWellFormed(std::string_view resource_filters);
@@ -45,9 +48,12 @@ class RequestFilter {
 
   std::vector<Resource> resources_;
   std::vector<std::string> usernames_, groups_, roles_, cluster_roles_;
+  bool has_conditions_ = false;  // the API server evaluates them, and they can exempt anybody
 };
 
-// Whether a ConfigMap kyverno/kyverno among the files exempts the request.
+// The filter of a ConfigMap kyverno/kyverno among the files; an empty one if there is none.
+RequestFilter FilterOfFiles(const engine::Snapshot& snapshot);
+// Whether that exempts the request.
 bool IsFiltered(const engine::Snapshot& snapshot, const match::AdmissionRequest& request);
 
 }  // namespace portcullis::webhooks

@@ -181,6 +181,8 @@ class RequestContext final : public cel::EvalHost {
   bool IsOverBudget() const { return over_budget_ || arena.exhausted(); }
   // An evaluation error never denies under failurePolicy Ignore, also where it does in Kyverno.
   bool ignore_errors = false;
+  // The server may admit the Pods of the ReplicaSet controller without evaluating them.
+  bool may_exempt_pod_creator = false;
   // What `generator.Apply` made, in order; whoever evaluates the policy takes it and clears the
   // list.
   std::vector<doc::Value> generated;

@@ -10,6 +10,7 @@
 #include "policy/common/blame.h"
 #include "policy/common/context.h"
 #include "policy/common/expression.h"
+#include "policy/kyverno/common/controller_requests.h"
 #include "policy/kyverno/common/report.h"
 
 namespace portcullis::policy::kyverno {
@@ -61,12 +62,26 @@ void ExplainSilence(const PolicyCommon& policy, RequestContext& context) {
   context.silences->Note(policy.info, SilenceOf(closest.about), closest.text);
 }
 
+bool SkipsVariant(const PolicyCommon& policy, const PolicyCommon& variant,
+                  RequestContext& context) {
+  using Effect = autogen::GeneratedRule::Effect;
+  const Effect mutation =
+      context.reconciling == nullptr ? Effect::kMutatesChanges : Effect::kMutatesStored;
+  return SkipsGeneratedRule({.group = variant.group.value_or(autogen::Group::kDefaults),
+                             .effect = policy.info.type->validates() ? Effect::kChecks : mutation,
+                             .covers_deployments = variant.covers_deployments},
+                            policy.info, context);
+}
+
 const PolicyCommon* FindApplicable(const PolicyCommon& policy, RequestContext& context,
                                    Evaluation& out) {
   // Documents that are no objects of the API have no resource.
-  if (policy.mode == Mode::kJson)
-    return context.request.resource.resource.empty() ? &policy : nullptr;
-  if (!policy.info.ns.empty() && policy.info.ns != context.request.ns) return nullptr;
+  const bool is_json = policy.mode == Mode::kJson;
+  if (is_json && context.request.resource.resource.empty()) return &policy;
+  if (is_json || (!policy.info.ns.empty() && policy.info.ns != context.request.ns)) {
+    ExplainSilence(policy, context);
+    return nullptr;
+  }
   const auto matches = [&](const PolicyCommon& rule) {
     const ConstraintsResult result = MatchConstraints(rule.constraints, context);
     if (!result.error.empty()) {
@@ -78,9 +93,11 @@ const PolicyCommon* FindApplicable(const PolicyCommon& policy, RequestContext& c
   for (const auto& variant : policy.variants) {
     if (out.matched) return nullptr;
     if (!matches(*variant)) continue;
+    if (SkipsVariant(policy, *variant, context)) return nullptr;
     if (variant->compile_error.empty()) return variant.get();
     out.Set(Outcome::kError, "evaluation", {"failed to compile policy: ", variant->compile_error});
   }
+  if (!out.matched) ExplainSilence(policy, context);
   return nullptr;
 }
 
@@ -89,8 +106,15 @@ const PolicyCommon* FindApplicable(const PolicyCommon& policy, RequestContext& c
 const PolicyCommon* Applicable(const PolicyCommon& policy, RequestContext& context,
                                Evaluation& out) {
   const PolicyCommon* rule = FindApplicable(policy, context, out);
-  if (rule == nullptr && !out.matched) ExplainSilence(policy, context);
-  return rule;
+  if (rule == nullptr || !IsScopeCheck(context)) return rule;
+  // The conditions of a rule for custom workloads are about their Pod templates.
+  if (rule->group == autogen::Group::kExtract) {
+    out.Set(Outcome::kPass, "", "matched");
+  } else {
+    Activation activation(*rule, context);
+    MatchWithoutLookups(*rule, activation, out);
+  }
+  return nullptr;
 }
 
 Grants GrantsOf(const PolicyCommon& policy, Effect effect, Activation& activation,
@@ -182,6 +206,17 @@ void AddRow(const PolicyCommon& policy, const PolicyInfo& info, const Evaluation
   row.withheld_exceptions = evaluation.withheld;
   row.message = MessageOf(evaluation.properties, row.outcome, evaluation.message);
   row.properties = WithProcess(evaluation.properties, ProcessOf(policy), evaluation.arena());
+}
+
+KindSet::KindSet(PolicyList policies, Phase phase) : policies_(std::move(policies)), phase_(phase) {
+  for (const auto& policy : policies_) {
+    Reads& reads = policy->info.exception_reads;
+    for (const Attached& attached : policy->exceptions) {
+      reads |= ReadsOf(attached.exception->form.conditions);
+      for (const Validation& control : attached.exception->form.controls)
+        reads |= ReadsOf(control.expression);
+    }
+  }
 }
 
 IndexEntry IndexEntryOf(const PolicyCommon& policy) {

@@ -155,7 +155,7 @@ IndexEntry IndexEntryOf(const PolicyCommon& policy);
 // The policies of one kind in the order of their evaluation.
 class KindSet : public FamilySet {
  public:
-  KindSet(PolicyList policies, Phase phase) : policies_(std::move(policies)), phase_(phase) {}
+  KindSet(PolicyList policies, Phase phase);
 
   std::size_t size() const override { return policies_.size(); }
   const PolicyInfo& info(std::size_t policy) const override { return policies_[policy]->info; }

@@ -8,6 +8,7 @@
 #include "policy/common/field_errors.h"
 #include "policy/common/reinvocation.h"
 #include "policy/kyverno/cel/load.h"
+#include "policy/kyverno/common/controller_requests.h"
 #include "policy/kyverno/common/produced.h"
 #include "provider/providers.h"
 #include "schema/schema.h"
@@ -210,6 +211,7 @@ bool MutatingSet::Mutate(std::span<const std::uint32_t> candidates, int pass, Mu
     if (verdict.want_rows) Tell(policy, evaluation, pass, context, verdict);
   }
   if (!errors.empty()) verdict.denials.push_back(Denial(original, errors));
+  context.request.object = WithoutBlockingChange(original, context);
   const bool changed = !doc::DataEqual(original, context.request.object);
   if (!changed) {
     context.request.object = original;

@@ -23,6 +23,8 @@ std::unique_ptr<PolicyCommon> CompileVariant(const KindLoader& loader, const doc
       loader.Load(doc::WithEntry(arena, object, "spec", variant.spec), arena, errors);
   out->variant = variant.key;
   out->group = variant.group;
+  out->covers_deployments =
+      std::ranges::count(variant.targets, "Deployment", &autogen::Target::kind) != 0;
   out->move_patch_paths = variant.move_patch_paths;
   if (!errors.empty()) {
     const base::Error& first = errors.list().front();

@@ -7,6 +7,7 @@
 #include "policy/kyverno/classic/shown_checks.h"
 #include "policy/kyverno/classic/shown_variables.h"
 #include "policy/kyverno/classic/validate.h"
+#include "policy/kyverno/common/controller_requests.h"
 #include "policy/kyverno/common/produced.h"
 #include "policy/kyverno/common/report.h"
 #include "schema/schema.h"
@@ -73,6 +74,18 @@ void NameFailedExceptions(const TextList& errors, RuleResults& results, base::Ar
     all.emplace_back(kExceptionErrors, arena.JoinAll(errors, "; "));
     result.properties = all;
   }
+}
+
+// Whether the rule was generated for Pod controllers, and skips this request.
+bool IsSkippedVariant(const Policy& policy, const Rule& rule, RequestContext& context) {
+  using Effect = autogen::GeneratedRule::Effect;
+  if (!rule.computed.generated) return false;
+  const bool checks = rule.kind == RuleKind::kValidate || rule.kind == RuleKind::kVerifyImages;
+  const Effect otherwise = rule.kind == RuleKind::kMutate ? Effect::kMutates : Effect::kTriggers;
+  return SkipsGeneratedRule({.group = rule.computed.group,
+                             .effect = checks ? Effect::kChecks : otherwise,
+                             .covers_deployments = rule.computed.IsFor("Deployment")},
+                            policy.info, context);
 }
 
 }  // namespace
@@ -143,6 +156,7 @@ void PolicyRun::EvaluateRules(RuleKind kind, RuleAnswers& out,
       continue;
     }
     if (request_.silences != nullptr) request_.silences->Meet(policy_.info, PartOf(*rule));
+    if (IsSkippedVariant(policy_, *rule, request_)) continue;
     RuleResults results{base::ArenaAllocator<RuleResult>(request_.arena)};
     const Value before = request_.request.object;
     EvaluateRule(*rule, subject, results);
@@ -171,7 +185,10 @@ bool PolicyRun::IsConcerned() {
     return object.is_null() || MetadataText(object, "namespace") == policy_.info.ns;
   };
   std::string_view why;
-  if (!policy_.request_conditions.Hold(request_)) {
+  // A stored object does not show who wrote it, or what it was before.
+  const bool is_unknown =
+      IsScopeCheck(request_) && (policy_.info.reads.requester || policy_.info.reads.old_object);
+  if (!is_unknown && !policy_.request_conditions.Hold(request_)) {
     why = "its webhookConfiguration.matchConditions are not met";
   } else if (!policy_.info.ns.empty() &&
              !(is_inside(request.object) && is_inside(request.old_object))) {

@@ -4,6 +4,7 @@
 
 #include "apiserver/convert.h"
 #include "policy/kyverno/classic/answer.h"
+#include "policy/kyverno/common/controller_requests.h"
 
 namespace portcullis::policy::kyverno::classic {
 
@@ -24,6 +25,8 @@ ClassicSet::ClassicSet(std::vector<std::unique_ptr<Policy>> policies, base::Erro
     : policies_(std::move(policies)), notes_(std::move(notes)) {
   for (const auto& policy : policies_) {
     for (const auto& rule : policy->rules) kinds_ |= 1U << static_cast<unsigned>(rule->kind);
+    for (const auto& exception : policy->exceptions)
+      policy->info.exception_reads |= exception->reads;
     selects_namespaces_.push_back(SelectsNamespaces(*policy));
   }
 }
@@ -88,6 +91,9 @@ bool ClassicSet::Mutate(std::span<const std::uint32_t> candidates, int pass,
     AnswerMutation(policy, answers, context.arena, verdict);
     if (verdict.refuses() && context.purpose == Purpose::kAdmission) return false;
   }
+  if (const doc::Value kept = WithoutBlockingChange(before, context);
+      kept.bits() != context.request.object.bits())
+    variables.ReplaceObject(kept);
   if (Has(RuleKind::kVerifyImages)) VerifyImages(candidates, variables, context, verdict);
   // The API server reads what the webhook answers as it reads every object.
   if (context.defaulting && !doc::DataEqual(before, context.request.object)) {

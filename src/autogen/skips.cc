@@ -1,0 +1,203 @@
+#include "autogen/skips.h"
+
+#include <algorithm>
+#include <array>
+
+#include "autogen/controllers.h"
+#include "doc/path.h"
+
+namespace portcullis::autogen {
+namespace {
+
+using Effect = GeneratedRule::Effect;
+
+constexpr std::array<std::string_view, 2> kDeploymentControllers = {
+    "system:serviceaccount:kube-system:deployment-controller", "system:kube-controller-manager"};
+
+doc::Value ValueAt(const doc::Value& object, std::initializer_list<std::string_view> keys) {
+  const doc::Value* found = doc::LookupKeys(object, keys);
+  return found == nullptr ? doc::Value() : *found;
+}
+
+bool IsUnchanged(const match::AdmissionRequest& request,
+                 std::initializer_list<std::string_view> keys) {
+  return doc::DataEqual(ValueAt(request.object, keys), ValueAt(request.old_object, keys));
+}
+
+bool IsSetTrue(const doc::Value& flag) { return flag.is_bool() && flag.as_bool(); }
+
+bool IsKind(const match::AdmissionRequest& request, std::string_view group, std::string_view kind) {
+  return request.kind.kind == kind && request.kind.group == group;
+}
+
+bool IsObjectUpdate(const match::AdmissionRequest& request) {
+  return request.operation == match::Operation::kUpdate && request.sub_resource.empty() &&
+         request.object.is_map() && request.old_object.is_map();
+}
+
+// Whether two maps are equal in all keys but these.
+bool AreEqualExcept(const doc::Value& a, const doc::Value& b,
+                    std::initializer_list<std::string_view> keys) {
+  const auto covers = [keys](const doc::Value& one, const doc::Value& other) {
+    return std::ranges::all_of(one.as_map(), [&](const doc::MapEntry& entry) {
+      return entry.key.is_string() &&
+             (std::ranges::count(keys, entry.key.as_string()) != 0 ||
+              doc::DataEqual(entry.value, ValueAt(other, {entry.key.as_string()})));
+    });
+  };
+  return a.is_map() && b.is_map() && covers(a, b) && covers(b, a);
+}
+
+bool KeepsTemplate(const match::AdmissionRequest& request, Group group) {
+  if (!IsObjectUpdate(request)) return false;
+  if (group == Group::kDefaults) return IsUnchanged(request, {"spec", "template"});
+  return group == Group::kCronJobs
+             ? IsUnchanged(request, {"spec", "jobTemplate", "spec", "template"})
+             : IsUnchanged(request, {"spec"});
+}
+
+bool HasController(const doc::Value& object) {
+  return std::ranges::any_of(
+      doc::Items(ValueAt(object, {"metadata"}), "ownerReferences"),
+      [](const doc::Value& owner) { return IsSetTrue(ValueAt(owner, {"controller"})); });
+}
+
+bool ChangesFinalizersOrOwners(const match::AdmissionRequest& request) {
+  return !IsUnchanged(request, {"metadata", "finalizers"}) ||
+         !IsUnchanged(request, {"metadata", "ownerReferences"});
+}
+
+// Whether the Deployment controller is believed: its Deployment has passed the same check. A
+// mutation must believe it in any case, or it would replace its ReplicaSet for ever.
+bool BelievesController(const GeneratedRule& rule) {
+  return rule.covers_deployments || rule.effect != Effect::kChecks;
+}
+
+bool IsOwnedReplicaSet(const GeneratedRule& rule, const match::AdmissionRequest& request) {
+  if (!IsKind(request, "apps", "ReplicaSet") ||
+      !(HasController(request.object) || HasController(request.old_object)))
+    return false;
+  // Manifests and scans have no requester.
+  const std::string_view user = request.user_info.StringAt("username");
+  return rule.sees_every_pod || user.empty() || request.object.is_null() ||
+         KeepsTemplate(request, rule.group) ||
+         (BelievesController(rule) && std::ranges::count(kDeploymentControllers, user) != 0);
+}
+
+bool WindsDown(const match::AdmissionRequest& request) {
+  if (!IsObjectUpdate(request)) return false;
+  const doc::Value spec = ValueAt(request.object, {"spec"});
+  const doc::Value old_spec = ValueAt(request.old_object, {"spec"});
+  // How far the workload runs: its two counts, and 0 if it is suspended.
+  const auto level = [](const doc::Value& of) {
+    const auto count = [&of](std::string_view key) {
+      const doc::Value value = ValueAt(of, {key});
+      return value.is_int() ? value.as_int() : 1;
+    };
+    return std::array<std::int64_t, 3>{count("replicas"), count("parallelism"),
+                                       IsSetTrue(ValueAt(of, {"suspend"})) ? 0 : 1};
+  };
+  const auto now = level(spec);
+  const auto before = level(old_spec);
+  return (now != before || ChangesFinalizersOrOwners(request) ||
+          !ValueAt(request.old_object, {"metadata", "deletionTimestamp"}).is_null()) &&
+         std::ranges::equal(now, before, std::less_equal<>()) &&
+         AreEqualExcept(spec, old_spec, {"replicas", "parallelism", "suspend"});
+}
+
+// A request that changes an immutable part of the template fails unless a mutation changes it back,
+// as when a manifest is applied again. Any other request could only be harmed by a mutation.
+bool KeepsImmutableJobTemplate(const match::AdmissionRequest& request) {
+  if (!IsKind(request, "batch", "Job") || !IsObjectUpdate(request)) return false;
+  return KeepsTemplate(request, Group::kDefaults) ||
+         (IsSetTrue(ValueAt(request.old_object, {"spec", "suspend"})) &&
+          AreEqualExcept(ValueAt(request.object, {"spec", "template", "spec"}),
+                         ValueAt(request.old_object, {"spec", "template", "spec"}),
+                         {"nodeSelector", "affinity", "tolerations", "schedulingGates"}));
+}
+
+// AreEqualExcept in CEL. `keys` is a list literal.
+std::string EqualExceptText(std::string_view path, std::string_view keys) {
+  const std::string a = std::string("dyn(object.").append(path).append(")");
+  const std::string b = std::string("dyn(oldObject.").append(path).append(")");
+  return std::string("[")
+      .append(a)
+      .append(", ")
+      .append(b)
+      .append("].all(m, m.all(k, k in ")
+      .append(keys)
+      .append(" || ")
+      .append(a)
+      .append("[?k] == ")
+      .append(b)
+      .append("[?k]))");
+}
+
+}  // namespace
+
+std::string_view WhySkipped(const GeneratedRule& rule, const match::AdmissionRequest& request) {
+  if (IsOwnedReplicaSet(rule, request))
+    return "generated rules skip a ReplicaSet that has a controlling owner";
+  if (rule.effect == Effect::kTriggers) return {};
+  constexpr std::string_view kImmutable = "the Pod template of an existing Job is immutable";
+  if (rule.effect == Effect::kMutatesStored)
+    return IsKind(request, "batch", "Job") ? kImmutable : std::string_view();
+  if (WindsDown(request))
+    return "generated rules skip an update that only scales down, suspends or releases a workload";
+  if (rule.effect == Effect::kChecks) return {};
+  if (KeepsImmutableJobTemplate(request)) return kImmutable;
+  if (rule.effect == Effect::kMutatesChanges && KeepsTemplate(request, rule.group))
+    return "the update does not change the Pod template";
+  return {};
+}
+
+std::vector<SkipCondition> SkipConditions(const GeneratedRule& rule) {
+  const std::string steps = JoinSteps(rule.group, ".");
+  const std::string path = steps.substr(0, steps.size() - 1);
+  const std::string is_update = "request.operation == 'UPDATE'";
+  const std::string keeps_template = is_update + " && object." + path + " == oldObject." + path;
+  std::vector<SkipCondition> out;
+  const auto skip = [&out](std::string_view name, const std::string& when) {
+    out.push_back({name, "!(" + when + ")"});
+  };
+  if (rule.group == Group::kDefaults) {
+    std::string owned =
+        "request.kind.kind == 'ReplicaSet' && [dyn(object), dyn(oldObject)].exists(o, o != null && "
+        "o.metadata.?ownerReferences.orValue([]).exists(r, r.?controller.orValue(false)))";
+    if (!rule.sees_every_pod) {
+      owned += " && (request.operation == 'DELETE' || " + keeps_template;
+      for (const std::string_view user : kDeploymentControllers) {
+        if (BelievesController(rule))
+          owned.append(" || request.userInfo.username == '").append(user).append("'");
+      }
+      owned += ")";
+    }
+    skip("not-an-owned-replicaset", owned);
+  }
+  if (rule.effect == Effect::kChecks) {
+    skip("not-winding-down",
+         is_update + " && " + EqualExceptText("spec", "['replicas', 'parallelism', 'suspend']") +
+             " && ['replicas', 'parallelism'].all(k, dyn(object.spec)[?k].orValue(1) <= "
+             "dyn(oldObject.spec)[?k].orValue(1)) && (dyn(object.spec).?suspend.orValue(false) || "
+             "!dyn(oldObject.spec).?suspend.orValue(false)) && (object.spec != oldObject.spec || "
+             "has(oldObject.metadata.deletionTimestamp) || ['finalizers', 'ownerReferences']"
+             ".exists(k, dyn(object.metadata)[?k] != dyn(oldObject.metadata)[?k]))");
+    return out;
+  }
+  skip("template-is-new", keeps_template);
+  if (rule.group == Group::kDefaults) {
+    skip("not-rescheduling-a-job",
+         is_update +
+             " && request.kind.kind == 'Job' && dyn(oldObject.spec).?suspend.orValue(false) && " +
+             EqualExceptText("spec.template.spec",
+                             "['nodeSelector', 'affinity', 'tolerations', 'schedulingGates']"));
+  }
+  return out;
+}
+
+bool ReleasesPod(const match::AdmissionRequest& request) {
+  return IsKind(request, "", "Pod") && IsObjectUpdate(request) &&
+         ChangesFinalizersOrOwners(request) && IsUnchanged(request, {"spec"});
+}
+
+}  // namespace portcullis::autogen

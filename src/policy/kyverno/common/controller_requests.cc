@@ -1,0 +1,28 @@
+#include "policy/kyverno/common/controller_requests.h"
+
+#include "doc/edit.h"
+
+namespace portcullis::policy::kyverno {
+
+bool SkipsGeneratedRule(autogen::GeneratedRule rule, const PolicyInfo& policy,
+                        RequestContext& context) {
+  rule.sees_every_pod = !context.may_exempt_pod_creator && !policy.reads.requester &&
+                        !policy.exception_reads.requester;
+  const std::string_view why = autogen::WhySkipped(rule, context.request);
+  if (!why.empty() && context.silences != nullptr && context.silences->IsWanted(policy))
+    context.silences->Note(policy, Silence::kNoWork, why);
+  return !why.empty();
+}
+
+doc::Value WithoutBlockingChange(const doc::Value& before, const RequestContext& context) {
+  const doc::Value& after = context.request.object;
+  if (after.bits() == before.bits()) return after;
+  match::AdmissionRequest sent = context.request;
+  sent.object = before;
+  const doc::Value* spec = doc::Member(before, "spec");
+  return spec != nullptr && autogen::ReleasesPod(sent)
+             ? doc::WithEntry(context.arena, after, "spec", *spec)
+             : after;
+}
+
+}  // namespace portcullis::policy::kyverno
