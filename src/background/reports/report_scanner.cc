@@ -65,6 +65,9 @@ void ReportScanner::WatchReports() {
     reports_[i]->Observe([this, i](const auto& key, const Report* before, const Report* after) {
       const Report& report = after != nullptr ? *after : *before;
       if (report.resource == nullptr || !reports_[i]->is_synced()) return;
+      if (const std::string name = report.resource->name();
+          after != nullptr && admission_only_.contains(name) && !watched_.contains(name))
+        Watch(report.resource, watched_[name]);
       // Another replica has written it, or somebody has edited or deleted it.
       if (!queue_.Expects(key.second, after != nullptr ? after->digest : 0))
         queue_.Scan({report.resource, key.first, report.name}, key.second, 4 * kScanDelay);
@@ -103,6 +106,7 @@ void ReportScanner::Settle() {
     return settle_.Start(kPolicyQuiet / 4);
   std::map<std::string, ResourcePtr> wanted;
   std::map<std::string, std::uint64_t> digests;
+  admission_only_.clear();
   for (const ViewPtr& view : views()) {
     const std::uint64_t attached = view->catalog->AttachedDigest(NowSeconds());
     for (const PolicyEntry& policy : view->catalog->policies()) {
@@ -110,9 +114,21 @@ void ReportScanner::Settle() {
       for (const ResourcePtr& resource : resources_->Matching(policy.resources)) {
         digests[resource->name()] +=
             static_cast<std::uint64_t>(policy.digest) + attached + resyncs_;
-        if (IsScanned(policy, env_.tuning) && !IsBookkeeping(*resource))
+        if (IsBookkeeping(*resource)) continue;
+        if (IsScanned(policy, env_.tuning)) {
           wanted.try_emplace(resource->name(), resource);
+        } else if (HasAdmissionOnlyChecks(policy, env_.tuning)) {
+          admission_only_.insert(resource->name());
+        }
       }
+    }
+  }
+  for (const auto& reports : reports_) {
+    for (const auto& [key, entry] : reports->entries()) {
+      const ResourcePtr& resource = entry.stored.resource;
+      if (resource == nullptr || !admission_only_.contains(resource->name())) continue;
+      if (const ResourcePtr served = resources_->FindKind(resource->api_version(), resource->kind))
+        wanted.try_emplace(served->name(), served);
     }
   }
   std::erase_if(watched_, [&](const auto& item) {

@@ -10,6 +10,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -80,6 +81,9 @@ class ReportScanner final : private ReportQueue::Scanner {
   NativePolicies native_;
   std::array<std::optional<kube::Informer<Report>>, 2> reports_;  // cluster-scoped, namespaced
   std::map<std::string, Watched> watched_;                        // by ApiResource::name
+  // Resources with checks that are not scanned. They are watched once an object has a report, so
+  // that a result goes when its object leaves the scope of the rule.
+  std::set<std::string> admission_only_;
   std::shared_ptr<const ApiResources> resources_;
   std::uint64_t digest_ = 0;  // of all reported policies
   std::uint64_t resyncs_ = 1;

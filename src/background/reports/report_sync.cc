@@ -102,6 +102,28 @@ bool ReportSync::OutlivesScan(const Value& result) const {
   return false;
 }
 
+base::Result<void> ReportSync::DropOutOfScope(const ApiResource& resource, const Value& object,
+                                              std::vector<Value>& results) {
+  for (Evaluator& evaluator : evaluators_) {
+    std::vector<Value> kept;
+    for (const Value& result : results) {
+      const PolicyEntry* policy = evaluator.view().catalog->FindReported(result.StringAt("source"),
+                                                                         result.StringAt("policy"));
+      const std::optional<RuleType> type =
+          policy == nullptr ? std::nullopt : policy->TypeOf(result.StringAt("rule"));
+      bool stays = true;
+      // The results of other rules say what was done, which stays true.
+      if (type && (*type == RuleType::kValidate || *type == RuleType::kVerifyImages) &&
+          !policy->Scans(*type)) {
+        PC_ASSIGN(stays, IsInScope(evaluator, *policy, result, resource, object));
+      }
+      if (stays) kept.push_back(result);
+    }
+    results = std::move(kept);
+  }
+  return {};
+}
+
 base::Result<std::vector<Finding>> ReportSync::Sync(const ApiResource& resource,
                                                     const Value& object,
                                                     std::span<const Observation> observations,
@@ -145,6 +167,7 @@ base::Result<std::vector<Finding>> ReportSync::Sync(const ApiResource& resource,
         results.push_back(result);
     }
   }
+  if (!hints.only_observations) PC_TRY(DropOutOfScope(resource, object, results));
   if (ResultsDigest(results) == ResultsDigest(old)) return news;
 
   const Value now = MapOf(arena, {{"seconds", Value::Int(NowSeconds())}, {"nanos", Value::Int(0)}});

@@ -60,6 +60,9 @@ class ReportSync {
  private:
   // Whether a stored result stays although no scan has found it.
   bool OutlivesScan(const doc::Value& result) const;
+  // Removes the results of admission whose rule no longer matches the object.
+  base::Result<void> DropOutOfScope(const ApiResource& resource, const doc::Value& object,
+                                    std::vector<doc::Value>& results);
 
   const Writer& writer_;
   const std::vector<ViewPtr> views_;

@@ -1,6 +1,7 @@
 #include "background/reports/results.h"
 
 #include <algorithm>
+#include <array>
 #include <utility>
 
 #include "background/cluster/objects.h"
@@ -134,7 +135,8 @@ base::Result<void> ScanAlone(Evaluator& evaluator, const PolicyEntry& policy,
         finding.outcome = Outcome::kPass;
         finding.message = "mutation is successfully applied";
       }
-      if (finding.outcome == Outcome::kSkip) continue;
+      if (finding.outcome == Outcome::kSkip && policy.info->type->family == policy::Family::kNative)
+        continue;
       if (row.outcome == Outcome::kPass && answer.mutated) {
         finding.outcome = policy.info->scored ? Outcome::kFail : Outcome::kWarn;
         finding.message = "mutation is not applied";
@@ -178,6 +180,36 @@ base::Result<void> ScanObject(Evaluator& evaluator, const controllers::Tuning& t
     if (ScansType(policy, type, tuning)) PC_TRY(ScanAlone(evaluator, policy, request, out));
   }
   return {};
+}
+
+bool HasAdmissionOnlyChecks(const PolicyEntry& policy, const controllers::Tuning& tuning) {
+  return std::ranges::any_of(
+      std::array{RuleType::kValidate, RuleType::kVerifyImages}, [&](RuleType type) {
+        return policy.Has(type) && !policy.Scans(type) && IsReported(policy, type, tuning);
+      });
+}
+
+base::Result<bool> IsInScope(Evaluator& evaluator, const PolicyEntry& policy, const Value& result,
+                             const ApiResource& resource, const Value& object) {
+  static constexpr policy::Reconciling kMatchOnly{.match_only = true};
+  engine::Options options;
+  options.purpose = policy::Purpose::kReport;
+  options.part = engine::Part::kValidation;
+  options.reconciling = &kMatchOnly;
+  options.only = [&](const policy::PolicyInfo& info) { return &info == policy.info; };
+  // A condition about the request may have held then, although it does not for the stored object.
+  const bool skip_counts = result.StringAt("result") == "skip" || policy.info->reads.requester ||
+                           policy.info->reads.old_object;
+  const auto is_match = [&](const policy::ResultRow& row) {
+    return (!policy.info->type->has_rules || row.rule == result.StringAt("rule")) &&
+           (skip_counts || row.outcome != Outcome::kSkip);
+  };
+  for (const match::Operation operation : {match::Operation::kCreate, match::Operation::kUpdate}) {
+    PC_ASSIGN(const engine::Answer answer,
+              evaluator.Evaluate(RequestFor(resource, object, operation), options));
+    if (std::ranges::any_of(answer.rows, is_match)) return true;
+  }
+  return false;
 }
 
 std::uint64_t ResultsDigest(std::span<const Value> results) {

@@ -56,6 +56,14 @@ base::Result<void> ScanObject(Evaluator& evaluator, const controllers::Tuning& t
                               const ApiResource& resource, const doc::Value& object,
                               std::vector<Finding>& out);
 
+// Whether reports have results of the policy's validations or image rules that no scan replaces.
+bool HasAdmissionOnlyChecks(const PolicyEntry& policy, const controllers::Tuning& tuning);
+// Whether the rule behind such a result still matches the stored object. Only matching is
+// evaluated, and never the rule itself. Blocks.
+base::Result<bool> IsInScope(Evaluator& evaluator, const PolicyEntry& policy,
+                             const doc::Value& result, const ApiResource& resource,
+                             const doc::Value& object);
+
 // Equal for equal entries of `results`, whatever their timestamps and order.
 std::uint64_t ResultsDigest(std::span<const doc::Value> results);
 

@@ -24,6 +24,26 @@ def audit(ns):
     return validating("audit", NOT_BAD, match={"namespaceSelector": {"matchLabels": {"kubernetes.io/metadata.name": ns}}}, validationActions=["Audit"])
 
 
+def test_results_of_admission_go_with_their_scope(site, ns):
+    in_ns = {"namespaceSelector": {"matchLabels": {"kubernetes.io/metadata.name": ns}}}
+    unscanned = {"validationActions": ["Audit"], "evaluation": {"background": {"enabled": False}}}
+    selector = {"matchExpressions": [{"key": "selected", "operator": "Exists"}]}
+    by_user = {"any": [{"resources": {"kinds": ["ConfigMap"], "namespaces": [ns], "selector": selector}, "subjects": [{"kind": "Group", "name": "system:authenticated"}]}]}
+    policies = [
+        validating("selector", "false", match=in_ns | {"objectSelector": selector}, **unscanned),
+        validating("condition", "false", match=in_ns, matchConditions=[{"name": "c", "expression": "has(object.metadata.labels.selected)"}], **unscanned),
+        thing("ClusterPolicy", "by-user", version="kyverno.io/v1", spec={"background": False, "rules": [
+            {"name": "r", "match": by_user, "validate": {"failureAction": "Audit", "deny": {}}}]})]
+    replica = start(site)
+    site.enact(*policies)
+    site.put(*(thing("ConfigMap", name, ns, labels={"selected": "", "other": ""}) for name in ("leaves", "stays")))
+    becomes("requests are reported", lambda: results(site, ns), {"leaves": ["fail"] * 3, "stays": ["fail"] * 3})
+    site.patch(thing("ConfigMap", "leaves", ns), {"metadata": {"labels": {"selected": None}}})
+    becomes("results go when the object leaves the scope", lambda: results(site, ns), {"stays": ["fail"] * 3})
+    settle(replica)
+    check("the others stay", results(site, ns) == {"stays": ["fail"] * 3}, results(site, ns))
+
+
 def test_reports_are_written_once(site, ns):
     site.put(thing("ConfigMap", "good", ns), thing("ConfigMap", "bad", ns, labels={"bad": ""}), audit(ns))
     replica = start(site, "--resync-interval=2s", "--exception-namespace=*")
