@@ -46,7 +46,8 @@ class RequirementCollector {
     const auto rules = doc::Items(spec_, "rules");
     for (std::size_t i = 0; i < rules.size(); ++i)
       AddRule(rules[i], policy::Index("spec.rules", i));
-    if (AsksForNativePolicy(policy_)) Needs(enabled_.native_policies, "native-policies");
+    if (AsksForNativePolicy(policy_) && !Needs(enabled_.native_policies, "native-policies"))
+      out_.warnings.push_back(LeftInForce(policy_));
     return std::move(out_);
   }
 

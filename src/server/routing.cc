@@ -8,21 +8,6 @@
 #include "webhooks/protected_requests.h"
 
 namespace portcullis::server {
-namespace {
-
-bool MentionsRoles(const doc::Value& value) {
-  if (value.is_string()) {
-    const std::string_view text = value.as_string();
-    return text.find("request.roles") != std::string_view::npos ||
-           text.find("request.clusterRoles") != std::string_view::npos;
-  }
-  if (value.is_list()) return std::ranges::any_of(value.as_list(), MentionsRoles);
-  return value.is_map() &&
-         (!doc::Items(value, "roles").empty() || !doc::Items(value, "clusterRoles").empty() ||
-          std::ranges::any_of(value.as_map(), MentionsRoles, &doc::MapEntry::value));
-}
-
-}  // namespace
 
 Routing::Routing(world::Builder& builder, const engine::Snapshot& snapshot,
                  const std::optional<webhooks::WebhookTarget>& target, input::Diagnostics& notes,
@@ -40,11 +25,11 @@ Routing::Routing(world::Builder& builder, const engine::Snapshot& snapshot,
     traits.enforces =
         need.can_deny || (need.mutates && need.policy->type->verb != policy::Verb::kVerifyImages);
     traits.uses_roles = need.policy->type->family == policy::Family::kKyvernoClassic &&
-                        MentionsRoles(need.document);
+                        (need.policy->reads.roles || need.policy->exception_reads.roles);
     traits.named = webhooks::ProtectedUseOf(need.rules).named;
   }
   if (!target) return;
-  if (target->generates_native) Translate(needs, attached, *snapshot.types);
+  Translate(needs, attached, *snapshot.types, target->generates_native);
   std::ranges::move(recordings, std::back_inserter(needs));
   std::vector<webhooks::HookPlan> plans =
       webhooks::PlanHooks(needs, {target->timeout_seconds, target->kyverno_names}, *snapshot.types);
@@ -67,7 +52,8 @@ Routing::Routing(world::Builder& builder, const engine::Snapshot& snapshot,
 }
 
 void Routing::Translate(std::vector<webhooks::PolicyNeed>& needs,
-                        const std::vector<doc::Value>& attached, const schema::TypeTable& types) {
+                        const std::vector<doc::Value>& attached, const schema::TypeTable& types,
+                        bool is_enabled) {
   // Their webhooks must fit into one object if all hand-overs fail.
   constexpr std::size_t kMaxTranslated = 200;
   std::size_t translated = 0;
@@ -77,6 +63,11 @@ void Routing::Translate(std::vector<webhooks::PolicyNeed>& needs,
     if (need.policy->span.file != place || !controllers::AsksForNativePolicy(need.document))
       continue;
     controllers::NativeForm& form = native_[place];
+    if (!is_enabled) {
+      form.problem = "the native-policies controller is not enabled; " +
+                     controllers::LeftInForce(need.document);
+      continue;
+    }
     if (translated == kMaxTranslated) {
       form.problem = "at most " + std::to_string(kMaxTranslated) + " native policies are generated";
       continue;

@@ -73,7 +73,7 @@ class Routing {
 
  private:
   void Translate(std::vector<webhooks::PolicyNeed>& needs, const std::vector<doc::Value>& attached,
-                 const schema::TypeTable& types);
+                 const schema::TypeTable& types, bool is_enabled);
 
   std::map<std::string, controllers::NativeForm> native_;
   std::vector<std::string> configurations_;

@@ -388,6 +388,13 @@ std::string NativeName(std::string_view kind, std::string_view name) {
   return kind == "MutatingPolicy" ? std::string("mpol-").append(name) : std::string();
 }
 
+std::string LeftInForce(const Value& policy) {
+  return "a native policy that was generated earlier is not updated, and stays in force until you "
+         "delete its binding " +
+         NativeName(policy.StringAt("kind"), ObjectAt(policy, "metadata").StringAt("name")) +
+         "-binding";
+}
+
 bool AsksForNativePolicy(const Value& policy) {
   const std::string_view kind = policy.StringAt("kind");
   const Value settings = ObjectAt(SpecOf(policy), "autogen");

@@ -20,6 +20,8 @@ std::string NativeName(std::string_view kind, std::string_view name);
 
 // Whether the policy opts in.
 bool AsksForNativePolicy(const doc::Value& policy);
+// What the author of such a policy must know while the controller is off.
+std::string LeftInForce(const doc::Value& policy);
 
 // `policy` is valid and opts in. `attached` includes the exceptions in force, for any policy.
 NativeForm TranslateToNative(const doc::Value& policy, std::span<const doc::Value> attached,

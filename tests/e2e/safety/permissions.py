@@ -53,6 +53,18 @@ def test_permissions_of_controllers(site):
     site.expect("the groups of its account count", CLEANUP)
 
 
+def test_the_scope_of_kinds_comes_from_the_cluster(site):
+    site.replica()
+    audit = {"validate": {"failureAction": "Audit", "pattern": {"metadata": {"labels": {"ticket": "?*"}}}}}
+    site.expect("a policy can match Kyverno's own kinds", policy("PolicyException", **audit))
+    site.expect("a kind that nobody serves is a mistake", policy("NoSuchKind", **audit), "unable to convert GVK to GVR")
+    target = {"apiVersion": "kyverno.io/v2", "name": "c", "data": {"spec": {}}}
+    site.expect("a cluster-scoped kind needs no namespace", policy(generate=target | {"kind": "ClusterCleanupPolicy"}))
+    site.expect("a namespaced kind needs one", policy(generate=target | {"kind": "CleanupPolicy"}), "target namespace must be set")
+    native = validating("native", autogen={"validatingAdmissionPolicy": {"enabled": True}})
+    warns(site, native, "stays in force until you delete its binding vpol-native-binding")
+
+
 def test_policies_that_cannot_work_here(site):
     site.replica("--look-up=configmaps", "--exception-namespace=granted")
     site.namespace("granted")
