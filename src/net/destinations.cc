@@ -10,12 +10,17 @@
 namespace portcullis::net {
 namespace {
 
-// The IPv4 address inside an IPv4-mapped or NAT64 address.
+// The IPv4 address inside an IPv4-mapped, IPv4-compatible, NAT64 or 6to4 address.
 go::IpAddress Unmapped(const go::IpAddress& address) {
   static const go::IpPrefix nat64 = *go::ParseIpPrefix("64:ff9b::/96");
-  if (!address.Is4In6() && !nat64.Contains(address)) return address;
+  static const go::IpPrefix compatible = *go::ParseIpPrefix("::/96");
+  static const go::IpPrefix six_to_four = *go::ParseIpPrefix("2002::/16");
+  const bool is_at_end =
+      address.Is4In6() || nat64.Contains(address) ||
+      (compatible.Contains(address) && !address.IsLoopback() && !address.IsUnspecified());
+  if (!is_at_end && !six_to_four.Contains(address)) return address;
   go::IpAddress out;
-  std::copy_n(address.bytes.begin() + 12, 4, out.bytes.begin());
+  std::copy_n(address.bytes.begin() + (is_at_end ? 12 : 2), 4, out.bytes.begin());
   return out;
 }
 

@@ -104,8 +104,9 @@ TEST(Destinations, ReservedAddressesCannotBeAllowed) {
         .CheckAddress(*ParseEndpoint("http://a.test"), *go::ParseIpAddress(address))
         .ok();
   };
-  for (const char* address : {"169.254.0.1", "::ffff:169.254.0.1", "64:ff9b::a9fe:1", "fe80::1",
-                              "0.0.0.0", "::", "224.0.0.1"}) {
+  for (const char* address :
+       {"169.254.0.1", "::ffff:169.254.0.1", "64:ff9b::a9fe:1", "::169.254.0.1", "2002:a9fe:1::1",
+        "fe80::1", "0.0.0.0", "::", "224.0.0.1"}) {
     EXPECT_FALSE(allows(address)) << address;
   }
   EXPECT_TRUE(allows("192.0.2.1"));
