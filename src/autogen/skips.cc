@@ -56,12 +56,6 @@ bool KeepsTemplate(const match::AdmissionRequest& request, Group group) {
              : IsUnchanged(request, {"spec"});
 }
 
-bool HasController(const doc::Value& object) {
-  return std::ranges::any_of(
-      doc::Items(ValueAt(object, {"metadata"}), "ownerReferences"),
-      [](const doc::Value& owner) { return IsSetTrue(ValueAt(owner, {"controller"})); });
-}
-
 bool ChangesFinalizersOrOwners(const match::AdmissionRequest& request) {
   return !IsUnchanged(request, {"metadata", "finalizers"}) ||
          !IsUnchanged(request, {"metadata", "ownerReferences"});
@@ -134,6 +128,12 @@ std::string EqualExceptText(std::string_view path, std::string_view keys) {
 }
 
 }  // namespace
+
+bool HasController(const doc::Value& object) {
+  return std::ranges::any_of(
+      doc::Items(ValueAt(object, {"metadata"}), "ownerReferences"),
+      [](const doc::Value& owner) { return IsSetTrue(ValueAt(owner, {"controller"})); });
+}
 
 std::string_view WhySkipped(const GeneratedRule& rule, const match::AdmissionRequest& request) {
   if (IsOwnedReplicaSet(rule, request))

@@ -31,6 +31,9 @@ struct GeneratedRule {
   bool covers_deployments = true;
 };
 
+// Whether one of the owners of the object is its controller.
+bool HasController(const doc::Value& object);
+
 // Why the rule skips the request; empty if it does not.
 std::string_view WhySkipped(const GeneratedRule& rule, const match::AdmissionRequest& request);
 

@@ -7,7 +7,6 @@
 
 #include "cel/kyverno/libraries.h"
 #include "cel/syntax/ast.h"
-#include "cel/syntax/parser.h"
 #include "go/text.h"
 #include "go/time.h"
 
@@ -60,14 +59,9 @@ void ExceptionLists::AddThoseOf(const Expression& expression) {
   if (!expression) return;
   const auto names = expression.program->variables();
   if (std::ranges::find(names, "exceptions") == names.end()) return;
-  cel::Ast ast;
-  cel::Issues issues;
-  cel::ParserOptions options;
-  options.bind_macro = true;
-  options.two_variable_macros = true;
+  const cel::Ast& ast = expression.program->checked().ast;
   ExceptionLists named;
-  const bool is_parsed = cel::Parse(expression.source, options, ast, issues);
-  for (cel::ExprId id = 1; is_parsed && id < ast.size(); ++id) {
+  for (cel::ExprId id = 1; id < ast.size(); ++id) {
     const cel::Expr& node = ast.node(id);
     if (node.kind != cel::ExprKind::kSelect) continue;
     named.images = named.images || node.name == "allowedImages";

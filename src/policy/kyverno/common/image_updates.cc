@@ -4,6 +4,7 @@
 #include <span>
 #include <string>
 
+#include "autogen/skips.h"
 #include "doc/edit.h"
 #include "functions/image_reference.h"
 #include "policy/kyverno/common/images.h"
@@ -123,12 +124,8 @@ bool StartsNothing(const RequestContext& context) {
 }
 
 bool MirrorsItsOwner(const match::AdmissionRequest& request) {
-  if (request.kind.group != "apps" || request.kind.kind != "ReplicaSet") return false;
-  const doc::Value metadata = MapAt(request.object, "metadata");
-  return std::ranges::any_of(doc::Items(metadata, "ownerReferences"), [](const doc::Value& owner) {
-    const doc::Value* controls = doc::Member(owner, "controller");
-    return controls != nullptr && controls->is_bool() && controls->as_bool();
-  });
+  return request.kind.group == "apps" && request.kind.kind == "ReplicaSet" &&
+         autogen::HasController(request.object);
 }
 
 Pinning PinningOf(const RequestContext& context, doc::PathView path) {
