@@ -73,6 +73,21 @@ std::vector<VerdictChange> Verdicts::Compare(const Verdicts& before, const Verdi
   return out;
 }
 
+void DropRenamedVerdicts(std::vector<VerdictChange>& changes,
+                         const std::set<std::string>& changed) {
+  std::set<std::string> lost;
+  std::set<std::string> gained;
+  for (const VerdictChange& change : changes) {
+    if (change.after.word == "none") lost.insert(change.id.resource);
+    if (change.before.word == "none") gained.insert(change.id.resource);
+  }
+  std::erase_if(changes, [&](const VerdictChange& change) {
+    const std::string& resource = change.id.resource;
+    return (change.before.word == "none" || change.after.word == "none") &&
+           lost.contains(resource) && gained.contains(resource) && !changed.contains(resource);
+  });
+}
+
 std::string PathBelow(std::string_view file, const std::vector<std::string>& roots) {
   namespace fs = std::filesystem;
   const fs::path path = fs::path(file).lexically_normal();

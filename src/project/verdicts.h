@@ -8,6 +8,7 @@
 #include <compare>
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -54,6 +55,10 @@ class Verdicts {
  private:
   std::map<VerdictId, Verdict> verdicts_;
 };
+
+// Removes the verdicts that only changed their name, as in a rewritten policy: a resource that is
+// not among the `changed` ones has lost verdicts under some names and gained verdicts under others.
+void DropRenamedVerdicts(std::vector<VerdictChange>& changes, const std::set<std::string>& changed);
 
 // The file as it lies below the one of `roots` that holds it; its name when it is one of them.
 std::string PathBelow(std::string_view file, const std::vector<std::string>& roots);

@@ -173,10 +173,11 @@ bool Finish(Parsed& parsed) {
   }
   if (parsed.table) args.format = "table";
   if (parsed.policy_report) args.format = "report";
-  if (!args.now.empty() && !go::ParseUnixNanoseconds(args.now)) {
-    std::fprintf(stderr,
-                 "error: --now: \"%s\" is not an RFC 3339 time such as 2026-01-31T12:00:00Z\n",
-                 args.now.c_str());
+  for (const auto& [name, time] :
+       {std::pair{"--now", &args.now}, std::pair{"--old-now", &args.diff.old_now}}) {
+    if (time->empty() || go::ParseUnixNanoseconds(*time)) continue;
+    std::fprintf(stderr, "error: %s: \"%s\" is not an RFC 3339 time such as 2026-01-31T12:00:00Z\n",
+                 name, time->c_str());
     return false;
   }
   if (args.command == Command::kCheck && args.policies.empty()) {

@@ -138,6 +138,12 @@ struct CreateArgs {
 struct DiffArgs {
   std::vector<std::string> old_resources;  // empty: the same as now
   std::string since;                       // a git revision: what policies and resources were there
+  std::string old_now;                     // the time that the old policies see; empty: `now`
+  bool search = false;
+  bool one_operation = false;  // --operation was given
+  std::string counterexamples;
+  std::uint64_t seed = 1;
+  std::size_t max_objects = 0;  // 0: the default of the search
 };
 
 struct TestArgs {
@@ -146,6 +152,7 @@ struct TestArgs {
   std::string case_selector = "policy=*,rule=*,resource=*";
   bool fail_only = false;
   bool require_tests = false;
+  bool coverage = false;
 };
 
 struct CelArgs {

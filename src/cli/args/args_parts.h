@@ -45,7 +45,7 @@ void AddValidateMode(CLI::App* app, Parsed& parsed);
 // What `apply` and `scan` share: which results count, and how they are shown.
 void AddResultOptions(CLI::App* app, Parsed& parsed);
 void AddBaseline(CLI::App* app, Args& args);
-// `apply --cluster`. CheckClusterOptions runs after parsing.
+// --cluster of `apply` and `diff`. CheckClusterOptions runs after parsing.
 void AddClusterOptions(CLI::App* apply, Parsed& parsed);
 void CheckClusterOptions(const CLI::App& apply, Parsed& parsed);
 void AddThreads(CLI::App* app, Args& args);

@@ -71,7 +71,7 @@ void AddProject(CLI::App* app, Parsed& parsed) {
 void AddDiff(CLI::App& root, Parsed& parsed) {
   Args& args = parsed.args;
   CLI::App* app =
-      root.add_subcommand("diff", "Show which verdicts change between two sets of policies");
+      root.add_subcommand("diff", "Show which decisions change between two sets of policies");
   app->add_option("policies", args.policies, "old and new policies; REVISION:PATH reads from git");
   AddPodSecurity(app, parsed);
   AddEvaluation(app, parsed);
@@ -80,10 +80,17 @@ void AddDiff(CLI::App& root, Parsed& parsed) {
       ->delimiter(',');
   app->add_option("--since", args.diff.since,
                   "compare with the same policies and manifests at this git revision");
+  app->add_option("--old-now", args.diff.old_now,
+                  "time seen by the old policies (default: same as --now)");
+  AddClusterOptions(app, parsed);
   AddConfig(app, parsed);
   app->add_flag("--allow-empty", args.allow_empty, "succeed when there is nothing to compare");
   AddOutput(app, parsed);
-  app->callback([&args] { args.command = Command::kDiff; });
+  app->callback([&args, &parsed, app] {
+    args.command = Command::kDiff;
+    args.diff.one_operation = app->count("--operation") != 0;
+    CheckClusterOptions(*app, parsed);
+  });
 }
 
 ProjectWords ReadProjectWords(const CLI::App& command, const Parsed& parsed) {

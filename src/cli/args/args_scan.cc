@@ -47,7 +47,9 @@ void AddClusterSelection(CLI::App* app, Args& args) {
 void RejectOptions(const CLI::App& app, std::initializer_list<const char*> names,
                    const char* reason, Parsed& parsed) {
   for (const char* name : names) {
-    if (parsed.refused.empty() && app.count(name) != 0) parsed.refused = std::string(name) + reason;
+    const CLI::Option* option = app.get_option_no_throw(name);
+    if (parsed.refused.empty() && option != nullptr && option->count() != 0)
+      parsed.refused = std::string(name) + reason;
   }
 }
 
@@ -81,10 +83,15 @@ void CheckClusterOptions(const CLI::App& apply, Parsed& parsed) {
     return;
   }
   RejectOptions(apply,
-                {"--fix", "--post-renderer", "--changed-since", "--operation", "--old", "--json",
+                {"--fix", "--post-renderer", "--changed-since", "--old-resource", "--old", "--json",
                  "--http-payload", "--envoy-payload", "--params", "--namespaces",
                  "--target-resource", "--context-file", "--authorizer", "--validate", "--config"},
                 " cannot be combined with --cluster", parsed);
+  if (args.command != Command::kDiff) {
+    RejectOptions(apply, {"--operation"}, " cannot be combined with --cluster", parsed);
+  } else if (args.operation != "CREATE" && args.operation != "UPDATE") {
+    parsed.refused = "--operation must be CREATE or UPDATE with --cluster";
+  }
   args.scan.as_admission = true;
   args.scan.names = std::exchange(args.resources, {});
   CompleteScanArgs(parsed);

@@ -1,7 +1,8 @@
-// `diff`: which verdicts change between two sets of policies, between two states of the manifests,
+// `diff`: which decisions change between two sets of policies, between two states of the manifests,
 // or both. Each side is a run of its own, in the way of `apply`.
 
 #include <unistd.h>
+#include <algorithm>
 #include <cstdio>
 #include <filesystem>
 #include <map>
@@ -13,21 +14,14 @@
 #include <vector>
 
 #include "cli/commands/commands.h"
-#include "cli/run/session.h"
-#include "doc/edit.h"
-#include "input/source_names.h"
+#include "cli/commands/diff_side.h"
+#include "go/time.h"
 #include "project/revisions.h"
-#include "project/verdicts.h"
 #include "report/findings.h"
 #include "report/output.h"
 
 namespace portcullis::cli {
 namespace {
-
-using doc::Value;
-using project::Verdict;
-using project::VerdictChange;
-using project::Weight;
 
 // Paths of older revisions, `main:policies`, as folders that can be read.
 class Revisions {
@@ -98,8 +92,11 @@ class DiffRun {
       : args_(args), problems_(revisions_, UseColor(args, STDERR_FILENO)) {}
 
   int Run() {
-    Args before = args_;
     Args after = args_;
+    // Both sides see the same moment, unless they are given their own.
+    if (after.now.empty()) after.now = go::FormatRfc3339({RunTime(args_) / 1'000'000'000, 0});
+    Args before = after;
+    if (!args_.diff.old_now.empty()) before.now = args_.diff.old_now;
     if (args_.diff.since.empty()) {
       before.policies = {args_.policies.front()};
       after.policies = {args_.policies.back()};
@@ -111,130 +108,50 @@ class DiffRun {
     for (auto* paths : {&after.policies, &after.resources, &after.exceptions}) {
       if (!revisions_.Resolve(*paths, {})) return kExitInput;
     }
-    const project::Verdicts old_ones = Evaluate(before);
-    const project::Verdicts new_ones = Evaluate(after);
-    const std::vector<VerdictChange> changes = project::Verdicts::Compare(old_ones, new_ones);
-    for (const VerdictChange& change : changes) ++(change.is_worse() ? worse_ : better_);
-    if (args_.format == "text") {
-      PrintText(changes);
-    } else {
-      PrintDocument(changes);
+    if (std::ranges::count(before.resources, "-") != 0 &&
+        std::ranges::count(after.resources, "-") != 0) {
+      std::fputs("error: both sides read the manifests: pass a file, not standard input\n", stderr);
+      return kExitInput;
     }
-    RunOutcome outcome;
-    outcome.input_errors = errors_;
-    outcome.failures = changes.size();
-    outcome.nothing_evaluated = rows_ == 0;
+    const auto shown = [this](const std::string& path) { return revisions_.Shown(path); };
+    DiffSide old_side(std::move(before), problems_, shown);
+    DiffSide new_side(std::move(after), problems_, shown);
+    old_side.IgnorePoliciesBoundBy(new_side);
+    new_side.IgnorePoliciesBoundBy(old_side);
+    RunOutcome outcome = Compare(old_side, new_side);
+    outcome.input_errors += old_side.sink().errors() + new_side.sink().errors();
     return ExitStatus(outcome, args_);
   }
 
  private:
-  project::Verdicts Evaluate(const Args& args) {
-    project::Verdicts out;
-    input::SecretMask secrets(!args.show_secrets);
-    DiagnosticSink sink(&problems_, false, nullptr, &secrets);
-    Session session(args, sink);
-    session.Load();
-    session.EvaluateAll([&](const input::Document& document, const engine::ManifestResult& result) {
-      for (const policy::ResultRow& row : result.answer.rows) {
-        ++rows_;
-        Verdict verdict;
-        verdict.word = policy::OutcomeName(row.outcome);
-        verdict.weight = WeightOf(row.outcome);
-        if (verdict.weight != Weight::kFine) {
-          verdict.message = report::PrintableText(secrets.Masked(std::string(row.message)));
-        }
-        verdict.place = document.LocateField(row.path);
-        verdict.place.file = input::WithCloneUrls(revisions_.Shown(verdict.place.file));
-        out.Add({project::PathBelow(document.file, args.resources),
-                 session.IdOf(document).ToString(), row.policy->name, std::string(row.rule)},
-                std::move(verdict));
-      }
-    });
-    sink.Finish();
-    errors_ += sink.errors();
-    resources_ = session.resources();
-    return out;
-  }
-
-  static Weight WeightOf(policy::Outcome outcome) {
-    switch (outcome) {
-      case policy::Outcome::kFail:
-        return Weight::kFailure;
-      case policy::Outcome::kWarn:
-        return Weight::kWarning;
-      case policy::Outcome::kError:
-        return Weight::kError;
-      default:
-        return Weight::kFine;
+  RunOutcome Compare(DiffSide& before, DiffSide& after) const {
+    DiffReport diff;
+    if (args_.scan.enabled) {
+      diff = CompareInCluster(before, after);
+    } else {
+      before.EvaluateManifests();
+      after.EvaluateManifests();
+      diff = DiffSide::Compare(before, after);
     }
-  }
-
-  // Where the worse of the two is.
-  static const Verdict& Telling(const VerdictChange& change) {
-    return change.is_worse() ? change.after : change.before;
-  }
-
-  void PrintText(const std::vector<VerdictChange>& changes) const {
-    const report::Style style(UseColor(args_, STDOUT_FILENO));
-    std::string out;
-    std::string file;
-    for (const VerdictChange& change : changes) {
-      const Verdict& telling = Telling(change);
-      if (telling.place.file != file) {
-        file = telling.place.file;
-        out += (out.empty() ? "" : "\n") + style.Bold(report::PrintableLine(file)) + "\n";
-      }
-      const std::string words = change.before.word + " -> " + change.after.word;
-      out +=
-          "  " + std::to_string(telling.place.line) + ":" + std::to_string(telling.place.column) +
-          "  " + (change.is_worse() ? style.Red(words) : style.Green(words)) + "  " +
-          style.Bold(report::PrintableLine(change.id.policy +
-                                           (change.id.rule.empty() ? "" : "/" + change.id.rule))) +
-          "  " + report::PrintableLine(change.id.resource) + "\n";
-      if (!telling.message.empty())
-        out += report::Indent(telling.message, 10, TerminalWidth(STDOUT_FILENO));
+    before.sink().Finish();
+    after.sink().Finish();
+    if (args_.format == "text") {
+      const std::string text = DiffText(diff, report::Style(UseColor(args_, STDOUT_FILENO)),
+                                        TerminalWidth(STDOUT_FILENO));
+      std::fwrite(text.data(), 1, text.size(), stdout);
+    } else {
+      base::Arena arena;
+      PrintMachineDocument(args_, DiffDocument(diff, arena).Build(arena));
     }
-    out += (out.empty() ? "" : "\n") + std::to_string(resources_) +
-           (resources_ == 1 ? " resource: " : " resources: ") + std::to_string(worse_) +
-           (worse_ == 1 ? " verdict" : " verdicts") + " worse, " + std::to_string(better_) +
-           " better\n";
-    std::fwrite(out.data(), 1, out.size(), stdout);
-  }
-
-  void PrintDocument(const std::vector<VerdictChange>& changes) const {
-    base::Arena arena;
-    const auto number = [](std::size_t n) { return Value::Int(static_cast<std::int64_t>(n)); };
-    std::vector<Value> items;
-    for (const VerdictChange& change : changes) {
-      const Verdict& telling = Telling(change);
-      doc::MapBuilder item;
-      item.Set("policy", Value::String(change.id.policy));
-      item.Set("rule", Value::String(change.id.rule));
-      item.Set("resource", Value::String(change.id.resource));
-      item.Set("file", Value::String(telling.place.file));
-      item.Set("line", number(telling.place.line));
-      item.Set("column", number(telling.place.column));
-      item.Set("before", Value::String(change.before.word));
-      item.Set("after", Value::String(change.after.word));
-      item.Set("message", Value::String(telling.message));
-      items.push_back(item.Build(arena));
-    }
-    doc::MapBuilder out;
-    out.Set("schema", Value::String("portcullis/diff/v1"));
-    out.Set("changes", doc::MakeList(arena, items));
-    out.Set("worse", number(worse_));
-    out.Set("better", number(better_));
-    PrintMachineDocument(args_, out.Build(arena));
+    RunOutcome outcome;
+    outcome.failures = diff.decisions.size() + diff.workloads.size();
+    outcome.nothing_evaluated = diff.rows == 0;
+    return outcome;
   }
 
   const Args& args_;
   Revisions revisions_;
   ProblemWriter problems_;
-  std::size_t errors_ = 0;
-  std::size_t resources_ = 0;
-  std::size_t rows_ = 0;
-  std::size_t worse_ = 0;
-  std::size_t better_ = 0;
 };
 
 }  // namespace

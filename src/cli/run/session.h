@@ -93,6 +93,9 @@ class Session {
     return !args_.userinfo.empty() || !args_.values_file.empty() || !args_.set_values.empty();
   }
 
+  // After Load: the operation and the requester that the command line gives.
+  engine::RequestFacts request_facts() const { return OptionsFor(nullptr).facts; }
+
   // After Load: the cluster of a scan; null if there is none, or it cannot be reached.
   LiveCluster* cluster() { return cluster_.get(); }
 

@@ -303,6 +303,10 @@ bool LiveCluster::List(const ApiResource& resource, const Visit& visit) {
 }
 
 bool LiveCluster::ForEachObject(const PolicyFilter& wanted, const Visit& visit) {
+  return ForEachObjectOf(KindsOf(wanted), visit);
+}
+
+bool LiveCluster::ForEachObjectOf(const std::vector<ResourcePtr>& kinds, const Visit& visit) {
   std::set<std::string> missing(args_.scan.names.begin(), args_.scan.names.end());
   const Visit select = [&](const ApiResource& resource, const Value& object) {
     const std::string name(MetadataField(object, "name"));
@@ -311,7 +315,7 @@ bool LiveCluster::ForEachObject(const PolicyFilter& wanted, const Visit& visit) 
     visit(resource, object);
   };
   bool is_complete = true;
-  for (const ResourcePtr& resource : KindsOf(wanted)) {
+  for (const ResourcePtr& resource : kinds) {
     has_kinds_ = true;
     is_complete = List(*resource, select) && is_complete;
   }

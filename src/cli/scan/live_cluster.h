@@ -49,6 +49,9 @@ class LiveCluster {
   using Visit = std::function<void(const background::ApiResource&, const doc::Value&)>;
   // Visits the selected objects of the kinds that these policies match. False: a list failed.
   bool ForEachObject(const PolicyFilter& wanted, const Visit& visit);
+  // The same in two steps.
+  std::vector<background::ResourcePtr> KindsOf(const PolicyFilter& wanted);
+  bool ForEachObjectOf(const std::vector<background::ResourcePtr>& kinds, const Visit& visit);
   // Visits the objects of one kind in the selected namespaces. False: a list failed.
   bool List(const background::ApiResource& resource, const Visit& visit);
   // Whether the namespaces, names and shard of the command line include the object.
@@ -67,7 +70,6 @@ class LiveCluster {
   void LoadSettings();
   void ChooseNamespaces();
   bool IsInShard(std::string_view ns, std::string_view name) const;
-  std::vector<background::ResourcePtr> KindsOf(const PolicyFilter& wanted);
   // Many objects usually fail for one reason, so only the first errors are shown.
   void ReportRepeating(const base::Error& error);
 

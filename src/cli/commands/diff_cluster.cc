@@ -1,0 +1,194 @@
+// `diff --cluster`: both sides see each object of one listing, so a busy cluster causes no
+// differences.
+
+#include <algorithm>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "background/cluster/objects.h"
+#include "cli/commands/diff_side.h"
+#include "cli/scan/live_cluster.h"
+#include "cli/scan/workloads.h"
+#include "report/findings.h"
+
+namespace portcullis::cli {
+namespace {
+
+using doc::Value;
+
+// Evaluates requests on one side, with lookups in the cluster.
+class ClusterSide {
+ public:
+  explicit ClusterSide(DiffSide& side)
+      : side_(side),
+        cluster_(*side.session().cluster()),
+        evaluator_(cluster_.client(), cluster_.view(), background::Evaluator::Use::kReport) {}
+
+  // Valid until the next call. Nothing: the failure was reported.
+  std::optional<engine::Answer> Evaluate(const match::AdmissionRequest& request) {
+    engine::Options options;
+    options.purpose = policy::Purpose::kReport;
+    options.places = true;
+    options.only = side_.only();
+    auto answer = evaluator_.Evaluate(request, options);
+    cluster_.ReportDeniedLookups(evaluator_);
+    if (answer.ok()) return *answer;
+    cluster_.ReportFailure(request.object, answer.TakeError());
+    return std::nullopt;
+  }
+
+  std::optional<search::Decision> Decide(const match::AdmissionRequest& request) {
+    const auto answer = Evaluate(request);
+    if (!answer) return std::nullopt;
+    search::Decision decision = search::DecisionOf(*answer, request.object, answer->object);
+    MaskDecision(secrets(), decision);
+    return decision;
+  }
+
+  // Returns whether the object is denied.
+  bool Record(const background::ApiResource& resource, const match::AdmissionRequest& request) {
+    auto answer = Evaluate(request);
+    if (!answer) return false;
+    search::Decision decision = search::DecisionOf(*answer, request.object, answer->object);
+    if (!decision.effects.empty()) {
+      const search::Decision first = std::move(decision);
+      answer = Evaluate(request);
+      if (!answer) return false;
+      decision = search::DecisionOf(*answer, request.object, answer->object);
+      search::IgnoreRandomValues(decision, first);
+    }
+    const bool is_denied = decision.admission == search::Admission::kDenied;
+    const report::ResourceId id = report::IdOf(request.object);
+    const std::string path = StoredPath(resource, id.ns, id.name);
+    side_.Record(
+        path, id.ToString(), *answer, std::move(decision),
+        [&](std::string_view) { return base::SourceSpan{resource.name(), 0, 0}; }, secrets());
+    return is_denied;
+  }
+
+  std::vector<background::ResourcePtr> Kinds() {
+    return cluster_.KindsOf([](const background::PolicyEntry&) { return true; });
+  }
+
+ private:
+  input::SecretMask& secrets() { return side_.args().show_secrets ? shown_ : evaluator_.secrets(); }
+
+  DiffSide& side_;
+  LiveCluster& cluster_;
+  background::Evaluator evaluator_;
+  input::SecretMask shown_{false};
+};
+
+class ClusterComparison {
+ public:
+  ClusterComparison(DiffSide& before, DiffSide& after)
+      : session_(after.session()),
+        before_(before),
+        after_(after),
+        facts_(session_.request_facts()) {}
+
+  std::vector<BlockedWorkload> Run() {
+    std::map<std::string, background::ResourcePtr> kinds;
+    for (ClusterSide* side : {&before_, &after_}) {
+      for (const background::ResourcePtr& kind : side->Kinds()) kinds.emplace(kind->name(), kind);
+    }
+    for (const auto& [name, kind] : kinds) matched_.insert(name);
+    // A policy about Pods alone lets the workload through and stops its Pods.
+    if (matched_.contains("pods") || matched_.contains("jobs.batch")) {
+      for (const WorkloadKind& workload : kWorkloadKinds) {
+        const auto kind =
+            session_.cluster()->client().resources()->FindKind(workload.api_version, workload.kind);
+        if (kind != nullptr) kinds.emplace(kind->name(), kind);
+      }
+    }
+    std::vector<background::ResourcePtr> listed;
+    listed.reserve(kinds.size());
+    for (const auto& [name, kind] : kinds) listed.push_back(kind);
+    session_.cluster()->ForEachObjectOf(listed, std::bind_front(&ClusterComparison::Visit, this));
+    // Of other controllers, such as operators, only the Pods that they have made are known.
+    for (auto& [owner, decision] : blocked_owners_) {
+      if (!workloads_.contains(owner)) blocked_.try_emplace(owner, std::move(decision));
+    }
+    std::vector<BlockedWorkload> out;
+    out.reserve(blocked_.size());
+    for (auto& [resource, decision] : blocked_) out.push_back({resource, std::move(decision)});
+    return out;
+  }
+
+  // Whether some policy applied to the next Pod of a workload.
+  bool has_previews() const { return has_previews_; }
+
+ private:
+  void Visit(const background::ApiResource& resource, const Value& object) {
+    arena_.Reset();
+    if (matched_.contains(resource.name())) CompareObject(resource, object);
+    if (!IsWorkload(object)) return;
+    const std::string name = report::IdOf(object).ToString();
+    workloads_.insert(name);
+    for (const Replacement& next : ReplacementsOf(object, arena_)) {
+      engine::ManifestOptions options;
+      options.facts.user_info = next.user_info;
+      const auto request = engine::RequestOf(session_.snapshot(), next.object, {}, arena_, options);
+      if (!request.ok()) continue;
+      has_previews_ = true;
+      if (auto denial = NewDenial(*request)) blocked_.try_emplace(name, std::move(*denial));
+    }
+  }
+
+  void CompareObject(const background::ApiResource& resource, const Value& object) {
+    match::AdmissionRequest request = background::RequestFor(resource, object, facts_.operation);
+    if (const auto user = engine::BuildRequest(object, {}, facts_, session_.types(), arena_);
+        user.ok()) {
+      request.user_info = user->user_info;
+      request.roles = user->roles;
+      request.cluster_roles = user->cluster_roles;
+    }
+    before_.Record(resource, request);
+    const bool is_denied = after_.Record(resource, request);
+    const std::string owner = ControllerOfRunningPod(object);
+    if (owner.empty() || blocked_owners_.contains(owner) ||
+        (!is_denied && facts_.operation == match::Operation::kCreate))
+      return;
+    if (auto denial = NewDenial(background::RequestFor(resource, object)))
+      blocked_owners_.emplace(owner, std::move(*denial));
+  }
+
+  // The new decision, if it denies a request that the old policies admit.
+  std::optional<search::Decision> NewDenial(const match::AdmissionRequest& request) {
+    std::optional<search::Decision> after = after_.Decide(request);
+    if (!after || after->admission != search::Admission::kDenied) return std::nullopt;
+    const std::optional<search::Decision> before = before_.Decide(request);
+    if (!before || before->admission == search::Admission::kDenied) return std::nullopt;
+    return after;
+  }
+
+  Session& session_;
+  ClusterSide before_;
+  ClusterSide after_;
+  engine::RequestFacts facts_;
+  base::Arena arena_;
+  std::set<std::string> matched_;    // resources that policies are about
+  std::set<std::string> workloads_;  // whose template was read
+  std::map<std::string, search::Decision> blocked_;
+  std::map<std::string, search::Decision> blocked_owners_;
+  bool has_previews_ = false;
+};
+
+}  // namespace
+
+DiffReport CompareInCluster(DiffSide& before, DiffSide& after) {
+  if (before.session().cluster() == nullptr || after.session().cluster() == nullptr) return {};
+  ClusterComparison comparison(before, after);
+  std::vector<BlockedWorkload> workloads = comparison.Run();
+  DiffReport out = DiffSide::Compare(before, after);
+  out.workloads = std::move(workloads);
+  if (comparison.has_previews()) ++out.rows;
+  return out;
+}
+
+}  // namespace portcullis::cli

@@ -1,0 +1,73 @@
+#ifndef PORTCULLIS_CLI_COMMANDS_DIFF_REPORT_H_
+#define PORTCULLIS_CLI_COMMANDS_DIFF_REPORT_H_
+
+// What `diff` found among manifests or in a cluster, as text and as data (docs/diff.md). Plain
+// values; one thread.
+
+#include <cstddef>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "base/arena.h"
+#include "base/error.h"
+#include "doc/edit.h"
+#include "input/secrets.h"
+#include "project/verdicts.h"
+#include "report/output.h"
+#include "search/decision.h"
+
+namespace portcullis::cli {
+
+// One object on one side.
+struct PlacedDecision {
+  search::Decision decision;
+  base::SourceSpan place;  // of the strongest objection, or of the object
+};
+
+struct DecisionChange {
+  std::string resource;
+  // A side is absent if only the other side has the manifest.
+  std::optional<PlacedDecision> before;
+  std::optional<PlacedDecision> after;
+
+  // For a new or removed manifest, only objections and deletions count.
+  std::vector<search::Change> changes() const;
+  const base::SourceSpan& place() const;
+};
+
+// A running workload whose next Pod the new policies would deny.
+struct BlockedWorkload {
+  std::string resource;
+  search::Decision decision;
+};
+
+struct DiffReport {
+  std::size_t resources = 0;
+  std::size_t rows = 0;  // results of policies, on both sides
+  std::vector<DecisionChange> decisions;
+  std::vector<project::VerdictChange> verdicts;
+  std::vector<BlockedWorkload> workloads;
+};
+
+// Masks the values of Secrets in all texts of a decision. Comparisons are not affected.
+void MaskDecision(const input::SecretMask& secrets, search::Decision& decision);
+
+// "now denied (was admitted)".
+std::string ChangeHeadline(const search::Decision& before, const search::Decision& after,
+                           const report::Style& style);
+// The objections of a decision, one for each line.
+std::string ObjectionLines(const search::Decision& decision);
+// The effects that only one side has, as lines that start with `-` or `+`.
+std::string EffectLines(const search::Decision& before, const search::Decision& after);
+// Sets `changes`, `before` and `after`. The values borrow from the decisions.
+void SetDecisionMembers(const std::vector<search::Change>& changes, const search::Decision* before,
+                        const search::Decision* after, doc::MapBuilder& out, base::Arena& arena);
+
+std::string DiffText(const DiffReport& diff, const report::Style& style, std::size_t width);
+// The members of a portcullis/diff/v1 document. They borrow from `diff`.
+doc::MapBuilder DiffDocument(const DiffReport& diff, base::Arena& arena);
+
+}  // namespace portcullis::cli
+
+#endif  // PORTCULLIS_CLI_COMMANDS_DIFF_REPORT_H_

@@ -1,0 +1,46 @@
+#ifndef PORTCULLIS_CLI_SCAN_WORKLOADS_H_
+#define PORTCULLIS_CLI_SCAN_WORKLOADS_H_
+
+// What Kubernetes' controllers would submit to replace a Pod of a stored workload. Pure functions.
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/arena.h"
+#include "doc/value.h"
+
+namespace portcullis::cli {
+
+struct WorkloadKind {
+  std::string_view api_version;
+  std::string_view kind;
+  std::string_view controller;  // the service account in kube-system that creates its Pods
+};
+inline constexpr WorkloadKind kWorkloadKinds[] = {
+    {"apps/v1", "Deployment", "replicaset-controller"},
+    {"apps/v1", "ReplicaSet", "replicaset-controller"},
+    {"apps/v1", "StatefulSet", "statefulset-controller"},
+    {"apps/v1", "DaemonSet", "daemon-set-controller"},
+    {"batch/v1", "CronJob", "job-controller"},
+    {"batch/v1", "Job", "job-controller"},
+    {"v1", "ReplicationController", "replication-controller"},
+};
+
+bool IsWorkload(const doc::Value& object);
+
+struct Replacement {
+  doc::Value object;  // without defaults
+  doc::Value user_info;
+};
+
+// The next Pod of a workload; for a CronJob also its next Job. Nothing if the workload is scaled to
+// zero, suspended, finished or being deleted, or if a Deployment or CronJob stands for it.
+std::vector<Replacement> ReplacementsOf(const doc::Value& workload, base::Arena& arena);
+
+// Kind/namespace/name of the controller of a Pod that has not finished; empty for other objects.
+std::string ControllerOfRunningPod(const doc::Value& object);
+
+}  // namespace portcullis::cli
+
+#endif  // PORTCULLIS_CLI_SCAN_WORKLOADS_H_
