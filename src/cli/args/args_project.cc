@@ -83,6 +83,18 @@ void AddDiff(CLI::App& root, Parsed& parsed) {
   app->add_option("--old-now", args.diff.old_now,
                   "time seen by the old policies (default: same as --now)");
   AddClusterOptions(app, parsed);
+  CLI::Option* search = app->add_flag("--search", args.diff.search,
+                                      "generate objects that the sides treat differently")
+                            ->excludes("--cluster")
+                            ->excludes("--old-resource")
+                            ->excludes("--old")
+                            ->excludes("--defaulting");
+  app->add_option("--counterexamples", args.diff.counterexamples, "write them to this file as YAML")
+      ->needs(search);
+  app->add_option("--seed", args.diff.seed, "seed of the search (default: 1)")->needs(search);
+  app->add_option("--max-objects", args.diff.max_objects, "objects to try (default: 3000)")
+      ->check(CLI::Range(1, 200'000))
+      ->needs(search);
   AddConfig(app, parsed);
   app->add_flag("--allow-empty", args.allow_empty, "succeed when there is nothing to compare");
   AddOutput(app, parsed);
@@ -90,6 +102,8 @@ void AddDiff(CLI::App& root, Parsed& parsed) {
     args.command = Command::kDiff;
     args.diff.one_operation = app->count("--operation") != 0;
     CheckClusterOptions(*app, parsed);
+    if (args.diff.search && args.operation == "CONNECT")
+      parsed.refused = "--search tries CREATE, UPDATE or DELETE, not CONNECT";
   });
 }
 

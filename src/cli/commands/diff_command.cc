@@ -118,7 +118,8 @@ class DiffRun {
     DiffSide new_side(std::move(after), problems_, shown);
     old_side.IgnorePoliciesBoundBy(new_side);
     new_side.IgnorePoliciesBoundBy(old_side);
-    RunOutcome outcome = Compare(old_side, new_side);
+    RunOutcome outcome = args_.diff.search ? SearchDifferences(args_, old_side, new_side)
+                                           : Compare(old_side, new_side);
     outcome.input_errors += old_side.sink().errors() + new_side.sink().errors();
     return ExitStatus(outcome, args_);
   }
@@ -163,6 +164,14 @@ int RunDiff(const Args& args) {
         "error: diff needs two sets of policies: pass two files or directories, or --since\n",
         stderr);
     return kExitInput;
+  }
+  for (const auto* inputs : {&args.policies, &args.resources, &args.exceptions}) {
+    for (const std::string& input : *inputs) {
+      std::error_code error;
+      if (!std::filesystem::equivalent(input, args.diff.counterexamples, error)) continue;
+      std::fputs("error: --counterexamples would overwrite an input\n", stderr);
+      return kExitInput;
+    }
   }
   return DiffRun(args).Run();
 }

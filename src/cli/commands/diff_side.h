@@ -11,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "cli/commands/commands.h"
 #include "cli/commands/diff_report.h"
 #include "cli/run/session.h"
 
@@ -67,6 +68,9 @@ class DiffSide {
 // Evaluates each object of the cluster on both sides, and previews the next Pod of each running
 // workload. It never writes to the cluster.
 DiffReport CompareInCluster(DiffSide& before, DiffSide& after);
+
+// Runs `--search`, and prints its result.
+RunOutcome SearchDifferences(const Args& args, DiffSide& before, DiffSide& after);
 
 }  // namespace portcullis::cli
 

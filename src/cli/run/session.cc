@@ -139,7 +139,8 @@ void Session::Load() {
   values_.Set(args_.set_values, sink_);
   values_.Fill(inputs_.builder(), false);
   std::vector<std::string> paths = args_.resources;
-  if (paths.empty() && args_.operation == "DELETE") paths.push_back(args_.old_file);
+  if (paths.empty() && args_.operation == "DELETE" && !args_.old_file.empty())
+    paths.push_back(args_.old_file);
   stream_ = &inputs_.AddResources(paths, ThreadCount(args_));
   for (const auto& [form, files] :
        {std::pair{policy::DocumentForm::kAny, &args_.payloads},
@@ -538,7 +539,7 @@ bool CheckInputs(const Args& args) {
   if (!args.values_file.empty() && !args.set_values.empty()) {
     return fail("pass the values either using set flag or values_file flag");
   }
-  const bool has_resources = args.scan.enabled || !args.resources.empty() ||
+  const bool has_resources = args.scan.enabled || args.diff.search || !args.resources.empty() ||
                              !args.payloads.empty() || !args.http_payloads.empty() ||
                              !args.envoy_payloads.empty() ||
                              (!args.old_file.empty() && args.operation == "DELETE");

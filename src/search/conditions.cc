@@ -1,0 +1,104 @@
+#include "search/conditions.h"
+
+#include "cel/eval/evaluator.h"
+
+namespace portcullis::search {
+namespace {
+
+// The operands of `&&`, `||`, `!` and `?:` that are written in the source and are not such
+// operations themselves.
+void CollectConditions(const cel::Ast& ast, cel::ExprId id, bool is_condition,
+                       std::vector<cel::ExprId>& out) {
+  const cel::Expr& expr = ast.node(id);
+  const bool is_call = expr.kind == cel::ExprKind::kCall;
+  const bool is_logic =
+      is_call && (expr.name == "_&&_" || expr.name == "_||_" || expr.name == "!_");
+  if (is_condition && !is_logic && expr.begin < expr.end && expr.kind != cel::ExprKind::kConst)
+    out.push_back(id);
+  if (expr.kind == cel::ExprKind::kComprehension) {
+    CollectConditions(ast, ast.comprehension(expr).range, false, out);
+    CollectConditions(ast, ast.comprehension(expr).step, false, out);
+  }
+  if (expr.target != cel::kNoExpr) CollectConditions(ast, expr.target, false, out);
+  bool decides = is_call && expr.name == "_?_:_";
+  for (const cel::Child& child : ast.children(expr))
+    CollectConditions(ast, child.expr, std::exchange(decides, false) || is_logic, out);
+}
+
+// The same text for every item of a list, and for every Pod controller.
+std::string GeneralText(std::string text) {
+  for (const std::string_view step : {"spec.jobTemplate.", "spec.template."}) {
+    for (std::size_t at = 0; (at = text.find(step, at)) != std::string::npos;)
+      text.erase(at, step.size());
+  }
+  for (std::size_t at = 0; (at = text.find('[', at)) != std::string::npos;) {
+    const std::size_t end = text.find_first_not_of("0123456789", ++at);
+    if (end != std::string::npos && text[end] == ']') text.erase(at, end - at);
+  }
+  return text;
+}
+
+}  // namespace
+
+std::size_t ConditionLog::NumberOf(const policy::PolicyInfo& policy, const std::string& path,
+                                   const std::string& key, const std::string& text) {
+  const auto [known, is_new] = numbers_.try_emplace(
+      policy.kind + '\n' + policy.ns + '\n' + policy.name + '\n' + path + '\n' + key,
+      conditions_.size());
+  if (is_new) conditions_.push_back({&policy, path, text});
+  return known->second;
+}
+
+void ConditionLog::Note(std::size_t number, bool holds) {
+  (holds ? conditions_[number].was_true : conditions_[number].was_false) = true;
+  outcomes_.push_back((2 * number) + (holds ? 1 : 0));
+}
+
+void ConditionLog::Observe(const policy::ObservedExpression& expression,
+                           cel::Activation& activation, policy::RequestContext& context) {
+  if (expression.program == nullptr || !expression.path.ends_with(".expression")) return;
+  const cel::Ast& ast = expression.program->checked().ast;
+  const auto [known, is_new] = programs_.try_emplace(expression.program);
+  if (is_new) {
+    std::vector<cel::ExprId> parts;
+    const bool decides = expression.path.find("variables[") == std::string::npos &&
+                         expression.path.find("mutations[") == std::string::npos &&
+                         expression.path.find("generate[") == std::string::npos;
+    CollectConditions(ast, ast.root, decides, parts);
+    for (std::size_t i = 0; i < parts.size(); ++i) {
+      const std::string key = std::to_string(i) + "/" + std::to_string(parts.size());
+      known->second.emplace_back(parts[i], NumberOf(*expression.policy, expression.path, key,
+                                                    cel::Unparse(ast, parts[i])));
+    }
+  }
+  if (known->second.empty()) return;
+  cel::Trace trace;
+  cel::EvalOptions options;
+  options.host = &context;
+  options.trace = &trace;
+  const std::size_t generated = context.generated.size();
+  cel::Evaluate(*expression.program, activation, context.arena, options);
+  context.generated.resize(generated);
+  for (const auto& [id, number] : known->second) {
+    const cel::Trace::Entry* entry = trace.Find(id);
+    if (entry != nullptr && entry->value.is_bool()) Note(number, entry->value.as_bool());
+  }
+}
+
+void ConditionLog::ObserveComparison(const policy::ObservedComparison& comparison) {
+  // A map or list of a pattern is shown only where it is missing.
+  const bool is_shape =
+      comparison.text.ends_with(" fits an object") || comparison.text.ends_with(" fits a list");
+  const std::string text = GeneralText(comparison.text);
+  const std::size_t number = NumberOf(*comparison.policy, comparison.path, text, text);
+  if (is_shape) conditions_[number].was_true = true;
+  Note(number, comparison.holds);
+}
+
+std::vector<Condition> ConditionLog::OneSided() const {
+  std::vector<Condition> out = conditions_;
+  std::erase_if(out, [](const Condition& one) { return one.was_true && one.was_false; });
+  return out;
+}
+
+}  // namespace portcullis::search

@@ -1,0 +1,218 @@
+#include "search/search.h"
+
+#include <algorithm>
+#include <deque>
+#include <map>
+#include <optional>
+#include <unordered_set>
+
+#include "json/json.h"
+#include "search/generator.h"
+#include "search/targets.h"
+#include "search/trial.h"
+
+namespace portcullis::search {
+namespace {
+
+using doc::Value;
+using match::Operation;
+
+// Varies the cases that showed something new: a condition with another outcome, under another
+// decision. Cases with few objections are preferred, because one violation hides the next.
+class Search {
+ public:
+  Search(const Side& before, const Side& after, const Options& options, base::Arena& arena)
+      : options_(options),
+        random_(options.seed),
+        trial_(before, after, options, arena),
+        targets_(TargetsOf(before, after, options, arena)) {
+    for (const Value& document : before.documents) reads_.Add(document, 0);
+    for (const Value& document : after.documents) reads_.Add(document, 1);
+    for (const schema::Kind& kind : targets_.kinds)
+      pools_.push_back({Generator(kind, reads_.root(), random_, arena), {}, 0});
+  }
+
+  Result Run() {
+    for (Pool& pool : pools_) Begin(pool);
+    // Most changes to a small object lead to one that was tried before.
+    const std::size_t attempts = pools_.empty() ? 0 : 3 * options_.max_objects;
+    for (std::size_t i = 0; i < attempts && !IsDone(); ++i) {
+      const bool prefers_pod = pools_.front().generator.kind().kind == "Pod" && Chance(60);
+      Step(pools_[prefers_pod ? 0 : Below(random_, pools_.size())]);
+    }
+    return Finish();
+  }
+
+ private:
+  struct Kept {
+    Value parts;
+    std::size_t distance = 0;  // from being admitted
+  };
+  struct Pool {
+    Generator generator;
+    std::vector<Kept> cases;
+    std::size_t objects = 0;
+  };
+
+  bool Chance(std::size_t percent) { return Below(random_, 100) < percent; }
+  bool IsDone() const {
+    return out_.objects >= options_.max_objects ||
+           (options_.max_counterexamples == 1 && !found_.empty());
+  }
+
+  void Begin(Pool& pool) {
+    const schema::Kind& kind = pool.generator.kind();
+    std::vector<Value> starts = {Value()};
+    for (const Value& manifest : options_.manifests) {
+      if (manifest.StringAt("kind") == kind.kind &&
+          manifest.StringAt("apiVersion") == match::ApiVersionString(kind.group, kind.version))
+        starts.push_back(manifest);
+    }
+    for (const Value& start : starts) {
+      for (const Operation operation : options_.operations)
+        Try(pool, {operation, pool.generator.Start(start), {}});
+    }
+  }
+
+  void Step(Pool& pool) {
+    Case next;
+    next.operation =
+        options_.operations[Chance(65) ? 0 : Below(random_, options_.operations.size())];
+    if (pool.cases.empty() || Chance(8)) {
+      next.parts = pool.generator.Fill(pool.generator.Start(), 10 + Below(random_, 91));
+      return Try(pool, next);
+    }
+    const Kept* parent = &pool.cases[Below(random_, pool.cases.size())];
+    for (std::size_t rivals = Below(random_, 6); rivals > 0; --rivals) {
+      const Kept& rival = pool.cases[Below(random_, pool.cases.size())];
+      if (rival.distance < parent->distance) parent = &rival;
+    }
+    next.parts = parent->parts;
+    if (next.operation == Operation::kUpdate) next.old_object = next.object();
+    do {
+      next.parts = pool.generator.Vary(next.parts);
+    } while (Chance(35));
+    Try(pool, next);
+  }
+
+  bool IsNew(const Case& one) {
+    return tried_
+        .insert(
+            std::hash<std::string>()(json::ToString(one.parts) + json::ToString(one.old_object)) +
+            static_cast<std::size_t>(one.operation))
+        .second;
+  }
+
+  bool MakeValid(Pool& pool, Case& one) {
+    constexpr int kRepairs = 4;
+    for (int round = 0;; ++round) {
+      if (!IsNew(one)) return false;
+      const auto errors = trial_.ErrorsOf(one);
+      if (errors.empty()) break;
+      if (round == kRepairs) return false;
+      one.parts = pool.generator.Repair(one.parts, errors);
+    }
+    if (one.operation != Operation::kUpdate || trial_.IsValidUpdate(one)) return true;
+    one.old_object = {};
+    return trial_.IsValidUpdate(one);
+  }
+
+  void Try(Pool& pool, Case one) {
+    if (!MakeValid(pool, one)) return;
+    ++out_.objects;
+    ++pool.objects;
+    bool is_matched = false;
+    const Decision before = trial_.Decide(one, 0, &logs_[0], is_matched);
+    const Decision after = trial_.Decide(one, 1, &logs_[1], is_matched);
+    if (is_matched) ++out_.matched;
+    if (before.by_error && after.by_error && errors_++ == 0)
+      first_error_ = after.objections.front().message;
+    Keep(pool, one, before, after, is_matched);
+    const std::vector<Change> changes = Compare(before, after);
+    if (!changes.empty()) NoteDifference(one, changes, before, after);
+  }
+
+  void Keep(Pool& pool, const Case& one, const Decision& before, const Decision& after,
+            bool is_matched) {
+    // Among objects with the same objections, those that meet more conditions are nearer.
+    constexpr std::size_t kPerObjection = 1000;
+    const std::size_t objections = before.objections.size() + after.objections.size();
+    std::string context = std::string(pool.generator.kind().kind) + (is_matched ? "+" : "-") +
+                          std::to_string(objections) + "/" + std::to_string(after.effects.size());
+    if (!after.objections.empty()) context += after.objections.front().policy_path;
+    const std::size_t base = std::hash<std::string>()(context);
+    bool is_new = features_.insert(base).second;
+    std::size_t unmet = 0;
+    for (const std::size_t side : {0U, 1U}) {
+      for (const std::size_t outcome : logs_[side].TakeOutcomes()) {
+        is_new = features_.insert(base + 1 + (2 * outcome) + side).second || is_new;
+        if (outcome % 2 == 0) ++unmet;
+      }
+    }
+    is_new = features_.insert(base - 1 - unmet).second || is_new;
+    if (!is_new) return;
+    const std::size_t distance = !is_matched       ? kPerObjection
+                                 : objections == 0 ? 0
+                                                   : (objections * kPerObjection) + unmet;
+    pool.cases.push_back({one.parts, distance});
+  }
+
+  // Keeps one case for each way of differing, in the order of importance.
+  void NoteDifference(const Case& one, const std::vector<Change>& changes, const Decision& before,
+                      const Decision& after) {
+    std::string key(1, static_cast<char>('a' + static_cast<int>(changes.front())));
+    key.insert(0, before.by_error || after.by_error ? "1" : "0");
+    key += before.ToString() + after.ToString();
+    for (const Decision* side : {&before, &after}) {
+      if (!side->objections.empty()) key += side->objections.front().policy_path;
+    }
+    const auto known = found_.find(key);
+    if (known != found_.end() &&
+        (one.operation != Operation::kCreate || known->second.operation == Operation::kCreate))
+      return;
+    if (!trial_.Confirm(one).empty()) found_[key] = one;
+  }
+
+  Result Finish() {
+    for (const auto& [key, one] : found_) {
+      if (out_.counterexamples.size() == options_.max_counterexamples) break;
+      Counterexample example;
+      if (!trial_.Confirm(trial_.Shrink(one, out_.counterexamples.size() + 1), &example).empty())
+        out_.counterexamples.push_back(std::move(example));
+    }
+    for (const std::size_t side : {0U, 1U}) out_.one_sided[side] = logs_[side].OneSided();
+    out_.gaps.assign(targets_.gaps.begin(), targets_.gaps.end());
+    for (const Pool& pool : pools_) {
+      if (pool.objects == 0)
+        out_.gaps.push_back("no valid " + std::string(pool.generator.kind().kind) +
+                            " could be built; pass one with -r");
+    }
+    if (errors_ != 0)
+      out_.gaps.push_back("errors decided on both sides for " + std::to_string(errors_) +
+                          " of the objects, such as: " + first_error_);
+    return std::move(out_);
+  }
+
+  const Options& options_;
+  Random random_;
+  Trial trial_;
+  Targets targets_;
+  Reads reads_;
+  std::deque<Pool> pools_;
+  ConditionLog logs_[2];
+  std::unordered_set<std::size_t> tried_;
+  std::unordered_set<std::size_t> features_;
+  std::map<std::string, Case> found_;
+  std::size_t errors_ = 0;
+  std::string first_error_;
+  Result out_;
+};
+
+}  // namespace
+
+Result FindDifferences(const Side& before, const Side& after, const Options& options,
+                       base::Arena& arena) {
+  return Search(before, after, options, arena).Run();
+}
+
+}  // namespace portcullis::search

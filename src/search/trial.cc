@@ -1,0 +1,221 @@
+#include "search/trial.h"
+
+#include <algorithm>
+
+#include "apiserver/complete.h"
+#include "apiserver/decode.h"
+#include "apiserver/stored.h"
+#include "doc/edit.h"
+#include "engine/manifest.h"
+#include "json/json.h"
+
+namespace portcullis::search {
+namespace {
+
+using doc::Value;
+using match::Operation;
+
+constexpr std::string_view kCreationTime = "2026-01-01T00:00:00Z";
+
+Value OrdinaryUser() {
+  static base::Arena arena;
+  static const Value kUser =
+      json::Parse(R"({"username": "user", "groups": ["system:authenticated"]})", arena).value();
+  return kUser;
+}
+
+Value PartOf(const Case& one, std::string_view name) {
+  const Value* part = one.parts.Find(name);
+  return part != nullptr && part->is_map() && part->size() != 0 ? *part : Value();
+}
+
+}  // namespace
+
+provider::Lookup Trial::Find(std::string_view name) const {
+  if (given_namespaces_ != nullptr && (name != namespace_name_ || namespace_parts_.is_null())) {
+    provider::Lookup given = given_namespaces_->Find(name);
+    if (given.found() || name != namespace_name_) return given;
+  }
+  const Value* wanted = doc::Member(namespace_parts_, "metadata");
+  doc::MapBuilder made;
+  made.Set("apiVersion", Value::String("v1"));
+  made.Set("kind", Value::String("Namespace"));
+  made.Set("metadata", doc::WithEntry(scratch_, wanted != nullptr ? *wanted : Value::EmptyMap(),
+                                      "name", Value::String(name)));
+  namespace_ = made.Build(scratch_);
+  return provider::Lookup::Found(
+      apiserver::AsStored(namespace_, {}, *sides_[1]->snapshot->types, scratch_));
+}
+
+match::AdmissionRequest Trial::RequestOf(const Case& one, Operation operation) {
+  doc::MapBuilder user(options_.user_info.is_map() ? options_.user_info : OrdinaryUser());
+  const Value varied = PartOf(one, "userInfo");
+  for (const std::string_view name : {"username", "groups"}) {
+    if (const Value* value = doc::Member(varied, name)) user.Set(name, *value);
+  }
+  engine::ManifestOptions options;
+  options.facts.operation = operation;
+  options.facts.user_info = user.Build(scratch_);
+  const Value old = operation != Operation::kUpdate ? Value()
+                    : one.old_object.is_null()      ? one.object()
+                                                    : one.old_object;
+  match::AdmissionRequest request =
+      engine::RequestOf(*sides_[1]->snapshot, one.object(), old, scratch_, options).value_or({});
+  const Value* roles = doc::Member(varied, "roles");
+  const Value* cluster_roles = doc::Member(varied, "clusterRoles");
+  if (roles != nullptr || cluster_roles != nullptr) {
+    request.roles = Value::List(doc::Items(varied, "roles"));
+    request.cluster_roles = Value::List(doc::Items(varied, "clusterRoles"));
+  }
+  return request;
+}
+
+std::span<const validation::FieldError> Trial::Validate(match::AdmissionRequest request) {
+  const schema::TypeTable& types = *sides_[1]->snapshot->types;
+  request.object = apiserver::CompleteForValidation(
+      request, types, scratch_, apiserver::OfflineFacts(request, kCreationTime, scratch_));
+  return validation::Validate(request.object, request.old_object, types, scratch_).errors;
+}
+
+std::span<const validation::FieldError> Trial::ErrorsOf(const Case& one) {
+  scratch_.Reset();
+  // A stored Pod may have ephemeral containers, though no new one may.
+  Case fresh = one;
+  if (one.operation != Operation::kCreate) {
+    fresh.parts =
+        doc::RemoveAt(scratch_, one.parts, doc::Path{"object", "spec", "ephemeralContainers"})
+            .value_or(one.parts);
+  }
+  return Validate(RequestOf(fresh, Operation::kCreate));
+}
+
+bool Trial::IsValidUpdate(const Case& one) {
+  scratch_.Reset();
+  const auto identity = [](const Value& object, std::string_view name) {
+    const Value* metadata = object.Find("metadata");
+    return metadata == nullptr ? std::string_view() : metadata->StringAt(name);
+  };
+  for (const std::string_view name : {"name", "namespace"}) {
+    if (one.old_object.is_map() && identity(one.old_object, name) != identity(one.object(), name))
+      return false;
+  }
+  return Validate(RequestOf(one, Operation::kUpdate)).empty();
+}
+
+Decision Trial::Decide(const Case& one, std::size_t side, ConditionLog* log, bool& is_matched) {
+  scratch_.Reset();
+  const engine::Snapshot& snapshot = *sides_[side]->snapshot;
+  const match::AdmissionRequest request = RequestOf(one, one.operation);
+  provider::Providers providers = snapshot.providers;
+  given_namespaces_ =
+      std::exchange(providers.namespaces, static_cast<const provider::Namespaces*>(this));
+  namespace_parts_ = PartOf(one, "namespace");
+  namespace_name_ = request.ns;
+  namespace_ = {};
+  const apiserver::ServerFacts server = apiserver::OfflineFacts(request, kCreationTime, scratch_);
+  engine::Options options;
+  options.purpose = policy::Purpose::kReport;
+  options.only = sides_[side]->only;
+  options.server = &server;
+  options.object_is_input = options.rows = true;
+  options.providers = &providers;
+  options.observer = log;
+  const engine::Answer answer = engine::Evaluate(snapshot, request, options, scratch_);
+  is_matched = is_matched || !answer.rows.empty();
+  return DecisionOf(answer, request.object, answer.object);
+}
+
+std::vector<Change> Trial::Confirm(const Case& one, Counterexample* out) {
+  const Value object = one.object();
+  const Value* name = doc::LookupKeys(object, {"metadata", "name"});
+  if (name == nullptr || !name->is_string() || !ErrorsOf(one).empty()) return {};
+  const schema::TypeTable& types = *sides_[1]->snapshot->types;
+  const schema::Kind* kind = types.FindKindOf(object);
+  if (kind != nullptr && !kind->custom && kind->schema != nullptr &&
+      !apiserver::StrictDecodeError(*kind->schema, object).empty())
+    return {};
+  if (one.operation == Operation::kUpdate) {
+    Case old = one;
+    if (one.old_object.is_map())
+      old.parts = doc::WithEntry(arena_, one.parts, "object", one.old_object);
+    if (!ErrorsOf(old).empty() || !IsValidUpdate(one)) return {};
+  }
+  Counterexample found;
+  bool is_matched = false;
+  for (const std::size_t side : {0U, 1U}) {
+    Decision& decision = side == 0 ? found.before : found.after;
+    decision = Decide(one, side, nullptr, is_matched);
+    if (!decision.effects.empty())
+      IgnoreRandomValues(decision, Decide(one, side, nullptr, is_matched));
+    if (!namespace_.is_map()) continue;
+    if (!validation::Validate(namespace_, {}, types, scratch_).errors.empty()) return {};
+    if (out != nullptr && (namespace_parts_.is_map() || namespace_name_ != "default"))
+      found.namespace_object = doc::DeepCopy(arena_, namespace_);
+  }
+  std::vector<Change> changes = Compare(found.before, found.after);
+  if (out == nullptr) return changes;
+  found.operation = one.operation;
+  found.object = object;
+  if (one.operation == Operation::kUpdate)
+    found.old_object = one.old_object.is_null() ? object : one.old_object;
+  found.user_info = PartOf(one, "userInfo");
+  *out = std::move(found);
+  return changes;
+}
+
+void Trial::ShrinkAt(Case& one, bool in_old, doc::Path& path,
+                     const std::function<bool(const Case&)>& keeps) {
+  const Value at = *doc::Lookup(in_old ? one.old_object : one.parts, path);
+  if (!at.is_map() && !at.is_list()) return;
+  for (std::size_t i = at.size(); i-- > 0;) {
+    path.push_back(at.is_map() ? doc::PathStep(std::string(at.as_map()[i].key.as_string()))
+                               : doc::PathStep(static_cast<std::int64_t>(i)));
+    const std::string& key = path.back().key;
+    const bool is_needed = path.size() <= (in_old ? 1U : 2U) &&
+                           (key == "object" || key == "kind" || key == "apiVersion");
+    Case smaller = one;
+    Value& root = in_old ? smaller.old_object : smaller.parts;
+    root = doc::RemoveAt(arena_, root, path).value_or(root);
+    // What both objects of an update have usually has to go from both.
+    if (!in_old && one.old_object.is_map() && path.front().key == "object" && !is_needed) {
+      smaller.old_object = doc::RemoveAt(arena_, one.old_object, doc::PathView(path).subspan(1))
+                               .value_or(one.old_object);
+    }
+    if (!is_needed && keeps(smaller)) {
+      one = smaller;
+    } else {
+      ShrinkAt(one, in_old, path, keeps);
+    }
+    path.pop_back();
+  }
+}
+
+Case Trial::Shrink(Case one, std::size_t number) {
+  const std::vector<Change> changes = Confirm(one);
+  const auto keeps = [&](const Case& other) { return Confirm(other) == changes; };
+  const auto attempt = [&](const Case& other) {
+    if (keeps(other)) one = other;
+  };
+  if (std::ranges::count(options_.operations, Operation::kCreate) != 0)
+    attempt({Operation::kCreate, one.parts, {}});
+  attempt({one.operation, one.parts, {}});
+  for (int pass = 0; pass < 2; ++pass) {
+    doc::Path path;
+    ShrinkAt(one, false, path, keeps);
+    if (one.old_object.is_map()) ShrinkAt(one, true, path, keeps);
+  }
+  // The counterexamples of one search share a file.
+  const Value name = doc::MakeString(arena_, "example-" + std::to_string(number));
+  for (const char* field : {"name", "namespace"}) {
+    if (std::string_view(field) == "namespace" && PartOf(one, "namespace").is_null()) continue;
+    Case named = one;
+    named.parts = doc::SetAt(arena_, one.parts, doc::Path{"object", "metadata", field}, name)
+                      .value_or(one.parts);
+    named.old_object = doc::SetAt(arena_, one.old_object, doc::Path{"metadata", field}, name)
+                           .value_or(one.old_object);
+    attempt(named);
+  }
+  return one;
+}
+
+}  // namespace portcullis::search
