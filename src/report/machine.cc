@@ -293,6 +293,7 @@ class TestMachineWriter final : public TestWriter {
     out.Set("passed", Number(summary.passed));
     out.Set("failed", Number(summary.failed));
     out.Set("broken", Number(summary.broken));
+    if (summary.coverage) out.Set("coverage", CoverageDocument(*summary.coverage));
     out.Set("warnings", Number(summary.warnings));
     out.Set("diagnostics", diagnostics_.Build(arena_));
     const Value document = out.Build(arena_);
@@ -309,6 +310,18 @@ class TestMachineWriter final : public TestWriter {
     out.Set("line", Value::Int(place.line));
     out.Set("column", Value::Int(place.column));
     out.Set("path", Text(path));
+  }
+
+  Value CoverageDocument(const std::vector<TestedValidation>& validations) {
+    doc::ListBuilder out;
+    for (const TestedValidation& validation : validations) {
+      doc::MapBuilder item;
+      item.Set("policy", Text(validation.policy));
+      SetPlace(validation.place, validation.path, item);
+      item.Set("covered", Value::Bool(validation.has_failed));
+      out.Add(item.Build(arena_));
+    }
+    return out.Build(arena_);
   }
 
   Value RowDocument(const testfile::Row& row) {

@@ -7,6 +7,7 @@
 
 #include <cstddef>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -23,11 +24,20 @@ struct TestSuite {
   std::vector<Diagnostic> diagnostics;  // about the inputs of this document
 };
 
+// A validation of a policy that some test loads.
+struct TestedValidation {
+  std::string policy;
+  std::string path;  // in the policy
+  base::SourceSpan place;
+  bool has_failed = false;  // on some resource of a test
+};
+
 struct TestSummary {
   std::size_t passed = 0;
   std::size_t failed = 0;
   std::size_t warnings = 0;
-  std::size_t broken = 0;  // test documents that could not run
+  std::size_t broken = 0;                                      // test documents that could not run
+  std::optional<std::vector<TestedValidation>> coverage = {};  // with --coverage
 };
 
 struct TestWriterOptions {

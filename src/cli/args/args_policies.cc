@@ -15,6 +15,7 @@ void AddTest(CLI::App& root, Parsed& parsed) {
                   "run only matching cases: policy=GLOB,rule=GLOB,resource=GLOB");
   app->add_option("-o,--output-format,--output", parsed.outputs,
                   "table, json, yaml, markdown or junit");
+  app->add_flag("--coverage", args.test.coverage, "list the validations that no test makes fail");
   app->add_flag("--fail-only", args.test.fail_only, "show only failures");
   app->add_flag("--detailed-results", args.detailed_results, "include messages in the table");
   app->add_flag("--show-secrets", args.show_secrets, kShowSecrets);

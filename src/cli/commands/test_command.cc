@@ -7,7 +7,9 @@
 #include <algorithm>
 #include <cstdio>
 #include <filesystem>
+#include <map>
 #include <set>
+#include <tuple>
 
 #include "cli/commands/commands.h"
 #include "cli/commands/test_inputs.h"
@@ -15,6 +17,8 @@
 #include "cli/run/ordered_work.h"
 #include "cli/run/registry_notice.h"
 #include "cli/run/test_source.h"
+#include "input/source_names.h"
+#include "report/output.h"
 #include "report/test_report.h"
 #include "testfile/match.h"
 #include "testfile/test_file.h"
@@ -68,7 +72,12 @@ class TestRun {
     std::vector<input::Diagnostic> late = collector_.Take();
     general_.insert(general_.end(), late.begin(), late.end());
     summary_.warnings = sink_.warnings();
+    if (args_.test.coverage) {
+      summary_.coverage.emplace();
+      for (const auto& [key, validation] : validations_) summary_.coverage->push_back(validation);
+    }
     writer_->Finish(summary_, general_);
+    if (args_.test.coverage && args_.format != "json" && args_.format != "yaml") PrintCoverage();
     return Status();
   }
 
@@ -192,10 +201,44 @@ class TestRun {
         continue;
       }
       ++documents_;
+      for (const report::TestedValidation& one : part.outcome.validations) AddCoverage(one);
       Finish(part.outcome.report, before);
     }
     file.parts.clear();
     file.source.reset();
+  }
+
+  // Several tests may load one policy, each by a path of its own.
+  void AddCoverage(report::TestedValidation validation) {
+    std::error_code error;
+    const std::string file = fs::weakly_canonical(validation.place.file, error).string();
+    validation.place.file =
+        input::WithCloneUrls(fs::path(validation.place.file).lexically_normal().string());
+    report::TestedValidation& known =
+        validations_
+            .try_emplace({file, validation.place.line, validation.policy + validation.path},
+                         validation)
+            .first->second;
+    known.has_failed = known.has_failed || validation.has_failed;
+  }
+
+  void PrintCoverage() const {
+    std::string lines;
+    std::size_t covered = 0;
+    for (const auto& [key, one] : validations_) {
+      if (one.has_failed) {
+        ++covered;
+        continue;
+      }
+      lines += "  " + report::PrintableLine(one.place.ToString() + "  " + one.policy) + "  " +
+               one.path + "\n";
+    }
+    const std::string text = "Coverage: tests make " + std::to_string(covered) + " of " +
+                             std::to_string(validations_.size()) + " validations fail" +
+                             (lines.empty() ? "\n" : ". No test makes these fail:\n") + lines;
+    // Markdown and JUnit are documents that must stay whole.
+    std::fputs(text.c_str(),
+               args_.format == "markdown" || args_.format == "junit" ? stderr : stdout);
   }
 
   void ReportEmptyFile(const std::string& path) {
@@ -258,6 +301,9 @@ class TestRun {
   std::vector<input::Diagnostic> general_;
   report::TestSummary summary_;
   RegistryNotice registry_;
+  // By file, line and name.
+  std::map<std::tuple<std::string, std::uint32_t, std::string>, report::TestedValidation>
+      validations_;
 };
 
 }  // namespace
@@ -332,6 +378,7 @@ SuiteOutcome RunTestDocument(const Args& args, const TestSource& source,
   inputs.UseRegistry(args.registry);
   inputs.Load();
   inputs.Evaluate();
+  if (args.test.coverage) out.validations = inputs.Coverage();
   testfile::Rows rows = testfile::MatchExpectations(
       {test.results, inputs.runs(), inputs.policies(), inputs, inputs.arena(), args.strict});
   RunChecks(test.checks, inputs, args.strict, rows);

@@ -60,6 +60,7 @@ class ResponseBuilder {
 struct SuiteOutcome {
   bool selected = true;  // false: the filter leaves none of its results
   report::TestSuite report;
+  std::vector<report::TestedValidation> validations;  // with --coverage
 };
 
 // Runs one document of `source`. Diagnostics go to `sink`.

@@ -7,6 +7,7 @@
 #include "cli/commands/test_command.h"
 #include "doc/edit.h"
 #include "input/files.h"
+#include "search/coverage.h"
 #include "testfile/test_file.h"
 
 namespace portcullis::cli {
@@ -240,6 +241,7 @@ void TestInputs::EvaluatePayloads(testfile::Evaluated& out) {
       subject.payload = true;
       subject.name = document.file;
       if (document.file.starts_with(prefix)) subject.name = document.file.substr(prefix.size());
+      rows_.push_back(result.answer.rows);
       ResponseBuilder builder(result, subject.Key());
       subject.responses = builder.Take();
       out.triggers.push_back(std::move(subject));
@@ -282,11 +284,31 @@ void TestInputs::EvaluateResource(const input::Document& document, const std::st
     return;
   }
   HideValuesOf(*result);
+  rows_.push_back(result->answer.rows);
   ResponseBuilder builder(*result, subject.Key());
   subject.responses = builder.Take();
   builder.AddTargets(out.targets);
   AddEmptyResponses(subject);
   out.triggers.push_back(std::move(subject));
+}
+
+std::vector<report::TestedValidation> TestInputs::Coverage() {
+  std::vector<report::TestedValidation> out;
+  for (const world::PolicySource& source : inputs_.builder().policies().all()) {
+    if (!source.loaded || !IsPolicyKind(source.document)) continue;
+    const input::Document& document = source.document;
+    for (const std::string& path : search::ValidationPaths(document.root)) {
+      const auto fails = [&](const policy::ResultRow& row) {
+        return search::ShowsFailure(row, path) &&
+               inputs_.builder().policies().Find(row.policy->span) == &source;
+      };
+      out.push_back({std::string(document.name()), path, document.LocateField(path),
+                     std::ranges::any_of(rows_, [&](std::span<const policy::ResultRow> rows) {
+                       return std::ranges::any_of(rows, fails);
+                     })});
+    }
+  }
+  return out;
 }
 
 void TestInputs::AddEmptyResponses(Subject& subject) const {

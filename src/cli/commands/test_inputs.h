@@ -6,6 +6,7 @@
 
 #include <map>
 #include <memory>
+#include <span>
 #include <string>
 #include <unordered_set>
 #include <vector>
@@ -18,6 +19,7 @@
 #include "engine/snapshot.h"
 #include "input/document_stream.h"
 #include "input/payloads.h"
+#include "report/test_report.h"
 #include "testfile/match.h"
 #include "testfile/test_file.h"
 
@@ -33,6 +35,9 @@ class TestInputs final : public testfile::ExpectedObjects {
   void Load();
   // Evaluates the default run and one for every operation and time that an expectation asks for.
   void Evaluate();
+
+  // After Evaluate: the validations of the loaded policies.
+  std::vector<report::TestedValidation> Coverage();
 
   const testfile::Runs& runs() const { return runs_; }
   const std::vector<testfile::PolicyFact>& policies() const { return facts_; }
@@ -79,6 +84,7 @@ class TestInputs final : public testfile::ExpectedObjects {
   std::vector<input::Document> resources_;
   std::map<policy::DocumentForm, input::Payloads> payloads_;
   testfile::Runs runs_;
+  std::vector<std::span<const policy::ResultRow>> rows_;  // of all evaluations
   std::map<std::string, std::vector<doc::Value>> expected_;
   std::map<std::string, std::unique_ptr<input::DocumentStream>> expected_streams_;
 };

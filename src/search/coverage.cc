@@ -1,0 +1,42 @@
+#include "search/coverage.h"
+
+#include "doc/path.h"
+
+namespace portcullis::search {
+namespace {
+
+// False if there is no such list, or it is empty.
+bool AddItemPaths(const doc::Value* list, const std::string& path, std::vector<std::string>& out) {
+  if (list == nullptr || !list->is_list()) return false;
+  for (std::size_t i = 0; i < list->size(); ++i)
+    out.push_back(path + "[" + std::to_string(i) + "]");
+  return list->size() != 0;
+}
+
+}  // namespace
+
+std::vector<std::string> ValidationPaths(const doc::Value& policy) {
+  std::vector<std::string> out;
+  const doc::Value* spec = policy.Find("spec");
+  if (spec == nullptr) return out;
+  AddItemPaths(spec->Find("validations"), "spec.validations", out);
+  std::size_t number = 0;
+  for (const doc::Value& rule : doc::Items(*spec, "rules")) {
+    const std::string path = "spec.rules[" + std::to_string(number++) + "]";
+    const bool has_parts = AddItemPaths(doc::LookupKeys(rule, {"validate", "cel", "expressions"}),
+                                        path + ".validate.cel.expressions", out) ||
+                           AddItemPaths(doc::LookupKeys(rule, {"validate", "foreach"}),
+                                        path + ".validate.foreach", out);
+    if (!has_parts &&
+        (doc::Member(rule, "validate") != nullptr || !doc::Items(rule, "verifyImages").empty()))
+      out.push_back(path);
+  }
+  return out;
+}
+
+bool ShowsFailure(const policy::ResultRow& row, std::string_view path) {
+  return (row.outcome == policy::Outcome::kFail || row.outcome == policy::Outcome::kWarn) &&
+         row.policy_path.starts_with(path);
+}
+
+}  // namespace portcullis::search
