@@ -55,7 +55,8 @@ Generator::Generator(const schema::Kind& kind, const Read& reads, Random& random
     std::vector<Step> steps = {{name, name == "object" ? kind.schema : nullptr, false}};
     if (name == "namespace") {
       steps[0].schema = schema::FindBuiltinType("io.k8s.api.core.v1.Namespace");
-      if (kind.namespaced) AddMembers(read, steps[0].schema, steps);
+      if (kind.namespaced && !read.members.at("metadata").members.empty())
+        AddMembers(read, steps[0].schema, steps);
       continue;
     }
     AddMembers(read, steps[0].schema, steps);

@@ -38,7 +38,11 @@ Flow Reads::At(std::initializer_list<std::string_view> names) {
 Flow Reads::Select(const Flow& from, std::string_view name) {
   Flow out{{}, from.constants};
   for (Read* read : from.reads) {
-    if (read != &request_) {
+    if (read->is_image) {
+      out.reads.push_back(read);
+    } else if (read == namespace_metadata_ && name == "name") {
+      out.Add(At({"object", "metadata", "namespace"}));
+    } else if (read != &request_) {
       Read& member = read->members[std::string(name)];
       member.fingerprints[side_] += source_;
       out.reads.push_back(&member);
@@ -61,6 +65,7 @@ Flow Reads::Variable(std::string_view name, const Scope& scope) {
   if (name != "images") return out;
   for (const char* list : {"containers", "initContainers", "ephemeralContainers"})
     out.Add(At({"object", "spec", list, "image"}));
+  for (Read* read : out.reads) read->is_image = true;
   return out;
 }
 

@@ -20,6 +20,7 @@ struct Read {
   std::map<std::string, Read> members;
   std::set<std::string> constants;  // numbers and booleans as their text
   bool is_list = false;
+  bool is_image = false;  // read through `images`, whose members are parts of this text
   // For each side, a sum over the expressions that lead here. They differ where a policy changed.
   std::size_t fingerprints[2] = {0, 0};
 };
@@ -60,6 +61,7 @@ class Reads {
 
   Read root_;
   Read request_;  // stands for the variable; its members lead into root_
+  const Read* namespace_metadata_ = &root_.members["namespace"].members["metadata"];
   Scope scope_;
   std::size_t side_ = 0;
   std::size_t source_ = 0;  // hash of what is being read

@@ -114,17 +114,9 @@ Flow JmespathFlow(const jmespath::syntax::Node& node, const Flow* current, Reads
     return JmespathFlow(*node.children[i], from, reads, scope);
   };
   switch (node.kind) {
-    case Kind::kField: {
-      if (current == nullptr) return reads.Variable(node.name, scope);
-      Flow out = reads.Select(*current, node.name);
-      // The parts of a parsed image stand for the image.
-      for (Read* read : reads.Variable("images", {}).reads) {
-        for (const Read* from : current->reads) {
-          if (from == read) out.reads.push_back(read);
-        }
-      }
-      return out;
-    }
+    case Kind::kField:
+      return current == nullptr ? reads.Variable(node.name, scope)
+                                : reads.Select(*current, node.name);
     case Kind::kLiteral:
       return ConstantsOf(node.literal);
     case Kind::kFilterProjection:

@@ -147,7 +147,7 @@ std::vector<Change> Trial::Confirm(const Case& one, Counterexample* out) {
     decision = Decide(one, side, nullptr, is_matched);
     if (!decision.effects.empty())
       IgnoreRandomValues(decision, Decide(one, side, nullptr, is_matched));
-    if (!namespace_.is_map()) continue;
+    if (!namespace_.is_map() || object.StringAt("kind") == "Namespace") continue;
     if (!validation::Validate(namespace_, {}, types, scratch_).errors.empty()) return {};
     if (out != nullptr && (namespace_parts_.is_map() || namespace_name_ != "default"))
       found.namespace_object = doc::DeepCopy(arena_, namespace_);
