@@ -167,9 +167,12 @@ class Search {
       if (!side->objections.empty()) key += side->objections.front().policy_path;
     }
     const auto known = found_.find(key);
-    if (known != found_.end() &&
-        (one.operation != Operation::kCreate || known->second.operation == Operation::kCreate))
-      return;
+    // A CREATE is easier to read than an UPDATE, and a Pod than its controller.
+    const auto effort = [](const Case& shown) {
+      return std::pair(shown.operation != Operation::kCreate,
+                       shown.object().StringAt("kind") != "Pod");
+    };
+    if (known != found_.end() && effort(known->second) <= effort(one)) return;
     if (!trial_.Confirm(one).empty()) found_[key] = one;
   }
 
