@@ -125,10 +125,12 @@ std::vector<std::string> InstancesOf(const std::string& constant, Random& random
   std::vector<std::string> out;
   if (constant.find_first_of("^$[(\\") != std::string::npos ||
       constant.find(".*") != std::string::npos) {
-    const std::string plain =
-        Replaced(Replaced(Replaced(Replaced(constant, "\\d", "[0-9]"), "\\w", "[a-z]"), "\\s", " "),
-                 ".*", "a?");
-    const auto pattern = functions::RandomPattern::Parse(Replaced(plain, "]+", "]{1,2}"));
+    constexpr std::pair<const char*, const char*> kSimpler[] = {{"\\d", "[0-9]"}, {"\\w", "[a-z]"},
+                                                                {"\\s", " "},     {"\\b", ""},
+                                                                {".*", "a?"},     {"]+", "]{1,2}"}};
+    std::string plain = constant;
+    for (const auto& [from, to] : kSimpler) plain = Replaced(plain, from, to);
+    const auto pattern = functions::RandomPattern::Parse(plain);
     for (int i = 0; i < 4 && pattern.ok(); ++i) {
       if (std::string text; pattern->Generate(random, 200, text)) out.push_back(text);
     }
