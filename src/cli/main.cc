@@ -12,6 +12,7 @@
 #include "cli/args/args.h"
 #include "cli/commands/commands.h"
 #include "report/output.h"
+#include "schema/kubernetes_version.h"
 #include "yaml/yaml.h"
 
 namespace portcullis::cli {
@@ -65,12 +66,16 @@ int ExitStatus(const RunOutcome& outcome, const Args& args) {
 }
 
 int RunVersion(const Args& args) {
+  const std::string newest = schema::KubernetesName(schema::kNewestKubernetes);
   if (args.format == "json") {
-    std::puts("{\"version\": \"" PORTCULLIS_VERSION "\", \"kubernetes\": \"1.37\"}");
+    std::printf("{\"version\": \"" PORTCULLIS_VERSION "\", \"kubernetes\": \"%s\"}\n",
+                newest.c_str());
   } else if (args.format == "yaml") {
-    std::puts("version: " PORTCULLIS_VERSION "\nkubernetes: \"1.37\"");
+    std::printf("version: " PORTCULLIS_VERSION "\nkubernetes: \"%s\"\n", newest.c_str());
   } else {
-    std::puts("portcullis " PORTCULLIS_VERSION " (Kubernetes 1.37)\nVersion: " PORTCULLIS_VERSION);
+    std::printf("portcullis " PORTCULLIS_VERSION " (Kubernetes %s)\nVersion: " PORTCULLIS_VERSION
+                "\n",
+                newest.c_str());
   }
   return kExitClean;
 }
@@ -78,6 +83,7 @@ int RunVersion(const Args& args) {
 int Main(int argc, char** argv) {
   HoldStandardStreams();
   Args args = ParseArgs(argc, argv);
+  if (args.kubernetes != 0) schema::SetTargetKubernetes(args.kubernetes);
   project::GitSources sources(args.git);
   if (const auto fetched = FetchGitSources(args, sources); !fetched.ok()) {
     std::fprintf(stderr, "error: %s\n", report::PrintableLine(fetched.error().message).c_str());

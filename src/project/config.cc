@@ -55,6 +55,8 @@ constexpr ConfigKey kKeys[] = {
      "Apply API server defaults to resources (default true)."},
     {"validate", ConfigType::kText, "--validate",
      "What to do about objects that the API server would reject (warn).", kValidateModes},
+    {"kubernetesVersion", ConfigType::kText, "--kubernetes-version",
+     "Version of the target cluster, in quotes, such as \"1.34\"."},
     {"serverSide", ConfigType::kOn, "--server-side",
      "Reject repeated list entries, as server-side apply does (default false)."},
     {"baseline", ConfigType::kPath, "--baseline", "File of known findings to suppress."},

@@ -21,20 +21,28 @@ inline constexpr int kNewestKubernetes = 37;
 
 namespace internal {
 inline std::atomic<int> target_kubernetes = kNewestKubernetes;
+inline std::atomic<int> policy_kubernetes = kNewestKubernetes;
 }  // namespace internal
 
 inline int TargetKubernetes() {
   return internal::target_kubernetes.load(std::memory_order_relaxed);
 }
 
-// `minor` is between kOldestKubernetes and kNewestKubernetes.
-inline void SetTargetKubernetes(int minor) {
+// The version that must accept a native policy for it to load.
+inline int PolicyKubernetes() {
+  return internal::policy_kubernetes.load(std::memory_order_relaxed);
+}
+
+// `minor` is between kOldestKubernetes and kNewestKubernetes. The webhook evaluates policies
+// itself, so its cluster's version does not limit them.
+inline void SetTargetKubernetes(int minor, bool limits_policies = true) {
+  if (limits_policies) internal::policy_kubernetes.store(minor, std::memory_order_relaxed);
   internal::target_kubernetes.store(minor, std::memory_order_relaxed);
 }
 
 // The version whose CEL libraries a new expression may use. It is the one before the target, so
 // that the cluster can be rolled back.
-inline int NewExpressionsVersion() { return TargetKubernetes() - 1; }
+inline int NewExpressionsVersion() { return PolicyKubernetes() - 1; }
 
 // "1.34"
 inline std::string KubernetesName(int minor = TargetKubernetes()) {

@@ -3,6 +3,7 @@
 #include "base/hash.h"
 #include "base/text.h"
 #include "schema/schema.h"
+#include "schema/version_table.h"
 
 namespace portcullis::schema {
 
@@ -136,6 +137,10 @@ const Kind* TypeTable::FindDeclared(std::string_view group, std::string_view ver
                                     std::string_view kind) const {
   for (const Kind& candidate : BuiltinNamed(kind)) {
     if (candidate.group == group && candidate.version == version) return &candidate;
+  }
+  for (const Kind& old : RemovedKinds()) {
+    if (old.kind == kind && old.group == group && old.version == version && ServedByTarget(old))
+      return &old;
   }
   for (const Kind* candidate : custom_) {
     if (candidate->kind == kind && candidate->group == group && candidate->version == version) {

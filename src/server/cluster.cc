@@ -93,6 +93,7 @@ controllers::StoredPolicy ClusterWatch::Find(const std::string& path) const {
 }
 
 void ClusterWatch::OnDiscovered() {
+  version_.Ask(discovery_.epoch());
   for (const auto& [name, resource] : discovery_.resources()) {
     if (resource.is_data) {
       const std::lock_guard lock(mutex_);

@@ -20,6 +20,7 @@
 #include "controllers/status/status_controller.h"
 #include "server/cluster_source.h"
 #include "server/discovery.h"
+#include "server/server_version.h"
 #include "server/stored_objects.h"
 
 namespace portcullis::server {
@@ -72,6 +73,7 @@ class ClusterWatch final : public ClusterSource {
   const std::shared_ptr<base::ByteBudget> cache_budget_;
   telemetry::Complaints complaints_;
   Discovery discovery_;
+  ServerVersion version_{client_, log_};
   net::Wakeup wakeup_;
   net::Timer next_epoch_;
   std::uint64_t epoch_began_ = 0;

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "apiserver/convert.h"
+#include "validation/builtin/older_versions.h"
 #include "validation/builtin/rules.h"
 #include "validation/builtin/server_paths.h"
 #include "validation/builtin/updates.h"
@@ -42,7 +43,8 @@ constexpr std::string_view kAnyFinalizerKinds =
 
 Check NameRule(const schema::Kind& kind) {
   if (kind.custom || kind.group == "events.k8s.io") return Subdomain;
-  if (IsOneOf(kind.kind, "Service StatefulSet Namespace")) return DnsLabel;
+  if (kind.kind == "Service") return ServiceName;
+  if (IsOneOf(kind.kind, "StatefulSet Namespace")) return DnsLabel;
   return IsOneOf(kind.kind, kSubdomainKinds) ? Subdomain : PathSegment;
 }
 
@@ -55,6 +57,8 @@ void ValidateBuiltin(Context& context, const schema::Kind& kind, const schema::T
                          .value_or(context.object);
     schema = types.FindKind(kind.group, "v2", kind.kind)->schema;
   }
+  context.object = WithoutNewerFields(Node(context), *schema);
+  context.old = WithoutNewerFields(Node(context).Old(), *schema);
   if (context.old.is_map()) context.object = WithAssignedFields(Node(context));
   const Node object(context);
   if (!IsOneOf(kind.kind, kAnyFinalizerKinds) && (kind.kind != "Event" || !kind.group.empty())) {

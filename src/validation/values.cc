@@ -8,6 +8,7 @@
 #include "go/regex.h"
 #include "go/text.h"
 #include "schema/names.h"
+#include "schema/version_table.h"
 
 namespace portcullis::validation {
 namespace {
@@ -47,6 +48,12 @@ void QualifiedName(const Node& node) {
 }
 void LabelValue(const Node& node) { node.InvalidFor(schema::ValidateLabelValue(node.Text())); }
 void PathSegment(const Node& node) { node.InvalidFor(schema::ValidatePathSegment(node.Text())); }
+
+void ServiceName(const Node& node) {
+  if (schema::TargetLacks("RelaxedServiceNameValidation") && !node.IsUnchanged())
+    return Dns1035Label(node);
+  DnsLabel(node);
+}
 
 void KindName(const Node& node) {
   const schema::Messages messages = schema::ValidateDns1035Label(go::ToLower(node.Text()));
@@ -158,35 +165,53 @@ std::optional<go::IpPrefix> ParseLenientCidr(std::string_view text) {
   return prefix.ok() ? std::optional(*prefix) : std::nullopt;
 }
 
-void Ip(const Node& node) {
+namespace {
+
+void CheckIp(const Node& node, bool is_strict) {
   const auto address = ParseLenientIp(node.Text());
   if (!address)
     return node.Invalid("must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)");
-  if (node.IsUnchanged()) return;
+  if (!is_strict || node.IsUnchanged()) return;
   if (!go::ParseIpAddress(node.Text()).ok()) return node.Invalid("must not have leading 0s");
   if (address->Is4In6()) node.Invalid("must not be an IPv4-mapped IPv6 address");
 }
 
-void Cidr(const Node& node) {
+void CheckCidr(const Node& node, bool is_strict) {
   const auto prefix = ParseLenientCidr(node.Text());
   if (!prefix)
     return node.Invalid("must be a valid CIDR value, (e.g. 10.9.8.0/24 or 2001:db8::/64)");
-  if (node.IsUnchanged()) return;
+  if (!is_strict || node.IsUnchanged()) return;
   if (!go::ParseIpPrefix(node.Text()).ok())
     return node.Invalid("must not have leading 0s in IP or prefix length");
   if (prefix->address.Is4In6()) return node.Invalid("must not have an IPv4-mapped IPv6 address");
   if (prefix->Masked() != *prefix) node.Invalid("must not have bits set beyond the prefix length");
 }
 
+}  // namespace
+
+void Ip(const Node& node) { CheckIp(node, !schema::TargetLacks("StrictIPCIDRValidation")); }
+void Cidr(const Node& node) { CheckCidr(node, !schema::TargetLacks("StrictIPCIDRValidation")); }
+
+void ReachableIp(const Node& address) {
+  const auto ip = ParseLenientIp(address.Text());
+  if (!ip) return address.Invalid("must be a valid IP address");
+  if (ip->IsUnspecified()) address.Invalid(Cat("may not be unspecified (", address.Text(), ")"));
+  if (ip->IsLoopback()) address.Invalid("may not be in the loopback range (127.0.0.0/8, ::1/128)");
+  if (ip->IsLinkLocalUnicast())
+    address.Invalid("may not be in the link-local range (169.254.0.0/16, fe80::/10)");
+  if (ip->IsLinkLocalMulticast())
+    address.Invalid("may not be in the link-local multicast range (224.0.0.0/24, ff02::/10)");
+}
+
 void CanonicalIp(const Node& node) {
-  Ip(node);
+  CheckIp(node, true);
   const auto address = go::ParseIpAddress(node.Text());
   if (address.ok() && !node.HasErrors() && node != address->ToString())
     node.Invalid(Cat("must be in canonical form (\"", address->ToString(), "\")"));
 }
 
 void CanonicalCidr(const Node& node) {
-  Cidr(node);
+  CheckCidr(node, true);
   const auto prefix = go::ParseIpPrefix(node.Text());
   if (prefix.ok() && !node.HasErrors() && node != prefix->ToString())
     node.Invalid(Cat("must be in canonical form (\"", prefix->ToString(), "\")"));

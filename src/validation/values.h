@@ -26,6 +26,7 @@ inline bool HasPart(std::string_view text, std::string_view part) {
 void NotEmpty(const Node& node);
 void DnsLabel(const Node& node);
 void Dns1035Label(const Node& node);  // also starts with a letter
+void ServiceName(const Node& node);
 void KindName(const Node& node);
 void Subdomain(const Node& node);
 void QualifiedName(const Node& node);
@@ -61,6 +62,7 @@ std::optional<go::IpAddress> ParseLenientIp(std::string_view text);
 std::optional<go::IpPrefix> ParseLenientCidr(std::string_view text);
 void Ip(const Node& node);
 void Cidr(const Node& node);
+void ReachableIp(const Node& address);  // not loopback, link-local or unspecified
 // Newer fields also require the address to be written as Go prints it.
 void CanonicalIp(const Node& node);
 void CanonicalCidr(const Node& node);

@@ -5,7 +5,7 @@ import sys
 
 BASELINE = "02745bea575c842778da9142fd40ff2db52954bf"
 DATA = ("tests/data/", "fuzz/regressions/")
-GENERATED = {"src/schema/k8s_table.cc"}
+GENERATED = {"src/schema/k8s_table.cc", "src/schema/version_table.cc"}
 
 
 def git(*arguments: str) -> list[str]:

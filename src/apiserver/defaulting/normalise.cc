@@ -8,6 +8,7 @@
 #include "go/text.h"
 #include "go/time.h"
 #include "schema/quantity.h"
+#include "schema/version_table.h"
 
 namespace portcullis::apiserver {
 
@@ -123,6 +124,14 @@ doc::Value NormaliseObject(Workspace& workspace, const doc::Value& value,
   }
   AddAlwaysFields(workspace, fields, schema, true);
   RunRules(fields, schema.type_id);
+  // An older version sets no default for a field that it lacks. What was written stays, because the
+  // cluster may have the feature on.
+  if (schema::TargetKubernetes() != schema::kNewestKubernetes) {
+    for (const schema::FieldHistory& row : schema::HistoryOf(schema)) {
+      if (schema::TargetKubernetes() < row.kept_since && value.Find(row.field) == nullptr)
+        fields.Remove(row.field);
+    }
+  }
   AddAlwaysFields(workspace, fields, schema, false);
   return fields.changed() ? fields.Build() : value;
 }

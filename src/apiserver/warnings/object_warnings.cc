@@ -9,6 +9,7 @@
 #include "schema/names.h"
 #include "schema/quantity.h"
 #include "schema/schema.h"
+#include "schema/version_table.h"
 
 namespace portcullis::apiserver {
 namespace {
@@ -236,7 +237,8 @@ std::string_view ManagedBy(const Change& change, std::string_view label) {
 }
 
 void Endpoints(const Change& change, WarningList& out) {
-  out.Add("v1 Endpoints is deprecated in v1.33+; use discovery.k8s.io/v1 EndpointSlice");
+  if (const std::string text = schema::DeprecationWarning("v1", "Endpoints"); !text.empty())
+    out.Add(text);
   if (ManagedBy(change, "endpoints.kubernetes.io/managed-by") == "endpoint-controller") return;
   for (const Field& subset : change.object.At("subsets").Items()) {
     for (const std::string_view list : {"addresses", "notReadyAddresses"}) {

@@ -14,6 +14,7 @@
 #include "cli/args/args_parts.h"
 #include "go/unix_time.h"
 #include "report/results.h"
+#include "schema/kubernetes_version.h"
 
 namespace portcullis::cli {
 namespace {
@@ -146,13 +147,41 @@ void AddOwnCommands(CLI::App& root, Parsed& parsed) {
 }
 
 // Nanoseconds since 1970; nothing for other texts and for times beyond the years 1678 to 2262.
-// `check` needs no more of a configuration than which policies there are.
 bool ReadsConfig(const Args& args) {
   if (args.scan.enabled) return false;  // the configuration describes a repository
 
   return args.command == Command::kApply || args.command == Command::kDiff ||
-         args.command == Command::kExplain ||
-         (args.command == Command::kCheck && args.policies.empty());
+         args.command == Command::kExplain || args.command == Command::kCheck;
+}
+
+// --kubernetes-version, for the commands whose results depend on it. Those that work with a cluster
+// ask it instead.
+void AddKubernetesVersion(CLI::App& parent, Args& args) {
+  constexpr std::string_view kCommands[] = {"apply", "validate", "check", "diff",  "explain",
+                                            "test",  "review",   "pss",   "route", "eval"};
+  const auto problem = [](const std::string& word) {
+    const int minor = schema::ParseKubernetesVersion(word).value_or(0);
+    if (minor >= schema::kOldestKubernetes && minor <= schema::kNewestKubernetes)
+      return std::string();
+    std::string text = "unknown Kubernetes version " + word + "; the known ones are ";
+    for (int known = schema::kOldestKubernetes; known <= schema::kNewestKubernetes; ++known)
+      text.append(known == schema::kOldestKubernetes ? "" : ", ")
+          .append(schema::KubernetesName(known));
+    return text;
+  };
+  for (CLI::App* command : parent.get_subcommands({})) {
+    AddKubernetesVersion(*command, args);
+    if (std::ranges::count(kCommands, command->get_name()) == 0) continue;
+    command
+        ->add_option_function<std::string>(
+            "--kubernetes-version",
+            [&args](const std::string& word) {
+              args.kubernetes = schema::ParseKubernetesVersion(word).value_or(0);
+            },
+            "version of the target cluster, such as 1.34 (default: the newest known)")
+        ->check(problem)
+        ->group(command->get_name() == "apply" ? "Requests" : "Options");
+  }
 }
 
 // False when the options contradict each other (a message is printed).
@@ -217,6 +246,7 @@ std::unique_ptr<CLI::App> MakeApp(Parsed& parsed, bool only_apply) {
     AddCreate(*app, parsed.args);
     AddOwnCommands(*app, parsed);
   }
+  AddKubernetesVersion(*app, parsed.args);
   Settle(*app);
   return app;
 }

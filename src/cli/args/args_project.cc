@@ -138,6 +138,9 @@ ProjectWords ReadProjectWords(const CLI::App& command, const Parsed& parsed) {
     const bool has_form = is_given("--table") || is_given("--policy-report");
     if (name == "--output" && (has_form || !is_apply)) continue;
     if (name == "--strict" && !is_apply) continue;
+    // `check` with paths of its own takes only the target from the project.
+    if (command.get_name() == "check" && is_given("policies") && name != "--kubernetes-version")
+      continue;
     if (name == "--resource" && has_manifests) continue;
     if (is_given(name) || (is_values && (is_given("--set") || is_given("--values-file")))) continue;
     if (name == "--exclude") out.has_excludes = true;

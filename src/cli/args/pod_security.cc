@@ -1,9 +1,14 @@
 #include "cli/args/pod_security.h"
+#include "schema/kubernetes_version.h"
 
 namespace portcullis::cli {
 namespace {
 
-constexpr int kNewestKubernetes = 37;  // whose standards are known: 1.37
+// `latest` is the version of the target.
+int LatestStandards() {
+  const int target = schema::TargetKubernetes();
+  return target == schema::kNewestKubernetes ? podsecurity::kLatest : target;
+}
 
 }  // namespace
 
@@ -20,11 +25,12 @@ base::Result<podsecurity::PolicyQuestion> ParsePodSecurity(std::string_view word
     return base::Error(base::ErrorCode::kInvalid,
                        "the version must be a Kubernetes version such as v1.30");
   }
-  if (*number != podsecurity::kLatest && *number > kNewestKubernetes) {
-    return base::Error(base::ErrorCode::kInvalid,
-                       "the latest supported version is v1." + std::to_string(kNewestKubernetes));
+  if (*number != podsecurity::kLatest && *number > schema::kNewestKubernetes) {
+    return base::Error(base::ErrorCode::kInvalid, "the latest supported version is v1." +
+                                                      std::to_string(schema::kNewestKubernetes));
   }
-  return podsecurity::PolicyQuestion{.level = *level, .version = *number};
+  return podsecurity::PolicyQuestion{
+      .level = *level, .version = *number == podsecurity::kLatest ? LatestStandards() : *number};
 }
 
 std::optional<podsecurity::PolicyQuestion> PodSecurityOf(const Args& args) {
@@ -34,7 +40,7 @@ std::optional<podsecurity::PolicyQuestion> PodSecurityOf(const Args& args) {
                           (args.command == Command::kApply || args.command == Command::kExplain ||
                            (args.command == Command::kDiff && !args.diff.since.empty()));
     if (!is_asked) return std::nullopt;
-    return podsecurity::PolicyQuestion{};
+    return podsecurity::PolicyQuestion{.version = LatestStandards()};
   }
   // The word was checked when it was read.
   const auto question = ParsePodSecurity(args.pss);

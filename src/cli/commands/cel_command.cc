@@ -26,6 +26,7 @@
 #include "report/expression_error.h"
 #include "report/output.h"
 #include "report/results.h"
+#include "schema/kubernetes_version.h"
 #include "yaml/yaml.h"
 
 namespace portcullis::cli {
@@ -188,6 +189,8 @@ std::string FindEnvironment(Args args, const Value& variables) {
 // that it needs: `args` then names it, and people are told if it is not the usual one.
 std::shared_ptr<const cel::Program> CompileOrReport(Args& args, const Value& variables,
                                                     int& status) {
+  if (args.cel.environment.empty() && args.kubernetes != 0)
+    args.cel.environment = "k8s-new-" + schema::KubernetesName(schema::NewExpressionsVersion());
   const bool is_named = !args.cel.environment.empty();
   if (!is_named) args.cel.environment = kUsualEnvironment;
   auto env = Environment(args, variables);

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "go/text.h"
+#include "schema/version_table.h"
 
 namespace portcullis::cli {
 namespace {
@@ -155,6 +156,10 @@ void CheckStaticObject(const input::Document& document, DiagnosticSink& sink) {
 
 void AddStaticManifests(std::span<const std::string> directories, Inputs& inputs,
                         DiagnosticSink& sink) {
+  if (schema::TargetLacks("ManifestBasedAdmissionControlConfig")) {
+    sink.Warning({base::ErrorCode::kUnsupported, "Kubernetes " + schema::KubernetesName() +
+                                                     " does not read static manifests by default"});
+  }
   for (const std::string& directory : directories) AddStaticDirectory(directory, inputs, sink);
 }
 

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/text.h"
+#include "validation/builtin/older_versions.h"
 #include "validation/deployment_rules.h"
 
 namespace portcullis::cli {
@@ -58,6 +59,43 @@ void WarnOfEach(const validation::Context& found, const input::Document& documen
   }
 }
 
+// Whether the target has the manifest's API and fields.
+void CheckTargetVersion(const Deployment& deployment, const schema::Kind& kind,
+                        const Node& manifest, input::Diagnostics& problems) {
+  const input::Document& document = deployment.document;
+  const int target = schema::TargetKubernetes();
+  const bool counts = deployment.mode >= ValidateMode::kStrict;
+  if (!counts && target == schema::kNewestKubernetes) return;
+  const auto fail = [&](const std::string& message, const std::string& path) {
+    manifest.Adopt(validation::FieldError{validation::Reason::kNotFound, {}, message, path});
+  };
+  const auto warn = [&](std::string text, const std::string& path) {
+    base::Error warning(base::ErrorCode::kUnsupported, std::move(text));
+    warning.span = document.LocateField(path);
+    if (counts) problems.push_back({input::Severity::kWarning, std::move(warning)});
+  };
+  if (const schema::ApiHistory* api = schema::HistoryOf(document.api_version, document.kind)) {
+    if (!api->served.Contains(target))
+      return fail(schema::WhyNotServed(*api, target), "apiVersion");
+    // Other deprecations are among the server's warnings about the object.
+    if (api->exists.last < schema::kNewestKubernetes)
+      warn(schema::DeprecationWarning(document.api_version, document.kind), "apiVersion");
+  }
+  validation::ForEachNewerField(
+      manifest, *kind.schema, [&](const Node& field, const schema::FieldHistory& row) {
+        const std::string path = doc::RenderPath(field.SourcePath());
+        if (target < row.known_since) {
+          fail("unknown field \"" + path + "\" (added in Kubernetes " +
+                   schema::KubernetesName(row.known_since) + ")",
+               path);
+        } else if (field) {
+          warn(path + ": Kubernetes " + schema::KubernetesName() +
+                   " drops this field unless its feature gate is turned on",
+               path);
+        }
+      });
+}
+
 void CheckBuiltInKind(const Deployment& deployment, const schema::Kind& kind, const Node& manifest,
                       const doc::Value& object, input::Diagnostics& problems) {
   if (deployment.is_server_side) validation::CheckListKeys(manifest, *kind.schema);
@@ -105,6 +143,7 @@ void CheckDeployment(const Deployment& deployment, engine::ManifestResult& resul
     if (deployment.mode >= ValidateMode::kStrict && IsMisplacedBuiltIn(document))
       RejectMisplacedKind(Node(found), problems);
   } else if (!kind->custom && kind->schema != nullptr) {
+    CheckTargetVersion(deployment, *kind, Node(found), problems);
     CheckBuiltInKind(deployment, *kind, Node(found), object, problems);
   }
   if (found.errors.empty()) return;

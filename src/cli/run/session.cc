@@ -126,9 +126,6 @@ Session::Session(const Args& args, DiagnosticSink& sink)
 void Session::Load() {
   inputs_.UseRegistry(args_.registry);
   inputs_.AddPolicies(Concat(args_.policies, args_.exceptions));
-  if (const auto standard = PodSecurityOf(args_)) {
-    inputs_.AddPolicyText(podsecurity::PolicyText(*standard));
-  }
   inputs_.AddCrds(args_.crds);
   inputs_.AddNamespaces(args_.namespaces);
   inputs_.AddObjects(args_.params);
@@ -153,6 +150,10 @@ void Session::Load() {
   }
   if (!args_.changed_since.empty()) NarrowToChanges();
   if (args_.scan.enabled) cluster_ = LiveCluster::Connect(args_, sink_);
+  // The cluster decides the version of the standards.
+  if (const auto standard = PodSecurityOf(args_)) {
+    inputs_.AddPolicyText(podsecurity::PolicyText(*standard));
+  }
   snapshot_ = cluster_ != nullptr ? cluster_->Load(inputs_) : inputs_.Build();
   if (changed_ && HasChangedLookUps()) changed_.reset();
   values_.WarnUnknownPolicies(set(), sink_);

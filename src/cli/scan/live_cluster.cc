@@ -19,6 +19,7 @@
 #include "lookup/blocking_runner.h"
 #include "report/findings.h"
 #include "report/output.h"
+#include "schema/version_table.h"
 #include "server/crd_schemas.h"
 #include "server/discovery.h"
 #include "server/stored_objects.h"
@@ -101,6 +102,11 @@ std::shared_ptr<LiveCluster> LiveCluster::Connect(const Args& args, DiagnosticSi
       cluster->client_.Call({.target = "/apis", .accept = kube::kDiscoveryForm}, cluster->arena_);
   if (!groups.ok()) return fail(background::ErrorOf("discover resources", groups));
   cluster->discovery_ = groups.object;
+  if (args.kubernetes == 0) {
+    std::string doubt =
+        schema::TargetServer(cluster->client_.Call({.target = "/version"}, cluster->arena_).object);
+    if (!doubt.empty()) sink.Advice({base::ErrorCode::kUnsupported, std::move(doubt)});
+  }
   cluster->ChooseNamespaces();
   return cluster;
 }

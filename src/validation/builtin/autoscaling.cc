@@ -12,6 +12,8 @@ void ReplicaBounds(const Node& spec) {
   if (most.Int() < 0) most.Invalid("must be greater than or equal to 1");
   if (most.Int() < least.Int()) most.Invalid("must be greater than or equal to `minReplicas`");
   if (!least || least.Int() != 0) return;
+  if (schema::TargetLacks("HPAScaleToZero") && !least.IsUnchanged())
+    least.Invalid("must be greater than or equal to 1");
   for (const Node& metric : spec["metrics"].Each()) {
     if (IsOneOf(metric["type"].Text(), "Object External")) return;
   }
@@ -20,6 +22,7 @@ void ReplicaBounds(const Node& spec) {
 }
 
 void ReferenceVersion(const Node& reference) {
+  if (schema::TargetKubernetes() < 34) return;
   const Node version = reference["apiVersion"];
   if (version.IsUnchanged() && reference["kind"].IsUnchanged()) return;
   if (base::CountByte(version.Text(), '/') > 1)

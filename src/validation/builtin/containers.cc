@@ -10,6 +10,15 @@ namespace portcullis::validation {
 namespace {
 
 void EnvName(const Node& name) {
+  if (schema::TargetLacks("RelaxedEnvironmentVariableValidation")) {
+    const std::string_view text = name.Text();
+    if (MatchesPattern(text, "[-._a-zA-Z][-._a-zA-Z0-9]*") && text != "." &&
+        !text.starts_with(".."))
+      return;
+    return name.Invalid(
+        "a valid environment variable name must consist of alphabetic characters, digits, '_', "
+        "'-', or '.', and must not start with a digit");
+  }
   if (std::ranges::all_of(name.Text(), [](char c) { return c >= ' ' && c <= '~' && c != '='; }))
     return;
   name.Invalid(

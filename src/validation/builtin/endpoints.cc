@@ -9,17 +9,6 @@
 namespace portcullis::validation {
 namespace {
 
-void Reachable(const Node& address) {
-  const auto ip = ParseLenientIp(address.Text());
-  if (!ip) return address.Invalid("must be a valid IP address");
-  if (ip->IsUnspecified()) address.Invalid(Cat("may not be unspecified (", address.Text(), ")"));
-  if (ip->IsLoopback()) address.Invalid("may not be in the loopback range (127.0.0.0/8, ::1/128)");
-  if (ip->IsLinkLocalUnicast())
-    address.Invalid("may not be in the link-local range (169.254.0.0/16, fe80::/10)");
-  if (ip->IsLinkLocalMulticast())
-    address.Invalid("may not be in the link-local multicast range (224.0.0.0/24, ff02::/10)");
-}
-
 void Subset(const Node& subset) {
   if (subset.CountSet("addresses notReadyAddresses") == 0)
     subset.Required("must specify `addresses` or `notReadyAddresses`");
@@ -47,7 +36,7 @@ void SliceAddress(const Node& address) {
   const Node type = address.Root()["addressType"];
   if (type == "FQDN") return DomainName(address);
   if (type != "IPv4" && type != "IPv6") return;
-  if (type == "IPv6") {
+  if (type == "IPv6" && schema::TargetKubernetes() >= 33) {
     CanonicalIp(address);
   } else {
     Ip(address);
@@ -56,7 +45,7 @@ void SliceAddress(const Node& address) {
   if (!ip || address.HasErrors()) return;
   if ((ip->v6 && !ip->Is4In6()) != (type == "IPv6"))
     address.Unnamed().Invalid(Cat("must be an ", type.Text(), " address"));
-  Reachable(address);
+  ReachableIp(address);
 }
 
 void SlicePorts(const Node& ports) {
@@ -74,7 +63,7 @@ void KeptAddresses(const Node& list) {
 
 constexpr Rule kEndpointsRows[] = {
     {"EndpointAddress", "ip", kAlways, Ip},
-    {"EndpointAddress", "ip", kAlways, Reachable},
+    {"EndpointAddress", "ip", kAlways, ReachableIp},
     {"EndpointAddress", "hostname", kIfSet, DnsLabel},
     {"EndpointAddress", "nodeName", kIfSet, Subdomain},
     {"EndpointPort", "name", kIfSet, DnsLabel},

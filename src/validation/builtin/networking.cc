@@ -141,7 +141,7 @@ constexpr Rule kNetworkingRows[] = {
     {"HTTPIngressPath", "pathType", kIfSet, "Exact ImplementationSpecific Prefix"},
     {"HTTPIngressPath", IngressPath},
     {"IngressBackend", IngressBackend},
-    {"IngressServiceBackend", "name", kRequired, DnsLabel},
+    {"IngressServiceBackend", "name", kRequired, ServiceName},
     {"ServiceBackendPort", "name number", kIfSet, Port},
     {"IngressClassSpec", "controller", kRequired, IngressController},
     {"IngressClassParametersReference", "scope", kIfSet, "Cluster Namespace"},

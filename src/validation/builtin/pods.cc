@@ -156,8 +156,9 @@ void SearchDomain(const Node& search) {
   constexpr std::string_view kPattern =
       R"(_?[a-z0-9]([-_a-z0-9]*[a-z0-9])?(\._?[a-z0-9]([-_a-z0-9]*[a-z0-9])?)*)";
   std::string_view name = search.Text();
-  if (name == ".") return;
   if (name.ends_with('.')) name.remove_suffix(1);
+  if (schema::TargetLacks("RelaxedDNSSearchValidation")) return Subdomain(search.With(name));
+  if (search == ".") return;
   if (name.size() > 253) search.With(name).Invalid("must be no more than 253 characters");
   if (MatchesPattern(name, kPattern)) return;
   search.With(name).Invalid(

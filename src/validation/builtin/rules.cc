@@ -17,13 +17,13 @@ using RulesByType = std::vector<std::vector<FieldRule>>;
 RulesByType IndexRules() {
   RulesByType index(schema::kBuiltinTypes.size());
   for (const RuleTable* table :
-       {&kAutoscalingRules,   &kBatchRules,        &kConfigRules,        &kContainerRules,
-        &kControllerRules,    &kDisruptionRules,   &kNetworkingRules,    &kPodRules,
-        &kPriorityRules,      &kRbacRules,         &kResourceRules,      &kSchedulingRules,
-        &kSecurityRules,      &kServiceRules,      &kStorageClassRules,  &kStorageRules,
-        &kVolumeRules,        &kWorkloadRules,     &kApiServiceRules,    &kCoreClusterRules,
-        &kEndpointSliceRules, &kEndpointsRules,    &kEventRules,         &kFlowControlRules,
-        &kLeaseRules,         &kRuntimeClassRules, &kSigningRequestRules}) {
+       {&kAutoscalingRules,   &kBatchRules,        &kConfigRules,         &kContainerRules,
+        &kControllerRules,    &kDisruptionRules,   &kNetworkingRules,     &kPodRules,
+        &kPriorityRules,      &kRbacRules,         &kResourceRules,       &kSchedulingRules,
+        &kSecurityRules,      &kServiceRules,      &kStorageClassRules,   &kStorageRules,
+        &kVolumeRules,        &kWorkloadRules,     &kApiServiceRules,     &kCoreClusterRules,
+        &kEndpointSliceRules, &kEndpointsRules,    &kEventRules,          &kFlowControlRules,
+        &kLeaseRules,         &kRuntimeClassRules, &kSigningRequestRules, &kOlderVersionRules}) {
     for (const Rule& rule : table->rules) {
       for (const std::string_view name : Split(rule.types)) {
         const char* prefix = table->package.starts_with("io.k8s.") ? "" : "io.k8s.api.";

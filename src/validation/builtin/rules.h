@@ -15,6 +15,7 @@
 #include <string_view>
 
 #include "schema/schema.h"
+#include "schema/version_table.h"
 #include "validation/metadata.h"
 #include "validation/values.h"
 
@@ -56,7 +57,7 @@ extern const RuleTable kAutoscalingRules, kBatchRules, kConfigRules, kContainerR
     kResourceRules, kSchedulingRules, kSecurityRules, kServiceRules, kStorageClassRules,
     kStorageRules, kVolumeRules, kWorkloadRules, kApiServiceRules, kCoreClusterRules,
     kEndpointSliceRules, kEndpointsRules, kEventRules, kFlowControlRules, kLeaseRules,
-    kRuntimeClassRules, kSigningRequestRules;
+    kRuntimeClassRules, kSigningRequestRules, kOlderVersionRules;
 
 void ApplyRules(const Node& node, const schema::Schema& schema);
 

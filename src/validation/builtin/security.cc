@@ -94,7 +94,9 @@ void UserNamespace(const Node& spec) {
   constexpr std::string_view kDetail = "when `hostUsers` is false";
   const bool isolated = spec["hostUsers"].IsFalse();
   ForEachContainer(spec, [&](const Node& container) {
-    if (isolated) return ForbidFields(container, "volumeDevices", kDetail);
+    if (isolated && schema::TargetKubernetes() >= 34)
+      ForbidFields(container, "volumeDevices", kDetail);
+    if (isolated || schema::TargetLacks("ProcMountType")) return;
     const Node mount = container["securityContext"]["procMount"];
     if (mount == "Unmasked") mount.Invalid("`hostUsers` must be false to use `Unmasked`");
   });

@@ -77,15 +77,7 @@ void ClusterAddresses(const Node& spec) {
 
 void ExternalIp(const Node& node) {
   Ip(node);
-  const auto address = ParseLenientIp(node.Text());
-  if (!address) return;
-  if (address->IsUnspecified()) node.Invalid(Cat("may not be unspecified (", node.Text(), ")"));
-  if (address->IsLoopback())
-    node.Invalid("may not be in the loopback range (127.0.0.0/8, ::1/128)");
-  if (address->IsLinkLocalUnicast())
-    node.Invalid("may not be in the link-local range (169.254.0.0/16, fe80::/10)");
-  if (address->IsLinkLocalMulticast())
-    node.Invalid("may not be in the link-local multicast range (224.0.0.0/24, ff02::/10)");
+  if (ParseLenientIp(node.Text())) ReachableIp(node);
 }
 
 void SourceRange(const Node& range) { Cidr(range.With(go::TrimSpace(range.Text()))); }

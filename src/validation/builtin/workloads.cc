@@ -149,7 +149,14 @@ constexpr Rule kWorkloadRows[] = {
     {"ReplicaSetSpec StatefulSetSpec", "replicas minReadySeconds", kIfSet, NonNegative},
     {"DaemonSetSpec", "minReadySeconds revisionHistoryLimit", kIfSet, NonNegative},
     {"DaemonSetUpdateStrategy", DaemonSetStrategy},
-    {"StatefulSetSpec", "serviceName", kIfFilled, DnsLabel},
+    {"StatefulSetSpec", "serviceName", kIfFilled,
+     [](const Node& name) {
+       if (schema::TargetKubernetes() >= 33) DnsLabel(name);
+     }},
+    {"StatefulSetSpec", "volumeClaimTemplates", kIfSet,
+     [](const Node& claims) {
+       if (schema::TargetKubernetes() < 34) claims.DropErrors();
+     }},
     {"StatefulSetSpec", "podManagementPolicy", kRequired, PodManagement},
     {"StatefulSetSpec", StatefulPod},
     {"StatefulSetUpdateStrategy", StatefulSetStrategy},

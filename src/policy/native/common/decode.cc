@@ -8,6 +8,7 @@
 #include "go/text.h"
 #include "policy/native/common/validate.h"
 #include "schema/schema.h"
+#include "schema/version_table.h"
 
 namespace portcullis::policy::native {
 namespace {
@@ -110,6 +111,15 @@ bool ReportDecoded(const Decoded& decoded, const SourceDocument& document, LoadM
   if (mode == LoadMode::kApiServer && decoded.findings.errors.empty()) {
     std::string text = OldVersion(document.value);
     if (!text.empty()) report.warnings.push_back(std::move(text));
+  }
+  const schema::ApiHistory* api =
+      schema::HistoryOf(document.value.StringAt("apiVersion"), document.value.StringAt("kind"));
+  if (mode == LoadMode::kStrict && api != nullptr &&
+      !api->exists.Contains(schema::PolicyKubernetes())) {
+    report.errors.emplace_back(base::ErrorCode::kNotFound,
+                               schema::WhyNotServed(*api, schema::PolicyKubernetes()),
+                               "apiVersion");
+    report.errors.back().span = document.span;
   }
   std::string refusal;
   if (!decoded.server_error.empty()) {

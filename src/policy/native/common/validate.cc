@@ -11,6 +11,7 @@
 #include "json/json.h"
 #include "schema/names.h"
 #include "schema/schema.h"
+#include "schema/version_table.h"
 
 namespace portcullis::policy::native {
 
@@ -293,7 +294,8 @@ void ValidateMetadata(const Value& object, FieldErrors& errors) {
 void ValidateReservedName(const Value& object, FieldErrors& errors) {
   constexpr std::string_view kReserved = ".static.k8s.io";
   const std::string name = NameOf(object);
-  if (!name.ends_with(kReserved)) return;
+  if (!name.ends_with(kReserved) || schema::TargetLacks("ManifestBasedAdmissionControlConfig"))
+    return;
   errors.Invalid("metadata.name", name,
                  "names ending with \"" + std::string(kReserved) +
                      "\" are reserved for static manifest-based configurations and cannot be "
