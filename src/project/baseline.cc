@@ -214,12 +214,26 @@ FindingId Baseline::EntryFor(const FindingId& id, const std::string& value) cons
   return best;
 }
 
-Baseline::Match Baseline::Covers(const FindingId& id, const std::string& value, bool is_detail) {
+Baseline::Match Baseline::Covers(const FindingId& id, const std::string& value, bool is_detail,
+                                 bool may_lack_digest) {
   const std::string recorded = has_details_ ? value : std::string();
   Count& own = counts_[id];
   ++own.found;
   if (!recorded.empty()) own.found_values.insert(recorded);
-  const FindingId entry = EntryFor(id, recorded);
+  FindingId entry = EntryFor(id, recorded);
+  const auto is_used_up = [this](const FindingId& one) {
+    return counts_[one].used >= counts_[one].known;
+  };
+  if (may_lack_digest && is_used_up(entry)) {
+    FindingId coarse = id;
+    coarse.digest.clear();
+    counts_.try_emplace(coarse);
+    coarse = EntryFor(coarse, recorded);
+    if (!is_used_up(coarse)) {
+      entry = coarse;
+      ++without_digest_;
+    }
+  }
   Count& count = counts_[entry];
   ++count.used;
   if (!is_detail) ++found_;

@@ -57,7 +57,10 @@ class Baseline {
 
   // Whether one more finding of this kind is an old one. `value` is its ValueDigest, or empty.
   // A detail (violations.h) is not counted, and version 1 entries of its rule tolerate it.
-  Match Covers(const FindingId& id, const std::string& value, bool is_detail);
+  Match Covers(const FindingId& id, const std::string& value, bool is_detail,
+               bool may_lack_digest = false);
+  // How many findings were suppressed by an entry that lacks their digest.
+  std::size_t without_digest() const { return without_digest_; }
   // Whether version 1 entries decide about the policy, resource and source of `id`.
   bool HasVersion1(const FindingId& id) const;
   // Like Covers, with a separate count for the findings as version 1 enumerates them.
@@ -115,6 +118,7 @@ class Baseline {
   std::set<std::string> met_sources_;
   std::size_t without_source_ = 0;
   std::size_t moved_ = 0;
+  std::size_t without_digest_ = 0;
   std::set<std::string> met_;  // resources
   std::set<std::string> policies_;
   std::size_t found_ = 0;

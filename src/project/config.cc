@@ -7,6 +7,7 @@
 #include "doc/fields.h"
 #include "input/document_stream.h"
 #include "project/git_sources.h"
+#include "project/schema_locations.h"
 #include "project/search.h"
 
 namespace portcullis::project {
@@ -67,6 +68,9 @@ constexpr ConfigKey kKeys[] = {
      kSeverities},
     {"only", ConfigType::kTexts, "--only", "Report only these policies."},
     {"strict", ConfigType::kOn, "--strict", "Exit 3 on warnings (default false)."},
+    {"failOn", ConfigType::kTexts, "--fail-on", "Classes of unchecked input that exit 3."},
+    {"accept", ConfigType::kTexts, "--accept", "Classes of unchecked input that strict allows."},
+    {"schemas", ConfigType::kPaths, "--schemas", "JSON Schemas for kinds without a CRD."},
     {"allowEmpty", ConfigType::kOn, "--allow-empty",
      "Succeed when nothing was checked (default false)."},
     {"auditWarn", ConfigType::kOn, "--audit-warn",
@@ -169,7 +173,9 @@ class ConfigReader {
         break;
       case ConfigType::kPaths:
         for (const Value& item : value.as_list()) {
-          if (item.is_string()) values.push_back(PathOf(item.as_string()));
+          if (!item.is_string()) continue;
+          const bool is_name = key.name == "schemas" && IsCatalogName(item.as_string());
+          values.push_back(is_name ? std::string(item.as_string()) : PathOf(item.as_string()));
         }
         break;
       case ConfigType::kTexts:
@@ -202,7 +208,7 @@ class ConfigReader {
   }
 
   std::string PathOf(std::string_view path) const {
-    if (IsGitUrl(path)) return std::string(path);
+    if (IsGitUrl(path) || IsSchemaUrl(path)) return std::string(path);
     const fs::path out = (fs::path(out_.folder) / path).lexically_normal();
     // A name that begins with a dash would be an option, and `-` standard input.
     return out.string().starts_with('-') ? "./" + out.string() : out.string();

@@ -37,7 +37,8 @@ void Excuses::Start(const input::Document& document, std::string resource) {
 }
 
 std::string Excuses::ReasonFor(std::string_view policy, std::string_view rule,
-                               std::string_view path, std::string_view digest, bool is_detail) {
+                               std::string_view path, std::string_view digest, bool is_detail,
+                               bool is_error) {
   if (options_.allow_ignores) {
     const std::string* reason = ignores_.ReasonFor(policy, rule, path);
     if (reason != nullptr) return *reason;
@@ -46,8 +47,8 @@ std::string Excuses::ReasonFor(std::string_view policy, std::string_view rule,
   const FindingId id{std::string(policy), std::string(rule),
                      resource_,           StablePath(document_.root, path),
                      std::string(digest), source_};
-  const Baseline::Match match =
-      baseline_.Covers(id, digest.empty() ? ValueDigest(document_.root, path) : "", is_detail);
+  const Baseline::Match match = baseline_.Covers(
+      id, digest.empty() || is_error ? ValueDigest(document_.root, path) : "", is_detail, is_error);
   const bool is_old = match == Baseline::Match::kOld;
   if (match == Baseline::Match::kNew) {
     for (std::string& source : baseline_.OtherSources(id)) other_sources_.insert(std::move(source));
@@ -92,6 +93,11 @@ void Excuses::Finish(input::Diagnostics& problems, base::ErrorList& notes) {
     notes.push_back(
         OutputError(options_.baseline, "some baseline entries suppress their finding in any file"));
     notes.back().hint = "rewrite the file with --update-baseline on all inputs to make it stricter";
+  }
+  if (baseline_.without_digest() != 0) {
+    notes.push_back(OutputError(
+        options_.baseline, "some baseline entries suppress any validation error of their field"));
+    notes.back().hint = "rewrite the file with --update-baseline to make it stricter";
   }
   NoteSources(notes);
   notes.insert(notes.end(), changed_values_.begin(), changed_values_.end());

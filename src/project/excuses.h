@@ -56,8 +56,10 @@ class Excuses {
   void Start(const input::Document& document, std::string resource);
 
   // Why the finding does not count; empty if it does. Each finding is asked about once.
+  // `is_error`: the digest names a validation error, which older entries do not record.
   std::string ReasonFor(std::string_view policy, std::string_view rule, std::string_view path,
-                        std::string_view digest = {}, bool is_detail = false);
+                        std::string_view digest = {}, bool is_detail = false,
+                        bool is_error = false);
 
   // Whether version 1 entries decide about this policy on the current resource.
   bool UsesVersion1(const std::string& policy) const {

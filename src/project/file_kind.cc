@@ -52,7 +52,9 @@ void AddBlockKeys(std::string_view text, std::vector<std::string>& keys) {
   constexpr std::size_t kUnknown = ~std::size_t{0};
   std::size_t margin = kUnknown;
   std::size_t item_margin = kUnknown;
+  std::string_view parent;  // the last outermost key, whose list may be written without indentation
   ForEachLine(text, [&](std::string_view line) {
+    if (line.starts_with("---")) parent = {};
     std::size_t start = line.find_first_not_of(kBlanks);
     if (start == std::string_view::npos || line[start] == '#' || line.starts_with("---") ||
         line.substr(start).starts_with("{{")) {
@@ -62,9 +64,12 @@ void AddBlockKeys(std::string_view text, std::vector<std::string>& keys) {
     if (start == margin && line.substr(start).starts_with("- ")) {
       start = std::min(line.find_first_not_of(kBlanks, start + 1), line.size());
       item_margin = start;
-    } else if (start != margin && start != item_margin) {
+    } else if (start == margin) {
+      parent = KeyAt(line.substr(start));
+    } else if (start != item_margin) {
       return;
     }
+    if (start != margin && !parent.empty() && parent != "items") return;
     if (const std::string_view key = KeyAt(line.substr(start)); !key.empty()) {
       keys.emplace_back(key);
     }
@@ -136,6 +141,13 @@ bool HasObjectMembers(std::span<const std::string> keys, bool is_broken) {
   if (is_broken) return has("apiVersion") || has("kind");
   if (has("apiVersion")) return has("kind") || has("metadata") || has("spec");
   return has("kind") && has("metadata");
+}
+
+// Prometheus expands these itself. Without quotes they are a mistake in a manifest.
+bool IsAlertTemplate(std::string_view action) {
+  action.remove_prefix(std::min(action.find_first_not_of(' '), action.size()));
+  const std::string_view name = action.substr(0, action.find_first_of(" .|}"));
+  return name == "$labels" || name == "$value" || name == "$externalLabels";
 }
 
 struct KnownFile {
@@ -238,7 +250,7 @@ bool HasTemplateActions(std::string_view text) {
     scalar = kOutside;
     if (line[start] == '#') return;
     const std::size_t action = std::min(line.find("{{"), line.find("{%"));
-    if (action != std::string_view::npos) {
+    if (action != std::string_view::npos && !IsAlertTemplate(line.substr(action + 2))) {
       const std::size_t before =
           action == 0 ? line.npos : line.find_last_not_of(kBlanks, action - 1);
       found = before == std::string_view::npos || line[before] == ':' || line[before] == '-';

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <filesystem>
+#include <iterator>
 #include <map>
 #include <set>
 #include <span>
@@ -38,7 +39,7 @@ std::string Quoted(const std::string& path) {
 // The command ends the line, so that it can be copied.
 std::string RenderHint(const std::string& command, const std::set<std::string>& folders) {
   return (folders.size() > 1 ? "use --render, or for each: " : "use --render, or: ") + command +
-         Quoted(*folders.begin()) + " | portcullis apply ... -r -";
+         Quoted(*folders.begin()) + " | " + std::string(kPipeToApply);
 }
 
 base::Error Note(std::string message, std::string hint, const std::string& file = {}) {
@@ -88,7 +89,7 @@ const std::string& FoundFiles::FolderOf(const std::string& path) {
 
 void FoundFiles::AddTemplate(const std::string& path, InputUse use) {
   templates_.insert(path);
-  record_.Add(use, path, InputState::kUnchecked, "template that was not rendered");
+  record_.Add(use, path, InputState::kUnchecked, "template that was not rendered", Gap::kTemplate);
 }
 
 // Returns the paths that the chosen kustomizations include. Only those may be removed.
@@ -137,7 +138,7 @@ void FoundFiles::AddBuilt(const std::string& path) {
 
 // Reading files as written misses what a kustomization patches, generates or takes from elsewhere.
 void FoundFiles::RecordUnbuilt(std::span<const input::InputFile> files,
-                               const std::set<std::string>& built, InputUse use) {
+                               const std::set<std::string>& built, InputUse use, Sorted& sorted) {
   if (!neighbours_.has_kustomizations()) return;
   std::map<std::string, std::string> unbuilt;  // absolute directory, and as written
   std::set<std::string> named;
@@ -166,11 +167,38 @@ void FoundFiles::RecordUnbuilt(std::span<const input::InputFile> files,
   for (const auto& [directory, shown] : unbuilt) {
     const bool is_complete = std::ranges::all_of(neighbours_.ListedIn(directory), is_input);
     if (is_complete && !neighbours_.HasPatches(directory)) continue;
+    for (const std::string& part : neighbours_.ListedIn(directory)) {
+      // A remote resource has a colon, or no directory here.
+      std::error_code error;
+      if (input::HasManifestExtension(part) && part.find(':') == std::string::npos &&
+          !fs::exists(part, error) && fs::exists(ParentOf(part), error))
+        sorted.missing.emplace_back(shown, part);
+    }
     kustomizations_.insert(shown);
     accounted_.insert(directory);
     if (!is_complete || use == InputUse::kResources)
-      record_.Add(use, shown, InputState::kUnchecked, "kustomization that was not built");
+      record_.Add(use, shown, InputState::kUnchecked, "kustomization that was not built",
+                  Gap::kKustomization);
   }
+}
+
+const std::string* FoundFiles::DescriptionOf(const std::string& path) const {
+  if (const std::string* description = neighbours_.DescriptionOf(path)) return description;
+  return neighbours_.IsPart(path) ? nullptr : outside_.DescriptionOf(path);
+}
+
+std::vector<std::string> FoundFiles::UnbuiltKustomizations() const {
+  std::vector<std::string> directories = neighbours_.Kustomizations();
+  std::ranges::copy(outside_.Kustomizations(), std::back_inserter(directories));
+  std::erase_if(directories, [this](const std::string& one) { return IsReplaced(one); });
+  return directories;
+}
+
+// `apply` only warns of an invalid object, so `validate` must not suggest it.
+std::string FoundFiles::ForCommand(std::string hint) const {
+  if (validates_ && hint.ends_with(kPipeToApply))
+    hint.replace(hint.size() - kPipeToApply.size(), kPipeToApply.size(), "portcullis validate -");
+  return hint;
 }
 
 bool FoundFiles::IsKustomization(const std::string& path) const {
@@ -223,7 +251,8 @@ bool FoundFiles::TakeHelmfile(const input::InputFile& file, InputUse use) {
   } else {
     AddUncheckedRelease(file.path, file.path, use,
                         "a Helmfile is not rendered; use: helmfile template -f " +
-                            Quoted(file.path) + " | portcullis apply ... -r -");
+                            Quoted(file.path) + " | " + std::string(kPipeToApply),
+                        Gap::kTemplate);
   }
   return true;
 }
@@ -246,7 +275,7 @@ void FoundFiles::SkipNamed(const input::InputFile& file, const std::string& desc
 FoundFiles::Sorted FoundFiles::Sort(std::vector<input::InputFile>& files, InputUse use) {
   Sorted sorted;
   const std::set<std::string> included = ChooseKustomizations(files, sorted);
-  RecordUnbuilt(files, included, use);
+  RecordUnbuilt(files, included, use, sorted);
   std::vector<input::InputFile> kept;
   kept.reserve(files.size());
   std::string path;
@@ -259,7 +288,7 @@ FoundFiles::Sorted FoundFiles::Sort(std::vector<input::InputFile>& files, InputU
         record_.Add(use, file.path, InputState::kSkipped, "replaced by the built kustomization");
         continue;
       }
-      if (const std::string* description = neighbours_.DescriptionOf(path)) {
+      if (const std::string* description = DescriptionOf(path)) {
         SkipNamed(file, *description, use, sorted);
         continue;
       }
@@ -306,16 +335,16 @@ void FoundFiles::Skip(const std::string& path, const std::string& description, I
 }
 
 void FoundFiles::AddUncheckedRelease(const input::Document& release, InputUse use,
-                                     const std::string& reason) {
+                                     const std::string& reason, Gap gap) {
   const std::string text =
       std::string(release.kind) + " " + std::string(release.name()) + ": " + reason;
-  AddUncheckedRelease(release.input, release.Locate({}).ToString(), use, text);
+  AddUncheckedRelease(release.input, release.Locate({}).ToString(), use, text, gap);
 }
 
 void FoundFiles::AddUncheckedRelease(std::string_view file, const std::string& location,
-                                     InputUse use, const std::string& reason) {
-  record_.Add(use, file, InputState::kUnchecked, reason);
-  releases_.push_back(location + ": " + reason);
+                                     InputUse use, const std::string& reason, Gap gap) {
+  record_.Add(use, file, InputState::kUnchecked, ForCommand(reason), gap);
+  releases_.push_back(location + ": " + ForCommand(reason));
 }
 
 void FoundFiles::AddUnselectedRelease(const input::Document& release) {
@@ -363,6 +392,7 @@ base::ErrorList FoundFiles::Notes(bool lists) const {
                  " of the same files; the releases among the inputs select the cluster" + more,
              lists ? base::Join(unselected_, kNextLine) : unselected_.front()));
   }
+  for (base::Error& note : notes) note.hint = ForCommand(std::move(note.hint));
   return notes;
 }
 

@@ -30,16 +30,30 @@
 
 namespace portcullis::project {
 
+// Ends a hint that shows how to check the output of another tool.
+inline constexpr std::string_view kPipeToApply = "portcullis apply ... -r -";
+
 class FoundFiles {
  public:
   // `renders`: the caller renders the charts and kustomizations that Sort returns.
-  explicit FoundFiles(bool renders = false) : renders_(renders) {}
+  // `validates`: hints name `portcullis validate`.
+  explicit FoundFiles(bool renders = false, bool validates = false)
+      : renders_(renders), validates_(validates) {}
+
+  // The patches and data that this kustomization names are no manifests, although it is not among
+  // the inputs. Before Sort. `directory` is absolute.
+  void AddOutsideKustomization(const std::string& directory) { outside_.Read(directory); }
+  // The absolute directories of those, and of the inputs' kustomizations that are not built.
+  std::vector<std::string> UnbuiltKustomizations() const;
 
   struct Sorted {
     std::set<std::string> charts;  // directories to render in place of the removed files
     std::set<std::string> kustomizations;
     std::set<std::string> bases;  // absolute; built only as part of other kustomizations
     input::Diagnostics problems;  // about policies among the removed files
+    // Files that an unbuilt kustomization lists and that do not exist: its directory as written,
+    // and the absolute path.
+    std::vector<std::pair<std::string, std::string>> missing = {};
   };
   // Removes the files that are not applied as written, and records why.
   Sorted Sort(std::vector<input::InputFile>& files, InputUse use = InputUse::kResources);
@@ -50,9 +64,10 @@ class FoundFiles {
   // Records a file that holds no Kubernetes object.
   void Skip(const std::string& path, const std::string& description,
             InputUse use = InputUse::kResources);
-  void AddUncheckedRelease(const input::Document& release, InputUse use, const std::string& reason);
+  void AddUncheckedRelease(const input::Document& release, InputUse use, const std::string& reason,
+                           Gap gap = Gap::kRelease);
   void AddUncheckedRelease(std::string_view file, const std::string& location, InputUse use,
-                           const std::string& reason);
+                           const std::string& reason, Gap gap = Gap::kRelease);
   // A release outside the inputs that gives way to one among them.
   void AddUnselectedRelease(const input::Document& release);
   // Whether a kustomization is built or counted as unchecked, or whether a built one includes the
@@ -72,7 +87,9 @@ class FoundFiles {
   std::set<std::string> ChooseKustomizations(std::span<const input::InputFile> files,
                                              Sorted& sorted);
   void RecordUnbuilt(std::span<const input::InputFile> files, const std::set<std::string>& built,
-                     InputUse use);
+                     InputUse use, Sorted& sorted);
+  const std::string* DescriptionOf(const std::string& path) const;
+  std::string ForCommand(std::string hint) const;
   void AddBuilt(const std::string& path);
   // Whether the file is a kustomization that can be read.
   bool IsKustomization(const std::string& path) const;
@@ -83,7 +100,9 @@ class FoundFiles {
   void AddTemplate(const std::string& path, InputUse use);
 
   bool renders_;
+  bool validates_;
   Neighbours neighbours_;
+  Neighbours outside_;
   InputRecord record_;
   std::array<std::unordered_set<std::string>, 3> found_;      // by InputUse
   std::map<std::string, std::string, std::less<>> absolute_;  // by directory as written

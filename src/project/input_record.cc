@@ -13,7 +13,8 @@
 namespace portcullis::project {
 
 void InputRecord::Add(InputUse use, std::string_view file, InputState state,
-                      std::string_view reason) {
+                      std::string_view reason, Gap gap) {
+  if (state == InputState::kUnchecked) AddGap(gap);
   std::vector<Entry>& entries = EntriesOf(use, file);
   if (!entries.empty() && entries.back().state == state && entries.back().reason == reason) {
     ++entries.back().count;

@@ -30,11 +30,31 @@ enum class InputState : std::uint8_t {
   kError,
 };
 
+// Why something was not checked. `--fail-on` and `--accept` name these classes.
+enum class Gap : std::uint8_t {
+  kSchema,
+  kRules,  // of a built-in kind
+  kEncrypted,
+  kVariable,
+  kKustomization,
+  kTemplate,
+  kRemoteChart,
+  kRelease,  // for any other reason
+};
+inline constexpr std::array<std::string_view, 8> kGapNames = {
+    "missing-schemas", "missing-rules", "encrypted",     "variables",
+    "kustomizations",  "templates",     "remote-charts", "releases"};
+
 class InputRecord {
  public:
   // The file must have a state by the end of the run.
   void Expect(InputUse use, std::string_view file) { EntriesOf(use, file); }
-  void Add(InputUse use, std::string_view file, InputState state, std::string_view reason = {});
+  // `gap` counts only for kUnchecked.
+  void Add(InputUse use, std::string_view file, InputState state, std::string_view reason = {},
+           Gap gap = Gap::kRelease);
+  // A gap in an input that has another state, or several gaps.
+  void AddGap(Gap gap) { gaps_[static_cast<std::size_t>(gap)] = true; }
+  bool Has(Gap gap) const { return gaps_[static_cast<std::size_t>(gap)]; }
 
   std::size_t Count(InputState state) const;
   // Turns every file without a state into an error.
@@ -53,6 +73,7 @@ class InputRecord {
   }
 
   std::array<std::unordered_map<std::string, std::vector<Entry>>, 3> files_;  // by InputUse
+  std::array<bool, kGapNames.size()> gaps_ = {};
 };
 
 }  // namespace portcullis::project

@@ -163,6 +163,12 @@ std::vector<std::string> Neighbours::EntriesOf(const std::string& directory) {
   return entries;
 }
 
+std::vector<std::string> Neighbours::Kustomizations() const {
+  std::vector<std::string> directories;
+  for (const auto& [directory, listed] : listed_) directories.push_back(directory);
+  return directories;
+}
+
 std::span<const std::string> Neighbours::FilesNamedIn(const std::string& directory) const {
   const auto named = named_.find(directory);
   if (named == named_.end()) return {};

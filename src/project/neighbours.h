@@ -36,6 +36,8 @@ class Neighbours {
   const std::string* DescriptionOf(const std::string& file) const;
 
   bool has_kustomizations() const { return !listed_.empty(); }
+  // The directories that were read and have a kustomization.
+  std::vector<std::string> Kustomizations() const;
   // Whether the directory has a kustomization that is not a Component.
   bool IsBuildable(const std::string& folder) const { return tops_.contains(folder); }
   // Adds `path` and all that building it includes. A directory without a kustomization includes

@@ -22,6 +22,9 @@ std::string FolderWord(const std::string& folder) {
   return folder.starts_with('-') ? "./" + folder : folder;
 }
 
+// Both tools are Go programs that exit within a second. Collecting garbage takes a third of that.
+std::vector<std::string> ShortRunEnvironment() { return {"GOGC=off", "GOMEMLIMIT=256MiB"}; }
+
 base::Error RenderError(base::Error error, const std::string& folder, const char* tool) {
   error.span.file = folder;
   if (error.code == base::ErrorCode::kNotFound) {
@@ -30,7 +33,8 @@ base::Error RenderError(base::Error error, const std::string& folder, const char
   return error;
 }
 
-// What helm takes for the name of a release: words of small letters and digits with dashes between.
+// What helm takes for the name of a release: words of small letters and digits, with dashes or
+// dots between.
 std::string ReleaseName(std::string_view folder) {
   constexpr std::size_t kLongest = 53;
   std::string out;
@@ -38,16 +42,26 @@ std::string ReleaseName(std::string_view folder) {
     const char small = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
     if (base::IsDigit(small) || (small >= 'a' && small <= 'z')) {
       out += small;
-    } else if (!out.empty() && out.back() != '-') {
-      out += '-';
+    } else if (!out.empty() && !out.ends_with('.') && (c == '-' || !out.ends_with('-'))) {
+      out += c == '.' ? '.' : '-';
     }
     if (out.size() == kLongest) break;
   }
-  if (out.ends_with('-')) out.pop_back();
+  out.erase(out.find_last_not_of("-.") + 1);
   return out.empty() ? "release-name" : out;
 }
 
 }  // namespace
+
+void AddApiVersion(std::string_view group, std::string_view version, std::string_view kind,
+                   std::set<std::string>& api_versions) {
+  const std::string api_version =
+      (group.empty() ? "" : std::string(group) + "/") + std::string(version);
+  const std::string with_kind = api_version + "/" + std::string(kind);
+  // Helm reads the flag as CSV.
+  if (kind.empty() || with_kind.find_first_of(",\"\n") != std::string::npos) return;
+  api_versions.insert({api_version, with_kind});
+}
 
 bool IsRendered(std::string_view name) { return name.ends_with(kRenderedMark); }
 
@@ -79,7 +93,8 @@ std::vector<RenderedText> SplitBySource(std::string_view text, const std::string
 }
 
 base::Result<std::vector<RenderedText>> RenderChart(const std::string& folder,
-                                                    const HelmOptions& options) {
+                                                    const HelmOptions& options,
+                                                    const std::string& shown) {
   const std::string name = std::filesystem::path(AbsolutePath(folder)).filename().string();
   std::vector<std::string> words = {"helm", "template", "--include-crds",
                                     ReleaseName(options.release.empty() ? name : options.release),
@@ -94,16 +109,19 @@ base::Result<std::vector<RenderedText>> RenderChart(const std::string& folder,
     words.push_back("--values=" + file);
   }
   words.insert(words.end(), options.flags.begin(), options.flags.end());
-  auto text = RunProgram(words);
+  if (!options.kube_version.empty()) words.push_back("--kube-version=" + options.kube_version);
+  for (const std::string& version : options.api_versions)
+    words.push_back("--api-versions=" + version);
+  auto text = RunProgram(words, ShortRunEnvironment());
   if (!text.ok()) return RenderError(text.TakeError(), folder, "helm");
-  return SplitBySource(*text, folder);
+  return SplitBySource(*text, shown.empty() ? folder : shown);
 }
 
 base::Result<std::vector<RenderedText>> RenderKustomization(const std::string& folder,
                                                             std::span<const std::string> flags) {
   const auto run = [&](std::vector<std::string> words) {
     words.insert(words.end(), flags.begin(), flags.end());
-    return RunProgram(words);
+    return RunProgram(words, ShortRunEnvironment());
   };
   auto text = run({"kubectl", "kustomize", FolderWord(folder)});
   if (!text.ok() && text.error().code == base::ErrorCode::kNotFound) {

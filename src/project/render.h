@@ -4,6 +4,7 @@
 // Manifests that come into being when a tool renders them: charts by `helm template`,
 // kustomizations by `kubectl kustomize`. The tools are those of the machine. Thread-safe.
 
+#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -28,12 +29,21 @@ struct HelmOptions {
   std::vector<std::string> values_files;
   std::vector<std::string> values;  // YAML or JSON texts
   std::vector<std::string> flags;   // --set=KEY=VALUE
+  // What `.Capabilities` holds. Empty: Helm's defaults.
+  std::string kube_version = {};
+  std::vector<std::string> api_versions = {};
 };
 
+// The texts are named after `shown`, if `folder` is only a copy of it.
 base::Result<std::vector<RenderedText>> RenderChart(const std::string& folder,
-                                                    const HelmOptions& options = {});
+                                                    const HelmOptions& options = {},
+                                                    const std::string& shown = {});
 base::Result<std::vector<RenderedText>> RenderKustomization(
     const std::string& folder, std::span<const std::string> flags = {});
+
+// Adds a kind to a list for HelmOptions::api_versions: `apps/v1` and `apps/v1/Deployment`.
+void AddApiVersion(std::string_view group, std::string_view version, std::string_view kind,
+                   std::set<std::string>& api_versions);
 
 // Whether a text of this name was rendered.
 bool IsRendered(std::string_view name);

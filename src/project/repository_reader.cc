@@ -10,6 +10,7 @@
 
 #include "input/document_stream.h"
 #include "project/file_kind.h"
+#include "project/gitops/kustomize_edits.h"
 #include "project/gitops/outside_releases.h"
 #include "project/gitops/release_renderer.h"
 #include "project/gitops/release_sources.h"
@@ -41,23 +42,32 @@ bool MayRedirectChildren(const input::Document& release, std::span<const Outside
 RepositoryReader::RepositoryReader(const SearchOptions& options)
     : options_(options),
       filter_(options),
-      found_(options.render),
+      found_(options.render, options.validates),
       index_(options),
-      variables_(index_, options.flux_variables) {}
+      variables_(index_, options.flux_variables),
+      repairs_(index_, options.render),
+      context_(options) {}
 
 std::vector<input::InputFile> RepositoryReader::Expand(std::span<const std::string> paths,
                                                        InputUse use, input::Diagnostics& problems) {
   std::vector<input::InputFile> files = input::ExpandPaths(paths, &problems, &filter_);
+  if (use != InputUse::kLookups && (options_.gitops || options_.render)) index_.AddArguments(paths);
+  if (options_.gitops && use == InputUse::kResources) ReadOutsideKustomizations(paths);
+  const std::set<std::string> edited = EditedDirectories(files);
   const FoundFiles::Sorted sorted = found_.Sort(files, use);
   bases_.insert(sorted.bases.begin(), sorted.bases.end());
-  if (use != InputUse::kLookups && (options_.gitops || options_.render)) index_.AddArguments(paths);
+  ReportMissing(sorted, problems);
   if (options_.render) {
-    Render(sorted, use, files, problems);
+    Render(sorted, edited, use, files, problems);
   } else if (options_.gitops) {
     index_.AddInputs(files);
   }
   variables_.Invalidate();
-  if (options_.gitops && use == InputUse::kResources) RecordOutsideReleases(paths, index_, found_);
+  if (options_.gitops && use == InputUse::kResources) {
+    RecordOutsideReleases(paths, index_, found_);
+    for (const std::string& directory : found_.UnbuiltKustomizations())
+      repairs_.AddKustomization(directory);
+  }
   for (const input::InputFile& file : files) found_.record().Expect(use, file.path);
   for (const input::Diagnostic& problem : problems) {
     if (problem.severity == input::Severity::kError)
@@ -67,25 +77,74 @@ std::vector<input::InputFile> RepositoryReader::Expand(std::span<const std::stri
   return files;
 }
 
-void RepositoryReader::Render(const FoundFiles::Sorted& sorted, InputUse use,
-                              std::vector<input::InputFile>& files, input::Diagnostics& problems) {
-  if (files.empty() && sorted.kustomizations.empty() && sorted.charts.empty()) return;
-  for (const std::string& directory : sorted.kustomizations) {
-    auto built = RenderKustomization(directory, options_.kustomize_flags);
-    if (!built.ok()) {
-      problems.push_back({input::Severity::kError, built.TakeError()});
-    } else if (const RenderedText& text = built->front(); !HoldsNothing(text.text)) {
-      files.push_back(input::TextInput(text.name, arena_.CopyString(text.text)));
+void RepositoryReader::ReadOutsideKustomizations(std::span<const std::string> paths) {
+  InputPaths inputs;
+  inputs.Add(paths);
+  std::set<std::string> repositories;
+  for (const std::string& path : inputs.paths()) repositories.insert(RepositoryOf(path));
+  for (const std::string& repository : repositories) {
+    for (const input::InputFile& file : index_.files().Outside(repository).all) {
+      const std::size_t slash = file.path.rfind('/');
+      if (std::ranges::count(kKustomizationNames, std::string_view(file.path).substr(slash + 1)) !=
+          0)
+        found_.AddOutsideKustomization(file.path.substr(0, slash));
     }
   }
+}
+
+// A guess from the Flux Kustomizations as they are written, which saves builds.
+std::set<std::string> RepositoryReader::EditedDirectories(
+    const std::vector<input::InputFile>& files) {
+  std::set<std::string> directories;
+  if (!options_.render) return directories;
+  const auto is_flux = [](std::string_view api_version, std::string_view kind) {
+    return kind == "Kustomization" && IsRelease(api_version, kind);
+  };
+  input::DocumentStream stream(files, {.keep_limit = 0});
+  for (input::Document release; stream.Next(&release, is_flux);) {
+    const doc::Value spec = FieldAt(release.root, {"spec"});
+    if (!FluxEdits(spec).empty() && !spec.StringAt("path").empty())
+      directories.insert(index_.LocalDirectory(release, {}, spec.StringAt("path")));
+  }
+  return directories;
+}
+
+// A file that git ignores may be generated before the build.
+void RepositoryReader::ReportMissing(const FoundFiles::Sorted& sorted,
+                                     input::Diagnostics& problems) {
+  for (const auto& [directory, file] : sorted.missing) {
+    if (index_.files().IsOmitted(file)) continue;
+    base::Error error(base::ErrorCode::kNotFound,
+                      "the kustomization lists " + ShownPath(file) + ", which does not exist");
+    error.span.file = directory;
+    problems.push_back({options_.validates ? input::Severity::kError : input::Severity::kWarning,
+                        std::move(error)});
+  }
+}
+
+void RepositoryReader::Render(const FoundFiles::Sorted& sorted, const std::set<std::string>& edited,
+                              InputUse use, std::vector<input::InputFile>& files,
+                              input::Diagnostics& problems) {
+  if (files.empty() && sorted.kustomizations.empty() && sorted.charts.empty()) return;
   ReleaseRenderer::Output output =
-      ReleaseRenderer(options_, index_, variables_, arena_).Run(files, sorted.charts, sorted.bases);
+      ReleaseRenderer(options_, index_, variables_, context_).Run(std::move(files), sorted, edited);
   files = std::move(output.files);
   for (const std::string& path : output.replaced)
     found_.record().Add(use, path, InputState::kSkipped,
                         "replaced by what Flux or Argo CD deploys");
   for (base::Error& error : output.errors)
     problems.push_back({input::Severity::kError, std::move(error)});
+  for (const auto& [errors, gap] : {std::pair{&output.unfetched, Gap::kRemoteChart},
+                                    std::pair{&output.uncertain, Gap::kVariable}}) {
+    for (const base::Error& error : *errors) {
+      // Policies that are not loaded would let everything pass.
+      if (use == InputUse::kPolicies) {
+        problems.push_back({input::Severity::kError, error});
+      } else {
+        found_.AddUncheckedRelease(error.span.file, error.span.file, use, error.message, gap);
+      }
+    }
+  }
   if (use != InputUse::kPolicies) return;
   for (const std::string& chart : output.empty_charts) {
     base::Error empty(base::ErrorCode::kNotFound, "the chart renders no objects with these values");
@@ -100,12 +159,19 @@ std::vector<Substituted> RepositoryReader::Variants(const input::Document& docum
   return variables_.Variants(document, arena);
 }
 
-std::string RepositoryReader::WhyUnchecked(const input::Document& release) {
-  const ReleasePlan plan = PlanRelease(release, index_);
+std::string RepositoryReader::RepairerOf(const input::Document& document,
+                                         const InvalidField& field) {
+  return options_.gitops ? repairs_.Find(document, field) : std::string();
+}
+
+// Apart from its remote charts.
+std::string RepositoryReader::WhyUnchecked(const input::Document& release,
+                                           const ReleasePlan& plan) {
   if (!options_.render && std::ranges::any_of(plan.paths, &ReleasePlan::Path::changes_objects))
     return "it patches its manifests or sets their namespace; use --render";
   if (!options_.render && !plan.charts.empty()) return "its chart is local; use --render";
   if (!plan.unchecked.empty()) return plan.unchecked;
+  if (plan.has_remote_chart && plan.paths.empty() && plan.charts.empty()) return {};
   for (const OutsideChange& change : index_.ChangesTo(release)) {
     // An outside release that patches an input is recorded itself.
     if (change.is_by_release) continue;
@@ -134,9 +200,18 @@ bool RepositoryReader::NoteUncheckedRelease(const input::Document& document, Inp
                              [&](const std::string& part) { return changed->Contains(part); }))
       return false;
   }
-  const std::string reason = WhyUnchecked(document);
-  if (!reason.empty()) found_.AddUncheckedRelease(document, use, reason);
-  return !reason.empty();
+  const ReleasePlan plan = PlanRelease(document, index_);
+  if (plan.has_remote_chart) found_.record().AddGap(Gap::kRemoteChart);
+  if (const std::string reason = WhyUnchecked(document, plan); !reason.empty()) {
+    found_.AddUncheckedRelease(document, use, reason);
+    return true;
+  }
+  if (!plan.has_remote_chart) return false;
+  found_.AddUncheckedRelease(document, use,
+                             std::string("its chart is not in this repository") +
+                                 (plan.can_fetch ? "; use --render --fetch-charts" : ""),
+                             Gap::kRemoteChart);
+  return true;
 }
 
 }  // namespace portcullis::project

@@ -14,7 +14,9 @@
 #include "project/found_files.h"
 #include "project/gitops/flux_variables.h"
 #include "project/gitops/gitops_index.h"
+#include "project/gitops/release_renderer.h"
 #include "project/gitops/releases.h"
+#include "project/gitops/repairs.h"
 #include "project/revisions.h"
 #include "project/search.h"
 
@@ -39,12 +41,23 @@ class RepositoryReader {
   bool NoteUncheckedRelease(const input::Document& document, InputUse use,
                             const ChangedFiles* changed = nullptr);
 
+  // The unbuilt kustomization or release that may repair the field; empty if there is none.
+  std::string RepairerOf(const input::Document& document, const InvalidField& field);
+  // Charts that are rendered from now on see that the cluster serves this kind.
+  void AddServedKind(std::string_view group, std::string_view version, std::string_view kind) {
+    AddApiVersion(group, version, kind, context_.api_versions);
+  }
+
+  bool renders() const { return options_.render; }
   FoundFiles& found() { return found_; }
 
  private:
-  void Render(const FoundFiles::Sorted& sorted, InputUse use, std::vector<input::InputFile>& files,
-              input::Diagnostics& problems);
-  std::string WhyUnchecked(const input::Document& release);
+  void ReadOutsideKustomizations(std::span<const std::string> paths);
+  std::set<std::string> EditedDirectories(const std::vector<input::InputFile>& files);
+  void Render(const FoundFiles::Sorted& sorted, const std::set<std::string>& edited, InputUse use,
+              std::vector<input::InputFile>& files, input::Diagnostics& problems);
+  void ReportMissing(const FoundFiles::Sorted& sorted, input::Diagnostics& problems);
+  std::string WhyUnchecked(const input::Document& release, const ReleasePlan& plan);
 
   SearchOptions options_;
   SearchFilter filter_;
@@ -52,7 +65,8 @@ class RepositoryReader {
   GitOpsIndex index_;
   FluxVariables variables_;
   std::set<std::string> bases_;  // see FoundFiles::Sorted
-  base::Arena arena_;
+  Repairs repairs_;
+  RenderContext context_;
 };
 
 }  // namespace portcullis::project

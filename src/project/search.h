@@ -33,6 +33,9 @@ struct SearchOptions {
   std::vector<std::string> helm_set = {};        // KEY=VALUE, for the same charts
   std::vector<std::string> flux_variables = {};  // NAME=VALUE
   std::vector<std::string> kustomize_flags = {};
+  bool fetch_charts = false;  // with `render`: pull remote charts and dependencies
+  bool cache = true;          // see cache.h
+  bool validates = false;     // the command is `validate`
 };
 
 class SearchFilter final : public input::FolderFilter {

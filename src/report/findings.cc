@@ -114,8 +114,8 @@ std::string IgnoredText(const Summary& summary) {
 }
 
 std::string SummaryText(const Summary& summary) {
-  return CountText(summary.resources, "resource", "resources") + ", " +
-         CountText(summary.policies, "policy", "policies") +
+  return CountText(summary.resources, "resource", "resources") +
+         (summary.only_validates ? "" : ", " + CountText(summary.policies, "policy", "policies")) +
          ": pass: " + std::to_string(summary.pass) + ", fail: " + std::to_string(summary.fail) +
          ", warn: " + std::to_string(summary.warn) + ", error: " + std::to_string(summary.error) +
          ", skip: " + std::to_string(summary.skip) + IgnoredText(summary);

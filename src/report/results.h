@@ -105,8 +105,10 @@ struct Summary {
   std::size_t resources = 0;
   std::size_t policies = 0;
   std::size_t patched = 0;
-  std::size_t unchecked = 0;  // inputs that deploy something which was not checked
-  doc::Value inputs = {};     // with -v: the state of every input (project/input_record.h)
+  std::size_t unchecked = 0;    // inputs that deploy something which was not checked
+  doc::Value inputs = {};       // with -v: the state of every input (project/input_record.h)
+  bool only_validates = false;  // `validate`, which has no policies
+  bool is_loaded = false;       // any error is in a single manifest, and all others were checked
 
   void Count(policy::Outcome outcome);
 };

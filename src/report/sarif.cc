@@ -17,6 +17,7 @@
 #include "go/url.h"
 #include "report/findings.h"
 #include "report/output.h"
+#include "report/validation_errors.h"
 #include "report/writers.h"
 
 namespace portcullis::report {
@@ -87,8 +88,22 @@ class SarifWriter : public FileWriter {
     }
     notifications_.Append((notification_count_++ == 0 ? "" : ",\n    ") +
                           JsonText(out.Build(arena_)));
-    if (diagnostic.severity == Severity::kError) successful_ = false;
     arena_.Reset();
+    if (diagnostic.severity != Severity::kError) return;
+    successful_ = false;
+    if (diagnostic.error.span.line == 0) return;
+    // Code scanning shows no notifications beside the code.
+    policy::PolicyInfo input;
+    input.name = "unreadable-input";
+    ResourceResults unreadable;
+    unreadable.file = diagnostic.error.span.file;
+    Result& result = unreadable.results.emplace_back();
+    result.policy = &input;
+    result.outcome = Outcome::kError;
+    result.action = "Deny";
+    result.message = diagnostic.error.message;
+    result.place = diagnostic.error.span;
+    Add(unreadable);
   }
 
   bool Escapes() const override { return true; }
@@ -109,7 +124,7 @@ class SarifWriter : public FileWriter {
       std::fputs(DiagnosticText(note, false).c_str(), stderr);
     }
     Print("],\n  \"invocations\": [{\"executionSuccessful\": ");
-    Print(successful_ ? "true" : "false");
+    Print(successful_ || summary.is_loaded ? "true" : "false");
     Print(", \"toolExecutionNotifications\": [");
     notifications_.Drain(out());
     Print("]}],\n  \"properties\": " + JsonText(SummaryDocument(arena_, summary)));
@@ -147,9 +162,14 @@ class SarifWriter : public FileWriter {
     bool refuses = false;
   };
 
+  static std::string RuleId(const Result& result) {
+    if (!IsValidationFailure(result)) return RuleName(result);
+    return RuleName(result) + "/" + std::string(InfoOf(ValidationErrorOf(result)).property.second);
+  }
+
   // The number of the result's rule, registered at its first use.
   std::size_t RuleIndex(const Result& result) {
-    const auto [at, is_new] = rules_.try_emplace(RuleName(result));
+    const auto [at, is_new] = rules_.try_emplace(RuleId(result));
     if (is_new) {
       at->second = {rules_.size() - 1,
                     result.info().kind,
@@ -157,6 +177,12 @@ class SarifWriter : public FileWriter {
                     result.info().severity,
                     result.texts == nullptr ? PolicyTexts() : *result.texts,
                     Refuses(result.action)};
+    }
+    // An invalid object is an error, but no security problem.
+    if (is_new && result.info().name == kValidationPolicyName) at->second.severity.clear();
+    if (is_new && IsValidationFailure(result)) {
+      const ValidationErrorInfo& info = InfoOf(ValidationErrorOf(result));
+      at->second.texts = {std::string(info.title), std::string(info.help)};
     }
     return at->second.index;
   }
@@ -248,7 +274,7 @@ class SarifWriter : public FileWriter {
 
   Value ResultDocument(const ResourceResults& results, const Result& result) {
     Members out;
-    out.Add("ruleId", arena_.CopyString(RuleName(result)));
+    out.Add("ruleId", arena_.CopyString(RuleId(result)));
     out.Add("ruleIndex", Value::Int(static_cast<std::int64_t>(RuleIndex(result))));
     out.Add("level", LevelOf(result.outcome));
     out.Add("kind", KindOf(result.outcome));

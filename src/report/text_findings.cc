@@ -16,6 +16,7 @@
 #include "report/output.h"
 #include "report/source_view.h"
 #include "report/tally.h"
+#include "report/validation_errors.h"
 #include "report/writers.h"
 #include "yaml/yaml.h"
 
@@ -44,6 +45,11 @@ std::string ShortPlace(const base::SourceSpan& place) {
 
 std::string FileName(const std::string& file) {
   return file == "-" ? "standard input" : WorkingPath(file);
+}
+
+// The part of a policy that a finding is from. Each mistake is a part of validation.
+std::string PartOf(const policy::ResultRow& row) {
+  return IsValidationFailure(row) ? WhatIsWrong(row.message) : std::string(row.policy_path);
 }
 
 // What the findings of one check, such as a validation of a policy, have in common.
@@ -92,7 +98,7 @@ class TextWriter final : public FileWriter {
   bool ShowsSource(const policy::ResultRow& row) override {
     if (options_.quiet) return false;
     const std::size_t check = std::hash<const void*>()(row.policy) ^
-                              std::hash<std::string_view>()(row.policy_path) ^
+                              std::hash<std::string>()(PartOf(row)) ^
                               (std::hash<std::string_view>()(row.rule) << 1U);
     const bool is_first = asked_.insert(check).second;
     return is_first || ListsAll();
@@ -227,12 +233,13 @@ class TextWriter final : public FileWriter {
 
   using CheckKey = std::tuple<std::string, std::string, std::string>;  // policy, rule, member of it
   static CheckKey KeyOf(const Result& result) {
-    return {RuleName(result), std::string(result.rule), std::string(result.policy_path)};
+    return {RuleName(result), std::string(result.rule), PartOf(result)};
   }
 
   void Count(const ResourceResults& results, const Result& result) {
     const Tally::Row& row = tally_.Add(results.file, result);
     if (options_.quiet) return;
+    has_invalid_ = has_invalid_ || IsValidationFailure(result);
     Check& check = checks_[{row.policy, KeyOf(result)}];
     if (check.findings++ == 0) check.example = Example(result);
     const bool same_file = check.files != 0 && check.last_file == results.file;
@@ -297,6 +304,8 @@ class TextWriter final : public FileWriter {
     if (options_.limit && shown < tally_.findings() && *options_.limit != 0) {
       Print("\n" + std::to_string(tally_.findings() - shown) +
             " more findings are not listed; raise --limit to see them\n");
+    } else if (!options_.limit && shown < tally_.findings() && has_invalid_) {
+      Print("\n-q lists every finding, one per line\n");
     }
   }
 
@@ -362,8 +371,10 @@ class TextWriter final : public FileWriter {
   }
 
   std::string SummaryLine(const Summary& summary) const {
-    std::string line = CountText(summary.resources, "resource", "resources") + ", " +
-                       CountText(summary.policies, "policy", "policies") + ": ";
+    std::string line =
+        CountText(summary.resources, "resource", "resources") +
+        (summary.only_validates ? "" : ", " + CountText(summary.policies, "policy", "policies")) +
+        ": ";
     line += style_.Green("pass: " + std::to_string(summary.pass)) + ", ";
     const auto part = [&](std::size_t n, std::string_view word, bool red) {
       const std::string text = std::string(word) + ": " + std::to_string(n);
@@ -380,6 +391,7 @@ class TextWriter final : public FileWriter {
   WriterOptions options_;
   Style style_;
   Tally tally_;
+  bool has_invalid_ = false;
   std::size_t change_count_ = 0;
   Listing listed_;   // everything, while it is little
   Listing changes_;  // what mutations did, for when it is not

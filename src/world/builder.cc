@@ -46,10 +46,12 @@ std::string KindAndName(const Document& document) {
   return std::string(document.kind) + " " + std::string(document.name());
 }
 
-bool HaveSameSpec(const Document& a, const Document& b) {
-  const Value* spec = a.root.Find("spec");
-  const Value* other = b.root.Find("spec");
-  return spec != nullptr && other != nullptr && doc::DataEqual(*spec, *other);
+// What the webhooks of a Kyverno installation let pass is written there
+// (webhooks/kyverno_config.h).
+bool IsKyvernoConfig(const Document& document) {
+  if (document.kind != "ConfigMap" || document.name() != "kyverno") return false;
+  const Value* metadata = doc::Member(document.root, "metadata");
+  return metadata != nullptr && metadata->StringAt("namespace") == "kyverno";
 }
 
 // Where the object is written; nowhere when it has no document of its own.
@@ -190,7 +192,7 @@ void Builder::AssumeNamespace(std::string_view name) {
 bool Builder::IsWanted(const Document& document, Given given) {
   if (document.source.text().empty() || document.name().empty()) return true;
   using Standing = NamedObjects::Standing;
-  const bool has_nearest = document.role != DocumentRole::kCrd && !options_.lenient;
+  const bool has_nearest = !options_.lenient;
   const Standing standing = objects_.Add(document, KeyOfObject(document, document.namespace_name()),
                                          given == Given::kResource, has_nearest);
   if (standing == Standing::kDoubtful) {
@@ -204,6 +206,10 @@ void Builder::Define(const Document& document, Given given) {
     const auto first = state_->given_crds.find(document.name());
     if (given != Given::kResource) {
       state_->given_crds.try_emplace(document.name(), document);
+    } else if (first == state_->given_crds.end() && !options_.lenient) {
+      if (!crds_.Add(document, state_->types)) return;
+      state_->hash.Add(document.root);
+      return state_->kinds.Add(document.root);
     } else if (first != state_->given_crds.end() && !HaveSameSpec(first->second, document)) {
       ReportAt(document, Severity::kWarning,
                {base::ErrorCode::kDuplicate, KindAndName(document) +
@@ -459,18 +465,6 @@ void Builder::CheckRules(const engine::PolicySet& set) {
 
 // ---- look-ups -----------------------------------------------------------------------------------
 
-namespace {
-
-// What the webhooks of a Kyverno installation let pass is written there
-// (webhooks/kyverno_config.h).
-bool IsKyvernoConfig(const Document& document) {
-  if (document.kind != "ConfigMap" || document.name() != "kyverno") return false;
-  const Value* metadata = doc::Member(document.root, "metadata");
-  return metadata != nullptr && metadata->StringAt("namespace") == "kyverno";
-}
-
-}  // namespace
-
 bool Builder::Keep(const Document& document, Given given) {
   bool used = DefinesSomething(document.role);
   if ((IsReadByPlugins(document.kind) || IsKyvernoConfig(document)) && given != Given::kResource) {
@@ -531,6 +525,8 @@ void Builder::ReportUnused(const Entry& entry) {
 }
 
 std::shared_ptr<const engine::Snapshot> Builder::Build() {
+  for (base::Error& error : options_.validates_crds ? base::ErrorList() : crds_.Errors())
+    Report(Severity::kError, std::move(error));
   ReportCollected();
   CompilePolicies();
   auto out = std::make_shared<engine::Snapshot>();
@@ -588,6 +584,7 @@ std::shared_ptr<const engine::Snapshot> Builder::Build() {
   out->complete = options_.whole_cluster;
   out->hash = state_->hash.value();
   out->owner = state_;
+  crds_.Finish(*out);
   return out;
 }
 

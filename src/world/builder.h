@@ -36,6 +36,7 @@
 #include "input/document_stream.h"
 #include "provider/providers.h"
 #include "schema/schema.h"
+#include "world/crd_definitions.h"
 #include "world/environments.h"
 #include "world/policy_reads.h"
 #include "world/policy_sources.h"
@@ -76,6 +77,8 @@ struct Options {
   // Whether PolicyExceptions among the objects under test exempt anybody. The author of a manifest
   // could excuse it unnoticed.
   bool exceptions_within_resources = false;
+  // The caller reports an unusable CRD among the objects under test as an invalid object.
+  bool validates_crds = false;
   // The answer to every question of authorisation. Without it the RBAC objects decide.
   std::optional<provider::AuthorizationDecision::Answer> authorizer;
   // The time that policies see; null: 1970.
@@ -140,6 +143,7 @@ class Builder {
   }
   // The kinds known so far.
   const schema::TypeTable& types() const;
+  const CrdDefinitions& crds() const { return crds_; }
   // The policies, bindings and exceptions; complete after Build().
   PolicySources& policies() { return sources_; }
   // What the compiled policies read; complete after Build().
@@ -190,6 +194,7 @@ class Builder {
   std::vector<input::DocumentStream*> streams_;
   base::Arena arena_;  // policies with filled-in members, objects without a document
 
+  CrdDefinitions crds_;
   PolicyReads reads_;
   std::set<std::uint64_t> unused_;  // the addresses of their roots
   struct Loaded {

@@ -14,8 +14,8 @@ std::string_view FolderOf(std::string_view file) {
   return slash == std::string_view::npos ? std::string_view() : file.substr(0, slash + 1);
 }
 
-// How near two files are: the same one, then by the length of the folders that they share, and
-// there a file of that folder itself before one further down.
+}  // namespace
+
 std::tuple<bool, std::size_t, bool> Nearness(std::string_view viewer, std::string_view file) {
   const std::string_view here = FolderOf(viewer);
   const std::string_view there = FolderOf(file);
@@ -25,8 +25,6 @@ std::tuple<bool, std::size_t, bool> Nearness(std::string_view viewer, std::strin
   }
   return {viewer == file, shared, shared == there.size()};
 }
-
-}  // namespace
 
 const HeldObject& Viewpoint::Nearest(const HeldChain& chain) {
   const HeldObject& first = *chain.first;

@@ -18,6 +18,7 @@
 #include <mutex>
 #include <string>
 #include <string_view>
+#include <tuple>
 #include <vector>
 
 #include "base/arena.h"
@@ -50,6 +51,9 @@ struct HeldChain {
   HeldObject* first = nullptr;
   HeldObject* last = nullptr;
 };
+
+// Greater is nearer: the same file, then the deepest shared folder, then that folder itself.
+std::tuple<bool, std::size_t, bool> Nearness(std::string_view viewer, std::string_view file);
 
 // The file of an object under test. Remembers where it could not tell which object is meant.
 class Viewpoint {

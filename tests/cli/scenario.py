@@ -67,6 +67,9 @@ class Scenario(unittest.TestCase):
         directory = tempfile.TemporaryDirectory(prefix="portcullis-test-")
         self.addCleanup(directory.cleanup)
         self.root = pathlib.Path(directory.name)
+        cache = tempfile.TemporaryDirectory(prefix="portcullis-cache-")
+        self.addCleanup(cache.cleanup)
+        os.environ["PORTCULLIS_CACHE_DIR"] = cache.name
         self.random = random.Random(f"{SEED} {self.id()}")
 
     def write(self, path: str, *documents: Any) -> None:

@@ -200,6 +200,10 @@ bool Finish(Parsed& parsed) {
     std::fputs("error: --helm-values, --helm-set and --kustomize-flag need --render\n", stderr);
     return false;
   }
+  if (args.search.fetch_charts && !args.search.render) {
+    std::fputs("error: --fetch-charts needs --render\n", stderr);
+    return false;
+  }
   if (parsed.table) args.format = "table";
   if (parsed.policy_report) args.format = "report";
   for (const auto& [name, time] :

@@ -109,6 +109,10 @@ struct ApplyArgs {
   bool update_baseline = false;
   bool allow_ignores = false;  // comments and annotations in manifests may excuse findings
   bool show_ignored = false;
+  std::vector<std::string> schemas;  // locations of JSON Schemas
+  bool from_cluster = false;         // take the version and the CRDs from the current cluster
+  std::vector<std::string> fail_on;  // of project::kGapNames
+  std::vector<std::string> accept;
 };
 
 // Of `scan` and `apply --cluster`. The flags that `serve` has too are in ServeArgs.

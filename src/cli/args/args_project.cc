@@ -3,8 +3,10 @@
 
 #include <cstdio>
 
+#include "base/join.h"
 #include "cli/args/args_parts.h"
 #include "project/config.h"
+#include "project/input_record.h"
 #include "report/results.h"
 
 namespace portcullis::cli {
@@ -24,6 +26,11 @@ void AddSearch(CLI::App* app, Parsed& parsed) {
       "include files that git ignores");
   app->add_flag("--render", args.search.render,
                 "render charts and kustomizations with helm and kubectl");
+  app->add_flag("--fetch-charts", args.search.fetch_charts,
+                "with --render: download the remote charts of releases, and chart dependencies");
+  app->add_flag_callback(
+      "--no-cache", [&args] { args.search.cache = false; },
+      "do not use or store cached builds, charts and schemas");
   args.search.gitops = true;
   const auto is_assignment = [](const std::string& word) {
     return word.find('=') == std::string::npos || word.starts_with('=') ? "expected KEY=VALUE" : "";
@@ -64,6 +71,22 @@ void AddProject(CLI::App* app, Parsed& parsed) {
   Args& args = parsed.args;
   AddConfig(app, parsed);
   AddBaseline(app, args);
+  app->add_option("--schemas", args.apply.schemas,
+                  "JSON Schemas for kinds without a CRD: a directory, a URL, a kubeconform "
+                  "template, crds-catalog or flux-schema (repeatable)")
+      ->allow_extra_args(false);
+  app->add_flag("--from-cluster", args.apply.from_cluster,
+                "take the Kubernetes version and the CRDs from the current cluster");
+  const std::vector<std::string> classes(project::kGapNames.begin(), project::kGapNames.end());
+  app->add_option("--fail-on", args.apply.fail_on,
+                  "exit 3 on these classes of unchecked input: " + base::Join(classes))
+      ->delimiter(',')
+      ->allow_extra_args(false)
+      ->check(CLI::IsMember(classes).description(""));
+  app->add_option("--accept", args.apply.accept, "with --strict: allow these of the same classes")
+      ->delimiter(',')
+      ->allow_extra_args(false)
+      ->check(CLI::IsMember(classes).description(""));
   app->add_option("--changed-since", args.changed_since,
                   "evaluate only files that have changed since this git revision");
 }

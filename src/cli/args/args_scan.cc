@@ -74,19 +74,23 @@ void AddClusterOptions(CLI::App* apply, Parsed& parsed) {
 void CheckClusterOptions(const CLI::App& apply, Parsed& parsed) {
   Args& args = parsed.args;
   if (!args.scan.enabled) {
-    RejectOptions(apply, {"--kubeconfig", "--context", "--namespace", "--cluster-policies"},
-                  " needs a cluster: add --cluster", parsed);
+    if (!args.apply.from_cluster)
+      RejectOptions(apply, {"--kubeconfig", "--context"}, " needs a cluster: add --cluster",
+                    parsed);
+    RejectOptions(apply, {"--namespace", "--cluster-policies"}, " needs a cluster: add --cluster",
+                  parsed);
     if (!args.apply.generate_exceptions)
       RejectOptions(apply, {"--exception-namespace"}, " needs a cluster: add --cluster", parsed);
     if (args.scan.cluster_scoped_only)
       parsed.refused = "--cluster-wide-resources needs a cluster: add --cluster";
     return;
   }
-  RejectOptions(apply,
-                {"--fix", "--post-renderer", "--changed-since", "--old-resource", "--old", "--json",
-                 "--http-payload", "--envoy-payload", "--params", "--namespaces",
-                 "--target-resource", "--context-file", "--authorizer", "--validate", "--config"},
-                " cannot be combined with --cluster", parsed);
+  RejectOptions(
+      apply,
+      {"--fix", "--post-renderer", "--changed-since", "--old-resource", "--old", "--json",
+       "--http-payload", "--envoy-payload", "--params", "--namespaces", "--target-resource",
+       "--context-file", "--authorizer", "--validate", "--config", "--schemas", "--from-cluster"},
+      " cannot be combined with --cluster", parsed);
   if (args.command != Command::kDiff) {
     RejectOptions(apply, {"--operation"}, " cannot be combined with --cluster", parsed);
   } else if (args.operation != "CREATE" && args.operation != "UPDATE") {

@@ -48,9 +48,14 @@ void AddValidate(CLI::App& root, Parsed& parsed) {
   AddSearch(app, parsed);
   AddProject(app, parsed);
   AddThreads(app, args);
+  app->add_option("--kubeconfig", args.serve.kubeconfig, "with --from-cluster: kubeconfig file")
+      ->needs("--from-cluster");
+  app->add_option("--context", args.serve.context, "with --from-cluster: kubeconfig context")
+      ->needs("--from-cluster");
   app->callback([&args] {
     args.command = Command::kApply;
     args.apply.validate = ValidateMode::kOnly;
+    args.search.validates = true;
   });
 }
 

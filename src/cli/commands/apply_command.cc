@@ -27,6 +27,7 @@
 #include "cli/run/result_maker.h"
 #include "cli/run/result_outputs.h"
 #include "cli/run/session.h"
+#include "cli/run/unchecked_classes.h"
 #include "cli/run/validation_results.h"
 #include "cli/scan/live_cluster.h"
 #include "doc/path.h"
@@ -36,6 +37,7 @@
 #include "project/excuses.h"
 #include "report/findings.h"
 #include "report/results.h"
+#include "report/validation_errors.h"
 #include "world/object_checks.h"
 
 namespace portcullis::cli {
@@ -140,6 +142,8 @@ class ApplyRun {
     }
     if (args_.apply.validate >= ValidateMode::kStrict) excuses_.Have(ValidationPolicy().name);
     CheckOnly();
+    summary_.only_validates = OnlyValidates();
+    summary_.is_loaded = sink_.errors() == 0 && !args_.scan.enabled;
     summary_.policies = session_.set().policy_count();
     const bool explains = !args_.apply.why.empty() && ChooseExplained();
     session_.EvaluateAll([this](const input::Document& document,
@@ -179,6 +183,7 @@ class ApplyRun {
     registry_.Finish(sink_);
     ReportNothing(std::move(reason));
     TellLeftOut();
+    fails_as_unchecked_ = FailsAsUnchecked(args_, session_.record(), sink_);
     sink_.Finish();
     writer_->Finish(summary_);
     outputs_.Commit();
@@ -231,7 +236,7 @@ class ApplyRun {
     if (!args_.apply.why.empty() && why_.is_choosy()) ShowWhy(document, result);
     report::ResourceResults out;
     uses_.NoteKind(document.kind);
-    validation_.Add(document, result);
+    validation_.Add(document, result, !session_.variables().unknown.empty());
     bool explained = result.answer.allowed;
     arena_.Reset();
     const input::Document written = session_.Unsubstituted(document);
@@ -254,7 +259,10 @@ class ApplyRun {
       Outcome outcome = Counted(row);
       std::string ignored;
       if (report::IsFinding(outcome)) {
-        ignored = excuses_.ReasonFor(row.policy->name, row.rule, row.path);
+        const bool is_error = excuses_.is_active() && report::IsValidationFailure(row);
+        ignored = excuses_.ReasonFor(row.policy->name, row.rule, row.path,
+                                     is_error ? ValidationDigest(row, written.root) : "", false,
+                                     is_error);
         // Validation reports all its errors, so none can hide behind another.
         if (excuses_.is_active() && row.policy != &ValidationPolicy())
           findings.emplace_back(&row, !ignored.empty());
@@ -492,7 +500,9 @@ class ApplyRun {
     if (session_.is_narrowed()) {
       if (!uses_.empty() || validation_.checked_any()) return;
       sink_.Advice({base::ErrorCode::kNotFound,
-                    "no manifest that a policy matches has changed since " + args_.changed_since});
+                    (OnlyValidates() ? "no manifest with a schema has changed since "
+                                     : "no manifest that a policy matches has changed since ") +
+                        args_.changed_since});
       return;
     }
     if (summary_.policies == 0 && !OnlyValidates()) {
@@ -518,10 +528,11 @@ class ApplyRun {
     outcome.failures = summary_.fail + summary_.error;
     outcome.nothing_evaluated =
         (OnlyValidates() ? !validation_.checked_any() : uses_.empty()) && !IsPartial();
-    outcome.warnings = sink_.warnings() + summary_.unchecked;
+    outcome.warnings = sink_.warnings();
     outcome.warned = summary_.warn;
     outcome.passed = summary_.pass;
-    return ExitStatus(outcome, args_);
+    const bool has_worse = outcome.input_errors != 0 || outcome.failures != 0;
+    return fails_as_unchecked_ && !has_worse ? kExitNothing : ExitStatus(outcome, args_);
   }
 
   const Args& args_;
@@ -543,7 +554,8 @@ class ApplyRun {
   std::set<std::string> unfixed_;  // sources of rendered objects that --fix would change
   RegistryNotice registry_;
   PolicyUses uses_;
-  ValidationNotes validation_{args_.apply.validate, sink_};
+  ValidationNotes validation_{args_.apply.validate, sink_, session_.record()};
+  bool fails_as_unchecked_ = false;
 };
 
 }  // namespace

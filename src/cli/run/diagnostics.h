@@ -52,6 +52,10 @@ class DiagnosticSink {
   void Warning(const base::Error& error) { Add(error, input::Severity::kWarning); }
   // A warning that says nothing about the run: it does not count.
   void Advice(const base::Error& error) { Give({input::Severity::kWarning, error}); }
+  // The same, once for each place: the caller counts what it is about as unchecked.
+  void Notice(const base::Error& error) {
+    if (IsNew(error)) Advice(error);
+  }
   // Shows what was kept for the end. A sink that goes away does it, too.
   void Finish();
   // Warnings are counted and given to the writer, and nobody is shown them.

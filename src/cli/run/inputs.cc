@@ -60,6 +60,11 @@ Inputs::Inputs(world::Options options, DiagnosticSink& sink, const project::Sear
 std::vector<input::InputFile> Inputs::Expand(std::span<const std::string> paths, InputUse use) {
   input::Diagnostics problems;
   std::size_t seen = 0;
+  if (reader_.renders()) {
+    for (const schema::Kind* kind : builder_.types().All()) {
+      if (kind->served) reader_.AddServedKind(kind->group, kind->version, kind->kind);
+    }
+  }
   std::vector<input::InputFile> files = reader_.Expand(paths, use, problems);
   sink_.Take(problems, &seen);
   return files;
@@ -92,7 +97,7 @@ bool Inputs::HasChanged(const project::ChangedFiles& changed) const {
 }
 
 void Inputs::RecordResource(const input::Document& document, InputState state,
-                            std::string_view reason) {
+                            std::string_view reason, project::Gap gap) {
   if (document.role == DocumentRole::kToolConfig) {
     reader_.found().Skip(std::string(document.input),
                          "tool configuration, " + std::string(document.kind));
@@ -104,7 +109,7 @@ void Inputs::RecordResource(const input::Document& document, InputState state,
         !policy_names_.contains(world::KeyOfObject(document, {})))
       unloaded_policies_.push_back(document.Locate({}).ToString());
   }
-  record().Add(InputUse::kResources, document.input, state, reason);
+  record().Add(InputUse::kResources, document.input, state, reason, gap);
 }
 
 void Inputs::ReportFound(bool lists, bool enforces_policies) {

@@ -106,7 +106,7 @@ class Inputs {
   bool HasChanged(const project::ChangedFiles& changed) const;
   // Records what became of a document among the resources.
   void RecordResource(const input::Document& document, project::InputState state,
-                      std::string_view reason = {});
+                      std::string_view reason = {}, project::Gap gap = project::Gap::kVariable);
   project::RepositoryReader& reader() { return reader_; }
   project::InputRecord& record() { return reader_.found().record(); }
   // Tells how many files were no manifests, and which with `lists`. Call it when all was read.
@@ -115,6 +115,7 @@ class Inputs {
   // All documents of the files, which live as long as this. What cannot be read is told.
   std::vector<input::Document> Read(std::span<const std::string> paths);
 
+  const world::CrdDefinitions& crds() const { return builder_.crds(); }
   // For what no file of its own holds.
   world::Builder& builder() { return builder_; }
   // Evaluate it with the providers of an outlook, which tell the sink which Secrets policies read.

@@ -12,7 +12,9 @@
 #include "cli/run/deployment_checks.h"
 #include "cli/run/ordered_work.h"
 #include "cli/run/parallel_read.h"
+#include "cli/run/schema_catalog.h"
 #include "cli/run/validation_results.h"
+#include "cli/scan/cluster_kinds.h"
 #include "cli/scan/live_cluster.h"
 #include "world/object_checks.h"
 
@@ -52,6 +54,7 @@ world::Options OptionsOf(const Args& args) {
   // A webhook says what a cluster would: there a policy without a binding does nothing.
   out.unbound_deny = args.command != Command::kReview && !args.scan.cluster_policies;
   out.exceptions_within_resources = args.exceptions_within_resources;
+  out.validates_crds = args.apply.validate == ValidateMode::kOnly;
   out.clock = std::make_shared<provider::FixedClock>(RunTime(args));
   if (!args.authorizer.empty()) {
     out.authorizer = args.authorizer == "allow"  ? Answer::kAllow
@@ -124,6 +127,7 @@ Session::Session(const Args& args, DiagnosticSink& sink)
     : args_(args), sink_(sink), inputs_(OptionsOf(args), sink, args.search) {}
 
 void Session::Load() {
+  const std::vector<ClusterCrd> crds = ReadClusterKinds(args_, sink_);
   inputs_.UseRegistry(args_.registry);
   inputs_.AddPolicies(Concat(args_.policies, args_.exceptions));
   inputs_.AddCrds(args_.crds);
@@ -138,7 +142,7 @@ void Session::Load() {
   std::vector<std::string> paths = args_.resources;
   if (paths.empty() && args_.operation == "DELETE" && !args_.old_file.empty())
     paths.push_back(args_.old_file);
-  stream_ = &inputs_.AddResources(paths, ThreadCount(args_));
+  LoadResources(paths, crds);
   for (const auto& [form, files] :
        {std::pair{policy::DocumentForm::kAny, &args_.payloads},
         std::pair{policy::DocumentForm::kHttpRequest, &args_.http_payloads},
@@ -155,6 +159,7 @@ void Session::Load() {
     inputs_.AddPolicyText(podsecurity::PolicyText(*standard));
   }
   snapshot_ = cluster_ != nullptr ? cluster_->Load(inputs_) : inputs_.Build();
+  catalog_ = LoadSchemas(args_, *snapshot_, *stream_, sink_);
   if (changed_ && HasChangedLookUps()) changed_.reset();
   values_.WarnUnknownPolicies(set(), sink_);
   inputs_.LoadOldObjects(args_.old_file);
@@ -254,12 +259,14 @@ void Session::EvaluateAll(const Take& take, policy::ExpressionObserver* observer
       base::Arena discarded;
       static_cast<void>(values_.Evaluate(*snapshot_, visit.document, old_object, discarded, quiet));
     });
-    auto result = values_.Evaluate(*snapshot_, visit.document, old_object, visit.arena, options);
+    auto result =
+        values_.Evaluate(*visit.snapshot, visit.document, old_object, visit.arena, options);
     if (!result.ok()) {
       AddError(result.TakeError(), visit);
       return;
     }
     visit.result.emplace(std::move(result).value());
+    ValidateWithCatalog(visit, old_object, std::move(options));
     for (const policy::ResultRow& row : visit.result->answer.rows) {
       if (!PolicyUses::IsAboutOthers(row)) worker.known.NoteResult(*row.policy);
     }
@@ -268,10 +275,12 @@ void Session::EvaluateAll(const Take& take, policy::ExpressionObserver* observer
     if (silences != nullptr) visit.silences.Replay(*silences);
     if (!visit.result) return;
     if (!visit.variables.unresolved.empty()) AccountForVariables(visit);
+    AccountForRepairs(visit);
     CountResource(visit);
     any_rows_ = any_rows_ || !visit.result->answer.rows.empty();
     take(visit.document, *visit.result);
   });
+  ReportRepairable();
   EvaluatePayloads(take, observer);
 }
 
@@ -310,7 +319,8 @@ void Session::ForEachResource(std::size_t threads, const Work& work,
         Worker& worker = workers[number];
         if (Check(visit, worker)) work(visit, worker);
         AddValidation(visit, worker);
-        visit.doubts = worker.outlook.TakeDoubts();
+        for (base::Error& doubt : worker.outlook.TakeDoubts())
+          visit.doubts.push_back(std::move(doubt));
         visit.secrets = worker.secrets.Take();
       },
       [&](Visit& visit) {
@@ -333,6 +343,8 @@ void Session::ForEachResource(std::size_t threads, const Work& work,
   const auto give = [&](const input::Document& document, const std::shared_ptr<const void>& memory,
                         const input::Diagnostics& before) {
     problems.insert(problems.end(), before.begin(), before.end());
+    if (inputs_.crds().IsPatch(document) && !project::IsRendered(document.input))
+      return inputs_.reader().found().Skip(std::string(document.input), "patch of a CRD");
     if (variable_memory->bytes_used() != 0) variable_memory = std::make_shared<base::Arena>();
     std::vector<project::Substituted> variants =
         inputs_.reader().Variants(document, *variable_memory);
@@ -368,7 +380,8 @@ void Session::ForEachResource(std::size_t threads, const Work& work,
   inputs_.TakeProblems(last, changed);
   // A hook that looks at three files has no word for the three hundred others.
   if (changed == nullptr || args_.verbose ||
-      (args_.strict && record().Count(project::InputState::kUnchecked) != 0))
+      ((args_.strict || !args_.apply.fail_on.empty()) &&
+       record().Count(project::InputState::kUnchecked) != 0))
     inputs_.ReportFound(args_.verbose, validate_mode() != ValidateMode::kOnly);
   values_.WarnUnmetResources(sink_);
 }
@@ -386,32 +399,16 @@ bool Session::Check(Visit& visit, Worker& worker) const {
     for (const Value& secret : visit.variables.scope->secrets) worker.secrets.Learn(secret);
   }
   visit.is_unchecked = false;
+  visit.repairer.clear();
+  ChooseSchemas(visit);
   visit.is_usable = IsUnderTest(visit.document, validate_mode()) &&
-                    world::CheckObject(visit.document, *snapshot_, visit.problems);
+                    world::CheckObject(visit.document, *visit.schemas, visit.problems);
   // The standards look at whatever lies in a repository, fragments of Pods among it.
   if (visit.is_usable && PodSecurityOf(args_)) {
     world::CheckPodMembers(visit.document, types(), visit.problems);
   }
   if (visit.is_usable) worker.outlook.From(visit.document);
   return visit.is_usable;
-}
-
-void Session::AddValidation(Visit& visit, const Worker& worker) const {
-  // For `validate`, an object that the server cannot decode is invalid like any other.
-  if (validate_mode() == ValidateMode::kOnly && !visit.is_usable && !visit.problems.empty()) {
-    visit.is_usable = true;
-    visit.result.emplace();
-  }
-  if (!visit.result) return;
-  const Deployment deployment{visit.document, types(), worker.outlook.providers().namespaces,
-                              validate_mode(), visit.is_server_side};
-  if (args_.pss.empty() && PodSecurityOf(args_))
-    ExcusePrivileged(deployment, *visit.result, visit.arena);
-  CheckDeployment(deployment, *visit.result, visit.problems, visit.arena);
-  AddValidationRows(
-      validate_mode(),
-      {visit.document, visit.problems, visit.server_warnings, visit.variables.unknown}, types(),
-      *visit.result, visit.arena);
 }
 
 void Session::AddError(base::Error error, Visit& visit) {
@@ -431,6 +428,10 @@ void Session::Record(const Visit& visit) {
         visit.document,
         args_.exceptions_within_resources ? InputState::kPolicy : InputState::kSkipped,
         "PolicyException among the resources");
+  } else if (!visit.repairer.empty()) {
+    inputs_.RecordResource(visit.document, InputState::kUnchecked,
+                           "it may be completed by " + visit.repairer,
+                           project::Gap::kKustomization);
   } else if (visit.is_unchecked) {
     inputs_.RecordResource(visit.document, InputState::kUnchecked,
                            visit.variables.unresolved.front().reason);

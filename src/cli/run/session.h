@@ -32,6 +32,7 @@ namespace portcullis::cli {
 // Starts the message of a result that depends on an unknown Flux variable.
 inline constexpr std::string_view kNotChecked = "not checked: ";
 
+struct ClusterCrd;
 class LiveCluster;
 class ObjectCheck;
 
@@ -134,6 +135,9 @@ class Session {
     std::vector<base::Error> doubts;
     input::SecretMask secrets;
     SilenceLog silences;
+    const engine::Snapshot* snapshot = nullptr;  // with the nearest CRD
+    const engine::Snapshot* schemas = nullptr;   // the same, or that of --schemas
+    std::string repairer;                        // an unbuilt overlay that may repair it
   };
 
   // What each thread that evaluates has for itself.
@@ -153,6 +157,12 @@ class Session {
   // Whether the document is a usable object under test.
   bool Check(Visit& visit, Worker& worker) const;
   void AddValidation(Visit& visit, const Worker& worker) const;
+  void LoadResources(const std::vector<std::string>& paths, const std::vector<ClusterCrd>& crds);
+  void ChooseSchemas(Visit& visit) const;
+  void ValidateWithCatalog(Visit& visit, const doc::Value& old_object,
+                           engine::ManifestOptions options) const;
+  void AccountForRepairs(Visit& visit);
+  void ReportRepairable();
   static void AddError(base::Error error, Visit& visit);
   void TellProblems(const Visit& visit);
   void CountResource(const Visit& visit);
@@ -172,6 +182,9 @@ class Session {
   input::DocumentStream* stream_ = nullptr;
   std::map<policy::DocumentForm, input::Payloads> payloads_;
   std::shared_ptr<const engine::Snapshot> snapshot_;  // its kinds and policies
+  std::unique_ptr<const engine::Snapshot> catalog_;   // with the kinds of --schemas
+  std::size_t repairable_ = 0;
+  std::string first_repairable_;
   std::shared_ptr<LiveCluster> cluster_;
   std::shared_ptr<ObjectCheck> cluster_trials_;  // for Try
   std::optional<project::ChangedFiles> changed_;

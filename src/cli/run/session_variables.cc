@@ -26,7 +26,8 @@ void Session::ReportVariables(Visit& visit) {
       "the object uses ${...}, but no Flux Kustomization with postBuild includes it");
   warning.hint = "it only deploys after substitution; pass the values with --flux-var NAME=VALUE";
   warning.span = visit.document.Locate({});
-  sink_.Warning(warning);
+  sink_.Notice(warning);
+  record().AddGap(project::Gap::kVariable);
 }
 
 bool Session::MayBeRead(Visit& visit) {
@@ -54,6 +55,7 @@ bool Session::MayBeRead(Visit& visit) {
 void Session::AccountForVariables(Visit& visit) {
   visit.is_unchecked = MayBeRead(visit);
   if (!visit.is_unchecked) return;
+  record().AddGap(project::Gap::kVariable);
   const project::Substituted& variables = visit.variables;
   if (!variables.unknown.empty() && WithdrawUnknownResults(*this, visit.document, variables.unknown,
                                                            *visit.result, visit.arena, sink_))
@@ -62,7 +64,7 @@ void Session::AccountForVariables(Visit& visit) {
     base::Error warning(base::ErrorCode::kNotFound, "not fully checked: " + variable.reason);
     warning.span = visit.document.Locate(variable.path);
     warning.hint = "define variables in postBuild, or pass --flux-var NAME=VALUE";
-    sink_.Warning(warning);
+    sink_.Notice(warning);
   }
 }
 

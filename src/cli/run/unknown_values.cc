@@ -189,7 +189,7 @@ bool WithdrawUnknownResults(Session& session, const input::Document& document,
                         doc::RenderPath(field.path));
     warning.span = document.Locate(field.path);
     warning.hint = "define it in postBuild, or pass --flux-var " + field.variable + "=VALUE";
-    sink.Warning(warning);
+    sink.Notice(warning);
   };
   std::set<const policy::PolicyInfo*> matched;
   for (ResultRow& row : rows) {

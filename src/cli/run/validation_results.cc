@@ -5,17 +5,42 @@
 
 #include "base/join.h"
 #include "base/text.h"
+#include "doc/edit.h"
 #include "doc/path.h"
 #include "engine/validate_object.h"
+#include "functions/crypto.h"
 #include "json/json.h"
 #include "report/findings.h"
+#include "report/validation_errors.h"
 #include "world/object_checks.h"
+#include "yaml/yaml.h"
 
 namespace portcullis::cli {
 namespace {
 
+using report::ValidationError;
 using validation::Coverage;
 using validation::FieldError;
+
+ValidationError KindOfError(const FieldError& error) {
+  using validation::Reason;
+  // The server gives this notice no reason of its own.
+  if (error.message.find("some validation rules were not checked") != std::string_view::npos)
+    return ValidationError::kRulesSkipped;
+  constexpr std::pair<Reason, ValidationError> kKinds[] = {
+      {Reason::kTypeInvalid, ValidationError::kWrongType},
+      {Reason::kRequired, ValidationError::kRequired},
+      {Reason::kForbidden, ValidationError::kForbidden},
+      {Reason::kNotSupported, ValidationError::kUnsupported},
+      {Reason::kDuplicate, ValidationError::kDuplicate},
+      {Reason::kNotFound, ValidationError::kNotFound},
+      {Reason::kTooLong, ValidationError::kTooLarge},
+      {Reason::kTooMany, ValidationError::kTooLarge}};
+  for (const auto& [reason, kind] : kKinds) {
+    if (reason == error.reason) return kind;
+  }
+  return ValidationError::kInvalid;
+}
 
 // Whether the real value of a Flux variable could make the error go away.
 bool DependsOn(const FieldError& error, const project::UnknownField& field,
@@ -111,7 +136,7 @@ bool CannotBeServed(const input::Document& document, const schema::TypeTable& ty
 const policy::PolicyInfo& ValidationPolicy() {
   static const policy::PolicyInfo info = [] {
     policy::PolicyInfo made;
-    made.name = "api-validation";
+    made.name = report::kValidationPolicyName;
     made.severity = "critical";  // --severity never hides an object that cannot be deployed
     return made;
   }();
@@ -126,8 +151,10 @@ void AddValidationRows(ValidateMode mode, const ManifestFindings& findings,
   const input::Document& document = findings.document;
   base::ArenaVector<policy::ResultRow> rows(result.answer.rows.begin(), result.answer.rows.end(),
                                             base::ArenaAllocator<policy::ResultRow>(arena));
-  const auto add = [&](policy::Outcome outcome, std::string_view message, std::string_view path) {
+  const auto add = [&](policy::Outcome outcome, std::string_view message, std::string_view path,
+                       ValidationError kind = ValidationError::kInvalid) {
     policy::ResultRow& row = rows.emplace_back();
+    if (outcome == policy::Outcome::kFail) row.properties = {&report::InfoOf(kind).property, 1};
     row.policy = &ValidationPolicy();
     row.outcome = outcome;
     row.action = "Deny";
@@ -143,18 +170,21 @@ void AddValidationRows(ValidateMode mode, const ManifestFindings& findings,
             : error.message.starts_with("no matches for kind") && CannotBeServed(document, types);
     if (rejected)
       add(policy::Outcome::kFail,
-          error.message + (error.hint.empty() ? "" : " (" + error.hint + ")"), error.path);
+          error.message + (error.hint.empty() ? "" : " (" + error.hint + ")"), error.path,
+          error.code == base::ErrorCode::kNotFound ? ValidationError::kUnknownKind
+                                                   : ValidationError::kUndecodable);
     return rejected;
   });
   std::erase_if(findings.server_warnings, [&](std::string_view text) {
     constexpr std::string_view kUnknown = "unknown field \"";
     if (!text.starts_with(kUnknown) || world::IsEncrypted(document.root)) return false;
     add(policy::Outcome::kFail, text,
-        text.substr(kUnknown.size(), text.size() - kUnknown.size() - 1));
+        text.substr(kUnknown.size(), text.size() - kUnknown.size() - 1),
+        ValidationError::kUnknownField);
     return true;
   });
   for (const FieldError& error : result.answer.validation.errors)
-    add(policy::Outcome::kFail, error.ToString(), error.source);
+    add(policy::Outcome::kFail, error.ToString(), error.source, KindOfError(error));
   if (result.changed) {
     const std::string rejection = NewDecodeError(document.root, result.object, types);
     if (!rejection.empty()) add(policy::Outcome::kFail, "after mutation: " + rejection, "");
@@ -169,6 +199,60 @@ void AddValidationRows(ValidateMode mode, const ManifestFindings& findings,
     }
   }
   result.answer.rows = {rows.data(), rows.size()};
+}
+
+std::string WithdrawRepairableErrors(
+    const std::function<std::string(const project::InvalidField&)>& repairer_of,
+    engine::ManifestResult& result, base::Arena& arena) {
+  std::span<const FieldError>& errors = result.answer.validation.errors;
+  if (errors.empty() && std::ranges::none_of(result.answer.rows, report::IsValidationFailure))
+    return {};
+  std::string repairer;
+  const auto is_repairable = [&](ValidationError kind, std::string_view path) {
+    if (kind == ValidationError::kRulesSkipped) return !repairer.empty();  // it comes last
+    if (kind == ValidationError::kUnknownField || kind == ValidationError::kUnknownKind)
+      return false;
+    const auto steps = doc::ParsePath(path);
+    if (!steps.ok() || (kind == ValidationError::kUndecodable && steps->empty())) return false;
+    const std::string found = repairer_of({*steps, kind == ValidationError::kRequired});
+    if (!found.empty()) repairer = found;
+    return !found.empty();
+  };
+  base::ArenaVector<FieldError> kept{base::ArenaAllocator<FieldError>(arena)};
+  for (const FieldError& error : errors) {
+    if (!is_repairable(KindOfError(error), error.source)) kept.push_back(error);
+  }
+  base::ArenaVector<policy::ResultRow> rows{base::ArenaAllocator<policy::ResultRow>(arena)};
+  for (const policy::ResultRow& row : result.answer.rows) {
+    if (!report::IsValidationFailure(row) ||
+        !is_repairable(report::ValidationErrorOf(row), row.path))
+      rows.push_back(row);
+  }
+  if (rows.size() != result.answer.rows.size()) {
+    policy::ResultRow& skip = rows.emplace_back();
+    skip.policy = &ValidationPolicy();
+    skip.outcome = policy::Outcome::kSkip;
+    skip.action = "Deny";
+    skip.message = arena.CopyString("not checked: it may be completed by " + repairer);
+  }
+  errors = {kept.data(), kept.size()};
+  result.answer.rows = {rows.data(), rows.size()};
+  return repairer;
+}
+
+std::string ValidationDigest(const policy::ResultRow& row, const doc::Value& object) {
+  constexpr std::size_t kDigits = 12;
+  std::string text = report::WhatIsWrong(row.message);
+  const ValidationError kind = report::ValidationErrorOf(row);
+  if (kind == ValidationError::kUndecodable || kind == ValidationError::kRulesSkipped) {
+    base::Arena arena;
+    const doc::Value shown =
+        object.StringAt("kind") != "Secret"
+            ? object
+            : doc::WithoutEntry(arena, doc::WithoutEntry(arena, object, "data"), "stringData");
+    text += yaml::ToString(shown, {.sort_keys = true});
+  }
+  return std::string(functions::Sha256(text).view().substr(0, kDigits));
 }
 
 std::string NewValidationError(const doc::Value& written, const doc::Value& mutated,
@@ -192,8 +276,16 @@ std::string NewValidationError(const doc::Value& written, const doc::Value& muta
   return NewDecodeError(written, mutated, types);
 }
 
-void ValidationNotes::Add(const input::Document& document, const engine::ManifestResult& result) {
+void ValidationNotes::Add(const input::Document& document, const engine::ManifestResult& result,
+                          bool has_unknown_values) {
   if (mode_ == ValidateMode::kOff || document.kind.empty()) return;
+  if (const Coverage reached = result.answer.validation.coverage;
+      reached != Coverage::kFull && !result.answer.object.is_null()) {
+    record_.AddGap(reached == Coverage::kNone          ? project::Gap::kSchema
+                   : world::IsEncrypted(document.root) ? project::Gap::kEncrypted
+                   : has_unknown_values                ? project::Gap::kVariable
+                                                       : project::Gap::kRules);
+  }
   if (mode_ == ValidateMode::kWarn) {
     for (const FieldError& error : result.answer.validation.errors) {
       base::Error note(base::ErrorCode::kInvalid,
@@ -232,13 +324,13 @@ void ValidationNotes::Finish() {
   if (!partial_.empty()) sink_.Advice(note(partial_, " only partially validated: "));
   if (without_schema_.empty()) return;
   base::Error missing = note(without_schema_, " not validated, for lack of a schema: ");
-  missing.hint = "pass the CRDs with --crd";
+  missing.hint = "pass the CRDs with --crd, or use --schemas crds-catalog or --from-cluster";
   if (has_policy_without_schema_) {
     missing.hint +=
         "; `portcullis crds` prints those of Kyverno's policy kinds, and `portcullis check` checks "
         "the policies themselves";
   }
-  sink_.Warning(missing);
+  sink_.Advice(missing);
 }
 
 }  // namespace portcullis::cli

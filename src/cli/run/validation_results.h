@@ -5,6 +5,7 @@
 // a built-in policy, so that output formats, baselines and inline ignores apply to them.
 
 #include <cstddef>
+#include <functional>
 #include <map>
 #include <span>
 #include <string>
@@ -15,7 +16,9 @@
 #include "cli/run/diagnostics.h"
 #include "engine/manifest.h"
 #include "input/document.h"
+#include "project/gitops/repairs.h"
 #include "project/gitops/substitution.h"
+#include "project/input_record.h"
 
 namespace portcullis::cli {
 
@@ -36,6 +39,16 @@ void AddValidationRows(ValidateMode mode, const ManifestFindings& findings,
                        const schema::TypeTable& types, engine::ManifestResult& result,
                        base::Arena& arena);
 
+// Turns the validation errors for which `repairer_of` names an overlay into one skip. Returns such
+// an overlay, or nothing if no error was withdrawn.
+std::string WithdrawRepairableErrors(
+    const std::function<std::string(const project::InvalidField&)>& repairer_of,
+    engine::ManifestResult& result, base::Arena& arena);
+
+// What a baseline entry records of a validation failure. An error that keeps other checks from
+// running includes the object, so that it can hide no later mistake.
+std::string ValidationDigest(const policy::ResultRow& row, const doc::Value& object);
+
 // An error that the `mutated` manifest has and the `written` one does not; empty if there is none.
 std::string NewValidationError(const doc::Value& written, const doc::Value& mutated,
                                const schema::TypeTable& types, base::Arena& arena);
@@ -43,9 +56,11 @@ std::string NewValidationError(const doc::Value& written, const doc::Value& muta
 // The diagnostics of a run. One thread.
 class ValidationNotes {
  public:
-  ValidationNotes(ValidateMode mode, DiagnosticSink& sink) : mode_(mode), sink_(sink) {}
+  ValidationNotes(ValidateMode mode, DiagnosticSink& sink, project::InputRecord& record)
+      : mode_(mode), sink_(sink), record_(record) {}
 
-  void Add(const input::Document& document, const engine::ManifestResult& result);
+  void Add(const input::Document& document, const engine::ManifestResult& result,
+           bool has_unknown_values = false);
   // Names the kinds that were not fully validated.
   void Finish();
   // Whether any object had a schema to be checked against.
@@ -56,6 +71,7 @@ class ValidationNotes {
 
   ValidateMode mode_;
   DiagnosticSink& sink_;
+  project::InputRecord& record_;
   KindCounts partial_;
   KindCounts without_schema_;
   bool has_policy_without_schema_ = false;

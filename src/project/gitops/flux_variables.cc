@@ -2,14 +2,17 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <filesystem>
 #include <optional>
 #include <set>
 #include <span>
 #include <string>
 #include <string_view>
+#include <system_error>
 #include <utility>
 #include <vector>
 
+#include "base/text.h"
 #include "doc/edit.h"
 #include "json/json.h"
 #include "project/gitops/release_sources.h"
@@ -39,6 +42,28 @@ bool PatchSelects(const Value& target, const input::Document& child) {
   const bool negated = selector.find('!') != std::string_view::npos ||
                        selector.find(" notin") != std::string_view::npos;
   return matches != negated;
+}
+
+// The directories at `path` below `top`, where a variable stands for any part of a name.
+std::vector<std::string> DirectoriesLike(const std::string& top, std::string_view path) {
+  std::string pattern(path);
+  for (std::size_t at = pattern.find("${"); at != std::string::npos; at = pattern.find("${"))
+    pattern.replace(at, std::min(pattern.find('}', at), pattern.size()) + 1 - at, "*");
+  std::vector<std::string> found = {top};
+  for (const std::filesystem::path& step : std::filesystem::path(pattern).lexically_normal()) {
+    if (step.empty()) continue;
+    for (const std::string& parent : std::exchange(found, {})) {
+      std::error_code error;
+      for (std::filesystem::directory_iterator at(parent, error), end; !error && at != end;
+           at.increment(error)) {
+        const std::string name = at->path().filename().string();
+        if (std::error_code ignored; !name.starts_with('.') && at->is_directory(ignored) &&
+                                     base::WildcardMatch(step.string(), name))
+          found.push_back(at->path().string());
+      }
+    }
+  }
+  return found;
 }
 
 }  // namespace
@@ -75,10 +100,10 @@ void FluxVariables::Load() {
     ResolvePath(kustomizations_.back(), FieldAt(object.document.root, {"spec"}));
   }
   // Each round passes values one level further down from parents to children.
-  constexpr int kLevels = 3;
+  constexpr int kLevels = 4;
   for (int level = 0; level < kLevels; ++level) {
     for (Kustomization& kustomization : kustomizations_) {
-      ResolveVariablePath(kustomization);
+      ResolveVariablePath(kustomization, /*guesses=*/level >= kLevels - 2);
       if (!kustomization.paths.empty()) kustomization.scope = MakeScope(kustomization);
     }
   }
@@ -116,8 +141,8 @@ void FluxVariables::ResolvePath(Kustomization& kustomization, const Value& spec)
   if (!directory.empty()) kustomization.paths.merge(index_.neighbours().PartsOf(directory, spec));
 }
 
-// As in `path: ./apps/${CLUSTER}`.
-void FluxVariables::ResolveVariablePath(Kustomization& child) {
+// As in `path: ./apps/${CLUSTER}`. If no value is known, `guesses` takes every directory that fits.
+void FluxVariables::ResolveVariablePath(Kustomization& child, bool guesses) {
   const Value& root = child.object.document.root;
   if (FieldAt(root, {"spec"}).StringAt("path").find("${") == std::string_view::npos) return;
   const auto resolve = [&](const VariableScope& scope) {
@@ -127,6 +152,15 @@ void FluxVariables::ResolveVariablePath(Kustomization& child) {
   for (const Kustomization& parent : kustomizations_) {
     if (parent.scope != nullptr && parent.paths.contains(child.object.path)) resolve(*parent.scope);
   }
+  if (!guesses || !child.paths.empty()) return;
+  const Value spec = FieldAt(root, {"spec"});
+  const std::string_view path = spec.StringAt("path");
+  const std::size_t fixed = path.rfind('/', path.find("${")) + 1;
+  const std::string top = index_.FluxDirectory(child.object.document, FieldAt(spec, {"sourceRef"}),
+                                               path.substr(0, fixed));
+  if (top.empty()) return;
+  for (const std::string& directory : DirectoriesLike(top, path.substr(fixed)))
+    child.paths.merge(index_.neighbours().PartsOf(directory, spec));
 }
 
 Substituted FluxVariables::PostBuildOf(const Kustomization& kustomization) {
@@ -200,7 +234,10 @@ const VariableScope* FluxVariables::MakeScope(const Kustomization& kustomization
     }
   }
   for (const auto& [name, value] : fallback_.values) set(name, value);
-  return &scope;
+  // Without any variable, Flux leaves even `${NAME:=default}` as it is.
+  const bool is_idle = scope.values.empty() && scope.missing_source.empty() &&
+                       post_build.StringAt("substituteStrategy") != "Always";
+  return is_idle ? nullptr : &scope;
 }
 
 std::vector<const VariableScope*> FluxVariables::ScopesOf(std::string_view input) {

@@ -59,7 +59,7 @@ class FluxVariables {
   void Load();
   void LoadPlainReleases();
   void ResolvePath(Kustomization& kustomization, const doc::Value& spec);
-  void ResolveVariablePath(Kustomization& child);
+  void ResolveVariablePath(Kustomization& child, bool guesses);
   Substituted PostBuildOf(const Kustomization& kustomization);
   const VariableScope* MakeScope(const Kustomization& kustomization);
   std::vector<const VariableScope*> ScopesOf(std::string_view input);

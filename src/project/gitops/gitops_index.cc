@@ -1,6 +1,7 @@
 #include "project/gitops/gitops_index.h"
 
 #include <algorithm>
+#include <array>
 #include <filesystem>
 #include <map>
 #include <optional>
@@ -8,6 +9,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -25,6 +27,15 @@ namespace portcullis::project {
 namespace {
 
 bool IsDataKind(std::string_view kind) { return kind == "ConfigMap" || kind == "Secret"; }
+
+bool ProvideSameData(const doc::Value& a, const doc::Value& b) {
+  return DataOf(a) == DataOf(b) &&
+         std::ranges::all_of(
+             std::array{"url", "type", "ref", "chart", "version", "sourceRef", "valuesFiles"},
+             [&](const char* field) {
+               return doc::DataEqual(FieldAt(a, {"spec", field}), FieldAt(b, {"spec", field}));
+             });
+}
 
 bool IsGitOpsGroup(std::string_view api_version) {
   return api_version.find("fluxcd.") != std::string_view::npos ||
@@ -186,25 +197,8 @@ void GitOpsIndex::LoadPatches(const std::string& repository, OutsidePatches& pat
     if (std::ranges::count(kKustomizationNames, name) != 0) patches.AddKustomization(file.path);
   }
   for (const Object& object : OutsideObjects(repository)) {
-    const input::Document& release = object.document;
-    const doc::Value spec = FieldAt(release.root, {"spec"});
-    const auto add = [&](const std::string& edits, const auto& find_directory) {
-      if (edits.empty()) return;
-      if (const std::string directory = find_directory(); !directory.empty())
-        patches.AddRelease(object.path, directory, edits);
-    };
-    if (release.kind == "Kustomization") {
-      add(FluxEdits(spec), [&] {
-        return FluxDirectory(release, FieldAt(spec, {"sourceRef"}), spec.StringAt("path", "."));
-      });
-    } else if (release.kind == "Application") {
-      for (const doc::Value& source : ArgoSources(spec)) {
-        std::string unsupported;
-        add(ArgoEdits(FieldAt(source, {"kustomize"}), unsupported), [&] {
-          return LocalDirectory(release, source.StringAt("repoURL"), source.StringAt("path"));
-        });
-      }
-    }
+    for (const auto& [directory, edits] : EditsOf(object.document, *this))
+      patches.AddRelease(object.path, directory, edits);
   }
   // A patch can change the patches of a parent, and those the patches of its children in turn.
   for (bool has_new = true; std::exchange(has_new, false);) {
@@ -227,23 +221,24 @@ std::vector<OutsideChange> GitOpsIndex::ChangesTo(const input::Document& object)
 }
 
 const GitOpsIndex::Object* GitOpsIndex::Find(std::string_view kind, std::string_view name,
-                                             const input::Document& from) {
+                                             const input::Document& from, std::string_view ns) {
+  if (ns.empty()) ns = from.namespace_name();
+  const bool is_git = kind == "GitRepository";
   const std::filesystem::path here = PlaceOf(from.input).path;
   const Object* best = nullptr;
   bool is_ambiguous = false;
-  std::pair<std::ptrdiff_t, bool> best_rank;
+  std::tuple<std::ptrdiff_t, bool, bool> best_rank;
   for (const Object& object : OfKind(kind)) {
     if (object.document.name() != name) continue;
-    // A missing namespace is usually set by a kustomization. Sources may be in any namespace.
-    const std::string_view ns = object.document.namespace_name();
-    if (kind != "GitRepository" && !ns.empty() && !from.namespace_name().empty() &&
-        ns != from.namespace_name())
-      continue;
+    // A missing namespace is usually set by a kustomization. Git sources may be in any namespace.
+    const std::string_view own = object.document.namespace_name();
+    if (!is_git && !own.empty() && !ns.empty() && own != ns) continue;
     const std::filesystem::path there = object.path;
     const auto fork = std::mismatch(here.begin(), here.end(), there.begin(), there.end()).first;
-    const std::pair rank(std::distance(here.begin(), fork), object.is_input);
-    if (best != nullptr && rank == best_rank &&
-        DataOf(object.document.root) != DataOf(best->document.root))
+    const std::tuple rank(std::distance(here.begin(), fork), object.is_input,
+                          object.document.input == from.input);
+    if (best != nullptr && rank == best_rank && !is_git &&
+        !ProvideSameData(object.document.root, best->document.root))
       is_ambiguous = true;
     if (best != nullptr && rank <= best_rank) continue;
     is_ambiguous = false;
@@ -251,7 +246,7 @@ const GitOpsIndex::Object* GitOpsIndex::Find(std::string_view kind, std::string_
     best_rank = rank;
   }
   if (best == nullptr || is_ambiguous) return nullptr;
-  return IsDataKind(kind) && !ChangesTo(best->document).empty() ? nullptr : best;
+  return !is_git && !ChangesTo(best->document).empty() ? nullptr : best;
 }
 
 // Only the repository's name is compared, so that forks, mirrors and SSH URLs match.

@@ -46,7 +46,8 @@ class GitOpsIndex {
     bool is_input;
   };
 
-  explicit GitOpsIndex(const SearchOptions& options) : files_(options) {}
+  explicit GitOpsIndex(const SearchOptions& options)
+      : files_(options), fetches_charts_(options.fetch_charts) {}
 
   // Command-line arguments with policies or resources. The rest of a repository is outside.
   void AddArguments(std::span<const std::string> arguments);
@@ -60,7 +61,9 @@ class GitOpsIndex {
   const std::vector<Object>& OfKind(std::string_view kind);
   // The object that `from` refers to; of several, the one nearest to its file. Null if there
   // is none, if equally near ones have different data, or if an outside patch changes the data.
-  const Object* Find(std::string_view kind, std::string_view name, const input::Document& from);
+  // The `spec` of a chart's source counts as its data. `ns` is that of `from` unless it is given.
+  const Object* Find(std::string_view kind, std::string_view name, const input::Document& from,
+                     std::string_view ns = {});
 
   // The Flux and Argo CD objects outside the inputs, as written. Helm templates are left out.
   const std::vector<Object>& OutsideObjects(const std::string& repository);
@@ -81,6 +84,7 @@ class GitOpsIndex {
   // Whether the file at an absolute path is a Helm template.
   bool IsInChart(const std::string& file);
 
+  bool fetches_charts() const { return fetches_charts_; }
   RepositoryFiles& files() { return files_; }
   Neighbours& neighbours() { return neighbours_; }
 
@@ -99,6 +103,7 @@ class GitOpsIndex {
   bool IsRemoteOf(const std::string& repository, std::string_view url);
 
   RepositoryFiles files_;
+  bool fetches_charts_;
   Neighbours neighbours_;
   base::Arena arena_;
   std::vector<input::InputFile> inputs_;

@@ -10,6 +10,8 @@
 #include "doc/edit.h"
 #include "json/json.h"
 #include "project/gitops/gitops_index.h"
+#include "project/gitops/overlay.h"
+#include "project/gitops/release_fields.h"
 #include "yaml/yaml.h"
 
 namespace portcullis::project {
@@ -17,9 +19,10 @@ namespace {
 
 using doc::Value;
 
-bool IsEmptyField(const Value& value) {
-  return value.is_null() ||
-         (value.is_bool() ? !value.as_bool() : !value.is_number() && value.size() == 0);
+// Copies the option only where it matters, so that it alone does not count as a change.
+void AddComponentOption(const Value& options, doc::MapBuilder& edits) {
+  if (edits.Find("components") != nullptr && !IsEmptyField(FieldAt(options, {kOptionalComponents})))
+    edits.Set(kOptionalComponents, Value::Bool(true));
 }
 
 std::string EditsText(const doc::MapBuilder& edits, base::Arena& arena) {
@@ -56,10 +59,12 @@ std::string FluxEdits(const Value& spec) {
   base::Arena arena;
   doc::MapBuilder edits;
   for (const std::string_view field :
-       {"targetNamespace", "namePrefix", "nameSuffix", "images", "components"}) {
+       {"targetNamespace", "namePrefix", "nameSuffix", "images", "components", "buildMetadata"}) {
     if (const Value value = FieldAt(spec, {field}); !IsEmptyField(value))
       edits.Set(field == "targetNamespace" ? "namespace" : field, value);
   }
+  if (edits.Find("images") != nullptr) edits.Set(kMergedImages, Value::Bool(true));
+  AddComponentOption(spec, edits);
   doc::ListBuilder patches;
   for (const Value& body : doc::Items(spec, "patchesStrategicMerge"))
     patches.Add(InlinePatch(body, Value::Null(), arena));
@@ -107,15 +112,20 @@ std::string ArgoEdits(const Value& options, std::string& unsupported) {
     if (IsEmptyField(value)) continue;
     if (key.as_string() == "images" && value.is_list()) {
       doc::ListBuilder images;
-      for (const Value& image : value.as_list())
-        images.Add(image.is_string() ? ImageOverride(image.as_string(), arena) : image);
+      for (const Value& image : value.as_list()) {
+        // An asterisk keeps a part of the kustomization's own entry.
+        if (!image.is_string() || image.as_string().find('*') != std::string_view::npos) {
+          unsupported = "images";
+        } else {
+          images.Add(ImageOverride(image.as_string(), arena));
+        }
+      }
       edits.Set(key, images.Build(arena));
     } else if (std::ranges::count(kSameName, key.as_string()) != 0) {
       edits.Set(key, value);
-    } else {
-      unsupported = key.as_string();
     }
   }
+  AddComponentOption(options, edits);
   return EditsText(edits, arena);
 }
 

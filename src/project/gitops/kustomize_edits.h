@@ -17,7 +17,8 @@ std::string FluxEdits(const doc::Value& spec);
 std::vector<std::string> PostRendererEdits(const doc::Value& spec);
 // The `source` or `sources` in the spec of an Application.
 std::vector<doc::Value> ArgoSources(const doc::Value& spec);
-// `options` is the `kustomize` of an Application. `unsupported` receives a field that is left out.
+// `options` is the `kustomize` of an Application. `unsupported` receives a modelled field
+// (release_fields.h) whose value cannot be applied.
 std::string ArgoEdits(const doc::Value& options, std::string& unsupported);
 
 }  // namespace portcullis::project

@@ -13,14 +13,16 @@
 #include "project/gitops/gitops_index.h"
 #include "project/gitops/kustomize_edits.h"
 #include "project/gitops/overlay.h"
+#include "project/gitops/release_fields.h"
 #include "yaml/yaml.h"
 
 namespace portcullis::project {
 namespace {
 
 // Whether the field decides what a release deploys, or holds the values for one. Intervals,
-// dependencies and sync options do not.
-bool AffectsDeployment(const std::string& pointer) {
+// dependencies and sync options do not. A patch that names no kind is usually meant for workloads,
+// so there only the fields that releases are known to have count.
+bool AffectsDeployment(std::string_view kind, const std::string& pointer) {
   constexpr std::string_view kFields[] = {"/data",
                                           "/stringData",
                                           "/spec/path",
@@ -43,6 +45,7 @@ bool AffectsDeployment(const std::string& pointer) {
                                           "/spec/template/spec/source",
                                           "/spec/template/spec/destination/namespace"};
   if (pointer.ends_with("/targetRevision") || pointer == "/spec/chart/spec/version") return false;
+  if (IsRelevantField(kind, pointer)) return true;
   return std::ranges::any_of(kFields, [&](std::string_view field) {
     return pointer.starts_with(field) || field.starts_with(pointer + "/");
   });
@@ -163,8 +166,9 @@ bool OutsidePatches::AddNested(const input::Document& parent, const std::string&
 void OutsidePatches::Add(Overlay overlay) {
   overlay.patches = PatchFieldsOf(overlay.kustomization, overlay.directory, arena_);
   for (PatchFields& patch : overlay.patches) {
-    std::erase_if(patch.fields,
-                  [](const PatchedField& field) { return !AffectsDeployment(field.pointer); });
+    std::erase_if(patch.fields, [&](const PatchedField& field) {
+      return !AffectsDeployment(patch.target.StringAt("kind"), field.pointer);
+    });
   }
   std::erase_if(overlay.patches, [](const PatchFields& patch) { return patch.fields.empty(); });
   if (!overlay.patches.empty()) overlays_.push_back(std::move(overlay));

@@ -84,10 +84,35 @@ void ListManifests(const fs::path& root, const fs::path& directory, doc::ListBui
   }
 }
 
+// A tag and a digest replace each other.
+Value MergeImage(const Value& old, const Value& image, base::Arena& arena) {
+  doc::MapBuilder out(old);
+  if (!image.StringAt("newTag").empty() || !image.StringAt("digest").empty()) {
+    out.Remove("newTag");
+    out.Remove("digest");
+  }
+  for (const std::string_view field : {"newName", "newTag", "digest"}) {
+    if (!image.StringAt(field).empty()) out.Set(field, *image.Find(field));
+  }
+  return out.Build(arena);
+}
+
+Value WithoutMissingComponents(const Value& edits, const fs::path& directory, base::Arena& arena) {
+  doc::ListBuilder found;
+  for (const Value& component : doc::Items(edits, "components")) {
+    std::error_code error;
+    if (!component.is_string() || fs::exists(directory / component.as_string(), error))
+      found.Add(component);
+  }
+  return doc::WithEntry(arena, edits, "components", found.Build(arena));
+}
+
 // Lists are extended, and an item replaces one of the same name.
 Value EditKustomization(const Value& kustomization, const Value& edits, base::Arena& arena) {
   doc::MapBuilder out(kustomization);
   for (const auto& [key, value] : edits.as_map()) {
+    if (key.as_string() == kMergedImages || key.as_string() == kOptionalComponents) continue;
+    const bool merges = key.as_string() == "images" && edits.Find(kMergedImages) != nullptr;
     const Value* old = out.Find(key.as_string());
     if (old != nullptr && old->is_list() && value.is_list()) {
       doc::ListBuilder list(*old);
@@ -95,7 +120,11 @@ Value EditKustomization(const Value& kustomization, const Value& edits, base::Ar
         const auto same = std::ranges::find_if(list.items(), [&](const Value& other) {
           return !item.StringAt("name").empty() && other.StringAt("name") == item.StringAt("name");
         });
-        (same == list.items().end() ? list.items().emplace_back() : *same) = item;
+        if (same == list.items().end()) {
+          list.Add(item);
+        } else {
+          *same = merges ? MergeImage(*same, item, arena) : item;
+        }
       }
       out.Set(key, list.Build(arena));
     } else {
@@ -116,7 +145,9 @@ base::Result<std::string> BuildInPlace(const fs::path& directory, const std::str
     ListManifests(directory, directory, resources, arena);
     kustomization = doc::WithEntry(arena, Value::EmptyMap(), "resources", resources.Build(arena));
   }
-  PC_ASSIGN(const Value changes, yaml::Parse(edits, arena));
+  PC_ASSIGN(Value changes, yaml::Parse(edits, arena));
+  if (changes.Find(kOptionalComponents) != nullptr)
+    changes = WithoutMissingComponents(changes, directory, arena);
   std::error_code error;
   // One of them may be a link into the checkout.
   for (const std::string_view name : kKustomizationNames) fs::remove(directory / name, error);
@@ -127,6 +158,10 @@ base::Result<std::string> BuildInPlace(const fs::path& directory, const std::str
 }
 
 }  // namespace
+
+bool HasKustomization(const std::string& directory) {
+  return !KustomizationFile(directory).empty();
+}
 
 base::Result<Value> ReadKustomizationIn(const std::string& directory, base::Arena& arena) {
   const fs::path file = KustomizationFile(directory);
@@ -143,7 +178,8 @@ base::Result<std::string> BuildWithEdits(const std::string& directory, const std
   return BuildInPlace(copy, edits, flags);
 }
 
-base::Result<std::string> PostRender(std::string_view manifests, const std::string& edits) {
+base::Result<std::string> PostRender(std::string_view manifests, const std::string& edits,
+                                     bool with_hooks) {
   std::string hooks;
   std::string others;
   while (!manifests.empty()) {
@@ -153,7 +189,7 @@ base::Result<std::string> PostRender(std::string_view manifests, const std::stri
     const Value object = yaml::Parse(document, arena).value_or(Value::Null());
     const bool is_hook =
         doc::LookupKeys(object, {"metadata", "annotations", "helm.sh/hook"}) != nullptr;
-    (is_hook ? hooks : others).append("---\n").append(document).append("\n");
+    (is_hook && !with_hooks ? hooks : others).append("---\n").append(document).append("\n");
   }
   TemporaryDirectory scratch;
   PC_ASSIGN(const std::string root, scratch.Path());

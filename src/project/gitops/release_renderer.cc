@@ -2,77 +2,183 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <iterator>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <system_error>
 #include <utility>
 #include <vector>
 
+#include "base/processors.h"
 #include "input/document_stream.h"
 #include "input/source_names.h"
+#include "json/json.h"
 #include "project/file_kind.h"
 #include "project/gitops/overlay.h"
+#include "project/gitops/release_fields.h"
+#include "project/parallel.h"
+#include "schema/kubernetes_version.h"
+#include "yaml/yaml.h"
 
 namespace portcullis::project {
 namespace {
 
-base::Result<std::vector<RenderedText>> RenderReleaseChart(const ReleasePlan::Chart& chart,
-                                                           const std::string& shown) {
-  PC_ASSIGN(std::vector<RenderedText> texts, RenderChart(shown, chart.options));
-  if (chart.post_renderers.empty() || texts.empty()) return texts;
+// Each build is a process that may take a few hundred megabytes.
+std::size_t BuildThreads() { return std::clamp<std::size_t>(base::Processors(), 2, 8); }
+
+// Makes the names of files in a remote chart absolute.
+base::Result<void> LocateValuesFiles(const ReleasePlan::Chart& chart,
+                                     std::vector<std::string>& files) {
+  for (std::string& file : std::exchange(files, {})) {
+    const std::string path = file.starts_with('/') ? file : chart.directory + "/" + file;
+    if (std::error_code error; std::filesystem::is_regular_file(path, error)) {
+      files.push_back(path);
+    } else if (!chart.may_lack_files) {
+      return base::Error(base::ErrorCode::kNotFound, "the chart has no values file " + file);
+    }
+  }
+  return {};
+}
+
+base::Result<std::string> MergeValuesFiles(const std::vector<std::string>& files) {
+  base::Arena arena;
+  doc::Value merged = doc::Value::EmptyMap();
+  for (const std::string& file : files) {
+    PC_ASSIGN(const std::string text, input::ReadWhole({.path = file}));
+    const auto values = yaml::Parse(text, arena);
+    if (!values.ok() || !(values->is_map() || values->is_null())) {
+      return base::Error(base::ErrorCode::kSyntax,
+                         ShownPath(file) + ": " +
+                             (values.ok() ? "expected a map of values" : values.error().message));
+    }
+    if (values->is_map()) merged = MergeValues(merged, *values, arena);
+  }
+  return json::ToString(merged);
+}
+
+base::Result<std::vector<RenderedText>> RenderReleaseChart(ReleasePlan::Chart chart,
+                                                           const std::string& shown,
+                                                           ChartStore& store) {
+  if (chart.directory.empty()) {
+    PC_ASSIGN(chart.directory, store.Fetch(chart.remote));
+    PC_TRY(LocateValuesFiles(chart, chart.options.values_files));
+    if (chart.default_values) PC_TRY(LocateValuesFiles(chart, *chart.default_values));
+  }
+  std::optional<std::string> defaults;
+  if (chart.default_values) {
+    PC_ASSIGN(defaults, MergeValuesFiles(*chart.default_values));
+  }
+  TemporaryDirectory scratch;
+  PC_ASSIGN(const std::string directory, store.Prepare(chart.directory, defaults, scratch));
+  auto texts = RenderChart(directory, chart.options, shown);
+  if (!texts.ok() && texts.error().code == base::ErrorCode::kIo)
+    return base::Error(base::ErrorCode::kRefused, texts.error().message);
+  if (!texts.ok() || chart.post_renderers.empty() || texts->empty()) return texts;
   std::string all;
-  for (const RenderedText& text : texts) all += text.text;
+  for (const RenderedText& text : *texts) all += text.text;
   for (const std::string& edits : chart.post_renderers) {
-    PC_ASSIGN(all, PostRender(all, edits));
+    PC_ASSIGN(all, PostRender(all, edits, chart.post_renders_hooks));
   }
   return std::vector<RenderedText>{{shown, std::move(all)}};
 }
 
-base::Result<std::vector<RenderedText>> RenderReleasePath(const ReleasePlan::Path& path,
+base::Result<std::vector<RenderedText>> RenderReleasePath(const std::string& edits,
                                                           const std::string& shown,
-                                                          std::span<const std::string> flags) {
+                                                          BuildCache& cache) {
   std::error_code error;
-  if (path.edits.empty() && std::filesystem::is_directory(path.source, error))
-    return RenderKustomization(shown, flags);
-  PC_ASSIGN(std::string text, path.edits.empty() ? input::ReadWhole({.path = path.source})
-                                                 : BuildWithEdits(path.source, path.edits, flags));
+  PC_ASSIGN(std::string text, std::filesystem::is_directory(shown, error)
+                                  ? cache.Build(shown, edits)
+                                  : input::ReadWhole({.path = shown}));
   return std::vector<RenderedText>{{shown, std::move(text)}};
 }
 
 }  // namespace
 
-ReleaseRenderer::Output ReleaseRenderer::Run(const std::vector<input::InputFile>& sources,
-                                             const std::set<std::string>& charts,
-                                             const std::set<std::string>& bases) {
-  constexpr int kMaxRounds = 12;
+// Replaces the empty sources of those that are not built yet. False if there are none.
+bool ReleaseRenderer::BuildKustomizations(const std::vector<std::string>& directories) {
+  std::vector<std::optional<base::Result<std::string>>> texts(directories.size());
+  RunInParallel(directories.size(), BuildThreads(), [&](std::size_t i) {
+    texts[i].emplace(context_.builds.Build(directories[i], {}));
+  });
+  for (std::size_t i = 0; i < directories.size(); ++i) {
+    unbuilt_.erase(directories[i]);
+    const std::string name = input::RenderedName(directories[i], {});
+    const auto source = std::ranges::find(sources_, name, &input::InputFile::path);
+    base::Result<std::string>& text = *texts[i];
+    if (text.ok() && !HoldsNothing(*text)) {
+      *source = input::TextInput(name, context_.arena.CopyString(*text));
+      continue;
+    }
+    sources_.erase(source);
+    if (!text.ok()) errors_.push_back(text.TakeError());
+  }
+  return !directories.empty();
+}
+
+ReleaseRenderer::Round ReleaseRenderer::Plan(const std::vector<input::InputFile>& files,
+                                             const FoundFiles::Sorted& sorted) {
+  variables_.Invalidate();
+  Round round;
+  round.unscanned = files;
+  input::DocumentStream stream(files, {.keep_limit = 0});
+  for (input::Document release; stream.Next(&release, IsRelease);)
+    AddRelease(release, sorted.bases, round);
   HelmOptions defaults;
   defaults.values_files = options_.helm_values;
   for (const std::string& assignment : options_.helm_set)
     defaults.flags.push_back("--set=" + assignment);
-  Output output;
-  output.files = sources;
-  index_.AddInputs(output.files);
+  for (const std::string& chart : sorted.charts) {
+    if (!round.charts.contains(AbsolutePath(chart)))
+      AddChart({AbsolutePath(chart), defaults}, chart, round);
+  }
+  return round;
+}
+
+ReleaseRenderer::Output ReleaseRenderer::Run(std::vector<input::InputFile> files,
+                                             const FoundFiles::Sorted& sorted,
+                                             const std::set<std::string>& edited) {
+  constexpr int kMaxRounds = 30;
+  sources_ = std::move(files);
+  std::vector<std::string> needed;
+  unbuilt_ = sorted.kustomizations;
+  for (const std::string& directory : unbuilt_) {
+    sources_.push_back(input::TextInput(input::RenderedName(directory, {}), ""));
+    if (!edited.contains(AbsolutePath(directory))) needed.push_back(directory);
+  }
+  BuildKustomizations(needed);
   Round last;
+  Output output = Assemble(last);
+  index_.AddInputs(output.files);
   for (int i = 0; i < kMaxRounds; ++i) {
-    variables_.Invalidate();
-    Round round;
-    input::DocumentStream stream(output.files, {.keep_limit = 0});
-    for (input::Document release; stream.Next(&release, IsRelease);)
-      AddRelease(release, bases, round);
-    for (const std::string& chart : charts) {
-      if (!round.charts.contains(AbsolutePath(chart)))
-        AddChart({AbsolutePath(chart), defaults}, chart, round);
+    Round round = Plan(output.files, sorted);
+    const auto is_new = [this](const auto& build) { return !built_.contains(build.first); };
+    bool is_settled = std::ranges::none_of(
+        round.builds, [&](const auto& build) { return !build.second.is_chart && is_new(build); });
+    if (is_settled) {
+      needed.clear();
+      std::ranges::copy_if(unbuilt_, std::back_inserter(needed), [&](const std::string& directory) {
+        const std::string path = AbsolutePath(directory);
+        return !round.changed.contains(path) || round.unchanged.contains(path);
+      });
+      is_settled = !BuildKustomizations(needed);
+    }
+    // New charts wait, because another build may still patch their releases.
+    if (!is_settled) {
+      std::erase_if(round.builds,
+                    [&](const auto& build) { return build.second.is_chart && is_new(build); });
     }
     const auto is_same = [](const auto& a, const auto& b) {
       return a.first == b.first && a.second.owners == b.second.owners;
     };
-    if (std::ranges::equal(round.builds, last.builds, is_same) &&
+    if (is_settled && std::ranges::equal(round.builds, last.builds, is_same) &&
         (round.changed.empty() || round.unchanged == last.unchanged)) {
       return output;
     }
+    RunBuilds(round);
     index_.RemoveInputs(output.files.size());
-    output = Assemble(sources, round);
+    output = Assemble(round);
     index_.AddInputs(output.files);
     last = std::move(round);
   }
@@ -96,7 +202,10 @@ void ReleaseRenderer::AddRelease(input::Document release, const std::set<std::st
     const ReleasePlan plan = PlanRelease(release, index_);
     for (const ReleasePlan::Chart& chart : plan.charts) {
       round.charts.insert(chart.directory);
-      AddChart(chart, shown(chart.directory), round).unknown = variant.unknown;
+      const std::string source = chart.directory.empty()
+                                     ? std::string(input::RenderedSource(release.input))
+                                     : shown(chart.directory);
+      AddChart(chart, source, round).unknown = variant.unknown;
     }
     for (const ReleasePlan::Path& path : plan.paths) {
       (path.changes_objects() ? round.changed : round.unchanged)
@@ -109,29 +218,78 @@ void ReleaseRenderer::AddRelease(input::Document release, const std::set<std::st
   }
 }
 
-ReleaseRenderer::Build& ReleaseRenderer::AddChart(const ReleasePlan::Chart& chart,
-                                                  const std::string& shown, Round& round) {
-  const HelmOptions& helm = chart.options;
-  std::string key = shown + '\0' + helm.release + '\0' + helm.ns;
-  for (const auto* list : {&helm.values_files, &helm.values, &helm.flags, &chart.post_renderers}) {
-    for (const std::string& text : *list) key.append(1, '\0').append(text);
+void ReleaseRenderer::ScanCrds(std::span<const input::InputFile> files) {
+  std::vector<input::InputFile> fresh;
+  std::ranges::copy_if(files, std::back_inserter(fresh), [this](const input::InputFile& file) {
+    return scanned_.emplace(file.path, file.size).second;
+  });
+  const auto is_crd = [](std::string_view api_version, std::string_view kind) {
+    return input::RoleOf(api_version, kind) == input::DocumentRole::kCrd;
+  };
+  input::DocumentStream stream(std::move(fresh), {.keep_limit = 0});
+  for (input::Document crd; stream.Next(&crd, is_crd);) {
+    const doc::Value spec = FieldAt(crd.root, {"spec"});
+    for (const doc::Value& version : doc::Items(spec, "versions")) {
+      if (IsEmptyField(FieldAt(version, {"served"}))) continue;
+      AddApiVersion(spec.StringAt("group"), version.StringAt("name"),
+                    FieldAt(spec, {"names"}).StringAt("kind"), context_.api_versions);
+    }
   }
-  if (!built_.contains(key)) built_.emplace(key, RenderReleaseChart(chart, shown));
-  return round.builds.try_emplace(key, Build{shown, helm.release, helm.ns, true}).first->second;
+}
+
+ReleaseRenderer::Build& ReleaseRenderer::AddChart(ReleasePlan::Chart chart,
+                                                  const std::string& shown, Round& round) {
+  ScanCrds(std::exchange(round.unscanned, {}));
+  HelmOptions& helm = chart.options;
+  // The cluster's list only grows, so its size identifies it.
+  std::string key = std::to_string(helm.api_versions.empty() ? context_.api_versions.size() : 0);
+  const std::vector<std::string> fields = {helm.release,
+                                           helm.ns,
+                                           helm.kube_version,
+                                           chart.ns,
+                                           chart.remote.ToString(),
+                                           chart.post_renders_hooks ? "hooks" : "",
+                                           chart.default_values ? "defaults" : ""};
+  for (const auto& list : {fields, helm.values_files, helm.values, helm.flags, helm.api_versions,
+                           chart.post_renderers, chart.default_values.value_or(fields)}) {
+    key += '\n';
+    for (const std::string& text : list) key.append(1, '\0').append(text);
+  }
+  if (helm.kube_version.empty()) helm.kube_version = "v" + schema::KubernetesName() + ".0";
+  Build build{{}, shown, helm.release, chart.ns, true, chart.directory.empty()};
+  build.run = [this, shown, planned = std::move(chart)] {
+    ReleasePlan::Chart complete = planned;
+    if (complete.options.api_versions.empty())
+      complete.options.api_versions.assign(context_.api_versions.begin(),
+                                           context_.api_versions.end());
+    return RenderReleaseChart(std::move(complete), shown, context_.charts);
+  };
+  return round.builds.try_emplace(shown + '\0' + key, std::move(build)).first->second;
 }
 
 ReleaseRenderer::Build& ReleaseRenderer::AddPath(const ReleasePlan::Path& path,
                                                  const std::string& shown, Round& round) {
   const std::string key = shown + '\n' + path.ns + '\n' + path.edits;
-  if (!built_.contains(key))
-    built_.emplace(key, RenderReleasePath(path, shown, options_.kustomize_flags));
-  return round.builds.try_emplace(key, Build{shown, {}, path.ns}).first->second;
+  const auto run = [this, shown, edits = path.edits] {
+    return RenderReleasePath(edits, shown, context_.builds);
+  };
+  return round.builds.try_emplace(key, Build{run, shown, {}, path.ns}).first->second;
 }
 
-ReleaseRenderer::Output ReleaseRenderer::Assemble(const std::vector<input::InputFile>& sources,
-                                                  const Round& round) {
+void ReleaseRenderer::RunBuilds(const Round& round) {
+  std::vector<std::pair<const Build*, Texts*>> pending;
+  for (const auto& [key, build] : round.builds) {
+    const auto [texts, is_new] = built_.try_emplace(key, std::vector<RenderedText>());
+    if (is_new) pending.emplace_back(&build, &texts->second);
+  }
+  RunInParallel(pending.size(), BuildThreads(),
+                [&](std::size_t i) { *pending[i].second = pending[i].first->run(); });
+}
+
+ReleaseRenderer::Output ReleaseRenderer::Assemble(const Round& round) {
   Output output;
-  for (const input::InputFile& file : sources) {
+  output.errors = errors_;
+  for (const input::InputFile& file : sources_) {
     const std::string path = round.changed.empty() ? "" : SourcePath(file.path);
     // A generated kustomization lists only YAML files, so others must stay inputs.
     const bool is_built = file.text || path.ends_with(".yaml") || path.ends_with(".yml");
@@ -145,12 +303,19 @@ ReleaseRenderer::Output ReleaseRenderer::Assemble(const std::vector<input::Input
   for (const auto& [key, build] : round.builds) ++forms[build.source];
   std::map<std::pair<std::string, std::string>, int> labels;
   for (const auto& [key, build] : round.builds) {
-    std::string label = build.is_chart && forms[build.source] == 1 ? "" : build.release;
+    const bool is_alone = build.is_chart && !build.is_remote && forms[build.source] == 1;
+    std::string label = is_alone ? "" : build.release;
     if (const int count = ++labels[{build.source, label}]; count > 1)
       label += " " + std::to_string(count);
     const Texts& texts = built_.at(key);
     if (!texts.ok()) {
-      base::Error& error = output.errors.emplace_back(texts.error());
+      const base::ErrorCode code = texts.error().code;
+      const bool is_uncertain = code == base::ErrorCode::kRefused && !build.unknown.empty();
+      base::Error& error =
+          (is_uncertain                                              ? output.uncertain
+           : build.is_chart && code == base::ErrorCode::kUnsupported ? output.unfetched
+                                                                     : output.errors)
+              .emplace_back(texts.error());
       error.span = {build.source, 0, 0};
       if (!build.release.empty()) error.message.insert(0, "as deployed by " + build.release + ": ");
       continue;
@@ -158,9 +323,14 @@ ReleaseRenderer::Output ReleaseRenderer::Assemble(const std::vector<input::Input
     if (texts->empty()) output.empty_charts.push_back(build.source);
     for (const RenderedText& text : *texts) {
       if (HoldsNothing(text.text)) continue;
-      const std::string name = input::RenderedName(input::RenderedSource(text.name), label);
-      output.files.push_back(input::TextInput(name, arena_.CopyString(text.text)));
-      output.files.back().release_namespace = arena_.CopyString(build.ns);
+      // The templates of a remote chart are no files here, so findings point to its release.
+      const std::string file(input::RenderedSource(text.name));
+      const std::string name =
+          build.is_remote
+              ? input::RenderedName(build.source, label + file.substr(build.source.size()))
+              : input::RenderedName(file, label);
+      output.files.push_back(input::TextInput(name, context_.arena.CopyString(text.text)));
+      output.files.back().release_namespace = context_.arena.CopyString(build.ns);
       if (build.is_chart) {
         variables_.AddHelmOutput(name, build.unknown);
       } else {

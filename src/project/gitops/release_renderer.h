@@ -5,42 +5,65 @@
 // create or patch other releases, so rendering repeats until the result is stable; each distinct
 // build runs only once. One thread.
 
+#include <cstdint>
+#include <functional>
 #include <map>
 #include <set>
+#include <span>
 #include <string>
+#include <utility>
 #include <vector>
 
+#include "project/build_cache.h"
+#include "project/charts.h"
+#include "project/found_files.h"
 #include "project/gitops/flux_variables.h"
 #include "project/gitops/releases.h"
 #include "project/search.h"
 
 namespace portcullis::project {
 
+// What the renderers of one run share.
+struct RenderContext {
+  explicit RenderContext(const SearchOptions& options) : builds(options), charts(options) {}
+
+  BuildCache builds;
+  ChartStore charts;
+  // What the cluster serves, as `.Capabilities.APIVersions` lists it. Rendered CRDs add to it.
+  std::set<std::string> api_versions;
+  base::Arena arena;  // of the rendered texts
+};
+
 class ReleaseRenderer {
  public:
-  // All arguments are borrowed. Rendered texts live in `arena`.
+  // All arguments are borrowed.
   ReleaseRenderer(const SearchOptions& options, GitOpsIndex& index, FluxVariables& variables,
-                  base::Arena& arena)
-      : options_(options), index_(index), variables_(variables), arena_(arena) {}
+                  RenderContext& context)
+      : options_(options), index_(index), variables_(variables), context_(context) {}
 
   struct Output {
     std::vector<input::InputFile> files;
     std::vector<std::string> replaced;  // sources that are not deployed as written
     std::vector<std::string> empty_charts;
     base::ErrorList errors;
+    base::ErrorList unfetched;  // charts with a remote dependency
+    base::ErrorList uncertain;  // charts that failed, perhaps only for lack of a variable's value
   };
-  // `charts` that no release installs get their default values. Adds the output to the index.
-  // `bases` are the kustomizations that `sources` contain only as part of an overlay.
-  Output Run(const std::vector<input::InputFile>& sources, const std::set<std::string>& charts,
-             const std::set<std::string>& bases);
+  // Builds the kustomizations of `sorted`. Its charts get their default values, unless a release
+  // installs them. Adds the output to the index. `edited` are the absolute directories that a
+  // release probably deploys with edits: they are built as written only if that proves wrong.
+  Output Run(std::vector<input::InputFile> files, const FoundFiles::Sorted& sorted,
+             const std::set<std::string>& edited);
 
  private:
   using Texts = base::Result<std::vector<RenderedText>>;
   struct Build {
-    std::string source;  // as shown to the user
+    std::function<Texts()> run;  // on any thread
+    std::string source;          // as shown to the user
     std::string release;
     std::string ns;
     bool is_chart = false;
+    bool is_remote = false;             // `source` holds the release, not the chart
     std::set<std::string> owners = {};  // see ReleaseId
     std::vector<UnknownField> unknown = {};
   };
@@ -50,18 +73,27 @@ class ReleaseRenderer {
     std::set<std::string> charts;
     std::set<std::string> changed;  // paths that a release deploys with changes
     std::set<std::string> unchanged;
+    std::span<const input::InputFile> unscanned;  // for CRDs, until a chart needs them
   };
 
+  bool BuildKustomizations(const std::vector<std::string>& directories);
+  Round Plan(const std::vector<input::InputFile>& files, const FoundFiles::Sorted& sorted);
   void AddRelease(input::Document release, const std::set<std::string>& bases, Round& round);
-  Build& AddChart(const ReleasePlan::Chart& chart, const std::string& shown, Round& round);
+  void ScanCrds(std::span<const input::InputFile> files);
+  Build& AddChart(ReleasePlan::Chart chart, const std::string& shown, Round& round);
   Build& AddPath(const ReleasePlan::Path& path, const std::string& shown, Round& round);
-  Output Assemble(const std::vector<input::InputFile>& sources, const Round& round);
+  void RunBuilds(const Round& round);
+  Output Assemble(const Round& round);
 
   const SearchOptions& options_;
   GitOpsIndex& index_;
   FluxVariables& variables_;
-  base::Arena& arena_;
-  std::map<std::string, Texts> built_;  // with the keys of Round::builds
+  RenderContext& context_;
+  std::vector<input::InputFile> sources_;  // a kustomization is empty until it is built
+  std::set<std::string> unbuilt_;
+  base::ErrorList errors_;                                   // of those builds
+  std::map<std::string, Texts> built_;                       // with the keys of Round::builds
+  std::set<std::pair<std::string, std::uint64_t>> scanned_;  // names and sizes
 };
 
 }  // namespace portcullis::project

@@ -13,7 +13,10 @@
 
 #include "doc/edit.h"
 #include "json/json.h"
+#include "project/gitops/argo_source.h"
 #include "project/gitops/kustomize_edits.h"
+#include "project/gitops/overlay.h"
+#include "project/gitops/release_fields.h"
 #include "project/gitops/releases.h"
 
 namespace portcullis::project {
@@ -78,8 +81,7 @@ class SourceFinder {
     const Value options = FieldAt(source, {"kustomize"});
     std::string unsupported;
     ReleaseEffects effects{.sets_namespace = has_namespace, .renders_charts = true};
-    effects.changes_objects = !ArgoEdits(options, unsupported).empty() || !unsupported.empty() ||
-                              doc::Member(source, "plugin") != nullptr;
+    effects.changes_objects = !ArgoEdits(options, unsupported).empty() || !unsupported.empty();
     const Value recurse = FieldAt(source, {"directory", "recurse"});
     const bool recurses = added_.changes_objects || (recurse.is_bool() && recurse.as_bool());
     const std::string_view url = source.StringAt("repoURL");
@@ -89,6 +91,13 @@ class SourceFinder {
       Add(path, effects, options, recurses, [&](std::string_view part) {
         return index_.LocalDirectory(release_, IsOpenPath(url) ? "" : url, part);
       });
+      // `directory` deploys the files beside a kustomization as they are written.
+      const std::string directory = index_.LocalDirectory(release_, url, path);
+      if (directory.empty() || !HasKustomization(directory) ||
+          ArgoToolOf(source, directory) != ArgoTool::kDirectory)
+        continue;
+      for (std::string& file : ArgoFilesIn(source, directory))
+        sources_.push_back({std::move(file), WithAdded(effects)});
     }
   }
 
@@ -141,11 +150,16 @@ class SourceFinder {
     return paths;
   }
 
-  void Add(std::string_view path, ReleaseEffects effects, const Value& options, bool recurses,
-           const Resolve& resolve) {
+  ReleaseEffects WithAdded(ReleaseEffects effects) const {
     effects.changes_objects |= added_.changes_objects;
     effects.sets_namespace |= added_.sets_namespace;
     effects.substitutes |= added_.substitutes;
+    return effects;
+  }
+
+  void Add(std::string_view path, ReleaseEffects effects, const Value& options, bool recurses,
+           const Resolve& resolve) {
+    effects = WithAdded(effects);
     const bool is_open = IsOpenPath(path);
     // An open path may be any directory below its fixed part.
     if (is_open) path = path.substr(0, path.rfind('/', path.find_first_of(kOpenPathMarks)) + 1);
@@ -197,10 +211,12 @@ class SourceFinder {
 std::vector<ReleaseSource> SourcesOf(const input::Document& release,
                                      std::span<const OutsideChange> changes,
                                      ReleaseEffects inherited, GitOpsIndex& index) {
+  const bool is_unmodelled = !UnmodelledField(release.root).empty();
+  inherited.changes_objects |= is_unmodelled;
   if (release.kind == "FluxInstance") {
     std::string directory = SyncDirectory(release, index);
     if (directory.empty()) return {};
-    return {{std::move(directory), {}}};
+    return {{std::move(directory), {.changes_objects = is_unmodelled}}};
   }
   SourceFinder finder(release, changes, inherited, index);
   const Value spec = FieldAt(release.root, {"spec"});
@@ -221,6 +237,30 @@ std::vector<ReleaseSource> SourcesOf(const input::Document& release,
                .renders_charts = true});
   }
   return finder.Take();
+}
+
+std::vector<std::pair<std::string, std::string>> EditsOf(const input::Document& release,
+                                                         GitOpsIndex& index) {
+  std::vector<std::pair<std::string, std::string>> found;
+  const Value spec = FieldAt(release.root, {"spec"});
+  const auto add = [&](std::string edits, const auto& find_directory) {
+    if (edits.empty()) return;
+    if (std::string directory = find_directory(); !directory.empty())
+      found.emplace_back(std::move(directory), std::move(edits));
+  };
+  if (release.kind == "Kustomization") {
+    add(FluxEdits(spec), [&] {
+      return index.FluxDirectory(release, FieldAt(spec, {"sourceRef"}), spec.StringAt("path", "."));
+    });
+  } else if (release.kind == "Application") {
+    for (const Value& source : ArgoSources(spec)) {
+      std::string unsupported;
+      add(ArgoEdits(FieldAt(source, {"kustomize"}), unsupported), [&] {
+        return index.LocalDirectory(release, source.StringAt("repoURL"), source.StringAt("path"));
+      });
+    }
+  }
+  return found;
 }
 
 std::vector<ReleaseSource> SourcesOfTemplate(const input::Document& from, std::string_view text,

@@ -8,6 +8,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "project/gitops/gitops_index.h"
@@ -25,6 +26,11 @@ struct ReleaseSource {
 std::vector<ReleaseSource> SourcesOf(const input::Document& release,
                                      std::span<const OutsideChange> changes,
                                      ReleaseEffects inherited, GitOpsIndex& index);
+
+// The directories that a Flux Kustomization or an Application deploys with edits (overlay.h), each
+// with its edits.
+std::vector<std::pair<std::string, std::string>> EditsOf(const input::Document& release,
+                                                         GitOpsIndex& index);
 
 // For a Helm template of releases, or other text that cannot be parsed. `from` names its file.
 std::vector<ReleaseSource> SourcesOfTemplate(const input::Document& from, std::string_view text,

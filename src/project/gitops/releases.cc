@@ -7,11 +7,17 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
+#include "functions/crypto.h"
 #include "input/document_stream.h"
 #include "json/json.h"
+#include "project/found_files.h"
+#include "project/gitops/argo_source.h"
+#include "project/gitops/flux_values.h"
 #include "project/gitops/kustomize_edits.h"
 #include "project/gitops/overlay.h"
+#include "project/gitops/release_fields.h"
 #include "project/neighbours.h"
 
 namespace portcullis::project {
@@ -20,6 +26,48 @@ namespace {
 using doc::Value;
 
 bool IsTrue(const Value& value) { return value.is_bool() && value.as_bool(); }
+
+// Flux ends a name that is too long for Helm with a part of its digest.
+std::string FluxReleaseName(const input::Document& release) {
+  constexpr std::size_t kLongest = 53;
+  constexpr std::size_t kDigits = 12;
+  const Value spec = FieldAt(release.root, {"spec"});
+  std::string name(spec.StringAt("releaseName"));
+  if (name.empty()) {
+    const std::string target(spec.StringAt("targetNamespace"));
+    name = (target.empty() ? "" : target + "-") + std::string(release.name());
+  }
+  if (name.size() <= kLongest) return name;
+  return name.substr(0, kLongest - kDigits - 1) + "-" +
+         std::string(functions::Sha256(name).view().substr(0, kDigits));
+}
+
+// Argo CD escapes the commas of a value, unless it is a list.
+std::string ArgoSetFlag(const Value& parameter) {
+  std::string flag = IsTrue(FieldAt(parameter, {"forceString"})) ? "--set-string=" : "--set=";
+  flag.append(parameter.StringAt("name")).append("=");
+  const std::string_view value = parameter.StringAt("value");
+  const bool is_list = value.starts_with('{') && value.ends_with('}');
+  for (const char c : value) {
+    if (c == ',' && !is_list && !flag.ends_with('\\')) flag += '\\';
+    flag += c;
+  }
+  return flag;
+}
+
+// Argo CD takes a repository without a scheme for an OCI registry.
+ChartReference ArgoChart(const Value& source) {
+  ChartReference chart{std::string(source.StringAt("repoURL")),
+                       std::string(source.StringAt("chart")),
+                       std::string(source.StringAt("targetRevision"))};
+  if (chart.repository.find("://") == std::string::npos) {
+    chart.repository.insert(0, "oci://");
+  } else if (chart.repository.starts_with("oci://")) {
+    chart.may_move = true;
+    if (chart.repository.ends_with("/" + chart.name)) chart.name.clear();
+  }
+  return chart;
+}
 
 bool IsOpenShiftTemplate(std::string_view api_version, std::string_view kind) {
   return kind == "Template" && api_version.starts_with("template.openshift.io/");
@@ -38,10 +86,10 @@ class ReleasePlanner {
       : release_(release), spec_(FieldAt(release.root, {"spec"})), index_(index) {}
 
   ReleasePlan Plan() {
+    if (!IsUnsupportedRelease(release_.api_version, release_.kind)) CheckFields(release_);
     if (IsOpenShiftTemplate(release_.api_version, release_.kind)) {
-      Unchecked(
-          "its objects are not processed; use: oc process --local -o yaml -f FILE | "
-          "portcullis apply ... -r -");
+      Unchecked("its objects are not processed; use: oc process --local -o yaml -f FILE | " +
+                std::string(kPipeToApply));
     } else if (IsUnsupportedRelease(release_.api_version, release_.kind)) {
       Unchecked("this kind is not rendered");
     } else if (release_.kind == "HelmRelease") {
@@ -59,18 +107,36 @@ class ReleasePlanner {
   }
 
  private:
-  static constexpr const char* kRemoteChart = "its chart is not in this repository";
-
   bool Unchecked(std::string reason) {
     if (plan_.unchecked.empty()) plan_.unchecked = std::move(reason);
     return false;
   }
 
-  void Unsupported(const Value& object, std::initializer_list<std::string_view> fields) {
-    for (const std::string_view field : fields) {
-      if (doc::Member(object, field) != nullptr)
-        Unchecked("its field " + std::string(field) + " is not applied");
+  void CheckFields(const input::Document& object) {
+    const std::string field = UnmodelledField(object.root);
+    if (field.empty()) return;
+    Unchecked(&object == &release_ ? "its field " + field + " is not applied"
+                                   : "the field " + field + " of its " + std::string(object.kind) +
+                                         " is not applied");
+  }
+
+  // The directory of a Flux source, if that is this repository.
+  std::string FluxDirectory(const input::Document& from, const Value& source,
+                            std::string_view path) {
+    std::string directory = index_.FluxDirectory(from, source, path);
+    if (!directory.empty() && source.StringAt("kind") == "GitRepository") {
+      if (const auto* git = index_.Find("GitRepository", source.StringAt("name"), from))
+        CheckFields(git->document);
     }
+    return directory;
+  }
+
+  // Whether a remote chart is to be planned. `can_fetch`: it is in a chart repository or registry.
+  bool Fetches(bool can_fetch) {
+    if (can_fetch && index_.fetches_charts()) return true;
+    plan_.has_remote_chart = true;
+    plan_.can_fetch = plan_.can_fetch || can_fetch;
+    return false;
   }
 
   bool RequireInputs(const std::string& directory) {
@@ -79,8 +145,12 @@ class ReleasePlanner {
   }
 
   void AddFluxKustomization() {
-    const std::string directory =
-        index_.FluxDirectory(release_, FieldAt(spec_, {"sourceRef"}), spec_.StringAt("path", "."));
+    const std::string_view path = spec_.StringAt("path", ".");
+    if (path.find("${") != std::string_view::npos) {
+      Unchecked("its path has a variable without a value; pass --flux-var NAME=VALUE");
+      return;
+    }
+    const std::string directory = FluxDirectory(release_, FieldAt(spec_, {"sourceRef"}), path);
     if (!RequireInputs(directory)) return;
     if (MovesWholeRepository(spec_.StringAt("path"), spec_)) {
       Unchecked("it deploys a whole repository to one namespace");
@@ -100,147 +170,251 @@ class ReleasePlanner {
       plan_.paths.push_back({directory, {}, {}, index_.neighbours().PartsOf(directory, {})});
   }
 
-  void AddArgoPath(const Value& source, const std::string& directory) {
-    const std::string ns(FieldAt(spec_, {"destination"}).StringAt("namespace"));
-    const Value options = FieldAt(source, {"kustomize"});
-    const std::set<std::string> parts = index_.neighbours().PartsOf(directory, options);
-    base::Arena arena;
-    if (const Value kustomization = ReadKustomizationIn(directory, arena).value_or(Value::Null());
-        kustomization.is_map()) {
-      std::string unsupported;
-      const bool needs_namespace =
-          kustomization.StringAt("namespace").empty() && std::ranges::any_of(parts, LacksNamespace);
-      plan_.paths.push_back(
-          {directory, ArgoEdits(options, unsupported), needs_namespace ? ns : "", parts});
-      if (!unsupported.empty()) Unchecked("its field kustomize." + unsupported + " is not applied");
-      return;
-    }
-    Unsupported(source, {"kustomize"});
-    const bool recurses = IsTrue(FieldAt(source, {"directory", "recurse"}));
-    for (const std::string& file : parts) {
-      if (!recurses && file.rfind('/') != directory.size()) continue;
-      if (file.ends_with(".jsonnet")) Unchecked("its Jsonnet files are not evaluated");
-      if (input::HasManifestExtension(file))
-        plan_.paths.push_back({file, {}, LacksNamespace(file) ? ns : "", {file}});
-    }
-  }
-
-  // `path` is relative to the root of the repository.
+  // `path` is relative to the root of the repository at `url`.
   bool AddValuesFile(std::string_view url, const std::filesystem::path& path, bool optional,
-                     HelmOptions& options) {
+                     std::vector<std::string>& files) {
+    if (index_.LocalDirectory(release_, url, ".").empty() && !url.empty())
+      return Unchecked("its values file " + path.string() + " is in another repository");
     const std::string directory = index_.LocalDirectory(release_, url, path.parent_path().string());
     const std::string file = directory + "/" + path.filename().string();
     std::error_code error;
     if (directory.empty() || !std::filesystem::is_regular_file(file, error)) {
       return optional || Unchecked("its values file " + path.string() + " was not found");
     }
-    options.values_files.push_back(file);
+    files.push_back(file);
     return true;
   }
 
-  bool AddValuesFrom(const Value& reference, HelmOptions& options) {
+  // `path` is relative to a remote chart, which is not there yet.
+  bool AddPackagedFile(const std::filesystem::path& path, std::vector<std::string>& files) {
+    files.push_back(path.relative_path().lexically_normal().string());
+    return !files.back().starts_with("..") ||
+           Unchecked("its values file " + path.string() + " is outside the chart");
+  }
+
+  bool AddValuesFrom(const Value& reference, FluxValues& values) {
     const std::string kind(reference.StringAt("kind", "ConfigMap"));
     const std::string name(reference.StringAt("name"));
+    const bool optional = IsTrue(FieldAt(reference, {"optional"}));
+    const std::string subject = "its values in " + kind + " " + name;
     const GitOpsIndex::Object* source = index_.Find(kind, name, release_);
+    auto data = DataOf(source == nullptr ? Value::Null() : source->document.root);
     const std::string key(reference.StringAt("valuesKey", "values.yaml"));
-    const auto value = source == nullptr ? std::nullopt : DataOf(source->document.root)[key];
-    if (!value) {
-      Unchecked("its values in " + kind + " " + name +
-                " are missing, ambiguous, patched or encrypted");
-      return source == nullptr && IsTrue(FieldAt(reference, {"optional"}));
+    if (source != nullptr && optional && !data.contains(key)) return true;
+    if (!data[key]) {
+      Unchecked(subject + " are missing, ambiguous, patched or encrypted");
+      return source == nullptr && optional;
     }
-    if (const std::string target(reference.StringAt("targetPath")); !target.empty()) {
-      options.flags.push_back("--set=" + target + "=" + *value);
-    } else {
-      options.values.push_back(*value);
+    return values.Add(reference, *data[key]) || Unchecked(subject + " cannot be parsed");
+  }
+
+  const input::Document* FindSource(const Value& reference, const input::Document& from) {
+    const std::string kind(reference.StringAt("kind"));
+    const std::string name(reference.StringAt("name"));
+    const auto* source = index_.Find(kind, name, from, reference.StringAt("namespace"));
+    if (source == nullptr) {
+      Unchecked("its " + kind + " " + name + " is missing, ambiguous or patched");
+      return nullptr;
     }
-    return true;
+    CheckFields(source->document);
+    return &source->document;
+  }
+
+  bool SetRemote(ChartReference remote, ReleasePlan::Chart& chart) {
+    chart.remote = std::move(remote);
+    return chart.remote.IsValid() ||
+           Unchecked("its chart " + chart.remote.ToString() + " has a variable or no usable URL");
+  }
+
+  bool LocateOciChart(const Value& reference, ReleasePlan::Chart& chart) {
+    const input::Document* source = Fetches(true) ? FindSource(reference, release_) : nullptr;
+    if (source == nullptr) return false;
+    const Value spec = FieldAt(source->root, {"spec"});
+    const Value ref = FieldAt(spec, {"ref"});
+    const std::string_view version =
+        ref.StringAt("digest", ref.StringAt("semver", ref.StringAt("tag", "latest")));
+    return SetRemote({std::string(spec.StringAt("url")),
+                      {},
+                      std::string(version),
+                      /*may_move=*/true,
+                      IsTrue(FieldAt(spec, {"insecure"}))},
+                     chart);
+  }
+
+  // `spec` is that of a HelmChart, or of the template for one. `from` holds it.
+  bool LocateFluxChart(const Value& spec, const input::Document& from, ReleasePlan::Chart& chart) {
+    const Value reference = FieldAt(spec, {"sourceRef"});
+    if (reference.StringAt("kind") == "GitRepository")
+      chart.directory = FluxDirectory(from, reference, spec.StringAt("chart"));
+    if (!IsChart(chart.directory)) {
+      const input::Document* source = Fetches(reference.StringAt("kind") == "HelmRepository")
+                                          ? FindSource(reference, from)
+                                          : nullptr;
+      if (source == nullptr) return false;
+      const Value repository = FieldAt(source->root, {"spec"});
+      if (!SetRemote({std::string(repository.StringAt("url")), std::string(spec.StringAt("chart")),
+                      std::string(spec.StringAt("version")), /*may_move=*/false,
+                      IsTrue(FieldAt(repository, {"insecure"}))},
+                     chart))
+        return false;
+    }
+    chart.may_lack_files = IsTrue(FieldAt(spec, {"ignoreMissingValuesFiles"}));
+    return std::ranges::all_of(doc::Items(spec, "valuesFiles"), [&](const Value& file) {
+      if (!file.is_string()) return Unchecked("its valuesFiles are not all names");
+      if (!chart.default_values) chart.default_values.emplace();
+      return chart.directory.empty()
+                 ? AddPackagedFile(file.as_string(), *chart.default_values)
+                 : AddValuesFile({}, file.as_string(), chart.may_lack_files, *chart.default_values);
+    });
+  }
+
+  bool LocateReleaseChart(ReleasePlan::Chart& chart) {
+    const Value reference = FieldAt(spec_, {"chartRef"});
+    if (!reference.is_map())
+      return LocateFluxChart(FieldAt(spec_, {"chart", "spec"}), release_, chart);
+    if (reference.StringAt("kind") == "OCIRepository") return LocateOciChart(reference, chart);
+    if (reference.StringAt("kind") != "HelmChart") return Fetches(false);
+    const input::Document* source = FindSource(reference, release_);
+    return source != nullptr && LocateFluxChart(FieldAt(source->root, {"spec"}), *source, chart);
   }
 
   void AddHelmRelease() {
-    const Value chart = FieldAt(spec_, {"chart", "spec"});
-    const Value source = FieldAt(chart, {"sourceRef"});
-    const std::string directory =
-        source.StringAt("kind") == "GitRepository"
-            ? index_.FluxDirectory(release_, source, chart.StringAt("chart"))
-            : "";
-    if (!IsChart(directory)) {
-      Unchecked(kRemoteChart);
-      return;
-    }
-    HelmOptions options;
+    ReleasePlan::Chart chart;
+    if (!LocateReleaseChart(chart)) return;
+    HelmOptions& options = chart.options;
     const std::string target(spec_.StringAt("targetNamespace"));
-    options.ns = target.empty() ? std::string(release_.namespace_name()) : target;
-    const std::string name = (target.empty() ? "" : target + "-") + std::string(release_.name());
-    options.release = spec_.StringAt("releaseName", name);
-    for (const Value& file : doc::Items(chart, "valuesFiles")) {
-      if (file.is_string() &&
-          !AddValuesFile({}, file.as_string(), IsTrue(FieldAt(chart, {"ignoreMissingValuesFiles"})),
-                         options))
-        return;
-    }
+    chart.ns = options.ns = target.empty() ? std::string(release_.namespace_name()) : target;
+    options.release = FluxReleaseName(release_);
+    FluxValues values(FieldAt(spec_, {"values"}));
     for (const Value& reference : doc::Items(spec_, "valuesFrom")) {
-      if (!AddValuesFrom(reference, options)) return;
+      if (!AddValuesFrom(reference, values)) return;
     }
-    if (const Value* values = doc::Member(spec_, "values"))
-      options.values.push_back(json::ToString(*values));
-    plan_.charts.push_back({directory, std::move(options), PostRendererEdits(spec_)});
+    values.AddTo(options);
+    const auto is_on = [this](const char* action, const char* field) {
+      return IsTrue(FieldAt(spec_, {action, field}));
+    };
+    if (!is_on("test", "enable")) {
+      options.flags.emplace_back("--skip-tests");
+      if (is_on("install", "disableHooks") && is_on("upgrade", "disableHooks"))
+        options.flags.emplace_back("--no-hooks");
+    }
+    if (is_on("install", "disableSchemaValidation"))
+      options.flags.emplace_back("--skip-schema-validation");
+    chart.post_renderers = PostRendererEdits(spec_);
+    chart.post_renders_hooks = spec_.StringAt("postRenderStrategy") != "nohooks";
+    plan_.charts.push_back(std::move(chart));
   }
 
-  bool AddArgoValuesFile(const Value& source, std::string_view file, HelmOptions& options) {
-    const bool optional = IsTrue(FieldAt(source, {"helm", "ignoreMissingValueFiles"}));
+  bool AddArgoValuesFile(const Value& source, const std::string& file, ReleasePlan::Chart& chart) {
+    std::vector<std::string>& files = chart.options.values_files;
+    if (file.find("://") != std::string::npos || file.find_first_of("*?[{") != std::string::npos)
+      return Unchecked("its values file " + file + " is a URL or a pattern");
     for (const Value& other : doc::Items(spec_, "sources")) {
       const std::string prefix = "$" + std::string(other.StringAt("ref")) + "/";
       if (file.starts_with(prefix))
-        return AddValuesFile(other.StringAt("repoURL"), file.substr(prefix.size()), optional,
-                             options);
+        return AddValuesFile(other.StringAt("repoURL"), file.substr(prefix.size()),
+                             chart.may_lack_files, files);
     }
-    return AddValuesFile({}, std::filesystem::path(source.StringAt("path")) / file, optional,
-                         options);
+    if (chart.directory.empty()) return AddPackagedFile(file, files);
+    return AddValuesFile({}, std::filesystem::path(source.StringAt("path")) / file,
+                         chart.may_lack_files, files);
   }
 
-  void AddArgoSource(const Value& source) {
-    const std::string_view path = source.StringAt("path");
-    if (!source.StringAt("chart").empty()) {
-      Unchecked(kRemoteChart);
-      return;
-    }
-    if (path.empty() && !source.StringAt("ref").empty()) return;  // it only provides values files
-    const std::string directory = index_.LocalDirectory(release_, source.StringAt("repoURL"), path);
-    Unsupported(source, {"plugin"});
-    if (!directory.empty() && HasArgoOverrides(directory, release_.name()))
-      Unchecked("its overrides in .argocd-source files are not applied");
-    if (!IsChart(directory)) {
-      if (RequireInputs(directory)) AddArgoPath(source, directory);
-      return;
-    }
+  void AddArgoChart(const Value& source, ReleasePlan::Chart chart) {
     const Value helm = FieldAt(source, {"helm"});
-    Unsupported(helm, {"fileParameters"});
-    HelmOptions options;
-    options.release = helm.StringAt("releaseName", release_.name());
-    options.ns = FieldAt(spec_, {"destination"}).StringAt("namespace");
+    HelmOptions& options = chart.options;
+    const auto text_or = [&helm](const char* field, std::string_view otherwise) {
+      return helm.StringAt(field).empty() ? otherwise : helm.StringAt(field);
+    };
+    chart.ns = FieldAt(spec_, {"destination"}).StringAt("namespace");
+    chart.may_lack_files = IsTrue(FieldAt(helm, {"ignoreMissingValueFiles"}));
+    options.release = text_or("releaseName", release_.name());
+    options.ns = text_or("namespace", chart.ns);
+    options.kube_version = helm.StringAt("kubeVersion");
+    for (const Value& version : doc::Items(helm, "apiVersions")) {
+      if (version.is_string()) options.api_versions.emplace_back(version.as_string());
+    }
+    std::set<std::string> listed;  // a file counts where it is first listed
     for (const Value& file : doc::Items(helm, "valueFiles")) {
-      if (file.is_string() && !AddArgoValuesFile(source, file.as_string(), options)) return;
+      if (file.is_string() && listed.emplace(file.as_string()).second &&
+          !AddArgoValuesFile(source, std::string(file.as_string()), chart))
+        return;
     }
     const Value* object = doc::Member(helm, "valuesObject");
     options.values.push_back(object != nullptr ? json::ToString(*object)
                                                : std::string(helm.StringAt("values")));
-    for (const Value& parameter : doc::Items(helm, "parameters")) {
-      std::string flag = IsTrue(FieldAt(parameter, {"forceString"})) ? "--set-string=" : "--set=";
-      flag.append(parameter.StringAt("name")).append("=");
-      const std::string_view value = parameter.StringAt("value");
-      for (const char c : value) {
-        if (c == ',' && !value.starts_with('{') && !flag.ends_with('\\')) flag += '\\';
-        flag += c;
+    for (const Value& parameter : doc::Items(helm, "parameters"))
+      options.flags.push_back(ArgoSetFlag(parameter));
+    if (IsTrue(FieldAt(helm, {"skipTests"}))) options.flags.emplace_back("--skip-tests");
+    if (IsTrue(FieldAt(helm, {"skipSchemaValidation"})))
+      options.flags.emplace_back("--skip-schema-validation");
+    plan_.charts.push_back(std::move(chart));
+  }
+
+  void AddArgoKustomization(const Value& source, const std::string& directory, std::string ns) {
+    const Value options = FieldAt(source, {"kustomize"});
+    const std::set<std::string> parts = index_.neighbours().PartsOf(directory, options);
+    if (!ReadKustomizationIn(directory, arena_)
+             .value_or(Value::Null())
+             .StringAt("namespace")
+             .empty() ||
+        std::ranges::none_of(parts, LacksNamespace))
+      ns.clear();
+    std::string unsupported;
+    plan_.paths.push_back({directory, ArgoEdits(options, unsupported), std::move(ns), parts});
+    if (!unsupported.empty()) Unchecked("its field kustomize." + unsupported + " is not applied");
+  }
+
+  void AddArgoDirectory(const Value& source, const std::string& directory) {
+    const ArgoTool tool = ArgoToolOf(source, directory);
+    const std::string ns(FieldAt(spec_, {"destination"}).StringAt("namespace"));
+    if (tool == ArgoTool::kHelm && IsChart(directory)) {
+      AddArgoChart(source, {directory, {}});
+    } else if (tool == ArgoTool::kKustomize && HasKustomization(directory)) {
+      if (RequireInputs(directory)) AddArgoKustomization(source, directory, ns);
+    } else if (tool != ArgoTool::kDirectory) {
+      Unchecked("its fields helm, kustomize and directory do not fit the files at its path");
+    } else if (RequireInputs(directory)) {
+      for (const std::string& file : ArgoFilesIn(source, directory)) {
+        if (file.ends_with(".jsonnet")) {
+          Unchecked("its Jsonnet files are not evaluated");
+        } else {
+          plan_.paths.push_back({file, {}, LacksNamespace(file) ? ns : "", {file}});
+        }
       }
-      options.flags.push_back(std::move(flag));
     }
-    plan_.charts.push_back({directory, std::move(options)});
+  }
+
+  void AddArgoSource(const Value& written) {
+    const std::optional<Value> expanded = WithArgoVariables(release_.root, written, arena_);
+    if (!expanded) Unchecked("it uses $ARGOCD_APP_REVISION, which only Argo CD knows");
+    const Value source = expanded.value_or(written);
+    const std::string_view url = source.StringAt("repoURL");
+    const std::string_view path = source.StringAt("path");
+    if (!source.StringAt("chart").empty() || url.starts_with("oci://")) {
+      // An artifact without Helm options may hold plain manifests.
+      const bool is_chart = !source.StringAt("chart").empty() ||
+                            (doc::Member(source, "helm") != nullptr &&
+                             path.find_first_not_of("./") == std::string_view::npos);
+      if (ReleasePlan::Chart chart; Fetches(is_chart) && SetRemote(ArgoChart(source), chart))
+        AddArgoChart(source, std::move(chart));
+      return;
+    }
+    if (path.empty() && !source.StringAt("ref").empty()) return;  // it only provides values files
+    const std::string directory = index_.LocalDirectory(release_, url, path);
+    if (directory.empty()) {
+      RequireInputs(directory);
+      return;
+    }
+    if (HasArgoOverrides(directory, release_.name()))
+      Unchecked("its overrides in .argocd-source files are not applied");
+    AddArgoDirectory(source, directory);
   }
 
   const input::Document& release_;
   Value spec_;
   GitOpsIndex& index_;
+  base::Arena arena_;
   ReleasePlan plan_;
 };
 

@@ -4,11 +4,13 @@
 // Objects that make a GitOps controller deploy other objects: Flux HelmReleases and Kustomizations,
 // Argo CD Applications and ApplicationSets (docs/gitops.md). One thread.
 
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "project/charts.h"
 #include "project/gitops/gitops_index.h"
 #include "project/render.h"
 
@@ -18,9 +20,15 @@ bool IsRelease(std::string_view api_version, std::string_view kind);
 
 struct ReleasePlan {
   struct Chart {
-    std::string directory;  // absolute
-    HelmOptions options;
+    std::string directory;  // absolute; empty for a remote chart
+    HelmOptions options;    // values files that are not absolute lie in the remote chart
     std::vector<std::string> post_renderers = {};  // see overlay.h
+    bool post_renders_hooks = false;
+    std::string ns = {};  // for objects that have none
+    ChartReference remote = {};
+    // Files that together replace the chart's values.yaml.
+    std::optional<std::vector<std::string>> default_values = {};
+    bool may_lack_files = false;  // missing values files are left out
   };
   // Manifests that the release deploys.
   struct Path {
@@ -31,9 +39,11 @@ struct ReleasePlan {
 
     bool changes_objects() const { return !edits.empty() || !ns.empty(); }
   };
-  std::vector<Chart> charts;  // local charts to render
+  std::vector<Chart> charts;  // to render
   std::string unchecked;      // why the charts and the inputs do not cover what it deploys
   std::vector<Path> paths = {};
+  bool has_remote_chart = false;  // that is not fetched, and so not among `charts`
+  bool can_fetch = false;         // --fetch-charts may find it
 };
 
 ReleasePlan PlanRelease(const input::Document& release, GitOpsIndex& index);

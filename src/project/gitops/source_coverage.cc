@@ -78,7 +78,10 @@ bool MissedResources::Search(const std::string& path, ReleaseEffects effects) {
   if (!fs::is_directory(status)) {
     return is_resource && IsAffected(path, effects) && IsDeployedFile(path, neighbours) && counts();
   }
-  if (effects.renders_charts && IsChart(path)) return resources_.Overlaps(path) && counts();
+  if (effects.renders_charts && IsChart(path)) {
+    if (resources_.Overlaps(path)) return counts();
+    if (!HasKustomization(path)) return false;
+  }
   if (is_resource && found_.IsAccountedFor(path)) return IsAffected(path, effects) && counts();
   const std::vector<std::string> entries = neighbours.EntriesOf(path);
   if (neighbours.HasPatches(path)) {

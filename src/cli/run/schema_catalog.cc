@@ -1,0 +1,240 @@
+#include "cli/run/schema_catalog.h"
+
+#include <chrono>
+#include <cstddef>
+#include <filesystem>
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <system_error>
+#include <utility>
+#include <vector>
+
+#include "base/join.h"
+#include "doc/edit.h"
+#include "engine/manifest.h"
+#include "json/json.h"
+#include "net/guarded_client.h"
+#include "project/cache.h"
+#include "project/json_schema.h"
+#include "project/parallel.h"
+#include "project/schema_locations.h"
+#include "report/findings.h"
+#include "transport/trust_store.h"
+
+namespace portcullis::cli {
+namespace {
+
+using doc::Value;
+
+// The search for the schema of one kind in one version.
+struct SchemaSearch {
+  std::string api_version;
+  std::string kind;
+  std::string place;  // where it was found; empty: nowhere
+  base::Arena arena;
+  Value schema;
+  std::optional<base::Error> error;
+  std::string outage;  // why an old copy was used
+};
+
+// Thread-safe.
+class SchemaFinder {
+ public:
+  SchemaFinder(const Args& args, std::shared_ptr<transport::TrustStore> trust)
+      : locations_(args.apply.schemas),
+        cache_("schemas", args.search.cache),
+        client_(std::move(trust)) {}
+
+  base::Result<void> Find(SchemaSearch& search) {
+    for (const std::string& location : locations_) {
+      PC_ASSIGN(const std::vector<std::string> places,
+                project::SchemaPlaces(location, search.api_version, search.kind));
+      for (const std::string& place : places) {
+        if (project::IsSchemaUrl(place)) {
+          PC_TRY(ReadUrl(place, search));
+        } else if (std::error_code error; std::filesystem::exists(place, error) || error) {
+          PC_ASSIGN(const std::string text, input::ReadWhole({.path = place}));
+          PC_TRY(Take(text, place, search));
+        }
+        if (!search.place.empty()) return {};
+      }
+    }
+    return {};
+  }
+
+ private:
+  static base::Result<void> Take(const std::string& text, const std::string& place,
+                                 SchemaSearch& search) {
+    auto parsed = json::Parse(search.arena.CopyString(text), search.arena);
+    if (parsed.ok()) parsed = project::StructuralSchema(*parsed, search.arena);
+    if (!parsed.ok())
+      return base::Error(base::ErrorCode::kInvalid, place + ": " + parsed.error().message);
+    search.schema = *parsed;
+    search.place = place;
+    return {};
+  }
+
+  // Empty if the server has no such file.
+  base::Result<std::string> Download(const net::Endpoint& endpoint) {
+    const net::Guard guard{&any_host_, "--schemas", endpoint.host};
+    net::TaskBudget budget(std::chrono::steady_clock::now() + std::chrono::minutes(1), memory_);
+    net::HttpRequest request;
+    request.url = endpoint.url.ToString();
+    request.max_buffered = kLargestSchema;
+    PC_ASSIGN(net::HttpResponse response,
+              client_.SendWithRetries(std::move(request), guard, budget));
+    if (response.status == 404) return std::string();
+    if (response.status == 200 && !response.body.empty()) return std::move(response.body);
+    return base::Error(base::ErrorCode::kIo, "GET " + endpoint.Shown() + ": status " +
+                                                 std::to_string(response.status) +
+                                                 (response.status == 200 ? " without a body" : ""));
+  }
+
+  // That a schema was absent is believed only while the server cannot be asked.
+  base::Result<void> ReadUrl(const std::string& url, SchemaSearch& search) {
+    PC_ASSIGN(const net::Endpoint endpoint, net::ParseEndpoint(url));
+    const auto cached = cache_.Read(url);
+    if (cached && !cached->text.empty() && cached->age < std::chrono::days(1))
+      return Take(cached->text, endpoint.Shown(), search);
+    auto downloaded = Download(endpoint);
+    if (!downloaded.ok() && !cached) return downloaded.TakeError();
+    if (!downloaded.ok()) search.outage = downloaded.error().message;
+    const std::string& text = downloaded.ok() ? *downloaded : cached->text;
+    if (!text.empty()) PC_TRY(Take(text, endpoint.Shown(), search));
+    if (downloaded.ok()) cache_.Write(url, text);
+    return {};
+  }
+
+  static constexpr std::size_t kLargestSchema = std::size_t{32} << 20;
+
+  const std::vector<std::string>& locations_;
+  project::Cache cache_;
+  net::GuardedClient client_;
+  const net::HostList any_host_ = net::HostList::Parse({"*"}).value();
+  base::ByteBudget memory_{16 * kLargestSchema};
+};
+
+// A mistyped location must not look like a catalogue that lacks every kind.
+base::Result<void> CheckLocation(const std::string& location) {
+  PC_TRY(project::SchemaPlaces(location, "example.com/v1", "Example"));
+  if (project::IsCatalogName(location) || project::IsSchemaUrl(location)) return {};
+  const std::size_t variable = location.find("{{");
+  const std::string directory = variable == std::string::npos
+                                    ? location
+                                    : location.substr(0, location.rfind('/', variable) + 1);
+  if (std::error_code error;
+      std::filesystem::is_directory(directory.empty() ? "." : directory, error))
+    return {};
+  return base::Error(base::ErrorCode::kNotFound,
+                     "expected a directory, a URL, crds-catalog or flux-schema");
+}
+
+std::vector<std::unique_ptr<SchemaSearch>> KindsWithoutSchema(const schema::TypeTable& types,
+                                                              input::DocumentStream& resources) {
+  std::set<std::pair<std::string, std::string>> kinds;
+  const auto note = [&](std::string_view api_version, std::string_view kind) {
+    const std::string_view group = schema::ParseApiVersion(api_version).group;
+    if (group.find('.') != std::string_view::npos && types.PreferredKind(group, kind) == nullptr &&
+        input::RoleOf(api_version, kind) != input::DocumentRole::kToolConfig)
+      kinds.emplace(api_version, kind);
+    return false;
+  };
+  input::Document unused;
+  resources.Next(&unused, note);
+  resources.Rewind();
+  std::vector<std::unique_ptr<SchemaSearch>> searches;
+  for (const auto& [api_version, kind] : kinds) {
+    searches.push_back(std::make_unique<SchemaSearch>());
+    searches.back()->api_version = api_version;
+    searches.back()->kind = kind;
+  }
+  return searches;
+}
+
+Value MapOf(std::initializer_list<std::pair<std::string_view, Value>> members, base::Arena& arena) {
+  doc::MapBuilder map;
+  for (const auto& [key, value] : members) map.Set(key, value);
+  return map.Build(arena);
+}
+
+// Adds the version to those of its kind that `versions` already holds.
+base::ErrorList Define(SchemaSearch& search, doc::ListBuilder& versions, schema::TypeTable& types) {
+  base::Arena& arena = search.arena;
+  const schema::GroupVersion name = schema::ParseApiVersion(search.api_version);
+  versions.Add(MapOf({{"name", Value::String(name.version)},
+                      {"served", Value::Bool(true)},
+                      {"storage", Value::Bool(versions.size() == 0)},
+                      {"schema", MapOf({{"openAPIV3Schema", search.schema}}, arena)}},
+                     arena));
+  const Value names = MapOf({{"kind", Value::String(search.kind)},
+                             {"plural", doc::MakeString(arena, engine::GuessPlural(search.kind))}},
+                            arena);
+  const Value spec = MapOf({{"group", Value::String(name.group)},
+                            {"scope", Value::String("Namespaced")},
+                            {"names", names},
+                            {"versions", versions.Build(arena)}},
+                           arena);
+  return types.AddCrd(MapOf({{"apiVersion", Value::String("apiextensions.k8s.io/v1")},
+                             {"kind", Value::String("CustomResourceDefinition")},
+                             {"spec", spec}},
+                            arena));
+}
+
+}  // namespace
+
+std::unique_ptr<const engine::Snapshot> LoadSchemas(const Args& args,
+                                                    const engine::Snapshot& snapshot,
+                                                    input::DocumentStream& resources,
+                                                    DiagnosticSink& sink) {
+  constexpr std::size_t kDownloads = 8;
+  if (args.apply.schemas.empty()) return nullptr;
+  for (const std::string& location : args.apply.schemas) {
+    const auto checked = CheckLocation(location);
+    if (checked.ok()) continue;
+    sink.Error({checked.error().code, "--schemas " + location + ": " + checked.error().message});
+    return nullptr;
+  }
+  const auto trust = transport::TrustStore::Create({});
+  if (!trust.ok()) {
+    sink.Error(trust.error());
+    return nullptr;
+  }
+  const auto searches = KindsWithoutSchema(*snapshot.types, resources);
+  SchemaFinder finder(args, *trust);
+  project::RunInParallel(searches.size(), kDownloads, [&](std::size_t i) {
+    if (auto found = finder.Find(*searches[i]); !found.ok()) searches[i]->error = found.TakeError();
+  });
+  auto types = std::make_shared<schema::TypeTable>(snapshot.types.get());
+  std::map<std::pair<std::string_view, std::string_view>, doc::ListBuilder> versions;
+  std::vector<std::string> failures;
+  std::string outage;
+  for (const auto& search : searches) {
+    if (outage.empty()) outage = search->outage;
+    if (search->error) failures.push_back(search->kind + ": " + search->error->message);
+    if (search->place.empty()) continue;
+    const std::string_view group = schema::ParseApiVersion(search->api_version).group;
+    const base::ErrorList errors = Define(*search, versions[{group, search->kind}], *types);
+    if (!errors.empty())
+      failures.push_back(search->kind + ": " + search->place + ": " + errors.front().path + ": " +
+                         errors.front().message);
+  }
+  if (!outage.empty())
+    sink.Advice({base::ErrorCode::kIo, "using cached schemas, because " + outage});
+  if (!failures.empty()) {
+    base::Error error(base::ErrorCode::kIo,
+                      "cannot load " + report::CountText(failures.size(), "schema", "schemas") +
+                          (args.verbose || failures.size() == 1 ? "" : " (-v lists them)"));
+    error.hint = args.verbose ? base::Join(failures, "\n    ") : failures.front();
+    sink.Error(error);
+  }
+  if (versions.empty()) return nullptr;
+  auto out = std::make_unique<engine::Snapshot>(snapshot);
+  out->types = std::move(types);
+  return out;
+}
+
+}  // namespace portcullis::cli

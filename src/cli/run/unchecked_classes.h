@@ -1,0 +1,17 @@
+#ifndef PORTCULLIS_CLI_RUN_UNCHECKED_CLASSES_H_
+#define PORTCULLIS_CLI_RUN_UNCHECKED_CLASSES_H_
+
+// Whether what a run could not check fails it: `--strict`, `--accept` and `--fail-on`.
+
+#include "cli/args/args.h"
+#include "cli/run/diagnostics.h"
+#include "project/input_record.h"
+
+namespace portcullis::cli {
+
+// If it does, this also names the classes on the sink.
+bool FailsAsUnchecked(const Args& args, const project::InputRecord& record, DiagnosticSink& sink);
+
+}  // namespace portcullis::cli
+
+#endif  // PORTCULLIS_CLI_RUN_UNCHECKED_CLASSES_H_

@@ -1,0 +1,82 @@
+#include "cli/scan/cluster_kinds.h"
+
+#include <unistd.h>
+#include <algorithm>
+#include <cstddef>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "background/cluster/cluster_client.h"
+#include "cli/scan/kubeconfig.h"
+#include "doc/edit.h"
+#include "json/json.h"
+#include "schema/kubernetes_version.h"
+#include "telemetry/log.h"
+
+namespace portcullis::cli {
+namespace {
+
+base::Result<void> TargetClusterVersion(background::ClusterClient& client, DiagnosticSink& sink) {
+  base::Arena arena;
+  const kube::ApiAnswer answer = client.Call({.target = "/version"}, arena);
+  if (!answer.ok()) return background::ErrorOf("read the version", answer);
+  const std::string text(answer.object.StringAt("gitVersion"));
+  const std::optional<int> minor = schema::ParseKubernetesVersion(text);
+  if (!minor) return base::Error(base::ErrorCode::kInvalid, "unknown version \"" + text + "\"");
+  schema::SetTargetKubernetes(
+      std::clamp(*minor, schema::kOldestKubernetes, schema::kNewestKubernetes));
+  if (schema::TargetKubernetes() != *minor) {
+    sink.Warning({base::ErrorCode::kUnsupported,
+                  "the cluster runs Kubernetes " + schema::KubernetesName(*minor) +
+                      ", which is not known; checking against " + schema::KubernetesName()});
+  }
+  return {};
+}
+
+ClusterCrd ClusterCrdOf(const doc::Value& object) {
+  base::Arena arena;
+  const doc::Value* found = doc::Member(object, "spec");
+  const doc::Value spec = found == nullptr ? doc::Value::EmptyMap() : *found;
+  const doc::Value* names = doc::Member(spec, "names");
+  ClusterCrd crd{std::string(spec.StringAt("group")),
+                 std::string(names == nullptr ? "" : names->StringAt("kind")),
+                 {},
+                 json::ToString(doc::WithoutEntry(arena, object, "status"))};
+  for (const doc::Value& version : doc::Items(spec, "versions")) {
+    const doc::Value* served = version.Find("served");
+    if (served != nullptr && served->is_bool() && served->as_bool())
+      crd.versions.emplace_back(version.StringAt("name"));
+  }
+  return crd;
+}
+
+base::Result<std::vector<ClusterCrd>> AskCluster(const Args& args, DiagnosticSink& sink) {
+  constexpr int kCrdsPerPage = 20;  // one can exceed a megabyte
+  PC_ASSIGN(kube::ApiServer server, FindApiServer(args.serve.kubeconfig, args.serve.context));
+  telemetry::Log log(STDERR_FILENO, telemetry::LogFormat::kText);
+  background::ClusterClient client(std::move(server), log, 0);
+  if (args.kubernetes == 0) PC_TRY(TargetClusterVersion(client, sink));
+  const background::ApiResource resource{"apiextensions.k8s.io", "v1", "customresourcedefinitions",
+                                         "CustomResourceDefinition"};
+  std::vector<ClusterCrd> crds;
+  PC_TRY(client.List(resource, {.page_size = kCrdsPerPage}, [&](const doc::Value& object) {
+    base::Arena arena;
+    crds.push_back(ClusterCrdOf(resource.Typed(object, arena)));
+    return true;
+  }));
+  return crds;
+}
+
+}  // namespace
+
+std::vector<ClusterCrd> ReadClusterKinds(const Args& args, DiagnosticSink& sink) {
+  if (!args.apply.from_cluster) return {};
+  auto crds = AskCluster(args, sink);
+  if (crds.ok()) return std::move(crds).value();
+  sink.Error({crds.error().code, "--from-cluster: " + crds.error().message});
+  return {};
+}
+
+}  // namespace portcullis::cli

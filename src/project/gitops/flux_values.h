@@ -1,0 +1,44 @@
+#ifndef PORTCULLIS_PROJECT_GITOPS_FLUX_VALUES_H_
+#define PORTCULLIS_PROJECT_GITOPS_FLUX_VALUES_H_
+
+// Merges the `valuesFrom` and `values` of a HelmRelease as helm-controller does. One thread.
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/arena.h"
+#include "doc/path.h"
+#include "doc/value.h"
+#include "project/render.h"
+
+namespace portcullis::project {
+
+class FluxValues {
+ public:
+  // `values` is the field of that name, and is borrowed.
+  explicit FluxValues(const doc::Value& values)
+      : inline_(values.is_map() ? values : doc::Value::EmptyMap()) {}
+
+  // Applies an entry of `valuesFrom`, whose source holds `text`. False if Flux would not take it
+  // as one value or one map of values.
+  bool Add(const doc::Value& reference, std::string_view text);
+  // Appends the result to what Helm is given.
+  void AddTo(HelmOptions& options);
+
+ private:
+  struct Integer {
+    std::string target;
+    doc::Path path;
+    doc::Value value;
+  };
+
+  base::Arena arena_;
+  doc::Value inline_;
+  doc::Value merged_ = doc::Value::EmptyMap();
+  std::vector<Integer> integers_;  // that a targetPath has set
+};
+
+}  // namespace portcullis::project
+
+#endif  // PORTCULLIS_PROJECT_GITOPS_FLUX_VALUES_H_

@@ -1,0 +1,182 @@
+#include "project/gitops/release_fields.h"
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "base/text.h"
+
+namespace portcullis::project {
+namespace {
+
+// Names of the fields of one map, separated by spaces. A listed field includes all below it.
+struct FieldGroup {
+  std::string_view kind;
+  std::string_view parent;  // lists have no step of their own
+  std::string_view modelled;
+  std::string_view irrelevant;
+  std::string_view unset = {};  // not modelled, but harmless while false or empty
+};
+
+constexpr FieldGroup kFieldGroups[] = {
+    {"Kustomization", "spec",
+     "path sourceRef targetNamespace namePrefix nameSuffix patches patchesStrategicMerge "
+     "patchesJson6902 components ignoreMissingComponents buildMetadata",
+     "decryption deletionPolicy dependsOn force healthCheckExprs healthChecks ignore interval "
+     "kubeConfig prune retryInterval serviceAccountName suspend timeout validation wait"},
+    {"Kustomization", "spec.commonMetadata", "annotations labels", ""},
+    {"Kustomization", "spec.images", "name newName newTag digest", ""},
+    {"Kustomization", "spec.postBuild", "substitute substituteStrategy", ""},
+    {"Kustomization", "spec.postBuild.substituteFrom", "kind name optional", ""},
+
+    {"HelmRelease", "spec", "chartRef releaseName targetNamespace values postRenderStrategy",
+     "dependsOn driftDetection healthCheckExprs interval kubeConfig maxHistory persistentClient "
+     "rollback serviceAccountName storageNamespace suspend timeout uninstall waitStrategy"},
+    {"HelmRelease", "spec.chart", "", "metadata"},
+    {"HelmRelease", "spec.chart.spec",
+     "chart version sourceRef valuesFiles ignoreMissingValuesFiles",
+     "interval reconcileStrategy verify", "valuesFile"},
+    {"HelmRelease", "spec.commonMetadata", "annotations labels", ""},
+    {"HelmRelease", "spec.valuesFrom", "kind name valuesKey targetPath optional literal", ""},
+    {"HelmRelease", "spec.postRenderers.kustomize",
+     "patches patchesStrategicMerge patchesJson6902 images", ""},
+    {"HelmRelease", "spec.install", "disableHooks disableSchemaValidation",
+     "crds createNamespace disableOpenAPIValidation disableTakeOwnership disableWait "
+     "disableWaitForJobs remediation replace serverSideApply skipCRDs strategy timeout"},
+    {"HelmRelease", "spec.upgrade", "disableHooks",
+     "chartNameChangeStrategy cleanupOnFail crds disableOpenAPIValidation disableSchemaValidation "
+     "disableTakeOwnership disableWait disableWaitForJobs force remediation serverSideApply "
+     "strategy timeout",
+     "preserveValues"},
+    {"HelmRelease", "spec.test", "enable", "filters ignoreFailures timeout"},
+
+    {"FluxInstance", "spec", "",
+     "cluster commonMetadata components distribution migrateResources sharding storage wait"},
+    {"FluxInstance", "spec.kustomize", "patches", ""},
+    {"FluxInstance", "spec.sync", "kind url path", "interval name provider pullSecret ref"},
+
+    {"GitRepository", "spec", "url",
+     "accessFrom gitImplementation ignore interval provider proxySecretRef recurseSubmodules ref "
+     "secretRef serviceAccountName sparseCheckout suspend timeout verify",
+     "include"},
+    {"HelmRepository", "spec", "url type insecure",
+     "accessFrom certSecretRef interval passCredentials provider secretRef suspend timeout"},
+    {"OCIRepository", "spec", "url insecure",
+     "certSecretRef interval layerSelector provider proxySecretRef secretRef serviceAccountName "
+     "suspend timeout verify",
+     "ignore"},
+    {"OCIRepository", "spec.ref", "digest semver tag", "", "semverFilter"},
+    {"HelmChart", "spec", "chart version sourceRef valuesFiles ignoreMissingValuesFiles",
+     "accessFrom interval reconcileStrategy suspend verify", "valuesFile"},
+
+    {"Application", "spec", "", "ignoreDifferences info project revisionHistoryLimit"},
+    {"Application", "spec.destination", "namespace", "name server"},
+    {"Application", "spec.syncPolicy", "", "automated retry syncOptions",
+     "managedNamespaceMetadata"},
+    {"Application", "spec.sourceHydrator", "", "hydrateTo syncSource"},
+    {"Application", "spec.source", "repoURL path chart ref targetRevision", "name", "tagPrefix"},
+    {"Application", "spec.source.directory", "recurse include exclude", "jsonnet",
+     "disableExtensionFilter"},
+    {"Application", "spec.source.helm",
+     "valueFiles ignoreMissingValueFiles values valuesObject releaseName namespace kubeVersion "
+     "apiVersions skipTests skipSchemaValidation",
+     "passCredentials skipCrds version", "fileParameters"},
+    {"Application", "spec.source.helm.parameters", "name value forceString", ""},
+    {"Application", "spec.source.kustomize",
+     "namespace namePrefix nameSuffix images replicas patches components ignoreMissingComponents "
+     "commonLabels commonAnnotations commonAnnotationsEnvsubst forceCommonLabels "
+     "forceCommonAnnotations",
+     "", "apiVersions kubeVersion labelIncludeTemplates labelWithoutSelector version"},
+};
+
+enum class FieldUse : std::uint8_t { kUnknown, kParent, kModelled, kIrrelevant, kUnset };
+
+// By kind and path: `HelmRelease.spec.values`.
+const std::map<std::string, FieldUse, std::less<>>& FieldUses() {
+  static const auto uses = [] {
+    std::map<std::string, FieldUse, std::less<>> out;
+    for (const FieldGroup& group : kFieldGroups) {
+      const std::string prefix = std::string(group.kind) + "." + std::string(group.parent) + ".";
+      for (std::size_t dot = prefix.find('.'); dot != std::string::npos;
+           dot = prefix.find('.', dot + 1))
+        out.emplace(prefix.substr(0, dot), FieldUse::kParent);
+      for (auto [names, use] : {std::pair{group.modelled, FieldUse::kModelled},
+                                std::pair{group.irrelevant, FieldUse::kIrrelevant},
+                                std::pair{group.unset, FieldUse::kUnset}}) {
+        while (!names.empty()) {
+          const std::string_view name = names.substr(0, names.find(' '));
+          out.emplace(prefix + std::string(name), use);
+          names.remove_prefix(std::min(name.size() + 1, names.size()));
+        }
+      }
+    }
+    return out;
+  }();
+  return uses;
+}
+
+// Appends a step to the path and looks it up. All sources of an Application have the same fields.
+FieldUse EnterField(std::string& path, std::string_view name) {
+  path.append(".").append(name);
+  if (path == "Application.spec.sources" || path == "Application.spec.sourceHydrator.drySource")
+    path = "Application.spec.source";
+  const auto known = FieldUses().find(path);
+  return known == FieldUses().end() ? FieldUse::kUnknown : known->second;
+}
+
+std::string FirstUnmodelled(const doc::Value& value, const std::string& path) {
+  if (value.is_list()) {
+    for (const doc::Value& item : value.as_list()) {
+      if (std::string found = FirstUnmodelled(item, path); !found.empty()) return found;
+    }
+  }
+  if (!value.is_map()) return {};
+  for (const auto& [key, member] : value.as_map()) {
+    std::string below = path;
+    const FieldUse use = EnterField(below, key.as_string());
+    const std::string step = "." + std::string(key.as_string());
+    if (use == FieldUse::kParent) {
+      if (const std::string found = FirstUnmodelled(member, below); !found.empty())
+        return step + found;
+    } else if ((use == FieldUse::kUnknown && !member.is_null()) ||
+               (use == FieldUse::kUnset && !IsEmptyField(member))) {
+      return std::string(step);
+    }
+  }
+  return {};
+}
+
+}  // namespace
+
+bool IsEmptyField(const doc::Value& value) {
+  return value.is_null() ||
+         (value.is_bool() ? !value.as_bool() : !value.is_number() && value.size() == 0);
+}
+
+std::string UnmodelledField(const doc::Value& object) {
+  std::string path(object.StringAt("kind"));
+  const doc::Value* spec = object.Find("spec");
+  if (spec == nullptr || EnterField(path, "spec") != FieldUse::kParent) return {};
+  const std::string found = FirstUnmodelled(*spec, path);
+  return found.empty() ? std::string() : "spec" + found;
+}
+
+bool IsRelevantField(std::string_view kind, std::string_view pointer) {
+  std::string path(kind);
+  if (!FieldUses().contains(path) || !pointer.starts_with("/spec/")) return false;
+  while (!pointer.empty()) {
+    const std::string_view name = pointer.substr(1, pointer.find('/', 1) - 1);
+    pointer.remove_prefix(name.size() + 1);
+    if (name == "-" || std::ranges::all_of(name, base::IsDigit)) continue;
+    const FieldUse use = EnterField(path, name);
+    if (use != FieldUse::kParent) return use != FieldUse::kIrrelevant;
+  }
+  return true;
+}
+
+}  // namespace portcullis::project

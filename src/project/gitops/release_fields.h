@@ -1,0 +1,28 @@
+#ifndef PORTCULLIS_PROJECT_GITOPS_RELEASE_FIELDS_H_
+#define PORTCULLIS_PROJECT_GITOPS_RELEASE_FIELDS_H_
+
+// Every field of a Flux or Argo CD release is either modelled, or known not to change the objects
+// that the release deploys. Any other field makes the release unchecked (docs/gitops.md). Pure
+// functions.
+
+#include <string>
+#include <string_view>
+
+#include "doc/value.h"
+
+namespace portcullis::project {
+
+// The first field of a release, or of a Flux source, that is neither modelled nor irrelevant, as in
+// `spec.source.plugin`. Empty if there is none, or if the kind has no list of fields.
+std::string UnmodelledField(const doc::Value& object);
+
+// Whether the kind has a list of fields, and a patch at this JSON pointer may change what it
+// deploys.
+bool IsRelevantField(std::string_view kind, std::string_view pointer);
+
+// Whether the value is null, false, or an empty string, list or map.
+bool IsEmptyField(const doc::Value& value);
+
+}  // namespace portcullis::project
+
+#endif  // PORTCULLIS_PROJECT_GITOPS_RELEASE_FIELDS_H_

@@ -1,0 +1,25 @@
+#ifndef PORTCULLIS_PROJECT_SCHEMA_LOCATIONS_H_
+#define PORTCULLIS_PROJECT_SCHEMA_LOCATIONS_H_
+
+// Where `--schemas` looks for the JSON Schema of a kind (docs/schemas.md). Pure functions.
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/error.h"
+
+namespace portcullis::project {
+
+bool IsCatalogName(std::string_view location);
+bool IsSchemaUrl(std::string_view location);
+
+// The files or URLs to try, in order. `location` is a catalogue's name, a directory, a URL, or a
+// template of kubeconform or flux-schema. Empty if the names could not be those of a CRD.
+base::Result<std::vector<std::string>> SchemaPlaces(std::string_view location,
+                                                    std::string_view api_version,
+                                                    std::string_view kind);
+
+}  // namespace portcullis::project
+
+#endif  // PORTCULLIS_PROJECT_SCHEMA_LOCATIONS_H_

@@ -1,0 +1,145 @@
+#include "world/crd_definitions.h"
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <tuple>
+#include <utility>
+#include <vector>
+
+#include "base/hash.h"
+#include "doc/edit.h"
+#include "json/json.h"
+#include "world/environments.h"
+#include "world/held_objects.h"
+#include "world/policy_sources.h"
+
+namespace portcullis::world {
+namespace {
+
+// Ignores descriptions, and the order of keys, which Kustomize changes. Counts values in `size`.
+std::uint64_t SchemaHash(const doc::Value& value, std::size_t& size) {
+  const std::hash<std::string_view> hash;
+  ++size;
+  std::uint64_t out = 1;
+  if (value.is_list()) {
+    for (const doc::Value& item : value.as_list()) out = (out * 1'000'003) + SchemaHash(item, size);
+  } else if (value.is_map()) {
+    for (const auto& [key, member] : value.as_map()) {
+      if (key.as_string() != "description" || !member.is_string())
+        out += base::HashMix(hash(key.as_string()), SchemaHash(member, size));
+    }
+  } else {
+    out = hash(json::ToString(value));
+  }
+  return out;
+}
+
+}  // namespace
+
+bool HaveSameSpec(const input::Document& a, const input::Document& b) {
+  const doc::Value* spec = a.root.Find("spec");
+  const doc::Value* other = b.root.Find("spec");
+  return spec != nullptr && other != nullptr && doc::DataEqual(*spec, *other);
+}
+
+bool CrdDefinitions::Add(const input::Document& crd, schema::TypeTable& types) {
+  const std::string name(crd.name());
+  const auto known = variants_.find(name);
+  const bool is_first = known == variants_.end();
+  schema::TypeTable scratch;
+  if (base::ErrorList errors = (is_first ? types : scratch).AddCrd(crd.root); !errors.empty()) {
+    for (base::Error& error : errors) error.span = LocateError(crd, error);
+    unusable_.try_emplace({name, std::string(crd.file)}, std::move(errors));
+    return false;
+  }
+  const doc::Value spec = *crd.root.Find("spec");
+  Variant added;
+  added.hash = SchemaHash(*spec.Find("versions"), added.size) + spec.StringAt("scope").size();
+  std::vector<Variant>& variants = variants_[name];
+  auto same = std::ranges::find(variants, added.hash, &Variant::hash);
+  if (same == variants.end()) {
+    if (!is_first) {
+      added.crd = doc::DeepCopy(arena_, crd.root);
+      contested_[std::string(spec.StringAt("group")) + "/" +
+                 std::string(spec.Find("names")->StringAt("kind"))] = name;
+    }
+    same = variants.insert(variants.end(), std::move(added));
+  }
+  same->places.push_back(crd.Locate({}));
+  return is_first;
+}
+
+base::ErrorList CrdDefinitions::Errors() const {
+  base::ErrorList all;
+  for (const auto& [key, errors] : unusable_) {
+    if (!variants_.contains(key.first)) all.insert(all.end(), errors.begin(), errors.end());
+  }
+  return all;
+}
+
+base::ErrorList CrdDefinitions::ErrorsOf(const input::Document& crd) const {
+  if (crd.role != input::DocumentRole::kCrd ||
+      !unusable_.contains({std::string(crd.name()), std::string(crd.file)}))
+    return {};
+  // The file may hold a usable one of that name, too.
+  return schema::TypeTable().AddCrd(crd.root);
+}
+
+bool CrdDefinitions::IsPatch(const input::Document& document) const {
+  return document.role == input::DocumentRole::kCrd && variants_.contains(document.name()) &&
+         doc::LookupKeys(document.root, {"spec", "group"}) == nullptr &&
+         doc::LookupKeys(document.root, {"spec", "names", "kind"}) == nullptr;
+}
+
+void CrdDefinitions::Finish(const engine::Snapshot& snapshot) {
+  for (auto& [name, variants] : variants_) {
+    for (Variant& variant : variants) {
+      if (variant.crd.is_null()) continue;
+      auto types = std::make_shared<schema::TypeTable>(snapshot.types.get());
+      types->AddCrd(variant.crd);
+      variant.snapshot = std::make_unique<engine::Snapshot>(snapshot);
+      variant.snapshot->types = std::move(types);
+    }
+  }
+}
+
+const engine::Snapshot* CrdDefinitions::SnapshotFor(const input::Document& object,
+                                                    std::vector<base::Error>& doubts) const {
+  if (contested_.empty()) return nullptr;
+  const auto name = contested_.find(std::string(schema::ParseApiVersion(object.api_version).group) +
+                                    "/" + std::string(object.kind));
+  if (name == contested_.end()) return nullptr;
+  const auto rank = [&](const base::SourceSpan& place) {
+    const bool is_same_environment =
+        Environments().Between(object.file, place.file) == Environments::Relation::kOne;
+    return std::pair(is_same_environment, Nearness(object.file, place.file));
+  };
+  using Candidate = std::pair<const Variant*, const base::SourceSpan*>;
+  std::vector<Candidate> nearest;
+  for (const Variant& variant : variants_.at(name->second)) {
+    const base::SourceSpan& place = *std::ranges::max_element(variant.places, {}, rank);
+    if (!nearest.empty() && rank(place) > rank(*nearest.front().second)) nearest.clear();
+    if (nearest.empty() || rank(place) == rank(*nearest.front().second))
+      nearest.emplace_back(&variant, &place);
+  }
+  // A kind gains fields over time, so the largest definition is probably the newest.
+  std::ranges::stable_sort(nearest, std::greater(),
+                           [](const Candidate& one) { return one.first->size; });
+  if (nearest.size() > 1) {
+    base::Error& doubt = doubts.emplace_back(
+        base::ErrorCode::kDuplicate, "CustomResourceDefinition " + name->second +
+                                         " is also defined at " + nearest[1].second->ToString() +
+                                         ": objects as near to both are checked against this one");
+    doubt.span = *nearest.front().second;
+    doubt.hint = "choose one with --crd, or --exclude the other";
+  }
+  return nearest.front().first->snapshot.get();
+}
+
+}  // namespace portcullis::world
