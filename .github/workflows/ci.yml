@@ -1,10 +1,13 @@
-# Runs .ci/run on pull requests, on main, and before a release.
+# Runs .ci/run on pull requests, on main, and before a release. long.yml runs other commands in the same environment.
 name: ci
 on:
   pull_request:
   push:
     branches: [main]
   workflow_call:
+    inputs:
+      command: {type: string, default: .ci/run}
+      minutes: {type: number, default: 90}
 
 permissions:
   contents: read
@@ -16,7 +19,7 @@ jobs:
       image: debian:12
       # The live suites create network namespaces, and the sanitizers use ptrace and turn off address randomization.
       options: --init --cap-add SYS_ADMIN --cap-add NET_ADMIN --cap-add SYS_PTRACE --security-opt seccomp=unconfined --shm-size 1g
-    timeout-minutes: 90
+    timeout-minutes: ${{ inputs.minutes || 90 }}
     steps:
       - name: Install what the actions need
         run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git unzip bzip2
@@ -33,4 +36,6 @@ jobs:
         with:
           path: ~/.cache/portcullis/apiserver-*
           key: apiserver-${{ hashFiles('tests/record/build_server') }}
-      - run: .ci/run
+      - run: bash -ec "${COMMAND:-.ci/run}"
+        env:
+          COMMAND: ${{ inputs.command }}

@@ -10,8 +10,10 @@ permissions:
 jobs:
   checks:
     uses: ./.github/workflows/ci.yml
+  long:
+    uses: ./.github/workflows/long.yml
   release:
-    needs: checks
+    needs: [checks, long]
     permissions:
       contents: write      # the release
       id-token: write      # the provenance attestation

@@ -44,6 +44,12 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: Requests get no verdict ({{ $labels.reason }}), so their failurePolicy decides.
+      - alert: PortcullisContestedObjects
+        expr: max by (type) (portcullis_contested_objects{type=~"generated|webhooks"}) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: Another writer keeps undoing writes of the type {{ $labels.type }}. The log names it.
       - alert: PortcullisSlowAdmission
         expr: histogram_quantile(0.99, sum by (le) (rate(portcullis_admission_duration_seconds_bucket[5m]))) > 1
         for: 10m

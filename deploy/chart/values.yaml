@@ -29,6 +29,8 @@ native: false
 exceptionNamespaces: []
 # Take over a Kyverno installation: read the ConfigMap kyverno/kyverno, use Kyverno's webhook names, and bind the ClusterRole `view`.
 kyvernoCompat: false
+# Log and count what would be denied or changed, but admit every request unchanged. No controller may be enabled.
+observe: false
 
 # Image verification and image metadata. The NetworkPolicy opens port 443, and the ports that `hosts` names.
 registry:

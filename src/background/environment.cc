@@ -57,7 +57,8 @@ Writer Jobs::LeaderWriter(Controller controller) const {
                 return !alive.expired() && env.leads() && !env.paused;
               },
           .writes = &env_.counters(controller).writes,
-          .log = controller == Controller::kReports ? nullptr : &env_.log};
+          .log = controller == Controller::kReports ? nullptr : &env_.log,
+          .other_writers = env_.other_writers};
 }
 
 }  // namespace portcullis::background

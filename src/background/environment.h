@@ -69,9 +69,10 @@ class ThreadPool {
 struct RuntimeOptions {
   controllers::Selection enabled;
   controllers::Tuning tuning;
-  std::string ns;                    // of the Lease and the journal
-  std::string name;                  // their prefix
-  bool has_native_policies = false;  // the views have those of the cluster
+  std::string ns;                                      // of the Lease and the journal
+  std::string name;                                    // their prefix
+  bool has_native_policies = false;                    // the views have those of the cluster
+  controllers::OtherWriters* other_writers = nullptr;  // borrowed
 };
 
 // It outlives all controllers and their jobs.

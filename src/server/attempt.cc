@@ -17,6 +17,7 @@ webhooks::Reply Attempt::Run(std::string_view body) {
   options.limits.interrupt = &in_.state.stopped;
   options.limits.timer = this;
   options.setup = this;
+  options.observes = in_.state.observation.has_value();
   webhooks::Reply reply =
       webhooks::AnswerPost(*in_.generation.snapshot, in_.endpoint, body, options, in_.arena);
   Stop();  // what follows must not be metered

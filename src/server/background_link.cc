@@ -49,7 +49,7 @@ BackgroundLink::BackgroundLink(uv_loop_t* loop, kube::ApiServer server,
     : recorded_(loop, std::move(recorded)),
       runtime_(
           {options.controllers, options.tuning, options.service->service_namespace,
-           options.service->service_name, options.native},
+           options.service->service_name, options.native, &state.other_writers},
           NewBackgroundClient(std::move(server), state), state.log,
           [&state] { return state.StartCatchUp(); },
           [&options, &state] { return ViewOf(options, state); }, [this] { recorded_.Send(); }) {

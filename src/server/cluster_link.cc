@@ -32,9 +32,11 @@ void ClusterLink::StartControllers(const ServerOptions& options, ServerState& st
   const webhooks::WebhookTarget& service = *options.service;
   manager_.emplace(client_, complaints_, service.service_namespace, service.service_name,
                    [&state] { return state.StartCatchUp(); });
-  status_.emplace(*manager_, state.log, std::bind_front(&ClusterWatch::Find, &watch_),
-                  options.kyverno_compat || options.controllers.reports,
-                  options.tuning.controllers_account);
+  if (!options.observe) {
+    status_.emplace(*manager_, state.log, std::bind_front(&ClusterWatch::Find, &watch_),
+                    options.kyverno_compat || options.controllers.reports,
+                    options.tuning.controllers_account, &state.other_writers);
+  }
   state.permissions = {options.controllers, options.tuning, options.kyverno_compat,
                        options.exception_namespaces};
   if (options.controllers.native_policies)
@@ -43,6 +45,8 @@ void ClusterLink::StartControllers(const ServerOptions& options, ServerState& st
   controllers::RegistrationOptions registration;
   registration.service_namespace = service.service_namespace;
   registration.service_name = service.service_name;
+  registration.fails_open = options.observe;
+  registration.other_writers = &state.other_writers;
   registration.certificate_life = options.certificate_life;
   registration.has_certificate = !options.certificate_file.empty();
   registration.authority_file = options.authority_file;
@@ -58,7 +62,7 @@ void ClusterLink::StartControllers(const ServerOptions& options, ServerState& st
   };
   registration.registered = [this](std::shared_ptr<const controllers::LoadedState> registered) {
     if (native_) native_->OnRegistered(*registered);
-    status_->OnRegistered(std::move(registered));
+    if (status_) status_->OnRegistered(std::move(registered));
   };
   registration_.emplace(*manager_, std::move(registration), state.log, complaints_,
                         state.registration, state.identity);

@@ -71,6 +71,7 @@ bool Loader::Load() {
     if (!folders.empty()) loaded_(folders);
     return false;
   }
+  if (state_.observation) loaded.idle.clear();  // the other engine runs them
   Tell(loaded);
   state_.sources.Set("--policies",
                      loaded.missing.empty()

@@ -238,6 +238,13 @@ Reviewer::Step Reviewer::Evaluate(const Attempt::Inputs& inputs,
     const bool has_secrets = reply.request.kind.kind == "Secret" || inputs.generation.has_secrets;
     if (is_logged && has_secrets && !std::exchange(review.masks_secrets, true)) continue;
     answer = Conclude(inputs, attempt, reply, request.traceparent);
+    if (state_.observation && reply.http_status == 200) {
+      state_.observation->Add(reply, answer.status == 200, review.undecided.empty(), state_.log);
+      answer = {.status = reply.http_status,
+                .content_type = reply.content_type,
+                .headers = inputs.generation.header,
+                .body = reply.body};
+    }
     return Step::kAnswered;
   } while (steady_clock::now() < review.deadline + (review.deadline - review.begun) / 20);
   answer = NoVerdict(Refusal::kOverload, "the request could not be evaluated in time");

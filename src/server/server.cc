@@ -244,6 +244,10 @@ base::Result<void> Server::Run() {
   limits.http.body = options_.max_body;
   limits.patience = options_.client_timeout;
   state_.ignores_failures = options_.ignore_failures;
+  if (options_.observe) {
+    state_.observation.emplace();
+    log_.Write(telemetry::Level::kWarning, "observing only: no request is denied or changed");
+  }
   workers_ = std::make_unique<Workers>(state_);
   state_.workers = workers_.get();
   const auto on_fetched = [this] {

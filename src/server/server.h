@@ -43,6 +43,7 @@ struct ServerOptions {
   std::string authority_file;
   std::vector<std::string> exception_namespaces;  // whose PolicyExceptions count; `*` for all
   bool ignore_failures = false;         // Kyverno's policies, as if their failurePolicy were Ignore
+  bool observe = false;                 // admit everything unchanged, and write no status
   std::string listen = "0.0.0.0:9443";  // or `[::]:9443`
   // PEM files. Without them the server makes a certificate of its own, for trying it out.
   std::string certificate_file;

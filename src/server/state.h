@@ -12,10 +12,12 @@
 #include <vector>
 
 #include "base/byte_budget.h"
+#include "controllers/other_writers.h"
 #include "controllers/registration/registration_status.h"
 #include "lookup/session.h"
 #include "server/budgets.h"
 #include "server/generation.h"
+#include "server/observation.h"
 #include "server/permission_check.h"
 #include "transport/identity_holder.h"
 
@@ -54,6 +56,7 @@ struct ServerState {
   std::optional<PermissionSettings> permissions;    // with --register
   std::function<std::uint64_t()> catch_up;          // ClusterWatch::CatchUp, if there is a cluster
   bool ignores_failures = false;
+  std::optional<Observation> observation;  // with --observe
 
   // Both are updated after the generation that they describe is published.
   ReachedRevisions reached;
@@ -65,6 +68,7 @@ struct ServerState {
   std::atomic<std::uint64_t> load_nanoseconds{0};  // that the last load took
   telemetry::Troubles sources;                     // what keeps policies from being read
   controllers::RegistrationStatus registration;
+  controllers::OtherWriters other_writers{&log};
 };
 
 }  // namespace portcullis::server

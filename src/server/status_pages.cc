@@ -43,6 +43,7 @@ std::string ReadyText(const ServerState& state, const Generation* generation, bo
                         ? "the webhooks are not registered yet\n"
                         : "ok\n";
   if (!verbose) return out;
+  if (state.observation) out += "observing only: no request is denied or changed\n";
   if (registration.is_off) out += "the webhooks are switched off: the emergency stop is on\n";
   if (generation != nullptr) AppendPolicies(*generation, out);
   if (state.background != nullptr) out += state.background->Problems();
@@ -54,6 +55,7 @@ std::string MetricsPage(const ServerState& state, const Generation* generation) 
   out.Begin("portcullis_build_info", "gauge", "The version.");
   out.Sample({{"version", PORTCULLIS_VERSION}}, 1);
   out.AddLoops(state.loops);
+  if (state.observation) state.observation->AddMetrics(out);
   out.Single("portcullis_turned_away_connections_total", "counter",
              "Connections that were closed because there were too many.",
              static_cast<double>(state.turned_away.load(std::memory_order_relaxed)));
@@ -105,6 +107,13 @@ std::string MetricsPage(const ServerState& state, const Generation* generation) 
     out.Single("portcullis_registration_problems", "gauge",
                "Errors reconciling the webhooks or certificate; see the log.",
                static_cast<double>(registration.troubles.count()));
+    out.Begin("portcullis_contested_objects", "gauge",
+              "Objects in which another writer keeps undoing what this replica writes.");
+    for (std::size_t i = 0; i < controllers::kWriteTypeNames.size(); ++i) {
+      out.Sample({{"type", controllers::kWriteTypeNames[i]}},
+                 static_cast<double>(
+                     state.other_writers.Contested(static_cast<controllers::WriteType>(i))));
+    }
     out.Single("portcullis_webhooks_off", "gauge", "1 if the emergency stop is on.",
                registration.is_off ? 1 : 0);
   }

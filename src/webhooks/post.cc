@@ -250,7 +250,7 @@ Reply AnswerPost(const engine::Snapshot& snapshot, const Endpoint& endpoint, std
   }
   const Value* posted = request->Find("object");
   reply.body = ReviewText(*review, reply.request.uid, posted == nullptr ? Value() : *posted,
-                          reply.answer, arena);
+                          options.observes ? engine::Answer() : reply.answer, arena);
   return reply;
 }
 

@@ -48,6 +48,8 @@ struct PostOptions {
   const apiserver::ServerFacts* server = nullptr;
   // Roles of the user, which a review does not tell. Null: bindings among the objects do.
   doc::Value roles, cluster_roles;
+  // The body admits the request unchanged, whatever the reply's `answer` says.
+  bool observes = false;
 };
 
 // Views into the arena, the body and the snapshot, all of which must be there while it is read.

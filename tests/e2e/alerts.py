@@ -19,6 +19,7 @@ FAULTS = {
     "PortcullisPoliciesStale": ("portcullis_source_problems", "1+0x120"),
     "PortcullisUnreadableResources": ("portcullis_unreadable_resources", "1+0x120"),
     "PortcullisUnansweredRequests": ('portcullis_unanswered_requests_total.*"overload"', "0+1x120"),
+    "PortcullisContestedObjects": ('portcullis_contested_objects.*"webhooks"', "1+0x120"),
     "PortcullisSlowAdmission": ("portcullis_admission_duration_seconds_bucket.*Inf", "0+1x120"),
     "PortcullisCertificateExpiring": ("portcullis_certificate_expiration", "86400+0x120"),
     "PortcullisControllersFailing": ("portcullis_controller_problems", "1+0x120"),

@@ -132,6 +132,12 @@ annotations: {{- toYaml . | nindent 2 }}
 {{- if .Values.kyvernoCompat }}
 - --kyverno-compat
 {{- end }}
+{{- if .Values.observe }}
+{{- if include "portcullis.controllers" . }}
+{{- fail "observe changes nothing in the cluster: disable the controllers, or unset observe" }}
+{{- end }}
+- --observe
+{{- end }}
 {{- with include "portcullis.controllers" . }}
 - --controllers={{ . }}
 {{- if regexMatch "cleanup|ttl" . }}

@@ -79,6 +79,19 @@ std::optional<bool> OwnWrites::Contains(const std::string& key, std::int64_t ver
   return running_.contains(key) ? std::nullopt : std::optional(false);
 }
 
+bool Writer::BacksOff(const controllers::IntendedWrite& write, const Value& live) const {
+  if (other_writers == nullptr) return false;
+  const controllers::OtherWriters::Pause pause = other_writers->Ask(write);
+  if (pause.is_first) other_writers->Blame(write, live);
+  return pause.milliseconds != 0;
+}
+
+void Writer::Wrote(const controllers::IntendedWrite& write, const Value& stored) const {
+  if (other_writers == nullptr) return;
+  const bool has_changed = MetadataField(stored, "resourceVersion") != write.based_on;
+  has_changed ? other_writers->Wrote(write) : other_writers->Forget(write);
+}
+
 base::Result<Value> Writer::Create(const ObjectRef& ref, const Value& object,
                                    const WriteOptions& options, base::Arena& arena) const {
   return Store(*this, {Change::Verb::kCreate, ref, {}, object}, options, arena);

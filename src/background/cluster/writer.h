@@ -16,6 +16,7 @@
 #include <utility>
 
 #include "background/cluster/cluster_client.h"
+#include "controllers/other_writers.h"
 
 namespace portcullis::background {
 
@@ -68,6 +69,12 @@ struct Writer {
   telemetry::Log* log = nullptr;  // for deletions
   OwnWrites* own = nullptr;
   std::string tenant = {};  // if set, the only namespace that may be written
+  controllers::OtherWriters* other_writers = nullptr;
+
+  // Whether an update of `live` must wait because another writer keeps undoing it.
+  bool BacksOff(const controllers::IntendedWrite& write, const doc::Value& live) const;
+  // Call it after that update, with the object that was stored.
+  void Wrote(const controllers::IntendedWrite& write, const doc::Value& stored) const;
 
   // Both return the stored object.
   base::Result<doc::Value> Create(const ObjectRef& ref, const doc::Value& object,

@@ -169,6 +169,13 @@ base::Result<std::vector<Finding>> ReportSync::Sync(const ApiResource& resource,
   }
   if (!hints.only_observations) PC_TRY(DropOutOfScope(resource, object, results));
   if (ResultsDigest(results) == ResultsDigest(old)) return news;
+  // Another replica may rightly have changed the report while the object was different.
+  const std::uint64_t content =
+      ResultsDigest(results) + HashOf(FieldAt(object, {"metadata", "resourceVersion"}));
+  const controllers::IntendedWrite write{controllers::WriteType::kReport, ref.Describe(), content,
+                                         std::string(MetadataField(stored, "resourceVersion"))};
+  // A later change or scan tries again.
+  if (!stored.is_null() && writer_.BacksOff(write, stored)) return std::vector<Finding>();
 
   const Value now = MapOf(arena, {{"seconds", Value::Int(NowSeconds())}, {"nanos", Value::Int(0)}});
   for (Value& result : results) {
@@ -184,7 +191,8 @@ base::Result<std::vector<Finding>> ReportSync::Sync(const ApiResource& resource,
   } else if (stored.is_null()) {
     PC_TRY(writer_.Create(ref, report, {.is_bulk = true}, arena));
   } else {
-    PC_TRY(writer_.Update(ref, stored, report, {.is_bulk = true}, arena));
+    PC_ASSIGN(const Value updated, writer_.Update(ref, stored, report, {.is_bulk = true}, arena));
+    writer_.Wrote(write, updated);
   }
   return news;
 }

@@ -174,10 +174,17 @@ base::Result<bool> Synchronize(const Writer& writer, const ObjectRef& ref, const
     if (!tried.ok()) return WithRemedy(tried.error());
     if (!differs(*tried)) return false;
   }
+  const controllers::IntendedWrite write{
+      controllers::WriteType::kGenerated, ref.Describe(),
+      ContentHash(wanted) + HashOf(FieldAt(live, {"metadata", "uid"})),
+      std::string(MetadataField(live, "resourceVersion"))};
+  if (writer.BacksOff(write, live))
+    return Transient("another writer keeps changing " + ref.Describe());
   base::Result<Value> stored = writer.Update(ref, live, object, {.applies = applies}, arena);
   // A controller may have filled in an immutable field, such as the volume of a claim.
   if (is_invalid(stored) && !applies) stored = writer.Update(ref, live, merged, {}, arena);
   if (!stored.ok()) return WithRemedy(stored.error());
+  writer.Wrote(write, *stored);
   return differs(*stored);
 }
 

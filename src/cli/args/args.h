@@ -67,6 +67,7 @@ struct ServeArgs {
   std::string certificate_life = "8760h";
   std::vector<std::string> exception_namespaces;
   bool ignore_failures = false;
+  bool observe = false;
   std::string listen = "0.0.0.0:9443";
   std::string certificate;
   std::string key;

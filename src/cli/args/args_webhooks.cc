@@ -156,6 +156,8 @@ void AddServe(CLI::App& root, Args& args) {
   app->add_option("--exception-namespace,--exceptionNamespace", serve.exception_namespaces,
                   "namespaces whose PolicyExceptions apply, or * for all (default: none)")
       ->delimiter(',');
+  app->add_flag("--observe", serve.observe,
+                "log and count what would be denied or changed, but admit every request unchanged");
   app->add_flag("--ignore-failures,--forceFailurePolicyIgnore", serve.ignore_failures,
                 "never deny a request because a Kyverno policy cannot be evaluated");
   app->add_option("--listen", serve.listen, "address and port; :PORT listens on IPv4 and IPv6")

@@ -28,6 +28,15 @@ namespace {
 
 using doc::Value;
 
+bool IsOwnedReplicaSet(const Value& object) {
+  return object.StringAt("kind") == "ReplicaSet" &&
+         std::ranges::any_of(doc::Items(background::MapAt(object, "metadata"), "ownerReferences"),
+                             [](const Value& owner) {
+                               const Value controls = background::FieldAt(owner, {"controller"});
+                               return controls.is_bool() && controls.as_bool();
+                             });
+}
+
 class ReportComparison {
  public:
   ReportComparison(const Args& args, LiveCluster& cluster, DiagnosticSink& sink)
@@ -142,7 +151,8 @@ class ReportComparison {
       auto scanned = ScanObject(evaluator, tuning_, resource, object, findings);
       cluster_.ReportDeniedLookups(evaluator);
       if (scanned.ok()) {
-        Compare(stored, findings, "the rule gives no result for this object");
+        Compare(stored, findings, "the rule gives no result for this object",
+                IsOwnedReplicaSet(object));
       } else {
         cluster_.ReportFailure(object, scanned.TakeError());
       }
@@ -155,7 +165,7 @@ class ReportComparison {
   }
 
   void Compare(const StoredReport& stored, const std::vector<background::Finding>& findings,
-               std::string_view why_none) {
+               std::string_view why_none, bool skips_autogen = false) {
     struct Sides {
       std::set<std::string> reported;
       std::set<std::string> ours;
@@ -174,6 +184,14 @@ class ReportComparison {
     for (auto& [check, sides] : checks) {
       if (sides.reported == sides.ours) {
         ++equal_;
+        continue;
+      }
+      // Neither engine applied the rule, or Portcullis applies it to the owner and the Pods
+      // instead.
+      const bool is_generated = check.rule.empty() || check.rule.starts_with("autogen-");
+      if (sides.ours.empty() && catalog_.FindReported(check.source, check.policy) != nullptr &&
+          (sides.reported == std::set<std::string>{"skip"} || (skips_autogen && is_generated))) {
+        ++ignored_;
         continue;
       }
       if (sides.ours.empty())

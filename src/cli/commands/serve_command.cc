@@ -48,6 +48,8 @@ bool ReadControllers(const ServeArgs& given, server::ServerOptions& options) {
   if (!selection.ok()) return fail("--controllers: " + selection.error().message);
   options.controllers = *selection;
   options.tuning = given.tuning;
+  if (given.observe && !given.controllers.empty())
+    return fail("--observe changes nothing in the cluster, so it cannot run --controllers");
   if (!given.controllers.empty() && given.service.empty())
     return fail("--controllers requires --register, which names their namespace and Lease");
   if (given.controllers_role != "both") {
@@ -129,6 +131,7 @@ int RunServe(const Args& args) {
   options.native = given.native == "evaluate";
   options.exception_namespaces = given.exception_namespaces;
   options.ignore_failures = given.ignore_failures;
+  options.observe = given.observe;
   options.listen = given.listen;
   options.certificate_file = given.certificate;
   options.key_file = given.key;

@@ -23,6 +23,14 @@ std::uint64_t Propagation(std::chrono::milliseconds life) {
   return static_cast<std::uint64_t>(std::min(life / kShare, kLongest).count());
 }
 
+std::string FailingOpen(const Value& configuration, base::Arena& arena) {
+  std::vector<Value> hooks;
+  for (const Value& hook : doc::Items(configuration, "webhooks"))
+    hooks.push_back(doc::WithEntry(arena, hook, "failurePolicy", Value::String("Ignore")));
+  return json::ToString(
+      doc::WithEntry(arena, configuration, "webhooks", doc::MakeList(arena, hooks)));
+}
+
 }  // namespace
 
 Registration::Registration(Manager& manager, RegistrationOptions options, telemetry::Log& log,
@@ -111,7 +119,8 @@ std::string Registration::Wanted(const LoadedState& state, std::size_t number) c
   for (const std::string& configuration : state.webhooks) {
     base::Arena arena;
     const Value read = *json::Parse(configuration, arena);
-    if (read.StringAt("kind") == kWebhookKinds[number].kind) return configuration;
+    if (read.StringAt("kind") == kWebhookKinds[number].kind)
+      return options_.fails_open ? FailingOpen(read, arena) : configuration;
   }
   return {};
 }
@@ -233,8 +242,9 @@ bool Registration::KeepWebhooks() {
   for (std::size_t i = 0; i < webhooks_.size(); ++i) {
     if (!KeepWebhook(i, Wanted(*target_, i), authorities)) return false;
   }
-  const bool is_refused = std::any_of(webhooks_.begin(), webhooks_.end(),
-                                      [this](const Written& one) { return Waits(one); });
+  const bool is_refused =
+      std::any_of(webhooks_.begin(), webhooks_.end(),
+                  [this](const Written& one) { return Waits(one) || one.is_contested; });
   const std::shared_ptr<const LoadedState> written = std::exchange(target_, nullptr);
   if (!is_refused && !election_.is_off() && std::ranges::none_of(webhooks_, &Written::is_foreign))
     options_.registered(written);
@@ -265,6 +275,9 @@ bool Registration::KeepWebhook(std::size_t number, const std::string& wanted,
   complaints_.Tell(what, change.deed == Deed::kForeign ? "it is not managed by this server" : "");
   object.is_foreign = change.deed == Deed::kForeign;
   if (change.deed == Deed::kNone) complaints_.Tell("write " + object.watch->path(), "");
+  object.intent.reset();
+  object.is_contested = change.deed == Deed::kReplace && BacksOff(object, wanted + authorities);
+  if (object.is_contested) return true;
   switch (change.deed) {
     case Deed::kNone:
     case Deed::kForeign:
@@ -280,6 +293,23 @@ bool Registration::KeepWebhook(std::size_t number, const std::string& wanted,
       return false;
   }
   return true;
+}
+
+bool Registration::BacksOff(Written& object, const std::string& content) {
+  if (options_.other_writers == nullptr) return false;
+  base::Arena arena;
+  const Value stored = *json::Parse(object.watch->text(), arena);
+  const IntendedWrite& write = object.intent.emplace(
+      IntendedWrite{WriteType::kWebhooks, object.watch->path(), std::hash<std::string>()(content),
+                    std::string(stored.Find("metadata")->StringAt("resourceVersion"))});
+  const OtherWriters::Pause pause = options_.other_writers->Ask(write);
+  if (pause.is_first) {
+    client_.Send({.target = write.object, .accept = kube::kMetadataOnly},
+                 [this, write](const kube::ApiAnswer& answer) {
+                   options_.other_writers->Blame(write, answer.object);
+                 });
+  }
+  return pause.milliseconds != 0;
 }
 
 void Registration::Write(Written& to, std::string_view method, const std::string& body) {
@@ -311,6 +341,11 @@ void Registration::OnWritten(Written& to, const std::string& path, std::string_v
   }
   log_.Write(telemetry::Level::kInfo, "wrote a managed object",
              {{"method", method}, {"path", path}});
+  if (to.intent) {
+    options_.other_writers->Wrote(*to.intent);
+  } else if (options_.other_writers != nullptr) {
+    options_.other_writers->Forget({WriteType::kWebhooks, path, 0, {}});
+  }
   to.watch->Put(method == "DELETE" ? Value() : answer.object);
   if (&to == &secret_) {
     OnSecret();

@@ -20,11 +20,13 @@
 #include <chrono>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "controllers/loaded_state.h"
 #include "controllers/manager.h"
+#include "controllers/other_writers.h"
 #include "controllers/registration/own_webhooks.h"
 #include "controllers/registration/registration_status.h"
 #include "controllers/registration/shared_certificates.h"
@@ -44,6 +46,8 @@ struct RegistrationOptions {
   // trust. Empty or missing: somebody else tells them.
   bool has_certificate = false;
   std::string authority_file;
+  bool fails_open = false;                // every webhook gets failurePolicy Ignore
+  OtherWriters* other_writers = nullptr;  // borrowed
   // The policies in force; null before the first load.
   std::function<std::shared_ptr<const LoadedState>()> loaded;
   // Called on the leader when the configurations for this state are in place.
@@ -69,6 +73,8 @@ class Registration {
     std::uint64_t try_again = 0;  // after a refusal: not before
     std::string rejected;         // a configuration that the API server found invalid
     bool is_foreign = false;
+    bool is_contested = false;            // its repair waits because of another writer
+    std::optional<IntendedWrite> intent;  // of the write under way
   };
 
   void OnBeat();
@@ -81,6 +87,8 @@ class Registration {
   bool KeepCertificates();
   bool KeepWebhooks();
   bool KeepWebhook(std::size_t number, const std::string& wanted, const std::string& authorities);
+  // Whether the repair of a configuration must wait because another writer keeps undoing it.
+  bool BacksOff(Written& object, const std::string& content);
   void Write(Written& to, std::string_view method, const std::string& body);
   void OnWritten(Written& to, const std::string& path, std::string_view method,
                  const kube::ApiAnswer& answer);

@@ -28,12 +28,14 @@ constexpr std::size_t kConcurrentWrites = 4;
 }  // namespace
 
 StatusController::StatusController(Manager& manager, telemetry::Log& log, Find find,
-                                   bool checks_permissions, std::string account)
+                                   bool checks_permissions, std::string account,
+                                   OtherWriters* other_writers)
     : manager_(manager),
       log_(log),
       find_(std::move(find)),
       checks_permissions_(checks_permissions),
       account_(std::move(account)),
+      other_writers_(other_writers),
       queue_(manager.AddQueue(
           kConcurrentWrites,
           [this](const std::string& path, const WorkQueue::Done& done) { Reconcile(path, done); })),
@@ -52,7 +54,7 @@ void StatusController::OnRegistered(std::shared_ptr<const LoadedState> state) {
 void StatusController::OnPropagated() {
   for (const auto& [path, policy] : propagating_->policies) {
     const auto known = enforced_->policies.find(path);
-    if (known == enforced_->policies.end() || known->second != policy) queue_.Add(path);
+    if (known == enforced_->policies.end() || known->second != policy) queue_.Hurry(path);
   }
   enforced_ = propagating_;
   permissions_.clear();
@@ -104,6 +106,13 @@ void StatusController::Reconcile(const std::string& path, const WorkQueue::Done&
   if (checks_permissions_ && !AddMissingPermissions(policy, facts, path, done)) return;
   const std::string wanted = policy::kyverno::WantedStatus(policy, facts);
   if (wanted.empty() || doc::DataEqual(*json::Parse(wanted, arena), status)) return done({});
+  // The status has timestamps, so its inputs stand for its content.
+  const std::string inputs = stored.object->text + loaded->second.error +
+                             loaded->second.native.problem + (facts.generated ? "+" : "-") +
+                             std::to_string(facts.missing.size());
+  const IntendedWrite write{WriteType::kStatus, path, std::hash<std::string>()(inputs),
+                            stored.resource_version};
+  if (const std::uint64_t pause = PauseFor(write); pause != 0) return done({true, pause});
   // With the resourceVersion, the status cannot land on a newer version of the policy.
   const std::string patch = R"([{"op":"replace","path":"/metadata/resourceVersion","value":)" +
                             go::GoJsonString(stored.resource_version) +
@@ -112,8 +121,25 @@ void StatusController::Reconcile(const std::string& path, const WorkQueue::Done&
                           .method = "PATCH",
                           .content_type = "application/json-patch+json",
                           .body = patch},
-                         [this, kind = std::string(policy.StringAt("kind")),
-                          done](const kube::ApiAnswer& answer) { OnWritten(kind, answer, done); });
+                         [this, kind = std::string(policy.StringAt("kind")), write,
+                          done](const kube::ApiAnswer& answer) {
+                           if (answer.ok() && other_writers_ != nullptr)
+                             other_writers_->Wrote(write);
+                           OnWritten(kind, answer, done);
+                         });
+}
+
+std::uint64_t StatusController::PauseFor(const IntendedWrite& write) {
+  if (other_writers_ == nullptr) return 0;
+  const OtherWriters::Pause pause = other_writers_->Ask(write);
+  // The cache has no managedFields.
+  if (pause.is_first) {
+    manager_.client().Send({.target = write.object, .accept = kube::kMetadataOnly},
+                           [this, write](const kube::ApiAnswer& answer) {
+                             other_writers_->Blame(write, answer.object);
+                           });
+  }
+  return pause.milliseconds;
 }
 
 bool StatusController::AddMissingPermissions(const Value& policy,

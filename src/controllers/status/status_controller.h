@@ -14,6 +14,7 @@
 
 #include "controllers/loaded_state.h"
 #include "controllers/manager.h"
+#include "controllers/other_writers.h"
 #include "policy/kyverno/status/status.h"
 
 namespace portcullis::controllers {
@@ -29,10 +30,10 @@ class StatusController {
  public:
   using Find = std::function<StoredPolicy(const std::string& path)>;
 
-  // `manager` and `log` are borrowed. `checks_permissions`: a policy is ready only if its resources
-  // can be read for reports by `account`, or by this process if that is empty.
+  // `manager`, `log` and `other_writers` are borrowed. `checks_permissions`: a policy is ready only
+  // if its resources can be read for reports by `account`, or by this process if that is empty.
   StatusController(Manager& manager, telemetry::Log& log, Find find, bool checks_permissions,
-                   std::string account);
+                   std::string account, OtherWriters* other_writers = nullptr);
 
   // The webhook configurations for `state` have been written.
   void OnRegistered(std::shared_ptr<const LoadedState> state);
@@ -52,6 +53,8 @@ class StatusController {
   // False: a review was sent, after which Reconcile runs again.
   bool AddMissingPermissions(const doc::Value& policy, policy::kyverno::StatusFacts& facts,
                              const std::string& path, const WorkQueue::Done& done);
+  // The milliseconds to wait because another writer keeps undoing this write.
+  std::uint64_t PauseFor(const IntendedWrite& write);
   void WriteRefreshTime(const std::string& path, const WorkQueue::Done& done);
   void OnWritten(const std::string& kind, const kube::ApiAnswer& answer,
                  const WorkQueue::Done& done);
@@ -61,6 +64,7 @@ class StatusController {
   const Find find_;
   const bool checks_permissions_;
   const std::string account_;
+  OtherWriters* const other_writers_;  // may be null
   WorkQueue& queue_;
   WorkQueue& entry_queue_;
   std::map<std::string, std::int64_t> refreshed_;  // seconds since 1970, by path

@@ -1,0 +1,27 @@
+# The suites that take too long for every pull request. They run each week and before a release.
+name: long
+on:
+  schedule:
+    - cron: "17 3 * * 1"
+  workflow_dispatch:
+  workflow_call:
+
+permissions:
+  contents: read
+
+jobs:
+  suite:
+    name: ${{ matrix.name }}
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - {name: all live suites, command: ./dev e2e live}
+          - {name: Kubernetes 1.30, command: PORTCULLIS_KUBERNETES=1.30 ./dev e2e}
+          - {name: Kubernetes 1.34, command: PORTCULLIS_KUBERNETES=1.34 ./dev e2e}
+          - {name: ASan and UBSan, command: ./dev sanitized}
+          - {name: ThreadSanitizer, command: ./dev tsan}
+    uses: ./.github/workflows/ci.yml
+    with:
+      command: ./dev setup && ./dev suites && ${{ matrix.command }}
+      minutes: 350
