@@ -73,3 +73,38 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: The {{ $labels.controller }} controller gave up some work. The log names the objects.
+      - alert: PortcullisControllersPaused
+        expr: max(portcullis_controller_paused) > 0
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: The controllers are paused, so nothing is generated, cleaned up or reported.
+      - alert: PortcullisJournalFilling
+        expr: max(portcullis_controller_journal_usage_ratio) > 0.5
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: Waiting or failed triggers fill more than half of a journal Secret. Resume the controllers, or see portcullis triggers list.
+      - alert: PortcullisTriggersFailing
+        expr: max by (kind, policy) (portcullis_controller_backlog{state="failed"}) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.kind }} {{ $labels.policy }} keeps failing for some triggers. See portcullis triggers list.'
+      - alert: PortcullisDeletionPending
+        expr: max by (kind, policy) (portcullis_controller_backlog{state="deleting"}) > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: Objects that {{ $labels.kind }} {{ $labels.policy }} generated will be deleted after the grace period. See portcullis triggers list.
+      - alert: PortcullisRunawayWrites
+        expr: sum by (kind, policy) (rate(portcullis_controller_policy_writes_total[5m])) > 0.25
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.kind }} {{ $labels.policy }} has been writing for an hour. It may be undoing the work of another controller.'
+      - alert: PortcullisReplicaSetsMutated
+        expr: sum(increase(portcullis_mutated_replicasets_total[5m])) > 10
+        labels: {severity: critical}
+        annotations:
+          summary: A policy changes the Pod template of ReplicaSets that Deployments create, so those Deployments may create ReplicaSets without end.

@@ -14,6 +14,11 @@ events:
 generate:
   aggregate: background
   view: true
+  rules: &failures # shown in the status of policies
+    - {apiGroups: [kyverno.io], resources: [clusterpolicies/status, policies/status], verbs: [update]}
+    - apiGroups: [policies.kyverno.io]
+      resources: [generatingpolicies/status, namespacedgeneratingpolicies/status, mutatingpolicies/status, namespacedmutatingpolicies/status]
+      verbs: [update]
   kyverno:
     - &core {apiGroups: [""], resources: [configmaps, resourcequotas, limitranges], verbs: *manage}
     - &network {apiGroups: [networking.k8s.io], resources: [ingresses, ingressclasses, networkpolicies], verbs: *manage}
@@ -23,6 +28,7 @@ generate:
 mutateExisting:
   aggregate: background
   view: true
+  rules: *failures
   kyverno:
     - {<<: *core, verbs: &change [get, list, watch, update, patch]}
     - {<<: *network, verbs: *change}

@@ -61,6 +61,8 @@ controllers:
   cleanup: {enabled: false, rules: []} # list, delete
   ttl: {enabled: false, rules: []} # list, watch, delete
   nativePolicies: {enabled: false}
+  # How long generated objects stay after their source, rule or policy is missing. If empty, 10m.
+  deletionGracePeriod: ""
   # Run them in a Deployment and service account of their own, so that the webhook's Pods cannot change your resources.
   deployment:
     enabled: false

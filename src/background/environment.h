@@ -22,6 +22,7 @@
 
 #include "background/cluster/writer.h"
 #include "background/evaluator.h"
+#include "background/policy_metrics.h"
 #include "controllers/work_queue.h"
 #include "telemetry/complaints.h"
 
@@ -77,9 +78,6 @@ struct RuntimeOptions {
 
 // It outlives all controllers and their jobs.
 struct Environment : RuntimeOptions {
-  // Failures that are not transient are retried this often, for about 20 seconds.
-  static constexpr unsigned kMaxAttempts = 12;
-
   Environment(RuntimeOptions options, ClusterClient& the_client, telemetry::Log& the_log)
       : RuntimeOptions(std::move(options)), client(the_client), log(the_log) {}
 
@@ -88,6 +86,8 @@ struct Environment : RuntimeOptions {
     return all_counters[static_cast<std::size_t>(controller)];
   }
   bool leads() const { return std::chrono::steady_clock::now() < leads_until.load(); }
+  // --deletion-grace-period, in milliseconds.
+  std::uint64_t grace() const { return static_cast<std::uint64_t>(tuning.deletion_grace.count()); }
   // Logs and counts a failure.
   void Fail(Controller controller, const std::string& subject, const base::Error& error);
 
@@ -99,7 +99,10 @@ struct Environment : RuntimeOptions {
                                    "a controller has recovered"};
   std::array<Counters, kControllerNames.size()> all_counters;
   std::atomic<std::chrono::steady_clock::time_point> leads_until;
-  std::atomic<bool> paused{false};  // nothing may be written but the journal and the Lease
+  std::atomic<bool> paused{false};       // nothing may be written but the journal and the Lease
+  std::atomic<bool> shows_pause{false};  // the same, once the annotation has been read
+  std::atomic<double> journal_usage{0};  // of the fullest Secret for requests or kept triggers
+  PolicyMetrics policy_metrics;
   const std::int64_t started = std::time(nullptr);
   OwnWrites own_writes;
   ThreadPool pool;

@@ -41,6 +41,7 @@ class Planner {
       for (const ResourcePtr& resource : served_->Matching(rule.resources))
         List(resource, {.ns = rule.policy->info->ns, .metadata_only = metadata_only}, visit);
     };
+    // Their downstreams are never deleted, but other triggers may take them over.
     auto lost = std::make_shared<std::set<std::string>>();
     for (const auto& [owner, objects] : downstreams_) {
       if (owner.rule == rule.id && rule.synchronizes) lost->insert(owner.trigger_uid);
@@ -50,9 +51,8 @@ class Planner {
         lost->erase(std::string(MetadataField(object, "uid")));
       });
 
-    std::set<std::string> claimed;
     list(false, [&](const ResourcePtr& resource, const Value& object) {
-      const Trigger trigger = TriggerOf(object);
+      const Trigger trigger = TriggerOf(*resource, object);
       RuleTask task{.rule = &rule,
                     .causes = rule.synchronizes ? StandingCauses(trigger, rule, *since) : kExisting,
                     .lost_triggers = lost};
@@ -61,24 +61,12 @@ class Planner {
         task.downstreams = found->second;
       is_shown_ = Includes(object);
       if (lost->empty() && (!is_shown_ || (task.causes == 0 && task.downstreams.empty()))) return;
-      for (const Downstream& one :
-           Run(task, ObjectRef::Of(resource, object), trigger.uid, object).objects)
-        claimed.insert(one.uid);
+      const ObjectRef ref = ObjectRef::Of(resource, object);
+      const RuleOutcome outcome = RunRule(writer_, view_, task, ref, trigger.uid, object);
+      if (outcome.error && is_shown_)
+        sink_.problem(cause_ + ", for " + ref.Describe(), *outcome.error);
     });
     is_shown_ = true;
-    for (const std::string& uid : *lost) {
-      for (const Downstream& downstream : downstreams_[{rule.id, uid}]) {
-        if (claimed.contains(downstream.uid)) continue;
-        const auto trigger = LocateTrigger(client_, downstream, uid);
-        if (!trigger.ok()) {
-          sink_.problem(cause_, trigger.error());
-        } else if (*trigger && (*trigger)->name.empty()) {
-          is_lost_ = true;
-          Run({&rule, kResync, {downstream}}, **trigger, uid, {});
-          is_lost_ = false;
-        }
-      }
-    }
   }
 
   void PlanCleanup(const PolicyEntry& policy) {
@@ -117,16 +105,21 @@ class Planner {
     }
   }
 
-  RuleOutcome Run(const RuleTask& task, const ObjectRef& trigger, const std::string& uid,
-                  const Value& object) {
-    RuleOutcome outcome = RunRule(writer_, view_, task, trigger, uid, object);
-    if (outcome.error && is_shown_)
-      sink_.problem(cause_ + ", for " + trigger.Describe(), *outcome.error);
-    return outcome;
+  // Mutating policies may add again what an update would remove, and then nothing is written.
+  Value Admitted(const Change& change, base::Arena& arena) {
+    match::AdmissionRequest request =
+        RequestFor(*change.object.resource, change.after, match::Operation::kUpdate);
+    request.old_object = change.before;
+    Evaluator evaluator(client_, view_, Evaluator::Use::kReport);
+    if (evaluator.IsExempt(request).value_or(true)) return change.after;
+    engine::Options options;
+    options.part = engine::Part::kMutation;
+    const base::Result<engine::Answer> answer = evaluator.Evaluate(request, options);
+    return answer.ok() && answer->mutated ? doc::DeepCopy(arena, answer->object) : change.after;
   }
 
   void Show(const Change& change) {
-    if (!is_shown_ || (is_lost_ && !Includes(change.before))) return;
+    if (!is_shown_) return;
     // A second trigger would find the work done.
     const std::uint64_t content = change.verb == Change::Verb::kUpdate ? HashOf(change.after) : 0;
     if (shown_.emplace(change.object.Key(), content).second) sink_.change(cause_, change);
@@ -136,10 +129,11 @@ class Planner {
   const PolicyView& view_;
   const PlanSink& sink_;
   const std::shared_ptr<const ApiResources> served_;
-  const Writer writer_{client_, [this](const Change& change) { Show(change); }};
+  const Writer writer_{.client = client_,
+                       .plan = std::bind_front(&Planner::Show, this),
+                       .admit = std::bind_front(&Planner::Admitted, this)};
   std::string cause_;
   bool is_shown_ = true;  // the current trigger belongs to the plan
-  bool is_lost_ = false;  // it is gone, so its downstream decides that
   std::map<Owner, std::vector<Downstream>> downstreams_;
   std::set<std::pair<std::string, std::uint64_t>> shown_;
 };

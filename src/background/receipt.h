@@ -5,6 +5,7 @@
 
 #include <atomic>
 #include <cstdint>
+#include <string>
 
 namespace portcullis::background {
 
@@ -17,7 +18,13 @@ enum class Unrecorded : std::uint8_t {
 
 // kStored includes an entry that the replica holds until the journal takes it.
 enum class Recording : std::uint8_t { kPending, kStored, kFailed };
-using Receipt = std::atomic<Recording>;
+struct Receipt : std::atomic<Recording> {
+  Receipt() : std::atomic<Recording>(Recording::kPending) {}
+
+  // If no journal could take the request: a message that names the policies and the size. It is set
+  // before the receipt is shared.
+  std::string too_large;
+};
 
 }  // namespace portcullis::background
 

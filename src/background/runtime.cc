@@ -14,6 +14,7 @@
 #include "background/cleanup/ttl_controller.h"
 #include "background/reports/events.h"
 #include "background/reports/report_scanner.h"
+#include "background/switches.h"
 #include "background/triggers/request_recorder.h"
 #include "background/triggers/trigger_controller.h"
 
@@ -26,7 +27,12 @@ struct Runtime::Parts {
         recorder(runtime.env_),
         jobs(runtime.env_),
         tick(runtime.env_.loop(), [&runtime] { runtime.Tick(); }),
-        discovery(runtime.env_.loop(), [&runtime] { runtime.Discover(); }) {}
+        discovery(runtime.env_.loop(), [&runtime] { runtime.Discover(); }),
+        switches(
+            runtime.env_, [&runtime] { runtime.OnPauseToggled(); },
+            [this] {
+              if (leader && leader->triggers) leader->triggers->RetryFailed();
+            }) {}
 
   // What only the leader runs. The next one starts from the state of the cluster.
   struct Leader {
@@ -42,6 +48,7 @@ struct Runtime::Parts {
   Jobs jobs;
   net::Timer tick;
   net::Timer discovery;
+  Switches switches;
   std::optional<controllers::Manager> manager;
   std::unique_ptr<Leader> leader;
   std::shared_ptr<const ApiResources> resources;
@@ -99,6 +106,7 @@ void Runtime::Refresh() {
   const bool has_new_resources = std::exchange(parts_->resources, resources) != resources;
   const bool has_new_policies = old == nullptr || old->catalog != view->catalog;
   wants_successes_ = env_.enabled.events && view->success_events;
+  if (has_new_policies) env_.policy_metrics.Follow(*view->catalog);
   parts_->reports.Resume();
   if (parts_->manager) parts_->manager->OnProgress();
   // They are also loaded again when a CRD changes.
@@ -113,6 +121,16 @@ void Runtime::Refresh() {
   if (leader->cleanup) leader->cleanup->Update();
 }
 
+void Runtime::OnPauseToggled() {
+  parts_->reports.Resume();
+  parts_->events.Resume();
+  Parts::Leader* leader = parts_->leader.get();
+  if (leader == nullptr) return;
+  if (leader->triggers) leader->triggers->OnPauseToggled();
+  if (leader->cleanup) leader->cleanup->Resume();
+  if (leader->ttl) leader->ttl->Resume();
+}
+
 void Runtime::Tick() {
   constexpr std::uint64_t kHeldRequestGrace = 3000;
   Parts& parts = *parts_;
@@ -124,10 +142,11 @@ void Runtime::Tick() {
     if (parts.manager && (is_drained || now >= parts.release_by))
       parts.manager->election().Release();
     released_ = (!parts.manager || parts.manager->election().released()) &&
-                (!parts.reports.has_observations() || now >= parts.report_by) &&
+                (!parts.reports.has_observations() || env_.shows_pause || now >= parts.report_by) &&
                 (parts.recorder.held() == 0 || now >= parts.release_by + kHeldRequestGrace);
   }
-  const bool leads = parts.manager && parts.manager->may_write() && env_.view != nullptr;
+  const bool leads = parts.manager && parts.manager->may_write() && env_.view != nullptr &&
+                     parts.switches.is_known();
   // Within the five seconds by which the Lease outlasts Election::leads.
   env_.leads_until = std::chrono::steady_clock::now() + std::chrono::seconds(leads ? 3 : 0);
   if (!leads) {
@@ -238,12 +257,23 @@ std::shared_ptr<const Receipt> Runtime::Record(const Catalog& catalog,
       rules.push_back(&rule);
   }
   if (rules.empty() || HasNoEffect(request)) return nullptr;
-  auto receipt = std::make_shared<Receipt>(Recording::kPending);
-  client_->Post([this, receipt, otherwise,
-                 entry = EntryFor(request, rules, otherwise == Unrecorded::kExcluded)] {
+  auto receipt = std::make_shared<Receipt>();
+  JournalEntry made = EntryFor(request, rules, otherwise == Unrecorded::kExcluded);
+  if (!FitsJournal(made.packed)) {
+    const auto reader = std::ranges::find_if(rules, &TriggerRule::reads_old_content);
+    const TriggerRule& blamed = reader == rules.end() ? *rules.front() : **reader;
+    receipt->too_large = "the request triggers " + blamed.policy->Describe() +
+                         ", and could not be recorded: it has " +
+                         std::to_string(made.packed.size() / 4 * 3 / 1024) +
+                         " KiB after compression, and the limit is " +
+                         std::to_string(kJournalShardBytes / 1024) + " KiB";
+    if (request.operation == match::Operation::kUpdate && blamed.reads_old_content)
+      receipt->too_large += "; the old content counts too, because the rule reads oldObject";
+  }
+  client_->Post([this, receipt, otherwise, entry = std::move(made)] {
     parts_->recorder.Record(entry, otherwise != Unrecorded::kRejected,
                             [this, receipt](bool is_stored) {
-                              *receipt = is_stored ? Recording::kStored : Recording::kFailed;
+                              receipt->store(is_stored ? Recording::kStored : Recording::kFailed);
                               recorded_();
                             });
   });
@@ -265,6 +295,12 @@ void Runtime::AddMetrics(telemetry::MetricsText& out) const {
       "Work dropped after retries, or because a queue was full.", &Counters::dropped);
   out.Single("portcullis_controller_leader", "gauge", "Whether this replica runs the controllers.",
              env_.leads() ? 1 : 0);
+  out.Single("portcullis_controller_paused", "gauge", "1 if the controllers are paused.",
+             env_.shows_pause ? 1 : 0);
+  out.Single("portcullis_controller_journal_usage_ratio", "gauge",
+             "How full the fullest Secret for recorded requests or kept triggers is.",
+             env_.journal_usage);
+  env_.policy_metrics.AddTo(out);
   out.Single("portcullis_controller_queued", "gauge", "Queued reports and triggers.",
              static_cast<double>(queued_.load()));
   out.Single("portcullis_controller_problems", "gauge",

@@ -55,6 +55,7 @@ class Runtime {
   void Refresh();
   void Discover();
   void Tick();
+  void OnPauseToggled();
 
   const std::unique_ptr<ClusterClient> client_;
   Environment env_;

@@ -166,6 +166,10 @@ int Main(int argc, char** argv) {
     case Command::kWebhooksRemove:
       status = RunWebhooksRemove(args);
       break;
+    case Command::kTriggersList:
+    case Command::kTriggersRetry:
+      status = RunTriggers(args);
+      break;
     case Command::kVersion:
       status = RunVersion(args);
       break;

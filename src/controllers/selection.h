@@ -45,6 +45,7 @@ struct Tuning {
   std::vector<std::string> omitted_events;     // reasons
   bool success_events = false;
   std::chrono::milliseconds resync{std::chrono::hours(1)};
+  std::chrono::milliseconds deletion_grace{std::chrono::minutes(10)};
   std::string controllers_account;  // the user that runs the controllers; empty: this process
   std::string cleanup_account;      // cleanup and TTL delete only what this user may delete
 };

@@ -37,6 +37,8 @@ class Election {
   bool is_decided() const;
   // Somebody has switched the webhooks off.
   bool is_off() const { return lease_.is_off(); }
+  // Somebody has paused the controllers.
+  bool is_paused() const { return lease_.is_paused(); }
 
   void Hurry();
 

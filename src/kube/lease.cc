@@ -32,17 +32,24 @@ std::int64_t IntegerOf(const Value& map, std::string_view name) {
   return found != nullptr && found->is_int() ? found->as_int() : 0;
 }
 
+// Who reaches for a switch in an emergency may write `OFF` or `false`.
+bool IsSwitchedOff(const Value& lease, std::string_view annotation) {
+  const Value* annotations = doc::LookupKeys(lease, {"metadata", "annotations"});
+  const std::string_view position =
+      annotations == nullptr ? std::string_view() : annotations->StringAt(annotation);
+  return !position.empty() && position != "on";
+}
+
 }  // namespace
+
+bool PausesControllers(const Value& lease) { return IsSwitchedOff(lease, kControllersSwitch); }
 
 Lease::Lease(std::string ns, std::string name, std::string identity)
     : namespace_(std::move(ns)), name_(std::move(name)), identity_(std::move(identity)) {}
 
 void Lease::See(const Value& lease, std::uint64_t now) {
-  const Value* annotations = doc::LookupKeys(lease, {"metadata", "annotations"});
-  // Who reaches for the switch in an emergency may write `OFF` or `false`.
-  const std::string_view position =
-      annotations == nullptr ? std::string_view() : annotations->StringAt(kSwitch);
-  is_off_ = !position.empty() && position != "on";
+  is_off_ = IsSwitchedOff(lease, kSwitch);
+  is_paused_ = PausesControllers(lease);
   std::string text = json::ToString(lease);
   if (text == text_) return;
   has_changed_ = exists();

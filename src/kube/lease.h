@@ -19,6 +19,10 @@ namespace portcullis::kube {
 // `kubectl annotate lease portcullis portcullis/webhooks=off`.
 inline constexpr std::string_view kSwitch = "portcullis/webhooks";
 
+// With any value but `on`, this one pauses all writes and deletions of the controllers.
+inline constexpr std::string_view kControllersSwitch = "portcullis/controllers";
+bool PausesControllers(const doc::Value& lease);
+
 class Lease {
  public:
   // `identity` is unique among the replicas.
@@ -39,6 +43,8 @@ class Lease {
   bool IsFree(std::uint64_t now) const { return is_mine() || !IsHeld(now); }
   // Somebody has switched the webhooks off. That is still so when the Lease is gone.
   bool is_off() const { return is_off_; }
+  // The same for the controllers.
+  bool is_paused() const { return is_paused_; }
 
   // What to write to take the Lease or to renew it. `micros` since 1970.
   std::string Claimed(std::int64_t micros) const;
@@ -58,6 +64,7 @@ class Lease {
   bool has_changed_ = false;  // since it was seen first
   std::uint64_t ends_ = 0;    // when nobody will have it, unless it is renewed
   bool is_off_ = false;
+  bool is_paused_ = false;
 };
 
 }  // namespace portcullis::kube

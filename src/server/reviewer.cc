@@ -98,6 +98,18 @@ const lookup::Unanswered* OnlyReason(const Generation& generation,
   return out;
 }
 
+// A Deployment does not recognize a ReplicaSet whose template was changed, and creates another.
+bool ChangesOwnedReplicaSet(const webhooks::Reply& reply) {
+  const match::AdmissionRequest& request = reply.request;
+  if (!reply.answer.mutated || request.resource.resource != "replicasets" || request.dry_run ||
+      request.operation != match::Operation::kCreate)
+    return false;
+  const doc::Value* before = doc::LookupKeys(request.object, {"spec", "template"});
+  const doc::Value* after = doc::LookupKeys(reply.answer.object, {"spec", "template"});
+  return doc::LookupKeys(request.object, {"metadata", "ownerReferences"}) != nullptr &&
+         before != nullptr && after != nullptr && !doc::DataEqual(*before, *after);
+}
+
 }  // namespace
 
 transport::HttpAnswer PlainAnswer(int status, std::string_view text) {
@@ -109,7 +121,8 @@ transport::HttpAnswer Reviewer::NoVerdict(Refusal reason, std::string_view why) 
   // The API server shows its client the text of a 500, such as a missing permission, but not of a
   // 503.
   transport::HttpAnswer answer =
-      PlainAnswer(reason == Refusal::kLookUp ? 500 : 503, arena_.Join({why, "\n"}));
+      PlainAnswer(reason == Refusal::kLookUp || reason == Refusal::kTooLarge ? 500 : 503,
+                  arena_.Join({why, "\n"}));
   if (reason == Refusal::kOverload) answer.headers = "Retry-After: 1\r\n";
   return answer;
 }
@@ -313,6 +326,11 @@ Reviewer::Step Reviewer::Record(const Attempt::Inputs& inputs, const webhooks::R
                           : review.undecided.empty() ? Recording::kStored
                                                      : Recording::kFailed;
   if (state == Recording::kPending && steady_clock::now() < review.deadline) return Step::kWaits;
+  if (state == Recording::kFailed && !review.is_user_excluded && review.receipt != nullptr &&
+      !review.receipt->too_large.empty()) {
+    answer = NoVerdict(Refusal::kTooLarge, review.receipt->too_large);
+    return Step::kAnswered;
+  }
   answer = (state == Recording::kStored && review.undecided.empty()) || review.is_user_excluded
                ? transport::HttpAnswer{.status = reply.http_status,
                                        .content_type = reply.content_type,
@@ -334,6 +352,7 @@ void Reviewer::Count(const Generation& generation, const webhooks::Reply& reply,
   }
   const auto operation = static_cast<std::size_t>(reply.request.operation);
   counters_.answers[operation][reply.answer.allowed ? 0 : 1].Add();
+  if (ChangesOwnedReplicaSet(reply)) ++state_.mutated_replica_sets;
   for (const policy::ResultRow& row : reply.answer.rows) {
     if (const auto known = generation.counters_of.find(row.policy);
         known != generation.counters_of.end()) {

@@ -66,7 +66,8 @@ struct ServerState {
   std::atomic<bool> stopped{false};                // evaluations are interrupted
   std::atomic<std::uint64_t> turned_away{0};       // connections over the limit
   std::atomic<std::uint64_t> load_nanoseconds{0};  // that the last load took
-  telemetry::Troubles sources;                     // what keeps policies from being read
+  std::atomic<std::uint64_t> mutated_replica_sets{0};
+  telemetry::Troubles sources;  // what keeps policies from being read
   controllers::RegistrationStatus registration;
   controllers::OtherWriters other_writers{&log};
 };

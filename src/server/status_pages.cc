@@ -56,6 +56,9 @@ std::string MetricsPage(const ServerState& state, const Generation* generation) 
   out.Sample({{"version", PORTCULLIS_VERSION}}, 1);
   out.AddLoops(state.loops);
   if (state.observation) state.observation->AddMetrics(out);
+  out.Single("portcullis_mutated_replicasets_total", "counter",
+             "New ReplicaSets with an owner whose Pod template a policy has changed.",
+             static_cast<double>(state.mutated_replica_sets.load()));
   out.Single("portcullis_turned_away_connections_total", "counter",
              "Connections that were closed because there were too many.",
              static_cast<double>(state.turned_away.load(std::memory_order_relaxed)));

@@ -24,6 +24,12 @@ FAULTS = {
     "PortcullisCertificateExpiring": ("portcullis_certificate_expiration", "86400+0x120"),
     "PortcullisControllersFailing": ("portcullis_controller_problems", "1+0x120"),
     "PortcullisBackgroundWorkDropped": ('portcullis_controller_dropped_total.*"generate"', "0+1x120"),
+    "PortcullisControllersPaused": ("portcullis_controller_paused", "1+0x120"),
+    "PortcullisJournalFilling": ("portcullis_controller_journal_usage_ratio", "0.6+0x120"),
+    "PortcullisTriggersFailing": ('portcullis_controller_backlog.*"failed"', "1+0x120"),
+    "PortcullisDeletionPending": ('portcullis_controller_backlog.*"deleting"', "1+0x120"),
+    "PortcullisRunawayWrites": ("portcullis_controller_policy_writes_total", "0+60x120"),
+    "PortcullisReplicaSetsMutated": ("portcullis_mutated_replicasets_total", "0+60x120"),
 }
 
 
@@ -52,6 +58,10 @@ def check_rules(replica):
         print("---- alert rules: there is no promtool, and apt cannot download it")
         return
     healthy = [line.rsplit(" ", 1) for line in replica.get("/metrics")[1].splitlines() if line.startswith("portcullis_")]
+    # These have series only while there is a policy for the controllers.
+    for name, states in (("portcullis_controller_backlog", ("failed", "deleting")), ("portcullis_controller_policy_writes_total", ("",))):
+        check(f"the server has {name}", f"# TYPE {name} " in replica.get("/metrics")[1])
+        healthy += [(f'{name}{{kind="ClusterPolicy",policy="example",state="{state}"}}', "0") for state in states]
     test = replica.folder / "alerts.json"
     for alert in [None, *(rule["alert"] for rule in yaml.safe_load(RULES.read_text())["groups"][0]["rules"])]:
         test.write_text(json.dumps({"rule_files": [str(RULES)], "tests": [fires_alone(healthy, alert)]}))

@@ -140,6 +140,10 @@ annotations: {{- toYaml . | nindent 2 }}
 {{- end }}
 {{- with include "portcullis.controllers" . }}
 - --controllers={{ . }}
+{{- $grace := dig "deletionGracePeriod" "" $.Values.controllers | toString }}
+{{- if not (has $grace (list "" "<nil>")) }}
+- --deletion-grace-period={{ $grace }}
+{{- end }}
 {{- if regexMatch "cleanup|ttl" . }}
 - --cleanup-account=system:serviceaccount:{{ $.Release.Namespace }}:portcullis-cleanup
 {{- end }}

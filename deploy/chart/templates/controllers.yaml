@@ -37,7 +37,7 @@ automountServiceAccountToken: false
 {{- end }}
 {{- if $worker }}
 {{- $journal := list }}
-{{- range until 8 }}
+{{- range until 10 }}
 {{- $journal = append $journal (printf "portcullis-journal-%d" .) }}
 ---
 # Pending background work. Created here so that no replica needs permission to create Secrets.
@@ -66,6 +66,8 @@ metadata:
 rules:
   - {apiGroups: [coordination.k8s.io], resources: [leases], verbs: [create]}
   - {apiGroups: [coordination.k8s.io], resources: [leases], resourceNames: [portcullis-controllers], verbs: [get, update]}
+  # It has the annotation that pauses the controllers.
+  - {apiGroups: [coordination.k8s.io], resources: [leases], resourceNames: [portcullis], verbs: [get]}
   - {apiGroups: [""], resources: [secrets], resourceNames: {{ toJson $journal }}, verbs: [get, list, watch, update, patch]}
 ---
 apiVersion: rbac.authorization.k8s.io/v1

@@ -48,13 +48,15 @@ base::Result<void> CleanUp(Environment& env, const Writer& writer, const PolicyV
   };
   Deleter deleter(writer, view, env.tuning.cleanup_account);
   deleter.RunPolicy(policy, callbacks);
+  env.policy_metrics.Count(policy, deleted, failed);
   env.log.Write(telemetry::Level::kInfo, "a cleanup policy ran",
                 {{"policy", policy.Describe()},
                  {"deleted", deleted},
                  {"failed", failed},
                  {"excluded", deleter.exempted()}});
   if (outage) return *outage;
-  if (!writer.may_write()) return Transient("the policy or the leader has changed");
+  if (!writer.may_write())
+    return Transient("the controllers are paused, or the policy or the leader has changed");
   return {};
 }
 
@@ -93,7 +95,7 @@ CleanupController::CleanupController(Environment& env)
     : env_(env),
       jobs_(env),
       queue_(
-          env.loop(), 2, [] { return true; },
+          env.loop(), 2, [this] { return !env_.paused; },
           std::bind_front(&CleanupController::Reconcile, this)) {
   Update();
 }

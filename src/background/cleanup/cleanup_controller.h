@@ -18,6 +18,8 @@ class CleanupController {
   explicit CleanupController(Environment& env);
   // Policies may have changed.
   void Update();
+  // A pause has ended.
+  void Resume() { queue_.Resume(); }
 
  private:
   struct Schedule {

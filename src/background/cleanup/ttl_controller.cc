@@ -15,7 +15,9 @@ TtlController::TtlController(Environment& env)
     : env_(env),
       survey_(env.loop(), [this] { Survey(); }),
       jobs_(env),
-      queue_(env.loop(), 2, [] { return true; }, std::bind_front(&TtlController::Reconcile, this)) {
+      queue_(
+          env.loop(), 2, [this] { return !env_.paused; },
+          std::bind_front(&TtlController::Reconcile, this)) {
   Survey();
 }
 

@@ -19,6 +19,8 @@ class TtlController {
   explicit TtlController(Environment& env);
   // Resources or permissions may have changed.
   void Update() { survey_.StartWithin(2000); }
+  // A pause has ended.
+  void Resume() { queue_.Resume(); }
 
  private:
   struct Watched {

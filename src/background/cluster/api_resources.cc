@@ -25,6 +25,13 @@ Value ApiResource::Typed(const Value& object, base::Arena& arena) const {
   return out.Build(arena);
 }
 
+Value ApiResource::Updatable(const Value& object, base::Arena& arena) const {
+  const Value content = ContentOf(object, arena);
+  const Value status = FieldAt(object, {"status"});
+  return has_status || status.is_null() ? content
+                                        : doc::WithEntry(arena, content, "status", status);
+}
+
 ObjectRef ObjectRef::Of(const ResourcePtr& resource, const Value& object) {
   return {resource, std::string(resource->namespaced ? MetadataField(object, "namespace") : ""),
           std::string(MetadataField(object, "name"))};
@@ -59,6 +66,9 @@ void ApiResources::Add(const Value& discovery) {
         resource->is_stored = allows("list") && allows("watch");
         resource->is_deletable = allows("delete");
         resource->is_preferred = seen.insert(resource->plural).second;
+        resource->has_status = std::ranges::any_of(
+            doc::Items(item, "subresources"),
+            [](const Value& one) { return one.StringAt("subresource") == "status"; });
         all_.push_back(std::move(resource));
       }
     }
@@ -73,6 +83,11 @@ ResourcePtr ApiResources::Find(std::string_view group, std::string_view version,
       return one;
   }
   return nullptr;
+}
+
+ResourcePtr ApiResources::Served(const ApiResource& resource) const {
+  ResourcePtr same = Find(resource.group, resource.version, resource.plural);
+  return same != nullptr ? same : Find(resource.group, {}, resource.plural);
 }
 
 ResourcePtr ApiResources::FindKind(std::string_view api_version, std::string_view kind) const {

@@ -25,6 +25,7 @@ struct ApiResource {
   bool is_stored = false;  // it can be listed and watched
   bool is_deletable = false;
   bool is_preferred = false;  // among its versions
+  bool has_status = false;    // as a subresource; otherwise `status` is a field like any other
 
   std::string api_version() const { return match::ApiVersionString(group, version); }
   // "deployments.apps", for every version.
@@ -32,6 +33,9 @@ struct ApiResource {
   std::string Path(std::string_view ns = {}) const;
   // The object with its apiVersion and kind, which the items of a list lack.
   doc::Value Typed(const doc::Value& object, base::Arena& arena) const;
+  // What an update of the object itself can change: ContentOf, and `status` unless that is a
+  // subresource.
+  doc::Value Updatable(const doc::Value& object, base::Arena& arena) const;
 
   bool operator==(const ApiResource&) const = default;
 };
@@ -62,6 +66,8 @@ class ApiResources {
   const std::vector<ResourcePtr>& all() const { return all_; }
   // Null: it is not served. An empty `version` means the preferred one.
   ResourcePtr Find(std::string_view group, std::string_view version, std::string_view plural) const;
+  // The resource in the same version, or else in the preferred one. Null: none is served.
+  ResourcePtr Served(const ApiResource& resource) const;
   // An empty `api_version` means any group.
   ResourcePtr FindKind(std::string_view api_version, std::string_view kind) const;
   // The stored resources that the rules name, whatever their operations, each in its best version.

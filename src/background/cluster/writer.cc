@@ -29,7 +29,7 @@ base::Result<Value> Store(const Writer& writer, const Change& change, const Writ
   PC_TRY(CheckWrite(writer, ref));
   if (writer.plan) {
     if (!options.is_dry_run) writer.plan(change);
-    return change.after;
+    return options.is_dry_run && writer.admit ? writer.admit(change, arena) : change.after;
   }
   const bool creates = change.verb == Change::Verb::kCreate;
   std::string target = creates && !options.applies ? ref.resource->Path(ref.ns) : ref.Path();

@@ -70,6 +70,8 @@ struct Writer {
   OwnWrites* own = nullptr;
   std::string tenant = {};  // if set, the only namespace that may be written
   controllers::OtherWriters* other_writers = nullptr;
+  // For a plan, which cannot send a dry run: the object as admission would leave it.
+  std::function<doc::Value(const Change&, base::Arena&)> admit = {};
 
   // Whether an update of `live` must wait because another writer keeps undoing it.
   bool BacksOff(const controllers::IntendedWrite& write, const doc::Value& live) const;

@@ -6,6 +6,40 @@ namespace portcullis::background {
 
 using doc::Value;
 
+namespace {
+
+std::map<std::string, Pairing> ReadPairings(const Value& stored) {
+  const auto uids = [](const Value& pairing, std::string_view field) {
+    std::set<std::string> out;
+    for (const Value& uid : doc::Items(pairing, field)) {
+      if (uid.is_string()) out.emplace(uid.as_string());
+    }
+    return out;
+  };
+  std::map<std::string, Pairing> out;
+  for (const auto& [resource, one] : stored.as_map())
+    out[std::string(resource.as_string())] = {IntegerAt(one, {"before"}), uids(one, "except"),
+                                              uids(one, "newest")};
+  return out;
+}
+
+// Null if there are none.
+Value PairingsValue(const std::map<std::string, Pairing>& pairings, base::Arena& arena) {
+  const auto uids = [&](const std::set<std::string>& all) {
+    doc::ListBuilder out;
+    for (const std::string& uid : all) out.Add(Value::String(uid));
+    return all.empty() ? Value() : out.Build(arena);
+  };
+  doc::MapBuilder out;
+  for (const auto& [resource, one] : pairings)
+    out.Set(resource, MapOf(arena, {{"before", Value::Int(one.before)},
+                                    {"except", uids(one.unpaired)},
+                                    {"newest", uids(one.newest)}}));
+  return pairings.empty() ? Value() : out.Build(arena);
+}
+
+}  // namespace
+
 base::Result<Checkpoint> Checkpoint::Parse(std::string_view text) {
   base::Arena arena;
   PC_ASSIGN(const Value root, json::Parse(text, arena));
@@ -24,7 +58,9 @@ base::Result<Checkpoint> Checkpoint::Parse(std::string_view text) {
                                               IntegerAt(rule, {"matchDigest"}),
                                               FlagAt(rule, {"deletes"}),
                                               FlagAt(rule, {"clonesList"}),
-                                              std::string(rule.StringAt("uid"))};
+                                              std::string(rule.StringAt("uid")),
+                                              FlagAt(rule, {"removed"}),
+                                              ReadPairings(MapAt(rule, "paired"))};
   }
   for (const auto& [name, mark] : MapAt(root, "handled").as_map())
     out.handled[std::string(name.as_string())] = moment(mark);
@@ -46,7 +82,9 @@ std::string Checkpoint::ToJson() const {
                                   {"digest", Value::Int(rule.digest)},
                                   {"matchDigest", Value::Int(rule.match_digest)},
                                   {"deletes", Value::Bool(rule.deletes)},
-                                  {"clonesList", Value::Bool(rule.clones_list)}}));
+                                  {"clonesList", Value::Bool(rule.clones_list)},
+                                  {"removed", rule.is_removed ? Value::Bool(true) : Value()},
+                                  {"paired", PairingsValue(rule.paired, arena)}}));
   }
   doc::MapBuilder marks;
   for (const auto& [name, mark] : handled) marks.Set(name, moment(mark));

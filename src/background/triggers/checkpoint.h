@@ -9,6 +9,7 @@
 #include <string_view>
 
 #include "background/cluster/objects.h"
+#include "background/triggers/decisions.h"
 #include "base/error.h"
 
 namespace portcullis::background {
@@ -22,6 +23,9 @@ struct RuleRecord {
   bool deletes = false;  // its downstreams go with it
   bool clones_list = false;
   std::string policy_uid;
+  // The API server has confirmed that the rule is gone, and the settings above are its last ones.
+  bool is_removed = false;
+  std::map<std::string, Pairing> paired = {};  // by ApiResource::name
 
   bool operator==(const RuleRecord&) const = default;
 };

@@ -96,6 +96,21 @@ Value WithGenerateLabels(const Value& object, const policy::PolicyInfo& policy,
   return WithMetadata(object, "labels", labels.Build(arena), arena);
 }
 
+Value Relabelled(const Value& live, const Value& wanted, base::Arena& arena) {
+  const auto is_link = [](const Value& key) {
+    return key.is_string() && key.as_string().starts_with(kGeneratePrefix) &&
+           !IsControllerKey(key.as_string());
+  };
+  doc::MapBuilder labels;
+  for (const auto& [key, value] : LabelsOf(live).as_map()) {
+    if (!is_link(key)) labels.Set(key, value);
+  }
+  for (const auto& [key, value] : LabelsOf(wanted).as_map()) {
+    if (is_link(key)) labels.Set(key, value);
+  }
+  return WithMetadata(live, "labels", labels.Build(arena), arena);
+}
+
 Value Storable(const ApiResource& resource, const Value& generated, base::Arena& arena) {
   Value out = resource.Typed(ContentOf(generated, arena), arena);
   out = WithMetadata(out, "name", FieldAt(generated, {"metadata", "name"}), arena);

@@ -3,6 +3,7 @@
 
 // Generated objects. Kyverno's labels are their only link to policy, trigger and source.
 
+#include <cstdint>
 #include <string>
 #include <string_view>
 
@@ -17,7 +18,14 @@ struct Downstream {
   std::string uid;
   // The rule was seen to generate it. Labels alone do not tell it from somebody's copy.
   bool is_confirmed = false;
+  bool is_paired = false;  // see Pairing
+  bool is_clone = false;
+  bool is_source = false;  // of the rule's other downstreams, whatever its labels say
+  std::int64_t created = 0;
 };
+
+inline constexpr std::string_view kUnclaimedMessage =
+    "a generated object is kept, because its trigger is unknown";
 
 // What the labels of a generated object say about its origin.
 struct Owner {
@@ -36,6 +44,9 @@ std::string_view GenerateLabel(const doc::Value& object, std::string_view name);
 doc::Value WithGenerateLabels(const doc::Value& object, const policy::PolicyInfo& policy,
                               const doc::Value& trigger, const doc::Value& source,
                               base::Arena& arena);
+
+// `live`, with the generate.kyverno.io labels of `wanted` in place of its own.
+doc::Value Relabelled(const doc::Value& live, const doc::Value& wanted, base::Arena& arena);
 
 // What a rule has made, as the API server would store it: without status, server metadata and
 // stringData.

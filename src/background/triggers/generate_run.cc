@@ -25,8 +25,15 @@ class GenerateRun final : public RuleEvaluation {
 
  private:
   enum class Pruning : std::uint8_t { kAll, kClones, kWithoutSource };
+  // An object that a GeneratingPolicy has read.
+  struct Read {
+    ResourcePtr resource;
+    Value object;
+    bool is_by_name = false;
+  };
 
   base::Result<void> OnTriggerDeleted() override {
+    is_trigger_gone_ = true;
     return rule_.synchronizes && !rule_.MatchesEvents() ? Prune(Pruning::kAll)
                                                         : base::Result<void>();
   }
@@ -39,8 +46,8 @@ class GenerateRun final : public RuleEvaluation {
     const bool has_failed = out_.error.has_value();
     WriteProduced();
     if (has_failed)
-      return rule_.synchronizes && misses_object_ ? Prune(Pruning::kWithoutSource)
-                                                  : base::Result<void>();
+      return rule_.synchronizes && misses_object_ && !is_excepted_ ? Prune(Pruning::kWithoutSource)
+                                                                   : base::Result<void>();
     if (!rule_.synchronizes || out_.error || is_excepted_ ||
         (out_.matched ? rule_.has_one_target : !task_.request.empty()))
       return {};
@@ -71,7 +78,7 @@ class GenerateRun final : public RuleEvaluation {
       if (!rule_.name.empty() || fetch->response.status != 200) continue;
       const Value read = kube::ReadAnswer(fetch->response, arena_).object;
       for (const Value& item : name.name.empty() ? doc::Items(read, "items") : std::span(&read, 1))
-        read_.emplace_back(resource, item);
+        read_.push_back({resource, item, !name.name.empty()});
     }
   }
 
@@ -90,14 +97,56 @@ class GenerateRun final : public RuleEvaluation {
 
   // The object that a GeneratingPolicy has read and copies to `target`, or null.
   Value SourceOf(const ObjectRef& target) const {
-    for (const auto& [resource, object] : read_) {
+    for (const auto& [resource, object, is_by_name] : read_) {
       if (resource->name() == target.resource->name() &&
           MetadataField(object, "name") == target.name &&
           MetadataField(object, "namespace") != target.ns &&
-          Owner::Of(object, *view_.catalog).rule != rule_.id)
+          (is_by_name || Owner::Of(object, *view_.catalog).rule != rule_.id))
         return object;
     }
     return {};
+  }
+
+  // Whether a GeneratingPolicy copies `live` onto itself, as one does that copies a Secret to every
+  // namespace. `produced` is what the policy has made, without our labels.
+  bool IsOwnSource(const Value& live, const Value& produced) {
+    const auto is_it = [&](const Read& read) {
+      return MetadataField(read.object, "uid") == MetadataField(live, "uid");
+    };
+    if (std::ranges::none_of(read_, is_it)) return false;
+    // Inline data cannot have these labels, so it is a copy.
+    if (Owner::Of(live, *view_.catalog).rule == rule_.id)
+      return !GenerateLabel(produced, "policy-name").empty();
+    const auto payload = [this](const Value& object) {
+      return doc::WithoutEntry(arena_, ContentOf(object, arena_), "metadata");
+    };
+    return doc::DataEqual(payload(live), payload(produced)) ||
+           std::ranges::any_of(read_,
+                               [&](const Read& read) { return read.is_by_name && is_it(read); });
+  }
+
+  // Whether only the labels of an object must change to make it this rule's, for this trigger.
+  base::Result<bool> TakesOver(const ObjectRef& ref, const Value& live) const {
+    const Owner owner = Owner::Of(live, *view_.catalog);
+    if (task_.removed_rules != nullptr && task_.removed_rules->contains(owner.rule))
+      return !IsTerminating(live);
+    // The random values of a restored object, such as a password, must survive.
+    if (!rule_.synchronizes || !rule_.is_volatile || rule_.MatchesEvents() ||
+        owner.rule != rule_.id || owner == owner_)
+      return false;
+    PC_ASSIGN(const std::optional<ObjectRef> trigger,
+              LocateTrigger(writer_.client, {ref, {}}, owner.trigger_uid));
+    return trigger && trigger->name.empty() && !IsTerminating(live);
+  }
+
+  // Whether nothing needs to be created in the namespace, because it is being deleted or went with
+  // the trigger.
+  bool IsLeaving(const std::string& ns) {
+    const bool has_trigger = ns == request_.ns;
+    if (ns.empty() || (!has_trigger && (IsFresh() || !rule_.synchronizes))) return false;
+    const base::Result<Value> found =
+        writer_.client.Get("/api/v1/namespaces/" + go::PathEscape(ns), arena_);
+    return found.ok() && (found->is_null() ? has_trigger : IsTerminating(*found));
   }
 
   // What Owner::Of needs, as arguments for `kubectl label`.
@@ -154,14 +203,26 @@ class GenerateRun final : public RuleEvaluation {
           WithGenerateLabels(wanted, *rule_.policy->info, TriggerObject(), SourceOf(ref), arena_);
     wanted = Storable(*resource, wanted, arena_);
     PC_ASSIGN(Value live, writer_.client.Get(ref.Path(), arena_));
+    PC_ASSIGN(const bool takes_over, TakesOver(ref, live));
     bool has_written = false;
     if (live.is_null()) {
       const auto is_it = [&](const Downstream& known) { return known.ref.Key() == ref.Key(); };
       if (only_adopts_ || (keeps_values_ && std::ranges::none_of(task_.downstreams, is_it)))
         return {};
+      if (!IsFresh() && IsLeaving(ref.ns)) return {};
       if (!IsFresh()) PC_TRY(CheckPolicyIsCurrent());
-      PC_ASSIGN(live, writer_.Create(ref, wanted, {.applies = rule_.applies}, arena_));
+      base::Result<Value> created = writer_.Create(ref, wanted, {.applies = rule_.applies}, arena_);
+      if (!created.ok())
+        return !IsTransient(created.error()) && IsLeaving(ref.ns) ? base::Result<void>()
+                                                                  : created.TakeError();
+      live = *created;
       has_written = true;
+    } else if (takes_over) {
+      // If its content differs, the watch of downstreams leads to another run.
+      PC_TRY(writer_.Update(ref, live, Relabelled(live, wanted, arena_), {}, arena_));
+      has_written = out_.has_taken_over = true;
+    } else if (IsOwnSource(live, produced.object)) {
+      return {};
     } else if ((rule_.synchronizes && !keeps_values_) ||
                (rule_.applies && rule_.name.empty() && IsFresh())) {
       const base::Result<bool> is_ours = MayOverwrite(ref, live);
@@ -190,11 +251,18 @@ class GenerateRun final : public RuleEvaluation {
   }
 
   // Deletes downstreams that the rule no longer generates.
-  base::Result<void> Prune(Pruning which) {
+  base::Result<void> Prune(Pruning wanted) {
     for (const Downstream& downstream : task_.downstreams) {
-      if (wanted_.contains(downstream.ref.Key())) continue;
+      if (wanted_.contains(downstream.ref.Key()) || downstream.is_source ||
+          (is_trigger_gone_ && !downstream.is_paired))
+        continue;
+      // What started its grace period may have been a cause that this run does not have.
+      const auto obsolete = task_.obsolete.find(downstream.uid);
+      const bool has_period = obsolete != task_.obsolete.end();
+      const Pruning which = has_period && !out_.error ? Pruning::kAll : wanted;
       PC_ASSIGN(const Value live, writer_.client.Get(downstream.ref.Path(), arena_));
-      if (live.is_null() || Owner::Of(live, *view_.catalog) != owner_) continue;
+      if (MetadataField(live, "uid") != downstream.uid || Owner::Of(live, *view_.catalog) != owner_)
+        continue;
       const std::string_view source = GenerateLabel(live, "source-uid");
       if (which != Pruning::kAll && source.empty()) continue;
       if (!downstream.is_confirmed && !LastWriteOf(live).by_controllers) continue;
@@ -206,16 +274,30 @@ class GenerateRun final : public RuleEvaluation {
       if (out_.matched && !rule_.name.empty() && !source.empty() && !IsFresh() &&
           std::ranges::none_of(out_.sources, is_read))
         continue;
-      if (which == Pruning::kWithoutSource) {
-        PC_ASSIGN(const std::string name,
-                  FindByUid(writer_.client, *downstream.ref.resource,
-                            GenerateLabel(live, "source-namespace"), source));
-        if (!name.empty()) continue;
+      PC_ASSIGN(const bool lacks_source, LacksSource(downstream.ref, live));
+      if (which == Pruning::kWithoutSource && !lacks_source) continue;
+      out_.owes_clones = out_.owes_clones || (lacks_source && !is_trigger_gone_);
+      const bool is_by_trigger = !lacks_source && !misses_object_ && !out_.error &&
+                                 (is_trigger_gone_ || IsFresh() || Has(kTriggerChanged));
+      if (task_.has_grace_period && !is_by_trigger && !(has_period && obsolete->second)) {
+        out_.obsolete.emplace_back(
+            downstream, lacks_source ? "its source is missing" : "its rule no longer generates it");
+        continue;
       }
       PC_TRY(GiveUp(downstream.ref, live));
       out_.has_written = true;
     }
     return {};
+  }
+
+  // Whether the object is a clone whose source is gone.
+  base::Result<bool> LacksSource(const ObjectRef& ref, const Value& live) const {
+    const std::string_view source = GenerateLabel(live, "source-uid");
+    if (source.empty() || is_trigger_gone_) return !source.empty() && source == owner_.trigger_uid;
+    const std::string_view ns = GenerateLabel(live, "source-namespace");
+    PC_ASSIGN(const std::string name,
+              FindByUid(writer_.client, *ref.resource, ns.empty() ? writer_.tenant : ns, source));
+    return name.empty();
   }
 
   // Passes a downstream on to another trigger that generates it, or else deletes it.
@@ -231,10 +313,11 @@ class GenerateRun final : public RuleEvaluation {
   }
 
   const Owner owner_;
-  std::vector<std::pair<ResourcePtr, Value>> read_;
+  std::vector<Read> read_;
   std::set<std::string> wanted_;  // ObjectRef::Key
   bool is_current_ = false;
   bool keeps_values_ = false;
+  bool is_trigger_gone_ = false;
   bool has_lookups_ = false;
   bool misses_object_ = false;
 };

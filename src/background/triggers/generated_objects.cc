@@ -25,10 +25,17 @@ base::Result<std::vector<ResourcePtr>> ResourcesWithDownstreams(ClusterClient& c
   return out;
 }
 
+std::size_t SourceKey(const std::string& rule, std::string_view uid) {
+  return uid.empty() ? 0 : std::hash<std::string>()(std::string(uid) + rule);
+}
+
 }  // namespace
 
-GeneratedObjects::GeneratedObjects(Environment& env, Notify notify, std::function<void()> synced)
+GeneratedObjects::GeneratedObjects(Environment& env,
+                                   const std::map<std::string, RuleRecord>& records, Notify notify,
+                                   std::function<void()> synced)
     : env_(env),
+      records_(records),
       notify_(std::move(notify)),
       synced_(std::move(synced)),
       retry_(env.loop(), [this] { Search(); }),
@@ -53,8 +60,9 @@ void GeneratedObjects::Watch(const ResourcePtr& resource) {
   Downstreams& watched = downstreams_[resource->name()];
   watched.resource = resource;
   const auto store = [this](const doc::Value& object, const Seen*) {
-    return Seen{Owner::Of(object, *env_.view->catalog), std::string(MetadataField(object, "uid")),
-                ContentHash(object), CreationOf(object).version};
+    const Owner owner = Owner::Of(object, *env_.view->catalog);
+    return Seen{owner, std::string(MetadataField(object, "uid")), ContentHash(object),
+                CreationOf(object), SourceKey(owner.rule, GenerateLabel(object, "source-uid"))};
   };
   watched.informer.emplace(env_.client.api(), env_.complaints,
                            kube::WatchTarget{.path = resource->Path(),
@@ -65,9 +73,28 @@ void GeneratedObjects::Watch(const ResourcePtr& resource) {
                                synced_();
                            });
   watched.informer->Observe(
-      [this, resource](const Key& key, const Seen* before, const Seen* after) {
-        OnDownstream({resource, key.first, key.second}, before, after);
+      [this, &watched](const Key& key, const Seen* before, const Seen* after) {
+        OnDownstream({watched.resource, key.first, key.second}, before, after);
       });
+}
+
+void GeneratedObjects::FollowVersions() {
+  const auto follow = [served = env_.client.resources()](auto& watched) {
+    const ResourcePtr current = served->Served(*watched.resource);
+    if (current == nullptr || current->version == watched.resource->version) return false;
+    watched.resource = current;
+    watched.informer->Move(current->Path());
+    return true;
+  };
+  for (auto& item : sources_) follow(item.second);
+  for (auto& [name, watched] : downstreams_) {
+    if (!follow(watched)) continue;
+    for (auto& [owner, objects] : by_owner_) {
+      for (Downstream& object : objects) {
+        if (object.ref.resource->name() == name) object.ref.resource = watched.resource;
+      }
+    }
+  }
 }
 
 bool GeneratedObjects::is_synced() const {
@@ -82,9 +109,40 @@ std::vector<ResourcePtr> GeneratedObjects::resources() const {
   return out;
 }
 
+Downstream GeneratedObjects::Completed(const Owner& owner, Downstream object) const {
+  const Seen* seen = Find(object.ref);
+  object.is_clone = seen != nullptr && seen->source != 0;
+  object.is_source = !clones_.empty() && clones_.contains(SourceKey(owner.rule, object.uid));
+  return object;
+}
+
 std::vector<Downstream> GeneratedObjects::Of(const Owner& owner) const {
-  const auto found = by_owner_.find(owner);
-  return found == by_owner_.end() ? std::vector<Downstream>() : found->second;
+  std::vector<Downstream> out;
+  if (const auto found = by_owner_.find(owner); found != by_owner_.end()) {
+    for (const Downstream& object : found->second) out.push_back(Completed(owner, object));
+  }
+  return out;
+}
+
+void GeneratedObjects::ForEach(
+    const std::string& rule,
+    const std::function<void(const Owner&, const Downstream&)>& visit) const {
+  for (auto item = by_owner_.lower_bound({rule, {}});
+       item != by_owner_.end() && item->first.rule == rule; ++item) {
+    for (const Downstream& object : item->second)
+      visit(item->first, Completed(item->first, object));
+  }
+}
+
+void GeneratedObjects::ForEachUnpaired(
+    const std::string& rule,
+    const std::function<void(const Owner&, const ObjectRef&)>& visit) const {
+  for (auto item = by_owner_.lower_bound({rule, {}});
+       item != by_owner_.end() && item->first.rule == rule; ++item) {
+    for (const Downstream& object : item->second) {
+      if (!object.is_paired) visit(item->first, object.ref);
+    }
+  }
 }
 
 std::vector<std::string> GeneratedObjects::TriggersOf(const std::string& rule) const {
@@ -116,9 +174,12 @@ std::set<std::string> GeneratedObjects::Withdraw(const Owner& owner) {
 void GeneratedObjects::Learn(const Owner& owner, const RuleOutcome& outcome) {
   for (const Downstream& object : outcome.objects) {
     Watch(object.ref.resource);
+    if (const Seen* seen = Find(object.ref); seen == nullptr || seen->uid != object.uid)
+      expected_[object.uid] = 0;
     if (!by_owner_.contains(owner)) continue;
     for (Downstream& known : by_owner_[owner]) known.is_confirmed |= known.uid == object.uid;
   }
+  Pair(owner, outcome.objects);
   if (outcome.error && IsTransient(*outcome.error)) return;
   const std::set<std::string> before = Withdraw(owner);
   for (const ObjectRef& object : outcome.contested) {
@@ -138,31 +199,62 @@ std::string GeneratedObjects::HeirOf(const Owner& owner, const ObjectRef& object
   return {};
 }
 
-std::set<std::string> GeneratedObjects::Confirmed(const std::string& rule) const {
-  std::set<std::string> out;
-  for (const std::string& trigger : TriggersOf(rule)) {
-    for (const Downstream& object : Of({rule, trigger})) {
-      if (object.is_confirmed) out.insert(object.uid);
-    }
+void GeneratedObjects::Pair(const Owner& owner, const std::vector<Downstream>& seen) {
+  const auto found = by_owner_.find(owner);
+  if (found == by_owner_.end()) return;
+  for (Downstream& known : found->second) {
+    if (!known.is_paired && std::ranges::count(seen, known.uid, &Downstream::uid) != 0)
+      known.is_paired = has_pairing_changed_ = true;
   }
-  return out;
+}
+
+void GeneratedObjects::NotePairing(const std::string& rule, RuleRecord& record) const {
+  std::map<std::string, std::vector<Pairing::Object>> objects;  // by ApiResource::name
+  for (auto item = by_owner_.lower_bound({rule, {}});
+       item != by_owner_.end() && item->first.rule == rule; ++item) {
+    for (const Downstream& one : item->second)
+      objects[one.ref.resource->name()].push_back({one.uid, one.created, one.is_paired});
+  }
+  for (const auto& [name, watched] : downstreams_) {
+    if (!watched.informer->is_synced()) continue;
+    record.paired[name] = Pairing::Of(std::move(objects[name]));
+    if (record.paired[name].before == 0) record.paired.erase(name);
+  }
+}
+
+bool GeneratedObjects::WasPaired(const ObjectRef& ref, const Seen& seen) const {
+  const std::string resource = ref.resource->name();
+  const auto record = records_.find(seen.owner.rule);
+  // The checkpoint speaks only of what was there before this leader.
+  if (record == records_.end() || downstreams_.at(resource).informer->is_synced()) return false;
+  const auto pairing = record->second.paired.find(resource);
+  return pairing != record->second.paired.end() &&
+         pairing->second.Covers(seen.uid, seen.created.seconds);
 }
 
 void GeneratedObjects::OnDownstream(const ObjectRef& ref, const Seen* before, const Seen* after) {
-  if (before != nullptr && after != nullptr && before->owner == after->owner &&
-      before->uid == after->uid) {
+  if (after != nullptr && after->source != 0) ++clones_[after->source];
+  if (before != nullptr && before->source != 0 && --clones_[before->source] == 0)
+    clones_.erase(before->source);
+  const bool is_same = before != nullptr && after != nullptr && before->uid == after->uid;
+  if (is_same && before->owner == after->owner) {
     if (before->content == after->content) return;
-    const std::optional<bool> is_own = env_.own_writes.Contains(ref.Key(), after->version);
+    const std::optional<bool> is_own = env_.own_writes.Contains(ref.Key(), after->created.version);
     if (is_own != true) notify_(after->owner, is_own ? kDrifted : kResync, nullptr);
     return;
   }
+  has_pairing_changed_ = true;
+  bool is_paired = false;
   if (before != nullptr) {
     std::vector<Downstream>& all = by_owner_[before->owner];
-    std::erase_if(all, [&](const Downstream& one) { return one.uid == before->uid; });
+    std::erase_if(all, [&](const Downstream& one) {
+      is_paired = is_paired || (is_same && one.uid == before->uid && one.is_paired);
+      return one.uid == before->uid;
+    });
     if (all.empty()) by_owner_.erase(before->owner);
     const Downstream former{ref, before->uid};
-    const bool is_edit = after != nullptr && after->uid == before->uid &&
-                         env_.own_writes.Contains(ref.Key(), after->version) == false;
+    const bool is_edit =
+        is_same && env_.own_writes.Contains(ref.Key(), after->created.version) == false;
     notify_(before->owner, is_edit ? kDrifted : kResync, &former);
   }
   if (after == nullptr) {
@@ -170,16 +262,24 @@ void GeneratedObjects::OnDownstream(const ObjectRef& ref, const Seen* before, co
     for (const Owner& owner : contenders_[ref.Key()]) notify_(owner, kResync, nullptr);
     return;
   }
-  by_owner_[after->owner].push_back({ref, after->uid});
+  const bool is_expected = expected_.erase(after->uid) != 0;
+  by_owner_[after->owner].push_back(
+      {.ref = ref,
+       .uid = after->uid,
+       .is_confirmed = is_expected,
+       .is_paired = is_paired || is_expected || WasPaired(ref, *after),
+       .created = after->created.seconds});
   // Its trigger may have changed while this was not known.
   const auto contested = contested_.find(after->owner);
-  const bool is_heir = contested != contested_.end() && contested->second.contains(ref.Key());
+  const bool is_heir = contested != contested_.end() && contested->second.contains(ref.Key()) &&
+                       (!is_same || before->owner.rule == after->owner.rule);
   notify_(after->owner, is_heir ? kRedefined : kResync, nullptr);
 }
 
 void GeneratedObjects::Depend(const Owner& owner, const ObjectRef& source, std::uint64_t read_at) {
   Sources& sources = sources_[source.resource->name()];
   if (!sources.informer) {
+    sources.resource = source.resource;
     const auto changed = [this, &sources] {
       if (!sources.informer->is_synced() || sources.known_since != 0) return;
       sources.known_since = ++clock_;
@@ -191,10 +291,9 @@ void GeneratedObjects::Depend(const Owner& owner, const ObjectRef& source, std::
         env_.client.api(), env_.complaints,
         kube::WatchTarget{.path = source.resource->Path(), .metadata_only = true},
         [](const doc::Value&, const bool*) { return true; }, changed);
-    sources.informer->Observe(
-        [this, &sources, resource = source.resource](const Key& key, const bool*, const bool*) {
-          OnSource(sources, {resource, key.first, key.second});
-        });
+    sources.informer->Observe([this, &sources](const Key& key, const bool*, const bool*) {
+      OnSource(sources, {sources.resource, key.first, key.second});
+    });
   }
   sources.dependents[{source.ns, source.name}].insert(owner);
   for (const auto& [time, key] : sources.recent) {
@@ -228,6 +327,9 @@ void GeneratedObjects::OnSource(Sources& sources, const ObjectRef& ref) {
 }
 
 void GeneratedObjects::Retain(const std::function<bool(const Owner&)>& keep) {
+  constexpr unsigned kLongestExpected = 10;
+  for (auto& [uid, age] : expected_) ++age;
+  std::erase_if(expected_, [](const auto& item) { return item.second > kLongestExpected; });
   for (auto item = contested_.begin(); item != contested_.end();) {
     const Owner owner = (item++)->first;
     if (!keep(owner)) Withdraw(owner);

@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "background/environment.h"
+#include "background/triggers/checkpoint.h"
 #include "background/triggers/rule_run.h"
 #include "kube/informer.h"
 
@@ -25,14 +26,21 @@ class GeneratedObjects {
   // labels, or null.
   using Notify = std::function<void(const Owner& owner, Cause cause, const Downstream* former)>;
 
-  // `synced` runs when is_synced() may have changed.
-  GeneratedObjects(Environment& env, Notify notify, std::function<void()> synced);
+  // `synced` runs when is_synced() may have changed. `records` are those of the checkpoint, and are
+  // borrowed.
+  GeneratedObjects(Environment& env, const std::map<std::string, RuleRecord>& records,
+                   Notify notify, std::function<void()> synced);
 
   // Searches the cluster for the resources that have generated objects.
   void Search();
+  // Moves the watches of versions that are no longer served.
+  void FollowVersions();
   bool is_synced() const;
   std::vector<ResourcePtr> resources() const;
   std::vector<Downstream> Of(const Owner& owner) const;
+  bool Has(const Owner& owner) const { return by_owner_.contains(owner); }
+  void ForEach(const std::string& rule,
+               const std::function<void(const Owner&, const Downstream&)>& visit) const;
   // The UIDs of the triggers that have downstreams of the rule.
   std::vector<std::string> TriggersOf(const std::string& rule) const;
 
@@ -42,8 +50,16 @@ class GeneratedObjects {
   bool Contests(const Owner& owner) const { return contested_.contains(owner); }
   // The UID of another trigger for which the rule would generate the object; may be empty.
   std::string HeirOf(const Owner& owner, const ObjectRef& object) const;
-  // The UIDs of the rule's confirmed downstreams.
-  std::set<std::string> Confirmed(const std::string& rule) const;
+
+  // The trigger existed after these downstreams had been seen.
+  void Pair(const Owner& owner, const std::vector<Downstream>& seen);
+  void ForEachUnpaired(const std::string& rule,
+                       const std::function<void(const Owner&, const ObjectRef&)>& visit) const;
+  // Updates RuleRecord::paired, for the resources whose objects are known.
+  void NotePairing(const std::string& rule, RuleRecord& record) const;
+  // Whether that may give another result than at the last call of TakePairingChange.
+  bool has_pairing_changed() const { return has_pairing_changed_; }
+  bool TakePairingChange() { return std::exchange(has_pairing_changed_, false); }
 
   // Counts the changes of sources.
   std::uint64_t clock() const { return clock_; }
@@ -57,7 +73,8 @@ class GeneratedObjects {
     Owner owner;
     std::string uid;
     std::uint64_t content = 0;
-    std::int64_t version = 0;
+    Moment created;          // with its current resourceVersion
+    std::size_t source = 0;  // SourceKey; 0: it is no clone
   };
   struct Downstreams {
     ResourcePtr resource;
@@ -65,6 +82,7 @@ class GeneratedObjects {
   };
   using Key = kube::Informer<Seen>::Key;
   struct Sources {
+    ResourcePtr resource;
     std::optional<kube::Informer<bool>> informer;
     std::map<Key, std::set<Owner>> dependents;  // an empty name or namespace stands for all
     std::deque<std::pair<std::uint64_t, Key>> recent;
@@ -72,6 +90,8 @@ class GeneratedObjects {
   };
 
   void Watch(const ResourcePtr& resource);
+  bool WasPaired(const ObjectRef& ref, const Seen& seen) const;
+  Downstream Completed(const Owner& owner, Downstream object) const;
   void OnDownstream(const ObjectRef& ref, const Seen* before, const Seen* after);
   void OnSource(Sources& sources, const ObjectRef& ref);
   void NotifyOfSource(const Owner& owner, const ObjectRef& source) const;
@@ -80,12 +100,18 @@ class GeneratedObjects {
   std::set<std::string> Withdraw(const Owner& owner);
 
   Environment& env_;
+  const std::map<std::string, RuleRecord>& records_;
   const Notify notify_;
   const std::function<void()> synced_;
   bool is_searching_ = false;
   bool has_searched_ = false;
+  bool has_pairing_changed_ = false;
   std::map<std::string, Downstreams> downstreams_;  // by ApiResource::name
   std::map<Owner, std::vector<Downstream>> by_owner_;
+  std::map<std::size_t, std::size_t> clones_;  // their number, by SourceKey
+  // UIDs of what a rule has generated and the watch has not shown yet, with the calls of Retain
+  // since.
+  std::map<std::string, unsigned> expected_;
   std::map<std::string, std::set<Owner>> contenders_;  // by ObjectRef::Key
   std::map<Owner, std::set<std::string>> contested_;   // its inverse
   std::map<std::string, Sources> sources_;

@@ -21,13 +21,15 @@ std::string JournalName(const RuntimeOptions& options, std::size_t shard) {
 
 std::string PackEntry(std::string_view text) { return go::Base64Encode(go::GzipCompress(text)); }
 
-base::Result<std::map<std::string, std::string>> ReadJournal(Environment& env, std::size_t shard,
+base::Result<std::map<std::string, std::string>> ReadJournal(ClusterClient& client,
+                                                             const RuntimeOptions& options,
+                                                             std::size_t shard,
                                                              std::string_view prefix) {
   constexpr std::size_t kMaxEntry = std::size_t{16} << 20;
   base::Arena arena;
-  PC_ASSIGN(const Value secret, env.client.Get(kube::CollectionPath("", "v1", "secrets", env.ns) +
-                                                   "/" + JournalName(env, shard),
-                                               arena));
+  PC_ASSIGN(const Value secret, client.Get(kube::CollectionPath("", "v1", "secrets", options.ns) +
+                                               "/" + JournalName(options, shard),
+                                           arena));
   std::map<std::string, std::string> out;
   for (const auto& [key, value] : MapAt(secret, "data").as_map()) {
     if (!key.as_string().starts_with(prefix) || !value.is_string()) continue;
@@ -38,7 +40,18 @@ base::Result<std::map<std::string, std::string>> ReadJournal(Environment& env, s
   return out;
 }
 
+JournalWriter::JournalWriter(Environment& env)
+    : env_(env), recovery_(env.loop(), [this] { ForgetComplaints(); }) {}
+
+void JournalWriter::ForgetComplaints() {
+  for (std::size_t i = 0; i < shards_.size(); ++i) {
+    if (std::exchange(shards_[i].has_complained, false))
+      env_.complaints.Forget("write the Secret " + JournalName(env_, i));
+  }
+}
+
 JournalWriter::~JournalWriter() {
+  ForgetComplaints();
   for (const Shard& shard : shards_) env_.client.api().Cancel(shard.call);
 }
 
@@ -74,6 +87,9 @@ void JournalWriter::Send(std::size_t shard, bool creates) {
   const auto on_answer = [this, shard, creates, name](const kube::ApiAnswer& answer) {
     if (creates ? answer.is_conflict() : IsMissing(answer)) return Send(shard, !creates);
     env_.complaints.Tell("write the Secret " + name, answer.problem);
+    // A failure is a lasting problem only while it recurs.
+    shards_[shard].has_complained = !answer.ok();
+    if (!answer.ok()) recovery_.Start(60'000);
     const Batch sent = std::exchange(shards_[shard].sent, {});
     shards_[shard].call = 0;
     for (const Done& done : sent.waiting) done(answer.ok());

@@ -1,7 +1,7 @@
 #ifndef PORTCULLIS_BACKGROUND_TRIGGERS_JOURNAL_H_
 #define PORTCULLIS_BACKGROUND_TRIGGERS_JOURNAL_H_
 
-// The little that the controllers cannot derive from the cluster, kept as keys of eight Secrets
+// The little that the controllers cannot derive from the cluster, kept as keys of ten Secrets
 // (docs/controller-internals.md). Their size limit bounds it.
 
 #include <array>
@@ -19,18 +19,27 @@
 namespace portcullis::background {
 
 inline constexpr std::size_t kCheckpointShard = 0;
-// In both lists the last is for namespaced policies, so that tenants cannot fill the others.
+// In each list the last is for namespaced policies, so that tenants cannot fill the others.
 inline constexpr std::array<std::size_t, 4> kOriginShards = {1, 2, 3, 6};
 inline constexpr std::array<std::size_t, 3> kRequestShards = {4, 5, 7};
+inline constexpr std::array<std::size_t, 2> kKeptShards = {8, 9};
+// A little less than the 1 MiB of a Secret.
+inline constexpr std::size_t kJournalShardBytes = std::size_t{1000} << 10;
 
 // One of `shards`, by a hexadecimal digest.
 std::size_t ShardOf(std::span<const std::size_t> shards, std::string_view digest, bool is_tenant);
 std::string JournalName(const RuntimeOptions& options, std::size_t shard);
 // A value as the Secret holds it: gzip, then base64.
 std::string PackEntry(std::string_view text);
+// Whether an empty Secret has room for it.
+inline bool FitsJournal(std::string_view packed) {
+  return packed.size() / 4 * 3 <= kJournalShardBytes;
+}
 
 // The entries whose keys start with `prefix`, unpacked; one that is damaged is empty. Blocks.
-base::Result<std::map<std::string, std::string>> ReadJournal(Environment& env, std::size_t shard,
+base::Result<std::map<std::string, std::string>> ReadJournal(ClusterClient& client,
+                                                             const RuntimeOptions& options,
+                                                             std::size_t shard,
                                                              std::string_view prefix = {});
 
 // Changes that arrive during a write share the next one, up to kMaxBatchBytes, so that an entry
@@ -40,7 +49,7 @@ class JournalWriter {
   static constexpr std::size_t kMaxBatchBytes = std::size_t{128} << 10;
   using Done = std::function<void(bool is_stored)>;
 
-  explicit JournalWriter(Environment& env) : env_(env) {}
+  explicit JournalWriter(Environment& env);
   ~JournalWriter();
   JournalWriter(const JournalWriter&) = delete;
   JournalWriter& operator=(const JournalWriter&) = delete;
@@ -58,13 +67,16 @@ class JournalWriter {
     std::deque<Batch> next;
     Batch sent;
     kube::ApiClient::CallId call = 0;
+    bool has_complained = false;
   };
 
+  void ForgetComplaints();
   void Flush(std::size_t shard);
   void Send(std::size_t shard, bool creates);
 
   Environment& env_;
-  std::array<Shard, 8> shards_;
+  std::array<Shard, 10> shards_;
+  net::Timer recovery_;
 };
 
 }  // namespace portcullis::background

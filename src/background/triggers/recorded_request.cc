@@ -22,7 +22,8 @@ base::Result<Fate> FateOfUpdate(ClusterClient& client, const match::AdmissionReq
   if (MetadataField(stored, "resourceVersion") == version) return Fate::kUndecided;
   base::Arena arena;
   const auto part = [&](const Value& object) {
-    return request.sub_resource == "status" ? MapAt(object, "status") : ContentOf(object, arena);
+    return request.sub_resource == "status" ? MapAt(object, "status")
+                                            : ref.resource->Updatable(object, arena);
   };
   const auto fate = [&](const Value& object) {
     return object.is_map() &&
@@ -47,28 +48,24 @@ Value WithoutManagedFields(const Value& object, base::Arena& arena) {
              : WithMetadata(object, "managedFields", {}, arena);
 }
 
-}  // namespace
-
-bool HasNoEffect(const match::AdmissionRequest& request) {
-  if (request.dry_run) return true;
-  // The kubelet deletes a Pod a second time when it has stopped.
-  if (request.operation == Operation::kDelete) return IsTerminating(request.old_object);
-  base::Arena arena;
-  return request.operation == Operation::kUpdate &&
-         doc::DataEqual(WithoutManagedFields(request.object, arena),
-                        WithoutManagedFields(request.old_object, arena));
+// What identifies an old version, and what rules select it by.
+Value WithoutContent(const Value& object, base::Arena& arena) {
+  return MapOf(arena, {{"apiVersion", object.StringAt("apiVersion")},
+                       {"kind", object.StringAt("kind")},
+                       {"metadata", MapAt(object, "metadata")}});
 }
 
-JournalEntry EntryFor(const match::AdmissionRequest& request,
-                      std::span<const TriggerRule* const> rules, bool is_excluded) {
+JournalEntry WholeEntryFor(const match::AdmissionRequest& request,
+                           std::span<const TriggerRule* const> rules, bool is_excluded) {
   base::Arena arena;
   const Value after = WithoutManagedFields(request.object, arena);
   const Value before = WithoutManagedFields(request.old_object, arena);
   // Beyond this distance, gzip does not notice that the two are nearly the same.
   constexpr std::size_t kGzipWindow = 30'000;
-  const Value undo = after.is_map() && before.is_map() && json::ToString(after).size() > kGzipWindow
-                         ? patch::ToDocument(arena, patch::Diff(arena, after, before))
-                         : Value();
+  const Value undo =
+      after.is_map() && before.is_map() && json::ToString(before).size() > kGzipWindow
+          ? patch::ToDocument(arena, patch::Diff(arena, after, before))
+          : Value();
   // Deleting a collection names no object.
   const std::string_view name =
       request.name.empty()
@@ -112,6 +109,30 @@ JournalEntry EntryFor(const match::AdmissionRequest& request,
                                   : arena.Join({match::OperationName(request.operation), " ",
                                                 request.resource.resource, " ", request.ns,
                                                 request.ns.empty() ? "" : "/", name}))};
+}
+
+}  // namespace
+
+bool HasNoEffect(const match::AdmissionRequest& request) {
+  if (request.dry_run) return true;
+  // The kubelet deletes a Pod a second time when it has stopped.
+  if (request.operation == Operation::kDelete) return IsTerminating(request.old_object);
+  base::Arena arena;
+  return request.operation == Operation::kUpdate &&
+         doc::DataEqual(WithoutManagedFields(request.object, arena),
+                        WithoutManagedFields(request.old_object, arena));
+}
+
+JournalEntry EntryFor(const match::AdmissionRequest& request,
+                      std::span<const TriggerRule* const> rules, bool is_excluded) {
+  JournalEntry whole = WholeEntryFor(request, rules, is_excluded);
+  if (FitsJournal(whole.packed) || request.operation != Operation::kUpdate ||
+      std::ranges::any_of(rules, &TriggerRule::reads_old_content))
+    return whole;
+  base::Arena arena;
+  match::AdmissionRequest reduced = request;
+  reduced.old_object = WithoutContent(request.old_object, arena);
+  return WholeEntryFor(reduced, rules, is_excluded);
 }
 
 base::Result<Value> ParseEntry(const std::string& text, base::Arena& arena) {

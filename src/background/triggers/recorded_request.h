@@ -10,6 +10,7 @@
 #include <string>
 
 #include "background/evaluator.h"
+#include "background/triggers/decisions.h"
 
 namespace portcullis::background {
 
@@ -23,7 +24,8 @@ struct JournalEntry {
 // A dry run, an update that changes nothing, or the deletion of what is being deleted.
 bool HasNoEffect(const match::AdmissionRequest& request);
 // The entry for a request that matches `rules`, which are not empty. That of an excluded user
-// triggers nothing, but keeps a rejected request from being credited with its change.
+// triggers nothing, but keeps a rejected request from being credited with its change. If an update
+// is too large for the journal, the old content is left out unless a rule reads it.
 JournalEntry EntryFor(const match::AdmissionRequest& request,
                       std::span<const TriggerRule* const> rules, bool is_excluded);
 // Reads an entry of any format version, with its `request` complete.
@@ -31,8 +33,6 @@ base::Result<doc::Value> ParseEntry(const std::string& text, base::Arena& arena)
 // What a synchronized rule needs of a request to generate the same again; empty if it is not
 // repeatable.
 std::string OriginOf(const std::string& request, const TriggerRule& rule);
-
-enum class Fate : std::uint8_t { kStored, kRejected, kUndecided };
 
 // Whether `after` has every change that leads from `from` to `to`.
 bool HasChanges(const doc::Value& after, const doc::Value& from, const doc::Value& to);

@@ -15,10 +15,6 @@ namespace {
 
 using doc::Value;
 
-// The API server gives up on a write after 34 seconds.
-constexpr std::int64_t kLongestRequest = 40;
-constexpr std::int64_t kLongestForbidden = 600;
-
 struct Record {
   Value entry;
   match::AdmissionRequest request;
@@ -34,7 +30,8 @@ base::Result<Record> ParseRecord(const std::string& text, base::Arena& arena) {
 std::string RivalKey(const match::AdmissionRequest& request) {
   if (request.operation == match::Operation::kUpdate)
     return std::string(MetadataField(request.old_object, "resourceVersion")) + "/" +
-           std::to_string(ContentHash(request.object));
+           std::to_string(ContentHash(request.object) +
+                          HashOf(FieldAt(request.object, {"status"})));
   if (request.operation == match::Operation::kDelete)
     return std::string(MetadataField(request.old_object, "uid")) + "/delete";
   if (request.sub_resource == "eviction") return "eviction";
@@ -72,8 +69,10 @@ RequestInbox::RequestInbox(Environment& env, Handler handler)
     const auto store = [this, shard](const Value& secret, const std::set<std::string>* known) {
       constexpr std::uint64_t kUntilStored = 20;
       std::set<std::string> keys;
+      bytes_[shard] = 0;
       for (const doc::MapEntry& entry : MapAt(secret, "data").as_map()) {
         const std::string& key = *keys.emplace(entry.key.as_string()).first;
+        bytes_[shard] += entry.value.size() / 4 * 3;
         if (known == nullptr || !known->contains(key))
           queue_.Hurry(std::to_string(shard) + key.substr(0, key.find('.')), kUntilStored);
       }
@@ -86,9 +85,15 @@ RequestInbox::RequestInbox(Environment& env, Handler handler)
   }
 }
 
+double RequestInbox::usage() const {
+  std::size_t most = 0;
+  for (const auto& [shard, bytes] : bytes_) most = std::max(most, bytes);
+  return static_cast<double>(most) / static_cast<double>(kJournalShardBytes);
+}
+
 base::Result<void> RequestInbox::Read(Environment& env, const PolicyView& view,
                                       const std::string& object, Batch& batch) {
-  PC_ASSIGN(const auto entries, ReadJournal(env, batch.shard, object));
+  PC_ASSIGN(const auto entries, ReadJournal(env.client, env, batch.shard, object));
   base::Arena arena;
   std::map<std::string, Value> stored;  // by path, read once for all entries
   const auto fate_of = [&](const match::AdmissionRequest& request, std::int64_t time,
@@ -114,34 +119,29 @@ base::Result<void> RequestInbox::Read(Environment& env, const PolicyView& view,
       return id.is_string() &&
              std::ranges::count(view.catalog->rules(), id.as_string(), &TriggerRule::id) != 0;
     });
-    const bool is_recent = NowSeconds() - time < kLongestRequest;
     ObjectRef ref{env.client.resources()->Find(request.resource.group, request.resource.version,
                                                request.resource.resource),
                   {},
                   std::string(request.name)};
-    Fate fate = Fate::kUndecided;
-    if (ref.resource != nullptr && (is_loaded || !is_recent)) {
+    base::Result<Fate> fate = Fate::kUndecided;
+    if (ref.resource != nullptr && (is_loaded || !MayBeUnderWay(time, NowSeconds()))) {
       if (ref.resource->namespaced) ref.ns = request.ns;
-      const base::Result<Fate> found = fate_of(request, time, ref);
-      // Without the permission to read the trigger, entries would fill the journal.
-      if (!found.ok() && IsTransient(found.error())) return found.error();
-      if (!found.ok() && NowSeconds() - time < kLongestForbidden) {
-        if (!std::exchange(batch.waits, true))
-          env.Fail(Controller::kGenerate, ref.Describe(), found.error());
-        continue;
-      }
-      if (!found.ok()) {
-        env.Fail(Controller::kGenerate, "a dropped request for " + ref.Describe(), found.error());
-        ++env.counters(Controller::kGenerate).dropped;
-      }
-      fate = found.value_or(Fate::kUndecided);
+      fate = fate_of(request, time, ref);
+      if (!fate.ok() && IsTransient(fate.error())) return fate.error();
     }
-    if (fate == Fate::kUndecided && is_recent) {
-      batch.waits = true;
+    const Disposal disposal =
+        DisposalOf(fate.ok() ? std::optional(*fate) : std::nullopt, time, NowSeconds());
+    if (disposal == Disposal::kWait) {
+      if (!std::exchange(batch.waits, true) && !fate.ok())
+        env.Fail(Controller::kGenerate, ref.Describe(), fate.error());
       continue;
     }
+    if (disposal == Disposal::kLose) {
+      env.Fail(Controller::kGenerate, "a dropped request for " + ref.Describe(), fate.error());
+      ++env.counters(Controller::kGenerate).dropped;
+    }
     batch.decided.push_back(item->first);
-    if (fate != Fate::kStored) continue;
+    if (disposal != Disposal::kHandle) continue;
     for (const Value& id : doc::Items(record->entry, "excludedFrom")) {
       if (id.is_string()) handled.insert(RivalKey(request).append(id.as_string()));
     }
@@ -159,7 +159,7 @@ base::Result<void> RequestInbox::Read(Environment& env, const PolicyView& view,
   }
   if (batch.accepted.empty()) return {};
   // What looks stored may be the work of a request that was recorded since.
-  PC_ASSIGN(const auto now, ReadJournal(env, batch.shard, object));
+  PC_ASSIGN(const auto now, ReadJournal(env.client, env, batch.shard, object));
   for (const auto& [key, text] : now) {
     if (entries.contains(key)) continue;
     const base::Result<Record> late = ParseRecord(text, arena);

@@ -29,11 +29,13 @@ struct AcceptedRequest {
 
 class RequestInbox {
  public:
-  // Calls `done` once the request needs no further attempt.
+  // Calls `done` once the request needs no further attempt, or is kept elsewhere.
   using Handler = std::function<void(const AcceptedRequest& request, std::function<void()> done)>;
 
   RequestInbox(Environment& env, Handler handler);
   std::size_t size() const { return queue_.size(); }
+  // Of the fullest Secret, from 0 to 1.
+  double usage() const;
 
  private:
   // The entries of one object.
@@ -53,6 +55,7 @@ class RequestInbox {
   Environment& env_;
   const Handler handler_;
   JournalWriter journal_;
+  std::map<std::size_t, std::size_t> bytes_;                  // by shard
   std::deque<kube::Informer<std::set<std::string>>> shards_;  // their keys
   std::map<std::string, std::shared_ptr<Batch>> open_;        // being handled or removed
   Jobs jobs_;

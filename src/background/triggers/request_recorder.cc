@@ -9,8 +9,6 @@ namespace portcullis::background {
 namespace {
 
 constexpr std::size_t kMaxBacklogBytes = std::size_t{4} << 20;
-// Base64 of a little less than the 1 MiB of a Secret.
-constexpr std::size_t kMaxPackedBytes = (std::size_t{1000} << 10) / 3 * 4;
 constexpr std::uint64_t kBacklogRetry = 500;
 
 }  // namespace
@@ -22,6 +20,10 @@ RequestRecorder::RequestRecorder(Environment& env)
 
 void RequestRecorder::Record(JournalEntry entry, bool may_hold,
                              const std::function<void(bool is_kept)>& done) {
+  if (!FitsJournal(entry.packed)) {
+    if (may_hold) Lose(entry, "the request is too large for the journal");
+    return done(false);
+  }
   // It must not overtake an earlier request for the same object.
   if (may_hold && !backlogs_[entry.shard].entries.empty()) return done(Hold(std::move(entry)));
   journal_.Set(entry.shard, entry.key, entry.packed, [this, entry, may_hold, done](bool is_stored) {
@@ -44,10 +46,8 @@ void RequestRecorder::Abandon() {
 
 bool RequestRecorder::Hold(JournalEntry entry) {
   Backlog& backlog = backlogs_[entry.shard];
-  const bool is_too_large = entry.packed.size() > kMaxPackedBytes;
-  if (is_too_large || backlog.bytes + entry.packed.size() > kMaxBacklogBytes) {
-    Lose(entry, is_too_large ? "the object is too large for the journal"
-                             : "too many requests are waiting for the journal");
+  if (backlog.bytes + entry.packed.size() > kMaxBacklogBytes) {
+    Lose(entry, "too many requests are waiting for the journal");
     return false;
   }
   backlog.bytes += entry.packed.size();

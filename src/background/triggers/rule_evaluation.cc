@@ -38,6 +38,7 @@ void RuleEvaluation::WriteProduced() {
 base::Result<bool> RuleEvaluation::Evaluate(const ObjectRef& trigger, const Value& object) {
   if (const std::string& recorded = task_.request.empty() ? task_.origin : task_.request;
       !recorded.empty()) {
+    only_adopts_ = task_.request.empty() && task_.is_origin_inherited;
     PC_ASSIGN(const Value parsed, json::Parse(recorded, arena_));
     PC_ASSIGN(request_, engine::ReadRequest(parsed));
     if (task_.request.empty() && !request_.object.is_null()) {
@@ -98,7 +99,7 @@ base::Result<void> RuleEvaluation::EvaluateRequest() {
     if (is_reported) out_.findings.push_back(Finding::Of(*rule_.policy, row, evaluator_.secrets()));
     is_excepted_ = is_excepted_ || !row.exceptions.empty();
     out_.matched = out_.matched || row.outcome != Outcome::kSkip;
-    if (row.outcome == Outcome::kError || row.outcome == Outcome::kFail)
+    if (row.outcome == Outcome::kError || row.outcome == Outcome::kFail || row.ignored_error)
       NoteFailure({base::ErrorCode::kInvalid, Masked(std::string(row.message))});
   }
   return {};

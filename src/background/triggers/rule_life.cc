@@ -1,10 +1,11 @@
 #include "background/triggers/rule_life.h"
 
-#include <algorithm>
 #include <optional>
 #include <string_view>
 #include <utility>
 
+#include "background/policy_metrics.h"
+#include "background/triggers/rule_run.h"
 #include "schema/names.h"
 
 namespace portcullis::background {
@@ -14,13 +15,9 @@ using doc::Value;
 
 base::Result<ObjectRef> PolicyOf(ClusterClient& client, std::string_view id,
                                  const RuleRecord& record) {
-  const auto take = [&id] {
-    std::string part(id.substr(0, id.find('/')));
-    id.remove_prefix(std::min(part.size() + 1, id.size()));
-    return part;
-  };
-  PC_ASSIGN(ResourcePtr resource, client.ResourceOf(record.api_version, take()));
-  return ObjectRef{std::move(resource), take(), take()};
+  const PolicyKey key = PolicyKey::OfRule(id);
+  PC_ASSIGN(ResourcePtr resource, client.ResourceOf(record.api_version, key.kind));
+  return ObjectRef{std::move(resource), key.ns, key.name};
 }
 
 // Takes the settings of the rule from a version of its policy. False: that has no such rule.
@@ -32,6 +29,36 @@ bool ReadSettings(const Value& policy, const std::string& id, RuleRecord& record
     return true;
   }
   return false;
+}
+
+// Deleting the CRD, as uninstalling Kyverno does, deletes all policies.
+base::Result<void> CheckDefinition(ClusterClient& client, const ObjectRef& policy,
+                                   const RuleRecord& record) {
+  base::Arena arena;
+  PC_ASSIGN(const Value crd, client.Get("/apis/apiextensions.k8s.io/v1/customresourcedefinitions/" +
+                                            policy.resource->name(),
+                                        arena));
+  if (crd.is_null() || IsTerminating(crd) || CreationOf(crd).seconds > record.since.seconds)
+    return base::Error(base::ErrorCode::kNotFound, "the policy was deleted with its CRD");
+  return {};
+}
+
+// Spares copies, sources, and objects whose trigger is unknown.
+base::Result<void> DeleteIfProven(const Writer& writer, const ObjectRef& ref, const Value& object,
+                                  const Downstream& known) {
+  if (known.is_source || (!known.is_confirmed && !LastWriteOf(object).by_controllers)) return {};
+  if (!known.is_paired) {
+    PC_ASSIGN(
+        const std::optional<ObjectRef> trigger,
+        LocateTrigger(writer.client, {ref, {}}, std::string(GenerateLabel(object, "trigger-uid"))));
+    if (!trigger || trigger->name.empty()) {
+      if (writer.log != nullptr)
+        writer.log->Write(telemetry::Level::kWarning, kUnclaimedMessage,
+                          {{"object", ref.Describe()}});
+      return {};
+    }
+  }
+  return DeleteDownstream(writer, ref, object);
 }
 
 }  // namespace
@@ -59,11 +86,8 @@ base::Result<std::int64_t> CurrentVersion(ClusterClient& client, const std::stri
   return CreationOf(list).version;
 }
 
-base::Result<bool> RemoveRule(const Writer& writer, const PolicyView& view, const std::string& id,
-                              RuleRecord record, std::int64_t recent,
-                              std::span<const ResourcePtr> generated,
-                              const std::set<std::string>& confirmed) {
-  ClusterClient& client = writer.client;
+base::Result<std::optional<RuleRecord>> LastSettings(ClusterClient& client, const std::string& id,
+                                                     RuleRecord record, std::int64_t recent) {
   base::Arena arena;
   PC_ASSIGN(const ObjectRef ref, PolicyOf(client, id, record));
   // The policy may have been set to orphan its downstreams just before it was deleted.
@@ -71,38 +95,56 @@ base::Result<bool> RemoveRule(const Writer& writer, const PolicyView& view, cons
   if (!history.ok() && recent > record.version)
     history = client.History(ref, std::to_string(recent), arena);
   PC_ASSIGN(const Value policy, client.Get(ref.Path(), arena));
-  if (ReadSettings(policy, id, record)) return false;
+  if (ReadSettings(policy, id, record)) return std::optional<RuleRecord>();
   if (!history.ok()) return history.error();
   if (history->empty())
     return base::Error(base::ErrorCode::kInvalid, "the last version of the policy is not known");
   for (const Value& event : *history) ReadSettings(MapAt(event, "object"), id, record);
-  if (!record.deletes || !schema::IsLabelValue(ref.name)) return true;
+  record.deletes = record.deletes && schema::IsLabelValue(ref.name);
+  if (record.deletes) PC_TRY(CheckDefinition(client, ref, record));
+  return std::optional(std::move(record));
+}
 
-  // Deleting the CRD, as uninstalling Kyverno does, deletes all policies.
-  PC_ASSIGN(const Value crd, client.Get("/apis/apiextensions.k8s.io/v1/customresourcedefinitions/" +
-                                            ref.resource->name(),
-                                        arena));
-  if (crd.is_null() || IsTerminating(crd) || CreationOf(crd).seconds > record.since.seconds)
-    return base::Error(base::ErrorCode::kNotFound, "the policy was deleted with its CRD");
+bool GoesWithRule(const RuleRecord& record, bool is_clone, bool kyverno_compat) {
+  return record.deletes && (!is_clone || (kyverno_compat && record.clones_list));
+}
+
+base::Result<bool> DeleteWithRule(const Writer& writer, const PolicyView& view,
+                                  const std::string& id, const RuleRecord& record,
+                                  std::span<const ResourcePtr> generated,
+                                  const std::map<std::string, Downstream>& known) {
+  ClusterClient& client = writer.client;
+  base::Arena arena;
+  PC_ASSIGN(const ObjectRef ref, PolicyOf(client, id, record));
+  PC_ASSIGN(const Value policy, client.Get(ref.Path(), arena));
+  if (RuleRecord unused; ReadSettings(policy, id, unused)) return false;
+  PC_TRY(CheckDefinition(client, ref, record));
 
   const std::string selector = std::string(kPolicyNameLabel) + "=" + ref.name;
   const ListOptions options{.ns = ref.ns, .label_selector = selector, .metadata_only = true};
   std::optional<base::Error> failure;
-  for (const ResourcePtr& resource : generated) {
+  for (const ResourcePtr& watched : generated) {
+    const ResourcePtr resource = client.resources()->Served(*watched);
+    if (resource == nullptr) continue;
     const base::Result<void> listed = client.List(*resource, options, [&](const Value& object) {
-      const bool stays = !GenerateLabel(object, "source-uid").empty() &&
-                         !(view.kyverno_compat && record.clones_list);
-      const bool is_copy = !LastWriteOf(object).by_controllers &&
-                           !confirmed.contains(std::string(MetadataField(object, "uid")));
-      if (stays || is_copy || Owner::Of(object, *view.catalog).rule != id) return true;
-      if (const auto deleted = DeleteDownstream(writer, ObjectRef::Of(resource, object), object);
-          !deleted.ok())
-        failure = deleted.error();
-      return true;
+      if (Owner::Of(object, *view.catalog).rule != id ||
+          !GoesWithRule(record, !GenerateLabel(object, "source-uid").empty(), view.kyverno_compat))
+        return true;
+      const auto seen = known.find(std::string(MetadataField(object, "uid")));
+      const base::Result<void> deleted =
+          DeleteIfProven(writer, ObjectRef::Of(resource, object), object,
+                         seen == known.end() ? Downstream() : seen->second);
+      if (!deleted.ok()) failure = deleted.error();
+      return !writer.may_write || writer.may_write();
     });
-    if (!listed.ok()) failure = listed.error();
+    // Discovery has not caught up with a change of versions yet.
+    if (!listed.ok())
+      failure = listed.error().code == base::ErrorCode::kNotFound
+                    ? Transient(listed.error().message)
+                    : listed.error();
   }
   if (failure) return *failure;
+  if (writer.may_write && !writer.may_write()) return Transient("the deletion was interrupted");
   return true;
 }
 

@@ -4,7 +4,8 @@
 // The beginning and the end of a generate or mutate-existing rule. Blocks.
 
 #include <cstdint>
-#include <set>
+#include <map>
+#include <optional>
 #include <span>
 #include <string>
 
@@ -22,14 +23,22 @@ base::Result<Moment> WrittenAt(ClusterClient& client, const std::string& id,
 base::Result<std::int64_t> CurrentVersion(ClusterClient& client, const std::string& id,
                                           const RuleRecord& record);
 
-// Deletes the downstreams of a rule that is no longer loaded, but only if the API server confirms
-// that the rule is gone, that its last version asked for that, and that the CRD of its policy
-// stays. `recent` is a resourceVersion from which on to look if `record` is too old. `confirmed`
-// has UIDs (Downstream::is_confirmed). False: the policy still has the rule.
-base::Result<bool> RemoveRule(const Writer& writer, const PolicyView& view, const std::string& id,
-                              RuleRecord record, std::int64_t recent,
-                              std::span<const ResourcePtr> generated,
-                              const std::set<std::string>& confirmed);
+// The record of a rule that is no longer loaded, with the settings of its last version. Nullopt:
+// the policy still has the rule. Fails if the API server no longer knows that version, or if the
+// policy went with its CRD. `recent` is a resourceVersion from which on to look if `record` is too
+// old.
+base::Result<std::optional<RuleRecord>> LastSettings(ClusterClient& client, const std::string& id,
+                                                     RuleRecord record, std::int64_t recent);
+
+// Whether a downstream of that rule is deleted with it.
+bool GoesWithRule(const RuleRecord& record, bool is_clone, bool kyverno_compat);
+
+// Deletes the downstreams of a removed rule. `known` has those that the watch shows, by UID. False:
+// the policy has the rule again. Fails with kNotFound if its CRD is gone.
+base::Result<bool> DeleteWithRule(const Writer& writer, const PolicyView& view,
+                                  const std::string& id, const RuleRecord& record,
+                                  std::span<const ResourcePtr> generated,
+                                  const std::map<std::string, Downstream>& known);
 
 }  // namespace portcullis::background
 

@@ -17,9 +17,13 @@ RuleOutcome RunRule(Writer writer, const PolicyView& view, const RuleTask& task,
   RuleOutcome out;
   const RuleEvaluation::Inputs inputs{writer, view, task, uid, out};
   const auto run = task.rule->generates ? NewGenerateRun(inputs) : NewMutateExistingRun(inputs);
-  if (const base::Result<void> ended = run->Run(trigger, object); !ended.ok())
+  if (const base::Result<void> ended = run->Run(trigger, object); !ended.ok()) {
     out.error = ended.error();
+    out.is_cut_short = true;
+  }
+  out.has_trigger = !object.is_null();
   if (!out.error) return out;
+  out.is_cut_short = out.is_cut_short || IsTransient(*out.error);
   out.error->message = base::Shortened(run->Masked(out.error->message), 4096);
   out.findings.resize(std::min<std::size_t>(out.findings.size(), IsTransient(*out.error) ? 0 : 1));
   for (Finding& finding : out.findings) {
@@ -37,10 +41,13 @@ base::Result<std::optional<ObjectRef>> LocateTrigger(ClusterClient& client,
   PC_ASSIGN(const Value live, client.Get(downstream.ref.Path(), arena));
   std::optional<ObjectRef> out;
   if (uid.empty() || GenerateLabel(live, "trigger-uid") != uid) return out;
-  const ResourcePtr resource =
-      client.resources()->FindKind(match::ApiVersionString(GenerateLabel(live, "trigger-group"),
-                                                           GenerateLabel(live, "trigger-version")),
-                                   GenerateLabel(live, "trigger-kind"));
+  // The version in the labels may no longer be served.
+  const std::shared_ptr<const ApiResources> served = client.resources();
+  const auto found = std::ranges::find_if(served->all(), [&](const ResourcePtr& one) {
+    return one->kind == GenerateLabel(live, "trigger-kind") &&
+           one->group == GenerateLabel(live, "trigger-group");
+  });
+  const ResourcePtr resource = found == served->all().end() ? nullptr : *found;
   if (resource == nullptr || !resource->is_stored) return out;
   out = {resource,
          std::string(resource->namespaced ? GenerateLabel(live, "trigger-namespace") : ""),

@@ -5,13 +5,16 @@
 //
 // - An object is overwritten or deleted only if its labels, read just before, name the rule.
 // - Nothing is deleted after a failed read or an evaluation error, except a clone whose source is
-// gone.
+//   gone.
+// - Only a change of the trigger deletes at once. Any other cause waits for the grace period.
 
 #include <map>
 #include <memory>
 #include <optional>
 #include <set>
 #include <string>
+#include <string_view>
+#include <utility>
 #include <vector>
 
 #include "background/cluster/objects.h"
@@ -20,7 +23,7 @@
 
 namespace portcullis::background {
 
-// Why a rule looks at a trigger; a set of bits.
+// Why a rule looks at a trigger; a set of bits. The journal stores them.
 enum Cause : unsigned {
   kCreated = 1,
   kUpdated = 2,
@@ -32,6 +35,9 @@ enum Cause : unsigned {
   // The trigger was created or updated at some time since the rule exists.
   kOnceCreated = 64,
   kOnceUpdated = 128,
+  kTriggerChanged = 256,  // with kRedefined
+  // For any generate rule: a removed rule has downstreams of this trigger.
+  kInherits = 512,
 };
 
 struct RuleTask {
@@ -43,6 +49,12 @@ struct RuleTask {
   std::string origin = {};   // the one that triggered it last
   // UIDs of triggers that seem to be gone. Others may take their downstreams over.
   std::shared_ptr<const std::set<std::string>> lost_triggers = {};
+  // IDs of the rules that are in their grace period. Others may take their downstreams over.
+  std::shared_ptr<const std::set<std::string>> removed_rules = {};
+  bool has_grace_period = false;
+  // By UID, the downstreams that are in their grace period: whether it is over.
+  std::map<std::string, bool> obsolete = {};
+  bool is_origin_inherited = false;  // from a removed rule
   // By ObjectRef::Key: the UID of another trigger that generates the same downstream.
   std::map<std::string, std::string> heirs = {};
   bool knows_heirs = true;  // false: other triggers have not been evaluated yet
@@ -52,7 +64,13 @@ struct RuleOutcome {
   std::optional<base::Error> error;
   bool matched = false;
   bool has_written = false;
-  bool has_listed = false;  // it got as far as listing targets
+  bool has_listed = false;   // it got as far as listing targets
+  bool has_trigger = false;  // it was read, and exists
+  bool has_taken_over = false;
+  bool owes_clones = false;   // a clone goes, or will go, with its source
+  bool is_cut_short = false;  // `obsolete` may be incomplete
+  // Downstreams whose deletion must wait, each with a literal that says why it is due.
+  std::vector<std::pair<Downstream, std::string_view>> obsolete;
   Subject trigger;
   std::vector<Finding> findings;
   std::vector<Downstream> objects;   // that it generates or mutates

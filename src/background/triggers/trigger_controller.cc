@@ -12,18 +12,20 @@ namespace {
 
 constexpr const char* kCheckpointKey = "checkpoint";
 constexpr std::uint64_t kSavePeriod = 15'000;
+constexpr std::uint64_t kPublishPeriod = 2000;
 constexpr std::uint64_t kTidyPeriod = 60'000;
 // Seconds by which an object's timestamps can precede its being stored.
 constexpr std::int64_t kAdmissionSlack = 35;
 
 struct StoredState {
   Checkpoint checkpoint;
+  std::string backlog;
   std::map<std::string, std::string> origins;
 };
 
 base::Result<StoredState> ReadState(Environment& env) {
   StoredState out;
-  PC_ASSIGN(const auto entries, ReadJournal(env, kCheckpointShard));
+  PC_ASSIGN(const auto entries, ReadJournal(env.client, env, kCheckpointShard));
   if (const auto found = entries.find(kCheckpointKey); found != entries.end()) {
     base::Result<Checkpoint> parsed = Checkpoint::Parse(found->second);
     if (!parsed.ok())
@@ -32,8 +34,10 @@ base::Result<StoredState> ReadState(Environment& env) {
                              ": " + parsed.error().message + "; remove that key to start again");
     out.checkpoint = std::move(*parsed);
   }
+  if (const auto found = entries.find(kBacklogKey); found != entries.end())
+    out.backlog = found->second;
   for (const std::size_t shard : kOriginShards) {
-    PC_ASSIGN(auto origins, ReadJournal(env, shard));
+    PC_ASSIGN(auto origins, ReadJournal(env.client, env, shard));
     out.origins.merge(origins);
   }
   return out;
@@ -43,19 +47,26 @@ bool IsInScope(const TriggerRule& rule, const ObjectRef& object) {
   return rule.policy->info->ns.empty() || rule.policy->info->ns == object.ns;
 }
 
-std::string KindOfRule(const std::string& id) { return id.substr(0, id.find('/')); }
-
 }  // namespace
 
 TriggerController::TriggerController(Environment& env, ReportQueue& reports)
     : env_(env),
       reports_(reports),
       journal_(env),
+      began_(uv_now(env.loop())),
       triggers_(env, std::bind_front(&TriggerController::OnTrigger, this), [this] { SweepNew(); }),
-      generated_(env, std::bind_front(&TriggerController::OnGenerated, this),
+      generated_(env, checkpoint_.rules, std::bind_front(&TriggerController::OnGenerated, this),
                  [this] { SweepNew(); }),
+      removed_(env, checkpoint_.rules, generated_,
+               {std::bind_front(&TriggerController::ObstacleToDeletion, this),
+                [this] {
+                  save_.StartWithin(0);
+                  for (const auto& [id, state] : rules_) OfferInheritance(state);
+                }}),
+      grace_periods_(env, [this](const Owner& owner) { OnGenerated(owner, kResync, nullptr); }),
       load_(env.loop(), [this] { Load(); }),
       save_(env.loop(), [this] { Save(); }),
+      publish_(env.loop(), [this] { Publish(); }),
       tidy_(env.loop(), [this] { Tidy(); }),
       jobs_(env),
       lifecycle_(
@@ -70,16 +81,41 @@ void TriggerController::Load() {
     if (!state.ok()) return load_.Start(1000);
     saved_ = checkpoint_ = state->checkpoint;
     if (checkpoint_.start == 0) checkpoint_.start = env_.started;
-    queue_.emplace(env_, triggers_, generated_, reports_, std::move(state->origins));
-    inbox_.emplace(env_, std::bind_front(&TriggerController::OnRequest, this));
+    origins_.emplace(env_, std::move(state->origins));
+    kept_.emplace(env_, std::bind_front(&TriggerController::OnKeptLoaded, this));
+    publisher_.emplace(env_, std::move(state->backlog));
+    queue_.emplace(env_, TriggerQueue::Parts{triggers_, generated_, reports_, *origins_, *kept_,
+                                             grace_periods_, removed_.confirmed()});
     Update();
     Save();
     Tidy();
+    publish_.Start(kPublishPeriod);
   });
+}
+
+void TriggerController::OnKeptLoaded(const std::vector<KeptTrigger>& all) {
+  for (const KeptTrigger& kept : all) {
+    const auto state = rules_.find(kept.rule);
+    if (state == rules_.end() || state->second->policy_uid != kept.policy_uid) {
+      kept_->Remove(kept.Key());
+      continue;
+    }
+    TriggerQueue::Item item{.rule = state->second,
+                            .causes = kept.causes,
+                            .request = kept.request,
+                            .order = kept.order,
+                            .kept_key = kept.Key()};
+    if (!state->second->rule->generates) {
+      for (const std::string& uid : kept.finished) item.objects.push_back({{}, uid});
+    }
+    queue_->Add(kept.uid, kept.trigger, std::move(item));
+  }
+  if (!inbox_) inbox_.emplace(env_, std::bind_front(&TriggerController::OnRequest, this));
 }
 
 void TriggerController::Update() {
   if (!queue_) return;
+  NoteProgress();  // a watch that is replaced by that of another version hands its progress on
   for (const auto& [id, state] : rules_) state->rule = nullptr;
   std::map<std::string, ResourcePtr> wanted;
   bool synchronizes = false;
@@ -91,6 +127,7 @@ void TriggerController::Update() {
     std::shared_ptr<RuleState>& state = rules_[rule.id];
     if (state == nullptr || state->policy_uid != rule.policy->uid)
       state = std::make_shared<RuleState>();
+    removed_.OnLoaded(rule.id);
     state->id = rule.id;
     state->policy_uid = rule.policy->uid;
     state->rule = &rule;
@@ -106,15 +143,20 @@ void TriggerController::Update() {
     if (state->digest != rule.digest) lifecycle_.Hurry(rule.id);
     synchronizes = synchronizes || rule.synchronizes;
   }
-  std::erase_if(rules_, [](const auto& item) { return item.second->rule == nullptr; });
+  if (std::erase_if(rules_, [](const auto& item) { return item.second->rule == nullptr; }) != 0)
+    queue_->OnRuleChanged({});
+  grace_periods_.Retain([this](const Owner& owner) {
+    return rules_.contains(owner.rule) && rules_.at(owner.rule)->rule->synchronizes;
+  });
   // The checkpoint keeps resources that are not watched: discovery lacks CRDs while an API server
   // starts.
   for (const auto& [id, record] : checkpoint_.rules) {
-    if (!rules_.contains(id)) lifecycle_.Add(id);
+    if (!rules_.contains(id)) removed_.OnUnloaded(id);
     synchronizes = synchronizes || record.deletes;
   }
   if (synchronizes && env_.enabled.generate && !std::exchange(has_searched_, true))
     generated_.Search();
+  generated_.FollowVersions();
   triggers_.Want(wanted);
   SweepNew();
 }
@@ -122,7 +164,7 @@ void TriggerController::Update() {
 void TriggerController::ReconcileRule(const std::string& id,
                                       const controllers::WorkQueue::Done& done) {
   const auto found = rules_.find(id);
-  if (found == rules_.end()) return Remove(id, done);
+  if (found == rules_.end()) return done({});
   const std::shared_ptr<RuleState> state = found->second;
   const TriggerRule& rule = *state->rule;
   if (state->digest == rule.digest) return done({});
@@ -140,56 +182,63 @@ void TriggerController::ReconcileRule(const std::string& id,
               if (!at.ok() || state->rule == nullptr) return done({true});
               RuleRecord& record = checkpoint_.rules[id];
               const RuleRecord old = std::exchange(record, fresh);
+              record.paired = old.paired;
+              // A record with another policy UID is of a rule that has come back, and so begins
+              // anew.
               const bool is_known = old.since != Moment() && old.policy_uid == fresh.policy_uid;
               record.since = is_known && old.match_digest == fresh.match_digest ? old.since : *at;
               record.digest = is_known ? old.digest : 0;
               record.version = at->version;
               if (record.digest == digest && state->digest == 0) record = old;
+              // `record.digest` is the version that all triggers have seen, `state->digest` the one
+              // that this leader had before, and `digest` the new one.
               state->is_new = record.digest != digest || state->digest != 0;
               state->is_redefined = state->is_new && (record.digest != 0 || state->digest != 0);
               state->digest = digest;
               state->since = record.since;
               state->written = *at;
               state->swept.clear();
+              queue_->OnRuleChanged(id);
               save_.StartWithin(0);
               SweepNew();
               done({});
             });
 }
 
-void TriggerController::Remove(const std::string& id, const controllers::WorkQueue::Done& done) {
-  const auto record = checkpoint_.rules.find(id);
-  if (record == checkpoint_.rules.end() || !record->second.deletes ||
-      record->second.api_version.empty() || !env_.enabled.generate) {
-    checkpoint_.rules.erase(id);
-    return done({});
+void TriggerController::OfferInheritance(const std::shared_ptr<RuleState>& state) {
+  if (!state->rule->generates) return;
+  for (const std::string& removed : *removed_.confirmed()) {
+    for (const std::string& uid : generated_.TriggersOf(removed)) {
+      ObjectRef trigger;
+      const auto is_its_resource = [&](const std::string& path) {
+        return state->resources.at(path)->name() == trigger.resource->name();
+      };
+      if (triggers_.Find(uid, &trigger) != nullptr && IsInScope(*state->rule, trigger) &&
+          std::ranges::any_of(state->swept, is_its_resource))
+        queue_->Add(uid, trigger, {state, kInherits});
+    }
   }
-  // What it is still generating would be left behind.
-  bool is_busy = !generated_.is_synced();
+}
+
+std::string TriggerController::ObstacleToDeletion(const std::string& id, bool is_overdue) const {
+  std::string out;
+  const auto waits_for = [&](const std::string& rule) {
+    out = "it waits for " + PolicyKey::OfRule(rule).Describe() + ", which may take it over";
+  };
+  for (const auto& [other, state] : rules_) {
+    if (!is_overdue && state->rule->generates &&
+        (state->digest != state->rule->digest || state->swept.size() != state->resources.size()))
+      waits_for(other);
+  }
+  const Moment since = checkpoint_.rules.at(id).since;
   queue_->ForEach([&](const ObjectRef&, const TriggerQueue::Item& item) {
-    is_busy = is_busy || item.rule->id == id;
+    // What it is still generating would be left behind.
+    if (item.rule->id == id) out = "the rule is still running";
+    // A rule that is older than the removed one is not its new name.
+    if ((item.causes & kInherits) != 0 && (!item.failures.has_failed || item.rule->since > since))
+      waits_for(item.rule->id);
   });
-  if (is_busy) return done({true});
-  jobs_.Run(
-      [id, view = env_.view, last = record->second, recent = policy_versions_[KindOfRule(id)][0],
-       resources = generated_.resources(), confirmed = generated_.Confirmed(id),
-       writer = jobs_.LeaderWriter(Controller::kGenerate)](Environment&) {
-        return RemoveRule(writer, *view, id, last, recent, resources, confirmed);
-      },
-      [this, id, done](const base::Result<bool>& removed) {
-        const bool is_gone = removed.ok() && *removed;
-        const auto error = removed.ok() ? std::nullopt : std::optional(removed.error());
-        if (error && removal_failures_.try_emplace(id).second)
-          env_.Fail(Controller::kGenerate, "the removed rule " + id, *error);
-        if (error && (IsTransient(*error) || ++removal_failures_[id] < Environment::kMaxAttempts))
-          return done({true});
-        if (error)
-          env_.Fail(Controller::kGenerate,
-                    "the downstreams of the removed rule " + id + " are kept", *error);
-        removal_failures_.erase(id);
-        if ((error || is_gone) && !rules_.contains(id)) checkpoint_.rules.erase(id);
-        done({});
-      });
+  return out;
 }
 
 void TriggerController::SweepNew() {
@@ -202,6 +251,7 @@ void TriggerController::SweepNew() {
       FindLostTriggers(state);
       Sweep(state, path, /*is_resync=*/false);
       state->followed.insert(path);
+      OfferInheritance(state);
     }
   }
 }
@@ -219,24 +269,35 @@ void TriggerController::FindLostTriggers(const std::shared_ptr<RuleState>& state
   state->lost_triggers = lost->empty() ? nullptr : lost;
 }
 
+const Moment* TriggerController::HandledUpTo(const ApiResource& resource) const {
+  if (const auto own = checkpoint_.handled.find(resource.Path()); own != checkpoint_.handled.end())
+    return &own->second;
+  const Moment* latest = nullptr;  // of another version
+  for (const auto& [path, mark] : checkpoint_.handled) {
+    if (path.starts_with("/apis/" + resource.group + "/") &&
+        path.ends_with("/" + resource.plural) && (latest == nullptr || *latest < mark))
+      latest = &mark;
+  }
+  return latest;
+}
+
 void TriggerController::Sweep(const std::shared_ptr<RuleState>& state, const std::string& path,
                               bool is_resync) {
   const TriggerRule& rule = *state->rule;
   state->is_sweep_done = false;
   // The changes that the rule has not seen are those after the checkpoint, or after it was written.
-  const auto mark = checkpoint_.handled.find(path);
+  const Moment* mark = HandledUpTo(*state->resources.at(path));
   const bool is_followed = state->followed.contains(path);
-  const bool resumes =
-      !is_followed && mark != checkpoint_.handled.end() && checkpoint_.rules[state->id].digest != 0;
+  const bool resumes = !is_followed && mark != nullptr && checkpoint_.rules[state->id].digest != 0;
   const Moment floor =
       std::max({is_followed ? state->written : state->since, Moment{checkpoint_.start, 0},
-                Moment{resumes ? mark->second.seconds - kAdmissionSlack : 0, 0}});
+                Moment{resumes ? mark->seconds - kAdmissionSlack : 0, 0}});
   const bool on_existing =
       rule.on_existing && !rule.synchronizes && (is_resync ? !rule.generates : state->is_new);
   triggers_.ForEach(path, [&](const ObjectRef& ref, const Trigger& trigger) {
     if (!IsInScope(rule, ref)) return;
     TriggerQueue::Item item{state};
-    if (!is_resync && (!resumes || trigger.created.version > mark->second.version))
+    if (!is_resync && (!resumes || trigger.created.version > mark->version))
       item.causes = ChangesSince(trigger, rule, floor);
     if (item.causes != 0)
       item.event = {std::max(floor.seconds, trigger.created.seconds), trigger.created.version};
@@ -261,6 +322,20 @@ void TriggerController::Resync() {
   }
 }
 
+void TriggerController::OnPauseToggled() {
+  if (!queue_) return;
+  queue_->OnPauseToggled();
+  if (env_.paused) return;
+  grace_periods_.Restart();
+  removed_.Restart();
+}
+
+void TriggerController::RetryFailed() {
+  if (!queue_) return;
+  queue_->RetryFailed();
+  removed_.RetryFailed();
+}
+
 void TriggerController::OnTrigger(const TriggerWatches::Change& change) {
   using Type = TriggerWatches::Change::Type;
   const std::string path = change.object.resource->Path();
@@ -276,10 +351,11 @@ void TriggerController::OnTrigger(const TriggerWatches::Change& change) {
           change.type == Type::kCreated ? trigger.created.seconds : trigger.written.by_anyone,
           trigger.created.version};
     } else if (rule.synchronizes && queue_->HasApplied({id, trigger.uid})) {
-      item.causes = is_skipped ? kResync : kRedefined;
+      item.causes = is_skipped ? unsigned{kResync} : kRedefined | kTriggerChanged;
     }
     if (item.causes != 0) queue_->Add(trigger.uid, change.object, std::move(item));
   }
+  if (change.type == Type::kDeleted) queue_->RetryFailed(trigger.uid);
 }
 
 void TriggerController::OnGenerated(const Owner& owner, Cause cause, const Downstream* former) {
@@ -305,9 +381,7 @@ void TriggerController::OnRequest(const AcceptedRequest& request, std::function<
               {.rule = found->second, .request = request.request, .done = std::move(done)});
 }
 
-void TriggerController::Save() {
-  save_.Start(is_saving_ ? 100 : kSavePeriod);
-  if (is_saving_ || !env_.leads()) return;
+void TriggerController::NoteProgress() {
   std::map<std::string, std::optional<Moment>> marks;
   for (const auto& [id, state] : rules_) {
     for (const auto& [path, resource] : state->resources) {
@@ -317,6 +391,7 @@ void TriggerController::Save() {
   }
   std::set<const ActiveRule*> sweeping;
   queue_->ForEach([&](const ObjectRef&, const TriggerQueue::Item& item) {
+    if (item.is_kept != nullptr && *item.is_kept) return;
     if (item.is_sweep) sweeping.insert(item.rule.get());
     if (item.event == Moment()) return;
     for (const auto& [path, resource] : item.rule->resources) {
@@ -333,6 +408,15 @@ void TriggerController::Save() {
         !sweeping.contains(state.get()))
       checkpoint_.rules[id].digest = state->digest;
   }
+}
+
+void TriggerController::Save() {
+  save_.Start(is_saving_ ? 100 : kSavePeriod);
+  if (is_saving_ || !env_.leads()) return;
+  NoteProgress();
+  if (generated_.TakePairingChange()) {
+    for (auto& [id, record] : checkpoint_.rules) generated_.NotePairing(id, record);
+  }
   if (checkpoint_ == saved_) return;
   is_saving_ = true;
   journal_.Set(kCheckpointShard, kCheckpointKey, PackEntry(checkpoint_.ToJson()),
@@ -341,6 +425,41 @@ void TriggerController::Save() {
                  if (!is_stored) return save_.StartWithin(1000);
                  saved_ = sent;
                });
+}
+
+void TriggerController::Publish() {
+  publish_.Start(kPublishPeriod);
+  if (generated_.has_pairing_changed()) save_.StartWithin(0);
+  Backlog backlog;
+  queue_->ForEach([&](const ObjectRef& trigger, const TriggerQueue::Item& item) {
+    // The journal shows a recorded request itself.
+    if (item.rule->rule != nullptr && (!item.done || item.failures.has_failed))
+      backlog.Add(item.failures.has_failed ? BacklogState::kFailed : BacklogState::kPending,
+                  item.rule->id, trigger, item.problem);
+  });
+  grace_periods_.List(backlog);
+  removed_.List(backlog);
+  const std::set<std::string> named = std::exchange(unclaimed_, {});
+  for (const auto& [id, state] : rules_) {
+    if (!state->rule->synchronizes || state->rule->MatchesEvents() ||
+        state->followed.size() != state->resources.size())
+      continue;
+    generated_.ForEachUnpaired(id, [&](const Owner& owner, const ObjectRef& object) {
+      const bool is_named = named.contains(object.Key());
+      if (triggers_.Find(owner.trigger_uid) != nullptr ||
+          (!is_named && !env_.paused && queue_->Has(owner.trigger_uid)))
+        return;
+      backlog.Add(BacklogState::kUnclaimed, owner.rule, object,
+                  "its trigger is unknown, so it is kept");
+      unclaimed_.insert(object.Key());
+      if (!is_named)
+        env_.log.Write(
+            telemetry::Level::kWarning, kUnclaimedMessage,
+            {{"object", object.Describe()}, {"policy", PolicyKey::OfRule(owner.rule).Describe()}});
+    });
+  }
+  publisher_->Publish(backlog, queued() == 0 || uv_now(env_.loop()) - began_ > kTidyPeriod);
+  env_.journal_usage = std::max(kept_->usage(), inbox_ ? inbox_->usage() : 0);
 }
 
 void TriggerController::Tidy() {
@@ -354,37 +473,26 @@ void TriggerController::Tidy() {
   generated_.Retain(
       [&](const Owner& owner) { return rules_.contains(owner.rule) && may_exist(owner); });
   std::vector<std::string> ids;
-  std::set<std::string> kinds;
-  for (const auto& item : checkpoint_.rules) {
-    ids.push_back(item.first);
-    if (!item.second.deletes || item.second.api_version.empty() ||
-        !kinds.insert(KindOfRule(item.first)).second)
-      continue;
-    jobs_.Run(
-        [item](Environment& env) {
-          return CurrentVersion(env.client, item.first, item.second).value_or(0);
-        },
-        [this, kind = KindOfRule(item.first)](std::int64_t version) {
-          auto& versions = policy_versions_[kind];
-          if (version != 0) versions = {versions[1] != 0 ? versions[1] : version, version};
-        });
-  }
-  queue_->Tidy(ids, may_exist);
+  for (const auto& item : checkpoint_.rules) ids.push_back(item.first);
+  origins_->Tidy(ids, may_exist);
+  removed_.NoteVersions();
+  queue_->Tidy();
 }
 
 bool TriggerController::Drain() {
   if (!queue_) return true;
-  queue_->Pause();
+  queue_->Stop();
   if (queue_->running() == 0) Save();
   return queue_->running() == 0 && !is_saving_;
 }
 
 std::size_t TriggerController::queued() const {
-  if (!queue_) return 1;
+  if (!inbox_) return 1;
   const auto unswept = std::ranges::count_if(rules_, [](const auto& item) {
     return item.second->swept.size() != item.second->resources.size();
   });
-  return queue_->size() + inbox_->size() + lifecycle_.size() + static_cast<std::size_t>(unswept);
+  return queue_->size() + inbox_->size() + lifecycle_.size() + removed_.busy() +
+         static_cast<std::size_t>(unswept);
 }
 
 }  // namespace portcullis::background

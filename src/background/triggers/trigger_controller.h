@@ -4,7 +4,6 @@
 // Decides which generate and mutate-existing rule must look at which trigger, on the leader
 // (docs/controller-internals.md). Thread of the loop only.
 
-#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -13,8 +12,11 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <vector>
 
+#include "background/triggers/backlog_publisher.h"
 #include "background/triggers/checkpoint.h"
+#include "background/triggers/removed_rules.h"
 #include "background/triggers/request_inbox.h"
 #include "background/triggers/trigger_queue.h"
 
@@ -24,17 +26,22 @@ class TriggerController {
  public:
   // Both are borrowed.
   TriggerController(Environment& env, ReportQueue& reports);
+  ~TriggerController() { env_.journal_usage = 0; }
+  TriggerController(const TriggerController&) = delete;
+  TriggerController& operator=(const TriggerController&) = delete;
 
   // Must be called whenever the catalog of the environment's view has changed.
   void Update();
   void Resync();
+  // Environment::paused has changed.
+  void OnPauseToggled();
+  void RetryFailed();
   // Starts no more work. True once the checkpoint says what has been done.
   bool Drain();
   std::size_t queued() const;
 
  private:
   struct RuleState : ActiveRule {
-    std::string policy_uid;
     std::int64_t digest = 0;  // of the version that `written` belongs to; 0: not known yet
     Moment written;
     bool is_new = false;             // existing triggers have not seen this version
@@ -45,14 +52,21 @@ class TriggerController {
 
   void Load();
   void ReconcileRule(const std::string& id, const controllers::WorkQueue::Done& done);
-  void Remove(const std::string& id, const controllers::WorkQueue::Done& done);
+  void OnKeptLoaded(const std::vector<KeptTrigger>& all);
+  // Lets the rule look at the triggers that have downstreams of removed rules.
+  void OfferInheritance(const std::shared_ptr<RuleState>& state);
+  std::string ObstacleToDeletion(const std::string& id, bool is_overdue) const;
+  // Null: the checkpoint has nothing on the resource.
+  const Moment* HandledUpTo(const ApiResource& resource) const;
   void SweepNew();
   void Sweep(const std::shared_ptr<RuleState>& state, const std::string& path, bool is_resync);
   void FindLostTriggers(const std::shared_ptr<RuleState>& state);
   void OnTrigger(const TriggerWatches::Change& change);
   void OnGenerated(const Owner& owner, Cause cause, const Downstream* former);
   void OnRequest(const AcceptedRequest& request, std::function<void()> done);
+  void NoteProgress();
   void Save();
+  void Publish();
   void Tidy();
 
   Environment& env_;
@@ -63,16 +77,21 @@ class TriggerController {
   bool is_saving_ = false;
   bool has_searched_ = false;
   std::map<std::string, std::shared_ptr<RuleState>> rules_;  // by RuleId
-  std::map<std::string, unsigned> removal_failures_;
-  // By policy kind: resourceVersions from the last two calls of Tidy, the older first.
-  std::map<std::string, std::array<std::int64_t, 2>> policy_versions_;
+  std::set<std::string> unclaimed_;  // ObjectRef::Key of those that the log has named
+  const std::uint64_t began_;
   TriggerWatches triggers_;
   GeneratedObjects generated_;
-  std::optional<TriggerQueue> queue_;  // once the journal is loaded
-  std::optional<RequestInbox> inbox_;
-  net::Timer load_, save_, tidy_;
+  RemovedRules removed_;
+  GracePeriods grace_periods_;
+  // These exist once the journal is loaded.
+  std::optional<Origins> origins_;
+  std::optional<KeptTriggers> kept_;
+  std::optional<BacklogPublisher> publisher_;
+  std::optional<TriggerQueue> queue_;
+  std::optional<RequestInbox> inbox_;  // after `kept_`, which has the older requests
+  net::Timer load_, save_, publish_, tidy_;
   Jobs jobs_;
-  controllers::WorkQueue lifecycle_;  // rules that have come, changed or gone
+  controllers::WorkQueue lifecycle_;  // rules that have come or changed
 };
 
 }  // namespace portcullis::background

@@ -1,37 +1,37 @@
 #include "background/triggers/trigger_queue.h"
 
 #include <algorithm>
+#include <atomic>
+#include <chrono>
 #include <optional>
-#include <string_view>
+#include <tuple>
 #include <utility>
 
-#include "background/reports/events.h"
+#include "background/triggers/outcome_reports.h"
 #include "background/triggers/recorded_request.h"
-#include "webhooks/route.h"
 
 namespace portcullis::background {
 namespace {
 
-// Milliseconds. A trigger that was restored from a backup has another UID, and gets this long to
-// take its downstreams over.
+// Milliseconds. A trigger that was replaced has another UID, and gets this long to take its
+// downstreams over.
 constexpr std::uint64_t kLostTriggerDelay = 2000;
 // Another controller may keep changing a downstream, or rules may trigger each other.
 constexpr unsigned kWritesBeforeThrottling = 20;
 constexpr std::uint64_t kThrottle = 3000;
-
-// "c" for cluster-wide or "n" for namespaced, a digest of the rule, ".", the UID.
-std::string OriginKey(const Owner& owner) {
-  const bool is_cluster_wide = owner.rule.find("//") == owner.rule.find('/');
-  return (is_cluster_wide ? "c" : "n") + webhooks::ShortDigest(owner.rule, 16) + "." +
-         owner.trigger_uid;
-}
-
-std::size_t OriginShard(const std::string& key) {
-  return ShardOf(kOriginShards, webhooks::ShortDigest(key, 1), key.starts_with('n'));
-}
+// A rule with more errors in a minute gets no quick attempts, which would hold up other rules.
+constexpr unsigned kErrorsBeforeCrowding = 600;
+constexpr std::size_t kMaxUnkeptBytes = std::size_t{8} << 20;
+// Discovery lacks CRDs while an API server starts.
+constexpr std::uint64_t kLongestUnserved = 600'000;
 
 Controller ControllerOf(const TriggerRule& rule) {
   return rule.generates ? Controller::kGenerate : Controller::kMutateExisting;
+}
+
+std::string SubjectOf(const std::string& rule, const ObjectRef& trigger, const std::string& uid) {
+  return PolicyKey::OfRule(rule).Describe() + " for " +
+         (trigger.resource != nullptr ? trigger.Describe() : uid);
 }
 
 }  // namespace
@@ -45,6 +45,27 @@ struct TriggerQueue::Run {
   std::vector<RuleTask> tasks;
   std::vector<ResourcePtr> versions;  // in which each rule reads the trigger; null: any
   std::vector<RuleOutcome> outcomes;
+
+  void ExecuteAll(Environment& env, Writer writer) {
+    std::atomic<std::uint64_t> writes{0};
+    writer.own = &env.own_writes;
+    writer.writes = &writes;
+    for (std::size_t i = 0; i < tasks.size(); ++i) {
+      const TriggerRule& rule = *tasks[i].rule;
+      // A request must not overtake one that is about to be tried again.
+      const bool waits = i != 0 && tasks[i - 1].rule == &rule && outcomes.back().error &&
+                         IsTransient(*outcomes.back().error);
+      base::Result<RuleOutcome> outcome =
+          waits ? base::Result<RuleOutcome>(*outcomes.back().error) : Execute(writer, i);
+      outcomes.push_back(outcome.ok() ? std::move(*outcome) : RuleOutcome());
+      if (!outcome.ok()) {
+        outcomes.back().error = outcome.error();
+        outcomes.back().is_cut_short = true;
+      }
+      env.counters(ControllerOf(rule)).writes += writes;
+      env.policy_metrics.Count(*rule.policy, writes.exchange(0), 0);
+    }
+  }
 
   base::Result<RuleOutcome> Execute(const Writer& writer, std::size_t number) {
     const RuleTask& task = tasks[number];
@@ -66,41 +87,79 @@ struct TriggerQueue::Run {
   }
 };
 
-TriggerQueue::TriggerQueue(Environment& env, const TriggerWatches& triggers,
-                           GeneratedObjects& generated, ReportQueue& reports,
-                           std::map<std::string, std::string> origins)
+TriggerQueue::TriggerQueue(Environment& env, const Parts& parts)
     : env_(env),
-      triggers_(triggers),
-      generated_(generated),
-      reports_(reports),
-      journal_(env),
-      origins_(std::move(origins)),
+      parts_(parts),
       jobs_(env),
       queue_(
-          env.loop(), 3, [this] { return !is_paused_; },
-          std::bind_front(&TriggerQueue::Reconcile, this)) {}
+          env.loop(), 3, [this] { return !is_stopped_ && !env_.paused; },
+          std::bind_front(&TriggerQueue::Reconcile, this)),
+      retries_(env.loop(), 2, [] { return true; }, std::bind_front(&TriggerQueue::Retry, this)) {}
 
 void TriggerQueue::Merge(std::vector<Item>& items, Item item) {
   const auto same = std::ranges::find_if(items, [&](const Item& other) {
-    return other.rule == item.rule && other.request.empty() && item.request.empty();
+    return other.rule == item.rule && other.request == item.request;
   });
   if (same == items.end()) return items.push_back(std::move(item));
+  if (item.failures.since && !same->failures.since) {
+    same->failures = item.failures;
+    same->problem = std::move(item.problem);
+  }
+  if (same->kept_key.empty()) same->kept_key = std::move(item.kept_key);
+  if (item.done) same->done = std::move(item.done);
+  if (!item.request.empty()) return;  // a crash has left it in both parts of the journal
   same->causes |= item.causes;
-  same->attempts = 0;
+  // What is kept no longer holds the checkpoint back.
+  for (Item* one : {&*same, &item}) {
+    if (const auto is_kept = std::exchange(one->is_kept, nullptr); is_kept != nullptr && *is_kept) {
+      one->event = {};
+      one->is_sweep = false;
+    }
+  }
   same->is_sweep = same->is_sweep || item.is_sweep;
   if (same->event == Moment() ||
       (item.event != Moment() && item.event.version < same->event.version))
     same->event = item.event;
-  same->objects.insert(same->objects.end(), item.objects.begin(), item.objects.end());
   // A new cause mutates all targets again.
-  if (item.rule->rule != nullptr && !item.rule->rule->generates) same->objects.clear();
+  if (item.rule->rule != nullptr && !item.rule->rule->generates) return same->objects.clear();
+  for (const Downstream& former : item.objects) {
+    if (std::ranges::count(same->objects, former.uid, &Downstream::uid) == 0)
+      same->objects.push_back(former);
+  }
+}
+
+bool TriggerQueue::Revive(Work& work, const std::function<bool(const Item&)>& which) {
+  const std::size_t before = work.failed.size();
+  for (Item& item : std::exchange(work.failed, {})) {
+    if (!which(item)) {
+      work.failed.push_back(std::move(item));
+      continue;
+    }
+    unkept_bytes_ -= std::exchange(item.unkept_bytes, 0);
+    Merge(work.waiting, std::move(item));
+  }
+  return work.failed.size() != before;
 }
 
 void TriggerQueue::Add(const std::string& uid, const ObjectRef& trigger, Item item) {
   Work& work = work_[uid];
   if (trigger.resource != nullptr) work.trigger = trigger;
-  if (work.trigger.resource == nullptr) triggers_.Find(uid, &work.trigger);
+  if (work.trigger.resource == nullptr) parts_.triggers.Find(uid, &work.trigger);
+  if (!item.request.empty() && item.order == 0) {
+    const auto now = std::chrono::duration_cast<std::chrono::microseconds>(
+        std::chrono::system_clock::now().time_since_epoch());
+    item.order = std::max<std::int64_t>(last_order_ + 1, now.count());
+  }
+  last_order_ = std::max(last_order_, item.order);
+  Revive(work, [&](const Item& failed) {
+    return failed.rule == item.rule && failed.request == item.request;
+  });
   Merge(work.waiting, std::move(item));
+  KeepRequests(uid, work);
+  Schedule(uid, work);
+}
+
+void TriggerQueue::Schedule(const std::string& uid, const Work& work) {
   const auto writes = writes_.find(uid);
   const bool is_throttled = writes != writes_.end() && writes->second > kWritesBeforeThrottling;
   queue_.Hurry(uid, work.trigger.resource == nullptr ? kLostTriggerDelay
@@ -108,55 +167,119 @@ void TriggerQueue::Add(const std::string& uid, const ObjectRef& trigger, Item it
                                                      : 0);
 }
 
+void TriggerQueue::RetryFailed() {
+  for (const auto& [uid, work] : work_) RetryFailed(uid);
+}
+
+void TriggerQueue::RetryFailed(const std::string& uid) {
+  if (const auto work = work_.find(uid); work != work_.end() && !work->second.failed.empty())
+    retries_.Hurry(uid);
+}
+
+void TriggerQueue::OnRuleChanged(const std::string& id) {
+  for (auto& [uid, work] : work_) {
+    const auto is_affected = [&](const Item& item) { return item.rule->id == id; };
+    const auto is_gone = [&](const Item& item) { return item.rule->rule == nullptr; };
+    if (Revive(work, is_gone)) Schedule(uid, work);
+    if (std::ranges::any_of(work.failed, is_affected)) retries_.Hurry(uid);
+  }
+}
+
+void TriggerQueue::Retry(const std::string& uid, const controllers::WorkQueue::Done& done) {
+  const auto found = work_.find(uid);
+  if (found == work_.end() || !Revive(found->second, [](const Item&) { return true; }))
+    return done({});
+  found->second.retried = done;
+  Schedule(uid, found->second);
+}
+
+void TriggerQueue::OnPauseToggled() {
+  for (auto& [uid, work] : work_) KeepRequests(uid, work);
+  queue_.Resume();
+}
+
 bool TriggerQueue::HasApplied(const Owner& owner) const {
-  return !generated_.Of(owner).empty() || generated_.Contests(owner) ||
-         (!origins_.empty() && origins_.contains(OriginKey(owner)));
+  return parts_.generated.Has(owner) || parts_.generated.Contests(owner) ||
+         parts_.origins.RequestOf(owner) != nullptr || parts_.origins.IsOwed(owner);
 }
 
 void TriggerQueue::ForEach(const std::function<void(const ObjectRef&, const Item&)>& visit) const {
   for (const auto& [uid, work] : work_) {
-    for (const Item& item : work.waiting) visit(work.trigger, item);
-    for (const Item& item : work.running) visit(work.trigger, item);
+    for (const std::vector<Item>* items : {&work.waiting, &work.running, &work.failed}) {
+      for (const Item& item : *items) visit(work.trigger, item);
+    }
   }
+}
+
+RuleTask TriggerQueue::TaskFor(const std::string& uid, const Item& item,
+                               const Trigger* known) const {
+  const ActiveRule& active = *item.rule;
+  const Owner owner{active.id, uid};
+  RuleTask task{.rule = active.rule,
+                .causes = item.causes,
+                .request = item.request,
+                .lost_triggers = active.lost_triggers,
+                .removed_rules = parts_.removed_rules,
+                .has_grace_period = env_.grace() != 0};
+  if (!active.rule->generates) task.mutated = item.objects;
+  if (!active.rule->synchronizes) return task;
+  task.downstreams = parts_.generated.Of(owner);
+  for (Downstream former : item.objects) {
+    former.ref.resource = env_.client.resources()->Served(*former.ref.resource);
+    if (former.ref.resource != nullptr) task.downstreams.push_back(std::move(former));
+  }
+  task.obsolete = parts_.grace_periods.Of(owner);
+  // A retry comes after the work that is queued now.
+  task.knows_heirs = item.failures.outages != 0 || queue_.size() == 1;
+  for (const Downstream& one : task.downstreams) {
+    if (std::string heir = parts_.generated.HeirOf(owner, one.ref); !heir.empty())
+      task.heirs[one.ref.Key()] = std::move(heir);
+  }
+  if (known != nullptr) task.causes |= StandingCauses(*known, *active.rule, active.since);
+  if (parts_.origins.IsOwed(owner)) task.causes |= kOnceCreated | kOnceUpdated;
+  if (const std::string* origin = parts_.origins.RequestOf(owner)) task.origin = *origin;
+  if (!task.origin.empty() || (item.causes & kInherits) == 0 || active.rule->follows_watch())
+    return task;
+  for (const std::string& removed : *parts_.removed_rules) {
+    if (const std::string* origin = parts_.origins.RequestOf({removed, uid});
+        origin != nullptr && parts_.generated.Has({removed, uid})) {
+      task.origin = *origin;
+      task.is_origin_inherited = true;
+    }
+  }
+  return task;
 }
 
 void TriggerQueue::Reconcile(const std::string& uid, const controllers::WorkQueue::Done& done) {
   Work& work = work_.at(uid);
-  const Trigger* known = triggers_.Find(uid, &work.trigger);
+  const std::uint64_t now = uv_now(env_.loop());
+  const Trigger* known = parts_.triggers.Find(uid, &work.trigger);
   // The trigger that would take its downstreams over may be among those that failed.
-  if (work.trigger.resource == nullptr &&
-      uv_now(env_.loop()) < last_failure_ + 2 * kLostTriggerDelay)
+  if (work.trigger.resource == nullptr && now < last_failure_ + 2 * kLostTriggerDelay)
     return done({true});
-  auto run =
-      std::make_shared<Run>(Run{env_.view, uid, work.trigger, generated_.clock(), {}, {}, {}});
+  bool is_unserved = false;
+  if (work.trigger.resource != nullptr) {
+    const ResourcePtr served = env_.client.resources()->Served(*work.trigger.resource);
+    is_unserved = served == nullptr;
+    if (!is_unserved) work.trigger.resource = served;
+  }
+  auto run = std::make_shared<Run>(
+      Run{env_.view, uid, work.trigger, parts_.generated.clock(), {}, {}, {}});
   std::vector<Item> items = std::exchange(work.waiting, {});
-  // In the order of the policy.
-  std::ranges::stable_sort(items, {}, [](const Item& item) { return item.rule->rule; });
+  // In the order of the policy, and for each rule in that of the requests.
+  std::ranges::stable_sort(items, {}, [](const Item& item) {
+    return std::tuple(item.rule->rule, item.request.empty(), item.order);
+  });
   for (Item& item : items) {
     const ActiveRule& active = *item.rule;
-    if (active.rule == nullptr || (active.is_sweep_done && item.causes == kExisting)) {
-      if (item.done) item.done();
+    const bool went_with_its_kind = is_unserved && item.request.empty() &&
+                                    now - item.failures.since.value_or(now) > kLongestUnserved;
+    if (active.rule == nullptr || went_with_its_kind ||
+        (active.is_sweep_done && item.causes == kExisting)) {
+      Release(item);
       continue;
     }
-    RuleTask task{.rule = active.rule,
-                  .causes = item.causes,
-                  .request = item.request,
-                  .lost_triggers = active.lost_triggers};
-    if (!active.rule->generates) task.mutated = item.objects;
-    if (active.rule->synchronizes) {
-      task.downstreams = generated_.Of({active.id, uid});
-      task.downstreams.insert(task.downstreams.end(), item.objects.begin(), item.objects.end());
-      // A retry comes after the work that is queued now.
-      task.knows_heirs = item.outages != 0 || work_.size() == 1;
-      for (const Downstream& one : task.downstreams) {
-        if (std::string heir = generated_.HeirOf({active.id, uid}, one.ref); !heir.empty())
-          task.heirs[one.ref.Key()] = std::move(heir);
-      }
-      if (known != nullptr) task.causes |= StandingCauses(*known, *active.rule, active.since);
-      if (const auto origin = origins_.find(OriginKey({active.id, uid})); origin != origins_.end())
-        task.origin = origin->second;
-    }
-    run->tasks.push_back(std::move(task));
+    run->tasks.push_back(TaskFor(uid, item, known));
     ResourcePtr& version = run->versions.emplace_back();
     for (const auto& [path, resource] : active.resources) {
       if (work.trigger.resource != nullptr && resource->name() == work.trigger.resource->name())
@@ -166,146 +289,165 @@ void TriggerQueue::Reconcile(const std::string& uid, const controllers::WorkQueu
   }
   ++running_;
   jobs_.Run(
-      [run, writer = jobs_.LeaderWriter(Controller::kGenerate)](Environment& env) mutable {
-        writer.own = &env.own_writes;
-        for (std::size_t i = 0; i < run->tasks.size(); ++i) {
-          writer.writes = &env.counters(ControllerOf(*run->tasks[i].rule)).writes;
-          base::Result<RuleOutcome> outcome = run->Execute(writer, i);
-          run->outcomes.push_back(outcome.ok() ? std::move(*outcome) : RuleOutcome());
-          if (!outcome.ok()) run->outcomes.back().error = outcome.error();
-        }
+      [run, writer = jobs_.LeaderWriter(Controller::kGenerate)](Environment& env) {
+        run->ExecuteAll(env, writer);
         return run;
       },
-      [this, done](const std::shared_ptr<Run>& ran) {
-        --running_;
-        Work& ended = work_.at(ran->uid);
-        bool retries = false;
-        std::size_t number = 0;
-        for (Item& item : std::exchange(ended.running, {})) {
-          if (!Finish(*ran, number++, item)) continue;
-          retries = true;
-          Merge(ended.waiting, std::move(item));
-        }
-        const bool is_throttled =
-            !ended.waiting.empty() && writes_[ran->uid] > kWritesBeforeThrottling;
-        if (ended.waiting.empty()) work_.erase(ran->uid);
-        done({retries || is_throttled, is_throttled ? kThrottle : 0});
-      });
+      [this, done](const std::shared_ptr<Run>& ran) { OnRunEnded(*ran, done); });
 }
 
-bool TriggerQueue::Finish(const Run& run, std::size_t number, Item& item) {
+void TriggerQueue::OnRunEnded(const Run& run, const controllers::WorkQueue::Done& done) {
+  --running_;
+  Work& work = work_.at(run.uid);
+  if (work.retried) std::exchange(work.retried, nullptr)({});
+  bool retries = false;
+  std::size_t number = 0;
+  for (Item& item : std::exchange(work.running, {})) {
+    Learn(run, run.tasks[number], run.outcomes[number]);
+    if (!run.outcomes[number].error) {
+      OnSuccess(run, number, item, work);
+    } else if (OnFailure(run, number, item, work)) {
+      retries = true;
+      Merge(work.waiting, std::move(item));
+    }
+    ++number;
+  }
+  KeepRequests(run.uid, work);
+  const bool is_throttled = !work.waiting.empty() && writes_[run.uid] > kWritesBeforeThrottling;
+  if (work.waiting.empty() && work.failed.empty()) work_.erase(run.uid);
+  done({retries || is_throttled, is_throttled ? kThrottle : 0});
+}
+
+void TriggerQueue::Learn(const Run& run, const RuleTask& task, const RuleOutcome& outcome) {
+  const TriggerRule& rule = *task.rule;
+  const Owner owner{rule.id, run.uid};
+  if (outcome.has_written) ++writes_[run.uid];
+  if (!rule.synchronizes) return;
+  if (outcome.has_trigger) parts_.generated.Pair(owner, task.downstreams);
+  parts_.generated.Learn(owner, outcome);
+  for (const ObjectRef& source : outcome.sources)
+    parts_.generated.Depend(owner, source, run.source_clock);
+  parts_.grace_periods.Learn(*rule.policy, owner, outcome,
+                             !outcome.is_cut_short && task.request.empty());
+  if (outcome.owes_clones) parts_.origins.SetOwed(owner);
+  if (outcome.has_taken_over && task.is_origin_inherited)
+    parts_.origins.SetRequest(owner, task.origin, [] {});
+}
+
+void TriggerQueue::OnSuccess(const Run& run, std::size_t number, Item& item, Work& work) {
+  const TriggerRule& rule = *run.tasks[number].rule;
+  const RuleOutcome& outcome = run.outcomes[number];
+  if (outcome.has_listed && !rule.reads_trigger && item.rule->rule != nullptr &&
+      item.rule->rule->digest == rule.digest)
+    item.rule->is_sweep_done = true;
+  ReportOutcome(*env_.events, parts_.reports,
+                {run.view->catalog, run.trigger, run.uid, run.tasks[number], outcome,
+                 item.failures.attempts != 0});
+  if (item.request.empty() || !outcome.matched) return Release(item);
+  // An older request would undo this one.
+  std::erase_if(work.failed, [&](Item& older) {
+    if (older.rule != item.rule || older.request.empty() || older.order > item.order ||
+        (rule.generates && !rule.synchronizes))
+      return false;
+    Release(older);
+    return true;
+  });
+  const std::string origin = OriginOf(item.request, rule);
+  if (origin.empty() || run.uid.empty()) return Release(item);
+  Add(run.uid, run.trigger, {item.rule, kResync});  // the trigger may have changed since
+  parts_.origins.SetRequest({rule.id, run.uid}, origin,
+                            [this, handled = item]() mutable { Release(handled); });
+}
+
+bool TriggerQueue::OnFailure(const Run& run, std::size_t number, Item& item, Work& work) {
+  constexpr unsigned kLoggedOutage = 3;  // one conflict is routine
   const RuleTask& task = run.tasks[number];
   const TriggerRule& rule = *task.rule;
   const RuleOutcome& outcome = run.outcomes[number];
-  if (outcome.has_listed && !outcome.error && !rule.reads_trigger && item.rule->rule != nullptr &&
-      item.rule->rule->digest == rule.digest)
-    item.rule->is_sweep_done = true;
-  if (outcome.has_written) ++writes_[run.uid];
-  if (rule.synchronizes) {
-    generated_.Learn({rule.id, run.uid}, outcome);
-    for (const ObjectRef& source : outcome.sources)
-      generated_.Depend({rule.id, run.uid}, source, run.source_clock);
-  }
-  const bool is_transient = outcome.error && IsTransient(*outcome.error);
-  if (!outcome.error || outcome.has_written || (!is_transient && item.attempts == 0))
-    Publish(run, task, outcome);
-  if (outcome.error) {
-    if (is_transient && run.trigger.resource != nullptr && task.lost_triggers != nullptr)
-      last_failure_ = uv_now(env_.loop());
-    // One conflict is routine.
-    if (is_transient ? ++item.outages == 3 : item.attempts++ == 0)
-      env_.Fail(ControllerOf(rule),
-                rule.policy->Describe() + " for " +
-                    (run.trigger.resource != nullptr ? run.trigger.Describe() : run.uid),
-                *outcome.error);
-    if (!rule.generates) {
-      std::set<std::string> finished;
-      for (const Downstream& target : item.objects) finished.insert(target.uid);
-      for (const Downstream& target : outcome.objects) {
-        if (finished.insert(target.uid).second) item.objects.push_back(target);
-      }
+  const bool is_transient = IsTransient(*outcome.error);
+  if (!rule.generates) {
+    std::set<std::string> finished;
+    for (const Downstream& target : item.objects) finished.insert(target.uid);
+    for (const Downstream& target : outcome.objects) {
+      if (finished.insert(target.uid).second) item.objects.push_back(target);
     }
-    // Permissions, namespaces and sources often arrive a moment after the trigger.
-    if (is_transient || (outcome.error->code != base::ErrorCode::kDuplicate &&
-                         item.attempts < Environment::kMaxAttempts))
-      return true;
-    ++env_.counters(ControllerOf(rule)).dropped;
   }
-  if (item.done) outcome.matched ? KeepOrigin(run, rule, item) : item.done();
+  if (is_transient && run.trigger.resource != nullptr && task.lost_triggers != nullptr)
+    last_failure_ = uv_now(env_.loop());
+  const bool is_news = !is_transient && item.problem != outcome.error->message;
+  if (outcome.has_written || is_news)
+    ReportOutcome(*env_.events, parts_.reports,
+                  {run.view->catalog, run.trigger, run.uid, task, outcome});
+  if (item.rule->rule == nullptr || (env_.paused && is_transient)) return true;
+  const std::optional<std::uint64_t> delay = item.failures.Add(
+      outcome.error->code, ++errors_[rule.id] > kErrorsBeforeCrowding, uv_now(env_.loop()));
+  if (!is_transient || item.failures.outages >= kLoggedOutage)
+    item.problem = outcome.error->message;
+  if (is_news || (is_transient && item.failures.outages == kLoggedOutage)) {
+    env_.Fail(ControllerOf(rule), SubjectOf(rule.id, run.trigger, run.uid), *outcome.error);
+    env_.policy_metrics.Count(*rule.policy, 0, 1);
+  }
+  // A new cause that arrived during the run is tried at once.
+  const auto is_newer = [&](const Item& other) {
+    return other.rule == item.rule && other.request == item.request;
+  };
+  if (!delay || std::ranges::any_of(work.waiting, is_newer)) return true;
+  SetAside(run.uid, work, std::move(item), *delay);
   return false;
 }
 
-void TriggerQueue::KeepOrigin(const Run& run, const TriggerRule& rule, const Item& item) {
-  const std::string origin = OriginOf(item.request, rule);
-  if (origin.empty() || run.uid.empty()) return item.done();
-  const std::string key = OriginKey({rule.id, run.uid});
-  origins_[key] = origin;
-  Add(run.uid, run.trigger, {item.rule, kResync});  // the trigger may have changed since
-  SaveOrigin(key, item.done);
-}
-
-void TriggerQueue::SaveOrigin(const std::string& key, const std::function<void()>& done) {
-  journal_.Set(OriginShard(key), key, PackEntry(origins_.at(key)),
-               [this, key, done](bool is_stored) {
-                 if (!is_stored) unsaved_origins_.insert(key);
-                 done();
-               });
-}
-
-void TriggerQueue::Publish(const Run& run, const RuleTask& task, const RuleOutcome& outcome) {
-  const TriggerRule& rule = *task.rule;
-  const std::string_view component = rule.generates ? "kyverno-generate" : "kyverno-mutate";
-  const Subject policy = Subject::Of(*rule.policy);
-  const std::string name =
-      "policy " + rule.policy->Name() + (rule.name.empty() ? "" : "/" + rule.name);
-  if (outcome.error && !IsTransient(*outcome.error))
-    env_.events->Record({component, "PolicyError", "None", policy, outcome.trigger,
-                         name + " error: " + outcome.error->message});
-  for (const Subject& object : outcome.written) {
-    env_.events->Record({component, "PolicyApplied",
-                         rule.generates ? "Resource Generated" : "Resource Mutated", policy, object,
-                         rule.generates ? "resource generated" : "resource mutated"});
-    env_.events->Record({component,
-                         "PolicyApplied",
-                         "None",
-                         object,
-                         {},
-                         (rule.generates ? "Created " : "Mutated ") + object.kind + " " +
-                             object.name + " as a result of applying " + name});
-  }
-  if (run.trigger.resource == nullptr || run.uid.empty()) return;
-  if (!rule.generates && rule.name.empty() &&
-      !outcome.error) {  // a MutatingPolicy reports on its targets
-    std::vector<Finding> findings = outcome.findings;
-    for (Finding& finding : findings) finding.properties.erase("patched-target");
-    for (const Downstream& target : outcome.objects)
-      reports_.Observe(target.ref, {run.view->catalog, findings, target.uid});
-  } else if (outcome.error || outcome.has_written || !task.request.empty() ||
-             (task.causes & (kCreated | kUpdated)) != 0) {
-    reports_.Observe(run.trigger, {run.view->catalog, outcome.findings, run.uid});
-  }
-}
-
-void TriggerQueue::Tidy(const std::vector<std::string>& rules,
-                        const std::function<bool(const Owner&)>& exists) {
-  writes_.clear();
-  std::map<std::string, std::string> ids;
-  for (const std::string& id : rules) ids[OriginKey({id, {}})] = id;
-  const std::set<std::string> unused_before = std::exchange(unused_origins_, {});
-  for (const auto& [key, origin] : origins_) {
-    const std::size_t uid = key.find('.') + 1;
-    const auto id = ids.find(key.substr(0, uid));
-    if (id != ids.end() && exists({id->second, key.substr(uid)})) {
-      if (unsaved_origins_.erase(key) != 0) SaveOrigin(key, [] {});
-      continue;
+void TriggerQueue::SetAside(const std::string& uid, Work& work, Item item, std::uint64_t delay) {
+  const TriggerRule& rule = *item.rule->rule;
+  if (rule.synchronizes && item.request.empty()) {
+    item.is_kept = std::make_shared<bool>(true);  // every leader looks at all its triggers
+  } else if (!Keep(uid, work.trigger, item) && !item.request.empty()) {
+    // It must not take the room of new requests, so only this process has it from now on.
+    if (item.done) jobs_.OnLoop(std::exchange(item.done, nullptr))();
+    if (unkept_bytes_ + item.request.size() > kMaxUnkeptBytes) {
+      env_.Fail(ControllerOf(rule), "the lost trigger of " + SubjectOf(rule.id, work.trigger, uid),
+                {base::ErrorCode::kUnsupported, "too many requests have failed"});
+      ++env_.counters(ControllerOf(rule)).dropped;
+      return;
     }
-    // Twice in a row, since the watch may lag.
-    unused_origins_.insert(key);
-    if (unused_before.contains(key))
-      journal_.Set(OriginShard(key), key, {}, [this, gone = key](bool is_removed) {
-        if (is_removed) origins_.erase(gone);
-      });
+    unkept_bytes_ += item.unkept_bytes = item.request.size();
   }
+  work.failed.push_back(std::move(item));
+  retries_.Add(uid, delay);
+}
+
+bool TriggerQueue::Keep(const std::string& uid, const ObjectRef& trigger, Item& item) {
+  KeptTrigger entry{item.rule->id, item.rule->policy_uid, uid,       trigger,
+                    item.causes,   item.request,          item.order};
+  for (const Downstream& target : item.objects) entry.finished.push_back(target.uid);
+  const auto is_kept = std::make_shared<bool>(false);
+  if (!parts_.kept.Keep(entry, [is_kept, done = item.done] {
+        *is_kept = true;
+        if (done) done();
+      }))
+    return false;
+  item.done = nullptr;
+  item.is_kept = is_kept;
+  item.kept_key = entry.Key();
+  return true;
+}
+
+// Later, the API server would have forgotten what shows that they were stored.
+void TriggerQueue::KeepRequests(const std::string& uid, Work& work) {
+  if (!env_.paused) return;
+  for (Item& item : work.waiting) {
+    if (item.done) Keep(uid, work.trigger, item);
+  }
+}
+
+void TriggerQueue::Release(Item& item) {
+  unkept_bytes_ -= std::exchange(item.unkept_bytes, 0);
+  if (!item.kept_key.empty()) parts_.kept.Remove(item.kept_key);
+  if (item.done) jobs_.OnLoop(std::exchange(item.done, nullptr))();
+}
+
+void TriggerQueue::Tidy() {
+  writes_.clear();
+  errors_.clear();
 }
 
 }  // namespace portcullis::background

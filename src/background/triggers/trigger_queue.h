@@ -2,7 +2,8 @@
 #define PORTCULLIS_BACKGROUND_TRIGGERS_TRIGGER_QUEUE_H_
 
 // The work of generate and mutate-existing rules, keyed by trigger. Each rule is retried on its
-// own. Thread of the loop only.
+// own. Work that keeps failing waits aside, and only a little of it is tried at a time. Thread of
+// the loop only.
 
 #include <cstddef>
 #include <cstdint>
@@ -14,8 +15,11 @@
 #include <vector>
 
 #include "background/reports/report_queue.h"
+#include "background/triggers/decisions.h"
 #include "background/triggers/generated_objects.h"
-#include "background/triggers/journal.h"
+#include "background/triggers/grace_periods.h"
+#include "background/triggers/kept_triggers.h"
+#include "background/triggers/origins.h"
 #include "background/triggers/trigger_watches.h"
 
 namespace portcullis::background {
@@ -23,6 +27,7 @@ namespace portcullis::background {
 // A rule that is loaded and whose age is known.
 struct ActiveRule {
   std::string id;
+  std::string policy_uid;
   const TriggerRule* rule = nullptr;  // of the environment's view; null: it is gone
   Moment since;
   std::map<std::string, ResourcePtr> resources;  // of its triggers, by path
@@ -39,27 +44,53 @@ class TriggerQueue {
     Moment event = {};                     // the earliest change that it stands for, if any
     std::vector<Downstream> objects = {};  // former downstreams, or finished targets
     std::string request = {};              // as in RuleTask
-    std::function<void()> done = {};       // of that request
+    std::int64_t order = 0;                // of that request
+    std::function<void()> done = {};       // lets the journal forget the recorded request
     bool is_sweep = false;                 // part of a rule's first pass over its triggers
-    unsigned attempts = 0;
-    unsigned outages = 0;  // transient failures, which do not count as attempts
+    Failures failures = {};
+    std::string problem = {};
+    std::string kept_key = {};  // of its entry in KeptTriggers, if it may have one
+    // Becomes true once the next leader would find it without the checkpoint.
+    std::shared_ptr<bool> is_kept = {};
+    std::size_t unkept_bytes = 0;  // of a failed request that only this process has
   };
 
-  // All are borrowed. `origins` are the entries of kOriginShards.
-  TriggerQueue(Environment& env, const TriggerWatches& triggers, GeneratedObjects& generated,
-               ReportQueue& reports, std::map<std::string, std::string> origins);
+  // What the queue works with. All outlive it.
+  struct Parts {
+    const TriggerWatches& triggers;
+    GeneratedObjects& generated;
+    ReportQueue& reports;
+    Origins& origins;
+    KeptTriggers& kept;
+    GracePeriods& grace_periods;
+    // RemovedRules::confirmed
+    const std::shared_ptr<const std::set<std::string>>& removed_rules;
+  };
+
+  TriggerQueue(Environment& env, const Parts& parts);
 
   // Without a resource in `trigger`, it is looked up by its UID.
   void Add(const std::string& uid, const ObjectRef& trigger, Item item);
+  // Tries the failed work again now: all of it, or that of one trigger.
+  void RetryFailed();
+  void RetryFailed(const std::string& uid);
+  // The same for the rules with this ID. The work of one that is gone is dropped.
+  void OnRuleChanged(const std::string& id);
+  // Environment::paused has changed.
+  void OnPauseToggled();
+  // Starts no more work.
+  void Stop() { is_stopped_ = true; }
+  // Called about once a minute.
+  void Tidy();
+
   // Whether a synchronized rule has ever applied to the trigger, as far as is known.
   bool HasApplied(const Owner& owner) const;
+  // Whether any rule has unfinished work for the trigger.
+  bool Has(const std::string& uid) const { return work_.contains(uid); }
   // Visits all unfinished work.
   void ForEach(const std::function<void(const ObjectRef&, const Item&)>& visit) const;
-  // Called about once a minute. Forgets the origins of other rules, and of triggers for which
-  // `exists` is false.
-  void Tidy(const std::vector<std::string>& rules, const std::function<bool(const Owner&)>& exists);
-  void Pause() { is_paused_ = true; }
-  std::size_t size() const { return work_.size(); }
+  // Without the triggers that have only failed work.
+  std::size_t size() const { return queue_.size(); }
   std::size_t running() const { return running_; }
 
  private:
@@ -67,32 +98,44 @@ class TriggerQueue {
     ObjectRef trigger;
     std::vector<Item> waiting;
     std::vector<Item> running;
+    std::vector<Item> failed;
+    controllers::WorkQueue::Done retried;  // of `retries_`, until the next run has ended
   };
   struct Run;
 
   static void Merge(std::vector<Item>& items, Item item);
+  // Moves the failed items for which `which` holds to those that wait. Returns whether there were
+  // any.
+  bool Revive(Work& work, const std::function<bool(const Item&)>& which);
+  void Schedule(const std::string& uid, const Work& work);
+  void Retry(const std::string& uid, const controllers::WorkQueue::Done& done);
   void Reconcile(const std::string& uid, const controllers::WorkQueue::Done& done);
-  // Returns whether to try again.
-  bool Finish(const Run& run, std::size_t number, Item& item);
-  void Publish(const Run& run, const RuleTask& task, const RuleOutcome& outcome);
-  void KeepOrigin(const Run& run, const TriggerRule& rule, const Item& item);
-  void SaveOrigin(const std::string& key, const std::function<void()>& done);
+  RuleTask TaskFor(const std::string& uid, const Item& item, const Trigger* known) const;
+  void OnRunEnded(const Run& run, const controllers::WorkQueue::Done& done);
+  void Learn(const Run& run, const RuleTask& task, const RuleOutcome& outcome);
+  // Returns whether to try again soon. Otherwise the item has been moved to the failed ones.
+  bool OnFailure(const Run& run, std::size_t number, Item& item, Work& work);
+  void OnSuccess(const Run& run, std::size_t number, Item& item, Work& work);
+  void SetAside(const std::string& uid, Work& work, Item item, std::uint64_t delay);
+  // False: the journal has no room for it.
+  bool Keep(const std::string& uid, const ObjectRef& trigger, Item& item);
+  void KeepRequests(const std::string& uid, Work& work);
+  // The item needs no further attempt.
+  void Release(Item& item);
 
   Environment& env_;
-  const TriggerWatches& triggers_;
-  GeneratedObjects& generated_;
-  ReportQueue& reports_;
-  JournalWriter journal_;
-  std::map<std::string, std::string> origins_;
-  std::set<std::string> unused_origins_;
-  std::set<std::string> unsaved_origins_;
+  const Parts parts_;
   std::map<std::string, Work> work_;        // by the UID of the trigger
   std::map<std::string, unsigned> writes_;  // the same, since Tidy
+  std::map<std::string, unsigned> errors_;  // by RuleId, since Tidy
   std::uint64_t last_failure_ = 0;
+  std::int64_t last_order_ = 0;
+  std::size_t unkept_bytes_ = 0;
   std::size_t running_ = 0;
-  bool is_paused_ = false;
+  bool is_stopped_ = false;
   Jobs jobs_;
   controllers::WorkQueue queue_;
+  controllers::WorkQueue retries_;  // feeds failed work into `queue_`
 };
 
 }  // namespace portcullis::background

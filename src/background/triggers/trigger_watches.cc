@@ -18,15 +18,15 @@ TriggerWatches::TriggerWatches(Environment& env, std::function<void(const Change
 
 void TriggerWatches::Want(const std::map<std::string, ResourcePtr>& resources) {
   std::erase_if(watched_, [&](const auto& item) { return !resources.contains(item.first); });
-  const auto store = [](const doc::Value& object, const Trigger* previous) {
-    Trigger out = TriggerOf(object);
-    if (previous != nullptr && previous->uid == out.uid) out.is_own = previous->is_own;
-    return out;
-  };
   for (const auto& [path, resource] : resources) {
     Watched& watched = watched_[path];
-    if (watched.informer) continue;
     watched.resource = resource;
+    if (watched.informer) continue;
+    const auto store = [&watched](const doc::Value& object, const Trigger* previous) {
+      Trigger out = TriggerOf(*watched.resource, object);
+      if (previous != nullptr && previous->uid == out.uid) out.is_own = previous->is_own;
+      return out;
+    };
     watched.informer.emplace(
         env_.client.api(), env_.complaints, kube::WatchTarget{.path = path, .page_size = 100},
         store, [this, &watched, was_synced = false]() mutable {
@@ -36,9 +36,11 @@ void TriggerWatches::Want(const std::map<std::string, ResourcePtr>& resources) {
   }
 }
 
-Trigger TriggerOf(const doc::Value& object) {
-  return {std::string(MetadataField(object, "uid")), ContentHash(object), CreationOf(object),
-          LastWriteOf(object), LabelsOf(object).Find(kPolicyNameLabel) != nullptr};
+Trigger TriggerOf(const ApiResource& resource, const doc::Value& object) {
+  base::Arena arena;
+  return {std::string(MetadataField(object, "uid")), HashOf(resource.Updatable(object, arena)),
+          CreationOf(object), LastWriteOf(object),
+          LabelsOf(object).Find(kPolicyNameLabel) != nullptr};
 }
 
 void TriggerWatches::OnEvent(Watched& watched, const Informer::Key& key, const Trigger* before,

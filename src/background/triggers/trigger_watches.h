@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_BACKGROUND_TRIGGERS_TRIGGER_WATCHES_H_
 #define PORTCULLIS_BACKGROUND_TRIGGERS_TRIGGER_WATCHES_H_
 
-// Turns watch events into the creations, updates and deletions that trigger rules. A change of the
-// status is none. Thread of the loop only.
+// Turns watch events into the creations, updates and deletions that trigger rules. A change through
+// the status subresource is none. Thread of the loop only.
 
 #include <cstdint>
 #include <functional>
@@ -28,7 +28,7 @@ struct Trigger {
   mutable bool is_own = false;
 };
 
-Trigger TriggerOf(const doc::Value& object);
+Trigger TriggerOf(const ApiResource& resource, const doc::Value& object);
 // kCreated and kUpdated (rule_run.h), as far as timestamps tell.
 unsigned ChangesSince(const Trigger& trigger, const TriggerRule& rule, const Moment& since);
 // The causes for which a synchronized rule, written at `since`, always applies to the trigger.

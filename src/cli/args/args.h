@@ -44,6 +44,8 @@ enum class Command : std::uint8_t {
   kCreate,
   kScanPlan,
   kScanCompare,
+  kTriggersList,
+  kTriggersRetry,
 };
 
 // Of `serve`; texts of durations are as Go writes them: 500ms, 1m30s.
@@ -58,6 +60,7 @@ struct ServeArgs {
   std::vector<std::string> controllers;
   std::string controllers_role = "both";
   std::string resync_interval = "1h";
+  std::string deletion_grace_period = "10m";
   controllers::Tuning tuning;
   std::string resource_filters, exclude_usernames, exclude_groups, exclude_roles,
       exclude_cluster_roles;

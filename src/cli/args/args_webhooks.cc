@@ -1,4 +1,4 @@
-// The options of `review`, `serve` and of the commands of `webhooks`.
+// The options of `review`, `serve` and of the commands of `webhooks` and `triggers`.
 
 #include "cli/args/args_parts.h"
 
@@ -17,6 +17,9 @@ void AddControllerOptions(CLI::App* app, ServeArgs& serve) {
       ->check(CLI::IsMember({"both", "webhook", "worker"}));
   app->add_option("--resync-interval,--backgroundScanInterval", serve.resync_interval,
                   "time between full scans and synchronizations (default: 1h)");
+  app->add_option("--deletion-grace-period", serve.deletion_grace_period,
+                  "how long generated objects stay after their source, rule or policy is missing "
+                  "(default: 10m)");
   app->add_flag("--open-reports,--openreportsEnabled", tuning.open_reports,
                 "write openreports.io Reports instead of PolicyReports");
   app->add_flag("--report-native-mutations,--mutatingAdmissionPolicyReports",
@@ -136,7 +139,8 @@ void AddServe(CLI::App& root, Args& args) {
       ->delimiter(',');
   AddControllerOptions(app, serve);
   app->add_flag("--kyverno-compat", serve.kyverno_compat,
-                "follow the ConfigMap kyverno/kyverno, and use Kyverno's webhook names");
+                "act as Kyverno does: follow its ConfigMap, use its webhook names, delete "
+                "cloneList copies with their rule, and more (see docs/controllers.md)");
   app->add_option(
          "--resource-filters", serve.resource_filters,
          "objects that are allowed without evaluation: '[kind,namespace,name]...', with wildcards")
@@ -250,6 +254,30 @@ void AddRemove(CLI::App& webhooks, Args& args) {
   app->callback([&args] { args.command = Command::kWebhooksRemove; });
 }
 
+void AddTriggers(CLI::App& root, Parsed& parsed) {
+  Args& args = parsed.args;
+  CLI::App* triggers = root.add_subcommand(
+      "triggers", "List and retry the work of generate and mutate-existing rules in a cluster");
+  triggers->require_subcommand(1);
+  const auto add = [&](const char* name, const char* summary, Command command) {
+    CLI::App* app = triggers->add_subcommand(name, summary);
+    app->add_option("--service", args.service, "webhook Service, as NAMESPACE/NAME")
+        ->capture_default_str();
+    app->add_option("--kubeconfig", args.serve.kubeconfig,
+                    "kubeconfig file (default: as for kubectl)");
+    app->add_option("--context", args.serve.context,
+                    "kubeconfig context (default: current context)");
+    app->callback([&args, command] { args.command = command; });
+    return app;
+  };
+  AddOutput(add("list",
+                "List pending and failed triggers, and generated objects that are unclaimed or "
+                "will be deleted",
+                Command::kTriggersList),
+            parsed, kFormats);
+  add("retry", "Have all failed triggers tried again now", Command::kTriggersRetry);
+}
+
 }  // namespace
 
 void AddWebhookCommands(CLI::App& root, Parsed& parsed) {
@@ -262,6 +290,7 @@ void AddWebhookCommands(CLI::App& root, Parsed& parsed) {
   AddCheck(*webhooks, parsed);
   AddGenerate(*webhooks, parsed);
   AddRemove(*webhooks, parsed.args);
+  AddTriggers(root, parsed);
 }
 
 }  // namespace portcullis::cli

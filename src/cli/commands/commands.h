@@ -60,6 +60,7 @@ int RunServe(const Args& args);
 int RunWebhooksCheck(const Args& args);
 int RunWebhooksGenerate(const Args& args);
 int RunWebhooksRemove(const Args& args);
+int RunTriggers(const Args& args);
 int RunVersion(const Args& args);
 
 // Prints a document on standard output as `-o json` or `-o yaml` asks.

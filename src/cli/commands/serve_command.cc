@@ -57,7 +57,9 @@ bool ReadControllers(const ServeArgs& given, server::ServerOptions& options) {
     options.controllers.role = given.controllers_role == "worker" ? controllers::Role::kWorker
                                                                   : controllers::Role::kWebhook;
   }
-  if (!ReadDuration("--resync-interval", given.resync_interval, &options.tuning.resync))
+  if (!ReadDuration("--resync-interval", given.resync_interval, &options.tuning.resync) ||
+      !ReadDuration("--deletion-grace-period", given.deletion_grace_period,
+                    &options.tuning.deletion_grace))
     return false;
   return options.tuning.resync >= std::chrono::seconds(1) || fail("--resync-interval: at least 1s");
 }

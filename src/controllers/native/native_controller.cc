@@ -176,7 +176,8 @@ void NativeController::Refresh() {
 void NativeController::Reconcile(const std::string& path, const WorkQueue::Done& done) {
   if (!sources_.contains(path)) return done({});
   Source& source = sources_.at(path);
-  if (state_ == nullptr || manager_.election().is_off() || !Unavailable(source).empty())
+  if (state_ == nullptr || manager_.election().is_off() || manager_.election().is_paused() ||
+      !Unavailable(source).empty())
     return done({.retry = true});
   if (source.wanted[0].empty()) return Remove(source, 0, done);
   // The binding comes last, so that it never activates somebody else's policy.

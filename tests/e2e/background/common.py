@@ -1,6 +1,8 @@
 """An installation with all controllers, and builders of their policies."""
 
 import contextlib
+import json
+import subprocess
 import sys
 import time
 import traceback
@@ -11,6 +13,7 @@ from safety.installation import eventually
 from safety.objects import CEL, RBAC, binding, rules, thing
 
 ALL = "--controllers=reports,events,generate,mutate-existing,cleanup,ttl"
+GRACE = "--deletion-grace-period="
 LEASE = installation.LEASE + "-controllers"
 TRIGGER_NAME = "{{request.object.metadata.name}}"
 LABEL = "generate.kyverno.io/"
@@ -50,7 +53,7 @@ def run_tests(*modules):
                     stage.check(name, False, traceback.format_exc()[-1500:] + site.webhooks[-1].log()[-1500:])
                 site.reset()
                 site.api.req("DELETE", LEASE)
-                for shard in range(8):
+                for shard in range(10):
                     site.remove(thing("Secret", f"portcullis-journal-{shard}", "portcullis"))
     stage.finish()
 
@@ -71,7 +74,9 @@ def settle(replica, quiet=0.6, patience=180):
 
 
 def start(site, *flags):
-    replica = site.replica(ALL, "--shutdown-delay=0s", *flags)
+    """The grace period is one second, unless `flags` name another."""
+    grace = [] if any(flag.startswith(GRACE) for flag in flags) else [GRACE + "1s"]
+    replica = site.replica(ALL, "--shutdown-delay=0s", *grace, *flags)
     settle(replica, 0)
     return replica
 
@@ -79,6 +84,30 @@ def start(site, *flags):
 def stop(replica):
     replica.process.send_signal(stage.signal.SIGTERM)
     assert replica.process.wait(stage.PATIENCE) == 0
+
+
+def triggers_command(site, *words):
+    return subprocess.run([stage.BINARY, "triggers", *words, f"--kubeconfig={site.kubectl.config}"], capture_output=True, text=True, check=False)
+
+
+def backlog(site, state):
+    """The objects that `portcullis triggers list` shows in this state."""
+    return sorted(item["object"] for item in json.loads(triggers_command(site, "list", "-o", "json").stdout)["items"] if item["state"] == state)
+
+
+def pause(site, *replicas, position="off"):
+    site.kubectl("-n", "portcullis", "annotate", "--overwrite", "lease", "portcullis", f"portcullis/controllers={position}")
+    assert eventually(lambda: all(replica.metric("portcullis_controller_paused") == (position != "on") for replica in replicas))
+
+
+def restore(site, backup):
+    """As Velero does: it creates the object, and then patches the saved managedFields back in."""
+    site.put(backup | {"metadata": {key: value for key, value in backup["metadata"].items() if key in ("name", "namespace", "labels")}})
+    site.patch(backup, {"metadata": {"managedFields": backup["metadata"].get("managedFields")}})
+
+
+def uid_of(site, o):
+    return (stored(site, o) or {"metadata": {}})["metadata"].get("uid")
 
 
 def writes(replica, part):

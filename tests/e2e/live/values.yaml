@@ -7,6 +7,7 @@ exceptionNamespaces: ["*"]
 lookUp: [configmaps, secrets, pods, services, serviceaccounts, nodes, namespaces, apps/deployments, networking.k8s.io/ingresses]
 userRoles: true
 controllers:
+  deletionGracePeriod: 0s # the suites expect deletions at once
   reports: {enabled: true}
   events: {enabled: true}
   generate:

@@ -83,10 +83,12 @@ class PolicyStatusBuilder : DocumentLiterals {
       : DocumentLiterals(arena), policy_(policy), facts_(facts), enforced_(facts.error.empty()) {}
 
   Value Classic() {
-    const Value ready[] = {Condition(ObjectAt(policy_, "status"), "Ready", enforced_,
-                                     enforced_ ? "Ready" : facts_.error)};
+    const Value stored = ObjectAt(policy_, "status");
+    doc::ListBuilder conditions;
+    conditions.Add(Condition(stored, "Ready", enforced_, enforced_ ? "Ready" : facts_.error));
+    KeepTriggersCondition(stored, conditions);
     return Object({
-        {"conditions", doc::MakeList(arena(), ready)},
+        {"conditions", conditions.Build(arena())},
         {"rulecount", Object({{"validate", CountRules("validate")},
                               {"mutate", CountRules("mutate")},
                               {"generate", CountRules("generate")},
@@ -145,6 +147,12 @@ class PolicyStatusBuilder : DocumentLiterals {
     return doc::WithEntry(arena(), condition, "observedGeneration", *generation);
   }
 
+  static void KeepTriggersCondition(const Value& stored, doc::ListBuilder& conditions) {
+    for (const Value& old : doc::Items(stored, "conditions")) {
+      if (old.StringAt("type") == kTriggersCondition) conditions.Add(old);
+    }
+  }
+
   Value ConditionStatus() {
     const Value stored = ObjectAt(ObjectAt(policy_, "status"), "conditionStatus");
     const Value evaluation = EvaluationOf(policy_);
@@ -159,6 +167,7 @@ class PolicyStatusBuilder : DocumentLiterals {
     if (!scanned) message = "Background scanning disabled; reporting permissions not required.";
     if (!granted) message = DescribeMissing(facts_.missing);
     conditions.Add(Condition(stored, "RBACPermissionsGranted", granted, message));
+    KeepTriggersCondition(stored, conditions);
     return Object({{"conditions", conditions.Build(arena())},
                    {"message", enforced_ ? NativeMessage() : Message(facts_.error)},
                    {"ready", Value::Bool(enforced_ && granted)}});

@@ -30,6 +30,10 @@ struct ReportedResource {
 
 inline constexpr std::string_view kReportingVerbs[] = {"get", "list", "watch"};
 
+// The leader of the controllers adds this condition, as false, while triggers of the policy have
+// failed. WantedStatus keeps it.
+inline constexpr std::string_view kTriggersCondition = "TriggersSucceeded";
+
 struct MissingPermission {
   std::string verb;
   ReportedResource resource;

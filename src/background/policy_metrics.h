@@ -1,0 +1,64 @@
+#ifndef PORTCULLIS_BACKGROUND_POLICY_METRICS_H_
+#define PORTCULLIS_BACKGROUND_POLICY_METRICS_H_
+
+// The metrics of the controllers that have a policy label. Thread-safe.
+
+#include <array>
+#include <compare>
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <mutex>
+#include <string>
+#include <string_view>
+
+#include "background/catalog.h"
+#include "telemetry/metrics.h"
+
+namespace portcullis::background {
+
+// Why a trigger or a downstream is in the backlog.
+enum class BacklogState : std::uint8_t {
+  kPending,    // a trigger that waits for its turn
+  kFailed,     // a trigger whose rule keeps failing
+  kDeleting,   // a downstream in its grace period
+  kUnclaimed,  // a downstream whose trigger is unknown
+};
+inline constexpr std::array<std::string_view, 4> kBacklogStates = {"pending", "failed", "deleting",
+                                                                   "unclaimed"};
+using BacklogCounts = std::array<std::size_t, kBacklogStates.size()>;
+
+struct PolicyKey {
+  std::string kind;
+  std::string ns;
+  std::string name;
+
+  static PolicyKey Of(const PolicyEntry& policy);
+  // Sets `rule`, if it is given, to the name of the rule.
+  static PolicyKey OfRule(std::string_view id, std::string* rule = nullptr);
+  std::string Describe() const { return kind + " " + ns + (ns.empty() ? "" : "/") + name; }
+  auto operator<=>(const PolicyKey&) const = default;
+};
+
+class PolicyMetrics {
+ public:
+  // Starts the series of the policies that write or delete, and ends all others.
+  void Follow(const Catalog& catalog);
+  void Count(const PolicyEntry& policy, std::uint64_t writes, std::uint64_t errors);
+  void SetBacklog(std::map<PolicyKey, BacklogCounts> backlog);
+  void AddTo(telemetry::MetricsText& out) const;
+
+ private:
+  struct Totals {
+    std::uint64_t writes = 0;
+    std::uint64_t errors = 0;
+  };
+
+  mutable std::mutex mutex_;
+  std::map<PolicyKey, Totals> totals_;
+  std::map<PolicyKey, BacklogCounts> backlog_;
+};
+
+}  // namespace portcullis::background
+
+#endif  // PORTCULLIS_BACKGROUND_POLICY_METRICS_H_

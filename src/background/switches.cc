@@ -1,0 +1,53 @@
+#include "background/switches.h"
+
+#include <algorithm>
+#include <cstdint>
+#include <utility>
+
+#include "background/cluster/objects.h"
+#include "kube/lease.h"
+
+namespace portcullis::background {
+
+std::string SwitchesPath(const std::string& ns, const std::string& name) {
+  return kube::CollectionPath("coordination.k8s.io", "v1", "leases", ns) + "/" + name;
+}
+
+Switches::Switches(Environment& env, std::function<void()> toggled, std::function<void()> retry)
+    : env_(env),
+      toggled_(std::move(toggled)),
+      retry_(std::move(retry)),
+      path_(SwitchesPath(env.ns, env.name)),
+      timer_(env.loop(), [this] { Read(); }) {
+  env_.paused = true;
+  Read();
+}
+
+void Switches::Read() {
+  call_ = env_.client.api().Send({.target = path_, .silence = 5000},
+                                 std::bind_front(&Switches::OnAnswer, this));
+}
+
+void Switches::OnAnswer(const kube::ApiAnswer& answer) {
+  constexpr std::uint64_t kPeriod = 2000;
+  call_ = 0;
+  timer_.Start(std::max(kPeriod, answer.retry_after));
+  env_.complaints.Tell("get " + path_, answer.is_absent() ? "" : answer.problem);
+  // Neither an error nor the deletion of the Lease ends a pause.
+  if (!answer.ok() && (is_known_ || !(answer.is_absent() || answer.status == 403))) return;
+  const bool was_known = std::exchange(is_known_, true);
+  const bool pauses = answer.ok() && kube::PausesControllers(answer.object);
+  const bool has_toggled = env_.paused.exchange(pauses) != pauses;
+  env_.shows_pause = pauses;
+  if (was_known ? has_toggled : pauses) {
+    env_.log.Write(telemetry::Level::kWarning,
+                   pauses ? "the controllers are paused" : "the controllers are resumed",
+                   {{"annotation", kube::kControllersSwitch}});
+  }
+  if (has_toggled) toggled_();
+  const std::string retry(
+      MapAt(MapAt(answer.object, "metadata"), "annotations").StringAt(kRetryAnnotation));
+  if (std::exchange(last_retry_, retry) != retry) retry_();
+}
+
+}  // namespace portcullis::background

@@ -1,0 +1,48 @@
+#ifndef PORTCULLIS_BACKGROUND_SWITCHES_H_
+#define PORTCULLIS_BACKGROUND_SWITCHES_H_
+
+// Follows the annotations with which an operator steers the controllers. They are on the Lease of
+// the webhooks, beside the emergency stop. Thread of the loop only.
+
+#include <functional>
+#include <string>
+#include <string_view>
+
+#include "background/environment.h"
+
+namespace portcullis::background {
+
+// Each new value of this annotation has all failed triggers tried again.
+inline constexpr std::string_view kRetryAnnotation = "portcullis/retry-triggers";
+
+class Switches {
+ public:
+  // `toggled` runs after Environment::paused has changed.
+  Switches(Environment& env, std::function<void()> toggled, std::function<void()> retry);
+  ~Switches() { env_.client.api().Cancel(call_); }
+  Switches(const Switches&) = delete;
+  Switches& operator=(const Switches&) = delete;
+
+  // Until then, the controllers are paused.
+  bool is_known() const { return is_known_; }
+
+ private:
+  void Read();
+  void OnAnswer(const kube::ApiAnswer& answer);
+
+  Environment& env_;
+  const std::function<void()> toggled_;
+  const std::function<void()> retry_;
+  const std::string path_;
+  net::Timer timer_;
+  kube::ApiClient::CallId call_ = 0;
+  bool is_known_ = false;
+  std::string last_retry_;
+};
+
+// The path of the Lease that has the annotations.
+std::string SwitchesPath(const std::string& ns, const std::string& name);
+
+}  // namespace portcullis::background
+
+#endif  // PORTCULLIS_BACKGROUND_SWITCHES_H_

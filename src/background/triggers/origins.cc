@@ -1,0 +1,83 @@
+#include "background/triggers/origins.h"
+
+#include <cstddef>
+#include <utility>
+
+#include "webhooks/route.h"
+
+namespace portcullis::background {
+namespace {
+
+// "c" for cluster-wide or "n" for namespaced, a digest of the rule, ".", the UID.
+std::string OriginKey(const Owner& owner) {
+  const bool is_cluster_wide = owner.rule.find("//") == owner.rule.find('/');
+  return (is_cluster_wide ? "c" : "n") + webhooks::ShortDigest(owner.rule, 16) + "." +
+         owner.trigger_uid;
+}
+
+std::string OwedKey(const Owner& owner) {
+  return OriginKey({owner.rule + "\nowed", owner.trigger_uid});
+}
+
+std::size_t OriginShard(const std::string& key) {
+  return ShardOf(kOriginShards, webhooks::ShortDigest(key, 1), key.starts_with('n'));
+}
+
+}  // namespace
+
+Origins::Origins(Environment& env, std::map<std::string, std::string> stored)
+    : journal_(env), entries_(std::move(stored)), resave_(env.loop(), [this] {
+        for (const std::string& key : std::exchange(unsaved_, {})) {
+          if (entries_.contains(key)) Save(key, [] {});
+        }
+      }) {}
+
+const std::string* Origins::RequestOf(const Owner& owner) const {
+  const auto found = entries_.empty() ? entries_.end() : entries_.find(OriginKey(owner));
+  return found == entries_.end() ? nullptr : &found->second;
+}
+
+void Origins::SetRequest(const Owner& owner, const std::string& request,
+                         std::function<void()> done) {
+  entries_[OriginKey(owner)] = request;
+  Save(OriginKey(owner), std::move(done));
+}
+
+bool Origins::IsOwed(const Owner& owner) const {
+  return !entries_.empty() && entries_.contains(OwedKey(owner));
+}
+
+void Origins::SetOwed(const Owner& owner) {
+  if (entries_.emplace(OwedKey(owner), "{}").second) Save(OwedKey(owner), [] {});
+}
+
+void Origins::Save(const std::string& key, std::function<void()> done) {
+  journal_.Set(OriginShard(key), key, PackEntry(entries_.at(key)),
+               [this, key, done = std::move(done)](bool is_stored) {
+                 if (!is_stored) {
+                   unsaved_.insert(key);
+                   resave_.StartWithin(5000);
+                 }
+                 done();
+               });
+}
+
+void Origins::Tidy(const std::vector<std::string>& rules,
+                   const std::function<bool(const Owner&)>& exists) {
+  std::map<std::string, std::string> ids;
+  for (const std::string& id : rules) ids[OriginKey({id, {}})] = ids[OwedKey({id, {}})] = id;
+  const std::set<std::string> unused_before = std::exchange(unused_, {});
+  for (const auto& [key, origin] : entries_) {
+    const std::size_t uid = key.find('.') + 1;
+    const auto id = ids.find(key.substr(0, uid));
+    if (id != ids.end() && exists({id->second, key.substr(uid)})) continue;
+    // Twice in a row, since the watch may lag.
+    unused_.insert(key);
+    if (unused_before.contains(key))
+      journal_.Set(OriginShard(key), key, {}, [this, gone = key](bool is_removed) {
+        if (is_removed) entries_.erase(gone);
+      });
+  }
+}
+
+}  // namespace portcullis::background

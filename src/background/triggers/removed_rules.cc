@@ -1,0 +1,235 @@
+#include "background/triggers/removed_rules.h"
+
+#include <algorithm>
+#include <utility>
+#include <vector>
+
+#include "background/triggers/grace_periods.h"
+#include "background/triggers/rule_life.h"
+
+namespace portcullis::background {
+namespace {
+
+constexpr std::uint64_t kSlowRemovalRetry = 60'000;
+
+// Whether the rule is loaded unchanged under the name of another policy.
+bool HasTwin(const Catalog& catalog, const std::string& id, const RuleRecord& record) {
+  const PolicyKey removed = PolicyKey::OfRule(id);
+  return std::ranges::any_of(catalog.rules(), [&](const TriggerRule& rule) {
+    return rule.digest == record.digest && rule.policy->info->kind == removed.kind &&
+           rule.policy->info->ns == removed.ns;
+  });
+}
+
+}  // namespace
+
+RemovedRules::RemovedRules(Environment& env, std::map<std::string, RuleRecord>& records,
+                           const GeneratedObjects& generated, Callbacks callbacks)
+    : env_(env),
+      records_(records),
+      generated_(generated),
+      callbacks_(std::move(callbacks)),
+      confirmed_(std::make_shared<std::set<std::string>>()),
+      jobs_(env),
+      queue_(env.loop(), 4, [] { return true; }, std::bind_front(&RemovedRules::Reconcile, this)) {}
+
+void RemovedRules::OnUnloaded(const std::string& id) {
+  if (removals_.try_emplace(id, std::make_shared<Removal>()).second) queue_.Hurry(id);
+}
+
+void RemovedRules::OnLoaded(const std::string& id) { End(id, /*is_gone=*/false); }
+
+void RemovedRules::End(const std::string& id, bool is_gone) {
+  removals_.erase(id);
+  const auto record = records_.find(id);
+  if (record != records_.end() && is_gone) {
+    records_.erase(record);
+  } else if (record != records_.end() && std::exchange(record->second.is_removed, false)) {
+    record->second.digest = record->second.match_digest = 0;  // it begins anew
+  }
+  if (!confirmed_->contains(id)) return;
+  auto others = std::make_shared<std::set<std::string>>(*confirmed_);
+  others->erase(id);
+  confirmed_ = std::move(others);
+}
+
+void RemovedRules::Restart() {
+  for (const auto& [id, removal] : removals_) {
+    if (!removal->since) continue;
+    removal->since = uv_now(env_.loop());
+    removal->end = EndOfGracePeriod(env_);
+    queue_.Hurry(id);
+  }
+}
+
+void RemovedRules::RetryFailed() {
+  for (const auto& [id, removal] : removals_) queue_.Hurry(id);
+}
+
+void RemovedRules::Reconcile(const std::string& id, const Done& done) {
+  constexpr std::uint64_t kOverdue = 60'000;
+  const auto found = removals_.find(id);
+  if (found == removals_.end()) return done({});
+  Removal& removal = *found->second;
+  const auto known = records_.find(id);
+  if (known == records_.end() || !env_.enabled.generate ||
+      (!known->second.deletes && !known->second.is_removed && generated_.TriggersOf(id).empty())) {
+    End(id, /*is_gone=*/true);
+    return done({});
+  }
+  RuleRecord& record = known->second;
+  if (record.api_version.empty()) {  // nothing can confirm that a file was removed on purpose
+    record.is_removed = true;
+    record.deletes = false;
+  }
+  // The history of the policy expires, so this does not wait for anything.
+  if (!record.is_removed) return Confirm(id, record, done);
+  if (record.deletes && !generated_.is_synced()) return done({true});
+  if (!removal.since) BeginGracePeriod(id, record, removal);
+  const std::uint64_t now = uv_now(env_.loop());
+  const std::uint64_t left = GraceLeft(*removal.since, env_.grace(), now);
+  removal.is_busy = left == 0 && !env_.paused && removal.attempts < Failures::kQuickAttempts;
+  if (env_.paused) return done({});  // until Restart
+  if (left != 0) {
+    done({});
+    return queue_.Add(id, left);
+  }
+  const bool is_overdue = GraceLeft(*removal.since, env_.grace() + kOverdue, now) == 0;
+  if (std::string obstacle = callbacks_.obstacle(id, is_overdue); !obstacle.empty()) {
+    removal.problem = std::move(obstacle);
+    removal.is_busy = !is_overdue;
+    return done({true});
+  }
+  // It could not take over what it cannot evaluate again, such as the downstreams of DELETE
+  // requests.
+  if (record.deletes && env_.grace() != 0 && HasTwin(*env_.view->catalog, id, record))
+    record.deletes = false;
+  if (record.deletes) return Delete(id, record, done);
+  End(id, /*is_gone=*/true);
+  callbacks_.changed();
+  done({});
+}
+
+void RemovedRules::Confirm(const std::string& id, const RuleRecord& record, const Done& done) {
+  jobs_.Run(
+      [id, record, recent = policy_versions_[PolicyKey::OfRule(id).kind][0]](Environment& env) {
+        return LastSettings(env.client, id, record, recent);
+      },
+      [this, id, done, weak = std::weak_ptr(removals_.at(id))](
+          const base::Result<std::optional<RuleRecord>>& last) {
+        if (weak.expired() || !records_.contains(id)) return done({});
+        RuleRecord& removed = records_.at(id);
+        if (!last.ok()) {
+          const bool is_lasting = NoteFailure(id, last.error());
+          if (!is_lasting || last.error().code == base::ErrorCode::kForbidden)
+            return done({true, is_lasting ? kSlowRemovalRetry : 0});
+          if (std::exchange(removed.deletes, false))
+            env_.Fail(Controller::kGenerate,
+                      "the downstreams of the removed rule " + id + " are kept", last.error());
+        } else if (!*last) {
+          End(id, /*is_gone=*/false);
+          return done({});
+        } else {
+          removed.deletes = (*last)->deletes;
+          removed.clones_list = (*last)->clones_list;
+        }
+        removed.is_removed = true;
+        *removals_.at(id) = Removal();
+        callbacks_.changed();
+        done({});
+        queue_.Add(id);
+      });
+}
+
+void RemovedRules::BeginGracePeriod(const std::string& id, const RuleRecord& record,
+                                    Removal& removal) {
+  removal.since = uv_now(env_.loop());
+  removal.end = EndOfGracePeriod(env_);
+  auto all = std::make_shared<std::set<std::string>>(*confirmed_);
+  all->insert(id);
+  confirmed_ = std::move(all);
+  callbacks_.changed();
+  std::size_t count = 0;
+  generated_.ForEach(id, [&](const Owner&, const Downstream& one) {
+    count += GoesWithRule(record, one.is_clone, env_.view->kyverno_compat) ? 1 : 0;
+  });
+  if (count == 0 || env_.grace() == 0) return;
+  env_.log.Write(telemetry::Level::kWarning,
+                 "the downstreams of a removed rule will be deleted unless a rule takes them over",
+                 {{"rule", id}, {"objects", count}, {"after", removal.end}});
+}
+
+void RemovedRules::Delete(const std::string& id, const RuleRecord& record, const Done& done) {
+  std::map<std::string, Downstream> known;
+  generated_.ForEach(id, [&](const Owner&, const Downstream& one) { known[one.uid] = one; });
+  const std::weak_ptr weak = removals_.at(id);
+  Writer writer = jobs_.LeaderWriter(Controller::kGenerate);
+  // The rule may come back while its downstreams are being deleted.
+  writer.may_write = [leads = writer.may_write, weak] { return leads() && !weak.expired(); };
+  jobs_.Run(
+      [id, record, writer, known = std::move(known), view = env_.view,
+       resources = generated_.resources()](Environment&) {
+        return DeleteWithRule(writer, *view, id, record, resources, known);
+      },
+      [this, id, done, weak](const base::Result<bool>& deleted) {
+        if (weak.expired()) return done({});
+        if (!deleted.ok()) {
+          const bool is_lasting = NoteFailure(id, deleted.error());
+          if (!is_lasting || deleted.error().code != base::ErrorCode::kNotFound)
+            return done({true, is_lasting ? kSlowRemovalRetry : 0});
+          env_.Fail(Controller::kGenerate,
+                    "the downstreams of the removed rule " + id + " are kept", deleted.error());
+        }
+        End(id, /*is_gone=*/deleted.value_or(true));
+        callbacks_.changed();
+        done({});
+      });
+}
+
+bool RemovedRules::NoteFailure(const std::string& id, const base::Error& error) {
+  Removal& removal = *removals_.at(id);
+  if (std::exchange(removal.problem, error.message) != error.message)
+    env_.Fail(Controller::kGenerate, "the removed rule " + id, error);
+  if (IsTransient(error)) return false;
+  removal.is_busy = ++removal.attempts < Failures::kQuickAttempts;
+  return !removal.is_busy;
+}
+
+void RemovedRules::NoteVersions() {
+  std::set<std::string> kinds;
+  for (const auto& item : records_) {
+    const std::string kind = PolicyKey::OfRule(item.first).kind;
+    if (!item.second.deletes || item.second.api_version.empty() || !kinds.insert(kind).second)
+      continue;
+    jobs_.Run(
+        [item](Environment& env) {
+          return CurrentVersion(env.client, item.first, item.second).value_or(0);
+        },
+        [this, kind](std::int64_t version) {
+          auto& versions = policy_versions_[kind];
+          if (version != 0) versions = {versions[1] != 0 ? versions[1] : version, version};
+        });
+  }
+}
+
+std::size_t RemovedRules::busy() const {
+  return static_cast<std::size_t>(
+      std::ranges::count_if(removals_, [](const auto& item) { return item.second->is_busy; }));
+}
+
+void RemovedRules::List(Backlog& out) const {
+  for (const auto& item : removals_) {
+    const Removal& removal = *item.second;
+    const auto record = records_.find(item.first);
+    if (!removal.since || record == records_.end()) continue;
+    const std::string detail =
+        "its rule was removed; " +
+        (removal.problem.empty() ? "it is deleted after " + removal.end : removal.problem);
+    generated_.ForEach(item.first, [&](const Owner& owner, const Downstream& one) {
+      if (GoesWithRule(record->second, one.is_clone, env_.view->kyverno_compat))
+        out.Add(BacklogState::kDeleting, owner.rule, one.ref, detail);
+    });
+  }
+}
+
+}  // namespace portcullis::background

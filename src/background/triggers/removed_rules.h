@@ -1,0 +1,85 @@
+#ifndef PORTCULLIS_BACKGROUND_TRIGGERS_REMOVED_RULES_H_
+#define PORTCULLIS_BACKGROUND_TRIGGERS_REMOVED_RULES_H_
+
+// Ends the rules that the checkpoint has and that are no longer loaded. The API server must confirm
+// that a rule is gone. Its downstreams then wait for the grace period, during which other rules can
+// take them over, and are deleted if its last version asked for that. Thread of the loop only.
+
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+
+#include "background/triggers/checkpoint.h"
+#include "background/triggers/generated_objects.h"
+
+namespace portcullis::background {
+
+class RemovedRules {
+ public:
+  struct Callbacks {
+    // Why the downstreams cannot be deleted yet; empty: they can. `is_overdue`: the grace period
+    // ended a while ago.
+    std::function<std::string(const std::string& id, bool is_overdue)> obstacle;
+    // A record or confirmed() has changed.
+    std::function<void()> changed;
+  };
+
+  // The references are borrowed. `records` are those of the checkpoint.
+  RemovedRules(Environment& env, std::map<std::string, RuleRecord>& records,
+               const GeneratedObjects& generated, Callbacks callbacks);
+
+  void OnUnloaded(const std::string& id);
+  void OnLoaded(const std::string& id);
+  // Starts all grace periods again.
+  void Restart();
+  void RetryFailed();
+  // Called about once a minute, so that the history of a policy can be read when it is deleted.
+  void NoteVersions();
+
+  // The rules that are in their grace period. Never null.
+  const std::shared_ptr<const std::set<std::string>>& confirmed() const { return confirmed_; }
+  // The number of rules that are not just waiting.
+  std::size_t busy() const;
+  void List(Backlog& out) const;
+
+ private:
+  struct Removal {
+    std::optional<std::uint64_t> since;  // of the grace period
+    std::string end;                     // as a timestamp, for people
+    std::string problem;
+    unsigned attempts = 0;
+    bool is_busy = true;
+  };
+  using Done = controllers::WorkQueue::Done;
+
+  void Reconcile(const std::string& id, const Done& done);
+  void Confirm(const std::string& id, const RuleRecord& record, const Done& done);
+  void BeginGracePeriod(const std::string& id, const RuleRecord& record, Removal& removal);
+  void Delete(const std::string& id, const RuleRecord& record, const Done& done);
+  // Returns whether the quick attempts are used up.
+  bool NoteFailure(const std::string& id, const base::Error& error);
+  // Forgets the rule if it `is_gone`, or else only that it seemed to be.
+  void End(const std::string& id, bool is_gone);
+
+  Environment& env_;
+  std::map<std::string, RuleRecord>& records_;
+  const GeneratedObjects& generated_;
+  const Callbacks callbacks_;
+  // A job may end after its rule has come back, so it holds its entry weakly.
+  std::map<std::string, std::shared_ptr<Removal>> removals_;
+  std::shared_ptr<const std::set<std::string>> confirmed_;
+  // By policy kind: resourceVersions from the last two calls of NoteVersions, the older first.
+  std::map<std::string, std::array<std::int64_t, 2>> policy_versions_;
+  Jobs jobs_;
+  controllers::WorkQueue queue_;
+};
+
+}  // namespace portcullis::background
+
+#endif  // PORTCULLIS_BACKGROUND_TRIGGERS_REMOVED_RULES_H_

@@ -1,0 +1,113 @@
+// `triggers list` and `triggers retry`: the backlog of the controllers (docs/controllers.md).
+
+#include <unistd.h>
+
+#include <chrono>
+#include <cstddef>
+#include <cstdio>
+#include <string>
+#include <utility>
+
+#include "background/cluster/objects.h"
+#include "background/switches.h"
+#include "background/triggers/backlog.h"
+#include "cli/commands/commands.h"
+#include "cli/scan/item_output.h"
+#include "cli/scan/kubeconfig.h"
+#include "json/json.h"
+#include "kube/lease.h"
+#include "webhooks/generate.h"
+
+namespace portcullis::cli {
+namespace {
+
+using background::MapOf;
+
+// Returns whether any trigger has failed.
+bool PrintBacklog(const Args& args, const background::Backlog& backlog) {
+  ItemOutput output(args.format, "portcullis/triggers/v1", "items");
+  for (const background::Backlog::Item& item : backlog.items()) {
+    base::Arena arena;
+    std::string rule;
+    const std::string policy = background::PolicyKey::OfRule(item.rule, &rule).Describe();
+    const std::string state(background::kBacklogStates[static_cast<std::size_t>(item.state)]);
+    output.Add(state + " " + item.object + " (" + policy + (rule.empty() ? "" : ", rule " + rule) +
+                   ")" + (item.detail.empty() ? "" : ": " + item.detail) + "\n",
+               MapOf(arena, {{"state", state},
+                             {"object", item.object},
+                             {"policy", policy},
+                             {"rule", rule},
+                             {"detail", item.detail}}));
+  }
+  const auto total = [&](background::BacklogState state) {
+    const auto index = static_cast<std::size_t>(state);
+    return std::pair(background::kBacklogStates[index], backlog.totals()[index]);
+  };
+  using enum background::BacklogState;
+  output.Finish({total(kPending), total(kFailed), total(kDeleting), total(kUnclaimed)});
+  return total(kFailed).second != 0;
+}
+
+base::Result<void> RequestRetry(background::ClusterClient& client, const std::string& lease) {
+  base::Arena arena;
+  const auto now = std::chrono::duration_cast<std::chrono::milliseconds>(
+      std::chrono::system_clock::now().time_since_epoch());
+  const doc::Value annotations =
+      MapOf(arena, {{background::kRetryAnnotation, std::to_string(now.count())}});
+  const std::string patch =
+      json::ToString(MapOf(arena, {{"metadata", MapOf(arena, {{"annotations", annotations}})}}));
+  const kube::ApiAnswer answer = client.Call({.target = lease,
+                                              .method = "PATCH",
+                                              .content_type = "application/merge-patch+json",
+                                              .body = patch},
+                                             arena);
+  if (!answer.ok()) return background::ErrorOf("annotate " + lease, answer);
+  std::puts("the leader will try all failed triggers again within a few seconds");
+  return {};
+}
+
+base::Result<int> RunTriggersIn(const Args& args, const webhooks::WebhookTarget& target) {
+  const std::string& ns = target.service_namespace;
+  PC_ASSIGN(kube::ApiServer server, FindApiServer(args.serve.kubeconfig, args.serve.context));
+  telemetry::Log log(STDERR_FILENO, telemetry::LogFormat::kText);
+  background::ClusterClient client(std::move(server), log, /*lookup_bytes=*/0);
+  base::Arena arena;
+  const std::string path = background::SwitchesPath(ns, target.service_name);
+  PC_ASSIGN(const doc::Value controllers, client.Get(path + "-controllers", arena));
+  if (controllers.is_null())
+    return base::Error(base::ErrorCode::kNotFound,
+                       "there is no Lease " + ns + "/" + target.service_name +
+                           "-controllers; enable a controller, or check --service");
+  PC_ASSIGN(const doc::Value lease, client.Get(path, arena));
+  if (kube::PausesControllers(lease)) std::fputs("warning: the controllers are paused\n", stderr);
+  constexpr std::int64_t kLongestSilence = 60;
+  const std::int64_t renewed =
+      background::SecondsOf(background::MapAt(controllers, "spec").StringAt("renewTime"));
+  if (background::MapAt(controllers, "spec").StringAt("holderIdentity").empty() ||
+      background::NowSeconds() - renewed > kLongestSilence)
+    std::fputs("warning: no replica runs the controllers, so the backlog may be out of date\n",
+               stderr);
+  if (args.command == Command::kTriggersRetry) {
+    PC_TRY(RequestRetry(client, path));
+    return int{kExitClean};
+  }
+  PC_ASSIGN(const background::Backlog backlog,
+            background::Backlog::Read(client, ns, target.service_name));
+  return PrintBacklog(args, backlog) ? int{kExitFindings} : int{kExitClean};
+}
+
+}  // namespace
+
+int RunTriggers(const Args& args) {
+  webhooks::WebhookTarget target;
+  if (!webhooks::ReadService(args.service, target)) {
+    std::fputs("error: --service: NAMESPACE/NAME is expected\n", stderr);
+    return kExitInput;
+  }
+  const base::Result<int> status = RunTriggersIn(args, target);
+  if (status.ok()) return *status;
+  std::fprintf(stderr, "error: %s\n", status.error().message.c_str());
+  return kExitInput;
+}
+
+}  // namespace portcullis::cli

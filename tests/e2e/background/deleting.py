@@ -1,0 +1,229 @@
+"""A generated object is deleted only for a cause that was observed, and only after the grace period unless that cause is its trigger."""
+
+import itertools
+import time
+
+from background.common import GRACE, LABEL, account, backlog, becomes, data_of, generates, generating, restore, settle, start, stop, stored, uid_of, writes
+from safety.installation import eventually
+from safety.objects import CEL, thing
+from stage import check
+
+V1, V2 = {"v": "1"}, {"v": "2"}
+RANDOM = {"password": "{{ random('[a-z]{16}') }}"}
+
+
+def deletions(replica):
+    return [target for verb, target in writes(replica, "/configmaps") if verb == "DELETE"]
+
+
+def clones_list(name, ns, source_ns):
+    policy = generates(name, ns, cloneList={"namespace": source_ns, "kinds": ["v1/ConfigMap"], "selector": {"matchLabels": {"for": name}}})
+    for field in ("apiVersion", "kind", "name"):
+        del policy["spec"]["rules"][0]["generate"][field]
+    return policy
+
+
+def copies(name, ns, source_ns):
+    """A GeneratingPolicy that copies the ConfigMap NAME to the namespace of the trigger."""
+    policy = generating(name, ns, "{}")
+    policy["spec"]["generate"] = [{"expression": f"generator.Apply(object.metadata.namespace, [resource.Get('v1', 'configmaps', '{source_ns}', '{name}')])"}]
+    return policy
+
+
+def test_clones_wait_for_their_source_and_return_with_it(site, ns):
+    replica = start(site, GRACE + "1h")
+    names = ("classic-a", "listed", "copied")
+    sources = [thing("ConfigMap", name, "default", labels={"for": name}, data=V1) for name in ("classic", "listed", "copied")]
+    policies = [generates("classic", ns, clone={"namespace": "default", "name": "classic"}), clones_list("listed", ns, "default"), copies("copied", ns, "default")]
+
+    def clones():
+        return [data_of(site, name, ns) for name in names]
+
+    site.put(*sources)
+    site.enact(*policies)
+    site.put(account("a", ns))
+    becomes("each rule clones", clones, [V1] * 3)
+    time.sleep(1)  # timestamps have whole seconds, and the trigger must be older than the next policies
+    for policy in policies:
+        site.remove(policy)
+    site.enact(*policies)
+    settle(replica)
+    for source in sources:
+        site.remove(source)
+    becomes("the deletions are announced", lambda: backlog(site, "deleting"), sorted(f"ConfigMap {ns}/{name}" for name in names))
+    site.put(*(source | {"data": V2} for source in sources))
+    becomes("a replaced source is followed", clones, [V2] * 3)
+    becomes("that ends the grace period", lambda: backlog(site, "deleting"), [])
+    check("nothing was deleted", not deletions(replica), deletions(replica))
+
+    for source in sources:
+        site.remove(source)
+    assert eventually(lambda: len(backlog(site, "deleting")) == 3)
+    stop(replica)
+    time.sleep(3)
+    restarted = time.monotonic()
+    replica = start(site, GRACE + "3s")
+    assert eventually(lambda: None in clones())
+    check("a new leader waits for the whole period", time.monotonic() - restarted >= 3)
+    becomes("the clones go with their sources", clones, [None] * 3)
+    settle(replica)
+    stop(replica)
+    replica.start()
+    settle(replica)
+    site.put(*sources)
+    becomes("they return with them, although the trigger is older than the policies", clones, [V1] * 3)
+
+
+def test_restores_in_any_order(site, ns):
+    replica = start(site)
+    cases = list(itertools.product(itertools.permutations(("trigger", "downstream")), (False, True)))
+    policy = generates("p", ns, RANDOM)
+    site.enact(policy)
+    site.put(*(account(f"t{i}", ns) for i in range(len(cases))))
+    assert eventually(lambda: all(data_of(site, f"p-t{i}", ns) for i in range(len(cases))))
+    for i, (order, is_down) in enumerate(cases):
+        backup = {"trigger": account(f"t{i}", ns), "downstream": stored(site, thing("ConfigMap", f"p-t{i}", ns))}
+        site.remove(backup["trigger"])
+        becomes("a downstream goes with its trigger", lambda i=i: data_of(site, f"p-t{i}", ns), None)
+        if order[0] == "trigger" and not is_down:
+            continue  # the rule would generate a new object first, and a backup tool leaves that alone
+        if is_down:
+            stop(replica)
+        restore(site, backup[order[0]])
+        if order[0] == "trigger":
+            restore(site, backup["downstream"])
+        if is_down:
+            replica.start()
+        if order[0] == "downstream":
+            becomes("a downstream without a trigger is reported", lambda: backlog(site, "unclaimed"), [f"ConfigMap {ns}/p-t{i}"])
+            restore(site, backup["trigger"])
+        becomes("the restored trigger claims it", lambda backup=backup: stored(site, backup["downstream"])["metadata"]["labels"][LABEL + "trigger-uid"],
+                uid_of(site, backup["trigger"]))
+        settle(replica)
+        check(f"it keeps its random value ({order}, down: {is_down})", data_of(site, f"p-t{i}", ns) == backup["downstream"]["data"])
+
+    stray = stored(site, thing("ConfigMap", "p-t0", ns)) or stored(site, thing("ConfigMap", "p-t1", ns))
+    stray["metadata"] |= {"name": "stray", "labels": stray["metadata"]["labels"] | {LABEL + "trigger-uid": "unknown"}}
+    restore(site, stray)
+    time.sleep(1)
+    site.put(account("younger", ns))
+    assert eventually(lambda: data_of(site, "p-younger", ns))
+    settle(replica)
+    stop(replica)
+    site.remove(account("younger", ns))
+    replica.start()
+    becomes("a trigger that was deleted while no leader ran takes its downstream along", lambda: data_of(site, "p-younger", ns), None)
+    becomes("an older stray object is still only reported", lambda: backlog(site, "unclaimed"), [f"ConfigMap {ns}/stray"])
+
+
+def test_renaming_in_either_order(site, ns):
+    replica = start(site, GRACE + "6s")
+    site.put(thing("ConfigMap", "source", ns, data=V1))
+    by = {"by": "{{request.userInfo.username}}"}
+
+    def policies(prefix):
+        cel = generating("cel", ns, "{'v': '1'}")
+        cel["metadata"]["name"] = prefix + "-cel"
+        return [generates(prefix + "-random", ns, RANDOM, name="random"), generates(prefix + "-owner", ns, by, name="owner"),
+                generates(prefix + "-clone", ns, name="clone", clone={"namespace": ns, "name": "source"}), cel]
+
+    def found(read):
+        return [read(stored(site, thing("ConfigMap", name, ns)) or {"metadata": {"labels": {}}}) for name in ("random", "owner", "clone", "cel-a")]
+
+    def identities():
+        return found(lambda o: (o["metadata"].get("uid"), o.get("data")))
+
+    def owners():
+        return {name.partition("-")[0] for name in found(lambda o: o["metadata"]["labels"].get(LABEL + "policy-name", ""))}
+
+    site.enact(*policies("first"), generates("unwanted", ns, V1))
+    site.put(account("a", ns))
+    becomes("they generate", owners, {"first"})
+    settle(replica)
+    before = identities()
+    time.sleep(1)
+    site.enact(*policies("second"))
+    settle(replica)
+    for policy in policies("first"):
+        site.remove(policy)
+    becomes("the new name takes over when the old one is deleted", owners, {"second"})
+    for policy in [*policies("second"), generates("unwanted", ns)]:
+        site.remove(policy)
+    assert eventually(lambda: f"ConfigMap {ns}/random" in backlog(site, "deleting"))
+    site.enact(*policies("third"))
+    becomes("also when it comes second", owners, {"third"})
+    becomes("what nobody takes over goes after the grace period", lambda: data_of(site, "unwanted-a", ns), None)
+    settle(replica)
+    check("the objects are the same", identities() == before, (identities(), before))
+    site.patch(thing("ConfigMap", "owner", ns), {"data": {"by": "edited"}})
+    becomes("the new policy knows the requester", identities, before)
+
+
+def test_source_is_no_downstream(site, ns):
+    replica = start(site)
+    source, policy = thing("ConfigMap", "copied", ns, data=V1), copies("copied", ns, ns)
+    policy["spec"]["matchConditions"] = [{"name": "ours", "expression": "object.metadata.name == 'copier'"}]
+    site.put(source)
+    site.enact(policy)
+    site.put(account("copier", ns), account("copier", "default"))
+    becomes("it copies", lambda: data_of(site, "copied", "default"), V1)
+    settle(replica)
+    check("the source is skipped without an error", "background work failed" not in replica.log() and "labels" not in stored(site, source)["metadata"])
+    site.patch(source, {"metadata": {"labels": {LABEL + "policy-name": "copied", LABEL + "trigger-uid": uid_of(site, account("copier", ns))}}, "data": V2})
+    becomes("a labelled source is still copied", lambda: data_of(site, "copied", "default"), V2)
+    site.remove(account("copier", ns))
+    settle(replica)
+    site.remove(policy)
+    settle(replica, quiet=2.5)
+    check("neither it nor its copy is deleted", not deletions(replica), deletions(replica))
+    site.remove(thing("ConfigMap", "copied", "default"))
+
+
+def test_both_modes_of_kyverno_compat(site, ns):
+    for mode, flags in (("own", []), ("compat", ["--kyverno-compat"])):
+        replica = start(site, *flags)
+        listed, old = clones_list(mode, ns, "default"), generates(mode + "-old", ns, V1, name=mode + "-kept", orphanDownstreamOnPolicyDelete=True)
+        witness = generates(mode + "-data", ns, V1)
+        site.put(thing("ConfigMap", mode, "default", labels={"for": mode}, data=V1))
+        site.enact(listed, old, witness)
+        site.put(account(mode, ns))
+        becomes("they generate", lambda mode=mode: [data_of(site, name, ns) for name in (mode, f"{mode}-kept", f"{mode}-data-{mode}")], [V1] * 3)
+        for policy in (listed, old, witness):
+            site.remove(policy)
+        assert eventually(lambda mode=mode: data_of(site, f"{mode}-data-{mode}", ns) is None)
+        settle(replica, quiet=2.5)
+        check(f"{mode}: a cloneList copy", data_of(site, mode, ns) == (None if flags else V1))
+        new = generates(mode + "-new", ns, V2, {"names": [mode]}, name=mode + "-kept", generateExisting=True)
+        site.enact(new)
+        settle(replica)
+        check(f"{mode}: what a deleted rule left, after the grace period", data_of(site, mode + "-kept", ns) == (V2 if flags else V1))
+        stop(replica)
+
+
+def test_terminating_namespace(site, ns):
+    replica = start(site)
+    site.enact(generates("p", ns, V1))
+    site.put(account("a", ns))
+    becomes("it generates", lambda: data_of(site, "p-a", ns), V1)
+    site.remove(thing("Namespace", ns))
+    site.remove(thing("ConfigMap", "p-a", ns))
+    assert eventually(lambda: replica.proxy.calls.count(("GET", f"/api/v1/namespaces/{ns}")))
+    settle(replica)
+    check("nothing is created in it again", data_of(site, "p-a", ns) is None and "background work failed" not in replica.log(), replica.log()[-1000:])
+
+
+def test_failing_exception_stops_everything(site, ns):
+    replica = start(site, "--exception-namespace=*")
+    site.put(thing("ConfigMap", "copied", "default", data=V1))
+    site.enact(copies("copied", ns, "default"))
+    site.put(account("a", ns))
+    becomes("it copies", lambda: data_of(site, "copied", ns), V1)
+    loaded = replica.generation()
+    site.put(thing("PolicyException", "faulty", ns, CEL, spec={"policyRefs": [{"kind": "GeneratingPolicy", "name": "copied"}],
+                                                             "matchConditions": [{"name": "c", "expression": "object.metadata.labels.missing == 'x'"}]}))
+    assert eventually(lambda: replica.generation() > loaded)
+    site.patch(thing("ConfigMap", "copied", "default"), {"data": V2})
+    check("the error names the exception", eventually(lambda: any("background work failed" in line and "faulty" in line for line in replica.log().splitlines())))
+    site.remove(thing("ConfigMap", "copied", "default"))
+    assert eventually(lambda: backlog(site, "failed"), 60)
+    check("the clone is neither updated nor deleted", data_of(site, "copied", ns) == V1 and not backlog(site, "deleting"))
