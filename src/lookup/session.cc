@@ -15,12 +15,15 @@ namespace {
 
 constexpr std::size_t kMaxCallsPerLane = 500;  // in one request
 
-// The items of a built-in list do not say what they are.
+// The items of a built-in list do not say what they are, and Kubernetes 1.30 leaves `items` out of
+// some empty lists.
 doc::Value WithTypedItems(const doc::Value& list, base::Arena& arena) {
   std::string_view kind = list.StringAt("kind");
   const std::span<const doc::Value> items = doc::Items(list, "items");
-  if (!kind.ends_with("List") || items.empty() || items.front().Find("kind") != nullptr)
-    return list;
+  const doc::Value* metadata = doc::Member(list, "metadata");
+  const bool is_object = metadata != nullptr && metadata->Find("name") != nullptr;
+  if (!kind.ends_with("List") || is_object) return list;
+  if (!items.empty() && items.front().Find("kind") != nullptr) return list;
   kind.remove_suffix(4);
   const doc::Value version = doc::Value::String(list.StringAt("apiVersion"));
   doc::ListBuilder typed;

@@ -170,7 +170,8 @@ base::Result<std::vector<Value>> ClusterClient::ListPage(const ApiResource& reso
   // For an expired token the server offers one that continues in its current state.
   if (page.status == 410 && !token.empty() && token != previous) return items;
   if (!page.ok()) return ErrorOf("list " + resource.name(), page);
-  if (page.object.Find("items") == nullptr)
+  // Kubernetes 1.30 leaves `items` out of some empty lists.
+  if (page.object.Find("items") == nullptr && !page.object.StringAt("kind").ends_with("List"))
     return Transient("the response for " + resource.name() + " is not a list");
   for (const Value& item : doc::Items(page.object, "items")) {
     if (item.is_map()) items.push_back(resource.Typed(item, arena));
