@@ -391,12 +391,15 @@ bool ReadService(std::string_view text, WebhookTarget& target) {
          target.port >= 1 && target.port <= kMaxPort;
 }
 
-Value WithoutPolicyConditions(const Value& configuration, base::Arena& arena) {
+Value WithoutPolicyConditions(const Value& configuration, base::Arena& arena,
+                              const std::set<std::string>* expressions) {
   doc::ListBuilder hooks;
   for (const Value& hook : doc::Items(configuration, "webhooks")) {
     doc::ListBuilder kept;
     for (const Value& condition : doc::Items(hook, "matchConditions")) {
-      if (IsOurCondition(condition)) kept.Add(condition);
+      const bool is_named = expressions == nullptr ||
+                            expressions->contains(std::string(condition.StringAt("expression")));
+      if (IsOurCondition(condition) || !is_named) kept.Add(condition);
     }
     hooks.Add(kept.size() == 0 ? doc::WithoutEntry(arena, hook, "matchConditions")
                                : doc::WithEntry(arena, hook, "matchConditions", kept.Build(arena)));

@@ -10,6 +10,7 @@
 // on their order, and a change of one policy changes little of it.
 
 #include <cstdint>
+#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -52,8 +53,10 @@ std::vector<doc::Value> GenerateConfigurations(std::span<const HookPlan> hooks,
                                                const WebhookTarget& target,
                                                const schema::TypeTable& types, base::Arena& arena);
 
-// The configuration without the match conditions of policies, for an API server that rejects one.
-doc::Value WithoutPolicyConditions(const doc::Value& configuration, base::Arena& arena);
+// The configuration without the match conditions of policies that have one of `expressions`; if
+// that is null, without any. The server still evaluates them.
+doc::Value WithoutPolicyConditions(const doc::Value& configuration, base::Arena& arena,
+                                   const std::set<std::string>* expressions = nullptr);
 
 }  // namespace portcullis::webhooks
 

@@ -263,14 +263,9 @@ bool Registration::KeepWebhook(std::size_t number, const std::string& wanted,
   using Deed = WebhookChange::Deed;
   Written& object = webhooks_[number];
   if (Waits(object)) return true;
-  // An older API server may not know a CEL function that a policy's match condition uses.
-  base::Arena arena;
-  const bool is_rejected = !wanted.empty() && wanted == object.rejected;
-  const WebhookChange change = ChangeOf(
-      is_rejected
-          ? json::ToString(webhooks::WithoutPolicyConditions(*json::Parse(wanted, arena), arena))
-          : wanted,
-      object.watch->text(), service_, authorities);
+  const WebhookChange change =
+      ChangeOf(object.rejected.Without(wanted), object.watch->text(), service_, authorities);
+  complaints_.Tell("match conditions in " + object.watch->path(), object.rejected.Describe());
   const std::string what = "owner of " + object.watch->path();
   complaints_.Tell(what, change.deed == Deed::kForeign ? "it is not managed by this server" : "");
   object.is_foreign = change.deed == Deed::kForeign;
@@ -317,21 +312,18 @@ void Registration::Write(Written& to, std::string_view method, const std::string
   const bool is_new = method == "POST";
   const std::string path = to.watch->path();
   client_.Send({.target = is_new ? to.watch->folder() : path, .method = method, .body = body},
-               [this, &to, path, method](const kube::ApiAnswer& answer) {
-                 OnWritten(to, path, method, answer);
+               [this, &to, path, method, body](const kube::ApiAnswer& answer) {
+                 OnWritten(to, path, method, body, answer);
                });
 }
 
 void Registration::OnWritten(Written& to, const std::string& path, std::string_view method,
-                             const kube::ApiAnswer& answer) {
+                             const std::string& body, const kube::ApiAnswer& answer) {
   writing_ = false;
   // Somebody else was faster: what there is now decides what is to be done.
   const bool is_late = answer.is_conflict() || (answer.is_absent() && method != "POST");
   complaints_.Tell("write " + path, is_late ? std::string() : answer.problem);
-  if (answer.status == 422 && &to != &secret_ && target_ != nullptr) {
-    const std::string wanted = Wanted(*target_, static_cast<std::size_t>(&to - webhooks_.data()));
-    if (std::exchange(to.rejected, wanted) != wanted) return election_.Hurry();
-  }
+  if (answer.status == 422 && to.rejected.Learn(body, answer.object)) return election_.Hurry();
   if (!answer.ok() && !is_late) {
     to.try_again = uv_now(client_.loop()) + std::max(kAfterRefusal, answer.retry_after);
   }

@@ -29,6 +29,7 @@
 #include "controllers/other_writers.h"
 #include "controllers/registration/own_webhooks.h"
 #include "controllers/registration/registration_status.h"
+#include "controllers/registration/rejected_conditions.h"
 #include "controllers/registration/shared_certificates.h"
 #include "kube/api_client.h"
 #include "kube/election.h"
@@ -71,7 +72,7 @@ class Registration {
   struct Written {
     std::unique_ptr<kube::ObjectWatch> watch;
     std::uint64_t try_again = 0;  // after a refusal: not before
-    std::string rejected;         // a configuration that the API server found invalid
+    RejectedConditions rejected;
     bool is_foreign = false;
     bool is_contested = false;            // its repair waits because of another writer
     std::optional<IntendedWrite> intent;  // of the write under way
@@ -91,7 +92,7 @@ class Registration {
   bool BacksOff(Written& object, const std::string& content);
   void Write(Written& to, std::string_view method, const std::string& body);
   void OnWritten(Written& to, const std::string& path, std::string_view method,
-                 const kube::ApiAnswer& answer);
+                 const std::string& body, const kube::ApiAnswer& answer);
   bool Waits(const Written& object) const { return uv_now(client_.loop()) < object.try_again; }
   // Whether there is the Service that API servers would ask. Webhooks without one would refuse
   // everything.
