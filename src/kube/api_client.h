@@ -17,6 +17,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 
 #include "base/error.h"
@@ -77,6 +78,14 @@ std::optional<std::uint64_t> RetryDelay(const ApiRequest& request,
                                         const net::HttpResponse& response);
 inline constexpr int kMaxRetries = 10;
 
+class Reflector;
+
+// The reflectors of one client that are watching; see reflector.h.
+struct OpenWatches {
+  std::set<Reflector*> all;
+  Reflector* heartbeat = nullptr;  // one of `all`
+};
+
 class ApiClient {
  public:
   using CallId = std::uint64_t;  // never 0
@@ -97,6 +106,7 @@ class ApiClient {
   void Cancel(CallId id);
 
   uv_loop_t* loop() const { return loop_; }
+  OpenWatches& watches() { return watches_; }
 
  private:
   struct Pending;
@@ -107,6 +117,7 @@ class ApiClient {
   uv_loop_t* loop_;
   const ApiServer server_;
   net::HttpClient http_;
+  OpenWatches watches_;
   CallId last_id_ = 0;
   std::map<CallId, std::unique_ptr<Pending>> pending_;
 };

@@ -11,7 +11,9 @@
 namespace portcullis::kube {
 namespace {
 
-constexpr std::uint64_t kWatchSeconds = 24;  // plus jitter
+constexpr std::uint64_t kWatchSeconds = 480;     // plus jitter
+constexpr std::uint64_t kHeartbeatSeconds = 24;  // plus jitter
+constexpr std::uint64_t kBookmarksMissedAfter = 150'000;
 constexpr std::uint64_t kDeadAfter = 40'000;
 constexpr std::uint64_t kStableWatch = 5'000;  // a watch this long resets the backoff
 constexpr int kGone = 410;
@@ -44,12 +46,14 @@ Reflector::Reflector(ApiClient& client, telemetry::Complaints& complaints, Watch
       complaints_(complaints),
       target_(std::move(target)),
       changed_(std::move(changed)),
-      timer_(client.loop(), [this] { Next(); }) {
+      timer_(client.loop(), [this] { Next(); }),
+      silence_(client.loop(), [this] { OnSilence(); }) {
   timer_.Start(0);
 }
 
 Reflector::~Reflector() {
   client_.Cancel(call_);
+  StopWatching();
   complaints_.Forget(target_.Describe());
 }
 
@@ -57,7 +61,7 @@ void Reflector::Relist(std::uint64_t epoch) {
   if (epoch <= wanted_epoch_) return;
   wanted_epoch_ = epoch;
   new_connection_ = true;
-  if (is_watching_) Next();
+  if (client_.watches().all.contains(this)) Next();
 }
 
 void Reflector::Move(std::string path) {
@@ -70,8 +74,8 @@ void Reflector::Move(std::string path) {
 void Reflector::Next() {
   client_.Cancel(call_);
   timer_.Stop();
-  is_watching_ = !version_.empty() && epoch_ == wanted_epoch_;
-  if (is_watching_) return Watch();
+  if (!version_.empty() && epoch_ == wanted_epoch_) return Watch();
+  StopWatching();
   listing_epoch_ = wanted_epoch_;
   BeginList();
   List({});
@@ -112,14 +116,21 @@ void Reflector::OnPage(const ApiAnswer& answer) {
 }
 
 void Reflector::Watch() {
+  OpenWatches& watches = client_.watches();
+  watches.all.insert(this);
+  if (watches.heartbeat == nullptr) watches.heartbeat = this;
+  const std::uint64_t seconds =
+      net::Jitter(watches.heartbeat == this ? kHeartbeatSeconds : kWatchSeconds);
   const std::string target =
       Query() + "watch=1&allowWatchBookmarks=true&resourceVersion=" + go::QueryEscape(version_) +
-      "&timeoutSeconds=" + std::to_string(net::Jitter(kWatchSeconds));
+      "&timeoutSeconds=" + std::to_string(seconds);
+  has_bookmarks_ = false;
+  silence_.Start(kDeadAfter);  // until the response begins
   scanned_ = 0;
   watch_began_ = uv_now(client_.loop());
   call_ = client_.Stream({.target = target,
                           .accept = target_.metadata_only ? kMetadataOnly : "application/json",
-                          .silence = kDeadAfter,
+                          .silence = seconds * 1000 + kDeadAfter,
                           .new_connection = std::exchange(new_connection_, false),
                           .is_bulk = target_.is_bulk},
                          {[this](net::HttpResponse& response) { OnEvents(response); },
@@ -131,6 +142,7 @@ void Reflector::OnEvents(net::HttpResponse& response) {
   if (response.status != 200) return;
   if (uv_now(client_.loop()) - watch_began_ >= kStableWatch) failures_ = 0;
   bool changed = SetProblem({}, 0);
+  silence_.Stop();
   const std::string_view body = response.body;
   std::size_t at = 0;
   for (std::size_t end = body.find('\n', scanned_); end != std::string_view::npos;
@@ -147,12 +159,38 @@ void Reflector::OnEvents(net::HttpResponse& response) {
     }
     version_ = MetadataField(*object, "resourceVersion");
     const std::string_view type = event->StringAt("type");
+    has_bookmarks_ = has_bookmarks_ || type == "BOOKMARK";
     if (type != "BOOKMARK") changed = Apply(*object, type == "DELETED") || changed;
+  }
+  if (client_.watches().heartbeat == this) {
+    silence_.Start(kDeadAfter);
+  } else if (has_bookmarks_) {
+    silence_.Start(kBookmarksMissedAfter);
   }
   response.body.erase(0, at);
   if (response.body.empty()) response.body.shrink_to_fit();
   scanned_ = response.body.size();
   if (changed) changed_();
+}
+
+void Reflector::OnSilence() {
+  if (client_.watches().heartbeat == this) {
+    for (Reflector* other : client_.watches().all) {
+      other->new_connection_ = true;
+      other->timer_.Start(0);
+    }
+  }
+  Retry({0, "timed out waiting for the server", {}});
+}
+
+void Reflector::StopWatching() {
+  silence_.Stop();
+  has_bookmarks_ = false;
+  OpenWatches& watches = client_.watches();
+  watches.all.erase(this);
+  if (watches.heartbeat == this) watches.heartbeat = nullptr;
+  // Whichever watch starts next becomes the heartbeat.
+  if (watches.heartbeat == nullptr && !watches.all.empty()) (*watches.all.begin())->timer_.Start(0);
 }
 
 void Reflector::OnWatchEnd(const net::HttpResponse& response) {
@@ -170,7 +208,7 @@ void Reflector::OnWatchEnd(const net::HttpResponse& response) {
 
 void Reflector::Retry(const ApiAnswer& failure) {
   client_.Cancel(call_);
-  is_watching_ = false;
+  StopWatching();
   new_connection_ = new_connection_ || failure.status == 0;
   timer_.Start(std::max(net::Backoff(failures_++), failure.retry_after));
   // An expired resourceVersion is routine, unless it keeps happening.

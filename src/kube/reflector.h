@@ -5,8 +5,10 @@
 //
 // - No error discards what is known: only a complete list or an event changes it.
 // - Every failure is followed by backoff with jitter, and by Retry-After if that is longer.
-// - Watches ask the server to end them after at most 36 s, so that 40 s of silence proves that the
-// connection is dead.
+// - A watch lasts at least eight minutes, and TCP keep-alive notices a peer that is gone.
+// - A server or proxy that hangs still answers keep-alive probes. So one watch of each client, the
+//   heartbeat, asks to be ended within 36 s. If it is silent for 40 s, all watches start again.
+// - A watch that has had a bookmark gets one every minute, and starts again if they stop.
 //
 // Thread of the loop only.
 
@@ -75,6 +77,8 @@ class Reflector {
   void OnPage(const ApiAnswer& answer);
   void Watch();
   void OnEvents(net::HttpResponse& response);
+  void OnSilence();
+  void StopWatching();
   void OnWatchEnd(const net::HttpResponse& response);
   void Retry(const ApiAnswer& failure);
   bool SetProblem(const std::string& problem, int status);
@@ -85,8 +89,9 @@ class Reflector {
   WatchTarget target_;
   const std::function<void()> changed_;
   net::Timer timer_;
+  net::Timer silence_;
   ApiClient::CallId call_ = 0;
-  bool is_watching_ = false;
+  bool has_bookmarks_ = false;  // on this watch
   bool new_connection_ = false;
   std::string version_;      // where the next watch starts; empty: list first
   std::size_t scanned_ = 0;  // bytes of an incomplete event

@@ -145,6 +145,10 @@ void CurlTransfer::Configure() {
   curl_easy_setopt(easy_, CURLOPT_SUPPRESS_CONNECT_HEADERS, 1L);
   curl_easy_setopt(easy_, CURLOPT_FRESH_CONNECT, request_.new_connection ? 1L : 0L);
   curl_easy_setopt(easy_, CURLOPT_MAXAGE_CONN, kMaxIdleSeconds);
+  // With the kernel's nine probes, a quiet connection whose peer is gone fails after 38 seconds.
+  curl_easy_setopt(easy_, CURLOPT_TCP_KEEPALIVE, 1L);
+  curl_easy_setopt(easy_, CURLOPT_TCP_KEEPIDLE, 20L);
+  curl_easy_setopt(easy_, CURLOPT_TCP_KEEPINTVL, 2L);
   curl_easy_setopt(easy_, CURLOPT_HEADERFUNCTION, &OnHeader);
   curl_easy_setopt(easy_, CURLOPT_HEADERDATA, this);
   curl_easy_setopt(easy_, CURLOPT_WRITEFUNCTION, &OnBody);

@@ -26,8 +26,13 @@ int RunWebhooksRemove(const Args& args) {
                   : kube::ReadKubeconfigs({args.serve.kubeconfig}, args.serve.context,
                                           kube::Attendance::kAttended));
     return controllers::Unregister(
-        cluster, target.service_namespace, target.service_name, [](std::string_view path) {
+        cluster, target.service_namespace, target.service_name,
+        [](std::string_view path) {
           std::printf("deleted %.*s\n", static_cast<int>(path.size()), path.data());
+        },
+        [](std::string_view problem) {
+          std::fprintf(stderr, "warning: policies may still look ready: %.*s\n",
+                       static_cast<int>(problem.size()), problem.data());
         });
   };
   const base::Result<void> removed = remove();

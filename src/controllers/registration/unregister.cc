@@ -2,16 +2,51 @@
 
 #include <uv.h>
 
+#include <algorithm>
+#include <ctime>
+#include <set>
+
 #include "base/arena.h"
 #include "controllers/registration/own_webhooks.h"
 #include "doc/edit.h"
+#include "doc/path.h"
+#include "go/url.h"
 #include "kube/api_client.h"
 #include "kube/lease.h"
+#include "kube/reflector.h"
+#include "policy/common/kinds.h"
+#include "policy/kyverno/status/status.h"
 
 namespace portcullis::controllers {
 namespace {
 
 using doc::Value;
+
+// The status of a policy that this program has never reported on is another engine's.
+bool HasOurStatus(const Value& policy) {
+  const Value* metadata = doc::Member(policy, "metadata");
+  return metadata != nullptr &&
+         std::ranges::any_of(doc::Items(*metadata, "managedFields"), [](const Value& entry) {
+           return entry.StringAt("manager") == "portcullis" &&
+                  entry.StringAt("subresource") == "status";
+         });
+}
+
+// A JSON Patch; empty if the policy needs none.
+std::string NotReadyPatch(const Value& policy) {
+  if (!HasOurStatus(policy)) return {};
+  const auto is_true = [](const Value* value) {
+    return value != nullptr && value->is_bool() && value->as_bool();
+  };
+  policy::kyverno::StatusFacts facts{
+      "Portcullis was uninstalled: no webhook enforces this policy.", {}, std::time(nullptr)};
+  // A generated native policy stays.
+  facts.generated =
+      is_true(doc::LookupKeys(policy, {"status", "generated"})) ||
+      is_true(doc::LookupKeys(policy, {"status", "validatingadmissionpolicy", "generated"}));
+  const std::string status = policy::kyverno::WantedStatus(policy, facts);
+  return status.empty() ? "" : R"([{"op":"add","path":"/status","value":)" + status + "}]";
+}
 
 // Calls one after the other, on a loop of its own.
 class Remover {
@@ -59,6 +94,28 @@ class Remover {
     return true;
   }
 
+  // Otherwise `kubectl wait` would succeed for policies that nothing enforces.
+  base::Result<void> MarkPoliciesNotReady() {
+    const kube::ApiAnswer groups = Ask({.target = "/apis", .accept = kube::kDiscoveryForm});
+    if (!groups.ok()) return Problem("/apis", groups);
+    for (const Value& group : doc::Items(groups.object, "items")) {
+      const std::string_view name = kube::MetadataField(group, "name");
+      if (name != "kyverno.io" && name != "policies.kyverno.io") continue;
+      std::set<std::string_view> seen;
+      for (const Value& version : doc::Items(group, "versions")) {
+        for (const Value& resource : doc::Items(version, "resources")) {
+          const Value* kind = doc::Member(resource, "responseKind");
+          if (kind == nullptr || policy::FindPolicyKind(kind->StringAt("kind")) == nullptr)
+            continue;
+          const std::string_view plural = resource.StringAt("resource");
+          if (seen.insert(plural).second)
+            PC_TRY(MarkNotReady(name, version.StringAt("version"), plural));
+        }
+      }
+    }
+    return {};
+  }
+
   void Wait(std::uint64_t milliseconds) {
     uv_timer_t timer;
     uv_timer_init(&loop_, &timer);
@@ -73,12 +130,41 @@ class Remover {
     return {base::ErrorCode::kIo, path + ": " + answer.problem};
   }
 
+  base::Result<void> MarkNotReady(std::string_view group, std::string_view version,
+                                  std::string_view plural) {
+    const std::string all = kube::CollectionPath(group, version, plural);
+    std::string token;
+    do {
+      base::Arena arena;
+      const kube::ApiAnswer page =
+          Ask({.target = all + "?limit=10&continue=" + go::QueryEscape(token)}, arena);
+      if (!page.ok()) return Problem(all, page);
+      for (const Value& policy : doc::Items(page.object, "items")) {
+        const std::string patch = NotReadyPatch(policy);
+        if (patch.empty()) continue;
+        const std::string path =
+            kube::CollectionPath(group, version, plural, kube::MetadataField(policy, "namespace")) +
+            "/" + go::PathEscape(kube::MetadataField(policy, "name")) + "/status";
+        const kube::ApiAnswer answer = Ask({.target = path,
+                                            .method = "PATCH",
+                                            .content_type = "application/json-patch+json",
+                                            .body = patch},
+                                           arena);
+        if (!answer.ok() && !answer.is_absent()) return Problem(path, answer);
+      }
+      token = kube::MetadataField(page.object, "continue");
+    } while (!token.empty());
+    return {};
+  }
+
   // The object lives as long as this.
-  kube::ApiAnswer Ask(const kube::ApiRequest& request) {
+  kube::ApiAnswer Ask(const kube::ApiRequest& request) { return Ask(request, arena_); }
+
+  kube::ApiAnswer Ask(const kube::ApiRequest& request, base::Arena& arena) {
     kube::ApiAnswer out;
     client_->Send(request, [&](const kube::ApiAnswer& answer) {
       out = answer;
-      out.object = doc::DeepCopy(arena_, answer.object);
+      out.object = doc::DeepCopy(arena, answer.object);
       uv_stop(&loop_);  // libcurl may keep a timer running
     });
     uv_run(&loop_, UV_RUN_DEFAULT);
@@ -96,7 +182,8 @@ class Remover {
 
 base::Result<void> Unregister(const kube::ApiServer& server, const std::string& service_namespace,
                               const std::string& service_name,
-                              const std::function<void(std::string_view path)>& told) {
+                              const std::function<void(std::string_view path)>& told,
+                              const std::function<void(std::string_view problem)>& warn) {
   Remover remover(server, service_namespace + "/" + service_name, told);
   const std::string lease =
       "/apis/coordination.k8s.io/v1/namespaces/" + service_namespace + "/leases/" + service_name;
@@ -111,6 +198,9 @@ base::Result<void> Unregister(const kube::ApiServer& server, const std::string& 
     }
     if (found) remover.Wait(kWriting);
   }
+  // A failure here must not stop an uninstall.
+  if (const base::Result<void> marked = remover.MarkPoliciesNotReady(); !marked.ok() && warn)
+    warn(marked.error().message);
   PC_TRY(remover.Delete("/api/v1/namespaces/" + service_namespace + "/secrets/" + service_name +
                         "-certificate"));
   PC_TRY(remover.Delete(lease));

@@ -23,6 +23,7 @@ using doc::Value;
 constexpr std::uint64_t kPropagation = 300;
 // Permissions change without an event.
 constexpr std::uint64_t kResync = 30'000;
+constexpr std::uint64_t kResyncIfGranted = 300'000;
 constexpr std::size_t kConcurrentWrites = 4;
 
 }  // namespace
@@ -91,6 +92,8 @@ void StatusController::Resync() {
 }
 
 void StatusController::Reconcile(const std::string& path, const WorkQueue::Done& done) {
+  // No webhook is registered then, and `webhooks remove` marks the policies as not ready.
+  if (manager_.election().is_off()) return done({.retry = true});
   const StoredPolicy stored = find_(path);
   const auto loaded = enforced_->policies.find(path);
   if (loaded == enforced_->policies.end() || loaded->second.object != stored.object)
@@ -149,12 +152,13 @@ bool StatusController::AddMissingPermissions(const Value& policy,
   auto resources = policy::kyverno::ReportedResources(policy);
   resources.resize(std::min(resources.size(), kMaxResources));
   for (const auto& resource : resources) {
-    resync_.StartWithin(kResync);
+    resync_.StartWithin(kResyncIfGranted);
     for (const std::string_view verb : policy::kyverno::kReportingVerbs) {
       const PermissionReview review({resource, {}}, verb, account_);
       if (const auto known = permissions_.find(review.body); known != permissions_.end()) {
-        if (!known->second.allowed)
-          facts.missing.push_back({std::string(verb), resource, known->second.reason});
+        if (known->second.allowed) continue;
+        facts.missing.push_back({std::string(verb), resource, known->second.reason});
+        resync_.StartWithin(kResync);
         continue;
       }
       manager_.client().Send(

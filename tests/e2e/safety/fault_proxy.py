@@ -16,7 +16,8 @@ import server
 
 class FaultProxy(http.server.ThreadingHTTPServer):
     """`lag`: seconds by which watch events are held back. `fault`: from a request target to None, an HTTP status, or "hang".
-    Watches that get a status end; with 410 and 500 they send an ERROR event. `calls`: (method, target) of all requests."""
+    Watches that get a status end; with 410 and 500 they send an ERROR event. `calls`: (method, target) of all requests.
+    `watches`: the target of each watch so far, by the client's port. Those whose port is in `stalled` fall silent and stay open."""
 
     request_queue_size = 128
 
@@ -26,6 +27,7 @@ class FaultProxy(http.server.ThreadingHTTPServer):
         context.load_cert_chain(f"{work}/pki/hook.crt", f"{work}/pki/hook.key")
         self.socket = context.wrap_socket(self.socket, server_side=True, do_handshake_on_connect=False)
         self.upstream_trust, self.calls, self.retry_after = stage.probe_trust(), [], 1
+        self.watches, self.stalled = {}, set()
         self.heal()
         threading.Thread(target=self.serve_forever, daemon=True).start()
 
@@ -98,10 +100,12 @@ class Forwarder(http.server.BaseHTTPRequestHandler):
             events.put((time.monotonic(), b""))
 
         threading.Thread(target=read, daemon=True).start()
+        port = self.client_address[1]
+        self.server.watches[port] = self.path
         while (fault := self.server.fault(self.path)) in (None, "hang"):
             with contextlib.suppress(queue.Empty):
                 arrived, line = events.get(timeout=0.25)
-                while time.monotonic() < arrived + self.server.lag:
+                while time.monotonic() < arrived + self.server.lag or port in self.server.stalled:
                     time.sleep(0.1)
                 if not line:
                     return
