@@ -62,11 +62,11 @@ def on(processor):
 
 
 @contextlib.contextmanager
-def serving(work, folder, processor=None):
+def serving(work, folder, processor=None, binary=BINARY):
     """Port, process and seconds until it was ready."""
     port = random.randrange(20000, 32000)
     with open(work / "serve.log", "w") as log:
-        process = subprocess.Popen([*on(processor), BINARY, "serve", *OPTIONS, "--policies", folder, "--listen", f"127.0.0.1:{port}", "--cert", work / "tls.crt",
+        process = subprocess.Popen([*on(processor), binary, "serve", *OPTIONS, "--policies", folder, "--listen", f"127.0.0.1:{port}", "--cert", work / "tls.crt",
                                     "--key", work / "tls.key", "--shutdown-delay", "0s"], stderr=log)
     begin = time.monotonic()
     try:
