@@ -32,7 +32,8 @@ from cluster import ADM, FAMILIES, Cluster  # noqa: E402
 os.environ["PORTCULLIS_REGISTRY_HOSTS"] = "127.0.0.1,localhost"  # servers contact no public registry
 BINARY = os.environ.get("PORTCULLIS", str(ROOT / "build/release/bin/portcullis"))
 CACHE = programs.CACHE
-PATIENCE = 30  # seconds for what takes milliseconds on an idle machine
+SLOWDOWN = int(os.environ.get("PORTCULLIS_E2E_SLOWDOWN", "1"))  # of a sanitized executable
+PATIENCE = 30 * SLOWDOWN  # seconds for what takes milliseconds on an idle machine
 PORTS = range(*map(int, os.environ.get("PORTCULLIS_E2E_PORTS", "20000-32000").split("-")))  # ./run gives each scenario its own
 SERVICE = "e2e/webhook"
 DISABLED = "ServiceAccount,NamespaceLifecycle"  # nobody makes accounts here
