@@ -7,6 +7,7 @@
 #include "cli/run/parallel_read.h"
 #include "input/files.h"
 #include "report/findings.h"
+#include "schema/version_table.h"
 #include "world/policy_notes.h"
 
 namespace portcullis::cli {
@@ -62,7 +63,8 @@ std::vector<input::InputFile> Inputs::Expand(std::span<const std::string> paths,
   std::size_t seen = 0;
   if (reader_.renders()) {
     for (const schema::Kind* kind : builder_.types().All()) {
-      if (kind->served) reader_.AddServedKind(kind->group, kind->version, kind->kind);
+      if (kind->served && schema::ServedByTarget(*kind))
+        reader_.AddServedKind(kind->group, kind->version, kind->kind);
     }
   }
   std::vector<input::InputFile> files = reader_.Expand(paths, use, problems);

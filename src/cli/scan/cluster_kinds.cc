@@ -1,9 +1,7 @@
 #include "cli/scan/cluster_kinds.h"
 
 #include <unistd.h>
-#include <algorithm>
 #include <cstddef>
-#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -12,7 +10,7 @@
 #include "cli/scan/kubeconfig.h"
 #include "doc/edit.h"
 #include "json/json.h"
-#include "schema/kubernetes_version.h"
+#include "schema/version_table.h"
 #include "telemetry/log.h"
 
 namespace portcullis::cli {
@@ -22,16 +20,8 @@ base::Result<void> TargetClusterVersion(background::ClusterClient& client, Diagn
   base::Arena arena;
   const kube::ApiAnswer answer = client.Call({.target = "/version"}, arena);
   if (!answer.ok()) return background::ErrorOf("read the version", answer);
-  const std::string text(answer.object.StringAt("gitVersion"));
-  const std::optional<int> minor = schema::ParseKubernetesVersion(text);
-  if (!minor) return base::Error(base::ErrorCode::kInvalid, "unknown version \"" + text + "\"");
-  schema::SetTargetKubernetes(
-      std::clamp(*minor, schema::kOldestKubernetes, schema::kNewestKubernetes));
-  if (schema::TargetKubernetes() != *minor) {
-    sink.Warning({base::ErrorCode::kUnsupported,
-                  "the cluster runs Kubernetes " + schema::KubernetesName(*minor) +
-                      ", which is not known; checking against " + schema::KubernetesName()});
-  }
+  if (const std::string warning = schema::TargetServer(answer.object); !warning.empty())
+    sink.Warning({base::ErrorCode::kUnsupported, warning});
   return {};
 }
 
