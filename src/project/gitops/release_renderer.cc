@@ -195,7 +195,7 @@ void ReleaseRenderer::AddRelease(input::Document release, const std::set<std::st
         .string();
   };
   std::vector<Substituted> variants;
-  if (options_.gitops) variants = variables_.Variants(release, arena_);
+  if (options_.gitops) variants = variables_.Variants(release, context_.arena);
   if (variants.empty()) variants.emplace_back().object = release.root;
   for (const Substituted& variant : variants) {
     release.root = variant.object;
