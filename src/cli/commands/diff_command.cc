@@ -108,9 +108,15 @@ class DiffRun {
     for (auto* paths : {&after.policies, &after.resources, &after.exceptions}) {
       if (!revisions_.Resolve(*paths, {})) return kExitInput;
     }
-    if (std::ranges::count(before.resources, "-") != 0 &&
-        std::ranges::count(after.resources, "-") != 0) {
-      std::fputs("error: both sides read the manifests: pass a file, not standard input\n", stderr);
+    const auto is_read_once = [&after](const std::string& path) {
+      std::error_code error;
+      return (path == "-" || std::filesystem::is_fifo(path, error)) &&
+             std::ranges::count(after.resources, path) != 0;
+    };
+    if (std::ranges::any_of(before.resources, is_read_once)) {
+      std::fputs(
+          "error: both sides read the manifests: pass a file, not a pipe or standard input\n",
+          stderr);
       return kExitInput;
     }
     const auto shown = [this](const std::string& path) { return revisions_.Shown(path); };

@@ -58,6 +58,7 @@ void ReadMetadata(const Value& document, Policy& policy) {
 void ReadSettings(const Value& spec, Policy& policy) {
   policy.apply_one = spec.StringAt("applyRules") == "One";
   policy.admission = Flag(spec, "admission", true);
+  policy.info.background_only = !policy.admission;
   policy.background = Flag(spec, "background", true);
   policy.emit_warning = Flag(spec, "emitWarning", false);
   policy.action = ParseAction(spec.StringAt("validationFailureAction"));
