@@ -73,7 +73,7 @@ void Neighbours::ReadKustomization(const std::string& folder, const Value& root)
   constexpr std::string_view kPatch = "kustomize patch";
   for (const std::string_view member : {"patches", "patchesJson6902", "replacements"}) {
     for_each(member, [&](const Value& item) {
-      Name(folder, item.is_map() ? item.Find("path") : nullptr, kPatch);
+      Name(folder, item.is_map() ? item.Find("path") : &item, kPatch);
     });
   }
   for_each("resources", [&](const Value& item) { Name(folder, &item, {}); });

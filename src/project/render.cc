@@ -35,15 +35,16 @@ base::Error RenderError(base::Error error, const std::string& folder, const char
 
 // What helm takes for the name of a release: words of small letters and digits, with dashes or
 // dots between.
-std::string ReleaseName(std::string_view folder) {
+std::string ReleaseName(std::string_view folder, bool is_given) {
   constexpr std::size_t kLongest = 53;
   std::string out;
   for (const char c : folder) {
     const char small = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
     if (base::IsDigit(small) || (small >= 'a' && small <= 'z')) {
       out += small;
-    } else if (!out.empty() && !out.ends_with('.') && (c == '-' || !out.ends_with('-'))) {
-      out += c == '.' ? '.' : '-';
+    } else if (!out.empty() && !out.ends_with('.') &&
+               ((c == '-' && is_given) || !out.ends_with('-'))) {
+      out += c == '.' && is_given ? '.' : '-';
     }
     if (out.size() == kLongest) break;
   }
@@ -96,9 +97,10 @@ base::Result<std::vector<RenderedText>> RenderChart(const std::string& folder,
                                                     const HelmOptions& options,
                                                     const std::string& shown) {
   const std::string name = std::filesystem::path(AbsolutePath(folder)).filename().string();
-  std::vector<std::string> words = {"helm", "template", "--include-crds",
-                                    ReleaseName(options.release.empty() ? name : options.release),
-                                    FolderWord(folder)};
+  std::vector<std::string> words = {
+      "helm", "template", "--include-crds",
+      ReleaseName(options.release.empty() ? name : options.release, !options.release.empty()),
+      FolderWord(folder)};
   if (!options.ns.empty()) words.push_back("--namespace=" + options.ns);
   for (const std::string& file : options.values_files) words.push_back("--values=" + file);
   TemporaryDirectory scratch;

@@ -88,22 +88,8 @@ class SarifWriter : public FileWriter {
     }
     notifications_.Append((notification_count_++ == 0 ? "" : ",\n    ") +
                           JsonText(out.Build(arena_)));
+    if (diagnostic.severity == Severity::kError) successful_ = false;
     arena_.Reset();
-    if (diagnostic.severity != Severity::kError) return;
-    successful_ = false;
-    if (diagnostic.error.span.line == 0) return;
-    // Code scanning shows no notifications beside the code.
-    policy::PolicyInfo input;
-    input.name = "unreadable-input";
-    ResourceResults unreadable;
-    unreadable.file = diagnostic.error.span.file;
-    Result& result = unreadable.results.emplace_back();
-    result.policy = &input;
-    result.outcome = Outcome::kError;
-    result.action = "Deny";
-    result.message = diagnostic.error.message;
-    result.place = diagnostic.error.span;
-    Add(unreadable);
   }
 
   bool Escapes() const override { return true; }

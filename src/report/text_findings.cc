@@ -304,7 +304,7 @@ class TextWriter final : public FileWriter {
     if (options_.limit && shown < tally_.findings() && *options_.limit != 0) {
       Print("\n" + std::to_string(tally_.findings() - shown) +
             " more findings are not listed; raise --limit to see them\n");
-    } else if (!options_.limit && shown < tally_.findings() && has_invalid_) {
+    } else if (!options_.limit && has_invalid_) {
       Print("\n-q lists every finding, one per line\n");
     }
   }

@@ -78,7 +78,8 @@ bool TransformerMayRepair(const std::set<std::string>& members, const std::strin
   if (members.contains("namespace") &&
       (field == "/metadata/namespace/" || field == "/subjects/*/namespace/" ||
        field.ends_with("/service/namespace/") ||
-       (object.kind == "Namespace" && field == "/metadata/name/")))
+       (object.kind == "Namespace" &&
+        (field == "/metadata/name/" || field == "/metadata/labels/kubernetes.io/metadata.name/"))))
     return true;
   if ((members.contains("commonLabels") || members.contains("labels")) &&
       (field.ends_with("/spec/selector/") || field.ends_with("/template/metadata/labels/")))
