@@ -205,7 +205,7 @@ base::Result<std::string> BuildCache::Build(const std::string& directory,
     PC_ASSIGN(std::vector<RenderedText> built, RenderKustomization(directory, flags_));
     text = std::move(built.front().text);
   } else {
-    PC_ASSIGN(text, BuildWithEdits(directory, edits, flags_));
+    PC_ASSIGN(text, BuildWithEdits(AbsolutePath(directory), edits, flags_));
   }
   // A file may have changed during the build.
   if (!key.empty() && key == KeyOf(directory, edits)) cache_.Write(key, text);
