@@ -218,6 +218,8 @@ def has_cause(messages: list[str], field: str, message: str) -> bool:
 
 def compare(binary: str, objects: list[Object], crds: list[Object], cases: list[Case]) -> Iterator[tuple[Case, str]]:
     """Each case with how the command differs from the server: in the verdict, or by lacking one of its errors."""
+    # Beside the other edits of the same CRD, one without a spec would count as a patch.
+    cases = [case for case in cases if case.path != ["spec"] or objects[case.base]["kind"] != "CustomResourceDefinition"]
     for update in False, True:
         chosen = [case for case in cases if case.update == update]
         old = [objects[base] for base in {case.base for case in chosen} if update]

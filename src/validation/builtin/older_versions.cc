@@ -11,7 +11,11 @@
 namespace portcullis::validation {
 namespace {
 
-void OlderContainers(const Node& spec) {
+void OlderPod(const Node& spec) {
+  if (schema::TargetKubernetes() == schema::kNewestKubernetes) return;
+  if (const Node policy = spec["securityContext"]["seLinuxChangePolicy"];
+      policy == "MountOption" && schema::TargetLacks("SELinuxMount"))
+    policy.NotSupported("Recursive");
   if (schema::TargetKubernetes() < 34) {
     for (const Node& container : spec["containers"].Each())
       ForbidFields(container, "restartPolicy", "may not be set for non-init containers");
@@ -42,7 +46,7 @@ void OlderService(const Node& spec) {
   }
 }
 
-constexpr Rule kOlderVersionRows[] = {{"PodSpec", OlderContainers}, {"ServiceSpec", OlderService}};
+constexpr Rule kOlderVersionRows[] = {{"PodSpec", OlderPod}, {"ServiceSpec", OlderService}};
 
 }  // namespace
 
@@ -71,8 +75,16 @@ void ForEachNewerField(const Node& node, const schema::Schema& schema,
 doc::Value WithoutNewerFields(const Node& object, const schema::Schema& schema) {
   doc::Value out = object.value();
   if (schema::TargetKubernetes() == schema::kNewestKubernetes) return out;
-  ForEachNewerField(object, schema, [&](const Node& field, const schema::FieldHistory&) {
-    out = doc::RemoveAt(object.context().arena, out, field.SourcePath()).value_or(out);
+  ForEachNewerField(object, schema, [&](const Node& field, const schema::FieldHistory& row) {
+    base::Arena& arena = object.context().arena;
+    doc::Path path = field.SourcePath();
+    out = doc::RemoveAt(arena, out, path).value_or(out);
+    if (row.type != "io.k8s.api.core.v1.Volume") return;
+    // The server drops the whole volume and its mounts, so the lack of a source is no error.
+    path.pop_back();
+    if (doc::Lookup(out, path)->size() > 1) return;
+    path.emplace_back("emptyDir");
+    out = doc::SetAt(arena, out, path, doc::Value::EmptyMap()).value_or(out);
   });
   return out;
 }

@@ -107,6 +107,16 @@ void Renumber(const Node& volume, std::size_t number) {
 // volume for each claim template, ahead of the other volumes and replacing those of the same name.
 void StatefulPod(const Node& spec) {
   const Node pod = spec["template"]["spec"];
+  if (schema::TargetKubernetes() < 34) {
+    // These versions leave the claims and most of the Pod to the controller.
+    spec["volumeClaimTemplates"].DropErrors();
+    std::erase_if(spec.context().errors, [](const FieldError& error) {
+      return error.source.starts_with("spec.template.spec") &&
+             !IsOneOf(error.source,
+                      "spec.template.spec.restartPolicy spec.template.spec.activeDeadlineSeconds");
+    });
+    return;
+  }
   pod["hostname"].DropErrors();
   pod["subdomain"].DropErrors();
   NameSet claims;
@@ -152,10 +162,6 @@ constexpr Rule kWorkloadRows[] = {
     {"StatefulSetSpec", "serviceName", kIfFilled,
      [](const Node& name) {
        if (schema::TargetKubernetes() >= 33) DnsLabel(name);
-     }},
-    {"StatefulSetSpec", "volumeClaimTemplates", kIfSet,
-     [](const Node& claims) {
-       if (schema::TargetKubernetes() < 34) claims.DropErrors();
      }},
     {"StatefulSetSpec", "podManagementPolicy", kRequired, PodManagement},
     {"StatefulSetSpec", StatefulPod},
