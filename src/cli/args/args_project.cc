@@ -137,6 +137,13 @@ ProjectWords ReadProjectWords(const CLI::App& command, const Parsed& parsed) {
   if (out.file.empty()) return out;
   const project::Config config = project::ReadConfig(out.file);
   out.folder = config.folder;
+  // `check` with paths of its own takes only the target from the project.
+  const bool only_target = command.get_name() == "check" && !parsed.args.policies.empty();
+  if (only_target && !config.problems.empty()) {
+    std::fputs("warning: the configuration has errors, so its kubernetesVersion is not used\n",
+               stderr);
+    return out;
+  }
   for (const input::Diagnostic& problem : config.problems) {
     out.ok = out.ok && problem.severity != input::Severity::kError;
     std::fputs(report::DiagnosticText(problem, false).c_str(), stderr);
@@ -161,9 +168,7 @@ ProjectWords ReadProjectWords(const CLI::App& command, const Parsed& parsed) {
     const bool has_form = is_given("--table") || is_given("--policy-report");
     if (name == "--output" && (has_form || !is_apply)) continue;
     if (name == "--strict" && !is_apply) continue;
-    // `check` with paths of its own takes only the target from the project.
-    if (command.get_name() == "check" && is_given("policies") && name != "--kubernetes-version")
-      continue;
+    if (only_target && name != "--kubernetes-version") continue;
     if (name == "--resource" && has_manifests) continue;
     if (is_given(name) || (is_values && (is_given("--set") || is_given("--values-file")))) continue;
     if (name == "--exclude") out.has_excludes = true;
