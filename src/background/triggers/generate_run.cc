@@ -277,8 +277,10 @@ class GenerateRun final : public RuleEvaluation {
       PC_ASSIGN(const bool lacks_source, LacksSource(downstream.ref, live));
       if (which == Pruning::kWithoutSource && !lacks_source) continue;
       out_.owes_clones = out_.owes_clones || (lacks_source && !is_trigger_gone_);
-      const bool is_by_trigger = !lacks_source && !misses_object_ && !out_.error &&
-                                 (is_trigger_gone_ || IsFresh() || Has(kTriggerChanged));
+      // An unrelated update of the trigger does not cut a period short.
+      const bool is_by_trigger =
+          !lacks_source && !misses_object_ && !out_.error &&
+          (is_trigger_gone_ || (!has_period && (IsFresh() || Has(kTriggerChanged))));
       if (task_.has_grace_period && !is_by_trigger && !(has_period && obsolete->second)) {
         out_.obsolete.emplace_back(
             downstream, lacks_source ? "its source is missing" : "its rule no longer generates it");

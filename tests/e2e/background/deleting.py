@@ -227,3 +227,18 @@ def test_failing_exception_stops_everything(site, ns):
     site.remove(thing("ConfigMap", "copied", "default"))
     assert eventually(lambda: backlog(site, "failed"), 60)
     check("the clone is neither updated nor deleted", data_of(site, "copied", ns) == V1 and not backlog(site, "deleting"))
+
+
+def test_edited_rule_waits(site, ns):
+    replica = start(site, GRACE + "1h")
+    policy = generating("p", ns, "{'v': '1'}")
+    site.enact(policy)
+    site.put(account("a", ns))
+    becomes("it generates", lambda: data_of(site, "p-a", ns), V1)
+    site.patch(policy, {"spec": {"matchConditions": [{"name": "mistake", "expression": "false"}]}})
+    becomes("a rule that stops matching starts a grace period", lambda: backlog(site, "deleting"), [f"ConfigMap {ns}/p-a"])
+    site.patch(account("a", ns), account("a", ns, unrelated="label"))
+    settle(replica)
+    site.patch(policy, policy)
+    becomes("undoing the edit ends it", lambda: backlog(site, "deleting"), [])
+    check("an update of the trigger has not cut it short", not deletions(replica), deletions(replica))
