@@ -281,10 +281,13 @@ void ValidationNotes::Add(const input::Document& document, const engine::Manifes
   if (mode_ == ValidateMode::kOff || document.kind.empty()) return;
   if (const Coverage reached = result.answer.validation.coverage;
       reached != Coverage::kFull && !result.answer.object.is_null()) {
-    record_.AddGap(reached == Coverage::kNone          ? project::Gap::kSchema
-                   : world::IsEncrypted(document.root) ? project::Gap::kEncrypted
-                   : has_unknown_values                ? project::Gap::kVariable
-                                                       : project::Gap::kRules);
+    if (reached == Coverage::kNone) {
+      record_.AddGap(project::Gap::kSchema);
+    } else if (world::IsEncrypted(document.root)) {
+      record_.AddGap(project::Gap::kEncrypted);
+    } else if (!has_unknown_values) {  // those count only where a check may read them
+      record_.AddGap(project::Gap::kRules);
+    }
   }
   if (mode_ == ValidateMode::kWarn) {
     for (const FieldError& error : result.answer.validation.errors) {
