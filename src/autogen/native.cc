@@ -18,21 +18,23 @@ namespace portcullis::autogen {
 
 namespace {
 
-// Whether an expression in this part of a policy or exception names `userInfo` or `authorizer`.
-bool NamesRequester(const doc::Value& value, std::string_view field = {}) {
+// Whether an expression in this part of a policy or exception has one of these names, also quoted.
+bool HasName(const doc::Value& value, std::span<const std::string_view> names,
+             std::string_view field = {}) {
   if (value.is_string() && field == "expression") {
     const std::string_view source = value.as_string();
-    return std::ranges::any_of(Tokenize(source), [source](const cel::Token& token) {
-      const std::string_view text = token.Text(source);
-      return text == "authorizer" || text == "userInfo" || text == "'userInfo'" ||
-             text == "\"userInfo\"";
+    return std::ranges::any_of(Tokenize(source), [&](const cel::Token& token) {
+      std::string_view text = token.Text(source);
+      if (text.size() > 1 && (text.front() == '\'' || text.front() == '"'))
+        text = text.substr(1, text.size() - 2);
+      return std::ranges::count(names, text) != 0;
     });
   }
   if (value.is_list())
     return std::ranges::any_of(value.as_list(),
-                               [](const auto& item) { return NamesRequester(item); });
-  return value.is_map() && std::ranges::any_of(value.as_map(), [](const doc::MapEntry& entry) {
-           return entry.key.is_string() && NamesRequester(entry.value, entry.key.as_string());
+                               [&](const auto& item) { return HasName(item, names); });
+  return value.is_map() && std::ranges::any_of(value.as_map(), [&](const doc::MapEntry& entry) {
+           return entry.key.is_string() && HasName(entry.value, names, entry.key.as_string());
          });
 }
 
@@ -179,16 +181,20 @@ class Translation {
   }
 
   GeneratedRule RuleOf(const Variant& variant) const {
-    const auto asks_who = [this](const doc::Value& exception) {
-      return IsAboutPolicy(exception) && NamesRequester(exception);
+    std::vector<std::string_view> names = {"userInfo", "authorizer"};
+    if (!mutating_) {
+      names.insert(names.end(), {"kind", "resource", "requestKind", "requestResource", "apiVersion",
+                                 "ownerReferences"});
+    }
+    const auto may_exempt_pods = [&](const doc::Value& exception) {
+      return IsAboutPolicy(exception) && HasName(exception, names);
     };
-    return {
-        .group = variant.group,
-        .effect =
-            mutating_ ? GeneratedRule::Effect::kMutatesChanges : GeneratedRule::Effect::kChecks,
-        .sees_every_pod = !NamesRequester(policy_) && std::ranges::none_of(exceptions_, asks_who),
-        .covers_deployments =
-            std::ranges::count(variant.targets, "Deployment", &Target::kind) != 0};
+    return {.group = variant.group,
+            .effect = mutating_ ? MutationEffectOf(variant) : GeneratedRule::Effect::kChecks,
+            .sees_every_pod =
+                !HasName(policy_, names) && std::ranges::none_of(exceptions_, may_exempt_pods),
+            .covers_deployments =
+                std::ranges::count(variant.targets, "Deployment", &Target::kind) != 0};
   }
 
   // The lists of exceptions: literals where a native policy has no variables, else variables,

@@ -5,6 +5,7 @@
 
 #include "autogen/controllers.h"
 #include "doc/path.h"
+#include "go/text.h"
 
 namespace portcullis::autogen {
 namespace {
@@ -129,6 +130,23 @@ std::string EqualExceptText(std::string_view path, std::string_view keys) {
 
 }  // namespace
 
+Effect MutationEffectOf(const Variant& variant) {
+  // Kyverno replaces text, so the spelling decides.
+  const auto fails_in_kyverno = [](const Note& note) {
+    const auto has = [&note](std::string_view text) {
+      return note.before.find(text) != std::string::npos;
+    };
+    if (note.path.find(".jsonPatch.") != std::string::npos) return true;
+    if (note.outcome != Note::Outcome::kMoved) return false;
+    if (note.path.starts_with("spec.variables")) return true;
+    return has("object.?") || has("object[") || has("Object.metadata") ||
+           (note.path.find(".applyConfiguration.") != std::string::npos &&
+            !go::TrimSpace(note.before).starts_with("Object"));
+  };
+  return std::ranges::any_of(variant.notes, fails_in_kyverno) ? Effect::kMutatesChanges
+                                                              : Effect::kMutates;
+}
+
 bool HasController(const doc::Value& object) {
   return std::ranges::any_of(
       doc::Items(ValueAt(object, {"metadata"}), "ownerReferences"),
@@ -174,7 +192,9 @@ std::vector<SkipCondition> SkipConditions(const GeneratedRule& rule) {
     }
     skip("not-an-owned-replicaset", owned);
   }
-  if (rule.effect == Effect::kChecks) {
+  if (rule.effect == Effect::kMutatesChanges) {
+    skip("template-is-new", keeps_template);
+  } else {
     skip("not-winding-down",
          is_update + " && " + EqualExceptText("spec", "['replicas', 'parallelism', 'suspend']") +
              " && ['replicas', 'parallelism'].all(k, dyn(object.spec)[?k].orValue(1) <= "
@@ -182,10 +202,10 @@ std::vector<SkipCondition> SkipConditions(const GeneratedRule& rule) {
              "!dyn(oldObject.spec).?suspend.orValue(false)) && (object.spec != oldObject.spec || "
              "has(oldObject.metadata.deletionTimestamp) || ['finalizers', 'ownerReferences']"
              ".exists(k, dyn(object.metadata)[?k] != dyn(oldObject.metadata)[?k]))");
-    return out;
   }
-  skip("template-is-new", keeps_template);
-  if (rule.group == Group::kDefaults) {
+  if (rule.effect != Effect::kChecks && rule.group == Group::kDefaults) {
+    if (rule.effect == Effect::kMutates)
+      skip("not-an-unchanged-job", "request.kind.kind == 'Job' && " + keeps_template);
     skip("not-rescheduling-a-job",
          is_update +
              " && request.kind.kind == 'Job' && dyn(oldObject.spec).?suspend.orValue(false) && " +

@@ -18,7 +18,7 @@ namespace portcullis::autogen {
 struct GeneratedRule {
   enum class Effect : std::uint8_t {
     kChecks,          // validates, or verifies images
-    kMutates,         // on every update, as a classic rule does in Kyverno
+    kMutates,         // on every update, as Kyverno does
     kMutatesChanges,  // only on updates that change the Pod template
     kMutatesStored,   // mutate-existing, on the object itself
     kTriggers,        // mutate-existing, on other objects
@@ -30,6 +30,10 @@ struct GeneratedRule {
   bool sees_every_pod = true;
   bool covers_deployments = true;
 };
+
+// Of a MutatingPolicy: kMutates if Kyverno's rewriting gives a rule that works, and else
+// kMutatesChanges (docs/spec/kyverno-cel-policies.md 9.6).
+GeneratedRule::Effect MutationEffectOf(const Variant& variant);
 
 // Whether one of the owners of the object is its controller.
 bool HasController(const doc::Value& object);

@@ -35,13 +35,18 @@ std::string_view FirstName(std::string_view name) {
 }  // namespace
 
 Reads Reads::WholeRequest() {
-  return {.object = true, .request = true, .requester = true, .roles = true, .old_object = true};
+  return {.object = true,
+          .request = true,
+          .kind = true,
+          .requester = true,
+          .roles = true,
+          .old_object = true};
 }
 
 Reads& Reads::operator|=(const Reads& other) {
   for (bool Reads::* const field :
-       {&Reads::object, &Reads::request, &Reads::requester, &Reads::roles, &Reads::old_object,
-        &Reads::resource_version, &Reads::clock, &Reads::random})
+       {&Reads::object, &Reads::request, &Reads::kind, &Reads::requester, &Reads::roles,
+        &Reads::old_object, &Reads::resource_version, &Reads::clock, &Reads::random})
     this->*field = this->*field || other.*field;
   return *this;
 }
@@ -53,7 +58,13 @@ Reads ReadsOf(std::span<const std::string_view> path) {
   const std::string_view variable = path[0];
   const std::string_view field = variable == "request" ? path[1] : std::string_view();
   Reads out;
-  out.object = variable == "object";
+  out.object = variable == "object" || field == "object";
+  const std::span<const std::string_view> below = path.subspan(field.empty() ? 1 : 2);
+  out.kind = field == "kind" || field == "resource" || field == "requestKind" ||
+             field == "requestResource" ||
+             (out.object && !below.empty() &&
+              (below[0] == "kind" || below[0] == "apiVersion" ||
+               (below.size() > 1 && below[1] == "ownerReferences")));
   out.roles = field == "roles" || field == "clusterRoles";
   out.requester = out.roles || field == "userInfo" || field == "options" || field == "uid" ||
                   variable == "authorizer" || variable == "serviceAccountName" ||

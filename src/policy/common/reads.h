@@ -14,8 +14,9 @@ struct Expression;
 struct NamedExpression;
 
 struct Reads {
-  bool object = false;     // the CEL variable `object`, which is the target while one is mutated
-  bool request = false;    // anything else about the request
+  bool object = false;     // `request.object`, or CEL's `object`, which may be a mutation's target
+  bool request = false;    // anything about the request but CEL's `object`
+  bool kind = false;       // the kind or the owners, which tell a Pod from its controller
   bool requester = false;  // who sent it, and what else is not stored with the object
   bool roles = false;      // the roles of the requester
   bool old_object = false;

@@ -37,12 +37,19 @@ std::string_view Actions(const PolicyCommon& policy, base::Arena& arena) {
 
 namespace {
 
+// A request for a Namespace has its name as the namespace, but a Namespace is not inside itself.
+bool IsOutside(const PolicyCommon& policy, const match::AdmissionRequest& request) {
+  return !policy.info.ns.empty() &&
+         (policy.info.ns != request.ns ||
+          (request.resource.group.empty() && request.resource.resource == "namespaces"));
+}
+
 // Tells why neither the policy nor a variant of it is about the request: the reason of the one that
 // came closest.
 void ExplainSilence(const PolicyCommon& policy, RequestContext& context) {
   if (context.silences == nullptr || !context.silences->IsWanted(policy.info)) return;
-  if (!policy.info.ns.empty() && policy.info.ns != context.request.ns) {
-    const std::string_view actual = context.request.ns;
+  if (IsOutside(policy, context.request)) {
+    const std::string_view actual = policy.info.ns == context.request.ns ? "" : context.request.ns;
     context.silences->Note(
         policy.info, Silence::kNoMatch,
         context.arena.Join({"it applies only to its own namespace ", policy.info.ns,
@@ -64,13 +71,10 @@ void ExplainSilence(const PolicyCommon& policy, RequestContext& context) {
 
 bool SkipsVariant(const PolicyCommon& policy, const PolicyCommon& variant,
                   RequestContext& context) {
-  using Effect = autogen::GeneratedRule::Effect;
-  const Effect mutation =
-      context.reconciling == nullptr ? Effect::kMutatesChanges : Effect::kMutatesStored;
-  return SkipsGeneratedRule({.group = variant.group.value_or(autogen::Group::kDefaults),
-                             .effect = policy.info.type->validates() ? Effect::kChecks : mutation,
-                             .covers_deployments = variant.covers_deployments},
-                            policy.info, context);
+  autogen::GeneratedRule rule = variant.generated;
+  if (context.reconciling != nullptr && !policy.info.type->validates())
+    rule.effect = autogen::GeneratedRule::Effect::kMutatesStored;
+  return SkipsGeneratedRule(rule, policy.info, context);
 }
 
 const PolicyCommon* FindApplicable(const PolicyCommon& policy, RequestContext& context,
@@ -78,7 +82,7 @@ const PolicyCommon* FindApplicable(const PolicyCommon& policy, RequestContext& c
   // Documents that are no objects of the API have no resource.
   const bool is_json = policy.mode == Mode::kJson;
   if (is_json && context.request.resource.resource.empty()) return &policy;
-  if (is_json || (!policy.info.ns.empty() && policy.info.ns != context.request.ns)) {
+  if (is_json || IsOutside(policy, context.request)) {
     ExplainSilence(policy, context);
     return nullptr;
   }

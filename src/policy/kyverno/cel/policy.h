@@ -17,6 +17,7 @@
 #include <vector>
 
 #include "autogen/generate.h"
+#include "autogen/skips.h"
 #include "base/arena.h"
 #include "doc/value.h"
 #include "match/match_resources.h"
@@ -68,7 +69,7 @@ struct PolicyCommon {
   std::vector<std::shared_ptr<PolicyCommon>> variants;
   std::string variant;
   std::optional<autogen::Group> group;  // of a variant: where the Pod template is
-  bool covers_deployments = false;      // of a variant
+  autogen::GeneratedRule generated;     // of a variant: what it skips
   bool move_patch_paths = false;        // of a variant: paths of patches are for a Pod
   std::string compile_error;  // of a variant that does not compile: every match is an error
 };

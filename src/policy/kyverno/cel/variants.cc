@@ -23,8 +23,12 @@ std::unique_ptr<PolicyCommon> CompileVariant(const KindLoader& loader, const doc
       loader.Load(doc::WithEntry(arena, object, "spec", variant.spec), arena, errors);
   out->variant = variant.key;
   out->group = variant.group;
-  out->covers_deployments =
-      std::ranges::count(variant.targets, "Deployment", &autogen::Target::kind) != 0;
+  out->generated = {
+      .group = variant.group,
+      .effect = loader.verb() == Verb::kMutate ? autogen::MutationEffectOf(variant)
+                                               : autogen::GeneratedRule::Effect::kChecks,
+      .covers_deployments =
+          std::ranges::count(variant.targets, "Deployment", &autogen::Target::kind) != 0};
   out->move_patch_paths = variant.move_patch_paths;
   if (!errors.empty()) {
     const base::Error& first = errors.list().front();

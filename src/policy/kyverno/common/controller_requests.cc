@@ -6,8 +6,11 @@ namespace portcullis::policy::kyverno {
 
 bool SkipsGeneratedRule(autogen::GeneratedRule rule, const PolicyInfo& policy,
                         RequestContext& context) {
-  rule.sees_every_pod = !context.may_exempt_pod_creator && !policy.reads.requester &&
-                        !policy.exception_reads.requester;
+  Reads reads = policy.reads;
+  reads |= policy.exception_reads;
+  // A check that tells Pods from controllers may be meant for controllers alone.
+  rule.sees_every_pod = !context.may_exempt_pod_creator && !reads.requester &&
+                        !(reads.kind && rule.effect == autogen::GeneratedRule::Effect::kChecks);
   const std::string_view why = autogen::WhySkipped(rule, context.request);
   if (!why.empty() && context.silences != nullptr && context.silences->IsWanted(policy))
     context.silences->Note(policy, Silence::kNoWork, why);
