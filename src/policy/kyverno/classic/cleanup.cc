@@ -17,6 +17,8 @@ constexpr std::string_view kEvery = "@every ";
 constexpr std::int64_t kNanoseconds = 1'000'000'000;
 constexpr MatchRules kCleanupRules{
     .operations = false, .namespaces_are_selected = true, .users_are_asked = true};
+constexpr MatchRules kCleanupMatchRules{
+    .operations = false, .users_are_asked = true, .namespaces_by_own_labels = true};
 
 // The five fields of a standard schedule, or a name for one. Other programs know more: seconds,
 // years, and letters such as `L` for the last day.
@@ -153,7 +155,7 @@ class CleanupRun {
     Subject subject = SubjectOf(request_, kNobody);
     const std::string& ns = policy_.info.ns;
     if (!ns.empty() && request_.request.ns != ns) return false;
-    return policy_.match.Matches(subject, kCleanupRules) &&
+    return policy_.match.Matches(subject, kCleanupMatchRules) &&
            !policy_.exclude.Excludes(subject, kCleanupRules);
   }
 

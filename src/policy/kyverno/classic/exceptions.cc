@@ -117,8 +117,10 @@ ExceptionAnswer Ask(const Exception& exception, const ExceptedRule& rule, const 
     if (const std::string_view error = NamespaceError(exception, subject, arena); !error.empty())
       return {State::kError, error};
     // Controllers also evaluate stored objects, for which the operation is a guess.
-    const MatchRules rules{
-        .operations = !rule.writes, .namespaces_are_selected = true, .users_are_asked = true};
+    const MatchRules rules{.operations = !rule.writes,
+                           .namespaces_are_selected = true,
+                           .users_are_asked = true,
+                           .namespaces_by_own_labels = !rule.writes};
     std::string_view unknown_namespace;
     Subject asked = subject;
     asked.unknown_namespace = &unknown_namespace;

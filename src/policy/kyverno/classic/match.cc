@@ -234,7 +234,11 @@ std::string_view NameOf(const Value& object) {
 }
 
 bool NamespaceSelected(const Filter& filter, const Subject& subject, const MatchRules& rules) {
-  if (IsNamespace(subject)) return rules.namespaces_are_selected;
+  if (IsNamespace(subject)) {
+    return rules.namespaces_by_own_labels
+               ? filter.namespace_selector.Matches(match::LabelsOf(subject.object))
+               : rules.namespaces_are_selected;
+  }
   const std::string_view name = MetadataText(subject.object, "namespace");
   Value labels;
   if (!name.empty() && subject.namespaces != nullptr) {

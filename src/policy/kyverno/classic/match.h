@@ -97,6 +97,8 @@ struct MatchRules {
   bool namespaces_are_selected = false;
   // Without a user, filters about users hold for nobody; else they are not asked.
   bool users_are_asked = false;
+  // Where "holds for every Namespace" would delete or exempt too much: their own labels decide.
+  bool namespaces_by_own_labels = false;
 };
 
 class Block {

@@ -7,6 +7,7 @@
 #include "go/time.h"
 #include "jmespath/jmespath.h"
 #include "policy/kyverno/classic/cleanup.h"
+#include "policy/kyverno/classic/facts.h"
 #include "policy/kyverno/classic/policy_checks.h"
 #include "policy/kyverno/classic/shown_value.h"
 #include "policy/kyverno/classic/validate_policy.h"
@@ -127,6 +128,11 @@ void ValidateCleanup(const Value& document, const Surroundings& surroundings, Fi
     errors.InvalidJson("spec", ShowValue(*spec, ShownType::kCleanup),
                        "CleanupPolicy is matching an empty set");
     errors.PlaceLast("spec.exclude");
+  }
+  // With a default, such a condition would select the objects that it is meant to keep.
+  if (const Reads reads = ReadsOfRule(*spec); reads.object || reads.old_object) {
+    errors.Refused("spec.conditions", "a cleanup policy has no request.object or request.oldObject",
+                   "read the object as `target`, as in {{ target.metadata.name }}");
   }
 }
 
