@@ -21,9 +21,10 @@ doc::Value WithTypedItems(const doc::Value& list, base::Arena& arena) {
   std::string_view kind = list.StringAt("kind");
   const std::span<const doc::Value> items = doc::Items(list, "items");
   const doc::Value* metadata = doc::Member(list, "metadata");
-  const bool is_object = metadata != nullptr && metadata->Find("name") != nullptr;
-  if (!kind.ends_with("List") || is_object) return list;
-  if (!items.empty() && items.front().Find("kind") != nullptr) return list;
+  // Neither an APIGroupList nor an object whose kind happens to end so.
+  const bool is_collection = metadata != nullptr && metadata->Find("name") == nullptr;
+  const bool is_complete = items.empty() ? !is_collection : items.front().Find("kind") != nullptr;
+  if (!kind.ends_with("List") || is_complete) return list;
   kind.remove_suffix(4);
   const doc::Value version = doc::Value::String(list.StringAt("apiVersion"));
   doc::ListBuilder typed;
