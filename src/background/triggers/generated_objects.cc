@@ -329,7 +329,9 @@ void GeneratedObjects::OnSource(Sources& sources, const ObjectRef& ref) {
 void GeneratedObjects::Retain(const std::function<bool(const Owner&)>& keep) {
   constexpr unsigned kLongestExpected = 10;
   for (auto& [uid, age] : expected_) ++age;
-  std::erase_if(expected_, [](const auto& item) { return item.second > kLongestExpected; });
+  std::erase_if(expected_, [](const decltype(expected_)::value_type& item) {
+    return item.second > kLongestExpected;
+  });
   for (auto item = contested_.begin(); item != contested_.end();) {
     const Owner owner = (item++)->first;
     if (!keep(owner)) Withdraw(owner);

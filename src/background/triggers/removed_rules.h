@@ -15,6 +15,7 @@
 #include <set>
 #include <string>
 
+#include "background/triggers/backlog.h"
 #include "background/triggers/checkpoint.h"
 #include "background/triggers/generated_objects.h"
 
