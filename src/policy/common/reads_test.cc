@@ -63,11 +63,13 @@ metadata: {name: p}
 spec:
   matchConstraints:
     resourceRules: [{apiGroups: [""], apiVersions: [v1], operations: [CREATE], resources: [pods]}]
-  generate: [{expression: "generator.Apply('n', [])"}]
+  generate:
+  - expression: generator.Apply('n', [])
   variables:
   - name: v
     expression: |-
-      )").append(expression));
+      )")
+                                                  .append(expression));
 }
 
 constexpr std::string_view kWords =
