@@ -102,7 +102,7 @@ TEST(Reads, EveryWayToReadCountsInClassicRules) {
        {"{{request}}", "{{  request | userInfo }}", "{{ request.{{ request.name }} }}"})
     EXPECT_EQ(ClassicReads(text), "requester old") << text;
   EXPECT_EQ(ClassicReads("{{ request.oldObject.data }}"), "old");
-  EXPECT_EQ(ClassicReads("{{ time_now_utc () }}"), "volatile");
+  EXPECT_EQ(ClassicReads("{{ time_now_utc() }}"), "volatile");
   EXPECT_EQ(ClassicReads("a", "context: [{name: x, variable: {jmesPath: request.userInfo}}]"),
             "requester");
   EXPECT_EQ(ClassicReads("a", R"y(context: [{name: x, variable: {jmesPath: "random('a')"}}])y"),

@@ -51,9 +51,9 @@ def test_tenant_stays_in_its_namespace(site):
              config_map("private", a="confidential"))
     context = [{"name": "all", "globalReference": {"name": "maps", "jmesPath": "[?metadata.name == 'private'].data.a | [0]"}}]
     shows = deny("{{ all }}", "NotEquals", "") | {"message": "{{ all }}"}
-    site.enact(classic("admin", shows, match={"names": ["admin"]}, context=context), classic("spy", shows, "tenant", context=context))
+    site.enact(classic("admin", shows, match={"names": ["admin"]}, context=context))
     site.expect("a cluster-wide policy reads a GlobalContextEntry", config_map("admin"), "confidential")
-    site.expect("a tenant's does not", config_map("c", "tenant"), "globalReference")
+    site.expect("a tenant's policy that would is rejected", classic("spy", shows, "tenant", context=context), "globalReference is not allowed")
     site.enact(validating("all", namespace="tenant", match=rules("*", "*"), matchConditions=FAILING))
     for state in ("up", "down"):
         site.expect(f"server {state}: cluster-scoped objects pass", thing("ClusterRole", "r", version=RBAC + "/v1"))

@@ -107,7 +107,7 @@ def random_classic(chance, name, expression):
 
 
 def random_cel(chance, name, expression):
-    tests = ["object.metadata.name == 'a' // a comment", "request.namespace == 'native' || false", "object.metadata.labels.tier == '1'"]
+    tests = ["object.metadata.name == 'a' // a comment", "request.namespace == 'native' || false", "object.metadata.?labels.?tier.orValue('') == '1'"]
     match = {"resourceRules": rules()["resourceRules"] + rules("secrets")["resourceRules"]}
     policy = validating(name, expression + " || object.kind in exceptions.allowedValues", match=match, **autogen())
     exception = {"policyRefs": [{"kind": "ValidatingPolicy", "name": name}],
