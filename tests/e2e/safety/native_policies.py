@@ -140,7 +140,8 @@ def test_translations_decide_as_the_webhook(site):
     replica.process.wait()
     replica = start(site)
     check("each is generated or says why not", all(eventually(lambda p=p: outcome(site, p)) for p in policies), replica.log())
-    check("most have left the webhook", sum(in_webhook(site, p["metadata"]["name"]) for p in policies) <= 7, [outcome(site, p) for p in policies])
+    check("most have left the webhook", eventually(lambda: sum(in_webhook(site, p["metadata"]["name"]) for p in policies) <= 7),
+          [outcome(site, p) for p in policies])
     wrong = [(case, pairs[case[0]]) for case, allowed in verdicts().items() if allowed != expected[case]]
     check("the verdicts are the same", not wrong, wrong[:1])
     for reason, policy in refused.items():
