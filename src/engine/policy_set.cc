@@ -193,8 +193,9 @@ PolicySetBuilder::PolicySetBuilder(KnownDocuments* known)
   if (known_ != nullptr) known_->ForgetOld();
   loaders_.push_back(policy::native::NewMutatingAdmissionLoader());
   loaders_.push_back(policy::native::NewLoader());
-  loaders_.push_back(policy::kyverno::classic::NewLoader());
-  loaders_.push_back(policy::kyverno::NewLoader());
+  const auto references = std::make_shared<policy::kyverno::CrossReferences>();
+  loaders_.push_back(policy::kyverno::classic::NewLoader(references));
+  loaders_.push_back(policy::kyverno::NewLoader(references));
 }
 
 PolicySetBuilder::~PolicySetBuilder() = default;

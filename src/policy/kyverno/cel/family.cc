@@ -92,7 +92,7 @@ struct Kind {
 
 class KyvernoLoader final : public FamilyLoader {
  public:
-  KyvernoLoader() {
+  explicit KyvernoLoader(std::shared_ptr<CrossReferences> shared) : shared_(std::move(shared)) {
     for (auto make : {NewMutatingLoader, NewValidatingLoader, NewGeneratingLoader,
                       NewDeletingLoader, NewImageValidatingLoader}) {
       kinds_.push_back({make(), {}, {}});
@@ -148,6 +148,8 @@ class KyvernoLoader final : public FamilyLoader {
     } else {
       auto exception = std::make_shared<PolicyException>(*loaded.exception);
       exception->span = span;
+      for (const PolicyRef& ref : exception->refs)
+        shared_->of_cel_exceptions.push_back({exception->key, ref.name, ref.kind});
       auto& list = exception->problem.empty() ? exceptions_ : invalid_exceptions_;
       list.push_back(std::move(exception));
     }
@@ -158,6 +160,9 @@ class KyvernoLoader final : public FamilyLoader {
                    [](const PolicyException& item) { return std::tie(item.ns, item.name); });
     base::ErrorList notes;
     for (const auto& exception : exceptions_) CheckRefs(*exception, notes);
+    for (const Kind& kind : kinds_) {
+      for (const auto& policy : kind.policies) AddNearMisses(kind, policy->info);
+    }
     FamilySets sets;
     for (Kind& kind : kinds_) {
       SortAndReplace(kind.policies, [](const PolicyCommon& item) {
@@ -313,6 +318,43 @@ class KyvernoLoader final : public FamilyLoader {
     return {};
   }
 
+  // An exception that has the name of a policy that may write, but the wrong kind or API group,
+  // counts as an invalid exception of that policy.
+  void AddNearMisses(const Kind& kind, const PolicyInfo& policy) {
+    if (policy.type->verb == Verb::kValidate || policy.type->verb == Verb::kVerifyImages) return;
+    const auto add = [&](PolicyException exception, std::string problem) {
+      exception.refs = {{policy.name, policy.kind}};
+      exception.form.controls.clear();
+      exception.problem = std::move(problem);
+      invalid_exceptions_.push_back(std::make_shared<PolicyException>(std::move(exception)));
+    };
+    const auto misses_by_kind = [&](const PolicyRef& ref) {
+      const auto is_named = [&](const auto& other) {
+        return other->info.kind == ref.kind && other->info.name == ref.name;
+      };
+      const PolicyKind* named = FindPolicyKind(ref.kind);
+      return ref.name == policy.name && (named == nullptr || kind.Reads(ref.kind)) &&
+             std::ranges::none_of(kind.policies, is_named);
+    };
+    for (const auto& exception : exceptions_) {
+      if (!exception->RefersTo(policy.kind, policy.name) &&
+          std::ranges::any_of(exception->refs, misses_by_kind))
+        add(*exception, "its policyRefs lack the kind " + policy.kind);
+    }
+    if (shared_->classic_policies.contains(policy.name)) return;
+    for (const CrossReferences::Reference& classic : shared_->of_classic_exceptions) {
+      const auto replaces_it = [&](const auto& exception) {
+        return exception->key == classic.exception && exception->RefersTo(policy.kind, policy.name);
+      };
+      const bool names_it =
+          classic.policy == policy.name || classic.policy == policy.ns + "/" + policy.name;
+      if (!names_it || std::ranges::any_of(exceptions_, replaces_it)) continue;
+      PolicyException stray;
+      stray.key = classic.exception;
+      add(std::move(stray), "a " + policy.kind + " needs an exception of policies.kyverno.io");
+    }
+  }
+
   void Attach(PolicyCommon& policy, base::ErrorList& notes) const {
     for (const auto& exception : exceptions_) {
       if (!exception->RefersTo(policy.info.kind, policy.info.name)) continue;
@@ -350,6 +392,7 @@ class KyvernoLoader final : public FamilyLoader {
                             : "read the list in the policy, or select objects with matchConditions";
   }
 
+  const std::shared_ptr<CrossReferences> shared_;
   std::vector<Kind> kinds_;
   std::vector<std::shared_ptr<PolicyException>> exceptions_;
   // They exempt nothing, but stop the policies that write. A valid namesake does not replace one.
@@ -358,6 +401,10 @@ class KyvernoLoader final : public FamilyLoader {
 
 }  // namespace
 
-std::unique_ptr<FamilyLoader> NewLoader() { return std::make_unique<KyvernoLoader>(); }
+std::unique_ptr<FamilyLoader> NewLoader() { return NewLoader(std::make_shared<CrossReferences>()); }
+
+std::unique_ptr<FamilyLoader> NewLoader(std::shared_ptr<CrossReferences> shared) {
+  return std::make_unique<KyvernoLoader>(std::move(shared));
+}
 
 }  // namespace portcullis::policy::kyverno

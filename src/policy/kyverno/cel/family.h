@@ -8,10 +8,13 @@
 #include <memory>
 
 #include "policy/common/family.h"
+#include "policy/kyverno/common/cross_references.h"
 
 namespace portcullis::policy::kyverno {
 
 std::unique_ptr<FamilyLoader> NewLoader();
+// For a set that also has classic policies, whose loader gets the same `shared`.
+std::unique_ptr<FamilyLoader> NewLoader(std::shared_ptr<CrossReferences> shared);
 
 }  // namespace portcullis::policy::kyverno
 

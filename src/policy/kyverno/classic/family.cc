@@ -66,6 +66,8 @@ std::unique_ptr<T> CopyAt(const T& loaded, const base::SourceSpan& span) {
 
 class ClassicLoader final : public FamilyLoader {
  public:
+  explicit ClassicLoader(std::shared_ptr<CrossReferences> shared) : shared_(std::move(shared)) {}
+
   std::string_view name() const override { return "kyverno-classic"; }
 
   bool Handles(std::string_view api_version, std::string_view kind) const override {
@@ -91,6 +93,7 @@ class ClassicLoader final : public FamilyLoader {
                                                : entry   ? kGlobalEntryFields
                                                : strict  ? kStrictPolicyFields
                                                          : kPolicyFields;
+    if (!exception && !entry) shared_->classic_policies.emplace(MetadataText(object, "name"));
     if (!ReadFields(document, fields, mode, arena, report))
       return exception ? AddInvalidException(document, arena, report) : nullptr;
     if (entry && mode != LoadMode::kWebhook && !HasOneSource(document, arena, report)) {
@@ -142,11 +145,19 @@ class ClassicLoader final : public FamilyLoader {
 
   void Take(const LoadedDocument& document, const base::SourceSpan& span) override {
     const auto& loaded = static_cast<const Loaded&>(document);
-    if (loaded.policy != nullptr) policies_.push_back(CopyAt(*loaded.policy, span));
-    if (loaded.cleanup != nullptr) cleanups_.push_back(CopyAt(*loaded.cleanup, span));
+    if (loaded.policy != nullptr) {
+      policies_.push_back(CopyAt(*loaded.policy, span));
+      shared_->classic_policies.insert(loaded.policy->info.name);
+    }
+    if (loaded.cleanup != nullptr) {
+      cleanups_.push_back(CopyAt(*loaded.cleanup, span));
+      shared_->classic_policies.insert(loaded.cleanup->info.name);
+    }
     if (loaded.exception == nullptr) return;
     auto exception = std::make_shared<Exception>(*loaded.exception);
     exception->span = span;
+    for (const Exception::Ref& ref : exception->refs)
+      shared_->of_classic_exceptions.push_back({exception->Key(), ref.policy});
     auto& list = exception->problem.empty() ? exceptions_ : invalid_exceptions_;
     list.push_back(std::move(exception));
   }
@@ -163,6 +174,8 @@ class ClassicLoader final : public FamilyLoader {
     });
     base::ErrorList notes;
     for (const auto& exception : exceptions_) Attach(exception, notes);
+    for (const auto& policy : policies_) AddNearMisses(policy->info);
+    for (const auto& policy : cleanups_) AddNearMisses(policy->info);
     base::ErrorList unheard;  // their errors say enough
     for (const auto& exception : invalid_exceptions_) Attach(exception, unheard);
     FamilySets sets;
@@ -213,6 +226,37 @@ class ClassicLoader final : public FamilyLoader {
     }
   }
 
+  static std::string KeyOf(const PolicyInfo& policy) {
+    return policy.ns.empty() ? policy.name : policy.ns + "/" + policy.name;
+  }
+
+  // An exception that has the name of a policy without its namespace, or is of the other API group,
+  // counts as an invalid exception of that policy.
+  void AddNearMisses(const PolicyInfo& policy) {
+    const auto has_bare_name = [&](const auto& other) { return KeyOf(other->info) == policy.name; };
+    const auto is_ambiguous = [&] {
+      return std::ranges::any_of(policies_, has_bare_name) ||
+             std::ranges::any_of(cleanups_, has_bare_name);
+    };
+    for (const auto& exception : exceptions_) {
+      const auto ref = std::ranges::find(exception->refs, policy.name, &Exception::Ref::policy);
+      if (policy.ns.empty() || ref == exception->refs.end() || is_ambiguous()) continue;
+      auto missed = std::make_shared<Exception>(*exception);
+      missed->refs = {{KeyOf(policy), ref->rules}};
+      missed->problem = "its policyName must be " + KeyOf(policy);
+      invalid_exceptions_.push_back(std::move(missed));
+    }
+    for (const CrossReferences::Reference& cel : shared_->of_cel_exceptions) {
+      if (cel.kind != policy.kind || cel.policy != policy.name) continue;
+      auto stray = std::make_shared<Exception>();
+      stray->name = cel.exception;
+      stray->refs = {{KeyOf(policy), {"*"}}};
+      stray->problem = "an exception of policies.kyverno.io cannot name a " + policy.kind;
+      stray->has_match = false;
+      invalid_exceptions_.push_back(std::move(stray));
+    }
+  }
+
   void Attach(const std::shared_ptr<const Exception>& exception, base::ErrorList& notes) {
     for (std::size_t i = 0; i < exception->refs.size(); ++i) {
       const std::string& name = exception->refs[i].policy;
@@ -224,10 +268,8 @@ class ClassicLoader final : public FamilyLoader {
         CheckRules(*exception, i, **found, notes);
         continue;
       }
-      const auto cleanup = std::ranges::find_if(cleanups_, [&](const auto& policy) {
-        const PolicyInfo& info = policy->info;
-        return (info.ns.empty() ? info.name : info.ns + "/" + info.name) == name;
-      });
+      const auto cleanup = std::ranges::find_if(
+          cleanups_, [&](const auto& policy) { return KeyOf(policy->info) == name; });
       base::Error note(base::ErrorCode::kNotFound,
                        "PolicyException " + exception->Key() + " refers to policy " + name +
                            (cleanup == cleanups_.end() ? ", which does not exist"
@@ -291,6 +333,7 @@ class ClassicLoader final : public FamilyLoader {
     }
   }
 
+  const std::shared_ptr<CrossReferences> shared_;
   std::vector<std::unique_ptr<Policy>> policies_;
   std::vector<std::unique_ptr<CleanupPolicy>> cleanups_;
   std::vector<std::shared_ptr<Exception>> exceptions_;
@@ -300,6 +343,10 @@ class ClassicLoader final : public FamilyLoader {
 
 }  // namespace
 
-std::unique_ptr<FamilyLoader> NewLoader() { return std::make_unique<ClassicLoader>(); }
+std::unique_ptr<FamilyLoader> NewLoader() { return NewLoader(std::make_shared<CrossReferences>()); }
+
+std::unique_ptr<FamilyLoader> NewLoader(std::shared_ptr<CrossReferences> shared) {
+  return std::make_unique<ClassicLoader>(std::move(shared));
+}
 
 }  // namespace portcullis::policy::kyverno::classic
