@@ -23,6 +23,7 @@
 #include "background/cluster/writer.h"
 #include "background/evaluator.h"
 #include "background/policy_metrics.h"
+#include "background/violation_counts.h"
 #include "controllers/work_queue.h"
 #include "telemetry/complaints.h"
 
@@ -103,6 +104,7 @@ struct Environment : RuntimeOptions {
   std::atomic<bool> shows_pause{false};  // the same, once the annotation has been read
   std::atomic<double> journal_usage{0};  // of the fullest Secret for requests or kept triggers
   PolicyMetrics policy_metrics;
+  ViolationCounts violations;
   const std::int64_t started = std::time(nullptr);
   OwnWrites own_writes;
   ThreadPool pool;

@@ -301,6 +301,7 @@ void Runtime::AddMetrics(telemetry::MetricsText& out) const {
              "How full the fullest Secret for recorded requests or kept triggers is.",
              env_.journal_usage);
   env_.policy_metrics.AddTo(out);
+  env_.violations.AddTo(out);
   out.Single("portcullis_controller_queued", "gauge", "Queued reports and triggers.",
              static_cast<double>(queued_.load()));
   out.Single("portcullis_controller_problems", "gauge",

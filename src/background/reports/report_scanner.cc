@@ -50,7 +50,8 @@ void ReportScanner::WatchReports() {
     const doc::Value scope = MapAt(report, "scope");
     return Report{ResultsDigest(doc::Items(report, "results")),
                   resources_->FindKind(scope.StringAt("apiVersion"), scope.StringAt("kind")),
-                  std::string(scope.StringAt("name"))};
+                  std::string(scope.StringAt("name")),
+                  env_.violations.Count(doc::Items(report, "results"))};
   };
   for (std::size_t i = 0; i < reports_.size(); ++i) {
     const ResourcePtr resource = ReportResource(*resources_, env_.tuning, i == 1);

@@ -40,6 +40,7 @@ class ReportScanner final : private ReportQueue::Scanner {
     std::uint64_t digest = 0;
     ResourcePtr resource;  // of its object; null: not served
     std::string name;
+    ViolationCounts::Token violations;
   };
   struct Watched {
     ResourcePtr resource;

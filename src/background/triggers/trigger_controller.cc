@@ -97,6 +97,7 @@ void TriggerController::OnKeptLoaded(const std::vector<KeptTrigger>& all) {
   for (const KeptTrigger& kept : all) {
     const auto state = rules_.find(kept.rule);
     if (state == rules_.end() || state->second->policy_uid != kept.policy_uid) {
+      NoteDiscarded(env_, kept.rule, kept.trigger, kept.uid);
       kept_->Remove(kept.Key());
       continue;
     }
@@ -375,6 +376,7 @@ void TriggerController::OnGenerated(const Owner& owner, Cause cause, const Downs
 
 void TriggerController::OnRequest(const AcceptedRequest& request, std::function<void()> done) {
   const auto found = rules_.find(request.rule);
+  if (found == rules_.end()) NoteDiscarded(env_, request.rule, request.trigger, request.uid);
   if (found == rules_.end() || (request.is_own && found->second->rule->skips_own_requests))
     return done();
   queue_->Add(request.uid, request.trigger,

@@ -36,6 +36,13 @@ std::string SubjectOf(const std::string& rule, const ObjectRef& trigger, const s
 
 }  // namespace
 
+void NoteDiscarded(Environment& env, const std::string& rule, const ObjectRef& trigger,
+                   const std::string& uid) {
+  env.log.Write(telemetry::Level::kWarning,
+                "an unfinished trigger is discarded, because its rule is gone",
+                {{"subject", SubjectOf(rule, trigger, uid)}});
+}
+
 // One job: all waiting rules of a trigger.
 struct TriggerQueue::Run {
   ViewPtr view;
@@ -276,6 +283,8 @@ void TriggerQueue::Reconcile(const std::string& uid, const controllers::WorkQueu
                                     now - item.failures.since.value_or(now) > kLongestUnserved;
     if (active.rule == nullptr || went_with_its_kind ||
         (active.is_sweep_done && item.causes == kExisting)) {
+      if (active.rule == nullptr && (item.failures.since || !item.request.empty()))
+        NoteDiscarded(env_, active.id, work.trigger, uid);
       Release(item);
       continue;
     }

@@ -36,6 +36,10 @@ struct ActiveRule {
   mutable bool is_sweep_done = false;
 };
 
+// Logs that a trigger which has failed, or was recorded, will never run. `rule` is a RuleId.
+void NoteDiscarded(Environment& env, const std::string& rule, const ObjectRef& trigger,
+                   const std::string& uid);
+
 class TriggerQueue {
  public:
   struct Item {

@@ -95,6 +95,18 @@ def test_failed_triggers_are_kept(site, ns):
     becomes("so does the journal", lambda: (keys(site, 8), triggers_command(site, "list").returncode), ([], 0))
 
 
+def test_discarded_triggers_are_logged(site, ns):
+    replica = start(site)
+    policy = generates("doomed", ns, V1, synchronize=False)
+    site.enact(policy)
+    replica.proxy.fail("configmaps", 403)
+    site.put(account("a", ns))
+    assert eventually(lambda: replica.metric("portcullis_controller_errors_total"))
+    site.remove(policy)
+    line = f"ClusterPolicy doomed for ServiceAccount {ns}/a"
+    check("the log names the trigger", eventually(lambda: any("is discarded" in one and line in one for one in replica.log().splitlines())), replica.log())
+
+
 def test_status_and_versions_of_custom_resources(site, ns):
     definition = stage.definition("example.com", "Store", "stores", "Namespaced")
     version = definition["spec"]["versions"][0]
