@@ -97,6 +97,8 @@ class Observer:
                 activity.refusals.append(Refusal(user, verb, resource, target.get("name", ""), status["code"], message))
             return
         is_retry = target.get("subresource") == "status" and resource != "pods" and "kube-system" in user and any(r.is_new_pod for r in activity.refusals[-3:])
+        # The Namespace controller starts again for as long as a deletion is denied. Trial.judge looks at that denial.
+        is_retry = is_retry or user.endswith("namespace-controller") and any(r.user == user for r in activity.refusals)
         # The audit log has no name for a Pod with a generated one. Its binding counts instead.
         is_cron = target.get("name", "cron-" if user.endswith("job-controller") else "").startswith("cron-") or user.endswith("cronjob-controller")
         if not is_retry and not is_cron:

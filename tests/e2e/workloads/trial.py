@@ -102,7 +102,8 @@ class Trial:
     def must_happen(self, guarantee: str, what: str, kind: str, condition: Callable[[], object], since: int) -> None:
         """`since`: the number of refusals before the request."""
         def obstacles() -> list[Refusal]:
-            return [r for r in self.activity.refusals[since if what == "repair" else 0:] if self.is_own(r) and r.verb != "create" and r.user != USER and r.is_about(KINDS[kind][2])]
+            return [r for r in self.activity.refusals[since if what == "repair" else 0:]
+                    if self.is_own(r) and (r.verb != "create" or (what, r.resource) == ("repair", "replicasets")) and r.user != USER and r.is_about(KINDS[kind][2])]
 
         if self.observer.wait(lambda: condition() or self.activity.is_restless or what != "repair" and obstacles()) and condition():
             self.check(guarantee, True, "")
@@ -231,6 +232,8 @@ class Trial:
         def is_early_warning(refusal: Refusal) -> bool:
             """A generated rule may deny a user, or a CronJob's next run. The steps check the requests that it may not deny."""
             is_request = refusal.user == USER or (refusal.verb, refusal.resource) == ("create", "jobs")
+            if refusal.user.endswith("namespace-controller"):  # it deletes for the user
+                is_request = self.refuses_the_same_for_pods("deletion", "")
             return self.enforces and (self.policy.validates or bool(self.forbids)) and is_request and "denied the request" in refusal.message
 
         blocked = [str(r) for r in self.activity.refusals if not self.is_own(r) and not is_early_warning(r)]
