@@ -39,22 +39,21 @@ def installed():
 
 def run_tests(*modules):
     """Each test gets a namespace of its own. Arguments select tests by a part of their names."""
+    tests = [(name, test) for module in modules for name, test in vars(module).items()
+             if name.startswith("test_") and any(part in name for part in sys.argv[1:] or [""])]
     with installed() as site:
-        for module in modules:
-            for name, test in list(vars(module).items()):
-                if not name.startswith("test_") or not any(part in name for part in sys.argv[1:] or [""]):
-                    continue
-                print(name, flush=True)
-                namespace = name.removeprefix("test_").replace("_", "-")
-                site.namespace(namespace)
-                try:
-                    test(site, namespace)
-                except (Exception, SystemExit):
-                    stage.check(name, False, traceback.format_exc()[-1500:] + site.webhooks[-1].log()[-1500:])
-                site.reset()
-                site.api.req("DELETE", LEASE)
-                for shard in range(10):
-                    site.remove(thing("Secret", f"portcullis-journal-{shard}", "portcullis"))
+        for name, test in tests[::stage.SAMPLE]:
+            print(name, flush=True)
+            namespace = name.removeprefix("test_").replace("_", "-")
+            site.namespace(namespace)
+            try:
+                test(site, namespace)
+            except (Exception, SystemExit):
+                stage.check(name, False, traceback.format_exc()[-1500:] + site.webhooks[-1].log()[-1500:])
+            site.reset()
+            site.api.req("DELETE", LEASE)
+            for shard in range(10):
+                site.remove(thing("Secret", f"portcullis-journal-{shard}", "portcullis"))
     stage.finish()
 
 
