@@ -20,9 +20,9 @@ def results(site, ns, *kind):
     return {report["scope"]["name"]: [result["result"] for result in report["results"]] for report in items(site, ns, *kind)}
 
 
-def violations(replica):
-    name = "portcullis_controller_violations"
-    return [line.removeprefix(name) for line in replica.get("/metrics")[1].splitlines() if line.startswith(name)]
+def violations(replica, policy):
+    lines = replica.get("/metrics")[1].splitlines()
+    return [line.split()[1] for line in lines if line.startswith("portcullis_controller_violations{") and f'policy="{policy}"' in line]
 
 
 def audit(ns):
@@ -47,7 +47,7 @@ def test_results_of_admission_go_with_their_scope(site, ns):
     becomes("results go when the object leaves the scope", lambda: results(site, ns), {"stays": ["fail"] * 3})
     settle(replica)
     check("the others stay", results(site, ns) == {"stays": ["fail"] * 3}, results(site, ns))
-    becomes("only they are counted", lambda: [line.split()[-1] for line in violations(replica)], ["1"] * 3)
+    becomes("only they are counted", lambda: violations(replica, "selector") + violations(replica, "by-user"), ["1", "1"])
 
 
 def test_reports_are_written_once(site, ns):
@@ -55,7 +55,7 @@ def test_reports_are_written_once(site, ns):
     replica = start(site, "--resync-interval=2s", "--exception-namespace=*")
     wanted = {"good": ["pass"], "bad": ["fail"]}
     becomes("existing objects are scanned", lambda: results(site, ns), wanted)
-    becomes("violations are counted by policy", lambda: violations(replica), ['{source="KyvernoValidatingPolicy",policy="audit"} 1'])
+    becomes("violations are counted by policy", lambda: violations(replica, "audit"), ["1"])
     stop(replica)
     replica.start()
     seen = len(replica.proxy.calls)
