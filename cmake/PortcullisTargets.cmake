@@ -39,7 +39,8 @@ if(CMAKE_CXX_FLAGS_${build_type} MATCHES "-O[123]" AND NOT PORTCULLIS_FUZZ)
   set(PC_TEST_OPTIONS -O0 -U_FORTIFY_SOURCE)
 endif()
 
-# pc_precompile(target std|gtest): the target, which must be unoptimised, shares a precompiled header.
+# pc_precompile(target KIND): the target shares a precompiled header, whose flags it must have.
+# The kinds std and gtest are for unoptimised code; PortcullisOptimization.cmake adds others.
 function(pc_precompile target kind)
   if(NOT PORTCULLIS_PCH)
     return()
@@ -49,22 +50,28 @@ function(pc_precompile target kind)
   target_precompile_headers(${target} REUSE_FROM pch_${kind})
 endfunction()
 
+# Defines a kind for pc_precompile. The other arguments are compiler options.
+function(pc_precompiled_header kind)
+  add_library(pch_${kind} OBJECT EXCLUDE_FROM_ALL ${PROJECT_BINARY_DIR}/pch.cc)
+  set_target_properties(pch_${kind} PROPERTIES CXX_COMPILER_LAUNCHER "")
+  target_link_libraries(pch_${kind} PRIVATE pc_warnings)  # -Wpedantic changes a predefined macro
+  target_compile_options(pch_${kind} PRIVATE -pthread ${ARGN})
+  target_precompile_headers(pch_${kind} PRIVATE ${CMAKE_CURRENT_FUNCTION_LIST_DIR}/standard_headers.h)
+endfunction()
+
 if(PORTCULLIS_PCH)
   file(CONFIGURE OUTPUT pch.cc CONTENT "")
-  foreach(kind std gtest)
-    add_library(pch_${kind} OBJECT EXCLUDE_FROM_ALL ${PROJECT_BINARY_DIR}/pch.cc)
-    set_target_properties(pch_${kind} PROPERTIES CXX_COMPILER_LAUNCHER "")
-    target_link_libraries(pch_${kind} PRIVATE pc_warnings)  # -Wpedantic changes a predefined macro
-    target_compile_options(pch_${kind} PRIVATE -pthread ${PC_TEST_OPTIONS})
-    target_precompile_headers(pch_${kind} PRIVATE ${CMAKE_CURRENT_LIST_DIR}/standard_headers.h)
-  endforeach()
+  pc_precompiled_header(std ${PC_TEST_OPTIONS})
+  pc_precompiled_header(gtest ${PC_TEST_OPTIONS})
   if(PORTCULLIS_TESTS)
     target_link_libraries(pch_gtest PRIVATE GTest::gtest)
     target_precompile_headers(pch_gtest PRIVATE <gtest/gtest.h>)
   endif()
 endif()
 
-if(PORTCULLIS_TESTS AND NOT CMAKE_CROSSCOMPILING)
+include(PortcullisOptimization)
+
+if(PORTCULLIS_TESTS AND NOT CMAKE_CROSSCOMPILING AND NOT APPLE)
   include(CheckLinkerFlag)
   check_linker_flag(CXX -fuse-ld=mold PC_HAS_MOLD)
 endif()
@@ -123,7 +130,7 @@ function(pc_join out prefix batch)
 endfunction()
 
 # pc_library(name [HOT] [DEPS target...]): all .cc files of the current folder (and of the named
-# SUBDIRS), tests excepted. HOT: the release build optimises for speed alone.
+# SUBDIRS), tests excepted. HOT: see PortcullisOptimization.cmake.
 function(pc_library name)
   cmake_parse_arguments(ARG "HOT" "" "DEPS;SUBDIRS" ${ARGN})
   set(patterns ${CMAKE_CURRENT_SOURCE_DIR}/*.cc)
@@ -144,9 +151,7 @@ function(pc_library name)
   add_library(pc_${name} STATIC ${sources})
   target_include_directories(pc_${name} PUBLIC ${PROJECT_SOURCE_DIR}/src)
   target_link_libraries(pc_${name} PUBLIC ${ARG_DEPS} PRIVATE pc_warnings)
-  if(ARG_HOT)
-    target_compile_options(pc_${name} PRIVATE $<$<CONFIG:Release>:-O3>)
-  endif()
+  pc_optimize(${name} ${ARG_HOT})
   if(PORTCULLIS_HOT_OPTIONS AND (ARG_HOT OR name MATCHES "^(yaml|schema)$"))
     target_compile_options(pc_${name} PRIVATE ${PORTCULLIS_HOT_OPTIONS})
   elseif(NOT PC_TEST_OPTIONS)

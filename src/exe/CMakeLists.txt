@@ -1,5 +1,6 @@
 add_executable(portcullis main.cc)
 target_link_libraries(portcullis PRIVATE pc_cli pc_warnings)
+pc_link_fastest_first(portcullis)
 if(PORTCULLIS_STATIC)
   target_link_options(portcullis PRIVATE -static-pie -Wl,-z,relro,-z,now -Wl,--gc-sections -s)
 endif()
