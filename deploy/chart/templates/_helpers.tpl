@@ -34,7 +34,8 @@ releases lack; tests/e2e/chart_values holds the two equal.
 {{- $reference = printf "%s:%s" $reference ($image.tag | default .Chart.AppVersion) }}
 {{- end -}}
 image: {{ $reference | quote }}
-{{- with $image.pullPolicy }}
+{{- /* A node would look for the default name on Docker Hub, where it is not ours. */}}
+{{- with $image.pullPolicy | default (regexMatch "^portcullis([:@][^/]*)?$" $reference | ternary "Never" "") }}
 imagePullPolicy: {{ . }}
 {{- end }}
 {{- with .Values.extraEnv }}
