@@ -1,6 +1,7 @@
 """Starts a whole cluster, and installs the chart into it with Helm."""
 
 import contextlib
+import functools
 import os
 import pathlib
 import shutil
@@ -14,10 +15,12 @@ from operators import find_helm
 
 from whole_cluster import isolation, local_pods, nodes
 from whole_cluster.control_plane import ControlPlane, Object
+from whole_cluster.kyverno import VALUES, Kyverno, KyvernoPod
 from whole_cluster.local_pods import NAMESPACE, LocalPod
 
 CHART = stage.ROOT / "deploy/chart"
 DEPLOYMENTS = f"/apis/apps/v1/namespaces/{NAMESPACE}/deployments"
+CONFIGURATIONS = "/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations"
 
 
 def install_programs() -> None:
@@ -47,6 +50,7 @@ class WholeCluster(ControlPlane):
     def __init__(self, work: pathlib.Path) -> None:
         super().__init__(work)
         self.pods: dict[str, LocalPod] = {}
+        self.kyverno_pods: dict[str, LocalPod] = {}
 
     def helm(self, *arguments: str | pathlib.Path) -> str:
         return self.run(str(find_helm()), *arguments, f"--namespace={NAMESPACE}")
@@ -55,7 +59,14 @@ class WholeCluster(ControlPlane):
         """`options`: for Helm, such as --set=replicas=1. Returns when Portcullis has registered its webhooks."""
         self.helm("install", "portcullis", chart, "--create-namespace", *options)
         self.wait_for_rollout()
-        self.require("the webhook configuration", lambda: self.items("/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations"))
+        self.require("the webhook configuration", lambda: self.call("GET", f"{CONFIGURATIONS}/portcullis"))
+
+    def install_kyverno(self, kyverno: Kyverno, *options: str) -> None:
+        """Returns when its Pods are ready and it has registered the webhook that checks policies."""
+        self.run(str(find_helm()), "install", kyverno.release, kyverno.directory / "chart", f"--namespace={kyverno.namespace}", "--create-namespace",
+                 *VALUES, *options)
+        self.require("Kyverno", lambda: all(map(has_rolled_out, self.items(f"/apis/apps/v1/namespaces/{kyverno.namespace}/deployments"))))
+        self.require("Kyverno's webhook", lambda: self.call("GET", f"{CONFIGURATIONS}/kyverno-policy-validating-webhook-cfg"))
 
     def wait_for_rollout(self) -> None:
         def is_done() -> bool:
@@ -78,14 +89,18 @@ class WholeCluster(ControlPlane):
 
 
 @contextlib.contextmanager
-def whole_cluster(work: pathlib.Path | None = None, node_count: int = 2, audit: bool = False) -> Iterator[WholeCluster]:
-    """A cluster without Portcullis. Its logs stay in `work`; without one they are removed unless a check has failed."""
+def whole_cluster(work: pathlib.Path | None = None, node_count: int = 2, audit: bool = False,
+                  kyverno: Kyverno | None = None) -> Iterator[WholeCluster]:
+    """A cluster without Portcullis. Its logs stay in `work`; without one they are removed unless a check has failed. It can run the Pods of `kyverno`."""
     if not isolation.is_isolated():
         sys.exit("a whole cluster needs a network namespace of its own: call isolate() first")
     cluster = WholeCluster((work or pathlib.Path(tempfile.mkdtemp(prefix="portcullis-cluster-"))).resolve())
     (cluster.work / "images").mkdir(exist_ok=True)
     try:
-        with cluster.api_server(audit), cluster.controllers(), nodes.running(cluster, node_count), local_pods.running(cluster) as cluster.pods:
+        with (cluster.api_server(audit), cluster.controllers(), nodes.running(cluster, node_count, kyverno.namespace if kyverno else None),
+              local_pods.running(cluster) as cluster.pods, contextlib.ExitStack() as stack):
+            if kyverno:
+                cluster.kyverno_pods = stack.enter_context(local_pods.running(cluster, kyverno.namespace, functools.partial(KyvernoPod, kyverno.directory)))
             yield cluster
     finally:
         shutil.rmtree(cluster.work / "etcd", ignore_errors=True)

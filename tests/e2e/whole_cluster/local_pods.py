@@ -7,12 +7,13 @@ as in a real cluster. The image is the executable under test, or `images/TAG` in
 import base64
 import contextlib
 import http.client
+import itertools
 import os
 import re
 import subprocess
 import threading
 import time
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 
 import stage
 
@@ -20,10 +21,10 @@ from whole_cluster.control_plane import NO_ANSWER, USERS, ControlPlane, Object
 from whole_cluster.isolation import LOCAL_PODS
 
 NAMESPACE = "portcullis"
-BASE = f"/api/v1/namespaces/{NAMESPACE}"
 KUBELET = {"username": USERS["kubelet"][0], "groups": USERS["kubelet"][1].split(",")}
 TOKEN_SECONDS = 7 * 24 * 3600
 VOLUME_SECONDS = 5  # between updates of a volume
+addresses = itertools.cycle(f"{LOCAL_PODS}.{number}" for number in range(2, 252))
 
 
 class LocalPod(threading.Thread):
@@ -31,6 +32,7 @@ class LocalPod(threading.Thread):
         super().__init__(daemon=True)
         self.cluster, self.pod, self.address = cluster, pod, address
         self.name = pod["metadata"]["name"]
+        self.base = f"/api/v1/namespaces/{pod['metadata']['namespace']}"
         self.container = pod["spec"]["containers"][0]
         self.folder = cluster.work / "pods" / self.name
         self.folder.mkdir(parents=True, exist_ok=True)
@@ -39,6 +41,7 @@ class LocalPod(threading.Thread):
         self.deleted = threading.Event()
         self.is_ready = False
         self.crashes: list[int] = []  # exit statuses that nobody asked for
+        self.life = (time.time(), float("inf"))  # until its process has ended for good
 
     def get(self, path: str) -> tuple[int, str]:
         """Status and body of a GET from its port; 0 if it does not answer."""
@@ -51,10 +54,10 @@ class LocalPod(threading.Thread):
 
     def files_of(self, volume: Object) -> dict[str, bytes]:
         if "configMap" in volume:
-            found = self.cluster.call("GET", f"{BASE}/configmaps/{volume['configMap']['name']}")
+            found = self.cluster.call("GET", f"{self.base}/configmaps/{volume['configMap']['name']}")
             return {name: text.encode() for name, text in found.get("data", {}).items()}
         if "secret" in volume:
-            found = self.cluster.call("GET", f"{BASE}/secrets/{volume['secret']['secretName']}")
+            found = self.cluster.call("GET", f"{self.base}/secrets/{volume['secret']['secretName']}")
             return {name: base64.b64decode(text) for name, text in found.get("data", {}).items()}
         return {}
 
@@ -70,18 +73,23 @@ class LocalPod(threading.Thread):
                 if path.name not in files:
                     path.unlink()
 
-    def environment(self) -> dict[str, str]:
+    def environment(self, container: Object | None = None) -> dict[str, str]:
         fields = {f"metadata.{name}": value for name, value in self.pod["metadata"].items()} | {"status.podIP": self.address}
         for section in ("labels", "annotations"):
             fields |= {f"metadata.{section}['{key}']": value for key, value in self.pod["metadata"].get(section, {}).items()}
         own = {variable["name"]: variable.get("value") or fields.get(variable.get("valueFrom", {}).get("fieldRef", {}).get("fieldPath"), "")
-               for variable in self.container.get("env", [])}
+               for variable in (container or self.container).get("env", [])}
         return {name: value for name, value in os.environ.items() if name.endswith("SAN_OPTIONS")} | self.cluster.environment | own
 
-    def command(self, environment: dict[str, str]) -> list[str]:
-        token = self.cluster.call("POST", f"{BASE}/serviceaccounts/{self.pod['spec']['serviceAccountName']}/token",
-                                  {"spec": {"expirationSeconds": TOKEN_SECONDS}}).get("status", {}).get("token", "none")
+    def log_in(self, environment: dict[str, str]) -> str:
+        """Points KUBECONFIG at its service account, and returns the token."""
+        token: str = self.cluster.call("POST", f"{self.base}/serviceaccounts/{self.pod['spec']['serviceAccountName']}/token",
+                                       {"spec": {"expirationSeconds": TOKEN_SECONDS}}).get("status", {}).get("token", "none")
         environment["KUBECONFIG"] = self.cluster.write_kubeconfig(f"pods/{self.name}/account", token)
+        return token
+
+    def command(self, environment: dict[str, str]) -> list[str]:
+        self.log_in(environment)
 
         def localized(argument: str) -> str:
             argument = re.sub(r"\$\((\w+)\)", lambda found: environment.get(found[1], found[0]), argument)
@@ -100,7 +108,7 @@ class LocalPod(threading.Thread):
                   "conditions": [{"type": name, "status": str(ready), "lastTransitionTime": now} for name in ("ContainersReady", "Ready")],
                   "containerStatuses": [{"name": self.container["name"], "image": self.container["image"], "ready": ready,
                                          "restartCount": len(self.crashes), "state": state}]}
-        self.cluster.require("the API server", lambda: self.cluster.request("PATCH", f"{BASE}/pods/{self.name}/status", {"status": status}, KUBELET).status < 500)
+        self.cluster.require("the API server", lambda: self.cluster.request("PATCH", f"{self.base}/pods/{self.name}/status", {"status": status}, KUBELET).status < 500)
 
     def run_container(self) -> int:
         self.write_volumes()
@@ -135,12 +143,14 @@ class LocalPod(threading.Thread):
                 self.crashes.append(status)
                 self.report("Running", False, ended)
                 self.deleted.wait(min(2 ** len(self.crashes), 60))
+        self.life = (self.life[0], time.time())
         with contextlib.suppress(*NO_ANSWER):
-            self.cluster.call("DELETE", f"{BASE}/pods/{self.name}", {"gracePeriodSeconds": 0, "preconditions": {"uid": self.pod["metadata"]["uid"]}}, KUBELET)
+            self.cluster.call("DELETE", f"{self.base}/pods/{self.name}", {"gracePeriodSeconds": 0, "preconditions": {"uid": self.pod["metadata"]["uid"]}}, KUBELET)
 
 
 @contextlib.contextmanager
-def running(cluster: ControlPlane) -> Iterator[dict[str, LocalPod]]:
+def running(cluster: ControlPlane, namespace: str = NAMESPACE,
+            make: Callable[[ControlPlane, Object, str], LocalPod] = LocalPod) -> Iterator[dict[str, LocalPod]]:
     """Yields every Pod that has started so far, by UID."""
     pods: dict[str, LocalPod] = {}
     closed = threading.Event()
@@ -151,10 +161,10 @@ def running(cluster: ControlPlane) -> Iterator[dict[str, LocalPod]]:
             if uid in pods:
                 pods[uid].deleted.set()
         elif uid not in pods and "nodeName" in pod["spec"] and not closed.is_set():
-            pods[uid] = LocalPod(cluster, pod, f"{LOCAL_PODS}.{2 + len(pods) % 250}")
+            pods[uid] = make(cluster, pod, next(addresses))
             pods[uid].start()
 
-    cluster.follow(f"{BASE}/pods", react)
+    cluster.follow(f"/api/v1/namespaces/{namespace}/pods", react)
     try:
         yield pods
     finally:

@@ -19,11 +19,14 @@ def node(name: str) -> Object:
 
 
 @contextlib.contextmanager
-def running(cluster: ControlPlane, count: int) -> Iterator[None]:
+def running(cluster: ControlPlane, count: int, also_local: str | None = None) -> Iterator[None]:
+    """`also_local`: a further namespace whose Pods are left to local_pods.py."""
+    stages = cluster.work / STAGES.name
+    stages.write_text(STAGES.read_text().replace("[portcullis]", f"[portcullis, {also_local or 'portcullis'}]"))
     names = [NODE, *(f"kind-worker{number}" for number in range(1, count))]
     for name in names:
         cluster.call("POST", "/api/v1/nodes", node(name))
-    options = flags({"kubeconfig": cluster.write_kubeconfig("kubelet"), "config": STAGES, "manage-all-nodes": "true",
+    options = flags({"kubeconfig": cluster.write_kubeconfig("kubelet"), "config": stages, "manage-all-nodes": "true",
                      "cidr": "10.244.0.1/16", "node-lease-duration-seconds": 40})
     with cluster.process([str(programs.find("kwok")), *options], cluster.work / "kwok.log"):
         cluster.require("a node", lambda: sum(bool(o["status"].get("conditions")) and not o["spec"].get("taints")
