@@ -30,6 +30,8 @@ native: false
 exceptionNamespaces: []
 # Take over a Kyverno installation: read the ConfigMap kyverno/kyverno, use Kyverno's webhook names, and bind the ClusterRole `view`.
 kyvernoCompat: false
+# That ConfigMap as NAMESPACE/NAME. If empty, kyverno/kyverno.
+kyvernoConfig: ""
 # Log and count what would be denied or changed, but admit every request unchanged. No controller may be enabled.
 observe: false
 
@@ -64,6 +66,8 @@ controllers:
   nativePolicies: {enabled: false}
   # How long generated objects stay after their source, rule or policy is missing. If empty, 10m.
   deletionGracePeriod: ""
+  # Kyverno's namespace. The UpdateRequests that it has left pending there are run and deleted.
+  updateRequestsFrom: ""
   # Run them in a Deployment and service account of their own, so that the webhook's Pods cannot change your resources.
   deployment:
     enabled: false

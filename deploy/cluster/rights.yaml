@@ -56,6 +56,11 @@ rules:
     resources: [validatingwebhookconfigurations, mutatingwebhookconfigurations]
     resourceNames: [portcullis]
     verbs: [get, list, watch, update, delete]
+  # While Kyverno has webhooks, the status of policies is left to it.
+  - apiGroups: [admissionregistration.k8s.io]
+    resources: [validatingwebhookconfigurations]
+    resourceNames: [kyverno-resource-validating-webhook-cfg]
+    verbs: [get]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding

@@ -39,6 +39,7 @@ struct PolicyView {
   bool kyverno_compat = false;
   bool success_events = false;
   std::string success_actions = {};  // comma-separated; empty: all
+  std::string own_namespace = {};    // of the server; it is among the excluded ones
 };
 using ViewPtr = std::shared_ptr<const PolicyView>;
 

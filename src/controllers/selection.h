@@ -48,6 +48,8 @@ struct Tuning {
   std::chrono::milliseconds deletion_grace{std::chrono::minutes(10)};
   std::string controllers_account;  // the user that runs the controllers; empty: this process
   std::string cleanup_account;      // cleanup and TTL delete only what this user may delete
+  std::string
+      update_requests_from;  // the namespace of Kyverno's UpdateRequests; empty: none are run
 };
 
 }  // namespace portcullis::controllers

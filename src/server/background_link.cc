@@ -20,6 +20,7 @@ background::ViewPtr ViewOf(const ServerOptions& options, const ServerState& stat
   view->settings = &settings.kyverno();
   view->filter = &settings.filter();
   view->excluded_namespaces = webhooks::ExcludedNamespaces(target);
+  view->own_namespace = target.service_namespace;
   view->selectors = target.filter;
   view->types_for = std::bind_front(&CrdSchemas::TypesFor, generation->schemas);
   view->memory = state.budgets.policy_memory / 2;

@@ -44,10 +44,11 @@ ClusterWatch::ClusterWatch(kube::ApiClient& client, telemetry::Log& log,
     const doc::Value* data = doc::Member(object, "data");
     return data == nullptr ? std::string() : json::ToString(*data);
   };
-  config_.emplace(
-      client, complaints_,
-      kube::WatchTarget{kube::CollectionPath("", "v1", "configmaps", "kyverno"), "kyverno"},
-      data_of, [this] { Publish(); });
+  config_.emplace(client, complaints_,
+                  kube::WatchTarget{kube::CollectionPath("", "v1", "configmaps",
+                                                         options_.kyverno_config_namespace),
+                                    options_.kyverno_config_name},
+                  data_of, [this] { Publish(); });
 }
 
 std::optional<ClusterPolicies> ClusterWatch::Policies() {

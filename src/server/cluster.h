@@ -27,10 +27,12 @@ namespace portcullis::server {
 
 struct ClusterOptions {
   bool native = false;          // also native policies, which the API server evaluates itself
-  bool kyverno_config = false;  // also the ConfigMap kyverno/kyverno
+  bool kyverno_config = false;  // also Kyverno's ConfigMap
   std::function<void()> changed;
   std::function<void(const std::string& path)> policy_changed;        // also for its status alone
   std::size_t cache_bytes = std::numeric_limits<std::size_t>::max();  // Budgets::cache
+  std::string kyverno_config_namespace = "kyverno";
+  std::string kyverno_config_name = "kyverno";
 };
 
 class ClusterWatch final : public ClusterSource {

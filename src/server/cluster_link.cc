@@ -17,7 +17,7 @@ ClusterLink::ClusterLink(uv_loop_t* loop, kube::ApiServer server, const ServerOp
               [this](const std::string& path) {
                 if (status_) status_->OnPolicyChanged(path);
               },
-              state.budgets.cache}),
+              state.budgets.cache, options.kyverno_config_namespace, options.kyverno_config_name}),
       complaints_(state.log, state.registration.troubles, "the webhooks cannot be registered",
                   "a problem with registering the webhooks is resolved"),
       publisher_(state.publisher),

@@ -30,6 +30,8 @@ struct ServerOptions {
   registry::Options registry;
   bool cached_look_ups = false;  // from watches instead of from the API server
   bool kyverno_compat = false;   // follow Kyverno's ConfigMap
+  std::string kyverno_config_namespace = "kyverno";
+  std::string kyverno_config_name = "kyverno";
   webhooks::RequestFilter filter;
   controllers::Selection controllers;
   controllers::Tuning tuning;

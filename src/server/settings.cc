@@ -24,7 +24,7 @@ Settings::Settings(webhooks::RequestFilter flags, std::string_view config,
       continue;
     base::Error error(base::ErrorCode::kInvalid, "the setting is invalid and is ignored",
                       "data." + std::string(key.as_string()));
-    error.span.file = "ConfigMap kyverno/kyverno";
+    error.span.file = "Kyverno's ConfigMap";
     problems.push_back({input::Severity::kWarning, std::move(error)});
   }
 }

@@ -16,6 +16,13 @@
 {{- end }}
 {{- end }}
 
+{{- /* The value of --update-requests-from; empty if no controller could run them. */}}
+{{- define "portcullis.updateRequestsFrom" -}}
+{{- if regexMatch "generate|mutate-existing" (include "portcullis.controllers" .) }}
+{{- .Values.controllers.updateRequestsFrom | default "" }}
+{{- end }}
+{{- end }}
+
 {{- /* The service accounts that evaluate policies, separated by spaces. */}}
 {{- define "portcullis.accounts" -}}
 {{- list "portcullis" (include "portcullis.worker" .) | compact | uniq | join " " }}

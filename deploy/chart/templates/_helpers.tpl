@@ -132,6 +132,9 @@ annotations: {{- toYaml . | nindent 2 }}
 {{- end }}
 {{- if .Values.kyvernoCompat }}
 - --kyverno-compat
+{{- with .Values.kyvernoConfig }}
+- --kyverno-config={{ . }}
+{{- end }}
 {{- end }}
 {{- if .Values.observe }}
 {{- if include "portcullis.controllers" . }}
@@ -144,6 +147,9 @@ annotations: {{- toYaml . | nindent 2 }}
 {{- $grace := dig "deletionGracePeriod" "" $.Values.controllers | toString }}
 {{- if not (has $grace (list "" "<nil>")) }}
 - --deletion-grace-period={{ $grace }}
+{{- end }}
+{{- with include "portcullis.updateRequestsFrom" $ }}
+- --update-requests-from={{ . }}
 {{- end }}
 {{- if regexMatch "cleanup|ttl" . }}
 - --cleanup-account=system:serviceaccount:{{ $.Release.Namespace }}:portcullis-cleanup

@@ -24,6 +24,11 @@
 {{- with $viewers }}
 {{- include "portcullis.binding" (list $ "portcullis-controllers-view" "view" (join " " .)) }}
 {{- end }}
+{{- /* Not a Role: the release must still upgrade after Kyverno's namespace is deleted. */}}
+{{- if include "portcullis.updateRequestsFrom" . }}
+{{- $rule := dict "apiGroups" (list "kyverno.io") "resources" (list "updaterequests") "verbs" (list "get" "list" "delete") }}
+{{- include "portcullis.grant" (list . "portcullis-update-requests" (dict "rules" (list $rule)) $worker) }}
+{{- end }}
 {{- if $aggregated.cleanup }}
 ---
 # No Pod uses it. Cleanup and TTL delete only what it may delete, so they cannot use the permissions of other controllers.

@@ -8,7 +8,7 @@ rules:
   # Not a Role: the chart must also install where the namespace `kyverno` does not exist.
   - apiGroups: [""]
     resources: [configmaps]
-    resourceNames: [kyverno]
+    resourceNames: [{{ .Values.kyvernoConfig | default "kyverno" | base | quote }}]
     verbs: [get, list, watch]
 {{- include "portcullis.binding" (list . "portcullis-kyverno-compat" "portcullis-kyverno-compat" (include "portcullis.accounts" .)) }}
 {{- /* As in Kyverno, a CEL policy is ready only if the resources that it matches can be read. */}}

@@ -64,6 +64,11 @@ rules:
     resources: [validatingwebhookconfigurations, mutatingwebhookconfigurations]
     resourceNames: [portcullis]
     verbs: [get, list, watch, update, delete]
+  # While Kyverno has webhooks, the status of policies is left to it.
+  - apiGroups: [admissionregistration.k8s.io]
+    resources: [validatingwebhookconfigurations]
+    resourceNames: [kyverno-resource-validating-webhook-cfg]
+    verbs: [get]
   {{- end }}
   {{- if or $.Values.native (eq $account "portcullis-scan") (($.Values.controllers).reports).enabled }}
   - apiGroups: [admissionregistration.k8s.io]

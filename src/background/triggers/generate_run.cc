@@ -41,10 +41,12 @@ class GenerateRun final : public RuleEvaluation {
   base::Result<void> OnEvaluated() override {
     ReadLookups();
     // Random values differ each time, and so may names. Then only what is missing is created.
-    keeps_values_ = rule_.is_volatile && !IsFresh() && !Has(kDrifted | kRedefined) &&
-                    !task_.downstreams.empty();
+    const bool is_repeated = rule_.is_volatile && RepeatsCreation();
+    keeps_values_ = rule_.is_volatile && (!IsFresh() || is_repeated) &&
+                    !Has(kDrifted | kRedefined) && !task_.downstreams.empty();
     const bool has_failed = out_.error.has_value();
     WriteProduced();
+    if (is_repeated && keeps_values_) return {};
     if (has_failed)
       return rule_.synchronizes && misses_object_ && !is_excepted_ ? Prune(Pruning::kWithoutSource)
                                                                    : base::Result<void>();
@@ -58,6 +60,17 @@ class GenerateRun final : public RuleEvaluation {
       return Prune(Pruning::kAll);
     return out_.matched && (Has(kDrifted) || rule_.clones_list) ? Prune(Pruning::kClones)
                                                                 : Prune(Pruning::kWithoutSource);
+  }
+
+  // Whether the trigger is new, but already has all its downstreams: Kyverno has generated them
+  // during a cut-over, or a leader did before it crashed.
+  bool RepeatsCreation() const {
+    const bool is_creation = task_.request.empty() ? Has(kCreated) && !Has(kUpdated)
+                                                   : request_.operation == Operation::kCreate &&
+                                                         request_.sub_resource.empty();
+    const auto is_its = [this](const policy::ProducedObject& one) { return rule_.Owns(one.rule); };
+    return is_creation && std::cmp_less_equal(std::ranges::count_if(answer_.produced, is_its),
+                                              task_.downstreams.size());
   }
 
   void ReadLookups() {

@@ -15,8 +15,12 @@ base::Result<void> RuleEvaluation::Run(const ObjectRef& trigger, const Value& ob
   if (task_.request.empty()) {
     if (object.is_null()) return OnTriggerDeleted();
     if (IsTerminating(object) && rule_.generates) return {};
-    PC_ASSIGN(const bool is_exempt, evaluator_.IsExempt(RequestFor(*trigger.resource, object)));
-    if (is_exempt) return {};
+    const match::AdmissionRequest request = RequestFor(*trigger.resource, object);
+    PC_ASSIGN(const bool is_exempt, evaluator_.IsExempt(request));
+    // What Kyverno has generated for our own namespace, such as a pull secret, must not go stale.
+    const bool is_inherited = !task_.downstreams.empty() && !view_.own_namespace.empty() &&
+                              request.ns == view_.own_namespace;
+    if (is_exempt && !is_inherited) return {};
   }
   PC_ASSIGN(const bool is_known, Evaluate(trigger, object));
   return is_known ? OnEvaluated() : base::Result<void>();

@@ -111,7 +111,15 @@ void TriggerController::OnKeptLoaded(const std::vector<KeptTrigger>& all) {
     }
     queue_->Add(kept.uid, kept.trigger, std::move(item));
   }
-  if (!inbox_) inbox_.emplace(env_, std::bind_front(&TriggerController::OnRequest, this));
+  if (inbox_) return;
+  inbox_.emplace(env_, std::bind_front(&TriggerController::OnRequest, this));
+  if (env_.tuning.update_requests_from.empty()) return;
+  const auto has_room = [this] {
+    constexpr std::size_t kMaxQueued = 100;
+    return queue_->size() < kMaxQueued && (!has_searched_ || generated_.is_synced());
+  };
+  update_requests_.emplace(env_, has_room,
+                           std::bind_front(&TriggerController::OnRequestedWork, this));
 }
 
 void TriggerController::Update() {
@@ -159,6 +167,7 @@ void TriggerController::Update() {
     generated_.Search();
   generated_.FollowVersions();
   triggers_.Want(wanted);
+  if (update_requests_) update_requests_->Reconsider();
   SweepNew();
 }
 
@@ -329,12 +338,14 @@ void TriggerController::OnPauseToggled() {
   if (env_.paused) return;
   grace_periods_.Restart();
   removed_.Restart();
+  if (update_requests_) update_requests_->Reconsider();
 }
 
 void TriggerController::RetryFailed() {
   if (!queue_) return;
   queue_->RetryFailed();
   removed_.RetryFailed();
+  if (update_requests_) update_requests_->Reconsider();
 }
 
 void TriggerController::OnTrigger(const TriggerWatches::Change& change) {
@@ -381,6 +392,18 @@ void TriggerController::OnRequest(const AcceptedRequest& request, std::function<
     return done();
   queue_->Add(request.uid, request.trigger,
               {.rule = found->second, .request = request.request, .done = std::move(done)});
+}
+
+void TriggerController::OnRequestedWork(const RequestedWork& work, std::function<void()> done) {
+  const auto found = rules_.find(work.rule);
+  if (found == rules_.end() || !IsInScope(*found->second->rule, work.trigger)) return done();
+  const Owner owner{work.rule, work.uid};
+  if (work.is_deletion) generated_.Pair(owner, generated_.Of(owner));
+  queue_->Add(work.uid, work.trigger,
+              {.rule = found->second,
+               .causes = work.causes,
+               .request = work.request,
+               .done = std::move(done)});
 }
 
 void TriggerController::NoteProgress() {
@@ -494,7 +517,7 @@ std::size_t TriggerController::queued() const {
     return item.second->swept.size() != item.second->resources.size();
   });
   return queue_->size() + inbox_->size() + lifecycle_.size() + removed_.busy() +
-         static_cast<std::size_t>(unswept);
+         static_cast<std::size_t>(unswept) + (update_requests_ ? update_requests_->size() : 0);
 }
 
 }  // namespace portcullis::background

@@ -16,9 +16,11 @@
 
 #include "background/triggers/backlog_publisher.h"
 #include "background/triggers/checkpoint.h"
+#include "background/triggers/paused_pairing.h"
 #include "background/triggers/removed_rules.h"
 #include "background/triggers/request_inbox.h"
 #include "background/triggers/trigger_queue.h"
+#include "background/triggers/update_requests.h"
 
 namespace portcullis::background {
 
@@ -64,6 +66,7 @@ class TriggerController {
   void OnTrigger(const TriggerWatches::Change& change);
   void OnGenerated(const Owner& owner, Cause cause, const Downstream* former);
   void OnRequest(const AcceptedRequest& request, std::function<void()> done);
+  void OnRequestedWork(const RequestedWork& work, std::function<void()> done);
   void NoteProgress();
   void Save();
   void Publish();
@@ -81,6 +84,7 @@ class TriggerController {
   const std::uint64_t began_;
   TriggerWatches triggers_;
   GeneratedObjects generated_;
+  PausedPairing pairing_{env_, triggers_, generated_};
   RemovedRules removed_;
   GracePeriods grace_periods_;
   // These exist once the journal is loaded.
@@ -89,6 +93,7 @@ class TriggerController {
   std::optional<BacklogPublisher> publisher_;
   std::optional<TriggerQueue> queue_;
   std::optional<RequestInbox> inbox_;  // after `kept_`, which has the older requests
+  std::optional<UpdateRequests> update_requests_;
   net::Timer load_, save_, publish_, tidy_;
   Jobs jobs_;
   controllers::WorkQueue lifecycle_;  // rules that have come or changed

@@ -113,7 +113,12 @@ void TriggerQueue::Merge(std::vector<Item>& items, Item item) {
     same->problem = std::move(item.problem);
   }
   if (same->kept_key.empty()) same->kept_key = std::move(item.kept_key);
-  if (item.done) same->done = std::move(item.done);
+  if (item.done) {
+    same->done = [first = std::move(same->done), second = std::move(item.done)] {
+      if (first) first();
+      second();
+    };
+  }
   if (!item.request.empty()) return;  // a crash has left it in both parts of the journal
   same->causes |= item.causes;
   // What is kept no longer holds the checkpoint back.

@@ -57,6 +57,7 @@ struct ServeArgs {
   bool cached_look_ups = false;
   registry::Options registry;
   bool kyverno_compat = false;
+  std::string kyverno_config = "kyverno/kyverno";
   std::vector<std::string> controllers;
   std::string controllers_role = "both";
   std::string resync_interval = "1h";

@@ -42,6 +42,10 @@ void AddControllerOptions(CLI::App* app, ServeArgs& serve) {
       "the user that runs the controllers, for permission checks (default: this process)");
   app->add_option("--cleanup-account", tuning.cleanup_account,
                   "cleanup and ttl delete only what RBAC allows this user to delete");
+  app->add_option(
+         "--update-requests-from", tuning.update_requests_from,
+         "run and delete the UpdateRequests that Kyverno has left pending in this namespace")
+      ->type_name("NAMESPACE");
 }
 
 }  // namespace
@@ -141,6 +145,10 @@ void AddServe(CLI::App& root, Args& args) {
   app->add_flag("--kyverno-compat", serve.kyverno_compat,
                 "act as Kyverno does: follow its ConfigMap, use its webhook names, delete "
                 "cloneList copies with their rule, and more (see docs/controllers.md)");
+  app->add_option("--kyverno-config", serve.kyverno_config,
+                  "the ConfigMap that --kyverno-compat follows (default: kyverno/kyverno)")
+      ->type_name("NAMESPACE/NAME")
+      ->needs("--kyverno-compat");
   app->add_option(
          "--resource-filters", serve.resource_filters,
          "objects that are allowed without evaluation: '[kind,namespace,name]...', with wildcards")

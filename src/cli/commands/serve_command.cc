@@ -5,6 +5,7 @@
 #include "cli/commands/commands.h"
 #include "doc/edit.h"
 #include "go/time.h"
+#include "schema/names.h"
 #include "server/server.h"
 
 namespace portcullis::cli {
@@ -39,6 +40,18 @@ bool ReadFilter(const ServeArgs& given, webhooks::RequestFilter* out) {
   return true;
 }
 
+bool ReadKyvernoConfig(const std::string& given, server::ServerOptions& options) {
+  const std::size_t slash = given.find('/');
+  options.kyverno_config_namespace = given.substr(0, slash);
+  options.kyverno_config_name = slash == std::string::npos ? "" : given.substr(slash + 1);
+  if (schema::IsDns1123Label(options.kyverno_config_namespace) &&
+      schema::IsDns1123Subdomain(options.kyverno_config_name))
+    return true;
+  std::fprintf(stderr, "error: --kyverno-config: expected NAMESPACE/NAME, got \"%s\"\n",
+               given.c_str());
+  return false;
+}
+
 bool ReadControllers(const ServeArgs& given, server::ServerOptions& options) {
   const auto fail = [](const std::string& text) {
     std::fprintf(stderr, "error: %s\n", text.c_str());
@@ -52,6 +65,11 @@ bool ReadControllers(const ServeArgs& given, server::ServerOptions& options) {
     return fail("--observe changes nothing in the cluster, so it cannot run --controllers");
   if (!given.controllers.empty() && given.service.empty())
     return fail("--controllers requires --register, which names their namespace and Lease");
+  if (const std::string& ns = given.tuning.update_requests_from; !ns.empty()) {
+    if (!schema::IsDns1123Label(ns)) return fail("--update-requests-from: not a namespace: " + ns);
+    if (!selection->has_triggers())
+      return fail("--update-requests-from requires the generate or mutate-existing controller");
+  }
   if (given.controllers_role != "both") {
     if (given.controllers.empty()) return fail("--controllers-role requires --controllers");
     options.controllers.role = given.controllers_role == "worker" ? controllers::Role::kWorker
@@ -129,6 +147,7 @@ int RunServe(const Args& args) {
     options.registry.secret_namespace = options.service->service_namespace;
   options.cached_look_ups = given.cached_look_ups;
   options.kyverno_compat = given.kyverno_compat;
+  if (!ReadKyvernoConfig(given.kyverno_config, options)) return kExitInput;
   options.memory_limit = given.memory_limit;
   options.native = given.native == "evaluate";
   options.exception_namespaces = given.exception_namespaces;

@@ -23,12 +23,21 @@ std::uint64_t Propagation(std::chrono::milliseconds life) {
   return static_cast<std::uint64_t>(std::min(life / kShare, kLongest).count());
 }
 
-std::string FailingOpen(const Value& configuration, base::Arena& arena) {
+Value FailingOpen(const Value& configuration, base::Arena& arena) {
   std::vector<Value> hooks;
   for (const Value& hook : doc::Items(configuration, "webhooks"))
     hooks.push_back(doc::WithEntry(arena, hook, "failurePolicy", Value::String("Ignore")));
-  return json::ToString(
-      doc::WithEntry(arena, configuration, "webhooks", doc::MakeList(arena, hooks)));
+  return doc::WithEntry(arena, configuration, "webhooks", doc::MakeList(arena, hooks));
+}
+
+// `migrate status` reads it. The failure policies do not tell, because policies may choose Ignore.
+Value WithMode(const Value& configuration, std::string_view mode, base::Arena& arena) {
+  const Value metadata = *configuration.Find("metadata");
+  const Value* old = doc::Member(metadata, "annotations");
+  const Value annotations = doc::WithEntry(arena, old == nullptr ? Value::EmptyMap() : *old,
+                                           "portcullis/mode", Value::String(mode));
+  return doc::WithEntry(arena, configuration, "metadata",
+                        doc::WithEntry(arena, metadata, "annotations", annotations));
 }
 
 }  // namespace
@@ -120,7 +129,9 @@ std::string Registration::Wanted(const LoadedState& state, std::size_t number) c
     base::Arena arena;
     const Value read = *json::Parse(configuration, arena);
     if (read.StringAt("kind") == kWebhookKinds[number].kind)
-      return options_.fails_open ? FailingOpen(read, arena) : configuration;
+      return json::ToString(options_.fails_open
+                                ? WithMode(FailingOpen(read, arena), "observe", arena)
+                                : WithMode(read, "enforce", arena));
   }
   return {};
 }

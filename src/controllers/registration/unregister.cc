@@ -8,6 +8,7 @@
 
 #include "base/arena.h"
 #include "controllers/registration/own_webhooks.h"
+#include "controllers/status/kyverno_webhooks.h"
 #include "doc/edit.h"
 #include "doc/path.h"
 #include "go/url.h"
@@ -96,6 +97,7 @@ class Remover {
 
   // Otherwise `kubectl wait` would succeed for policies that nothing enforces.
   base::Result<void> MarkPoliciesNotReady() {
+    if (Ask(KyvernoWebhooksRequest()).ok()) return {};
     const kube::ApiAnswer groups = Ask({.target = "/apis", .accept = kube::kDiscoveryForm});
     if (!groups.ok()) return Problem("/apis", groups);
     for (const Value& group : doc::Items(groups.object, "items")) {

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "controllers/permissions.h"
+#include "controllers/status/kyverno_webhooks.h"
 #include "doc/edit.h"
 #include "doc/path.h"
 #include "go/text.h"
@@ -24,6 +25,7 @@ constexpr std::uint64_t kPropagation = 300;
 // Permissions change without an event.
 constexpr std::uint64_t kResync = 30'000;
 constexpr std::uint64_t kResyncIfGranted = 300'000;
+constexpr std::uint64_t kKyvernoLookUpPeriod = 2000;
 constexpr std::size_t kConcurrentWrites = 4;
 
 }  // namespace
@@ -109,6 +111,7 @@ void StatusController::Reconcile(const std::string& path, const WorkQueue::Done&
   if (checks_permissions_ && !AddMissingPermissions(policy, facts, path, done)) return;
   const std::string wanted = policy::kyverno::WantedStatus(policy, facts);
   if (wanted.empty() || doc::DataEqual(*json::Parse(wanted, arena), status)) return done({});
+  if (!OwnsStatus(path, done)) return;
   // The status has timestamps, so its inputs stand for its content.
   const std::string inputs = stored.object->text + loaded->second.error +
                              loaded->second.native.problem + (facts.generated ? "+" : "-") +
@@ -130,6 +133,25 @@ void StatusController::Reconcile(const std::string& path, const WorkQueue::Done&
                              other_writers_->Wrote(write);
                            OnWritten(kind, answer, done);
                          });
+}
+
+bool StatusController::OwnsStatus(const std::string& path, const WorkQueue::Done& done) {
+  if (uv_now(manager_.client().loop()) < kyverno_known_until_) {
+    if (has_kyverno_) done({true, kKyvernoLookUpPeriod});
+    return !has_kyverno_;
+  }
+  manager_.client().Send(KyvernoWebhooksRequest(), [this, path,
+                                                    done](const kube::ApiAnswer& answer) {
+    // The RBAC of an older release forbids the look-up.
+    if (!answer.ok() && !answer.is_absent() && !answer.is_refused())
+      return done({true, answer.retry_after});
+    if (answer.ok() && !has_kyverno_)
+      log_.Write(telemetry::Level::kInfo, "Kyverno has webhooks, so policy status is left to it");
+    has_kyverno_ = answer.ok();
+    kyverno_known_until_ = uv_now(manager_.client().loop()) + kKyvernoLookUpPeriod;
+    Reconcile(path, done);
+  });
+  return false;
 }
 
 std::uint64_t StatusController::PauseFor(const IntendedWrite& write) {

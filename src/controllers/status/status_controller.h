@@ -53,6 +53,8 @@ class StatusController {
   // False: a review was sent, after which Reconcile runs again.
   bool AddMissingPermissions(const doc::Value& policy, policy::kyverno::StatusFacts& facts,
                              const std::string& path, const WorkQueue::Done& done);
+  // False: `done` is taken care of, because Kyverno has webhooks or that is being looked up.
+  bool OwnsStatus(const std::string& path, const WorkQueue::Done& done);
   // The milliseconds to wait because another writer keeps undoing this write.
   std::uint64_t PauseFor(const IntendedWrite& write);
   void WriteRefreshTime(const std::string& path, const WorkQueue::Done& done);
@@ -75,6 +77,8 @@ class StatusController {
   std::shared_ptr<const LoadedState> enforced_;
   std::map<std::string, Decision> permissions_;  // by the text of the review
   std::set<std::string> warned_;                 // kinds
+  bool has_kyverno_ = false;
+  std::uint64_t kyverno_known_until_ = 0;  // by the clock of the loop
 };
 
 }  // namespace portcullis::controllers
