@@ -127,6 +127,9 @@ int Main(int argc, char** argv) {
     case Command::kJmespathFunction:
       status = RunJmespathFunction(args);
       break;
+    case Command::kConvert:
+      status = RunConvert(args);
+      break;
     case Command::kAutogen:
       status = RunAutogen(args);
       break;

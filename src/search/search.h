@@ -26,6 +26,8 @@ struct Side {
   std::function<bool(const policy::PolicyInfo&)> only;  // see engine::Options
 };
 
+struct Counterexample;
+
 struct Options {
   std::uint64_t seed = 1;
   std::size_t max_objects = 3000;
@@ -33,6 +35,8 @@ struct Options {
   std::vector<match::Operation> operations = {match::Operation::kCreate, match::Operation::kUpdate};
   std::vector<doc::Value> manifests;  // to try and to vary
   doc::Value user_info;               // null: an ordinary authenticated user
+  // Differences that the caller knows of, and that are no counterexamples.
+  std::function<bool(const Counterexample&)> is_expected;
 };
 
 struct Counterexample {

@@ -29,6 +29,25 @@ Value PartOf(const Case& one, std::string_view name) {
   return part != nullptr && part->is_map() && part->size() != 0 ? *part : Value();
 }
 
+// ErrorsOf does not look at them.
+bool HasWholeEphemeralContainers(const Value& object) {
+  const Value* spec = doc::Member(object, "spec");
+  return spec == nullptr ||
+         std::ranges::all_of(doc::Items(*spec, "ephemeralContainers"), [](const Value& c) {
+           return !c.StringAt("name").empty() && !c.StringAt("image").empty();
+         });
+}
+
+Decision DecisionOfAdmitted(engine::Answer report, const Value& object) {
+  std::vector<policy::ResultRow> rows(report.rows.begin(), report.rows.end());
+  std::erase_if(rows, [](const policy::ResultRow& row) {
+    return row.outcome == policy::Outcome::kFail && row.action == "Enforce";
+  });
+  report.rows = rows;
+  report.allowed = true;
+  return DecisionOf(report, object, report.object);
+}
+
 }  // namespace
 
 provider::Lookup Trial::Find(std::string_view name) const {
@@ -122,11 +141,21 @@ Decision Trial::Decide(const Case& one, std::size_t side, ConditionLog* log, boo
   options.observer = log;
   const engine::Answer answer = engine::Evaluate(snapshot, request, options, scratch_);
   is_matched = is_matched || !answer.rows.empty();
+  if (one.operation == Operation::kUpdate && !answer.allowed) {
+    // A report does not tolerate an existing violation if the update changes nothing, but a webhook
+    // does.
+    options.purpose = policy::Purpose::kAdmission;
+    options.observer = nullptr;
+    if (engine::Evaluate(snapshot, request, options, scratch_).allowed)
+      return DecisionOfAdmitted(answer, request.object);
+  }
   return DecisionOf(answer, request.object, answer.object);
 }
 
 std::vector<Change> Trial::Confirm(const Case& one, Counterexample* out) {
   const Value object = one.object();
+  if (!HasWholeEphemeralContainers(object) || !HasWholeEphemeralContainers(one.old_object))
+    return {};
   const Value* name = doc::LookupKeys(object, {"metadata", "name"});
   if (name == nullptr || !name->is_string() || !ErrorsOf(one).empty()) return {};
   const schema::TypeTable& types = *sides_[1]->snapshot->types;
@@ -152,14 +181,14 @@ std::vector<Change> Trial::Confirm(const Case& one, Counterexample* out) {
     if (out != nullptr && (namespace_parts_.is_map() || namespace_name_ != "default"))
       found.namespace_object = doc::DeepCopy(arena_, namespace_);
   }
-  std::vector<Change> changes = Compare(found.before, found.after);
-  if (out == nullptr) return changes;
   found.operation = one.operation;
   found.object = object;
   if (one.operation == Operation::kUpdate)
     found.old_object = one.old_object.is_null() ? object : one.old_object;
   found.user_info = PartOf(one, "userInfo");
-  *out = std::move(found);
+  std::vector<Change> changes = Compare(found.before, found.after);
+  if (!changes.empty() && options_.is_expected && options_.is_expected(found)) return {};
+  if (out != nullptr) *out = std::move(found);
   return changes;
 }
 

@@ -31,6 +31,7 @@ enum class Command : std::uint8_t {
   kDiff,
   kExplain,
   kAutogen,
+  kConvert,
   kPss,
   kCrds,
   kReview,
@@ -184,6 +185,14 @@ struct AutogenArgs {
   std::string target = "controllers";  // or native
 };
 
+// The search takes its seed and size from DiffArgs.
+struct ConvertArgs {
+  std::string target = "kyverno";  // or native
+  std::string directory;           // empty: standard output
+  bool replaces = false;
+  bool denies_existing_violations = false;
+};
+
 struct WebhooksArgs {
   std::vector<std::string> configurations;
   std::string answers;  // file with what webhooks answer
@@ -261,6 +270,7 @@ struct Args {
   CelArgs cel;
   JpArgs jp;
   AutogenArgs autogen;
+  ConvertArgs convert;
   WebhooksArgs webhooks;
   ServeArgs serve;
 

@@ -33,6 +33,40 @@ void AddTest(CLI::App& root, Parsed& parsed) {
   app->callback([&args] { args.command = Command::kTest; });
 }
 
+void AddConvert(CLI::App& root, Args& args) {
+  CLI::App* app = root.add_subcommand("convert", "Convert classic Kyverno policies to CEL");
+  app->add_option("policies", args.policies,
+                  "files, directories, globs or -, with exceptions and tests");
+  app->add_option("--to", args.convert.target,
+                  "kyverno (default), or native for admission policies")
+      ->check(CLI::IsMember({"kyverno", "native"}));
+  CLI::Option* directory = app->add_option("-o,--output", args.convert.directory,
+                                           "write to this directory, with the tests")
+                               ->type_name("DIR");
+  app->add_flag("--force", args.convert.replaces, "replace files in that directory")
+      ->needs(directory);
+  app->add_flag("--deny-existing-violations", args.convert.denies_existing_violations,
+                "also deny updates of objects that already violate a rule");
+  app->add_option("--crd", args.crds, "CustomResourceDefinitions")->delimiter(',');
+  CLI::Option* cluster =
+      app->add_flag("-c,--cluster", args.scan.enabled, "convert the policies of a cluster");
+  app->add_option("--kubeconfig", args.serve.kubeconfig,
+                  "kubeconfig file (default: $KUBECONFIG or ~/.kube/config)")
+      ->needs(cluster);
+  app->add_option("--context", args.serve.context, "kubeconfig context (default: current context)")
+      ->needs(cluster);
+  app->add_option("--seed", args.diff.seed,
+                  "seed of the search that checks each result (default: 1)")
+      ->type_name("N");
+  app->add_option("--max-objects", args.diff.max_objects,
+                  "objects to try for each policy (default: 1500)")
+      ->type_name("N")
+      ->check(CLI::Range(1, 200'000));
+  app->footer(
+      "Exit status: 0 everything was converted; 1 something was declined; 2 invalid input.");
+  app->callback([&args] { args.command = Command::kConvert; });
+}
+
 }  // namespace
 
 void AddPolicyCommands(CLI::App& root, Parsed& parsed) {
@@ -68,6 +102,8 @@ void AddPolicyCommands(CLI::App& root, Parsed& parsed) {
                   "baseline or restricted, optionally with a version (restricted:v1.30)")
       ->check(IsPodSecurity);
   pss->callback([&args] { args.command = Command::kPss; });
+
+  AddConvert(root, args);
 
   CLI::App* crds = root.add_subcommand("crds", "Print the CRDs of the Kyverno policy kinds");
   AddOutput(crds, parsed, "yaml or json");

@@ -46,6 +46,9 @@ int RunScanPlan(const Args& args);
 int RunScanCompare(const Args& args);
 int RunExplain(const Args& args);
 int RunAutogen(const Args& args);
+
+// `convert`: classic policies as CEL policies.
+int RunConvert(const Args& args);
 int RunPss(const Args& args);
 int RunCrds(const Args& args);
 int RunCelEval(const Args& args);

@@ -51,6 +51,8 @@ class PatchText {
     std::string_view error;
   };
   Rendered Render(RuleRun& run) const;
+  // The operations with their variables; no list if the text is none.
+  const doc::Value& written() const { return written_; }
 
  private:
   static std::span<const patch::Operation> Keep(const std::vector<patch::Operation>& operations,

@@ -273,9 +273,9 @@ void AddDeprecations(const Value& document, std::vector<std::string>& warnings) 
     if (old != kind) continue;
     std::string text(document.StringAt("apiVersion"));
     text.append(" ").append(kind);
-    text += " is deprecated and will be removed in a future release; migrate to ";
-    text.append(replacement).append(" (policies.kyverno.io), see ");
-    warnings.push_back(text + "https://kyverno.io/docs/guides/migration-to-cel/");
+    text += " is deprecated in Kyverno and keeps running in Portcullis; `portcullis convert` can ";
+    warnings.push_back(text + "rewrite it as " + std::string(replacement) +
+                       " (policies.kyverno.io)");
   }
   const Value* spec = doc::Member(document, "spec");
   if (spec != nullptr && kind.ends_with("Policy")) WarnOfActions(*spec, warnings);

@@ -1,0 +1,263 @@
+// `convert`: classic policies, their exceptions and tests as CEL policies (docs/convert.md).
+
+#include <unistd.h>
+
+#include <algorithm>
+#include <chrono>
+#include <cstdio>
+
+#include "base/join.h"
+#include "cli/commands/commands.h"
+#include "cli/commands/convert_files.h"
+#include "cli/run/inputs.h"
+#include "convert/convert.h"
+#include "convert/test_files.h"
+#include "doc/edit.h"
+#include "report/findings.h"
+#include "report/output.h"
+#include "world/policy_sources.h"
+#include "yaml/yaml.h"
+
+namespace portcullis::cli {
+namespace {
+
+using convert::Conversion;
+
+class ConvertRun {
+ public:
+  explicit ConvertRun(const Args& args)
+      : args_(args), sink_(nullptr, UseColor(args, STDERR_FILENO)), inputs_(args, sink_) {
+    options_.is_native = args.convert.target == "native";
+    options_.keeps_tolerance = !args.convert.denies_existing_violations;
+    options_.seed = args.diff.seed;
+    if (args.diff.max_objects != 0) options_.max_objects = args.diff.max_objects;
+    options_.crds = inputs_.crds();
+    sink_.ShowDetails(true);
+  }
+
+  int Run() {
+    if (inputs_.policies().empty() && sink_.errors() == 0)
+      sink_.Error({base::ErrorCode::kNotFound,
+                   "the inputs contain no ClusterPolicy, Policy or cleanup policy"});
+    conversions_.reserve(inputs_.policies().size());
+    for (const input::Document& policy : inputs_.policies()) {
+      ConvertPolicy(policy);
+      ShowProgress();
+    }
+    for (const input::Document& exception : inputs_.exceptions()) NoteIfAlone(exception);
+    if (!args_.convert.directory.empty()) {
+      KeepOtherDocuments();
+      for (const input::Document& test : inputs_.tests()) ConvertTestFile(test);
+      output_.Write(args_.convert.directory, inputs_, args_.convert.replaces, sink_);
+    }
+    sink_.Finish();
+    if (!conversions_.empty()) std::fputs(report::PrintableText(Summary()).c_str(), stderr);
+    return sink_.errors() != 0 ? 2 : declined_ != 0 ? 1 : 0;
+  }
+
+ private:
+  using Path = std::filesystem::path;
+
+  static std::string KeyOf(const input::Document& document) {
+    const std::string_view ns =
+        document.kind.starts_with("Cluster") ? "" : document.namespace_name();
+    return std::string(ns) + (ns.empty() ? "" : "/") + std::string(document.name());
+  }
+
+  void Emit(const input::Document& source, const std::string& text) {
+    if (args_.convert.directory.empty()) {
+      std::fwrite(text.data(), 1, text.size(), stdout);
+    } else if (!text.empty()) {
+      output_.Append(inputs_.PlaceOf(source), text);
+    }
+  }
+
+  void Decline(const std::string& subject, base::Error reason) {
+    ++declined_;
+    reason.message.insert(0, subject + " is not converted: ");
+    sink_.Advice(reason);
+  }
+
+  void ConvertPolicy(const input::Document& policy) {
+    std::vector<input::Document> exceptions;
+    for (const input::Document& exception : inputs_.exceptions()) {
+      if (convert::RefersTo(exception, policy)) exceptions.push_back(exception);
+    }
+    Conversion& result = conversions_.emplace_back(convert::Convert(policy, exceptions, options_));
+    if (result.state == Conversion::State::kConverted) CheckNames(policy, result);
+    for (const base::Error& problem : result.problems) {
+      if (result.state == Conversion::State::kInvalid) {
+        sink_.Error(problem);
+      } else {
+        Decline(std::string(policy.kind) + " " + KeyOf(policy), problem);
+      }
+    }
+    if (result.state != Conversion::State::kConverted) return;
+    Emit(policy, result.text);
+    for (std::size_t i = 0; i < exceptions.size(); ++i) Emit(exceptions[i], result.exceptions[i]);
+  }
+
+  // The rule `b` of the policy `a` must not replace the policy `a-b`.
+  void CheckNames(const input::Document& policy, Conversion& result) {
+    for (const convert::NewPolicy& made : result.policies) {
+      const std::string key =
+          made.kind + " " + std::string(policy.namespace_name()) + "/" + made.name;
+      const std::string& owner = owners_.try_emplace(key, KeyOf(policy)).first->second;
+      if (owner == KeyOf(policy)) continue;
+      result.state = Conversion::State::kDeclined;
+      result.problems.emplace_back(
+          base::ErrorCode::kDuplicate,
+          "the conversion of " + owner + " has taken the name " + made.name);
+      result.problems.back().span = policy.Locate({});
+      return;
+    }
+  }
+
+  void NoteIfAlone(const input::Document& exception) {
+    const auto is_named = [&](const input::Document& policy) {
+      return convert::RefersTo(exception, policy);
+    };
+    if (std::ranges::any_of(inputs_.policies(), is_named)) return;
+    base::Error reason(base::ErrorCode::kNotFound, "none of its policies is among the inputs");
+    reason.span = exception.Locate({});
+    Decline("PolicyException " + KeyOf(exception), reason);
+  }
+
+  // A file of the output has all documents of its input, such as the roles beside a policy.
+  void KeepOtherDocuments() {
+    for (const input::Document& other : inputs_.others()) {
+      if (output_.Has(inputs_.PlaceOf(other))) Emit(other, "---\n" + yaml::ToString(other.root));
+    }
+  }
+
+  // Copies a file that a test names, and gives its path from the converted test.
+  doc::Value Carried(const input::Document& test, const doc::Value& name) {
+    if (!name.is_string() || name.size() == 0) return name;
+    const Path file = Path(test.input).parent_path() / name.as_string();
+    const Path place = inputs_.PlaceOf(file);
+    const base::Result<std::string> text = ReadText(file.string());
+    if (!place.empty() && text.ok() && !output_.Has(place)) output_.Set(place, *text);
+    if (!place.empty() && text.ok()) return name;
+    const Path from = Resolved(Path(args_.convert.directory) / inputs_.PlaceOf(test)).parent_path();
+    return doc::MakeString(arena_, Resolved(file).lexically_relative(from).string());
+  }
+
+  doc::Value WithFilesCarried(const input::Document& test, const doc::Value& owner) {
+    constexpr std::string_view kFields[] = {
+        "policies",         "exceptions",        "resources",          "targetResources",
+        "clusterResources", "context",           "userinfo",           "patchedResource",
+        "patchedResources", "generatedResource", "generatedResources", "cloneSourceResource"};
+    const bool is_result = owner.Find("result") != nullptr;
+    doc::MapBuilder out(owner);
+    for (const doc::MapEntry& entry : owner.as_map()) {
+      const std::string_view key = entry.key.as_string();
+      if (key != "results" &&
+          (std::ranges::count(kFields, key) == 0 || (is_result && key == "resources")))
+        continue;
+      doc::ListBuilder items;
+      for (const doc::Value& item : doc::Items(owner, key))
+        items.Add(item.is_map() ? WithFilesCarried(test, item) : Carried(test, item));
+      out.Set(key, entry.value.is_list() ? items.Build(arena_) : Carried(test, entry.value));
+    }
+    // Native policies have their exceptions built in.
+    if (options_.is_native) out.Remove("exceptions");
+    return out.Build(arena_);
+  }
+
+  void ConvertTestFile(const input::Document& test) {
+    const auto names_file_of = [&](std::string_view list, const input::Document& document) {
+      return std::ranges::any_of(doc::Items(test.root, list), [&](const doc::Value& name) {
+        return name.is_string() && Resolved(Path(test.input).parent_path() / name.as_string()) ==
+                                       Resolved(document.input);
+      });
+    };
+    const auto decline = [&](base::Error reason) {
+      reason.span = world::LocateText(test, reason.path);
+      Decline("the test", std::move(reason));
+    };
+    convert::TestToConvert wanted{test.root, {}, {}, {}, {}};
+    for (std::size_t i = 0; i < conversions_.size(); ++i) {
+      const input::Document& policy = inputs_.policies()[i];
+      if (!names_file_of("policies", policy)) continue;
+      if (conversions_[i].state != Conversion::State::kConverted)
+        return decline(
+            {base::ErrorCode::kUnsupported, "its policy " + KeyOf(policy) + " is not", "policies"});
+      wanted.policies[KeyOf(policy)] = &conversions_[i];
+      if (!doc::Items(test.root, "exceptions").empty())
+        wanted.exceptions += base::Join(conversions_[i].exceptions, "");
+    }
+    if (wanted.policies.empty()) return;
+    const Path directory = Path(test.input).parent_path();
+    for (const doc::Value& name : doc::Items(test.root, "resources")) {
+      if (!name.is_string()) continue;
+      for (const input::Document& resource :
+           inputs_.Read(directory / name.as_string(), input::Shape::kObjects))
+        wanted.resources.push_back(resource.root);
+    }
+    if (const doc::Value* values = doc::Member(test.root, "values")) wanted.values = *values;
+    if (const std::string_view name = test.root.StringAt("variables"); !name.empty()) {
+      for (const input::Document& values : inputs_.Read(directory / name, input::Shape::kValues))
+        wanted.values = values.root;
+    }
+    base::Result<doc::Value> converted = convert::ConvertTest(wanted, options_, arena_);
+    if (!converted.ok()) return decline(converted.TakeError());
+    ++tests_;
+    Emit(test, "---\n" + yaml::ToString(WithFilesCarried(test, *converted)));
+  }
+
+  void ShowProgress() {
+    const auto now = std::chrono::steady_clock::now();
+    if (now - last_progress_ < std::chrono::seconds(3)) return;
+    last_progress_ = now;
+    std::fprintf(stderr, "checked %zu of %zu policies\n", conversions_.size(),
+                 inputs_.policies().size());
+  }
+
+  // The inventory: what each policy has become, and what its reader must know.
+  std::string Summary() const {
+    std::string out = "\n";
+    std::size_t converted = 0;
+    for (std::size_t i = 0; i < conversions_.size(); ++i) {
+      const Conversion& result = conversions_[i];
+      const std::string name = KeyOf(inputs_.policies()[i]);
+      if (result.state != Conversion::State::kConverted) {
+        out += (result.state == Conversion::State::kInvalid ? "invalid    " : "declined   ") +
+               name + ": " + report::PrintableLine(result.problems[0].message) + "\n";
+        continue;
+      }
+      ++converted;
+      out += "converted  " + name + ": " +
+             base::Join(result.policies, ", ",
+                        [](const convert::NewPolicy& p) { return p.kind + " " + p.name; }) +
+             "; no difference on " + report::CountText(result.objects, "object", "objects") + "\n";
+      if (!result.unchecked.empty())
+        out += "           The search did not try " + result.unchecked +
+               ". Test that part yourself.\n";
+      for (const std::string& note : result.notes) out += "           " + note + "\n";
+    }
+    out += "converted " + std::to_string(converted) + " of " +
+           report::CountText(conversions_.size(), "policy", "policies");
+    if (tests_ != 0) out += ", and " + report::CountText(tests_, "test file", "test files");
+    if (args_.convert.directory.empty() && !inputs_.tests().empty())
+      out += "; pass -o to convert their tests too";
+    return out + "\n";
+  }
+
+  const Args& args_;
+  DiagnosticSink sink_;
+  ConvertInputs inputs_;
+  ConvertOutput output_;
+  convert::Options options_;
+  base::Arena arena_;
+  std::vector<Conversion> conversions_;        // one for each policy
+  std::map<std::string, std::string> owners_;  // the classic policy behind each new one
+  std::size_t declined_ = 0;
+  std::size_t tests_ = 0;
+  std::chrono::steady_clock::time_point last_progress_ = std::chrono::steady_clock::now();
+};
+
+}  // namespace
+
+int RunConvert(const Args& args) { return ConvertRun(args).Run(); }
+
+}  // namespace portcullis::cli

@@ -1,0 +1,233 @@
+#include "cli/commands/convert_files.h"
+
+#include <algorithm>
+#include <cstdio>
+
+#include "cli/run/inputs.h"
+#include "cli/scan/live_cluster.h"
+#include "convert/convert.h"
+#include "doc/edit.h"
+
+namespace portcullis::cli {
+namespace {
+
+namespace fs = std::filesystem;
+
+bool IsKyvernoTestFile(const fs::path& file) { return file.stem() == "kyverno-test"; }
+
+bool LiesIn(const fs::path& path, const fs::path& directory) {
+  return std::mismatch(directory.begin(), directory.end(), path.begin(), path.end()).first ==
+         directory.end();
+}
+
+// Also in hidden directories, where libraries keep their tests.
+std::vector<fs::path> ManifestFilesBelow(const fs::path& directory, std::error_code& error) {
+  std::vector<fs::path> out;
+  for (fs::recursive_directory_iterator it(directory, error), end; !error && it != end;
+       it.increment(error)) {
+    const fs::path extension = it->path().extension();
+    if (it->path().filename() == ".git") it.disable_recursion_pending();
+    if (extension == ".yaml" || extension == ".yml" || extension == ".json")
+      out.push_back(it->path());
+  }
+  std::ranges::sort(out);
+  return out;
+}
+
+}  // namespace
+
+fs::path Resolved(const fs::path& path) {
+  std::error_code error;
+  const fs::path resolved = fs::weakly_canonical(fs::absolute(path, error), error);
+  return error ? path : resolved;
+}
+
+ConvertInputs::ConvertInputs(const Args& args, DiagnosticSink& sink) : sink_(sink) {
+  for (const std::string& path : args.policies) AddPath(path);
+  // A test may add files, but no further tests.
+  for (const input::Document& test : std::vector(tests_)) {
+    for (const std::string_view list : {"policies", "exceptions"}) {
+      for (const doc::Value& path : doc::Items(test.root, list)) {
+        const fs::path file =
+            (fs::path(test.input).parent_path() / (path.is_string() ? path.as_string() : ""))
+                .lexically_normal();
+        if (std::error_code error; fs::is_regular_file(file, error))
+          AddFile({.path = file.string(), .from_folder = true});
+      }
+    }
+  }
+  input::Diagnostics problems;
+  for (const input::InputFile& file : input::ExpandPaths(args.crds, &problems)) {
+    for (const input::Document& document : Read(file.path, input::Shape::kObjects)) {
+      if (document.role == input::DocumentRole::kCrd) crds_.push_back(document);
+    }
+  }
+  std::size_t seen = 0;
+  sink_.Take(problems, &seen);
+  if (args.scan.enabled) AddCluster(args);
+}
+
+std::vector<input::Document> ConvertInputs::Parse(const std::string& name, std::string text,
+                                                  input::Shape shape, bool reports) {
+  input::DocumentStream& stream = streams_.emplace_back(
+      std::vector{input::TextInput(name, texts_.emplace_back(std::move(text)))},
+      input::StreamOptions{.keep_limit = input::kKeepAll, .shape = shape});
+  std::vector<input::Document> out;
+  for (input::Document document; stream.Next(&document);) out.push_back(document);
+  std::size_t seen = 0;
+  if (reports) sink_.Take(stream.diagnostics(), &seen);
+  return out;
+}
+
+std::vector<input::Document> ConvertInputs::Read(const fs::path& file, input::Shape shape) {
+  base::Result<std::string> text = ReadText(file.string());
+  if (!text.ok()) {
+    sink_.Error(text.error());
+    return {};
+  }
+  read_.insert(Resolved(file));
+  return Parse(file.string(), std::move(text).value(), shape, false);
+}
+
+void ConvertInputs::AddPath(const std::string& path) {
+  std::error_code error;
+  if (fs::is_directory(path, error)) {
+    if (root_.empty()) root_ = Resolved(path);
+    for (const fs::path& file : ManifestFilesBelow(path, error))
+      AddFile({.path = file.string(), .from_folder = true});
+    if (error) sink_.Error({base::ErrorCode::kIo, "cannot read " + path + ": " + error.message()});
+    return;
+  }
+  input::Diagnostics problems;
+  for (const input::InputFile& file : input::ExpandPaths({&path, 1}, &problems)) AddFile(file);
+  std::size_t seen = 0;
+  sink_.Take(problems, &seen);
+}
+
+void ConvertInputs::AddFile(const input::InputFile& input) {
+  const fs::path file = input.path;
+  const bool is_named = !input.from_folder;
+  const fs::path resolved = Resolved(file);
+  if (!added_.insert(resolved).second) return;
+  base::Result<std::string> text = ReadText(input);
+  if (!text.ok()) return sink_.Error(text.error());
+  read_.insert(resolved);
+  if (file != "-") {
+    if (root_.empty()) root_ = resolved.parent_path();
+    while (!LiesIn(resolved, root_) && root_.has_relative_path()) root_ = root_.parent_path();
+  }
+  const auto mentions = [&](std::string_view word) {
+    return text->find(word) != std::string::npos;
+  };
+  if (IsKyvernoTestFile(file) || (mentions("cli.kyverno.io/") && mentions("kind: Test"))) {
+    for (const input::Document& test :
+         Parse(file.string(), std::move(text).value(), input::Shape::kValues, true))
+      tests_.push_back(test);
+    return;
+  }
+  // Of the files that were only found, those count that may hold a classic policy.
+  const bool is_classic =
+      mentions(" kyverno.io/v") || mentions("\"kyverno.io/v") || mentions("'kyverno.io/v");
+  const bool reports = is_named || (is_classic && mentions("Policy"));
+  if (reports || mentions("CustomResourceDefinition"))
+    Take(Parse(file.string(), std::move(text).value(), input::Shape::kObjects, reports), is_named);
+}
+
+void ConvertInputs::Take(const std::vector<input::Document>& documents, bool is_named) {
+  const std::size_t before = policies_.size() + exceptions_.size();
+  std::vector<input::Document> others;
+  for (const input::Document& document : documents) {
+    // Chainsaw tests assert the status of a policy with a document that has no spec.
+    if (!is_named && document.root.Find("spec") == nullptr &&
+        document.root.Find("status") != nullptr)
+      continue;
+    if (convert::IsClassicPolicy(document)) {
+      policies_.push_back(document);
+    } else if (convert::IsClassicException(document)) {
+      exceptions_.push_back(document);
+    } else {
+      if (document.role == input::DocumentRole::kCrd) crds_.push_back(document);
+      others.push_back(document);
+    }
+  }
+  if (policies_.size() + exceptions_.size() != before)
+    others_.insert(others_.end(), others.begin(), others.end());
+}
+
+void ConvertInputs::AddCluster(const Args& args) {
+  const std::shared_ptr<LiveCluster> cluster = LiveCluster::Connect(args, sink_);
+  constexpr std::pair<const char*, const char*> kKinds[] = {
+      {"kyverno.io/v1", "ClusterPolicy"},
+      {"kyverno.io/v1", "Policy"},
+      {"kyverno.io/v2", "ClusterCleanupPolicy"},
+      {"kyverno.io/v2", "CleanupPolicy"},
+      {"kyverno.io/v2", "PolicyException"},
+      {"apiextensions.k8s.io/v1", "CustomResourceDefinition"}};
+  for (const auto& [version, kind] : kKinds) {
+    if (cluster == nullptr) return;
+    const auto resource = cluster->client().ResourceOf(version, kind);
+    if (!resource.ok()) {
+      if (resource.error().code != base::ErrorCode::kNotFound) sink_.Error(resource.error());
+      continue;
+    }
+    const auto add = [&](const doc::Value& object) {
+      base::Arena arena;
+      const doc::Value* metadata = object.Find("metadata");
+      const std::string name = StoredPath(**resource, std::string(metadata->StringAt("namespace")),
+                                          std::string(metadata->StringAt("name")));
+      Take(Parse(name, StoredYaml(doc::WithoutEntry(arena, object, "status")),
+                 input::Shape::kObjects, true),
+           true);
+      return true;
+    };
+    constexpr int kPerPage = 20;  // a CRD can exceed a megabyte
+    const auto listed = cluster->client().List(**resource, {.page_size = kPerPage}, add);
+    if (!listed.ok()) sink_.Error(listed.error());
+  }
+}
+
+fs::path ConvertInputs::PlaceOf(const fs::path& file) const {
+  const fs::path resolved = Resolved(file);
+  return LiesIn(resolved, root_) ? resolved.lexically_relative(root_) : fs::path();
+}
+
+fs::path ConvertInputs::PlaceOf(const input::Document& document) const {
+  if (document.input == "-") return "policies.yaml";
+  // An object of a cluster is called RESOURCE/[NAMESPACE/]NAME.
+  return WasRead(document.input) ? PlaceOf(fs::path(document.input))
+                                 : fs::path(std::string(document.input) + ".yaml");
+}
+
+void ConvertOutput::Write(const fs::path& directory, const ConvertInputs& inputs, bool replaces,
+                          DiagnosticSink& sink) const {
+  const std::size_t errors = sink.errors();
+  for (const auto& [place, text] : files_) {
+    const fs::path file = directory / place;
+    if (std::error_code error; !fs::exists(file, error)) continue;
+    if (inputs.WasRead(file)) {
+      sink.Error({base::ErrorCode::kForbidden,
+                  file.string() + " is an input; choose another directory for -o"});
+    } else if (!replaces && ReadText(file.string()).value_or("") != text) {
+      sink.Error({base::ErrorCode::kDuplicate,
+                  file.string() + " exists with other contents; pass --force to replace it"});
+    }
+  }
+  for (auto entry = files_.begin(); entry != files_.end() && sink.errors() == errors; ++entry) {
+    const fs::path file = directory / entry->first;
+    const std::string temporary = file.string() + ".tmp";
+    std::error_code error;
+    fs::create_directories(file.parent_path(), error);
+    // Through a new file, so that a hard link to an input is replaced and not written to.
+    std::FILE* out = std::fopen(temporary.c_str(), "wxe");
+    const std::string& text = entry->second;
+    const bool is_whole =
+        out != nullptr && std::fwrite(text.data(), 1, text.size(), out) == text.size();
+    if (out == nullptr || std::fclose(out) != 0 || !is_whole ||
+        std::rename(temporary.c_str(), file.c_str()) != 0) {
+      sink.Error({base::ErrorCode::kIo, "cannot write " + file.string()});
+      if (out != nullptr) fs::remove(temporary, error);
+    }
+  }
+}
+
+}  // namespace portcullis::cli

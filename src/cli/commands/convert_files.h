@@ -1,0 +1,77 @@
+#ifndef PORTCULLIS_CLI_COMMANDS_CONVERT_FILES_H_
+#define PORTCULLIS_CLI_COMMANDS_CONVERT_FILES_H_
+
+// What `convert` reads, from files or a cluster, and the directory that it writes. One thread.
+
+#include <deque>
+#include <filesystem>
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "cli/args/args.h"
+#include "cli/run/diagnostics.h"
+#include "input/document_stream.h"
+
+namespace portcullis::cli {
+
+// Absolute and without links, also of a file that does not exist.
+std::filesystem::path Resolved(const std::filesystem::path& path);
+
+class ConvertInputs {
+ public:
+  // Reads everything, and tells `sink` what is wrong. A test brings its policies and exceptions.
+  ConvertInputs(const Args& args, DiagnosticSink& sink);
+
+  const std::vector<input::Document>& policies() const { return policies_; }
+  const std::vector<input::Document>& exceptions() const { return exceptions_; }
+  const std::vector<input::Document>& crds() const { return crds_; }
+  const std::vector<input::Document>& tests() const { return tests_; }
+  // Other documents in the files of classic policies.
+  const std::vector<input::Document>& others() const { return others_; }
+
+  // The documents of a file that a test names. They live as long as this.
+  std::vector<input::Document> Read(const std::filesystem::path& file, input::Shape shape);
+  bool WasRead(const std::filesystem::path& file) const { return read_.contains(Resolved(file)); }
+  // The path below the output directory for what is made of this document, or of this file.
+  std::filesystem::path PlaceOf(const input::Document& document) const;
+  std::filesystem::path PlaceOf(const std::filesystem::path& file) const;
+
+ private:
+  std::vector<input::Document> Parse(const std::string& name, std::string text, input::Shape shape,
+                                     bool reports);
+  void AddPath(const std::string& path);
+  void AddFile(const input::InputFile& input);
+  void Take(const std::vector<input::Document>& documents, bool is_named);
+  void AddCluster(const Args& args);
+
+  DiagnosticSink& sink_;
+  std::deque<std::string> texts_;
+  std::deque<input::DocumentStream> streams_;
+  std::set<std::filesystem::path> added_;
+  std::set<std::filesystem::path> read_;
+  std::filesystem::path root_;  // the directory that holds all inputs
+  std::vector<input::Document> policies_, exceptions_, crds_, tests_, others_;
+};
+
+// Files that are written together at the end, or not at all.
+class ConvertOutput {
+ public:
+  void Append(const std::filesystem::path& place, std::string_view text) { files_[place] += text; }
+  void Set(const std::filesystem::path& place, std::string text) {
+    files_[place] = std::move(text);
+  }
+  bool Has(const std::filesystem::path& place) const { return files_.contains(place); }
+
+  // Never replaces an input, and another file with other contents only if `replaces`.
+  void Write(const std::filesystem::path& directory, const ConvertInputs& inputs, bool replaces,
+             DiagnosticSink& sink) const;
+
+ private:
+  std::map<std::filesystem::path, std::string> files_;
+};
+
+}  // namespace portcullis::cli
+
+#endif  // PORTCULLIS_CLI_COMMANDS_CONVERT_FILES_H_

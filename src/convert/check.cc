@@ -1,0 +1,197 @@
+#include "convert/check.h"
+
+#include <algorithm>
+
+#include "autogen/skips.h"
+#include "base/join.h"
+#include "base/text.h"
+#include "convert/rules/documents.h"
+#include "json/json.h"
+#include "search/search.h"
+
+namespace portcullis::convert {
+namespace {
+
+using doc::Value;
+using match::Operation;
+using search::Admission;
+
+world::Options WorldOptions() {
+  world::Options options;
+  options.clock =
+      std::make_shared<provider::FixedClock>(std::int64_t{1'767'225'600} * 1'000'000'000);
+  return options;
+}
+
+bool HasNull(const Value& value) {
+  const auto is_or_has = [](const Value& part) { return part.is_null() || HasNull(part); };
+  if (value.is_list()) return std::ranges::any_of(value.as_list(), is_or_has);
+  return value.is_map() && std::ranges::any_of(value.as_map(), is_or_has, &doc::MapEntry::value);
+}
+
+match::AdmissionRequest RequestOf(const search::Counterexample& example) {
+  match::AdmissionRequest request;
+  request.operation = example.operation;
+  request.object = example.object;
+  request.old_object = example.old_object;
+  request.kind.kind = example.object.StringAt("kind");
+  return request;
+}
+
+// The differences that docs/convert.md lists, none of which admits a new object that was denied.
+class KnownDifferences {
+ public:
+  KnownDifferences(const Drafts& drafts, const schema::TypeTable& types, bool is_native)
+      : types_(types), is_native_(is_native) {
+    for (const Draft& draft : drafts) {
+      verifies_images_ = verifies_images_ || draft.kind == "ImageValidatingPolicy";
+      has_overrides_ = has_overrides_ || draft.suffix.ends_with("-audit");
+      looks_up_ = looks_up_ || draft.looks_up;
+      for (const Rule& rule : draft.rules)
+        has_controllers_ =
+            has_controllers_ || rule.selection.has_controllers() || !rule.suffix.empty();
+    }
+  }
+
+  bool operator()(const search::Counterexample& example) const {
+    const search::Decision& before = example.before;
+    const search::Decision& after = example.after;
+    const bool was_denied = before.admission == Admission::kDenied;
+    const bool is_denied = after.admission == Admission::kDenied;
+    const auto has_error = [](const search::Decision& decision) {
+      return std::ranges::any_of(decision.objections, &search::Objection::is_error);
+    };
+    // Where the original cannot be evaluated, only the admission must be the same.
+    if (has_error(before) && (was_denied == is_denied || example.operation == Operation::kDelete))
+      return true;
+    // The search has no registry, and no objects to look up.
+    if ((verifies_images_ || looks_up_) && has_error(before)) return true;
+    // An API server removes null from a custom resource before any policy sees it.
+    const bool is_guess = types_.FindKindOf(example.object) == nullptr;
+    if (is_guess && (HasNull(example.object) || HasNull(example.old_object))) return true;
+    if (is_guess && base::HasWildcard(MapIn(example.object, "metadata").StringAt("name")))
+      return true;
+    const match::AdmissionRequest request = RequestOf(example);
+    if (is_native_ && autogen::ReleasesPod(request) && after.effects.empty() && !is_denied)
+      return true;
+    // A report of an Audit override lists an existing violation if an update changes nothing.
+    if (has_overrides_ && before.admission == Admission::kAudited &&
+        after.admission == Admission::kAdmitted && example.operation == Operation::kUpdate)
+      return true;
+    // An object without a schema may have a type or lack a field that no real one does.
+    if ((is_guess || example.operation == Operation::kDelete) && has_error(after) &&
+        !before.objections.empty() && was_denied == is_denied)
+      return true;
+    return has_controllers_ && !was_denied && before.objections.empty() && after.effects.empty() &&
+           request.kind.kind != "Pod" && !autogen::WhySkipped({}, request).empty();
+  }
+
+ private:
+  const schema::TypeTable& types_;
+  bool is_native_;
+  bool has_overrides_ = false;
+  bool looks_up_ = false;
+  bool verifies_images_ = false;
+  bool has_controllers_ = false;
+};
+
+base::Error Describe(const search::Counterexample& example) {
+  std::string text = "the conversion differs from the original on this ";
+  text.append(match::OperationName(example.operation)).append(": ");
+  text += base::Join(search::Compare(example.before, example.after), ", ", search::ChangeText);
+  base::Error out(base::ErrorCode::kUnsupported, text);
+  out.hint = json::ToString(example.object);
+  if (example.old_object.is_map()) out.hint += ", which was " + json::ToString(example.old_object);
+  for (const auto& [side, decision] :
+       {std::pair{"original", &example.before}, std::pair{"conversion", &example.after}}) {
+    out.hint.append("; ").append(side).append(": ").append(decision->ToString());
+    if (!decision->objections.empty()) out.hint += " (" + decision->objections[0].message + ")";
+    for (const search::Effect& effect : decision->effects) {
+      for (const search::Effect::Field& field : effect.fields)
+        out.hint += ", " + field.path + "=" + field.value;
+    }
+  }
+  if (!example.before.objections.empty()) out.path = example.before.objections[0].policy_path;
+  return out;
+}
+
+std::string WhatIsUnchecked(const Drafts& drafts, const search::Result& result) {
+  std::vector<std::string> parts;
+  const auto note = [&](bool holds, const char* part) {
+    if (holds && std::ranges::count(parts, part) == 0) parts.emplace_back(part);
+  };
+  for (const Draft& draft : drafts) {
+    note(draft.looks_up, "lookups");
+    note(draft.kind == "ImageValidatingPolicy", "signatures");
+    note(draft.spec.Find("targetMatchConstraints") != nullptr, "targets");
+    for (const Rule& rule : draft.rules) {
+      for (const Resource& resource : rule.selection.resources)
+        note(!resource.subresource.empty() && resource.subresource != "ephemeralcontainers",
+             "subresources");
+    }
+  }
+  note(parts.empty() && result.matched == 0, "any request that it applies to");
+  return base::Join(parts);
+}
+
+}  // namespace
+
+LoadedPolicies::LoadedPolicies(std::span<const input::Document> documents,
+                               std::span<const input::Document> crds)
+    : builder_(WorldOptions()) {
+  Load(documents, crds);
+}
+
+LoadedPolicies::LoadedPolicies(std::string text, std::span<const input::Document> crds)
+    : text_(std::move(text)), builder_(WorldOptions()) {
+  stream_.emplace(std::vector{input::TextInput("the conversion", text_)},
+                  input::StreamOptions{.keep_limit = input::kKeepAll});
+  std::vector<input::Document> documents;
+  for (input::Document document; stream_->Next(&document);) documents.push_back(document);
+  for (const input::Diagnostic& problem : stream_->diagnostics()) errors_.push_back(problem.error);
+  Load(documents, crds);
+}
+
+void LoadedPolicies::Load(std::span<const input::Document> documents,
+                          std::span<const input::Document> crds) {
+  for (const input::Document& crd : crds) builder_.Add(crd, world::Given::kObject);
+  for (const input::Document& document : documents) {
+    builder_.Add(document, world::Given::kPolicy);
+    documents_.push_back(document.root);
+  }
+  snapshot_ = builder_.Build();
+  for (const input::Diagnostic& problem : builder_.diagnostics()) {
+    if (problem.severity == input::Severity::kError) errors_.push_back(problem.error);
+  }
+}
+
+CheckResult CheckConversion(const LoadedPolicies& original, const LoadedPolicies& converted,
+                            const Drafts& drafts, const Options& options) {
+  search::Options wanted;
+  wanted.seed = options.seed;
+  wanted.max_objects = options.max_objects;
+  wanted.max_counterexamples = 1;
+  wanted.operations = {Operation::kCreate, Operation::kUpdate};
+  if (std::ranges::any_of(
+          drafts, [](const Draft& draft) { return draft.rules[0].selection.Has("DELETE"); }))
+    wanted.operations.push_back(Operation::kDelete);
+  wanted.is_expected = KnownDifferences(drafts, *original.snapshot().types, options.is_native);
+  base::Arena arena;
+  const search::Result result =
+      search::FindDifferences({&original.snapshot(), original.documents(), {}},
+                              {&converted.snapshot(), converted.documents(), {}}, wanted, arena);
+  CheckResult out{std::nullopt, {}, result.objects, WhatIsUnchecked(drafts, result)};
+  if (result.counterexamples.empty()) return out;
+  const search::Counterexample& example = result.counterexamples[0];
+  out.difference = Describe(example);
+  if (example.after.by_error) {
+    // CEL has no other way to name the field.
+    constexpr std::string_view kWords = "no such key: ";
+    const std::string& message = example.after.objections[0].message;
+    if (const std::size_t at = message.rfind(kWords); at != std::string::npos)
+      out.absent_field = message.substr(at + kWords.size());
+  }
+  return out;
+}
+
+}  // namespace portcullis::convert

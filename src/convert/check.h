@@ -1,0 +1,53 @@
+#ifndef PORTCULLIS_CONVERT_CHECK_H_
+#define PORTCULLIS_CONVERT_CHECK_H_
+
+// Loads policies as `apply` does, and searches for a request on which a conversion differs from its
+// original. One thread.
+
+#include <memory>
+#include <optional>
+#include <span>
+#include <string>
+
+#include "convert/convert.h"
+#include "convert/rules/rule.h"
+#include "input/document_stream.h"
+#include "world/builder.h"
+
+namespace portcullis::convert {
+
+// Policies and exceptions, compiled with the CRDs of the kinds that they name.
+class LoadedPolicies {
+ public:
+  LoadedPolicies(std::span<const input::Document> documents, std::span<const input::Document> crds);
+  // From YAML, which is copied.
+  LoadedPolicies(std::string text, std::span<const input::Document> crds);
+
+  const base::ErrorList& errors() const { return errors_; }
+  const engine::Snapshot& snapshot() const { return *snapshot_; }
+  const std::vector<doc::Value>& documents() const { return documents_; }
+
+ private:
+  void Load(std::span<const input::Document> documents, std::span<const input::Document> crds);
+
+  std::string text_;
+  std::optional<input::DocumentStream> stream_;
+  world::Builder builder_;
+  std::shared_ptr<const engine::Snapshot> snapshot_;
+  std::vector<doc::Value> documents_;
+  base::ErrorList errors_;
+};
+
+struct CheckResult {
+  std::optional<base::Error> difference;  // its path is in the original
+  std::string absent_field;               // if it is that the conversion cannot read this field
+  std::size_t objects = 0;
+  std::string unchecked;
+};
+
+CheckResult CheckConversion(const LoadedPolicies& original, const LoadedPolicies& converted,
+                            const Drafts& drafts, const Options& options);
+
+}  // namespace portcullis::convert
+
+#endif  // PORTCULLIS_CONVERT_CHECK_H_

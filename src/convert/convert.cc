@@ -1,0 +1,353 @@
+#include "convert/convert.h"
+
+#include <algorithm>
+#include <set>
+
+#include "autogen/native.h"
+#include "base/shorten.h"
+#include "base/text.h"
+#include "convert/check.h"
+#include "convert/rules/checks.h"
+#include "convert/rules/documents.h"
+#include "convert/rules/rule.h"
+#include "convert/yaml_text.h"
+#include "json/json.h"
+#include "world/policy_sources.h"
+
+namespace portcullis::convert {
+namespace {
+
+using doc::Value;
+
+std::string NamespaceOf(const input::Document& policy) {
+  if (policy.kind.starts_with("Cluster")) return {};
+  return policy.namespace_name().empty() ? "default" : std::string(policy.namespace_name());
+}
+
+// A rule's name as a part of a policy's: `Check Image` is `check-image`.
+std::string AsNamePart(std::string_view name) {
+  std::string out;
+  for (const char c : name) {
+    const char lower = c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c;
+    if ((lower >= 'a' && lower <= 'z') || base::IsDigit(lower)) {
+      out += lower;
+    } else if (!out.empty() && out.back() != '-') {
+      out += '-';
+    }
+  }
+  if (out.ends_with('-')) out.pop_back();
+  return out;
+}
+
+// A policy that is the only one of its kind keeps the classic name. The others add their rule's.
+void NameDrafts(Drafts& drafts, const Source& source) {
+  // Kyverno puts the name into labels.
+  constexpr std::size_t kLongest = 63;
+  std::set<std::string> taken;
+  for (Draft& draft : drafts) {
+    const Rule& rule = draft.rules[0];
+    const bool is_alone = std::ranges::all_of(
+        drafts, [&](const Draft& other) { return other.rules[0].path == rule.path; });
+    std::string name =
+        source.is_native && !source.ns.empty() ? source.ns + "-" + source.name : source.name;
+    const std::string part = AsNamePart(rule.name);
+    if (!is_alone)
+      name +=
+          "-" + (part.starts_with(source.name + "-") ? part.substr(source.name.size() + 1) : part);
+    name += rule.suffix + draft.suffix;
+    if (name.ends_with('-')) name.pop_back();
+    if (name != source.name && (name.size() > kLongest || taken.contains(name))) {
+      const std::string mark = std::to_string(base::HashBytes(name + rule.path) % 100'000);
+      name = AsNamePart(name.substr(0, kLongest - 6)) + "-" + mark;
+    }
+    draft.name = *taken.insert(name).first;
+  }
+}
+
+// Rules that mutate the same kinds, in their order.
+std::vector<std::vector<Rule>> MutationGroups(const std::vector<Rule>& rules) {
+  std::vector<std::vector<Rule>> groups;
+  for (const Rule& rule : rules) {
+    std::vector<Rule> joined;
+    std::erase_if(groups, [&](const std::vector<Rule>& group) {
+      const bool overlaps = std::ranges::any_of(
+          group, [&](const Rule& other) { return other.selection.Overlaps(rule.selection); });
+      if (overlaps) joined.insert(joined.end(), group.begin(), group.end());
+      return overlaps;
+    });
+    joined.push_back(rule);
+    groups.push_back(std::move(joined));
+  }
+  return groups;
+}
+
+Drafts DraftsOf(const Source& source, Job& job) {
+  Drafts out;
+  if (source.document.StringAt("kind").ends_with("CleanupPolicy")) {
+    ConvertCleanup(source, job, out);
+    return out;
+  }
+  const std::vector<Rule> rules = RulesOf(source, job);
+  if (rules.empty()) job.Decline("it has no rules");
+  if (source.spec.StringAt("applyRules") == "One" && doc::Items(source.spec, "rules").size() > 1) {
+    const Job::Place place(job, "spec.applyRules", false);
+    job.Decline(
+        "CEL policies are independent, so none can stop the next; exclude its objects from the "
+        "later rules");
+  }
+  std::vector<Rule> mutations;
+  for (const Rule& rule : rules) {
+    const Job::Place place(job, rule.path, false);
+    const auto has = [&](std::string_view body) { return doc::Member(rule.body, body) != nullptr; };
+    const std::size_t first = out.size();
+    if (job.refusal()) break;
+    if (has("verifyImages")) {
+      ConvertVerifyImages(rule, source, job, out);
+    } else if (has("validate")) {
+      ConvertValidate(rule, source, job, out);
+    } else if (has("generate")) {
+      ConvertGenerate(rule, source, job, out);
+    } else if (doc::Member(MapIn(rule.body, "mutate"), "targets") != nullptr) {
+      ConvertMutateExisting(rule, source, job, out);
+    } else {
+      mutations.push_back(rule);
+    }
+    if (has("reportProperties") && out.size() > first)
+      out[first].notes.emplace_back(
+          "reportProperties are not converted; auditAnnotations can replace them.");
+  }
+  for (const std::vector<Rule>& group : MutationGroups(mutations)) {
+    if (!job.refusal()) ConvertMutate(group, source, job, out);
+  }
+  // In the order of the rules. A longer path has a greater index.
+  std::ranges::stable_sort(out, {}, [](const Draft& draft) {
+    return std::pair(draft.rules[0].path.size(), draft.rules[0].path);
+  });
+  return out;
+}
+
+// The CRDs of the kinds that the policy names. Compiling all of a cluster's would take seconds.
+std::vector<input::Document> CrdsFor(const input::Document& policy,
+                                     std::span<const input::Document> crds) {
+  const std::string text = json::ToString(policy.root);
+  std::vector<input::Document> out;
+  for (const input::Document& crd : crds) {
+    const Value names = MapIn(MapIn(crd.root, "spec"), "names");
+    if (text.find(names.StringAt("kind")) != std::string::npos ||
+        text.find("/" + std::string(names.StringAt("plural"))) != std::string::npos)
+      out.push_back(crd);
+  }
+  return out;
+}
+
+class PolicyConverter {
+ public:
+  PolicyConverter(const input::Document& policy, std::span<const input::Document> exceptions,
+                  const Options& options)
+      : policy_(policy),
+        exceptions_(exceptions),
+        options_(options),
+        crds_(CrdsFor(policy, options.crds)) {}
+
+  Conversion Run() {
+    std::vector<input::Document> documents{policy_};
+    documents.insert(documents.end(), exceptions_.begin(), exceptions_.end());
+    const LoadedPolicies original(documents, crds_);
+    if (!original.errors().empty()) {
+      out_.state = Conversion::State::kInvalid;
+      out_.problems = original.errors();
+      return out_;
+    }
+    Job job(arena_, *original.snapshot().types);
+    Source source = SourceOf(original);
+    // What is printed without the tolerance is checked with it: the two differ by design.
+    source.keeps_tolerance = true;
+    // The search names the fields that the author's own CEL must guard, one at a time.
+    constexpr std::size_t kMostGuards = 6;
+    for (;; out_ = {}) {
+      std::string field;
+      if (!Translate(source, job)) return out_;
+      if (Check(original, field)) break;
+      if (field.empty() || source.absent_fields.size() == kMostGuards ||
+          !source.absent_fields.insert(field).second)
+        return out_;
+    }
+    source.keeps_tolerance = options_.keeps_tolerance;
+    if (!source.keeps_tolerance && Translate(source, job)) Load();
+    return out_;
+  }
+
+ private:
+  Source SourceOf(const LoadedPolicies& original) const {
+    Source source;
+    source.document = policy_.root;
+    source.spec = MapIn(policy_.root, "spec");
+    source.name = policy_.name();
+    source.ns = NamespaceOf(policy_);
+    source.is_native = options_.is_native;
+    source.ignores_errors =
+        MapIn(source.spec, "webhookConfiguration")
+            .StringAt("failurePolicy", source.spec.StringAt("failurePolicy")) == "Ignore";
+    for (const engine::PolicySet::Member& family : original.snapshot().policies->families()) {
+      for (std::size_t i = 0; i < family.set->size(); ++i) {
+        source.reads |= family.set->info(i).reads;
+        source.reads |= family.set->info(i).exception_reads;
+      }
+    }
+    return source;
+  }
+
+  bool Decline(base::Error reason, const input::Document& where) {
+    reason.span = world::LocateText(where, reason.path);
+    out_ = {};
+    out_.state = Conversion::State::kDeclined;
+    out_.problems.push_back(std::move(reason));
+    return false;
+  }
+
+  bool Translate(const Source& source, Job& job) {
+    drafts_ = DraftsOf(source, job);
+    if (job.refusal()) return Decline(*job.refusal(), policy_);
+    NameDrafts(drafts_, source);
+    out_.text.clear();
+    out_.exceptions.clear();
+    out_.policies.clear();
+    out_.notes.clear();
+    std::vector<Value> exemptions;
+    for (const input::Document& exception : exceptions_) {
+      std::string& text = out_.exceptions.emplace_back();
+      for (const Value& converted : ConvertException(exception.root, source, drafts_, job)) {
+        exemptions.push_back(converted);
+        if (!source.is_native) text += "---\n" + PolicyYaml(converted);
+      }
+      if (!job.refusal()) continue;
+      job.refusal()->message.insert(0, "its exception " + std::string(exception.name()) + ": ");
+      return Decline(*job.refusal(), exception);
+    }
+    return std::ranges::all_of(drafts_,
+                               [&](Draft& draft) { return Write(draft, source, exemptions); });
+  }
+
+  bool Write(Draft& draft, const Source& source, const std::vector<Value>& exemptions) {
+    std::vector<Value> objects{
+        Object(arena_, {{"apiVersion", Value::String(kCelPolicyVersion)},
+                        {"kind", doc::MakeString(arena_, KindOf(draft, source))},
+                        {"metadata", MetadataFor(source.document, draft.name,
+                                                 !source.is_native && !source.ns.empty(), arena_)},
+                        {"spec", draft.spec}})};
+    if (source.is_native && !MakeNative(draft, exemptions, objects)) return false;
+    out_.text += "---\n";
+    for (const std::string& note : draft.notes) {
+      out_.text += "# " + OneLine(note) + "\n";
+      if (std::ranges::count(out_.notes, note) == 0) out_.notes.push_back(note);
+    }
+    for (const Value& object : objects)
+      out_.text += (&object == objects.data() ? "" : "---\n") + PolicyYaml(object);
+    NewPolicy& made = out_.policies.emplace_back();
+    made.kind = objects[0].StringAt("kind");
+    made.name = draft.name;
+    for (const Rule& rule : draft.rules) {
+      made.rules.push_back(rule.name);
+      for (const Resource& resource : rule.selection.resources) {
+        made.rules.push_back(resource.rule_name);
+        made.kinds.push_back(resource.kind);
+      }
+    }
+    return true;
+  }
+
+  // The policy and its binding, under the policy's own name.
+  bool MakeNative(const Draft& draft, const std::vector<Value>& exemptions,
+                  std::vector<Value>& objects) {
+    const Value metadata = MapIn(objects[0], "metadata");
+    const autogen::NativeForm form = autogen::ToNative(objects[0], exemptions, arena_).front();
+    if (!form.refusals.empty() || draft.looks_up) {
+      return Decline(
+          {base::ErrorCode::kUnsupported,
+           "it has no native form: " +
+               (form.refusals.empty() ? "native policies make no lookups" : form.refusals[0]),
+           draft.rules[0].path},
+          policy_);
+    }
+    const Value name = ValueIn(metadata, "name");
+    Value policy = form.objects[0];
+    Value binding =
+        doc::SetAt(arena_, form.objects[1], doc::Path{"spec", "policyName"}, name).value();
+    const Value cel = MapIn(MapIn(draft.rules[0].body, "validate"), "cel");
+    if (const Value* kind = doc::Member(cel, "paramKind")) {
+      Value ref = MapIn(cel, "paramRef");
+      if (ref.StringAt("parameterNotFoundAction").empty())
+        ref = doc::WithEntry(arena_, ref, "parameterNotFoundAction", Value::String("Deny"));
+      policy = doc::SetAt(arena_, policy, doc::Path{"spec", "paramKind"}, *kind).value();
+      binding = doc::SetAt(arena_, binding, doc::Path{"spec", "paramRef"}, ref).value();
+    }
+    objects = {
+        doc::WithEntry(arena_, policy, "metadata", metadata),
+        doc::WithEntry(arena_, binding, "metadata",
+                       Object(arena_, {{"name", name}, {"labels", ValueIn(metadata, "labels")}}))};
+    return true;
+  }
+
+  // Null if the conversion does not compile, which declines the policy.
+  std::unique_ptr<LoadedPolicies> Load() {
+    std::string text = out_.text;
+    for (const std::string& exception : out_.exceptions) text += exception;
+    auto loaded = std::make_unique<LoadedPolicies>(std::move(text), crds_);
+    if (loaded->errors().empty()) return loaded;
+    const std::string& message = loaded->errors()[0].message;
+    base::Error reason(base::ErrorCode::kUnsupported,
+                       options_.is_native ? "it has no native form that an API server accepts"
+                                          : "the conversion is not a valid policy",
+                       drafts_[0].rules[0].path);
+    reason.hint = loaded->errors()[0].path + ": " + base::Shortened(OneLine(message), 300);
+    Decline(std::move(reason), policy_);
+    return nullptr;
+  }
+
+  bool Check(const LoadedPolicies& original, std::string& absent_field) {
+    const std::unique_ptr<LoadedPolicies> converted = Load();
+    if (converted == nullptr) return false;
+    CheckResult result = CheckConversion(original, *converted, drafts_, options_);
+    if (result.difference) {
+      absent_field = result.absent_field;
+      if (result.difference->path.empty()) result.difference->path = drafts_[0].rules[0].path;
+      return Decline(*result.difference, policy_);
+    }
+    out_.objects = result.objects;
+    out_.unchecked = result.unchecked;
+    return true;
+  }
+
+  const input::Document& policy_;
+  std::span<const input::Document> exceptions_;
+  const Options& options_;
+  std::vector<input::Document> crds_;
+  base::Arena arena_;
+  Drafts drafts_;
+  Conversion out_;
+};
+
+}  // namespace
+
+bool IsClassicPolicy(const input::Document& document) {
+  return document.role == input::DocumentRole::kKyvernoPolicy && document.kind.ends_with("Policy");
+}
+
+bool IsClassicException(const input::Document& document) {
+  return document.kind == "PolicyException" && document.api_version.starts_with("kyverno.io/");
+}
+
+bool RefersTo(const input::Document& exception, const input::Document& policy) {
+  const std::string ns = NamespaceOf(policy);
+  const std::string key = (ns.empty() ? "" : ns + "/") + std::string(policy.name());
+  return std::ranges::any_of(
+      doc::Items(MapIn(exception.root, "spec"), "exceptions"),
+      [&](const Value& entry) { return entry.StringAt("policyName") == key; });
+}
+
+Conversion Convert(const input::Document& policy, std::span<const input::Document> exceptions,
+                   const Options& options) {
+  return PolicyConverter(policy, exceptions, options).Run();
+}
+
+}  // namespace portcullis::convert

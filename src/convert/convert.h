@@ -1,0 +1,62 @@
+#ifndef PORTCULLIS_CONVERT_CONVERT_H_
+#define PORTCULLIS_CONVERT_CONVERT_H_
+
+// Converts one classic policy, with its exceptions, to CEL (docs/convert.md).
+//
+//   tree       the syntax tree of the CEL that is written, its simplifier and printer
+//   language   JMESPath, variables, conditions and patterns as such trees
+//   rules      each kind of rule as a policy
+//   check.cc   the search for an object on which the result differs from the original
+//
+// One thread for each call. A result owns all that it holds.
+
+#include <span>
+#include <string>
+#include <vector>
+
+#include "base/error.h"
+#include "input/document.h"
+
+namespace portcullis::convert {
+
+struct Options {
+  bool is_native = false;
+  // Keeps admitting updates of objects that already violate an enforcing rule.
+  bool keeps_tolerance = true;
+  std::size_t max_objects = 1500;  // of the search
+  std::uint64_t seed = 1;
+  std::span<const input::Document> crds;
+};
+
+// A policy that one or more classic rules have become.
+struct NewPolicy {
+  std::string kind;
+  std::string name;
+  std::vector<std::string> rules;  // their names, also those for Pod controllers
+  std::vector<std::string> kinds;  // that it matches
+};
+
+struct Conversion {
+  enum class State : std::uint8_t { kConverted, kDeclined, kInvalid };
+
+  State state = State::kConverted;
+  base::ErrorList problems;  // why it is declined or invalid, with file and line
+  std::string text;          // the YAML of the new policies, with their notes as comments
+  std::vector<std::string> exceptions;  // the YAML for each exception that was given; may be empty
+  std::vector<NewPolicy> policies;
+  std::vector<std::string> notes;
+  std::size_t objects = 0;  // on which the search compared both
+  std::string unchecked;    // what the search could not exercise; empty if nothing
+};
+
+bool IsClassicPolicy(const input::Document& document);
+bool IsClassicException(const input::Document& document);
+// Whether the classic exception names the policy.
+bool RefersTo(const input::Document& exception, const input::Document& policy);
+
+Conversion Convert(const input::Document& policy, std::span<const input::Document> exceptions,
+                   const Options& options);
+
+}  // namespace portcullis::convert
+
+#endif  // PORTCULLIS_CONVERT_CONVERT_H_

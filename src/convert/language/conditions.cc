@@ -1,0 +1,380 @@
+#include "convert/language/conditions.h"
+
+#include <algorithm>
+
+#include "base/text.h"
+#include "convert/language/text_tests.h"
+#include "convert/tree/simplify.h"
+#include "go/text.h"
+#include "json/json.h"
+#include "pattern/operators.h"
+
+namespace portcullis::convert {
+namespace {
+
+using pattern::Operator;
+
+bool IsNumber(const Case& one) { return one.is(Type::kInt) || one.is(Type::kDouble); }
+
+// The number that a constant string spells; null if none.
+Expr NumberIn(const std::string& text) {
+  std::int64_t whole = 0;
+  double number = 0;
+  if (go::ParseInt(text, whole) == go::NumberStatus::kOk) return Int(whole);
+  const bool is_number = go::ParseFloat(text, number) == go::NumberStatus::kOk &&
+                         text.find_first_of("iInN") == std::string::npos;
+  return is_number ? Literal(doc::Value::Double(number)) : nullptr;
+}
+
+// One way to read a scalar: when it can be read so, and what it then is.
+struct Reading {
+  Expr is_possible = Bool(false);
+  Expr value = Null();
+};
+
+Reading AsNumber(const Case& one) {
+  if (IsNumber(one)) return {Bool(true), one.value};
+  if (one.value->op == Op::kString) {
+    const Expr number = NumberIn(one.value->text);
+    return number != nullptr ? Reading{Bool(true), number} : Reading();
+  }
+  if (one.shape.is_duration) return {};
+  return {Test(one.value, "matches", Text("^[-+]?([0-9]+[.]?[0-9]*|[.][0-9]+)([eE][-+]?[0-9]+)?$")),
+          Call("double", {one.value}, Type::kDouble)};
+}
+
+// A number counts seconds. The string "0" is no duration here, unless `takes_zero`.
+Reading AsDuration(const Case& one, bool takes_zero = false) {
+  if (one.shape.is_duration) return {Bool(true), one.value};
+  if (IsNumber(one)) {
+    const Expr seconds = one.is(Type::kInt) ? one.value : Call("int", {one.value}, Type::kInt);
+    return {Bool(true), Call("duration", {Plus(ToText(seconds), Text("s"))})};
+  }
+  if (one.shape.is_name && !one.is_constant()) return {};
+  return {
+      And(IsDurationText(one.value), takes_zero ? Bool(true) : Not(Equal(one.value, Text("0")))),
+      Call("duration", {one.value})};
+}
+
+Expr IsQuantity(const Case& one) {
+  if (!one.is(Type::kString) || one.shape.is_duration) return Bool(false);
+  return one.shape.is_quantity ? Bool(true) : IsQuantityText(one.value);
+}
+
+Expr CompareNumbers(std::string_view op, const Expr& a, const Expr& b) {
+  const bool mixes = op == "==" && a->type != b->type && a->type != Type::kAny;
+  return Binary(op, mixes ? Call("dyn", {a}) : a, b);
+}
+
+// `a OP b` as durations if both are, and else `otherwise`.
+Expr ByDuration(std::string_view op, const Case& a, const Case& b, const Expr& otherwise) {
+  if (IsNumber(a) && IsNumber(b)) return otherwise;
+  // As durations, quantities such as 500m have the same order.
+  if ((a.shape.is_quantity || b.shape.is_quantity) && IsTrue(IsQuantity(a)) &&
+      IsTrue(IsQuantity(b)))
+    return otherwise;
+  const Reading x = AsDuration(a);
+  const Reading y = AsDuration(b);
+  return If(And(x.is_possible, y.is_possible), Binary(op, x.value, y.value), otherwise);
+}
+
+// Whether a pattern with wildcards can match a quantity.
+bool CanMatchQuantity(const std::string& pattern) {
+  return pattern.find_first_not_of("*?+-.0123456789eEinumkKMGTP") == std::string::npos;
+}
+
+Expr EqualTexts(const Case& key, const Case& value) {
+  if (IsNumber(value) || key.shape.is_duration || value.shape.is_duration)
+    return ByDuration("==", key, value, Bool(false));
+  if (!value.is(Type::kString)) return Bool(false);
+  const Expr matches = MatchesWildcard(key.value, value);
+  const Expr same_amount = And(IsQuantity(value), CompareQuantities("==", key.value, value.value));
+  if (value.is_constant() && IsFalse(IsQuantity(value))) {
+    // A key that is a quantity equals nothing but a quantity.
+    const std::string& text = value.value->text;
+    const bool excludes = base::HasWildcard(text) && CanMatchQuantity(text);
+    return ByDuration("==", key, value, And(excludes ? Not(IsQuantity(key)) : Bool(true), matches));
+  }
+  if (value.is_constant()) return ByDuration("==", key, value, And(IsQuantity(key), same_amount));
+  if (!key.is_constant() && (key.shape.is_name || value.shape.is_name)) return matches;
+  const Expr by_text = If(IsQuantity(key), same_amount, matches);
+  return key.is_constant() ? ByDuration("==", key, value, by_text) : by_text;
+}
+
+Expr Equals(const Case& key, const Case& value) {
+  if (value.state != State::kValue) return Bool(false);
+  // Most constants equal only themselves, whatever the type of the other side.
+  if (value.is_constant() && key.is(Type::kAny)) {
+    const std::string& text = value.value->text;
+    const pattern::Measures measures = pattern::Measures::Of(text);
+    if (!IsNumber(value) &&
+        (!value.is(Type::kString) || (!base::HasWildcard(text) && !measures.is_quantity &&
+                                      !measures.is_duration && NumberIn(text) == nullptr)))
+      return Equal(key.value, value.value);
+  }
+  return Where(ByType(key, {Type::kString, Type::kInt}), [&](const Case& k) {
+    if (!k.is(Type::kString) && !IsNumber(k)) {
+      const bool may_be_same = k.is(Type::kAny) ? !value.is(Type::kString) && !value.is(Type::kInt)
+                                                : value.is(Type::kAny) || value.is(k.shape.type);
+      return may_be_same ? Equal(k.value, value.value) : Bool(false);
+    }
+    return Where(ByType(value, {Type::kString, Type::kInt}), [&](const Case& v) {
+      if (k.is(Type::kString)) return EqualTexts(k, v);
+      if (!v.is(Type::kString) && !IsNumber(v)) return Bool(false);
+      const Reading number = AsNumber(v);
+      return And(number.is_possible, CompareNumbers("==", k.value, number.value));
+    });
+  });
+}
+
+// Durations, then quantities, then numbers, then versions.
+Expr Ordered(std::string_view op, const Case& key, const Case& value, bool only_durations) {
+  const auto is_usable = [](const Case& one) { return IsNumber(one) || one.is(Type::kString); };
+  if (!is_usable(key) || !is_usable(value)) return Bool(false);
+  if (only_durations) {
+    const Reading a = AsDuration(key, true);
+    const Reading b = AsDuration(value, true);
+    return And({a.is_possible, b.is_possible, Binary(op, a.value, b.value)});
+  }
+  const auto is_version = [](const Case& one) {
+    if (!one.is(Type::kString) || one.shape.is_duration || one.shape.is_quantity)
+      return Bool(false);
+    if (one.is_constant() && std::ranges::count(one.value->text, '.') < 2) return Bool(false);
+    return Call("isSemver", {one.value}, Type::kBool);
+  };
+  const Expr order =
+      Method(Call("semver", {key.value}), "compareTo", {Call("semver", {value.value})}, Type::kInt);
+  const Reading a = AsNumber(key);
+  const Reading b = AsNumber(value);
+  Expr out = Or(And({is_version(key), is_version(value), Binary(op, order, Int(0))}),
+                And({a.is_possible, b.is_possible, CompareNumbers(op, a.value, b.value)}));
+  if (key.is(Type::kString) && value.is(Type::kString)) {
+    // Every number is a quantity too.
+    out = Or(
+        And({is_version(key), is_version(value), Binary(op, order, Int(0))}),
+        And({IsQuantity(key), IsQuantity(value), CompareQuantities(op, key.value, value.value)}));
+  }
+  return ByDuration(op, key, value, out);
+}
+
+// The operators about sets: which members the value has, and how a key is looked up among them.
+class Membership {
+ public:
+  Membership(Operator op, Job& job) : op_(op), job_(job) {}
+
+  Expr Translate(const Case& key, const Case& value) const {
+    if (key.is(Type::kMap) || value.state != State::kValue) return Bool(false);
+    return Where(ByType(value, {Type::kString}), [&](Case members) {
+      // What is not a string is taken for a list.
+      if (members.is(Type::kAny)) members.shape.type = Type::kList;
+      // One value is the same as a list of it, if it is compared with a list.
+      if (key.is(Type::kAny) && !key.shape.is_scalar && members.is(Type::kList) && !IsStrict())
+        return OfList(Always(AsList(key), Shape::Of(Type::kList))[0], members);
+      if (key.shape.is_scalar) return OfScalar(key, members);
+      return Where(ByType(key, {Type::kList}), [&](const Case& one) {
+        return one.is(Type::kList) ? OfList(one, members) : OfScalar(one, members);
+      });
+    });
+  }
+
+ private:
+  using Finder = std::function<Expr(const Case& key)>;
+
+  bool IsStrict() const { return op_ == Operator::kIn || op_ == Operator::kNotIn; }
+  bool IsNegated() const { return op_ >= Operator::kNotIn; }
+
+  // Wildcards count on both sides.
+  Expr HasAlike(const Case& list, const Case& key) const {
+    const Expr text = TextOf(key);
+    if (!list.is_constant()) {
+      const Case item = ItemOf(list);
+      return Loop("exists", list.value, item.value,
+                  Or(MatchesWildcard(text, item), MatchesWildcard(TextOf(item), key)));
+    }
+    std::vector<std::string> texts;
+    Exprs constants;
+    for (const doc::Value& item : ConstantOf(list.value, job_.arena())->as_list()) {
+      texts.push_back(item.is_string() ? std::string(item.as_string()) : pattern::PrintValue(item));
+      constants.push_back(Text(texts.back()));
+    }
+    if (key.is(Type::kInt) && std::ranges::all_of(list.value->args, [](const Expr& item) {
+          return item->op == Op::kInt;
+        }))
+      return In(key.value, list.value);
+    if (key.shape.is_plain || IsNumber(key) || key.is(Type::kBool))
+      return MatchesAnyWildcard(text, texts);
+    std::erase_if(texts, [](const std::string& one) { return !base::HasWildcard(one); });
+    return Or(MatchesAnyWildcard(text, texts),
+              Exists(List(constants), "v", [&](const Expr& v) { return MatchesWildcard(v, key); }));
+  }
+
+  // The members that a string stands for: a range, a JSON list, or itself. Null: none.
+  Finder MembersOfText(const Case& value, bool is_exact) const {
+    const auto among = [this, is_exact](const Case& list) -> Finder {
+      return [this, is_exact, list](const Case& key) {
+        return is_exact ? In(TextOf(key), list.value) : HasAlike(list, key);
+      };
+    };
+    const Expr itself = IsStrict() ? List({}) : List({value.value});
+    if (!value.is_constant()) {
+      Shape shape = Shape::OfList(value.shape);
+      if (value.shape.is_plain) return IsStrict() ? nullptr : among(Always(itself, shape)[0]);
+      const Expr list = If(Test(value.value, "matches", Text(R"(^\s*\[\s*["\]])")),
+                           Call("json.unmarshal", {value.value}), itself);
+      return among(Always(list, shape)[0]);
+    }
+    const std::string text = value.value->text;
+    if (!IsStrict() && pattern::Term::Of(text).relation == pattern::Relation::kInside)
+      return [text](const Case& key) { return FitsTerm(key, text); };
+    const auto parsed = json::Parse(job_.arena().CopyString(text), job_.arena());
+    if (!parsed.ok() || (!parsed->is_list() && !parsed->is_map()))
+      return IsStrict() ? nullptr : among(Always(itself)[0]);
+    const bool has_strings =
+        parsed->is_list() && std::ranges::all_of(parsed->as_list(), &doc::Value::is_string);
+    return has_strings ? among(Always(Literal(*parsed))[0]) : nullptr;
+  }
+
+  Expr OfScalar(const Case& key, const Case& value) const {
+    const auto signed_as_asked = [&](const Expr& found) {
+      return IsNegated() ? Not(found) : found;
+    };
+    if (value.is(Type::kList)) return signed_as_asked(HasAlike(value, key));
+    if (!value.is(Type::kString)) return Bool(false);
+    const Expr matches = MatchesWildcard(TextOf(key), value);
+    const Finder has = MembersOfText(value, true);
+    if (!has) return And(matches, Bool(!IsNegated()));
+    return signed_as_asked(Or(matches, has(key)));
+  }
+
+  Expr OfList(const Case& keys, const Case& value) const {
+    const Case key = ItemOf(keys);
+    Finder has;
+    if (value.is(Type::kString)) {
+      has = MembersOfText(value, IsStrict());
+    } else if (value.is(Type::kList)) {
+      has = [&](const Case& one) {
+        return IsStrict() ? In(one.value, value.value) : HasAlike(value, one);
+      };
+    } else if (!value.is(Type::kMap) && (op_ == Operator::kAnyIn || op_ == Operator::kAnyNotIn)) {
+      has = [&](const Case& one) {
+        return HasAlike(Always(List({value.value}), Shape::OfList(value.shape))[0], one);
+      };
+    }
+    if (IsStrict()) {
+      if (!key.is(Type::kString) || !value.is(Type::kList))
+        job_.Decline("In and NotIn are only converted for two lists of strings");
+      if (value.is_constant() && value.shape.Item().type != Type::kString &&
+          value.is(Type::kList) && !value.value->args.empty())
+        return Bool(false);
+    }
+    if (!has) return Bool(false);
+    const bool asks_all =
+        op_ == Operator::kAllIn || op_ == Operator::kAllNotIn || op_ == Operator::kIn;
+    const auto test = [&](const Case& one) { return IsNegated() ? Not(has(one)) : has(one); };
+    // A wildcard in a constant is best translated by itself.
+    if (!keys.is_constant() ||
+        (keys.value->args.size() > 1 && key.is(Type::kString) && key.shape.is_plain))
+      return Loop(asks_all ? "all" : "exists", keys.value, key.value, test(key));
+    Exprs each;
+    for (const Expr& item : keys.value->args)
+      each.push_back(test(Always(item->op == Op::kNull ? Text("<nil>") : item)[0]));
+    return asks_all ? And(each) : Or(each);
+  }
+
+  Operator op_;
+  Job& job_;
+};
+
+Expr Holds(Operator op, const Case& key, const Case& value, Job& job) {
+  if (key.state != State::kValue || op == Operator::kNever) return Bool(false);
+  if (key.is_constant() && (value.is_constant() || value.state == State::kNull)) {
+    const doc::Value other =
+        value.is_constant() ? *ConstantOf(value.value, job.arena()) : doc::Value();
+    return Bool(pattern::Compare(op, *ConstantOf(key.value, job.arena()), other, job.arena()));
+  }
+  if (key.is(Type::kBool) && value.is_constant()) {
+    return If(Equal(key.value, Bool(true)), Holds(op, Always(Bool(true))[0], value, job),
+              Holds(op, Always(Bool(false))[0], value, job));
+  }
+  if (op == Operator::kEquals) return Equals(key, value);
+  if (op == Operator::kNotEquals) return Not(Equals(key, value));
+  if (op < Operator::kGreaterThan) return Membership(op, job).Translate(key, value);
+  constexpr std::string_view kOrders[] = {">", ">=", "<", "<="};
+  const auto number =
+      static_cast<std::size_t>(op) - static_cast<std::size_t>(Operator::kGreaterThan);
+  return Where(ByType(key, {Type::kString, Type::kInt, Type::kDouble}), [&](const Case& k) {
+    return Where(ByType(value, {Type::kString, Type::kInt, Type::kDouble}),
+                 [&](const Case& v) { return Ordered(kOrders[number % 4], k, v, number >= 4); });
+  });
+}
+
+// `first || second`, where the second is only evaluated if the first is false.
+Verdict Either(const Verdict& first, const Verdict& second) {
+  return {Simplify(Or(first.holds, And(Not(first.error), second.holds))),
+          Simplify(Or(first.error, And(Not(first.holds), second.error)))};
+}
+
+Verdict OfConditionList(std::span<const doc::Value> list, const std::string& name, bool is_any,
+                        const Scope& scope) {
+  Verdict out{Bool(!is_any), Bool(false)};
+  for (std::size_t i = 0; i < list.size(); ++i) {
+    const Job::Place place(scope.job(), Indexed(name, i));
+    const Verdict next = TranslateCondition(list[i], scope);
+    out = is_any ? Either(out, next) : Both(out, next);
+  }
+  return out;
+}
+
+Verdict OfBlock(const doc::Value& block, const std::string& name, const Scope& scope) {
+  const Job::Place place(scope.job(), name);
+  const Verdict all = OfConditionList(doc::Items(block, "all"), "all", false, scope);
+  if (doc::Member(block, "any") == nullptr) return all;
+  // Both lists are always evaluated.
+  const Verdict any = OfConditionList(doc::Items(block, "any"), "any", true, scope);
+  return {And(any.holds, all.holds), Or(any.error, all.error)};
+}
+
+}  // namespace
+
+Verdict Both(const Verdict& first, const Verdict& second) {
+  return {Simplify(And(first.holds, second.holds)),
+          Simplify(Or(first.error, And(first.holds, second.error)))};
+}
+
+Verdict TranslateCondition(const doc::Value& condition, const Scope& scope) {
+  const auto side = [&](std::string_view name) {
+    const doc::Value* written = condition.Find(name);
+    return written == nullptr ? Always(State::kNull) : scope.Fill(*written);
+  };
+  const Cases key = side("key");
+  const Cases value = side("value");
+  const std::optional<Operator> op = pattern::ParseOperator(condition.StringAt("operator"));
+  if (!op) scope.job().Decline("the operator is computed or unknown");
+  if (scope.job().refusal()) return {};
+  return {Where(key,
+                [&](const Case& k) {
+                  return Where(value, [&](const Case& v) { return Holds(*op, k, v, scope.job()); });
+                }),
+          Simplify(Or(WhenUnusable(key), WhenUnusable(value)))};
+}
+
+Verdict TranslateConditions(const doc::Value& owner, const std::string& name, const Scope& scope) {
+  const doc::Value* conditions = doc::Member(owner, name);
+  if (conditions == nullptr) return {};
+  if (conditions->is_map()) return OfBlock(*conditions, name, scope);
+  if (!conditions->is_list()) {
+    scope.job().Decline("the conditions are computed");
+    return {};
+  }
+  const auto list = conditions->as_list();
+  if (std::ranges::none_of(list, [](const doc::Value& item) {
+        return item.Find("any") != nullptr || item.Find("all") != nullptr;
+      }))
+    return OfConditionList(list, name, false, scope);
+  Verdict out;
+  for (std::size_t i = 0; i < list.size(); ++i)
+    out = Both(out, OfBlock(list[i], Indexed(name, i), scope));
+  return out;
+}
+
+}  // namespace portcullis::convert

@@ -1,0 +1,304 @@
+#include "convert/language/patterns.h"
+
+#include <algorithm>
+
+#include "base/text.h"
+#include "convert/language/text_tests.h"
+#include "convert/tree/simplify.h"
+#include "go/text.h"
+#include "json/json.h"
+#include "pattern/operators.h"
+#include "pattern/tree.h"
+#include "variables/scan.h"
+#include "variables/template.h"
+
+namespace portcullis::convert {
+namespace {
+
+using doc::Value;
+using pattern::Anchor;
+using pattern::Entry;
+using PatternNode = pattern::Node;
+
+// The alternatives of `a & b | c`, each with its terms. Variables stay whole.
+std::vector<std::vector<std::string>> TermsOf(std::string_view text) {
+  std::vector<std::vector<std::string>> out{{""}};
+  for (const variables::Piece& piece : variables::ScanText(text).pieces) {
+    if (!piece.hole.empty()) out.back().back() += piece.hole[0].source;
+    for (const char c : piece.text) {
+      if (c == '|') out.emplace_back();
+      if (c == '|' || c == '&') {
+        out.back().emplace_back();
+      } else {
+        out.back().back() += c;
+      }
+    }
+  }
+  for (std::vector<std::string>& terms : out) {
+    for (std::string& term : terms) {
+      term.erase(0, term.find_first_not_of(' '));
+      term.erase(term.find_last_not_of(' ') + 1);
+    }
+  }
+  return out;
+}
+
+class PatternTranslator {
+ public:
+  explicit PatternTranslator(const Scope& scope) : scope_(scope), job_(scope.job()) {}
+
+  // A missing value is matched as null.
+  PatternOutcome Match(const PatternNode& node, const Cases& value) {
+    Exprs fails;
+    Exprs skips;
+    for (const Case& one : OrNull(value, true)) {
+      const PatternOutcome outcome = MatchCase(node, one);
+      fails.push_back(And(one.when, outcome.fails));
+      skips.push_back(And(one.when, outcome.skips));
+    }
+    return {Simplify(Or(fails)), Simplify(Or(skips))};
+  }
+
+ private:
+  PatternOutcome MatchCase(const PatternNode& node, const Case& value) {
+    using Kind = PatternNode::Kind;
+    if (node.kind == Kind::kScalar) return {Not(FitsScalars(node.pattern, value))};
+    const Type wanted = node.kind == Kind::kMap ? Type::kMap : Type::kList;
+    if (!value.is(wanted) && (!value.is(Type::kAny) || value.shape.is_scalar)) return {Bool(true)};
+    switch (node.kind) {
+      case Kind::kMap:
+        return MatchMap(node, value);
+      case Kind::kEmptyList:
+        return {Bool(true)};
+      case Kind::kListOfScalars:
+        return {Not(AllItems(node.items[0]->pattern, value))};
+      case Kind::kListOfMaps:
+        return MatchItems(*node.items[0], value);
+      default:
+        job_.Decline("patterns with lists of lists are not converted");
+        return {};
+    }
+  }
+
+  // Items that the pattern is not about do not count, unless that is all of them.
+  PatternOutcome MatchItems(const PatternNode& node, const Case& list) {
+    const Case item = ItemOf(list);
+    const PatternOutcome each = Match(node, {item});
+    return {Loop("exists", list.value, item.value, each.fails),
+            IsFalse(each.skips) ? each.skips
+                                : And(Binary("!=", Size(list.value), Int(0)),
+                                      Loop("all", list.value, item.value, each.skips))};
+  }
+
+  // A key with wildcards stands for the first label that it matches.
+  Cases MemberFor(const Entry& entry, const Case& map) {
+    if (HasVariables(Value::String(entry.key))) {
+      return Then(scope_.FillText(entry.key), [&](const Case& key) {
+        if (!key.shape.is_plain)
+          job_.Decline("a variable in a key could hold a wildcard or anchor");
+        return Member(map, key.value);
+      });
+    }
+    if (!entry.wildcard) return Member(map, Text(entry.key));
+    const Expr key = NewLocal("k", Type::kString);
+    const Expr matches = MatchesWildcard(key, entry.key);
+    const Expr keys = Method(Loop("filter", map.value, key, matches), "sort", {}, Type::kList);
+    const Shape shape = map.shape.Item();
+    return Choose(Loop("exists", map.value, key, matches),
+                  Always(Select(map.value, Index(keys, Int(0)), false, shape.type), shape),
+                  Always(State::kMissing));
+  }
+
+  // For each pattern, some item must pass.
+  Expr HasItems(const PatternNode& node, const Case& list) {
+    if (!node.pattern.is_list() || (!list.is(Type::kList) && !list.is(Type::kAny)))
+      return Bool(false);
+    Exprs found;
+    for (const PatternNode* wanted : node.items) {
+      if (wanted->kind != PatternNode::Kind::kMap) return Bool(false);
+      const Case item = ItemOf(list);
+      found.push_back(Loop("exists", list.value, item.value, Match(*wanted, {item}).Passes()));
+    }
+    return And(found);
+  }
+
+  PatternOutcome MatchEntry(const Entry& entry, const Case& map) {
+    const Cases member = MemberFor(entry, map);
+    const Expr is_there = Not(WhenUnusable(member));
+    if (entry.must_exist) return {Not(When(member, State::kValue))};
+    if (entry.anchor == Anchor::kNegation) return {is_there};
+    if (entry.anchor == Anchor::kExistence) {
+      return {Where(member, [&](const Case& list) { return Not(HasItems(*entry.node, list)); })};
+    }
+    const PatternOutcome inner = Match(*entry.node, member);
+    switch (entry.anchor) {
+      case Anchor::kEquality:
+        return {And(is_there, inner.fails), And(is_there, inner.skips)};
+      case Anchor::kCondition:
+        return {Bool(false), Not(And(is_there, inner.Passes()))};
+      case Anchor::kGlobal:
+        return {Bool(false), And(is_there, Not(inner.Passes()))};
+      default:
+        return inner;
+    }
+  }
+
+  PatternOutcome MatchMap(const PatternNode& node, const Case& map) {
+    Exprs own_skips;
+    Exprs all_skip;
+    Exprs fails;
+    for (const Entry& entry : node.anchored) {
+      const PatternOutcome outcome = MatchEntry(entry, map);
+      if (entry.anchor == Anchor::kCondition) own_skips.push_back(outcome.skips);
+      all_skip.push_back(outcome.skips);
+      fails.push_back(outcome.fails);
+    }
+    PatternOutcome out{And(Not(Or(own_skips)), Or(fails)),
+                       Or(Or(own_skips), all_skip.empty() ? Bool(false) : And(all_skip))};
+    // Of the other entries, the first that does not pass decides.
+    for (const Entry& entry : node.plain) {
+      const PatternOutcome next = MatchEntry(entry, map);
+      out = {Simplify(Or(out.fails, And(Not(out.skips), next.fails))),
+             Simplify(Or(out.skips, And(Not(out.fails), next.skips)))};
+    }
+    return out;
+  }
+
+  Expr AllItems(const Value& wanted, const Case& list) {
+    const Case item = ItemOf(list);
+    return Loop("all", list.value, item.value, FitsScalar(wanted, item));
+  }
+
+  // A scalar pattern stands for each item of a list.
+  Expr FitsScalars(const Value& wanted, const Case& value) {
+    if (value.is(Type::kList)) return AllItems(wanted, value);
+    if (!value.is(Type::kAny) || value.shape.is_scalar || !wanted.is_string())
+      return FitsScalar(wanted, value);
+    return AllItems(wanted, Always(AsList(value), Shape::Of(Type::kList))[0]);
+  }
+
+  Expr FitsScalar(const Value& wanted, const Case& value) {
+    if (HasVariables(wanted)) return FitsVariable(wanted, value);
+    if (value.state != State::kValue) return Bool(pattern::MatchScalar(wanted, Value()));
+    if (value.is(Type::kList) || value.is(Type::kMap)) return Bool(false);
+    if (value.is(Type::kBool)) {
+      return If(Equal(value.value, Bool(true)),
+                Bool(pattern::MatchScalar(wanted, Value::Bool(true))),
+                Bool(pattern::MatchScalar(wanted, Value::Bool(false))));
+    }
+    if (wanted.is_string()) return FitsText(wanted.as_string(), value);
+    if (wanted.is_bool())
+      return value.is(Type::kAny) ? Equal(value.value, Literal(wanted)) : Bool(false);
+    if (wanted.is_null()) {
+      if (!value.is(Type::kAny)) return Equal(value.value, ZeroOf(value.shape.type));
+      return Or({Equal(value.value, Text("")), Equal(value.value, Int(0)),
+                 Equal(value.value, Bool(false))});
+    }
+    if (value.is(Type::kInt))
+      return wanted.is_int() ? Equal(value.value, Literal(wanted)) : Bool(false);
+    return Equal(TextOf(value), Text(json::ToString(wanted)));
+  }
+
+  Expr FitsText(std::string_view wanted, const Case& value) {
+    Exprs any;
+    for (const std::vector<std::string>& terms : TermsOf(wanted)) {
+      Exprs all;
+      for (const std::string& term : terms) {
+        all.push_back(HasVariables(Value::String(term)) ? FitsComputedTerm(term, value)
+                                                        : FitsTerm(value, term));
+      }
+      any.push_back(And(all));
+    }
+    return Or(any);
+  }
+
+  Expr FitsVariable(const Value& wanted, const Case& value) {
+    const Cases filled = scope_.Fill(wanted);
+    if (variables::ScanText(wanted.as_string()).pieces.size() != 1 &&
+        !std::ranges::all_of(filled, &Case::is_constant))
+      return value.state == State::kValue ? FitsText(wanted.as_string(), value) : Bool(false);
+    return Where(filled, [&](const Case& one) {
+      if (one.state == State::kNull) return FitsScalar(Value(), value);
+      if (one.is_constant()) {
+        const Value constant = *ConstantOf(one.value, job_.arena());
+        if (!HasVariables(constant) && !constant.is_list() && !constant.is_map())
+          return FitsScalar(constant, value);
+      }
+      const bool is_exact = one.shape.is_plain || one.is(Type::kInt) || one.is(Type::kBool);
+      if (!is_exact || one.is(Type::kList) || one.is(Type::kMap)) return DeclineComputed();
+      if (value.state != State::kValue) return Bool(false);
+      if (one.shape.is_quantity && value.shape.is_quantity)
+        return CompareQuantities("==", TextOf(value), TextOf(one));
+      return one.is(value.shape.type) ? Equal(value.value, one.value)
+                                      : Equal(TextOf(value), TextOf(one));
+    });
+  }
+
+  Expr DeclineComputed() {
+    job_.Decline("a variable in a pattern could hold operators or wildcards");
+    return Bool(false);
+  }
+
+  // A term such as `<={{ limit }}` or `{{ team }}-*`. Its variables must be plain.
+  Expr FitsComputedTerm(const std::string& text, const Case& value) {
+    const pattern::Term term = pattern::Term::Of(text);
+    std::string_view rest = term.text;
+    const bool is_open_before = rest.starts_with('*');
+    const bool is_open_behind = rest.ends_with('*');
+    rest = rest.substr(is_open_before ? 1 : 0);
+    rest.remove_suffix(is_open_behind ? 1 : 0);
+    const Cases filled = scope_.FillText(rest);
+    if (!ShapeOf(filled).is_plain) return DeclineComputed();
+    const Expr bound = ValueOf(filled);
+    const Expr found = TextOf(value);
+    if (term.relation > pattern::Relation::kNotEqual) {
+      if (!value.shape.is_quantity && !value.is(Type::kInt)) return DeclineComputed();
+      const std::string op = text.substr(0, text[1] == '=' ? 2 : 1);
+      return And(IsQuantityText(bound), CompareQuantities(op, found, bound));
+    }
+    const Expr equal = is_open_before ? Test(found, is_open_behind ? "contains" : "endsWith", bound)
+                       : is_open_behind ? Test(found, "startsWith", bound)
+                                        : Equal(found, bound);
+    return term.relation == pattern::Relation::kEqual ? equal : Not(equal);
+  }
+
+  const Scope& scope_;
+  Job& job_;
+};
+
+}  // namespace
+
+PatternOutcome TranslatePattern(const Value& pattern, const Cases& value, const Scope& scope) {
+  const pattern::CompiledTree tree = pattern::CompileTree(pattern, scope.job().arena());
+  return PatternTranslator(scope).Match(*tree.root, value);
+}
+
+Expr WhenUnfilled(const Value& part, const Scope& scope) {
+  if (!HasVariables(part)) return Bool(false);
+  Exprs causes;
+  if (part.is_string()) {
+    // Whoever knows the place of `{{ @ }}` looks after it.
+    const Cases present = Always(Text(""));
+    return WhenUnusable(scope.FillText(part.as_string(), &present));
+  }
+  if (part.is_list()) {
+    for (const Value& item : part.as_list()) causes.push_back(WhenUnfilled(item, scope));
+  } else {
+    for (const doc::MapEntry& entry : part.as_map())
+      causes.push_back(Or(WhenUnfilled(entry.key, scope), WhenUnfilled(entry.value, scope)));
+  }
+  return Simplify(Or(causes));
+}
+
+Value WithoutReferences(const Value& part, Job& job) {
+  const std::string text = json::ToString(part);
+  if (text.find("$(") == std::string::npos) return part;
+  const auto resolved = variables::Template::Compile(part, {}, job.arena());
+  if (!resolved.error().empty() || text.find("{{") != std::string::npos) {
+    job.Decline("references $( ) are only converted if they resolve, and stand beside no variable");
+    return part;
+  }
+  return resolved.document();
+}
+
+}  // namespace portcullis::convert

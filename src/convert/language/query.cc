@@ -1,0 +1,399 @@
+// JMESPath and `{{ }}`, from their syntax trees to cases. It mirrors src/jmespath/evaluator.cc and
+// src/variables/render.cc.
+
+#include <algorithm>
+
+#include "convert/language/functions.h"
+#include "convert/language/scope.h"
+#include "convert/tree/simplify.h"
+#include "jmespath/syntax.h"
+#include "variables/scan.h"
+#include "variables/template.h"
+
+namespace portcullis::convert {
+namespace {
+
+using jmespath::syntax::Kind;
+using jmespath::syntax::TokenType;
+using JmesNode = jmespath::syntax::Node;
+using variables::Piece;
+
+// Stands for an inner `{{ }}` while the outer expression is parsed: `__hole3__`.
+constexpr std::string_view kHoleMark = "__hole";
+// More cases than this would give an expression that nobody can read.
+constexpr std::size_t kMaxCases = 24;
+
+Cases Itself(const Case& one) {
+  return one.state == State::kValue ? Always(one.value, one.shape) : Always(one.state);
+}
+
+Cases Concatenated(const Cases& left, const Cases& right) {
+  return Then(left, [&](const Case& a) {
+    return Then(right, [&](const Case& b) {
+      Shape shape = Shape::Of(Type::kString);
+      shape.is_plain = a.shape.is_plain && b.shape.is_plain;
+      shape.is_name = a.shape.is_name && b.shape.is_name;
+      const Expr text = Plus(a.value, b.value);
+      return text->op == Op::kString ? Always(text) : Always(text, shape);
+    });
+  });
+}
+
+// A list or map of values, none of which may be missing.
+Cases Collected(const std::vector<Cases>& parts, bool is_map) {
+  Exprs values;
+  Cases all;
+  for (const Cases& part : parts) {
+    values.push_back(ValueOf(part, IsFalse(When(part, State::kNull)) ? nullptr : Null()));
+    all.insert(all.end(), part.begin(), part.end());
+  }
+  const Expr value = is_map ? Map(std::move(values)) : List(std::move(values));
+  Shape shape = is_map ? Shape::Of(Type::kMap) : Shape::OfList(ShapeOf(all));
+  if (!is_map) shape.items = std::make_shared<const std::vector<Cases>>(parts);
+  return FailingWith(
+      all, std::identity(),
+      Choose(When(all, State::kMissing), Always(State::kError), Always(value, std::move(shape))));
+}
+
+Cases IndexOf(const Case& list, const Expr& index) {
+  if (!list.is(Type::kList) && !list.is(Type::kAny)) return Always(State::kNull);
+  const Expr size = Size(list.value);
+  const bool from_end = index->op == Op::kInt && index->number < 0;
+  const Expr at = !from_end              ? index
+                  : size->op == Op::kInt ? Int(size->number + index->number)
+                                         : Binary("-", size, Int(-index->number));
+  const Shape shape = list.shape.Item();
+  const Expr item = Index(list.value, at, shape.type);
+  // Splitting gives at least one part.
+  const bool is_certain = Is(list.value, Op::kMethod, "split") && index->op == Op::kInt &&
+                          (index->number == 0 || index->number == -1);
+  const Expr exists = is_certain ? Bool(true)
+                      : from_end ? Binary(">=", size, Int(-index->number))
+                                 : Binary(">", size, index);
+  return Choose(exists, IsConstant(item) ? Always(item) : Always(item, shape),
+                Always(State::kNull));
+}
+
+Cases Flattened(const Case& list) {
+  if (!list.is(Type::kList) && !list.is(Type::kAny)) return Always(State::kNull);
+  if (list.shape.items != nullptr) {
+    Expr all = List({});
+    Cases shapes;
+    for (const Cases& item : *list.shape.items) {
+      const Cases lists = Then(item, [](const Case& one) {
+        if (one.state != State::kValue) return Always(State::kNull);
+        const bool is_list = one.is(Type::kList) || (one.is(Type::kAny) && !one.shape.is_scalar);
+        return Always(AsList(one), Shape::OfList(is_list ? one.shape.Item() : one.shape));
+      });
+      all = Plus(all, ValueOf(lists, List({})));
+      shapes.insert(shapes.end(), lists.begin(), lists.end());
+    }
+    return Always(all, Shape::OfList(ShapeOf(shapes).Item()));
+  }
+  const Case item = ItemOf(list);
+  // The APIs of Kubernetes have no lists of lists, but a projection may make one.
+  const bool may_nest = item.is(Type::kAny) && !item.shape.is_scalar && list.value->op == Op::kLoop;
+  if (!item.is(Type::kList) && !may_nest) return Always(list.value, Shape::OfList(item.shape));
+  const Expr lists = may_nest ? Loop("map", list.value, item.value, AsList(item)) : list.value;
+  return Always(Method(lists, "flatten", {}, Type::kList), Shape::OfList(item.shape.Item()));
+}
+
+Cases Compared(TokenType comparison, const Case& a, const Case& b) {
+  const auto is_number = [](const Case& one) {
+    return one.is(Type::kInt) || one.is(Type::kDouble);
+  };
+  if (comparison == TokenType::kEQ || comparison == TokenType::kNE) {
+    Expr same = Bool(a.state == b.state);
+    if (a.state == State::kValue && b.state == State::kValue) {
+      if (a.shape.type == b.shape.type || a.is(Type::kAny) || b.is(Type::kAny)) {
+        same = Equal(a.value, b.value);
+      } else {
+        same = is_number(a) && is_number(b) ? Equal(Call("dyn", {a.value}), b.value) : Bool(false);
+      }
+    }
+    return Always(comparison == TokenType::kEQ ? same : Not(same));
+  }
+  const char* op = comparison == TokenType::kLT    ? "<"
+                   : comparison == TokenType::kLTE ? "<="
+                   : comparison == TokenType::kGT  ? ">"
+                                                   : ">=";
+  return Each(ByType(a, {Type::kInt, Type::kDouble}), [&](const Case& x) {
+    return Each(ByType(b, {Type::kInt, Type::kDouble}), [&](const Case& y) {
+      return is_number(x) && is_number(y) ? Always(Binary(op, x.value, y.value))
+                                          : Always(State::kNull);
+    });
+  });
+}
+
+// `value || otherwise`.
+Cases OrElse(const Cases& value, const Cases& otherwise) {
+  const bool is_fixed = otherwise.size() == 1 && otherwise[0].is_constant();
+  const Expr zero = is_fixed ? ZeroOf(otherwise[0].shape.type) : nullptr;
+  if (zero != nullptr && Same(zero, otherwise[0].value) && IsFalse(When(value, State::kError))) {
+    // The only false value of a type is its zero. A list as the default tells the type.
+    Shape shape = ShapeOf(value);
+    if (shape.type == Type::kAny && !shape.is_scalar && zero->op == Op::kList)
+      shape.type = Type::kList;
+    shape.items = nullptr;
+    if (shape.type == zero->type && !shape.member) return Always(ValueOf(value, zero), shape);
+  }
+  return Then(OrNull(value),
+              [&](const Case& one) { return Choose(IsTruthy(one), Itself(one), otherwise); });
+}
+
+class QueryTranslator {
+ public:
+  QueryTranslator(const Scope& scope, bool in_braces) : scope_(scope), in_braces_(in_braces) {}
+
+  Cases Run(const std::vector<Piece>& pieces, const Cases* document) {
+    std::string text;
+    for (const Piece& piece : pieces) {
+      if (piece.hole.empty()) {
+        if (piece.text.find(kHoleMark) != std::string::npos)
+          return Decline("it has a reserved name");
+        text += piece.text;
+      } else {
+        text.append(kHoleMark).append(std::to_string(holes_.size())).append("__");
+        holes_.push_back(QueryTranslator(scope_, true).Run(piece.hole[0].pieces, nullptr));
+      }
+    }
+    // A hole that is a whole literal or index is parsed as a field, and known by its number.
+    for (std::size_t i = 0; i < holes_.size(); ++i) {
+      const std::string mark = std::string(kHoleMark) + std::to_string(i) + "__";
+      if (const std::size_t at = text.find('`' + mark + '`'); at != std::string::npos)
+        text.replace(at, mark.size() + 2, "value" + mark);
+      if (const std::size_t at = text.find('[' + mark + ']'); at != std::string::npos)
+        text.replace(at, mark.size() + 2, ".index" + mark);
+    }
+    const auto tree = jmespath::syntax::Parse(text);
+    if (!tree.ok()) return Decline("the expression is put together at run time, or is invalid");
+    const Cases root = WithMembers("the variables", [this](const Expr& key) {
+      return key->op == Op::kString ? scope_.Find(key->text, in_braces_)
+                                    : Decline("the name of a variable is computed");
+    });
+    Exprs unusable;
+    for (const Cases& hole : holes_) unusable.push_back(WhenUnusable(hole));
+    return Choose(Or(unusable), Always(State::kFatal),
+                  Below((*tree)->root(), document != nullptr ? *document : root));
+  }
+
+ private:
+  Cases Decline(std::string reason) const { return scope_.job().Decline(std::move(reason)); }
+
+  Cases Below(const JmesNode& node, const Cases& current) {
+    if (scope_.job().refusal()) return Always(State::kError);
+    Cases out = Then(current, [&](const Case& one) { return Translate(node, one); });
+    return out.size() > kMaxCases ? Decline("the expression has too many alternatives") : out;
+  }
+
+  Cases Part(const JmesNode& node, std::size_t i, const Case& current) {
+    return Below(*node.children[i], Itself(current));
+  }
+
+  const Cases& HoleAt(std::string_view text) const {
+    const std::size_t digits = text.find(kHoleMark) + kHoleMark.size();
+    return holes_[std::stoul(std::string(text.substr(digits)))];
+  }
+
+  // A name or a quoted string, with what fills its holes.
+  Cases WithHoles(std::string_view text) const {
+    const std::size_t at = text.find(kHoleMark);
+    if (at == std::string_view::npos) return Always(Text(text));
+    const std::string_view rest = text.substr(text.find("__", at + kHoleMark.size()) + 2);
+    return Concatenated(Concatenated(Always(Text(text.substr(0, at))), Spliced(HoleAt(text))),
+                        WithHoles(rest));
+  }
+
+  Cases Field(const JmesNode& node, const Case& current) const {
+    if (node.name.starts_with("value" + std::string(kHoleMark))) {
+      if (ShapeOf(HoleAt(node.name)).type == Type::kString)
+        return Decline("a string is read as JSON at run time");
+      return HoleAt(node.name);
+    }
+    if (node.name.starts_with("index" + std::string(kHoleMark))) {
+      return Then(HoleAt(node.name), [&](const Case& index) {
+        return index.is(Type::kInt) ? IndexOf(current, index.value)
+                                    : Decline("an index is not known to be a number");
+      });
+    }
+    return Then(WithHoles(node.name), [&](const Case& key) {
+      const Expr is_word =
+          node.quoted ? Bool(true) : Test(key.value, "matches", Text("^[A-Za-z_][A-Za-z0-9_]*$"));
+      if (IsFalse(is_word)) return Decline("the expression is put together at run time");
+      return Choose(is_word, Member(current, key.value), Always(State::kError));
+    });
+  }
+
+  Cases Project(const JmesNode& node, const Case& list) {
+    if (!list.is(Type::kList) && !list.is(Type::kAny)) return Always(State::kNull);
+    const Case item = ItemOf(list);
+    Cases result = OrNull(Part(node, 1, item));
+    if (node.kind == Kind::kFilterProjection) {
+      result = Then(OrNull(Part(node, 2, item)), [&](const Case& condition) {
+        return Choose(IsTruthy(condition), result, Always(State::kNull));
+      });
+    }
+    const Expr is_kept = When(result, State::kValue);
+    const Expr kept = Loop("filter", list.value, item.value, is_kept);
+    const Expr body = Simplify(ValueOf(result), is_kept);
+    const Expr values = Same(body, item.value) ? kept : Loop("map", kept, item.value, body);
+    Shape shape = ShapeOf(result);
+    shape.items = nullptr;
+    return FailingWith(
+        result, [&](const Expr& fails) { return Loop("exists", list.value, item.value, fails); },
+        Always(values, Shape::OfList(shape)));
+  }
+
+  Cases Projection(const JmesNode& node, const Case& current) {
+    Cases from = OrNull(Part(node, 0, current), node.kind != Kind::kProjection);
+    if (node.kind == Kind::kValueProjection) {
+      from = Then(from, [](const Case& map) {
+        return map.is(Type::kMap) || map.is(Type::kAny) ? ValuesOf(map) : Always(State::kNull);
+      });
+    }
+    return Then(from, [&](const Case& list) { return Project(node, list); });
+  }
+
+  Cases MultiSelect(const JmesNode& node, const Case& current) {
+    if (current.state != State::kValue) return Always(State::kNull);
+    std::vector<Cases> parts;
+    for (const JmesNode* child : node.children) {
+      const bool is_pair = child->kind == Kind::kKeyValPair;
+      if (is_pair) parts.push_back(WithHoles(child->name));
+      parts.push_back(OrNull(Below(is_pair ? *child->children[0] : *child, Itself(current))));
+    }
+    return Collected(parts, node.kind == Kind::kMultiSelectHash);
+  }
+
+  Cases Translate(const JmesNode& node, const Case& current) {
+    const auto part = [&](std::size_t i) { return Part(node, i, current); };
+    switch (node.kind) {
+      case Kind::kCurrentNode:
+      case Kind::kIdentity:
+        return Itself(current);
+      case Kind::kField:
+        return Field(node, current);
+      case Kind::kLiteral:
+        if (node.literal.is_string()) return WithHoles(node.literal.as_string());
+        return Literal(node.literal)->key.find(kHoleMark) == std::string::npos
+                   ? Always(Literal(node.literal))
+                   : Decline("a literal is put together at run time");
+      case Kind::kSubexpression:
+      case Kind::kIndexExpression:
+        return Below(*node.children[1], part(0));
+      case Kind::kPipe:
+        return OrNull(Below(*node.children[1], OrNull(part(0))));
+      case Kind::kIndex:
+        return IndexOf(current, Int(node.index));
+      case Kind::kFlatten:
+        return Then(OrNull(part(0), true), Flattened);
+      case Kind::kProjection:
+      case Kind::kFilterProjection:
+      case Kind::kValueProjection:
+        return Projection(node, current);
+      case Kind::kMultiSelectList:
+      case Kind::kMultiSelectHash:
+        return MultiSelect(node, current);
+      case Kind::kOrExpression:
+        return OrElse(part(0), OrNull(part(1)));
+      case Kind::kAndExpression:
+        return Then(OrNull(part(0)),
+                    [&](const Case& a) { return Choose(IsTruthy(a), part(1), Itself(a)); });
+      case Kind::kNotExpression:
+        return Then(OrNull(part(0)), [](const Case& a) { return Always(Not(IsTruthy(a))); });
+      case Kind::kComparator:
+        return Then(OrNull(part(0)), [&, right = OrNull(part(1))](const Case& a) {
+          return Then(right, [&](const Case& b) { return Compared(node.comparison, a, b); });
+        });
+      case Kind::kFunctionExpression: {
+        std::vector<Cases> arguments;
+        for (std::size_t i = 0; i < node.children.size(); ++i) arguments.push_back(part(i));
+        return CallFunction(node.name, arguments, scope_.job());
+      }
+      default:
+        return Decline("slices and expression references (&) are not converted");
+    }
+  }
+
+  const Scope& scope_;
+  bool in_braces_;
+  std::vector<Cases> holes_;
+};
+
+// The pieces of a string, one by one.
+std::vector<Cases> FillPieces(std::string_view text, const Scope& scope, const Cases* current) {
+  std::vector<Cases> out;
+  for (const Piece& piece : variables::ScanText(text).pieces) {
+    if (piece.hole.empty()) {
+      out.push_back(Always(Text(piece.text)));
+      continue;
+    }
+    const std::vector<Piece>& inside = piece.hole[0].pieces;
+    if (inside.size() != 1 || inside[0].text != "@") {
+      out.push_back(QueryTranslator(scope, true).Run(inside, nullptr));
+    } else {
+      out.push_back(current != nullptr ? *current
+                                       : scope.job().Decline("{{ @ }} is not converted here"));
+    }
+  }
+  return out;
+}
+
+}  // namespace
+
+bool HasVariables(const doc::Value& value) {
+  if (value.is_string()) return value.as_string().find("{{") != std::string_view::npos;
+  if (value.is_list()) return std::ranges::any_of(value.as_list(), HasVariables);
+  return value.is_map() && std::ranges::any_of(value.as_map(), [](const doc::MapEntry& entry) {
+           return HasVariables(entry.key) || HasVariables(entry.value);
+         });
+}
+
+Cases Spliced(const Cases& value) {
+  return Then(value, [](const Case& one) {
+    if (one.state == State::kNull) return Always(Text("null"));
+    if (one.is(Type::kString) && !one.shape.is_duration) return Itself(one);
+    if (one.is_constant()) {
+      base::Arena arena;
+      return Always(Text(variables::SplicedText(*ConstantOf(one.value, arena), arena)));
+    }
+    Shape shape = Shape::Of(Type::kString);
+    shape.is_plain = one.is(Type::kInt) || one.is(Type::kBool) || one.shape.is_plain;
+    if (!one.is(Type::kList) && !one.is(Type::kMap)) return Always(ToText(one.value), shape);
+    return Always(Call("json.marshal", {Call("dyn", {one.value})}, Type::kString));
+  });
+}
+
+Cases Scope::Query(std::string_view text, const Cases* document) const {
+  return QueryTranslator(*this, false).Run(variables::ScanText(text).pieces, document);
+}
+
+Cases Scope::FillText(std::string_view text, const Cases* current) const {
+  Cases out = Always(Text(""));
+  for (const Cases& piece : FillPieces(text, *this, current)) {
+    // One case for each piece, or a long message would have thousands.
+    const Cases spliced = Spliced(piece);
+    out = Concatenated(out, Choose(WhenUnusable(spliced), Always(State::kError),
+                                   Always(ValueOf(spliced), ShapeOf(spliced))));
+  }
+  return out;
+}
+
+Cases Scope::Fill(const doc::Value& value, const Cases* current) const {
+  if (!HasVariables(value)) return Always(Literal(value));
+  if (value.is_string()) {
+    const bool is_whole = variables::ScanText(value.as_string()).pieces.size() == 1;
+    return is_whole ? FillPieces(value.as_string(), *this, current)[0]
+                    : FillText(value.as_string(), current);
+  }
+  std::vector<Cases> parts;
+  if (value.is_list()) {
+    for (const doc::Value& item : value.as_list()) parts.push_back(Fill(item));
+  } else {
+    for (const doc::MapEntry& entry : value.as_map())
+      parts.insert(parts.end(), {FillText(entry.key.as_string()), Fill(entry.value)});
+  }
+  return Collected(parts, value.is_map());
+}
+
+}  // namespace portcullis::convert

@@ -1,0 +1,116 @@
+#ifndef PORTCULLIS_CONVERT_LANGUAGE_SCOPE_H_
+#define PORTCULLIS_CONVERT_LANGUAGE_SCOPE_H_
+
+// What the variables of a classic rule mean in CEL, and the translation of everything that reads
+// them: JMESPath, `{{ }}` and context entries. One thread.
+
+#include <functional>
+#include <map>
+#include <optional>
+#include <string>
+
+#include "base/error.h"
+#include "convert/language/cases.h"
+#include "schema/schema.h"
+
+namespace portcullis::convert {
+
+// The work on one policy. It keeps the first reason to decline, so that the translation can go on
+// with any value and be thrown away at the end.
+class Job {
+ public:
+  Job(base::Arena& arena, const schema::TypeTable& types) : arena_(arena), types_(types) {}
+
+  // While it lives, reasons are about this field. A relative one counts from the enclosing place.
+  class Place {
+   public:
+    Place(Job& job, const std::string& field, bool is_relative = true);
+    ~Place() { job_.path_ = outer_; }
+    Place(const Place&) = delete;
+    Place& operator=(const Place&) = delete;
+
+   private:
+    Job& job_;
+    std::string outer_;
+  };
+
+  Cases Decline(std::string reason);
+  std::optional<base::Error>& refusal() { return refusal_; }
+  const std::string& path() const { return path_; }
+  base::Arena& arena() { return arena_; }
+  const schema::TypeTable& types() const { return types_; }
+
+ private:
+  base::Arena& arena_;
+  const schema::TypeTable& types_;
+  std::string path_;
+  std::optional<base::Error> refusal_;
+};
+
+// `name[index]`, for a Job::Place.
+std::string Indexed(std::string_view name, std::size_t index);
+
+// The request as a rule sees it.
+struct Request {
+  Cases object;            // `request.object`
+  Cases object_in_braces;  // differs when the request deletes
+  Cases old_object;
+  Expr operation;
+  bool is_namespaced = false;  // every matched kind is
+  std::string policy_namespace;
+  std::string variable_prefix;  // for the names of CEL variables
+  int stage = 0;                // see Variable
+};
+
+class Scope {
+ public:
+  Scope(Job& job, Request request) : job_(&job), request_(std::move(request)) {}
+
+  Job& job() const { return *job_; }
+  const Request& request() const { return request_; }
+
+  Scope With(const std::string& name, const Cases& value) const;
+  // The same names for another state of the object.
+  Scope WithRequest(Request request) const;
+  // With the variables of a `foreach`. `index` may be null.
+  Scope WithElement(const Case& element, const Expr& index) const;
+  // With the `context` of a rule, loop or target. An entry is translated when it is first used.
+  Scope WithContext(const doc::Value& owner) const;
+
+  // The variable of this name.
+  Cases Find(const std::string& name, bool in_braces) const;
+
+  // A JMESPath expression, which may hold `{{ }}`. It starts at `document`, or at the variables.
+  Cases Query(std::string_view text, const Cases* document = nullptr) const;
+  // A part of a policy with its `{{ }}` filled. `current` is what `{{ @ }}` means.
+  Cases Fill(const doc::Value& value, const Cases* current = nullptr) const;
+  // The same for a string, where the result must be one.
+  Cases FillText(std::string_view text, const Cases* current = nullptr) const;
+
+ private:
+  Cases RequestMember(const Expr& key, bool in_braces) const;
+
+  Job* job_;
+  Request request_;
+  std::map<std::string, std::function<Cases()>> names_;
+  int loops_ = 0;
+};
+
+bool HasVariables(const doc::Value& value);
+// How a value stands inside of a string: a string as it is, everything else as JSON.
+Cases Spliced(const Cases& value);
+// A value that exists only through its members. Using it as a whole declines the policy.
+Cases WithMembers(std::string_view name, std::function<std::optional<Cases>(const Expr&)> member);
+// Whether an expression uses such a value as a whole.
+const Node* FindPlaceholder(const Expr& e);
+
+// One entry of `context` (context_entries.cc).
+Cases TranslateEntry(const doc::Value& entry, const Scope& scope);
+// `registry`, `path`, `tag` and so on of an image; null for other names.
+Expr ImagePart(const Expr& image, std::string_view name);
+// The variable `images` of a Pod's spec (image_variable.cc).
+Cases ImagesVariable(const Cases& object, Job& job);
+
+}  // namespace portcullis::convert
+
+#endif  // PORTCULLIS_CONVERT_LANGUAGE_SCOPE_H_

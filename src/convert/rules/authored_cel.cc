@@ -1,0 +1,94 @@
+#include "convert/rules/authored_cel.h"
+
+#include <map>
+
+#include "cel/syntax/parser.h"
+
+namespace portcullis::convert {
+namespace {
+
+class GuardWriter {
+ public:
+  GuardWriter(const cel::Ast& ast, const std::set<std::string>& fields)
+      : ast_(ast), fields_(fields) {}
+
+  // An operand that cannot be evaluated becomes `otherwise`, which a negation turns around.
+  void Visit(cel::ExprId id, bool otherwise) {
+    const cel::Expr& e = ast_.node(id);
+    if (IsCall(e, "_&&_") || IsCall(e, "_||_") || IsCall(e, "!_")) {
+      for (const cel::Child& child : ast_.children(e))
+        Visit(child.expr, otherwise != IsCall(e, "!_"));
+      return;
+    }
+    std::set<std::string> paths;
+    CollectPaths(id, paths);
+    if (!paths.empty() && e.begin != e.end) {
+      std::string guard = "(";
+      for (const std::string& path : paths)
+        guard += otherwise ? "!has(" + path + ") || " : "has(" + path + ") && ";
+      insertions_[e.begin] += guard;
+      insertions_[e.end].insert(0, ")");
+    }
+    if (e.kind != cel::ExprKind::kComprehension) return;
+    // The step of `all` and `exists` joins the result so far with the author's condition.
+    const cel::Expr& step = ast_.node(ast_.comprehension(e).step);
+    if (IsCall(step, "_&&_") || IsCall(step, "_||_")) Visit(ast_.children(step)[1].expr, otherwise);
+  }
+
+  std::string Text() const {
+    std::string out = ast_.source;
+    for (auto it = insertions_.rbegin(); it != insertions_.rend(); ++it)
+      out.insert(it->first, it->second);
+    return out;
+  }
+
+ private:
+  static bool IsCall(const cel::Expr& e, std::string_view name) {
+    return e.kind == cel::ExprKind::kCall && e.name == name;
+  }
+
+  // `a.b.c`; empty for anything but names and plain selections.
+  std::string PathOf(cel::ExprId id) const {
+    const cel::Expr& e = ast_.node(id);
+    if (e.kind == cel::ExprKind::kIdent) return std::string(e.name);
+    const std::string owner =
+        e.kind == cel::ExprKind::kSelect && !e.test_only ? PathOf(e.target) : "";
+    return owner.empty() ? owner : owner + "." + std::string(e.name);
+  }
+
+  // The paths to the fields that evaluating the node always reads.
+  void CollectPaths(cel::ExprId id, std::set<std::string>& out) const {
+    const cel::Expr& e = ast_.node(id);
+    if (e.kind == cel::ExprKind::kComprehension)
+      return CollectPaths(ast_.comprehension(e).range, out);
+    if (IsCall(e, "_&&_") || IsCall(e, "_||_") || IsCall(e, "_?_:_")) return;
+    const bool is_alternative = IsCall(e, "orValue") || IsCall(e, "or");
+    if (e.kind == cel::ExprKind::kSelect && fields_.contains(std::string(e.name))) {
+      const std::string path = PathOf(id);
+      if (!path.empty() && ast_.source.find("has(" + path + ")") == std::string::npos)
+        out.insert(path);
+    }
+    if (e.target != cel::kNoExpr) CollectPaths(e.target, out);
+    for (const cel::Child& child : ast_.children(e)) {
+      if (!is_alternative) CollectPaths(child.expr, out);
+    }
+  }
+
+  const cel::Ast& ast_;
+  const std::set<std::string>& fields_;
+  std::map<std::uint32_t, std::string> insertions_;  // by offset
+};
+
+}  // namespace
+
+std::string WithGuards(const std::string& expression, const std::set<std::string>& fields) {
+  cel::Ast ast;
+  cel::Issues issues;
+  if (fields.empty() || !cel::Parse(expression, {.two_variable_macros = true}, ast, issues))
+    return expression;
+  GuardWriter writer(ast, fields);
+  writer.Visit(ast.root, false);
+  return writer.Text();
+}
+
+}  // namespace portcullis::convert

@@ -1,0 +1,182 @@
+// It mirrors src/policy/kyverno/classic/validate.cc.
+
+#include "convert/rules/checks.h"
+
+#include <algorithm>
+
+#include "convert/language/conditions.h"
+#include "convert/language/patterns.h"
+#include "convert/rules/documents.h"
+#include "convert/rules/loops.h"
+#include "convert/tree/simplify.h"
+#include "variables/scan.h"
+
+namespace portcullis::convert {
+namespace {
+
+using doc::Value;
+
+// A message never decides, so one that cannot be converted does not decline the policy. Null then.
+Expr MessageOf(std::string_view text, const Scope& scope) {
+  std::optional<base::Error>& refusal = scope.job().refusal();
+  if (refusal) return nullptr;
+  Expr out = Text("");
+  for (const variables::Piece& piece : variables::ScanText(OneLine(text)).pieces) {
+    out = Plus(out,
+               piece.hole.empty()
+                   ? Text(piece.text)
+                   : ValueOf(Spliced(scope.Fill(Value::String(piece.hole[0].source))), Text("")));
+  }
+  const bool is_usable = !refusal && FindPlaceholder(out) == nullptr;
+  refusal.reset();
+  return is_usable ? out : nullptr;
+}
+
+// The rule's message, and those of the conditions that hold.
+Expr DenialMessage(const Value& deny, std::string_view text, const Scope& scope) {
+  Expr out = MessageOf(text, scope);
+  const Value conditions = ValueIn(deny, "conditions");
+  for (const Value& list : {conditions, ValueIn(conditions, "any"), ValueIn(conditions, "all")}) {
+    for (std::size_t i = 0; list.is_list() && i < list.size() && out != nullptr; ++i) {
+      const Value& condition = list.as_list()[i];
+      const Expr own = MessageOf(condition.StringAt("message"), scope);
+      if (own == nullptr || Is(own, Op::kString, "")) continue;
+      const Expr holds = list.size() == 1 ? Bool(true) : TranslateCondition(condition, scope).holds;
+      out = Plus(out,
+                 If(holds, text.empty() ? Plus(own, Text(" ")) : Plus(Text("; "), own), Text("")));
+    }
+  }
+  return out;
+}
+
+Check PatternCheck(const Value& owner, const Cases& subject, const Scope& scope) {
+  const bool is_any = doc::Member(owner, "pattern") == nullptr;
+  const Job::Place place(scope.job(), is_any ? "anyPattern" : "pattern");
+  const Value written =
+      WithoutReferences(ValueIn(owner, is_any ? "anyPattern" : "pattern"), scope.job());
+  if (is_any ? !written.is_list() : written.is_string())
+    scope.job().Decline("the pattern is computed");
+  if (scope.job().refusal()) return {};
+  Check out;
+  out.error = And(When(subject, State::kValue), WhenUnfilled(written, scope));
+  out.fails = Where(subject, [&](const Case& one) {
+    if (one.state != State::kValue) return Bool(false);
+    // No alternative passes, and not all are skipped.
+    Exprs unmet;
+    Exprs failed;
+    for (const Value& pattern : is_any ? written.as_list() : std::span(&written, 1)) {
+      const PatternOutcome outcome = TranslatePattern(pattern, Always(one.value, one.shape), scope);
+      unmet.push_back(is_any ? Not(outcome.Passes()) : Bool(true));
+      failed.push_back(outcome.fails);
+    }
+    return And({Not(out.error), And(unmet), Or(failed)});
+  });
+  return out;
+}
+
+std::vector<Check> ChecksOn(const Value& owner, const Cases& subject, std::string_view text,
+                            const Scope& scope);
+
+std::vector<Check> LoopChecks(const Value& loop, const Cases& subject, std::string_view text,
+                              const Scope& outer) {
+  const Cases value = outer.Query(loop.StringAt("list"));
+  if (HasVariables(ValueIn(loop, "list"))) outer.job().Decline("the list has a variable in braces");
+  std::vector<Check> out;
+  for (const Case& list : ListOf(value)) {
+    if (Same(list.value, List({}))) continue;
+    const Case item = ItemOf(list);
+    const Scope scope = outer.WithElement(item, nullptr).WithContext(loop);
+    const Expr applies = TranslateConditions(loop, "preconditions", scope).holds;
+    const bool is_scoped = FlagIn(loop, "elementScope", item.is(Type::kMap) || item.is(Type::kAny));
+    if (is_scoped && !item.is(Type::kMap) && !item.is(Type::kAny))
+      outer.job().Decline("elementScope is set for elements that are not maps");
+    for (Check& check : ChecksOn(loop, is_scoped ? Cases{item} : subject, text, scope)) {
+      const auto for_some = [&](const Expr& test) {
+        return And(list.when, Loop("exists", list.value, item.value, And(applies, test)));
+      };
+      if (check.message != nullptr && Count(check.message, item.value) != 0) {
+        const Expr failing = Loop("filter", list.value, item.value, And(applies, check.fails));
+        const Expr first =
+            Index(Loop("map", failing, item.value, check.message), Int(0), Type::kString);
+        check.message = IsFalse(Simplify(And(applies, check.error)))
+                            ? first
+                            : If(for_some(check.fails), first, Text(check.text));
+      }
+      check.error = Simplify(for_some(check.error));
+      check.fails = Simplify(for_some(check.fails));
+      out.push_back(std::move(check));
+    }
+  }
+  if (out.empty()) out.push_back({.message = nullptr, .text = OneLine(text)});
+  out[0].error = Or(When(value, State::kError), out[0].error);
+  return out;
+}
+
+std::vector<Check> ChecksOn(const Value& owner, const Cases& subject, std::string_view text,
+                            const Scope& scope) {
+  Check check;
+  if (const Value* deny = doc::Member(owner, "deny")) {
+    const Job::Place place(scope.job(), "deny");
+    const Verdict verdict = TranslateConditions(*deny, "conditions", scope);
+    check = {verdict.holds, verdict.error, DenialMessage(*deny, text, scope), {}};
+  } else if (doc::Member(owner, "pattern") != nullptr ||
+             doc::Member(owner, "anyPattern") != nullptr) {
+    check = PatternCheck(owner, subject, scope);
+    check.message = MessageOf(text, scope);
+  } else {
+    const auto loops = doc::Items(owner, "foreach");
+    if (loops.empty()) scope.job().Decline("this kind of validation has no equivalent in CEL");
+    std::vector<Check> out;
+    for (std::size_t i = 0; i < loops.size(); ++i) {
+      const Job::Place place(scope.job(), Indexed("foreach", i));
+      for (Check& one : LoopChecks(loops[i], subject, text, scope)) out.push_back(std::move(one));
+    }
+    return out;
+  }
+  check.text = OneLine(text);
+  if (check.message != nullptr && check.message->op == Op::kString) {
+    check.text = OneLine(check.message->text);
+    check.message = nullptr;
+  }
+  return {check};
+}
+
+}  // namespace
+
+std::vector<Check> ChecksOf(const Value& validate, const Scope& scope) {
+  const Job::Place place(scope.job(), "validate");
+  std::vector<Check> out;
+  // Checks with one message are one validation.
+  for (Check& check :
+       ChecksOn(validate, scope.request().object, validate.StringAt("message"), scope)) {
+    Check* last = out.empty() ? nullptr : &out.back();
+    if (last != nullptr && last->text == check.text &&
+        (last->message == nullptr
+             ? check.message == nullptr
+             : check.message != nullptr && Same(last->message, check.message))) {
+      last->fails = Or(last->fails, check.fails);
+      last->error = Or(last->error, check.error);
+    } else {
+      out.push_back(std::move(check));
+    }
+  }
+  return out;
+}
+
+std::string OneLine(std::string_view message) {
+  std::string out;
+  for (const char c : message) {
+    const bool is_blank = c == ' ' || c == '\n' || c == '\r' || c == '\t';
+    if (!is_blank || (!out.empty() && out.back() != ' ')) out += is_blank ? ' ' : c;
+  }
+  if (out.ends_with(' ')) out.pop_back();
+  return out;
+}
+
+std::string ReplacedAll(std::string text, std::string_view from, std::string_view to) {
+  for (std::size_t at = 0; (at = text.find(from, at)) != std::string::npos; at += to.size())
+    text.replace(at, from.size(), to);
+  return text;
+}
+
+}  // namespace portcullis::convert

@@ -1,0 +1,55 @@
+// A cleanup policy becomes a DeletingPolicy. It mirrors src/policy/kyverno/classic/cleanup.cc.
+
+#include "convert/language/conditions.h"
+#include "convert/rules/documents.h"
+#include "convert/rules/spec_writer.h"
+#include "convert/tree/simplify.h"
+
+namespace portcullis::convert {
+
+void ConvertCleanup(const Source& source, Job& job, Drafts& out) {
+  const Job::Place place(job, "spec", false);
+  base::Arena& arena = job.arena();
+  Rule rule{
+      source.spec, "spec", source.name, "", {ResourcesOf(MapIn(source.spec, "match"), job), {"*"}}};
+  for (const Resource& resource : rule.selection.resources) {
+    if (resource.kind == "*" || !resource.subresource.empty())
+      job.Decline("a DeletingPolicy must name whole kinds");
+  }
+  BlockReading reading;
+  reading.object = Name("object");
+  reading.has_request = reading.has_requester = false;
+  reading.has_own_labels = true;
+  const Expr matches = InBlock(MapIn(source.spec, "match"), rule.selection, reading, job);
+  reading.has_own_labels = false;
+  reading.selects_namespaces = true;
+  const Expr is_excluded = InBlock(MapIn(source.spec, "exclude"), rule.selection, reading, job);
+
+  // There is no request when a schedule is due.
+  Request request;
+  request.object = request.object_in_braces = request.old_object = Always(State::kMissing);
+  request.policy_namespace = source.ns;
+  const Scope scope = Scope(job, request)
+                          .With("request", Always(Map({})))
+                          .With("target", ObjectOf(Name("object"), rule.selection.resources, job))
+                          .WithContext(source.spec);
+  // An object on which the conditions cannot be evaluated is kept.
+  const Verdict verdict = TranslateConditions(source.spec, "conditions", scope);
+
+  SpecWriter writer(rule.selection, source, job);
+  std::vector<doc::Value> conditions;
+  for (const auto& [name, test] :
+       {std::pair{"match", matches}, std::pair{"not-excluded", Not(is_excluded)},
+        std::pair{"conditions", And(verdict.holds, Not(verdict.error))}}) {
+    if (!IsTrue(Simplify(test)))
+      conditions.push_back(writer.Named(name, writer.Write(test, Type::kBool)));
+  }
+  const SpecWriter::Members head{
+      {"schedule", ValueIn(source.spec, "schedule")},
+      {"deletionPropagationPolicy", ValueIn(source.spec, "deletionPropagationPolicy")}};
+  out.push_back(writer.MakeDraft(
+      "DeletingPolicy", "", {rule},
+      writer.Finish({}, head, {{"conditions", doc::MakeList(arena, conditions)}})));
+}
+
+}  // namespace portcullis::convert

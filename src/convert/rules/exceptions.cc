@@ -1,0 +1,129 @@
+// A classic PolicyException becomes one of policies.kyverno.io for each set of conditions. It
+// mirrors src/policy/kyverno/classic/exceptions.cc.
+
+#include <algorithm>
+
+#include "base/text.h"
+#include "convert/language/conditions.h"
+#include "convert/language/text_tests.h"
+#include "convert/rules/documents.h"
+#include "convert/rules/spec_writer.h"
+#include "convert/tree/simplify.h"
+
+namespace portcullis::convert {
+namespace {
+
+using doc::Value;
+
+std::vector<std::string> RuleNamesFor(const Value& spec, const Source& source) {
+  const std::string key = source.ns.empty() ? source.name : source.ns + "/" + source.name;
+  std::vector<std::string> out;
+  for (const Value& entry : doc::Items(spec, "exceptions")) {
+    if (entry.StringAt("policyName") != key) continue;
+    for (const std::string& name : TextsIn(entry, "ruleNames")) out.push_back(name);
+  }
+  return out;
+}
+
+// An exception names the rules for controllers one by one: `autogen-check-image`.
+Expr NamesRule(const std::vector<std::string>& names, const Rule& rule) {
+  std::vector<std::string> kinds;
+  std::size_t named = 0;
+  for (const Resource& resource : rule.selection.resources) {
+    if (std::ranges::none_of(names, [&](const std::string& name) {
+          return base::WildcardMatch(name, resource.rule_name);
+        }))
+      continue;
+    ++named;
+    if (std::ranges::count(kinds, resource.kind) == 0) kinds.push_back(resource.kind);
+  }
+  if (named == rule.selection.resources.size()) return Bool(true);
+  return MatchesAnyWildcard(
+      Select(SubjectOf(rule.selection, View::kRequest), "kind", false, Type::kString), kinds);
+}
+
+// The exception's match conditions for the requests of one rule; null if it exempts none.
+Value ConditionsFor(const Value& spec, const Expr& is_named, Rule rule, const Source& source,
+                    Job& job) {
+  // The conditions of an exception are about the controller itself, and not about its Pod.
+  for (Resource& resource : rule.selection.resources) resource.is_controller = false;
+  const Scope scope = ScopeOf(rule, source, job);
+  const bool writes = rule.body.Find("generate") != nullptr ||
+                      MapIn(rule.body, "mutate").Find("targets") != nullptr;
+  BlockReading reading = ReadingOf(rule, scope);
+  if (writes) reading.operation = nullptr;
+  reading.selects_namespaces = true;
+  reading.has_own_labels = !writes;
+  const Job::Place place(job, "spec", false);
+  const Expr matches =
+      Simplify(And(is_named, InBlock(MapIn(spec, "match"), rule.selection, reading, job)));
+  const Verdict verdict = TranslateConditions(spec, "conditions", scope);
+  if (IsFalse(Tidy(matches))) return {};
+  if (MapIn(rule.body, "mutate").Find("targets") != nullptr)
+    job.Decline(
+        "an exception of a MutatingPolicy is about the targets, and a classic one about the "
+        "trigger");
+  SpecWriter writer(rule.selection, source, job);
+  std::vector<Value> out;
+  // An exception that cannot be evaluated exempts nothing, but stops a rule that writes.
+  for (const auto& [name, test] :
+       {std::pair{"match", matches},
+        std::pair{"conditions", writes ? Or(verdict.holds, verdict.error) : verdict.holds}}) {
+    if (!IsTrue(test)) out.push_back(writer.Named(name, writer.WriteInline(test, Type::kBool)));
+  }
+  if (out.empty()) out.push_back(writer.Named("always", Value::String("true")));
+  return doc::MakeList(job.arena(), out);
+}
+
+}  // namespace
+
+std::vector<Value> ConvertException(const Value& exception, const Source& source,
+                                    const Drafts& drafts, Job& job) {
+  base::Arena& arena = job.arena();
+  const Value spec = MapIn(exception, "spec");
+  const std::vector<std::string> names = RuleNamesFor(spec, source);
+  if (!doc::Items(spec, "podSecurity").empty()) {
+    const Job::Place place(job, "spec.podSecurity", false);
+    job.Decline("exceptions for single Pod Security controls are not converted");
+  }
+  struct Group {
+    Value conditions;
+    std::vector<Value> references;
+  };
+  std::vector<Group> groups;
+  for (const Draft& draft : drafts) {
+    const Expr is_named = NamesRule(names, draft.rules[0]);
+    if (std::ranges::any_of(
+            draft.rules, [&](const Rule& rule) { return !Same(NamesRule(names, rule), is_named); }))
+      job.Decline("it names only some of the mutations that become one policy");
+    if (IsFalse(is_named)) continue;
+    Rule joint = draft.rules[0];
+    for (const Rule& rule : draft.rules) joint.selection.Add(rule.selection);
+    const Value conditions = ConditionsFor(spec, is_named, joint, source, job);
+    if (conditions.is_null()) continue;
+    auto group = std::ranges::find_if(
+        groups, [&](const Group& g) { return doc::DataEqual(g.conditions, conditions); });
+    if (group == groups.end()) group = groups.insert(group, {conditions, {}});
+    group->references.push_back(
+        Object(arena, {{"name", doc::MakeString(arena, draft.name)},
+                       {"kind", doc::MakeString(arena, KindOf(draft, source))}}));
+  }
+  const auto entries = doc::Items(spec, "exceptions");
+  const bool is_alone = groups.size() == 1 && std::ranges::all_of(entries, [&](const Value& entry) {
+                          return entry.StringAt("policyName") == entries[0].StringAt("policyName");
+                        });
+  std::vector<Value> out;
+  for (const Group& group : groups) {
+    std::string name(MapIn(exception, "metadata").StringAt("name"));
+    if (!is_alone) name.append("-").append(group.references[0].StringAt("name"));
+    out.push_back(Object(
+        arena, {{"apiVersion", Value::String(kCelPolicyVersion)},
+                {"kind", Value::String("PolicyException")},
+                {"metadata", MetadataFor(exception, name, true, arena)},
+                {"spec", Object(arena, {{"policyRefs", doc::MakeList(arena, group.references)},
+                                        {"matchConditions", group.conditions}})}}));
+  }
+  return out;
+}
+
+}  // namespace portcullis::convert

@@ -1,0 +1,233 @@
+// A `generate` rule becomes a GeneratingPolicy. It mirrors src/policy/kyverno/classic/generate.cc.
+
+#include "convert/language/patterns.h"
+#include "convert/rules/documents.h"
+#include "convert/rules/loops.h"
+#include "convert/rules/spec_writer.h"
+#include "convert/tree/simplify.h"
+
+namespace portcullis::convert {
+namespace {
+
+using doc::Value;
+
+class GenerationTranslator {
+ public:
+  GenerationTranslator(const Value& spec, bool synchronizes, const Source& source,
+                       const Scope& scope)
+      : spec_(spec),
+        synchronizes_(synchronizes),
+        source_(source),
+        scope_(scope),
+        job_(scope.job()) {}
+
+  Expr Error() const {
+    Exprs causes;
+    for (const std::string_view name :
+         {"apiVersion", "kind", "namespace", "name", "data", "clone", "cloneList"})
+      causes.push_back(WhenUnfilled(ValueIn(spec_, name), scope_));
+    return Or(causes);
+  }
+
+  Expr Apply() const {
+    const Expr ns = TextAt(spec_, "namespace");
+    const Value clone = MapIn(spec_, "clone");
+    const Value list = MapIn(spec_, "cloneList");
+    Exprs args{!clone.StringAt("name").empty()      ? Clone(clone)
+               : !doc::Items(list, "kinds").empty() ? CloneList(list)
+                                                    : List({Call("dyn", {Data()})})};
+    if (source_.ns.empty()) args.insert(args.begin(), ns);
+    const Expr apply = Call("generator.Apply", std::move(args), Type::kBool);
+    // An object is not copied onto itself.
+    const Value& from = clone.size() != 0 ? clone : list;
+    return from.size() == 0 || IsRenamed(clone)
+               ? apply
+               : If(Equal(ns, TextAt(from, "namespace")), Bool(true), apply);
+  }
+
+ private:
+  Expr TextAt(const Value& owner, std::string_view name) const {
+    return ValueOf(scope_.FillText(owner.StringAt(name)));
+  }
+
+  Expr Data() const {
+    base::Arena& arena = job_.arena();
+    if (!ValueIn(spec_, "data").is_null() && !ValueIn(spec_, "data").is_map())
+      job_.Decline("the data is computed");
+    const Value data = WithoutReferences(MapIn(spec_, "data"), job_);
+    if (ValueIn(data, "metadata").is_string()) job_.Decline("the metadata is computed");
+    doc::MapBuilder metadata(MapIn(data, "metadata"));
+    metadata.Set("name", ValueIn(spec_, "name"));
+    metadata.Remove("namespace");
+    doc::MapBuilder object;
+    object.Set("apiVersion", ValueIn(spec_, "apiVersion"));
+    object.Set("kind",
+               data.StringAt("kind").empty() ? ValueIn(spec_, "kind") : ValueIn(data, "kind"));
+    object.Set("metadata", metadata.Build(arena));
+    for (const doc::MapEntry& entry : data.as_map()) {
+      if (object.Find(entry.key.as_string()) == nullptr) object.Set(entry.key, entry.value);
+    }
+    if (spec_.StringAt("apiVersion").empty())
+      job_.Decline("the generated object has no apiVersion");
+    return ValueOf(scope_.Fill(object.Build(arena)));
+  }
+
+  // The arguments of resource.Get and resource.List, up to the namespace.
+  Exprs Where(const std::string& kind, const Value& from) const {
+    if (HasVariables(Value::String(kind))) job_.Decline("the kind to clone is computed");
+    const std::vector<Resource> resources = ResourcesOf(kind, job_);
+    const std::size_t slash = kind.rfind('/');
+    if (resources.empty() || slash == std::string::npos || slash == 0) {
+      job_.Decline("the kind to clone has no apiVersion");
+      return {};
+    }
+    Exprs out{Text(kind.substr(0, slash)), Text(resources[0].plural)};
+    if (source_.ns.empty()) out.push_back(TextAt(from, "namespace"));
+    return out;
+  }
+
+  bool IsRenamed(const Value& clone) const {
+    return clone.size() != 0 && clone.StringAt("name") != spec_.StringAt("name");
+  }
+
+  // A copy under another name is data to a GeneratingPolicy, which does not watch its source.
+  Expr Renamed(const Expr& lookup) const {
+    const std::string_view kind = spec_.StringAt("kind");
+    if (synchronizes_ || (kind != "Secret" && kind != "ConfigMap"))
+      job_.Decline(
+          "a clone under another name is only converted for a Secret or ConfigMap, without "
+          "synchronize");
+    const Expr source =
+        IsClosed(lookup) ? Variable("source", Call("dyn", {lookup})) : Call("dyn", {lookup});
+    const auto copied = [](const Expr& owner, std::string_view name) {
+      return OrValue(Select(owner, name, true), Map({}));
+    };
+    const Expr metadata = Select(source, "metadata");
+    const Expr own =
+        Map({Text("name"), TextAt(spec_, "name"), Text("labels"), copied(metadata, "labels"),
+             Text("annotations"), copied(metadata, "annotations")});
+    const bool is_secret = kind == "Secret";
+    return Call("dyn", {Map({Text("apiVersion"), Text("v1"), Text("kind"), Select(source, "kind"),
+                             Text("metadata"), own, Text("data"), copied(source, "data"),
+                             Text(is_secret ? "type" : "binaryData"),
+                             is_secret ? OrValue(Select(source, "type", true), Text("Opaque"))
+                                       : copied(source, "binaryData")})});
+  }
+
+  Expr Clone(const Value& clone) const {
+    Exprs args =
+        Where(std::string(spec_.StringAt("apiVersion")) + "/" + std::string(spec_.StringAt("kind")),
+              clone);
+    args.push_back(TextAt(clone, "name"));
+    const Expr source = Call("resource.Get", std::move(args));
+    return List({IsRenamed(clone) ? Renamed(source) : source});
+  }
+
+  Expr CloneList(const Value& list) const {
+    const Value selector = MapIn(list, "selector");
+    if (!doc::Items(selector, "matchExpressions").empty())
+      job_.Decline("resource.List selects only by exact labels");
+    Exprs lists;
+    for (const std::string& kind : TextsIn(list, "kinds")) {
+      Exprs args = Where(kind, list);
+      if (MapIn(selector, "matchLabels").size() != 0)
+        args.push_back(ValueOf(scope_.Fill(MapIn(selector, "matchLabels"))));
+      lists.push_back(Call("resource.List", std::move(args)));
+    }
+    return List(std::move(lists));
+  }
+
+  Value spec_;
+  bool synchronizes_;
+  const Source& source_;
+  const Scope& scope_;
+  Job& job_;
+};
+
+std::vector<Expr> GenerationsOf(const Value& generate, const Source& source, const Scope& scope) {
+  const Job::Place place(scope.job(), "generate");
+  const auto loops = doc::Items(generate, "foreach");
+  const bool synchronizes = FlagIn(generate, "synchronize", false);
+  if (loops.empty()) {
+    const GenerationTranslator one(generate, synchronizes, source, scope);
+    return {FailingIf(one.Error(), one.Apply())};
+  }
+  Exprs out;
+  for (std::size_t i = 0; i < loops.size(); ++i) {
+    const Job::Place in_loop(scope.job(), Indexed("foreach", i));
+    const ForEachLoop each = LoopOf(loops[i], scope);
+    const GenerationTranslator one(loops[i], synchronizes, source, each.scope);
+    // `filter`, because `||` does not promise to leave its other side unevaluated.
+    const Expr chosen = Loop("filter", each.list, each.item.value, each.applies);
+    const Expr made = Loop("map", chosen, each.item.value, one.Apply());
+    if (Count(made, each.index) != 0)
+      scope.job().Decline("elementIndex is only converted in mutations");
+    Node size;  // not folded: the calls are what it is for
+    size.op = Op::kCall;
+    size.text = "size";
+    size.args = {made};
+    out.push_back(FailingIf(Or(each.error, each.ForSome(one.Error())),
+                            Binary(">=", MakeNode(std::move(size)), Int(0))));
+  }
+  return out;
+}
+
+}  // namespace
+
+void ConvertGenerate(const Rule& written, const Source& source, Job& job, Drafts& out) {
+  const Rule rule = Narrowed(written, source, job);
+  if (job.refusal()) return;
+  base::Arena& arena = job.arena();
+  const Value generate = MapIn(rule.body, "generate");
+  const Scope scope = ScopeOf(rule, source, job);
+  const Applicability when = ApplicabilityOf(rule, source, scope);
+  SpecWriter writer(rule.selection, source, job);
+  Expr rest = writer.RequireSelection(when);
+  // An error must not reach the API server, where it would deny the trigger.
+  const Verdict& preconditions = when.preconditions;
+  rest = And(rest, writer.Require("preconditions", Or(preconditions.holds, preconditions.error)));
+  if (!IsTrue(rest)) writer.RequireOfEngine("applies", rest);
+  std::vector<Value> generations;
+  for (const Expr& generation : GenerationsOf(generate, source, scope)) {
+    generations.push_back(Object(
+        arena,
+        {{"expression", writer.Write(FailingIf(preconditions.error, generation), Type::kBool)}}));
+  }
+  const bool synchronizes = FlagIn(generate, "synchronize", false);
+  const bool orphans = FlagIn(generate, "orphanDownstreamOnPolicyDelete", false);
+  const bool is_retroactive =
+      FlagIn(generate, "generateExisting",
+             FlagIn(source.spec, "generateExisting",
+                    FlagIn(source.spec, "generateExistingOnPolicyUpdate", false)));
+  // A classic rule never deletes its clones with the policy.
+  const bool has_data =
+      Contains(Literal(generate), [](const Expr& e) { return Is(e, Op::kString, "data"); });
+  const Value evaluation = Object(
+      arena, {{"admission", Switch(arena, FlagIn(source.spec, "admission", true), true)},
+              {"synchronize", Switch(arena, synchronizes, false)},
+              {"generateExisting", Switch(arena, is_retroactive, false)},
+              {"orphanDownstreamOnPolicyDelete",
+               Switch(arena, orphans || (synchronizes && !has_data), false)},
+              {"skipBackgroundRequests",
+               FlagIn(rule.body, "skipBackgroundRequests", true) ? Value() : Value::Bool(false)}});
+  const SpecWriter::Members head{
+      {"evaluation", evaluation},
+      {"useServerSideApply", ValueIn(source.spec, "useServerSideApply")}};
+  out.push_back(writer.MakeDraft("GeneratingPolicy", "", {rule},
+                                 writer.Finish(MapIn(rule.body, "match"), head,
+                                               {{"generate", doc::MakeList(arena, generations)}})));
+  if (!synchronizes) return;
+  if (has_data && !orphans) {
+    out.back().notes.push_back(
+        "Deleting the classic policy deletes what it generated. First set "
+        "generate.orphanDownstreamOnPolicyDelete: true in its rule " +
+        rule.name + ".");
+  }
+  if (!is_retroactive) {
+    out.back().notes.emplace_back(
+        "Objects that the classic rule generated are kept in step only after their "
+        "trigger is next written, or with evaluation.generateExisting.");
+  }
+}
+
+}  // namespace portcullis::convert

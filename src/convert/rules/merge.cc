@@ -1,0 +1,351 @@
+#include <algorithm>
+
+#include "convert/language/patterns.h"
+#include "convert/rules/patches.h"
+#include "convert/tree/simplify.h"
+#include "doc/edit.h"
+#include "json/json.h"
+#include "pattern/anchor.h"
+
+namespace portcullis::convert {
+namespace {
+
+using doc::Value;
+using patch::MergePlace;
+using pattern::Anchor;
+using pattern::ReadAnchor;
+
+bool HasAnchor(const Value& patch, std::initializer_list<Anchor> anchors) {
+  if (patch.is_list())
+    return std::ranges::any_of(patch.as_list(),
+                               [&](const Value& v) { return HasAnchor(v, anchors); });
+  return patch.is_map() && std::ranges::any_of(patch.as_map(), [&](const doc::MapEntry& entry) {
+           return std::ranges::count(anchors, ReadAnchor(entry.key.as_string()).anchor) != 0 ||
+                  HasAnchor(entry.value, anchors);
+         });
+}
+
+bool HasAnyAnchor(const Value& patch) {
+  return HasAnchor(patch, {Anchor::kCondition, Anchor::kGlobal, Anchor::kAddIfMissing});
+}
+
+// A part of the patch at its place in the object.
+struct Site {
+  Cases value;  // a value, or null if there is none
+  Expr path;
+  MergePlace place;
+
+  Expr is_present() const { return When(value, State::kValue); }
+};
+
+// What a part of the patch does. Its steps only count where it applies.
+struct Resolved {
+  Expr applies = Bool(true);
+  Expr fails_globally = Bool(false);  // because of a global anchor
+  PatchSteps steps;
+
+  void Then(const Resolved& next) {
+    fails_globally = Or(fails_globally, And(applies, next.fails_globally));
+    applies = And(applies, next.applies);
+    steps.insert(steps.end(), next.steps.begin(), next.steps.end());
+  }
+};
+
+class MergeTranslator {
+ public:
+  MergeTranslator(const PatchTarget& target, const Scope& scope)
+      : target_(target), scope_(scope), job_(scope.job()) {}
+
+  Resolved Resolve(const Value& patch, const Site& site) {
+    if (job_.refusal()) return {};
+    const Type type = ShapeOf(site.value).type;
+    if (patch.is_map() || patch.is_list()) {
+      if (type != Type::kAny && type != (patch.is_map() ? Type::kMap : Type::kList))
+        job_.Decline("the patch does not fit the type of a field");
+      return patch.is_map() ? ResolveMap(patch, site) : ResolveList(patch, site);
+    }
+    return {.steps = {{Scalar(patch, site)}}};
+  }
+
+  const Exprs& errors() const { return errors_; }
+
+ private:
+  Expr Scalar(const Value& patch, const Site& site) {
+    const Shape old = ShapeOf(site.value);
+    const Cases current = Each(site.value, [](const Case& one) {
+      return one.state == State::kValue ? Always(one.value, one.shape) : Always(State::kMissing);
+    });
+    const Cases filled = scope_.Fill(patch, &current);
+    if (patch.is_string() && patch.as_string().find('@') != std::string_view::npos)
+      errors_.push_back(WhenUnusable(filled));
+    const Cases value = Then(filled, [&](const Case& one) {
+      if (one.state != State::kValue) return Always(State::kNull);
+      const bool may_merge = one.is(Type::kMap) || (one.is(Type::kAny) && !one.shape.is_scalar);
+      if ((may_merge && (old.type == Type::kMap || (old.type == Type::kAny && !old.is_scalar))) ||
+          (old.type == Type::kList && site.place.list != MergePlace::List::kReplace))
+        job_.Decline("a variable in the patch could hold a map or list to merge");
+      // What takes the place of a string becomes one.
+      if (one.is(Type::kString) || (old.type != Type::kString && !old.is_quantity))
+        return Always(one.value, one.shape);
+      return one.is(Type::kAny)
+                 ? Spliced({one})
+                 : Choose(site.is_present(), Spliced({one}), Always(one.value, one.shape));
+    });
+    return If(When(value, State::kNull), OnlyIf(site.is_present(), Operation("remove", site.path)),
+              Operation("add", site.path, ValueOf(value)));
+  }
+
+  // The value that the patch gives where there is none. Null: nothing.
+  Expr Fresh(const Value& patch) {
+    if (patch.is_null()) return nullptr;
+    if (!patch.is_map() && !patch.is_list()) {
+      const Cases value = scope_.Fill(patch);
+      if (!IsFalse(When(value, State::kNull)))
+        job_.Decline("a variable in a new value could be null");
+      return ValueOf(value);
+    }
+    Exprs parts;
+    for (std::size_t i = 0; patch.is_list() && i < patch.size(); ++i) {
+      const Value& item = patch.as_list()[i];
+      const bool is_added =
+          !HasAnyAnchor(item) ||
+          (item.Find("name") != nullptr && !HasAnchor(item, {Anchor::kCondition, Anchor::kGlobal}));
+      if (const Expr value = is_added ? Fresh(item) : nullptr) parts.push_back(value);
+    }
+    for (std::size_t i = 0; patch.is_map() && i < patch.size(); ++i) {
+      const doc::MapEntry& entry = patch.as_map()[i];
+      const pattern::AnchoredKey key = KeyOf(entry);
+      if (key.anchor == Anchor::kCondition || key.anchor == Anchor::kGlobal) continue;
+      if (const Expr value = Fresh(entry.value))
+        parts.insert(parts.end(), {ValueOf(scope_.FillText(key.key)), value});
+    }
+    if (parts.empty() && HasAnyAnchor(patch)) return nullptr;
+    return patch.is_map() ? Map(std::move(parts)) : List(std::move(parts));
+  }
+
+  // Whether the patch makes something where there is nothing.
+  bool Creates(const Value& patch) const {
+    if (patch.is_null()) return false;
+    if (!HasAnyAnchor(patch)) return true;
+    if (patch.is_list()) {
+      return std::ranges::any_of(patch.as_list(), [](const Value& item) {
+        return !HasAnyAnchor(item) || (item.Find("name") != nullptr &&
+                                       !HasAnchor(item, {Anchor::kCondition, Anchor::kGlobal}));
+      });
+    }
+    return std::ranges::any_of(patch.as_map(), [&](const doc::MapEntry& entry) {
+      const Anchor anchor = ReadAnchor(entry.key.as_string()).anchor;
+      return anchor != Anchor::kCondition && anchor != Anchor::kGlobal &&
+             (entry.value.is_null() || Creates(entry.value));
+    });
+  }
+
+  // Anchors that mean nothing in a patch are a part of the key.
+  pattern::AnchoredKey KeyOf(const doc::MapEntry& entry) const {
+    const std::string_view raw = entry.key.as_string();
+    if (raw == "$patch") job_.Decline("the directive $patch is not converted");
+    const pattern::AnchoredKey key = ReadAnchor(raw);
+    const bool counts = key.anchor == Anchor::kCondition || key.anchor == Anchor::kGlobal ||
+                        key.anchor == Anchor::kAddIfMissing;
+    return counts ? key : pattern::AnchoredKey{Anchor::kNone, raw};
+  }
+
+  Site MemberOf(const Site& site, std::string_view name) const {
+    const Expr key = ValueOf(scope_.FillText(name));
+    return {OrNull(Then(site.value, [&](const Case& one) { return Member(one, key); })),
+            Below(site.path, key), site.place.Member(name)};
+  }
+
+  Expr Holds(const Value& wanted, const Site& site) const {
+    if (HasAnchor(wanted, {Anchor::kAddIfMissing})) return site.is_present();
+    if (wanted.is_null()) return Bool(false);
+    const Value pattern =
+        wanted.is_bool() ? Value::String(wanted.as_bool() ? "true" : "false") : wanted;
+    return And(site.is_present(), TranslatePattern(pattern, site.value, scope_).Passes());
+  }
+
+  bool DependsOnElement(const Expr& e) const {
+    return std::ranges::any_of(target_.elements, [&](const Element& element) {
+      return Count(e, element.item.value) + Count(e, element.index) != 0;
+    });
+  }
+
+  Resolved ResolveEntry(const doc::MapEntry& entry, const Site& map) {
+    const pattern::AnchoredKey key = KeyOf(entry);
+    const Site member = MemberOf(map, key.key);
+    Resolved out;
+    if (key.anchor != Anchor::kAddIfMissing) {
+      out = Resolve(entry.value, member);
+    } else if (HasAnchor(entry.value, {Anchor::kCondition, Anchor::kGlobal})) {
+      job_.Decline("conditions below +( ) are not converted");
+    } else if (const Expr value = Fresh(entry.value)) {
+      out.steps = {
+          {.operations = OnlyIf(Not(member.is_present()), Operation("add", member.path, value)),
+           .keeps_first = true}};
+    }
+    if (DependsOnElement(ValueOf(scope_.FillText(key.key)))) {
+      for (PatchStep& step : out.steps) step.depends_on_order = false;
+    }
+    return out;
+  }
+
+  // `identity` is the key by which a list item was found, and need not be written or tested.
+  Resolved ResolveMap(const Value& patch, const Site& site, std::string_view identity = {}) {
+    Resolved out;
+    for (const Anchor anchor : {Anchor::kGlobal, Anchor::kCondition}) {
+      for (const doc::MapEntry& entry : patch.as_map()) {
+        const pattern::AnchoredKey key = KeyOf(entry);
+        if (key.anchor != anchor || key.key == identity) continue;
+        const Expr holds = Holds(entry.value, MemberOf(site, key.key));
+        out.Then({holds, anchor == Anchor::kGlobal ? Not(holds) : Bool(false), {}});
+      }
+    }
+    const bool only_removes = std::ranges::all_of(
+        patch.as_map(), [](const doc::MapEntry& entry) { return entry.value.is_null(); });
+    // Removing from a missing map leaves an empty one, except for the object's annotations.
+    if (Creates(patch) && !(only_removes && Is(site.path, Op::kString, "/metadata/annotations")))
+      out.steps.push_back({OnlyIf(Not(site.is_present()), Operation("add", site.path, Map({})))});
+    for (const doc::MapEntry& entry : patch.as_map()) {
+      const pattern::AnchoredKey key = KeyOf(entry);
+      const bool only_asks = (key.anchor == Anchor::kCondition || key.anchor == Anchor::kGlobal) &&
+                             !HasAnchor(entry.value, {Anchor::kAddIfMissing});
+      if (!only_asks && key.key != identity) out.Then(ResolveEntry(entry, site));
+    }
+    return out;
+  }
+
+  Resolved ResolveInItem(const Value& patch, const Site& site, std::string_view identity = {}) {
+    ++items_;
+    Resolved out = ResolveMap(patch, site, identity);
+    --items_;
+    return out;
+  }
+
+  // The element of an enclosing loop over this list, if the item names it.
+  const Element* ElementNamed(const Value& item, const Expr& list) const {
+    const Value* name = item.Find("name") != nullptr ? item.Find("name") : item.Find("(name)");
+    if (name == nullptr || !HasVariables(*name)) return nullptr;
+    const Expr wanted = ValueOf(scope_.Fill(*name));
+    for (const Element& element : target_.elements) {
+      if (Same(element.list, list) && Same(wanted, Select(element.item.value, "name")))
+        return &element;
+    }
+    return nullptr;
+  }
+
+  static Site SiteOf(const Element& element, const Site& list) {
+    return {{element.item}, Below(list.path, element.index), list.place.Item()};
+  }
+
+  // Whether an item of the object has the keys of the patch's item.
+  Expr HasKeys(const Value& item, const Case& other, std::span<const std::string_view> keys) const {
+    Exprs tests;
+    for (const std::string_view key : keys) {
+      if (item.Find(key) == nullptr) continue;
+      const Expr wanted = ValueOf(scope_.Fill(*item.Find(key)));
+      tests.push_back(Where(OrNull(Member({other}, key)), [&](const Case& one) {
+        return one.state == State::kValue ? Equal(one.value, wanted) : Bool(key != keys[0]);
+      }));
+    }
+    return And(tests);
+  }
+
+  // One item of the patch against the items of the object. Gives when it is new.
+  Expr ResolveItem(const Value& item, const Site& site, const Case& list, Resolved& out) {
+    static constexpr std::string_view kName[] = {"name"};
+    const std::span<const std::string_view> keys =
+        site.place.keys.empty() ? kName : site.place.keys;
+    const bool is_named = item.Find(keys[0]) != nullptr;
+    const bool guards = HasAnchor(item, {Anchor::kGlobal});
+    if (const Element* own = guards ? nullptr : ElementNamed(item, list.value)) {
+      const Resolved one = ResolveInItem(item, SiteOf(*own, site), "name");
+      for (const PatchStep& step : one.steps)
+        out.steps.push_back(
+            {.operations = OnlyIf(one.applies, step.operations), .depends_on_order = false});
+      return Bool(false);
+    }
+    const Element each{list.value, ItemOf(list), NewLocal("i", Type::kInt)};
+    const Expr is_meant = is_named ? HasKeys(item, each.item, keys) : Bool(true);
+    const Resolved one = ResolveInItem(item, SiteOf(each, site), is_named ? keys[0] : "");
+    const auto some = [&](const Expr& test) {
+      return Loop("exists", list.value, each.item.value, And(is_meant, test));
+    };
+    const Resolved alone =
+        ResolveInItem(item, {Always(State::kNull), site.path, site.place.Item()});
+    const Expr is_new = Not(some(Bool(true)));
+    const bool is_decisive = IsTrue(alone.fails_globally) &&
+                             Same(Simplify(one.fails_globally), Simplify(Not(one.applies)));
+    const Expr fails = is_decisive ? Not(some(one.applies))
+                                   : If(is_new, alone.fails_globally,
+                                        And(some(one.fails_globally), Not(some(one.applies))));
+    out.Then({Not(fails), fails, {}});
+    if (guards) return Bool(false);
+    Expr operations = List({});
+    for (const PatchStep& step : one.steps) operations = Plus(operations, step.operations);
+    const Expr is_changed = And(is_meant, one.applies);
+    if (items_ == 0 && DependsOnElement(operations) && !DependsOnElement(is_changed))
+      job_.Decline("several elements of the loop change one item of a list");
+    out.steps.push_back(
+        {.operations = ForEach(each, OnlyIf(is_changed, operations)), .depends_on_order = false});
+    return is_named ? And(is_new, alone.applies) : Bool(false);
+  }
+
+  Resolved ResolveList(const Value& patch, const Site& site) {
+    const Case list{Bool(true), State::kValue, ValueOf(site.value, List({})),
+                    Shape::OfList(ShapeOf(site.value).Item())};
+    const bool is_keyed = site.place.list == MergePlace::List::kByKeys;
+    if (!is_keyed && !HasAnyAnchor(patch)) {
+      Expr items = Fresh(patch);
+      if (site.place.list == MergePlace::List::kUnion) {
+        const Expr x = NewLocal("x");
+        items = Plus(items, Loop("filter", list.value, x, Not(In(x, items))));
+      }
+      return {.steps = {{Operation("add", site.path, items)}}};
+    }
+    Resolved out;
+    PatchSteps insertions;
+    Exprs additions;
+    for (const Value& item : patch.as_list()) {
+      if (!item.is_map() ||
+          (!HasAnyAnchor(item) && (!is_keyed || item.Find(site.place.keys[0]) == nullptr))) {
+        job_.Decline("an item of the patch has neither an anchor nor the key of its list");
+        return {};
+      }
+      const Expr is_new = Simplify(ResolveItem(item, site, list, out));
+      const Expr value = IsFalse(is_new) ? nullptr : Fresh(item);
+      if (value == nullptr) continue;
+      additions.push_back(value);
+      // New items come first, in the order of the patch.
+      insertions.insert(insertions.begin(),
+                        {OnlyIf(is_new, Operation("add", Below(site.path, Int(0)), value))});
+    }
+    if (!additions.empty() || patch.size() == 0)
+      out.steps.push_back({OnlyIf(Not(site.is_present()), Operation("add", site.path, List({})))});
+    out.steps.insert(out.steps.end(), insertions.begin(), insertions.end());
+    return out;
+  }
+
+  const PatchTarget& target_;
+  const Scope& scope_;
+  Job& job_;
+  Exprs errors_;
+  int items_ = 0;  // of lists, around the current place
+};
+
+}  // namespace
+
+Patch TranslateMerge(const Value& written, const PatchTarget& target, const Scope& scope) {
+  const Job::Place place(scope.job(), "patchStrategicMerge");
+  if (!written.is_map()) scope.job().Decline("the patch is computed");
+  const Value patch = WithoutReferences(written, scope.job());
+  MergeTranslator translator(target, scope);
+  Resolved resolved = translator.Resolve(patch, {target.object, target.path, target.place});
+  Patch out{{}, Or(WhenUnfilled(patch, scope), Or(translator.errors()))};
+  for (PatchStep& step : resolved.steps) {
+    step.operations = OnlyIf(Simplify(resolved.applies), step.operations);
+    out.steps.push_back(std::move(step));
+  }
+  return out;
+}
+
+}  // namespace portcullis::convert

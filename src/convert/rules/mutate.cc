@@ -1,0 +1,305 @@
+// `mutate` rules become MutatingPolicies. It mirrors src/policy/kyverno/classic/mutate.cc.
+
+#include <algorithm>
+
+#include "base/text.h"
+#include "convert/language/conditions.h"
+#include "convert/language/text_tests.h"
+#include "convert/rules/documents.h"
+#include "convert/rules/loops.h"
+#include "convert/rules/patches.h"
+#include "convert/rules/spec_writer.h"
+#include "convert/tree/simplify.h"
+#include "match/request.h"
+
+namespace portcullis::convert {
+namespace {
+
+using doc::Value;
+
+// Steps under one condition are written under it once.
+Expr Concatenation(const PatchSteps& steps) {
+  Expr out = List({});
+  Expr run = List({});
+  Expr condition = Bool(true);
+  const auto leading = [](const Expr& e) {
+    if (e->op != Op::kIf || !Same(e->args[2], List({}))) return Bool(true);
+    return e->args[0]->op == Op::kAnd ? e->args[0]->args[0] : e->args[0];
+  };
+  for (const PatchStep& step : steps) {
+    const Expr operations = Simplify(step.operations);
+    if (Same(operations, List({}))) continue;
+    if (const Expr next = leading(operations); !Same(next, condition)) {
+      out = Plus(out, OnlyIf(condition, std::exchange(run, List({}))));
+      condition = next;
+    }
+    run = Plus(run, Simplify(operations, condition));
+  }
+  return Plus(out, OnlyIf(condition, run));
+}
+
+Patch PatchOf(const Value& owner, const PatchTarget& target, const Scope& scope);
+
+Patch LoopPatch(const Value& loop, PatchTarget target, const Scope& outer) {
+  const ForEachLoop each = LoopOf(loop, outer);
+  const Element element{each.list, each.item, each.index};
+  target.elements.push_back(element);
+  const Patch inner = PatchOf(loop, target, each.scope);
+  const std::string_view order = loop.StringAt("order");
+  const bool descends =
+      order.empty() ? loop.Find("patchStrategicMerge") != nullptr : order == "Descending";
+  Patch out{{}, Or(each.error, each.ForSome(inner.error))};
+  // What does not depend on the element is done once. The other steps keep their order.
+  PatchSteps repeated;
+  const auto flush = [&] {
+    const bool is_ordered = std::ranges::any_of(repeated, &PatchStep::depends_on_order);
+    const Expr body = OnlyIf(each.applies, Concatenation(std::exchange(repeated, {})));
+    out.steps.push_back({ForEach(element, body, descends && is_ordered), false, is_ordered});
+  };
+  for (const PatchStep& step : inner.steps) {
+    const Expr operations = Simplify(step.operations);
+    const bool is_guarded = operations->op == Op::kIf && Same(operations->args[2], List({}));
+    const Expr& work = is_guarded ? operations->args[1] : operations;
+    if (step.is_idempotent && Count(work, each.item.value) + Count(work, each.index) == 0) {
+      flush();
+      const Expr guard = is_guarded ? operations->args[0] : Bool(true);
+      if (Count(guard, each.index) != 0)
+        outer.job().Decline("a condition in the patch reads elementIndex");
+      out.steps.push_back({OnlyIf(each.ForSome(guard), work)});
+    } else if (step.keeps_first && step.depends_on_order) {
+      outer.job().Decline("several elements of the loop add the same missing field");
+    } else {
+      repeated.push_back(step);
+    }
+  }
+  flush();
+  return out;
+}
+
+Patch PatchOf(const Value& owner, const PatchTarget& target, const Scope& scope) {
+  const auto loops = doc::Items(owner, "foreach");
+  if (loops.size() > 1) scope.job().Decline("several loops within a loop are not converted");
+  if (!loops.empty()) {
+    const Job::Place place(scope.job(), "foreach[0]");
+    if (loops[0].Find("patchStrategicMerge") != nullptr)
+      scope.job().Decline("a strategic merge in a nested loop is not converted");
+    return LoopPatch(loops[0], target, scope);
+  }
+  if (const Value* patch = doc::Member(owner, "patchStrategicMerge"))
+    return TranslateMerge(*patch, target, scope);
+  return TranslateJsonPatch(owner.StringAt("patchesJson6902"), target, scope);
+}
+
+// Which lists are merged by keys. All selected kinds must agree on that, which the search checks.
+patch::MergePlace PlaceOf(const Resource& resource, base::Arena& arena) {
+  const std::string version =
+      resource.known != nullptr
+          ? match::ApiVersionString(resource.known->group, resource.known->version)
+          : "";
+  return patch::MergePlace::Of(Object(arena, {{"apiVersion", doc::MakeString(arena, version)},
+                                              {"kind", doc::MakeString(arena, resource.kind)}}));
+}
+
+// The JSON pointer to the Pod or its template.
+Expr PodPath() {
+  const Expr kind = Select(Name("object"), "kind", false, Type::kString);
+  return Variable("podPath",
+                  If(Equal(kind, Text("Pod")), Text(""),
+                     If(Equal(kind, Text("CronJob")), Text("/spec/jobTemplate/spec/template"),
+                        Text("/spec/template"))));
+}
+
+// Each entry of `foreach` is a mutation of its own, because it sees what the one before it made.
+class MutationWriter {
+ public:
+  // Gives the target and the variables as they are at this stage.
+  using Setting = std::function<std::pair<PatchTarget, Scope>(int stage)>;
+
+  MutationWriter(SpecWriter& writer, Job& job) : writer_(writer), job_(job) {}
+
+  int stage() const { return static_cast<int>(mutations_.size()); }
+
+  void Add(const Value& mutate, Expr guard, const Setting& setting) {
+    const Job::Place place(job_, "mutate");
+    const auto loops = doc::Items(mutate, "foreach");
+    if (loops.size() > 1 && !IsTrue(guard)) guard = Variable("applies", guard, stage());
+    for (std::size_t i = 0; i < std::max<std::size_t>(loops.size(), 1); ++i) {
+      const auto [target, scope] = setting(stage());
+      std::optional<Job::Place> in_loop;
+      if (!loops.empty()) in_loop.emplace(job_, Indexed("foreach", i));
+      const Patch patch =
+          loops.empty() ? PatchOf(mutate, target, scope) : LoopPatch(loops[i], target, scope);
+      const Value expression =
+          writer_.Write(OnlyIf(guard, FailingIf(patch.error, Concatenation(patch.steps))));
+      mutations_.push_back(Object(
+          job_.arena(), {{"patchType", Value::String("JSONPatch")},
+                         {"jsonPatch", Object(job_.arena(), {{"expression", expression}})}}));
+    }
+  }
+
+  Value Take() { return doc::MakeList(job_.arena(), mutations_); }
+
+ private:
+  SpecWriter& writer_;
+  Job& job_;
+  std::vector<Value> mutations_;
+};
+
+Expr AsGuard(const Verdict& preconditions) {
+  return FailingIf(preconditions.error, preconditions.holds);
+}
+
+// What all rules of a group select. Those for controllers must be the same for all.
+Selection JointSelection(const std::vector<Rule>& rules, Job& job) {
+  Selection out;
+  for (const Rule& rule : rules) {
+    if (rule.selection.has_controllers() != rules[0].selection.has_controllers() ||
+        rule.suffix != rules[0].suffix)
+      job.Decline("rules for Pods and rules for their controllers change the same objects");
+    out.Add(rule.selection);
+  }
+  return out;
+}
+
+// Which objects a target means, beyond their kind.
+Expr IsTarget(const Value& target, const Scope& scope, Expr& error) {
+  const Expr metadata = Select(Name("object"), "metadata");
+  Exprs tests;
+  for (const std::string_view field : {"namespace", "name"}) {
+    if (target.StringAt(field).empty()) continue;
+    const Cases wanted = scope.FillText(target.StringAt(field));
+    const Expr own = OrValue(Select(metadata, field, field != "name", Type::kString), Text(""));
+    error = Or(error, WhenUnusable(wanted));
+    tests.push_back(Where(wanted, [&](const Case& one) { return MatchesWildcard(own, one); }));
+  }
+  if (const Value* selector = doc::Member(target, "selector")) {
+    if (HasVariables(*selector))
+      scope.job().Decline("variables in a target's selector are not converted");
+    tests.push_back(
+        MatchesSelector(*selector, Select(metadata, "labels", true, Type::kMap), scope.job()));
+  }
+  if (!target.StringAt("uid").empty()) scope.job().Decline("a target's uid is not converted");
+  return And(tests);
+}
+
+}  // namespace
+
+void ConvertMutate(const std::vector<Rule>& written, const Source& source, Job& job, Drafts& out) {
+  std::vector<Rule> rules;
+  for (const Rule& rule : written) {
+    const Job::Place place(job, rule.path, false);
+    rules.push_back(Narrowed(rule, source, job));
+  }
+  const Job::Place first(job, rules[0].path, false);
+  const Selection joint = JointSelection(rules, job);
+  if (job.refusal()) return;
+  const auto same_in_all = [&](std::string_view field) {
+    return std::ranges::all_of(rules, [&](const Rule& rule) {
+      return doc::DataEqual(ValueIn(rule.body, field), ValueIn(rules[0].body, field));
+    });
+  };
+  // Earlier mutations can change the labels and annotations by which a later rule selects.
+  const bool selects_once =
+      rules.size() == 1 ||
+      (same_in_all("match") && same_in_all("exclude") &&
+       !Contains(Literal(Object(job.arena(), {{"match", ValueIn(rules[0].body, "match")},
+                                              {"exclude", ValueIn(rules[0].body, "exclude")}})),
+                 [](const Expr& e) { return e->text == "selector" || e->text == "annotations"; }));
+  SpecWriter writer(joint, source, job);
+  MutationWriter mutations(writer, job);
+  Expr shared = Bool(true);
+  for (const Rule& own : rules) {
+    const Job::Place place(job, own.path, false);
+    Rule rule = own;
+    rule.selection.operations = joint.operations;
+    Rule among_all = rule;
+    among_all.selection = joint;
+    const int first_stage = mutations.stage();
+    const Scope scope = ScopeOf(rule, source, job, View::kRequest, first_stage);
+    const Applicability when =
+        ApplicabilityOf(among_all, source, scope, View::kRequest, selects_once);
+    if (selects_once && &own == rules.data()) shared = writer.RequireSelection(when);
+    Expr guard = AsGuard(when.preconditions);
+    // The preconditions must be the first to read the context if a later loop is to see its values.
+    const bool pins_context = !doc::Items(rule.body, "context").empty() &&
+                              doc::Items(MapIn(rule.body, "mutate"), "foreach").size() > 1;
+    if (rules.size() == 1 && IsTrue(shared) && !pins_context)
+      guard = writer.Require("preconditions", guard);
+    guard = If(selects_once ? shared : when.selected(), guard, Bool(false));
+    mutations.Add(MapIn(rule.body, "mutate"), guard, [&](int stage) {
+      // The entries of `context` keep the value that they had when they were first read.
+      const Scope now =
+          scope.WithRequest(ScopeOf(rule, source, job, View::kRequest, stage).request());
+      return std::pair(PatchTarget{now.request().object,
+                                   joint.has_controllers() ? PodPath() : Text(""),
+                                   PlaceOf(rule.selection.resources[0], job.arena()),
+                                   {}},
+                       now);
+    });
+  }
+  writer.SkipControllerRequests(rules[0], autogen::GeneratedRule::Effect::kMutates, true);
+  if (source.is_native) writer.SkipPodReleases();
+  // Classic rules run again if something else changes the object after them.
+  SpecWriter::Members head = writer.Settings(false);
+  head.emplace_back("reinvocationPolicy", Value::String("IfNeeded"));
+  const Value match = selects_once ? MapIn(rules[0].body, "match") : Value();
+  out.push_back(writer.MakeDraft("MutatingPolicy", "", rules,
+                                 writer.Finish(match, head, {{"mutations", mutations.Take()}})));
+}
+
+void ConvertMutateExisting(const Rule& written, const Source& source, Job& job, Drafts& out) {
+  const Rule rule = Narrowed(written, source, job);
+  const Value mutate = MapIn(rule.body, "mutate");
+  const auto targets = doc::Items(mutate, "targets");
+  base::Arena& arena = job.arena();
+  for (std::size_t i = 0; i < targets.size() && !job.refusal(); ++i) {
+    SpecWriter writer(rule.selection, source, job);
+    const Applicability when = ApplicabilityOf(rule, source, ScopeOf(rule, source, job));
+    Expr rest = writer.RequireSelection(when);
+    rest = And(rest, writer.Require("preconditions", AsGuard(when.preconditions)));
+    if (!IsTrue(rest)) writer.RequireOfEngine("applies", rest);
+    writer.SkipControllerRequests(rule, autogen::GeneratedRule::Effect::kTriggers, false);
+
+    const Scope trigger = ScopeOf(rule, source, job, View::kFromTarget);
+    std::optional<Job::Place> place(std::in_place, job, "mutate." + Indexed("targets", i));
+    const std::string version(targets[i].StringAt("apiVersion", "*"));
+    const std::string kind = version + "/" + std::string(targets[i].StringAt("kind"));
+    if (HasVariables(Value::String(kind))) job.Decline("the kind of a target is computed");
+    const Selection changed{ResourcesOf(kind, job), {"CREATE", "UPDATE"}};
+    if (job.refusal() || changed.resources.empty())
+      return static_cast<void>(job.Decline("a target has no kind"));
+    const Cases object = ObjectOf(Name("object"), changed.resources, job);
+    const Scope scope = trigger.With("target", object).WithContext(targets[i]);
+    Verdict is_target;
+    is_target.holds = IsTarget(targets[i], trigger, is_target.error);
+    is_target = Both(is_target, TranslateConditions(targets[i], "preconditions", scope));
+    place.reset();
+
+    std::vector<Value> conditions;
+    if (const Expr test = AsGuard(is_target); !IsTrue(test))
+      conditions.push_back(writer.Named("target", writer.Write(test, Type::kBool)));
+    MutationWriter mutations(writer, job);
+    mutations.Add(mutate, Bool(true), [&](int /*stage*/) {
+      return std::pair(PatchTarget{object, Text(""), PlaceOf(changed.resources[0], arena), {}},
+                       scope);
+    });
+    SpecWriter::Members head = writer.Settings(false);
+    head.back().second =
+        doc::WithEntry(arena, head.back().second, "mutateExisting", Switch(arena, true, false));
+    const SpecWriter::Members body{
+        {"targetMatchConstraints",
+         Object(arena, {{"resourceRules", ResourceRules(changed, arena)}})},
+        {"targetMatchConditions", doc::MakeList(arena, conditions)},
+        {"mutations", mutations.Take()}};
+    out.push_back(writer.MakeDraft("MutatingPolicy",
+                                   targets.size() > 1 ? "-" + std::to_string(i + 1) : "", {rule},
+                                   writer.Finish(MapIn(rule.body, "match"), head, body)));
+    if (!FlagIn(mutate, "mutateExistingOnPolicyUpdate",
+                FlagIn(source.spec, "mutateExistingOnPolicyUpdate", false)))
+      out.back().notes.emplace_back(
+          "Unlike the classic rule, this policy also changes its targets when it is installed or "
+          "updated.");
+  }
+}
+
+}  // namespace portcullis::convert

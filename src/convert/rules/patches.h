@@ -1,0 +1,61 @@
+#ifndef PORTCULLIS_CONVERT_RULES_PATCHES_H_
+#define PORTCULLIS_CONVERT_RULES_PATCHES_H_
+
+// Both forms of a classic mutation as JSON patches in CEL. An ApplyConfiguration cannot do the
+// same: it refuses atomic lists and kinds without a schema, and puts new items last.
+
+#include <vector>
+
+#include "convert/language/scope.h"
+#include "patch/strategic_merge.h"
+
+namespace portcullis::convert {
+
+// A list of JSONPatch operations. All steps of a patch read the object as it was before the first.
+struct PatchStep {
+  Expr operations;
+  // What a `foreach` must know to repeat it.
+  bool is_idempotent = true;
+  bool depends_on_order = true;  // two elements may write the same place
+  bool keeps_first = false;      // it adds what is missing
+};
+using PatchSteps = std::vector<PatchStep>;
+
+struct Patch {
+  PatchSteps steps;
+  Expr error = Bool(false);
+};
+
+// An element of an enclosing `foreach`.
+struct Element {
+  Expr list;
+  Case item;
+  Expr index;
+};
+
+// The object that is changed.
+struct PatchTarget {
+  Cases object;
+  Expr path;  // the JSON pointer to it: empty, or that of a Pod template
+  patch::MergePlace place;
+  std::vector<Element> elements;
+};
+
+// `patchStrategicMerge`. It mirrors src/pattern/overlay.cc and src/patch/strategic_merge.cc.
+Patch TranslateMerge(const doc::Value& patch, const PatchTarget& target, const Scope& scope);
+// `patchesJson6902`, in which Kyverno creates missing parents and ignores missing removals.
+Patch TranslateJsonPatch(std::string_view text, const PatchTarget& target, const Scope& scope);
+
+// `[JSONPatch{op: OP, path: PATH, value: VALUE}]`. `value` may be null.
+Expr Operation(std::string_view op, const Expr& path, const Expr& value = nullptr);
+// The pointer to a member.
+Expr Below(const Expr& path, const Expr& key);
+inline Expr OnlyIf(const Expr& condition, const Expr& operations) {
+  return If(condition, operations, List({}));
+}
+// The operations of `body` for each item of a list.
+Expr ForEach(const Element& element, const Expr& body, bool is_reversed = false);
+
+}  // namespace portcullis::convert
+
+#endif  // PORTCULLIS_CONVERT_RULES_PATCHES_H_

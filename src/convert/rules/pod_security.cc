@@ -1,0 +1,149 @@
+// `validate.podSecurity`, from the CEL of the controls that `portcullis pss` prints.
+
+#include <algorithm>
+#include <set>
+
+#include "convert/language/text_tests.h"
+#include "convert/rules/checks.h"
+#include "convert/rules/documents.h"
+#include "podsecurity/policies.h"
+#include "yaml/yaml.h"
+
+namespace portcullis::convert {
+namespace {
+
+using doc::Value;
+
+// Kyverno knows the standards up to this version, and applies all their controls to every version.
+constexpr int kKyvernoStandards = 34;
+
+// How an exclusion names the control of each policy.
+constexpr std::pair<std::string_view, std::string_view> kControlNames[] = {
+    {"pss-app-armor", "AppArmor"},
+    {"pss-capabilities", "Capabilities"},
+    {"pss-drop-capabilities", "Capabilities"},
+    {"pss-host-namespaces", "Host Namespaces"},
+    {"pss-host-paths", "HostPath Volumes"},
+    {"pss-host-ports", "Host Ports"},
+    {"pss-host-process", "HostProcess"},
+    {"pss-privilege-escalation", "Privilege Escalation"},
+    {"pss-privileged", "Privileged Containers"},
+    {"pss-proc-mount", "/proc Mount Type"},
+    {"pss-run-as-non-root", "Running as Non-root"},
+    {"pss-run-as-user", "Running as Non-root user"},
+    {"pss-seccomp", "Seccomp"},
+    {"pss-seccomp-set", "Seccomp"},
+    {"pss-selinux", "SELinux"},
+    {"pss-sysctls", "Sysctls"},
+    {"pss-volume-types", "Volume Types"}};
+
+std::vector<Value> ControlPolicies(podsecurity::Level level, int version, base::Arena& arena) {
+  std::vector<Value> out;
+  std::set<std::string_view> names;
+  for (const int wanted : {std::min(version, kKyvernoStandards), kKyvernoStandards}) {
+    for (const auto one : {podsecurity::Level::kBaseline, level}) {
+      const std::string text = podsecurity::PolicyText({.level = one, .version = wanted});
+      yaml::Splitter splitter(text);
+      for (yaml::Chunk chunk; splitter.Next(&chunk).value_or(false);) {
+        const Value policy = yaml::Parse(chunk.text, arena).value();
+        if (policy.StringAt("kind") == "ValidatingAdmissionPolicy" &&
+            names.insert(MapIn(policy, "metadata").StringAt("name")).second)
+          out.push_back(policy);
+      }
+    }
+  }
+  return out;
+}
+
+// The variables of one control, for one state of the object and without what is excluded.
+class ControlVariables {
+ public:
+  ControlVariables(const Value& spec, View view) : view_(view) {
+    for (const Value& variable : doc::Items(spec, "variables")) {
+      std::string text(variable.StringAt("expression"));
+      // Kyverno takes the annotations of a CronJob from its Job template.
+      text = ReplacedAll(text, "?jobTemplate.?spec.?template.?metadata", "?jobTemplate.?metadata");
+      if (view == View::kOldObject) text = ReplacedAll(text, "(object)", "(oldObject)");
+      Set(std::string(variable.StringAt("name")), Bound(text));
+    }
+  }
+
+  // An entry with images is about containers, and one without about the Pod's own fields.
+  void Exclude(const std::vector<std::string>& images, bool covers_pod, const std::string& suffix) {
+    const auto containers = variables_.find("containers");
+    if (containers == variables_.end()) return;
+    const Expr c = NewLocal("c");
+    const Expr kept =
+        Loop("filter", containers->second, c, Not(MatchesAnyWildcard(Select(c, "image"), images)));
+    if (!images.empty()) containers->second = Variable(NameOf("containers" + suffix), kept);
+    if (!variables_.contains("settings")) return;
+    const Expr own = List(covers_pod ? Exprs{} : Exprs{variables_.at("spec")});
+    variables_["settings"] = Variable(NameOf("settings" + suffix), Plus(own, containers->second));
+  }
+
+  // The text with its variables under their present names.
+  Expr Bound(std::string text) const {
+    Exprs used;
+    for (const auto& [name, variable] : variables_) {
+      if (text.find("variables." + name) == std::string::npos) continue;
+      text = ReplacedAll(text, "variables." + name, "variables." + variable->text);
+      used.push_back(variable);
+    }
+    return Verbatim(text, used);
+  }
+
+ private:
+  std::string NameOf(std::string name) const {
+    if (view_ != View::kOldObject) return name;
+    name[0] = static_cast<char>(name[0] - 'a' + 'A');
+    return "old" + name;
+  }
+  void Set(const std::string& name, const Expr& definition) {
+    variables_[name] = Variable(NameOf(name), definition);
+  }
+
+  View view_;
+  std::map<std::string, Expr> variables_;
+};
+
+}  // namespace
+
+std::vector<Check> PodSecurityChecks(const Value& settings, View view, Job& job) {
+  const Job::Place place(job, "validate.podSecurity");
+  const auto level = settings.StringAt("level") == "baseline" ? podsecurity::Level::kBaseline
+                                                              : podsecurity::Level::kRestricted;
+  const int version =
+      podsecurity::ParseVersion(settings.StringAt("version")).value_or(podsecurity::kLatest);
+  std::vector<Check> out;
+  int excluded = 0;
+  for (const Value& policy : ControlPolicies(level, version, job.arena())) {
+    const std::string_view name = MapIn(policy, "metadata").StringAt("name");
+    const auto* control =
+        std::ranges::find(kControlNames, name, [](const auto& c) { return c.first; });
+    std::vector<std::string> images;
+    bool covers_pod = false;
+    for (const Value& entry : doc::Items(settings, "exclude")) {
+      if (!entry.StringAt("restrictedField").empty() || !doc::Items(entry, "values").empty())
+        job.Decline("exclusions of single fields and values are not converted");
+      if (control == std::end(kControlNames) || entry.StringAt("controlName") != control->second)
+        continue;
+      const std::vector<std::string> own = TextsIn(entry, "images");
+      images.insert(images.end(), own.begin(), own.end());
+      covers_pod = covers_pod || own.empty();
+    }
+    ControlVariables variables(MapIn(policy, "spec"), view);
+    if (covers_pod || !images.empty())
+      variables.Exclude(images, covers_pod, "Checked" + std::to_string(++excluded));
+    for (const Value& validation : doc::Items(MapIn(policy, "spec"), "validations")) {
+      const std::string text(validation.StringAt("expression"));
+      const bool is_about_pod = text.find("variables.containers.all") == std::string::npos &&
+                                text.find("variables.settings.all") == std::string::npos;
+      if (covers_pod && is_about_pod) continue;
+      out.push_back({Not(variables.Bound(text)), Bool(false), nullptr,
+                     std::string(validation.StringAt("message"))});
+    }
+  }
+  return out;
+}
+
+}  // namespace portcullis::convert

@@ -1,0 +1,273 @@
+#include "convert/rules/rule.h"
+
+#include <algorithm>
+
+#include "autogen/classic.h"
+#include "convert/language/conditions.h"
+#include "convert/rules/documents.h"
+#include "convert/tree/simplify.h"
+#include "go/regex.h"
+#include "json/json.h"
+
+namespace portcullis::convert {
+namespace {
+
+using doc::Value;
+
+// Whether the rule's `kinds` name nothing but Pods, so that its generated rules say the same.
+bool NamesOnlyPods(const Value& part, Job& job) {
+  for (const std::string& kind : TextsIn(MapIn(part, "resources"), "kinds")) {
+    for (const Resource& resource : ResourcesOf(kind, job)) {
+      if (resource.kind != "Pod" || !resource.subresource.empty()) return false;
+    }
+  }
+  const auto names_only_pods = [&](const Value& filter) { return NamesOnlyPods(filter, job); };
+  return std::ranges::all_of(doc::Items(part, "any"), names_only_pods) &&
+         std::ranges::all_of(doc::Items(part, "all"), names_only_pods);
+}
+
+// Kyverno rewrites only the text `request.object.spec`, and not `request."object".spec`.
+bool SpellsPathsPlainly(const Value& rule) {
+  static const auto kOtherSpelling =
+      go::Regex::Compile(
+          R"(request *\. *\\"(object|oldObject)|request\.(object|oldObject)\b([^.]|\.[^a-z]))")
+          .value();
+  return !kOtherSpelling->PartialMatch(json::ToString(rule));
+}
+
+// A generated `foreach` mutation loses its order and its nested loops.
+bool IsMovedWhole(const Value& rule) {
+  const Value mutate = MapIn(rule, "mutate");
+  return doc::Items(mutate, "targets").empty() &&
+         std::ranges::none_of(doc::Items(mutate, "foreach"), [](const Value& loop) {
+           return loop.Find("foreach") != nullptr || loop.StringAt("order") == "Ascending";
+         });
+}
+
+Selection SelectionOf(const autogen::ComputedRule& computed, Job& job) {
+  const Value& rule = computed.rule;
+  const Job::Place place(job, "match");
+  Selection out;
+  for (Resource& resource : ResourcesOf(MapIn(rule, "match"), job)) {
+    if (resource.kind != "*" && !computed.IsFor(resource.kind)) continue;
+    resource.rule_name = rule.StringAt("name");
+    out.resources.push_back(resource);
+    // Ephemeral containers change the Pod, so rules for Pods are about them too.
+    const bool checks =
+        rule.Find("generate") == nullptr && MapIn(rule, "mutate").Find("targets") == nullptr;
+    if (resource.kind == "Pod" && resource.subresource.empty() && checks) {
+      resource.subresource = "ephemeralcontainers";
+      out.resources.push_back(resource);
+    }
+  }
+  out.operations = {"CREATE", "UPDATE"};
+  const bool names_delete =
+      json::ToString(MapIn(rule, "match")).find("\"DELETE\"") != std::string::npos;
+  const bool follows =
+      rule.Find("generate") != nullptr || MapIn(rule, "mutate").Find("targets") != nullptr;
+  if (rule.Find("validate") != nullptr || (follows && names_delete))
+    out.operations.emplace_back("DELETE");
+  if (std::ranges::any_of(out.resources, [](const Resource& r) {
+        const schema::Subresource* part =
+            r.known != nullptr ? r.known->FindSubresource(r.subresource) : nullptr;
+        return r.subresource == "*" || (part != nullptr && part->kind.ends_with("Options"));
+      }))
+    out.operations.emplace_back("CONNECT");
+  return out;
+}
+
+Cases WithTemplate(const Expr& object, const Expr& pod, const Job& job) {
+  Resource resource;
+  resource.known = job.types().FindKind("v1", "Pod");
+  Cases out = ObjectOf(object, {resource}, job);
+  const Cases of_template = Always(
+      pod, Shape::OfSchemas({schema::FindBuiltinType("io.k8s.api.core.v1.PodTemplateSpec")}));
+  out[0].shape.member = [own = out[0].shape.member,
+                         of_template](const Expr& key) -> std::optional<Cases> {
+    if (Is(key, Op::kString, "spec") || Is(key, Op::kString, "metadata"))
+      return Member(of_template, key->text);
+    return own(key);
+  };
+  return out;
+}
+
+}  // namespace
+
+std::vector<Rule> RulesOf(const Source& source, Job& job) {
+  const autogen::ComputedRules computed = autogen::ClassicRules(source.document, job.arena());
+  const auto written = doc::Items(source.spec, "rules");
+  std::vector<Rule> out;
+  for (std::size_t i = 0; i < written.size(); ++i) {
+    const std::string path = Indexed("spec.rules", i);
+    const Job::Place place(job, path, false);
+    const std::size_t first = out.size();
+    for (const autogen::ComputedRule& one : computed.rules) {
+      if (one.source != i) continue;
+      Selection selection = SelectionOf(one, job);
+      if (selection.resources.empty()) continue;
+      const bool joins =
+          one.generated && out.size() > first && IsMovedWhole(written[i]) &&
+          SpellsPathsPlainly(written[i]) && NamesOnlyPods(MapIn(written[i], "match"), job) &&
+          NamesOnlyPods(MapIn(written[i], "exclude"), job) &&
+          std::ranges::all_of(out[first].selection.resources,
+                              [](const Resource& r) { return r.known != nullptr; }) &&
+          std::ranges::all_of(selection.resources,
+                              [](const Resource& r) { return r.known != nullptr; });
+      if (!joins) {
+        const bool is_cron = one.group == autogen::Group::kCronJobs;
+        out.push_back({one.rule, path, std::string(written[i].StringAt("name")),
+                       !one.generated ? ""
+                       : is_cron      ? "-cronjobs"
+                                      : "-controllers",
+                       std::move(selection)});
+        continue;
+      }
+      for (Resource& resource : selection.resources) {
+        resource.is_controller = true;
+        out[first].selection.resources.push_back(resource);
+      }
+    }
+  }
+  return out;
+}
+
+Expr SubjectOf(const Selection& selection, View view) {
+  if (view == View::kOldObject) return Name("oldObject");
+  const auto state = [&](std::string_view name) {
+    return view == View::kFromTarget ? Select(Call("dyn", {Name("request")}), name) : Name(name);
+  };
+  if (!selection.Has("DELETE")) return state("object");
+  if (selection.operations.size() == 1) return state("oldObject");
+  const Expr deletes =
+      Equal(Select(Name("request"), "operation", false, Type::kString), Text("DELETE"));
+  return Variable("resource", If(deletes, state("oldObject"), state("object")));
+}
+
+Expr PodOf(const Expr& object, const std::string& name, int stage) {
+  const auto or_else = [&](const Expr& owner, std::string_view field) {
+    return OrValue(Select(Select(owner, "spec"), field, true), object);
+  };
+  return Variable(name, or_else(or_else(object, "jobTemplate"), "template"), stage);
+}
+
+Cases ObjectOf(const Expr& object, const std::vector<Resource>& resources, const Job& job) {
+  Shape shape = ShapeOf(resources, job.types());
+  const bool is_whole = std::ranges::all_of(resources, [](const Resource& r) {
+    return r.subresource.empty() || r.subresource == "status" ||
+           r.subresource == "ephemeralcontainers";
+  });
+  Shape metadata = Shape::OfSchemas(
+      {schema::FindBuiltinType("io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta")});
+  metadata.has_any_name = shape.has_any_name;
+  shape.member = [object, metadata, is_whole](const Expr& key) -> std::optional<Cases> {
+    if (Is(key, Op::kString, "kind") || Is(key, Op::kString, "apiVersion"))
+      return Always(Select(object, key, false, Type::kString), Shape::OfName());
+    if (!Is(key, Op::kString, "metadata") || !is_whole) return std::nullopt;
+    return Always(Select(object, key, false, Type::kMap), metadata);
+  };
+  return Always(object, std::move(shape));
+}
+
+Scope ScopeOf(const Rule& rule, const Source& source, Job& job, View view, int stage) {
+  const Selection& selection = rule.selection;
+  const auto describe = [&](const Expr& object, const std::string& pod) {
+    return selection.has_controllers() ? WithTemplate(object, PodOf(object, pod, stage), job)
+                                       : ObjectOf(object, selection.resources, job);
+  };
+  const bool is_old = view == View::kOldObject;
+  Request request;
+  request.operation = is_old ? Text("CREATE")
+                      : selection.operations.size() == 1
+                          ? Text(selection.operations[0])
+                          : Select(Name("request"), "operation", false, Type::kString);
+  request.object_in_braces = describe(SubjectOf(selection, view), is_old ? "oldPod" : "pod");
+  const Expr deletes =
+      selection.Has("DELETE") ? Equal(request.operation, Text("DELETE")) : Bool(false);
+  request.object = Choose(deletes, Always(State::kNull), request.object_in_braces);
+  const Expr old = SubjectOf({{}, {"DELETE"}}, view);
+  const Expr has_none =
+      is_old || (!selection.Has("UPDATE") && !selection.Has("DELETE")) ? Bool(true)
+      : !selection.Has("CREATE") && !selection.Has("CONNECT")          ? Bool(false)
+                                                                       : Equal(old, Null());
+  request.old_object = Choose(has_none, Always(State::kNull), describe(old, "oldPod"));
+  request.is_namespaced =
+      !source.ns.empty() || std::ranges::all_of(selection.resources, [](const Resource& r) {
+        return r.known != nullptr && r.known->namespaced;
+      });
+  request.policy_namespace = source.ns;
+  request.variable_prefix = is_old ? "old" : "";
+  request.stage = stage;
+  return Scope(job, std::move(request)).WithContext(rule.body);
+}
+
+BlockReading ReadingOf(const Rule& rule, const Scope& scope, View view) {
+  BlockReading reading;
+  reading.object = SubjectOf(rule.selection, view);
+  reading.operation = scope.request().operation;
+  reading.has_requester = view != View::kOldObject;
+  return reading;
+}
+
+Applicability ApplicabilityOf(const Rule& rule, const Source& source, const Scope& scope, View view,
+                              bool has_constraints) {
+  Job& job = scope.job();
+  BlockReading reading = ReadingOf(rule, scope, view);
+  Applicability out;
+  {
+    const Job::Place place(job, "exclude");
+    out.is_excluded = InBlock(MapIn(rule.body, "exclude"), rule.selection, reading, job);
+  }
+  {
+    const Job::Place place(job, "match");
+    const Value match = MapIn(rule.body, "match");
+    reading.skips_namespace_selector =
+        has_constraints && !SharedNamespaceSelector(match, rule.selection).is_null();
+    out.matches = InBlock(match, rule.selection, reading, job);
+  }
+  // Native policies are never namespaced.
+  if (source.is_native && !source.ns.empty() && view == View::kRequest) {
+    const Expr ns = OrValue(Select(Name("request"), "namespace", true, Type::kString), Text(""));
+    out.matches = And(Equal(ns, Text(source.ns)), out.matches);
+  }
+  out.preconditions = TranslateConditions(rule.body, "preconditions", scope);
+  return out;
+}
+
+Rule Narrowed(Rule rule, const Source& source, Job& job,
+              const std::function<bool(const Rule&, const Scope&)>& acts) {
+  Rule probe = rule;
+  std::erase_if(rule.selection.operations, [&](const std::string& operation) {
+    probe.selection.operations = {operation};
+    const Scope scope = ScopeOf(probe, source, job);
+    const Applicability when = ApplicabilityOf(probe, source, scope);
+    // A rule that could only fail to evaluate does not keep an object from being deleted.
+    const Expr fails = operation == "DELETE" ? Bool(false) : when.preconditions.error;
+    return IsFalse(Simplify(And(when.selected(), Or(when.preconditions.holds, fails)))) ||
+           (acts && !acts(probe, scope));
+  });
+  if (!rule.selection.Has("UPDATE")) {
+    std::erase_if(rule.selection.resources,
+                  [](const Resource& r) { return r.subresource == "ephemeralcontainers"; });
+  }
+  if (rule.selection.operations.empty() || rule.selection.resources.empty())
+    job.Decline("the rule never has an effect");
+  return rule;
+}
+
+Value MetadataFor(const Value& document, std::string_view name, bool keeps_namespace,
+                  base::Arena& arena) {
+  const Value metadata = MapIn(document, "metadata");
+  doc::MapBuilder annotations(MapIn(metadata, "annotations"));
+  annotations.Remove("kubectl.kubernetes.io/last-applied-configuration");
+  annotations.Remove("pod-policies.kyverno.io/autogen-controllers");
+  return Object(arena, {{"name", doc::MakeString(arena, name)},
+                        {"namespace", keeps_namespace ? ValueIn(metadata, "namespace") : Value()},
+                        {"labels", ValueIn(metadata, "labels")},
+                        {"annotations", annotations.Build(arena)}});
+}
+
+std::string KindOf(const Draft& draft, const Source& source) {
+  return source.ns.empty() || source.is_native ? draft.kind : "Namespaced" + draft.kind;
+}
+
+}  // namespace portcullis::convert

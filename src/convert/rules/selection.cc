@@ -1,0 +1,418 @@
+#include "convert/rules/selection.h"
+
+#include <algorithm>
+
+#include "base/text.h"
+#include "convert/language/text_tests.h"
+#include "convert/rules/documents.h"
+#include "convert/tree/simplify.h"
+#include "engine/manifest.h"
+#include "json/json.h"
+#include "policy/kyverno/classic/match.h"
+
+namespace portcullis::convert {
+namespace {
+
+using base::WildcardMatch;
+using doc::Value;
+using policy::kyverno::classic::KindPattern;
+
+struct Filters {
+  std::vector<Value> all;
+  bool needs_all = false;
+};
+
+Filters FiltersOf(const Value& block) {
+  for (const std::string_view form : {"any", "all"}) {
+    const auto items = doc::Items(block, form);
+    if (!items.empty()) return {{items.begin(), items.end()}, form == "all"};
+  }
+  return {{block}, false};
+}
+
+bool IsStreaming(std::string_view subresource) {
+  return subresource == "exec" || subresource == "attach" || subresource == "portforward" ||
+         subresource == "proxy";
+}
+
+Resource ResourceFor(const KindPattern& pattern, const schema::Kind& kind,
+                     const schema::TypeTable& types) {
+  Resource out;
+  out.group = kind.group;
+  out.kind = kind.kind;
+  out.plural = kind.plural;
+  out.subresource = pattern.subresource;
+  out.version = pattern.version;
+  if (out.version == "*" && !kind.custom && types.Versions(kind.group, kind.kind).size() == 1)
+    out.version = kind.version;
+  const schema::Kind* exact = types.FindKind(kind.group, pattern.version, kind.kind);
+  out.known = exact != nullptr ? exact : &kind;
+  return out;
+}
+
+Expr OptionalText(const Expr& map, std::string_view key, bool optional = true) {
+  return OrValue(Select(map, key, optional, Type::kString), Text(""));
+}
+
+Expr HasPair(const Expr& map, std::string_view key, std::string_view value) {
+  if (!base::HasWildcard(key)) {
+    const Expr member = Select(map, key, true, Type::kString);
+    return And(Has(member), MatchesWildcard(member, value));
+  }
+  return And(Has(map), Exists(map, "k", [&](const Expr& k) {
+               return And(MatchesWildcard(k, key), MatchesWildcard(Select(map, k), value));
+             }));
+}
+
+class FilterTranslator {
+ public:
+  FilterTranslator(const Selection& selection, const BlockReading& reading, Job& job)
+      : selection_(selection),
+        reading_(reading),
+        job_(job),
+        metadata_(Select(reading.object, "metadata", HasPartsOfObjects())) {}
+
+  // Null if the filter says nothing.
+  Expr Translate(const Value& filter) const {
+    const Value resources = MapIn(filter, "resources");
+    if (HasVariables(filter)) job_.Decline("variables in match and exclude are not converted");
+    Exprs tests;
+    if (const auto kinds = TextsIn(resources, "kinds"); !kinds.empty())
+      tests.push_back(Kinds(kinds));
+    if (const auto operations = TextsIn(resources, "operations"); !operations.empty()) {
+      tests.push_back(reading_.operation == nullptr
+                          ? Bool(true)
+                          : MatchesAnyWildcard(reading_.operation, operations));
+    }
+    std::vector<std::string> names = TextsIn(resources, "names");
+    if (!resources.StringAt("name").empty()) names.emplace_back(resources.StringAt("name"));
+    if (!names.empty()) tests.push_back(MatchesAnyWildcard(ObjectName(), names));
+    for (const doc::MapEntry& entry : MapIn(resources, "annotations").as_map()) {
+      tests.push_back(HasPair(Select(metadata_, "annotations", true, Type::kMap),
+                              entry.key.as_string(),
+                              entry.value.is_string() ? entry.value.as_string() : ""));
+    }
+    if (const Value* selector = doc::Member(resources, "selector"))
+      tests.push_back(MatchesSelector(*selector, Labels(metadata_), job_));
+    if (!doc::Items(resources, "namespaces").empty() ||
+        resources.Find("namespaceSelector") != nullptr)
+      tests.push_back(Namespaces(resources));
+    if (!doc::Items(filter, "roles").empty() || !doc::Items(filter, "clusterRoles").empty())
+      job_.Decline("CEL policies do not know the roles of the requester; use subjects");
+    if (!doc::Items(filter, "subjects").empty()) tests.push_back(Subjects(filter));
+    return tests.empty() ? nullptr : And(tests);
+  }
+
+  Expr Namespaces(const Value& filter) const {
+    const Expr is_namespace = Kinds({"v1/Namespace"});
+    const bool all_have_one = std::ranges::all_of(selection_.resources, [](const Resource& r) {
+      return r.known != nullptr && r.known->namespaced;
+    });
+    const Expr own = reading_.has_request
+                         ? OptionalText(Name("request"), "namespace", !all_have_one)
+                         : OptionalText(metadata_, "namespace", !all_have_one);
+    Expr out = Bool(true);
+    if (const auto names = TextsIn(filter, "namespaces"); !names.empty())
+      out =
+          MatchesAnyWildcard(If(is_namespace, OptionalText(metadata_, "name", false), own), names);
+    const Value* selector = doc::Member(filter, "namespaceSelector");
+    if (selector == nullptr || reading_.skips_namespace_selector) return out;
+    const Expr of_namespace = reading_.has_own_labels
+                                  ? MatchesSelector(*selector, Labels(metadata_), job_)
+                                  : Bool(reading_.selects_namespaces);
+    const Expr labels = Labels(Select(Call("dyn", {Name("namespaceObject")}), "metadata", true));
+    return And(out, If(is_namespace, of_namespace, MatchesSelector(*selector, labels, job_)));
+  }
+
+ private:
+  static Expr Labels(const Expr& metadata) { return Select(metadata, "labels", true, Type::kMap); }
+
+  // The options of `pods/exec` and the like have no metadata.
+  bool HasPartsOfObjects() const {
+    return std::ranges::any_of(selection_.resources,
+                               [](const Resource& r) { return IsStreaming(r.subresource); });
+  }
+
+  Expr ObjectName() const {
+    if (HasPartsOfObjects()) return OptionalText(Name("request"), "name");
+    const Expr name = Select(metadata_, "name", true, Type::kString);
+    return OrValue(name, OptionalText(metadata_, "generateName"));
+  }
+
+  // Whether the pattern is about all requests for the resource, about none, or null for some.
+  Expr Covers(const KindPattern& pattern, const Resource& resource) const {
+    const bool as_pod = resource.is_controller && reading_.controllers_are_pods;
+    const bool is_pod_part =
+        resource.subresource == "ephemeralcontainers" && pattern.subresource.empty();
+    const std::pair<std::string, std::string> parts[] = {
+        {pattern.group, as_pod ? "" : resource.group},
+        {pattern.version, as_pod ? "v1" : resource.version},
+        {pattern.kind, as_pod ? "Pod" : resource.kind},
+        {pattern.subresource, is_pod_part ? "" : resource.subresource}};
+    Expr out = Bool(true);
+    for (const auto& [wanted, actual] : parts) {
+      if (wanted == "*" || wanted == actual) continue;
+      if (actual == "*") {
+        out = nullptr;
+      } else if (!WildcardMatch(wanted, actual)) {
+        return Bool(false);
+      }
+    }
+    return out;
+  }
+
+  // Tells the requests for one kind from those for the other selected ones.
+  Expr IsOfKind(const KindPattern& pattern, const std::string& plural, bool is_exact) const {
+    const Expr request = Name("request");
+    const bool has_parts = std::ranges::any_of(selection_.resources, [](const Resource& r) {
+      return !r.subresource.empty() && r.subresource != "ephemeralcontainers";
+    });
+    if (has_parts) {
+      return And(MatchesWildcard(Select(Select(request, "resource"), "resource"), plural),
+                 MatchesWildcard(OptionalText(request, "subResource"), pattern.subresource));
+    }
+    const Expr kind =
+        MatchesWildcard(Select(reading_.object, "kind", false, Type::kString), pattern.kind);
+    if (!is_exact || (pattern.group == "*" && pattern.version == "*")) return kind;
+    const Expr version = Select(reading_.object, "apiVersion", false, Type::kString);
+    const Expr in_core = MatchesWildcard(version, pattern.version == "*" ? "v1" : pattern.version);
+    const Expr in_group = MatchesWildcard(version, pattern.group + "/" + pattern.version);
+    if (pattern.kind == "Namespace") return And(kind, in_core);
+    return And(kind, pattern.group.empty()  ? in_core
+                     : pattern.group == "*" ? Or(in_core, in_group)
+                                            : in_group);
+  }
+
+  Expr Kinds(const std::vector<std::string>& kinds) const {
+    Exprs tests;
+    std::size_t covered = 0;
+    for (const Resource& resource : selection_.resources) {
+      bool is_covered = false;
+      for (const std::string& text : kinds) {
+        const KindPattern pattern = KindPattern::Parse(text);
+        const Expr covers = Covers(pattern, resource);
+        if (covers == nullptr) {
+          for (const Resource& other : ResourcesOf(text, job_))
+            tests.push_back(IsOfKind(pattern, other.plural, true));
+        } else if (IsTrue(covers)) {
+          is_covered = true;
+          const bool has_namesake =
+              std::ranges::any_of(selection_.resources, [&](const Resource& r) {
+                return r.kind == resource.kind &&
+                       (r.group != resource.group || r.version != resource.version);
+              });
+          tests.push_back(
+              IsOfKind({resource.group, resource.version, resource.kind, resource.subresource},
+                       resource.plural, has_namesake));
+        }
+      }
+      covered += is_covered ? 1 : 0;
+    }
+    return covered == selection_.resources.size() ? Bool(true) : Or(tests);
+  }
+
+  Expr Subjects(const Value& filter) const {
+    if (!reading_.has_requester) return Bool(false);
+    std::vector<std::string> users;
+    std::vector<std::string> groups;
+    for (const Value& subject : doc::Items(filter, "subjects")) {
+      const std::string name(subject.StringAt("name"));
+      const std::string_view kind = subject.StringAt("kind");
+      if (kind == "Group") groups.push_back(name);
+      if (kind == "User") users.push_back(name);
+      if (kind == "ServiceAccount")
+        users.push_back("system:serviceaccount:" + std::string(subject.StringAt("namespace")) +
+                        ":" + name);
+    }
+    const Expr user = Select(Name("request"), "userInfo");
+    return Or(MatchesAnyWildcard(OptionalText(user, "username"), users),
+              Exists(OrValue(Select(user, "groups", true, Type::kList), List({})), "g",
+                     [&](const Expr& group) { return MatchesAnyWildcard(group, groups); }));
+  }
+
+  const Selection& selection_;
+  const BlockReading& reading_;
+  Job& job_;
+  Expr metadata_;
+};
+
+}  // namespace
+
+bool Selection::Has(std::string_view operation) const {
+  return std::ranges::count(operations, operation) != 0;
+}
+
+void Selection::Add(const Selection& other) {
+  for (const Resource& one : other.resources) {
+    const auto is_same = [&](const Resource& r) {
+      return std::tie(r.group, r.version, r.plural, r.subresource) ==
+             std::tie(one.group, one.version, one.plural, one.subresource);
+    };
+    if (std::ranges::none_of(resources, is_same)) resources.push_back(one);
+  }
+  for (const std::string& operation : other.operations) {
+    if (!Has(operation)) operations.push_back(operation);
+  }
+}
+
+bool Selection::has_controllers() const {
+  return std::ranges::any_of(resources, &Resource::is_controller);
+}
+
+bool Selection::Overlaps(const Selection& other) const {
+  return std::ranges::any_of(resources, [&](const Resource& a) {
+    return std::ranges::any_of(other.resources, [&](const Resource& b) {
+      return a.kind == b.kind || a.kind == "*" || b.kind == "*";
+    });
+  });
+}
+
+std::vector<Resource> ResourcesOf(std::string_view kind, Job& job) {
+  const KindPattern pattern = KindPattern::Parse(kind);
+  for (const std::string& part :
+       {pattern.group, pattern.version, pattern.kind, pattern.subresource}) {
+    if (part != "*" && base::HasWildcard(part))
+      job.Decline("the kind " + std::string(kind) + " has a wildcard that resourceRules lack");
+  }
+  if (pattern.kind.empty()) return {};
+  std::vector<Resource> out;
+  for (const schema::Kind* known : job.types().KindsNamed(pattern.kind)) {
+    if (known->plural.empty() || !WildcardMatch(pattern.group, known->group)) continue;
+    // `v1/Policy` may as well be a custom kind whose name is taken.
+    if (pattern.group == "*" && pattern.version != "*" &&
+        job.types().FindKind(known->group, pattern.version, known->kind) == nullptr)
+      continue;
+    out.push_back(ResourceFor(pattern, *known, job.types()));
+  }
+  if (!out.empty()) return out;
+  Resource& guess = out.emplace_back();
+  guess.group = pattern.group;
+  guess.version = pattern.version;
+  guess.kind = pattern.kind;
+  guess.plural = pattern.kind == "*" ? "*" : engine::GuessPlural(pattern.kind);
+  guess.subresource = pattern.subresource;
+  return out;
+}
+
+std::vector<Resource> ResourcesOf(const Value& match, Job& job) {
+  const Filters filters = FiltersOf(match);
+  Selection out;
+  for (const Value& filter : filters.all) {
+    std::vector<std::string> kinds = TextsIn(MapIn(filter, "resources"), "kinds");
+    if (kinds.empty() && !filters.needs_all) kinds = {"*"};
+    // With `all`, the first kinds are enough: the others become conditions.
+    if (filters.needs_all && !out.resources.empty()) break;
+    for (const std::string& kind : kinds) out.Add({ResourcesOf(kind, job), {}});
+  }
+  return out.resources.empty() ? ResourcesOf(std::string_view("*"), job) : out.resources;
+}
+
+Shape ShapeOf(const std::vector<Resource>& resources, const schema::TypeTable& types) {
+  std::vector<const schema::Schema*> schemas;
+  bool has_any_name = false;
+  for (const Resource& resource : resources) {
+    const schema::Kind* kind = resource.known;
+    has_any_name = has_any_name || resource.kind == "*" || resource.group.starts_with("rbac.");
+    if (const auto* part = kind != nullptr ? kind->FindSubresource(resource.subresource) : nullptr)
+      kind = types.FindKind(part->group, part->version, part->kind);
+    if (resource.subresource == "*") kind = nullptr;
+    schemas.push_back(kind != nullptr ? kind->schema : nullptr);
+  }
+  Shape shape = Shape::OfSchemas(std::move(schemas));
+  shape.type = Type::kMap;
+  shape.has_any_name = has_any_name;
+  return shape;
+}
+
+Expr InBlock(const Value& block, const Selection& selection, const BlockReading& reading,
+             Job& job) {
+  const Filters filters = FiltersOf(block);
+  const FilterTranslator translator(selection, reading, job);
+  Exprs tests;
+  for (const Value& filter : filters.all) {
+    const Expr test = translator.Translate(filter);
+    tests.push_back(test != nullptr ? test : Bool(false));
+  }
+  return Simplify(filters.needs_all ? And(tests) : Or(tests));
+}
+
+Expr InNamespaces(const Value& filter, const Selection& selection, const BlockReading& reading,
+                  Job& job) {
+  return FilterTranslator(selection, reading, job).Namespaces(filter);
+}
+
+Value SharedNamespaceSelector(const Value& match, const Selection& selection) {
+  // matchConstraints would select every object that is in no namespace.
+  if (!std::ranges::all_of(selection.resources, [](const Resource& r) {
+        return r.known != nullptr && r.known->namespaced;
+      }))
+    return {};
+  const Filters filters = FiltersOf(match);
+  const Value* first = doc::Member(MapIn(filters.all[0], "resources"), "namespaceSelector");
+  if (first == nullptr || base::HasWildcard(json::ToString(*first))) return {};
+  for (const Value& filter : filters.all) {
+    const Value* own = doc::Member(MapIn(filter, "resources"), "namespaceSelector");
+    if (own == nullptr || !doc::DataEqual(*own, *first)) return {};
+  }
+  return *first;
+}
+
+Expr MatchesSelector(const Value& selector, const Expr& labels, Job& job) {
+  Exprs tests;
+  for (const doc::MapEntry& entry : MapIn(selector, "matchLabels").as_map()) {
+    tests.push_back(HasPair(labels, entry.key.as_string(),
+                            entry.value.is_string() ? entry.value.as_string() : ""));
+  }
+  for (const Value& requirement : doc::Items(selector, "matchExpressions")) {
+    const Expr label = Select(labels, requirement.StringAt("key"), true, Type::kString);
+    const std::string_view op = requirement.StringAt("operator");
+    Expr test = Has(label);
+    if (op == "In" || op == "NotIn") {
+      test = And(test, In(label, Literal(Value::List(doc::Items(requirement, "values")))));
+    } else if (op != "Exists" && op != "DoesNotExist") {
+      job.Decline("a selector has the unknown operator " + std::string(op));
+    }
+    tests.push_back(op == "In" || op == "Exists" ? test : Not(test));
+  }
+  return And(tests);
+}
+
+Value ResourceRules(const Selection& selection, base::Arena& arena) {
+  struct Row {
+    std::string group, version;
+    std::vector<std::string> operations, names;
+  };
+  std::vector<Row> rows;
+  const auto add = [&](const Resource& resource, const std::string& name) {
+    std::vector<std::string> operations = selection.operations;
+    // Only streams are connected to.
+    std::erase_if(operations, [&](const std::string& operation) {
+      return resource.subresource != "*" &&
+             (operation == "CONNECT") != IsStreaming(resource.subresource);
+    });
+    if (operations.empty()) return;
+    auto row = std::ranges::find_if(rows, [&](const Row& r) {
+      return r.group == resource.group && r.version == resource.version &&
+             r.operations == operations && name.find('*') == std::string::npos &&
+             r.names[0].find('*') == std::string::npos;
+    });
+    if (row == rows.end())
+      row = rows.insert(row, {resource.group, resource.version, operations, {}});
+    if (std::ranges::count(row->names, name) == 0) row->names.push_back(name);
+  };
+  for (const Resource& resource : selection.resources) {
+    if (resource.subresource.empty() || resource.subresource == "*") add(resource, resource.plural);
+    if (!resource.subresource.empty()) add(resource, resource.plural + "/" + resource.subresource);
+  }
+  std::vector<Value> out;
+  out.reserve(rows.size());
+  for (const Row& row : rows) {
+    out.push_back(Object(arena, {{"apiGroups", TextList(arena, {row.group})},
+                                 {"apiVersions", TextList(arena, {row.version})},
+                                 {"operations", TextList(arena, row.operations)},
+                                 {"resources", TextList(arena, row.names)}}));
+  }
+  return doc::MakeList(arena, out);
+}
+
+}  // namespace portcullis::convert

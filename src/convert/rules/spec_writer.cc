@@ -1,0 +1,269 @@
+#include "convert/rules/spec_writer.h"
+
+#include <algorithm>
+
+#include "convert/rules/documents.h"
+#include "convert/tree/print.h"
+#include "convert/tree/simplify.h"
+
+namespace portcullis::convert {
+namespace {
+
+using doc::Value;
+
+// Longer expressions are beyond what anybody would maintain.
+constexpr std::size_t kLongestExpression = 20'000;
+
+// Drops the tests of the operation that give the same for all selected ones.
+Expr ForOperations(const Expr& e, const std::vector<std::string>& operations) {
+  const Expr operation = Select(Name("request"), "operation");
+  if (operations.empty() || Count(e, operation) == 0) return e;
+  const Expr first = Replace(e, operation, Text(operations[0]));
+  if (std::ranges::all_of(operations, [&](const std::string& other) {
+        return Same(first, Replace(e, operation, Text(other)));
+      }))
+    return first;
+  return MapArgs(e, [&](const Expr& arg) { return ForOperations(arg, operations); });
+}
+
+Expr Inlined(const Expr& e) {
+  return e->op == Op::kVariable ? Inlined(e->args[0]) : MapArgs(e, Inlined);
+}
+
+bool Names(const Expr& e, std::string_view name) {
+  return Contains(e, [&](const Expr& x) { return Is(x, Op::kName, name); });
+}
+
+// Kyverno hands match conditions to the API server, which has neither lookups nor the Namespace.
+bool NeedsEngine(const Expr& e) {
+  return Names(e, "namespaceObject") || Contains(e, [](const Expr& x) {
+           return x->op == Op::kCall &&
+                  (x->text.find('.') != std::string::npos || x->text == "random");
+         });
+}
+
+// Names the concatenation of a Pod's lists of containers.
+Expr WithContainersNamed(const Expr& e) {
+  if (!Is(e, Op::kBinary, "+") || e->type != Type::kList || !IsClosed(e))
+    return MapArgs(e, WithContainersNamed);
+  const auto is_containers = [](const Expr& x) {
+    const Expr& path = x->op == Op::kOrValue ? x->args[0] : x;
+    return path->op == Op::kSelect && path->args[1]->text.ends_with("ontainers");
+  };
+  Expr rest = e;
+  for (; Is(rest, Op::kBinary, "+") && is_containers(rest->args[1]); rest = rest->args[0]) {
+  }
+  if (!is_containers(rest)) return MapArgs(e, WithContainersNamed);
+  return Variable(Names(e, "object") ? "containers" : "oldContainers", e);
+}
+
+}  // namespace
+
+Expr SpecWriter::Prepare(const Expr& e) {
+  return Tidy(ForOperations(Simplify(e), selection_.operations));
+}
+
+Expr SpecWriter::DeclareAll(const Expr& e) {
+  if (e->op == Op::kVerbatim) {
+    for (const Expr& variable : e->args) DeclareAll(variable);
+  }
+  if (e->op != Op::kVariable) return MapArgs(e, [&](const Expr& arg) { return DeclareAll(arg); });
+  if (const auto known = declared_.find(e->key); known != declared_.end()) return known->second;
+  Expr definition = Prepare(e->args[0]);
+  if (!e->text.ends_with("ontainers")) definition = WithContainersNamed(definition);
+  definition = DeclareAll(definition);
+  std::string name = e->text;
+  const auto is_taken = [&](const Value& variable) { return variable.StringAt("name") == name; };
+  for (int n = 2; std::ranges::any_of(variables_, is_taken); ++n)
+    name = e->text + std::to_string(n);
+  variables_.push_back(Named(name, Printed(definition, Type::kAny)));
+  return declared_[e->key] = Variable(name, definition);
+}
+
+Value SpecWriter::Printed(const Expr& e, Type type) {
+  if (const Node* whole = FindPlaceholder(e))
+    job_.Decline(whole->text + " has no equivalent in CEL");
+  looks_up_ = looks_up_ || Contains(e, [](const Expr& x) {
+                return x->op == Op::kCall &&
+                       (x->text.starts_with("resource.") || x->text.starts_with("image.") ||
+                        x->text.starts_with("globalContext."));
+              });
+  // The type checker knows nothing about fields of the object.
+  const bool is_untyped = e->op == Op::kSelect || e->op == Op::kOrValue || e->op == Op::kIndex ||
+                          e->op == Op::kVariable || e->op == Op::kIf;
+  Node typed;
+  typed.op = type == Type::kBool ? Op::kBinary : Op::kCall;
+  typed.text = type == Type::kBool ? "==" : "string";
+  typed.args = type == Type::kBool ? Exprs{e, Bool(true)} : Exprs{e};
+  const std::string text = Print(is_untyped && type != Type::kAny ? MakeNode(std::move(typed)) : e);
+  if (text.size() > kLongestExpression)
+    job_.Decline("the expression would be too long to maintain");
+  return doc::MakeString(job_.arena(), text);
+}
+
+Value SpecWriter::Write(const Expr& e, Type type) {
+  // Mutations change the containers between two expressions, and a variable would not follow.
+  const Expr ready = Prepare(e);
+  return Printed(DeclareAll(type == Type::kAny ? ready : WithContainersNamed(ready)), type);
+}
+
+Value SpecWriter::WriteInline(const Expr& e, Type type) {
+  return Printed(Prepare(Inlined(Prepare(e))), type);
+}
+
+Value SpecWriter::Named(std::string_view name, const Value& expression) {
+  return Object(job_.arena(),
+                {{"name", doc::MakeString(job_.arena(), name)}, {"expression", expression}});
+}
+
+void SpecWriter::Declare(std::string_view name, const Expr& definition) {
+  const Value text = Write(definition);
+  variables_.push_back(Named(name, text));
+}
+
+Expr SpecWriter::Require(std::string_view name, const Expr& condition) {
+  Expr ready = Prepare(condition);
+  if (IsTrue(ready) || NeedsEngine(ready)) return ready;
+  RequireOfEngine(name, ready);
+  return Bool(true);
+}
+
+void SpecWriter::RequireOfEngine(std::string_view name, const Expr& condition) {
+  conditions_.push_back(Named(name, WriteInline(condition, Type::kBool)));
+}
+
+Expr SpecWriter::RequireSelection(const Applicability& when) {
+  const Expr matches = Require("match", when.matches);
+  return And(matches, Require("not-excluded", Not(when.is_excluded)));
+}
+
+void SpecWriter::SkipControllerRequests(const Rule& rule, autogen::GeneratedRule::Effect effect,
+                                        bool can_block) {
+  using Effect = autogen::GeneratedRule::Effect;
+  const auto has = [&](std::string_view kind) {
+    return std::ranges::any_of(selection_.resources, [&](const Resource& r) {
+      return r.kind == kind && (r.is_controller || !rule.suffix.empty());
+    });
+  };
+  if (!selection_.has_controllers() && rule.suffix.empty()) return;
+  const policy::Reads& reads = source_.reads;
+  const autogen::GeneratedRule generated{
+      .group = autogen::Group::kDefaults,
+      .effect = effect,
+      .sees_every_pod = !reads.requester && !(reads.kind && effect == Effect::kChecks),
+      .covers_deployments = has("Deployment")};
+  for (const autogen::SkipCondition& skip : autogen::SkipConditions(generated)) {
+    Expr condition = Verbatim(skip.expression);
+    if (skip.name == "not-an-owned-replicaset") {
+      if (!has("ReplicaSet")) continue;
+    } else if (!can_block || !selection_.Has("UPDATE") ||
+               (skip.name.ends_with("-job") && !has("Job"))) {
+      continue;
+    } else if (!skip.name.ends_with("-job")) {
+      condition =
+          Or(Equal(Select(Select(Name("request"), "kind"), "kind"), Text("Pod")), condition);
+    }
+    conditions_.push_back(Named(skip.name, Printed(condition, Type::kAny)));
+  }
+}
+
+void SpecWriter::SkipPodReleases() {
+  if (!selection_.Has("UPDATE") ||
+      std::ranges::count(selection_.resources, "Pod", &Resource::kind) == 0)
+    return;
+  const auto is_kept = [](std::string_view field) {
+    const auto in = [&](const char* object) {
+      return OrValue(Select(Select(Name(object), "metadata"), field, true), List({}));
+    };
+    return Equal(in("object"), in("oldObject"));
+  };
+  RequireOfEngine("not-releasing-a-pod",
+                  Or({Not(Equal(Select(Name("request"), "operation"), Text("UPDATE"))),
+                      Not(Equal(Select(Name("object"), "kind"), Text("Pod"))),
+                      Not(Equal(Select(Name("object"), "spec"), Select(Name("oldObject"), "spec"))),
+                      And(is_kept("finalizers"), is_kept("ownerReferences"))}));
+}
+
+SpecWriter::Members SpecWriter::Settings(bool has_background) const {
+  base::Arena& arena = job_.arena();
+  const Value& spec = source_.spec;
+  Value timeout = ValueIn(MapIn(spec, "webhookConfiguration"), "timeoutSeconds");
+  if (timeout.is_null()) timeout = ValueIn(spec, "webhookTimeoutSeconds");
+  const bool scans = !has_background || FlagIn(spec, "background", true);
+  return {{"failurePolicy", source_.ignores_errors ? Value::String("Ignore")
+                            : source_.is_native    ? Value::String("Fail")
+                                                   : Value()},
+          {"webhookConfiguration", Object(arena, {{"timeoutSeconds", timeout}})},
+          {"evaluation",
+           Object(arena, {{"admission", Switch(arena, FlagIn(spec, "admission", true), true)},
+                          {"background", Switch(arena, scans, true)}})}};
+}
+
+Value SpecWriter::Finish(const Value& match, const Members& first, const Members& last) {
+  base::Arena& arena = job_.arena();
+  const auto given = doc::Items(MapIn(source_.spec, "webhookConfiguration"), "matchConditions");
+  conditions_.insert(conditions_.begin(), given.begin(), given.end());
+  Members all = first;
+  all.emplace_back(
+      "matchConstraints",
+      Object(arena, {{"namespaceSelector",
+                      match.is_null() ? match : SharedNamespaceSelector(match, selection_)},
+                     {"resourceRules", ResourceRules(selection_, arena)}}));
+  // A CEL policy for Pods alone would get rules for their controllers.
+  if (selection_.resources.size() == 1 && selection_.resources[0].kind == "Pod" &&
+      selection_.resources[0].subresource.empty() &&
+      std::ranges::any_of(first,
+                          [](const auto& member) { return member.first == "failurePolicy"; })) {
+    const Value none = doc::WithEntry(arena, Value::EmptyMap(), "controllers", Value::List({}));
+    all.emplace_back("autogen", Object(arena, {{"podControllers", none}}));
+  }
+  all.emplace_back("matchConditions", doc::MakeList(arena, conditions_));
+  all.emplace_back("variables", doc::MakeList(arena, variables_));
+  all.insert(all.end(), last.begin(), last.end());
+  return Object(arena, all);
+}
+
+Draft SpecWriter::MakeDraft(std::string kind, std::string suffix, std::vector<Rule> rules,
+                            const Value& spec) const {
+  Draft out{std::move(kind), std::move(suffix), std::move(rules), spec, {}, looks_up_, {}};
+  for (const Resource& resource : selection_.resources) {
+    if (resource.known != nullptr || resource.kind == "*") continue;
+    out.notes.push_back("The resource name " + resource.plural + " is a guess for the kind " +
+                        resource.kind + ". Check it, or convert with --crd or --cluster.");
+  }
+  return out;
+}
+
+bool DeclaresEnforce(const Value& owner, const Source& source) {
+  const std::string_view action =
+      owner.StringAt("failureAction", source.spec.StringAt("validationFailureAction"));
+  return action == "Enforce" || action == "enforce";
+}
+
+std::vector<ActionChoice> ActionsOf(const Value& owner, const Rule& rule, const Source& source,
+                                    const Scope& scope) {
+  const auto own = doc::Items(owner, "failureActionOverrides");
+  std::vector<Value> overrides(own.begin(), own.end());
+  if (owner.StringAt("failureAction").empty()) {
+    for (const Value& entry : doc::Items(source.spec, "validationFailureActionOverrides"))
+      overrides.push_back(entry);
+  }
+  // The first override that applies wins.
+  Expr enforces = Bool(DeclaresEnforce(owner, source));
+  for (auto entry = overrides.rbegin(); entry != overrides.rend(); ++entry) {
+    const std::string_view action = entry->StringAt("action");
+    enforces = If(InNamespaces(*entry, rule.selection, ReadingOf(rule, scope), scope.job()),
+                  Bool(action == "Enforce" || action == "enforce"), enforces);
+  }
+  enforces = Simplify(enforces);
+  if (enforces->op == Op::kBool) return {{Bool(true), IsTrue(enforces)}};
+  return {{enforces, true}, {Not(enforces), false}};
+}
+
+Value ValidationActions(bool enforces, const Source& source, base::Arena& arena) {
+  if (enforces) return TextList(arena, {"Deny"});
+  return FlagIn(source.spec, "emitWarning", false) ? TextList(arena, {"Audit", "Warn"})
+                                                   : TextList(arena, {"Audit"});
+}
+
+}  // namespace portcullis::convert

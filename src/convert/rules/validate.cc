@@ -1,0 +1,236 @@
+// A `validate` rule becomes a ValidatingPolicy, or two if its action depends on the namespace.
+
+#include <algorithm>
+
+#include "convert/rules/authored_cel.h"
+#include "convert/rules/checks.h"
+#include "convert/rules/documents.h"
+#include "convert/rules/spec_writer.h"
+#include "convert/tree/print.h"
+#include "convert/tree/simplify.h"
+#include "go/regex.h"
+
+namespace portcullis::convert {
+namespace {
+
+using doc::Value;
+
+std::vector<Check> ChecksFor(const Value& validate, const Scope& scope, View view) {
+  const Value* standards = doc::Member(validate, "podSecurity");
+  if (standards == nullptr) return ChecksOf(validate, scope);
+  if (IsFalse(When(scope.request().object, State::kValue))) return {};
+  return PodSecurityChecks(*standards, view, scope.job());
+}
+
+class ValidateConverter {
+ public:
+  ValidateConverter(const Rule& rule, const Source& source, Job& job)
+      : rule_(rule),
+        validate_(MapIn(rule.body, "validate")),
+        source_(source),
+        job_(job),
+        arena_(job.arena()),
+        scope_(ScopeOf(rule, source, job)) {}
+
+  void Run(Drafts& out) {
+    const Applicability when = ApplicabilityOf(rule_, source_, scope_);
+    const std::vector<ActionChoice> actions = ActionsOf(validate_, rule_, source_, scope_);
+    for (const ActionChoice& action : actions) {
+      SpecWriter writer(rule_.selection, source_, job_);
+      const Verdict& preconditions = when.preconditions;
+      Expr guard = writer.RequireSelection(when);
+      guard = And(guard, writer.Require("namespace-of-this-action", action.when));
+      guard = And(guard, writer.Require("preconditions",
+                                        source_.ignores_errors
+                                            ? preconditions.holds
+                                            : Or(preconditions.holds, preconditions.error)));
+      if (!IsTrue(guard)) guard = Variable("applies", guard);
+      const SpecWriter::Members body = doc::Member(validate_, "cel") != nullptr
+                                           ? CelBody(writer, guard, preconditions.error)
+                                           : Body(writer, guard, preconditions);
+      writer.SkipControllerRequests(rule_, autogen::GeneratedRule::Effect::kChecks,
+                                    action.enforces && !Tolerates());
+      SpecWriter::Members head = writer.Settings(true);
+      head.insert(head.begin(),
+                  {"validationActions", ValidationActions(action.enforces, source_, arena_)});
+      out.push_back(writer.MakeDraft(
+          "ValidatingPolicy", actions.size() > 1 && !action.enforces ? "-audit" : "", {rule_},
+          writer.Finish(MapIn(rule_.body, "match"), head, body)));
+      if (rule_.selection.Has("DELETE") && !NamesDelete())
+        out.back().notes.emplace_back(
+            "Like the classic rule, this policy also checks DELETE requests.");
+    }
+  }
+
+ private:
+  bool NamesDelete() const {
+    return Contains(Literal(rule_.body),
+                    [](const Expr& e) { return Is(e, Op::kString, "DELETE"); });
+  }
+
+  bool Tolerates() const {
+    return source_.keeps_tolerance && DeclaresEnforce(validate_, source_) &&
+           FlagIn(validate_, "allowExistingViolations", true) && rule_.selection.Has("UPDATE") &&
+           doc::Member(rule_.body, "preconditions") == nullptr &&
+           doc::Member(validate_, "cel") == nullptr;
+  }
+
+  // Whether the request updates an object that the rule already failed.
+  Expr ViolatedBefore() const {
+    if (!Tolerates()) return Bool(false);
+    const Scope old = ScopeOf(rule_, source_, job_, View::kOldObject);
+    Exprs fails;
+    for (const Check& check : ChecksFor(validate_, old, View::kOldObject))
+      fails.push_back(check.fails);
+    const Expr violated = Simplify(
+        And({Equal(scope_.request().operation, Text("UPDATE")),
+             ApplicabilityOf(rule_, source_, old, View::kOldObject).selected(), Or(fails)}));
+    return IsFalse(violated) ? violated : Variable("violatedBefore", violated);
+  }
+
+  Value MessageText(const std::string& text) const {
+    return doc::MakeString(arena_, text.empty() ? "rule " + rule_.name + " failed" : text);
+  }
+
+  SpecWriter::Members Body(SpecWriter& writer, const Expr& guard, const Verdict& preconditions) {
+    const Expr tolerated = ViolatedBefore();
+    const Expr is_reached = Or(preconditions.holds, preconditions.error);
+    std::vector<Value> validations;
+    for (const Check& check : ChecksFor(validate_, scope_, View::kRequest)) {
+      const Expr error = Or(validations.empty() ? preconditions.error : Bool(false), check.error);
+      const Expr passes = Or(Not(check.fails), tolerated);
+      // Where the classic rule cannot be evaluated, failurePolicy decides.
+      const Expr is_fine = source_.ignores_errors ? passes : And(Not(error), passes);
+      const Value expression =
+          writer.Write(Or(Not(guard), Simplify(is_fine, is_reached)), Type::kBool);
+      const bool is_computed = check.message != nullptr;
+      validations.push_back(Object(
+          arena_,
+          {{"expression", expression},
+           {"message", is_computed && !source_.is_native ? Value() : MessageText(check.text)},
+           {"messageExpression",
+            is_computed ? writer.Write(check.message, Type::kString) : Value()}}));
+    }
+    return {{"validations", doc::MakeList(arena_, validations)}};
+  }
+
+  // A ValidatingPolicy has no parameters, but can get the object.
+  Expr Parameters(const Value& cel) const {
+    const Value ref = MapIn(cel, "paramRef");
+    const std::string version(MapIn(cel, "paramKind").StringAt("apiVersion"));
+    const std::vector<Resource> kinds =
+        ResourcesOf(version + "/" + std::string(MapIn(cel, "paramKind").StringAt("kind")), job_);
+    if (ref.StringAt("name").empty() || ref.StringAt("parameterNotFoundAction") == "Allow" ||
+        kinds.empty() || kinds[0].known == nullptr) {
+      job_.Decline(
+          "parameters are only converted if they have a name and a known kind, and must exist");
+      return nullptr;
+    }
+    Exprs args{Text(version), Text(kinds[0].plural), Text(ref.StringAt("name"))};
+    const bool is_own = ref.StringAt("namespace").empty() && kinds[0].known->namespaced;
+    if (source_.ns.empty())
+      args.insert(args.end() - 1,
+                  is_own ? Select(Name("request"), "namespace") : Text(ref.StringAt("namespace")));
+    return Variable("params", Call("dyn", {Call("resource.Get", std::move(args))}));
+  }
+
+  // The author's CEL. For controllers, Kyverno replaces the paths into the Pod as text.
+  Expr Authored(std::string_view written, bool may_use_variables) const {
+    std::string text(written);
+    Exprs used;
+    for (const std::string object : {"object", "oldObject"}) {
+      const Expr pod = PodOf(Name(object), object == "object" ? "podTemplate" : "oldPodTemplate");
+      const std::string before = text;
+      const std::string by = Print(may_use_variables ? pod : pod->args[0]);
+      for (const std::string field : {".spec", ".metadata"}) {
+        if (rule_.selection.has_controllers())
+          text = ReplacedAll(text, object + field, "\x01" + field);
+      }
+      text = ReplacedAll(text, "\x01", by);
+      if (text != before && may_use_variables) used.push_back(pod);
+    }
+    static const auto kParams = go::Regex::Compile(R"((^|[^\w.'"])params\b)").value();
+    if (parameters_ != nullptr && kParams->PartialMatch(text)) {
+      std::string replaced;
+      kParams->ReplaceAll(text, "${1}variables.params", true, text.size() * 4, replaced);
+      text = replaced;
+      used.push_back(parameters_);
+    }
+    while (text.ends_with('\n')) text.pop_back();
+    return Verbatim(text, used);
+  }
+
+  SpecWriter::Members CelBody(SpecWriter& writer, Expr guard, const Expr& error) {
+    const Value cel = MapIn(validate_, "cel");
+    const Job::Place place(job_, "validate.cel");
+    if (doc::Member(cel, "paramKind") != nullptr && !source_.is_native)
+      parameters_ = Parameters(cel);
+    if (source_.ignores_errors && DeclaresEnforce(validate_, source_))
+      job_.Decline(
+          "an expression that cannot be evaluated denies here, but would not in a CEL policy with "
+          "failurePolicy Ignore");
+    std::size_t count = 0;
+    for (const Value& condition : doc::Items(rule_.body, "celPreconditions")) {
+      const std::string_view text = condition.StringAt("expression");
+      const Expr late = Authored(text, true);
+      if (parameters_ != nullptr && std::ranges::count(late->args, parameters_) != 0) {
+        guard = And(guard, Or(Equal(parameters_, Null()), late));
+      } else {
+        writer.Require("cel-precondition-" + std::to_string(++count), Authored(text, false));
+      }
+    }
+    for (const Value& variable : doc::Items(cel, "variables"))
+      writer.Declare(variable.StringAt("name"), Authored(variable.StringAt("expression"), true));
+    const auto written = [&](const Value& owner, std::string_view name) {
+      return owner.StringAt(name).empty() ? Value()
+                                          : writer.Write(Authored(owner.StringAt(name), true));
+    };
+    const Expr is_usable =
+        And(source_.ignores_errors ? Bool(true) : Not(error),
+            parameters_ != nullptr ? Not(Equal(parameters_, Null())) : Bool(true));
+    std::vector<Value> validations;
+    for (const Value& item : doc::Items(cel, "expressions")) {
+      const Expr holds = Or(
+          Not(guard), And(is_usable, Authored(WithGuards(std::string(item.StringAt("expression")),
+                                                         source_.absent_fields),
+                                              true)));
+      const std::string text = OneLine(item.StringAt("message", validate_.StringAt("message")));
+      validations.push_back(
+          Object(arena_, {{"expression", writer.Write(holds, Type::kBool)},
+                          {"message", MessageText(text)},
+                          {"messageExpression", written(item, "messageExpression")},
+                          {"reason", ValueIn(item, "reason")}}));
+    }
+    std::vector<Value> annotations;
+    for (const Value& item : doc::Items(cel, "auditAnnotations")) {
+      annotations.push_back(Object(
+          arena_,
+          {{"key", ValueIn(item, "key")}, {"valueExpression", written(item, "valueExpression")}}));
+    }
+    return {{"validations", doc::MakeList(arena_, validations)},
+            {"auditAnnotations", doc::MakeList(arena_, annotations)}};
+  }
+
+  const Rule& rule_;
+  Value validate_;
+  const Source& source_;
+  Job& job_;
+  base::Arena& arena_;
+  Scope scope_;
+  Expr parameters_;
+};
+
+}  // namespace
+
+void ConvertValidate(const Rule& rule, const Source& source, Job& job, Drafts& out) {
+  const Value validate = MapIn(rule.body, "validate");
+  const auto can_fail = [&](const Rule& probe, const Scope& scope) {
+    if (!probe.selection.Has("DELETE") || doc::Member(validate, "cel") != nullptr) return true;
+    return std::ranges::any_of(ChecksFor(validate, scope, View::kRequest),
+                               [](const Check& check) { return !IsFalse(Simplify(check.fails)); });
+  };
+  const Rule narrowed = Narrowed(rule, source, job, can_fail);
+  if (!job.refusal()) ValidateConverter(narrowed, source, job).Run(out);
+}
+
+}  // namespace portcullis::convert

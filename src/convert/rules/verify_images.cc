@@ -1,0 +1,221 @@
+// Each entry of `verifyImages` becomes an ImageValidatingPolicy.
+
+#include <algorithm>
+
+#include "base/join.h"
+#include "base/text.h"
+#include "convert/language/text_tests.h"
+#include "convert/rules/documents.h"
+#include "convert/rules/spec_writer.h"
+#include "convert/tree/print.h"
+#include "convert/tree/simplify.h"
+#include "policy/kyverno/classic/attestors.h"
+
+namespace portcullis::convert {
+namespace {
+
+using doc::Value;
+namespace classic = policy::kyverno::classic;
+
+// A classic rule matches `docker.io/nginx:latest`, and a glob matches `nginx` as it is written.
+// They agree if the pattern names another registry and leaves the tag open.
+bool IsSameAsGlob(const std::string& pattern) {
+  const std::size_t slash = pattern.find('/');
+  const std::string host = pattern.substr(0, slash);
+  return pattern == "*" ||
+         (slash != std::string::npos && host.find('.') != std::string::npos &&
+          !base::HasWildcard(host) && host != "docker.io" && pattern.ends_with('*') &&
+          pattern.find_first_of(":@[]{}\\?", slash) == std::string::npos);
+}
+
+class ImageEntryConverter {
+ public:
+  ImageEntryConverter(const Value& entry, const Scope& scope, SpecWriter& writer)
+      : entry_(entry), scope_(scope), job_(scope.job()), arena_(job_.arena()), writer_(writer) {}
+
+  SpecWriter::Members Run() {
+    for (const std::string_view field :
+         {"key", "issuer", "subject", "roots", "additionalExtensions", "validate"}) {
+      if (doc::Member(entry_, field) != nullptr)
+        job_.Decline("the field " + std::string(field) + " is not converted");
+    }
+    std::vector<Value> validations;
+    const Expr image = NewLocal("image");
+    const auto require = [&](const Expr& test, const std::string& message) {
+      Expr images = List({});
+      for (const std::string_view group : {"containers", "initContainers", "ephemeralContainers"})
+        images = Plus(images, Select(Name("images"), group, false, Type::kList));
+      validations.push_back(
+          Object(arena_, {{"expression", writer_.Write(Loop("all", images, image, test))},
+                          {"message", doc::MakeString(arena_, message)}}));
+    };
+    if (!doc::Items(entry_, "attestors").empty())
+      require(IsSigned(entry_, "verifyImageSignatures", {image}),
+              "the signature of an image cannot be verified");
+    std::vector<Value> attestations;
+    for (const Value& attestation : doc::Items(entry_, "attestations")) {
+      if (!doc::Items(attestation, "conditions").empty() ||
+          doc::Items(attestation, "attestors").empty())
+        job_.Decline("attestations are only converted with attestors and without conditions");
+      const std::string name = "attestation" + std::to_string(attestations.size() + 1);
+      const std::string_view type =
+          attestation.StringAt("type", attestation.StringAt("predicateType"));
+      attestations.push_back(Object(arena_, {{"name", doc::MakeString(arena_, name)},
+                                             {IsNotary() ? "referrer" : "intoto",
+                                              Object(arena_, {{"type", Value::String(type)}})}}));
+      require(IsSigned(attestation, "verifyAttestationSignatures",
+                       {image, Select(Name("attestations"), name)}),
+              "the attestation " + std::string(type) + " of an image cannot be verified");
+    }
+    if (validations.empty()) job_.Decline("an ImageValidatingPolicy needs an attestor");
+    const auto flag = [&](std::string_view name) {
+      return Value::Bool(FlagIn(entry_, name, true));
+    };
+    return {{"matchImageReferences", References()},
+            {"credentials", ValueIn(entry_, "imageRegistryCredentials")},
+            {"validationConfigurations", Object(arena_, {{"mutateDigest", flag("mutateDigest")},
+                                                         {"verifyDigest", flag("verifyDigest")},
+                                                         {"required", flag("required")}})},
+            {"attestors", doc::MakeList(arena_, attestors_)},
+            {"attestations", doc::MakeList(arena_, attestations)},
+            {"validations", doc::MakeList(arena_, validations)}};
+  }
+
+ private:
+  bool IsNotary() const { return entry_.StringAt("type") == "Notary"; }
+
+  Value References() {
+    std::vector<std::string> patterns = TextsIn(entry_, "imageReferences");
+    if (!entry_.StringAt("image").empty()) patterns.emplace_back(entry_.StringAt("image"));
+    const std::vector<std::string> skipped = TextsIn(entry_, "skipImageReferences");
+    if (HasVariables(TextList(arena_, patterns)) || HasVariables(TextList(arena_, skipped)))
+      job_.Decline("variables in image references are not converted");
+    std::vector<Value> out;
+    if (skipped.empty() && std::ranges::all_of(patterns, IsSameAsGlob)) {
+      for (const std::string& pattern : patterns)
+        out.push_back(Object(arena_, {{"glob", doc::MakeString(arena_, pattern)}}));
+      return doc::MakeList(arena_, out);
+    }
+    // Pinning a tag must not take the image out of the patterns.
+    const auto is_among = [](const std::vector<std::string>& wanted, bool also_by_tag) {
+      const Expr ref = Name("ref");
+      if (std::ranges::all_of(wanted, IsSameAsGlob)) return MatchesAnyWildcard(ref, wanted);
+      Exprs names{ImagePart(ref, "reference")};
+      if (also_by_tag) names.push_back(ImagePart(ref, "referenceWithTag"));
+      return Exists(List(names), "name",
+                    [&](const Expr& name) { return MatchesAnyWildcard(name, wanted); });
+    };
+    out.push_back(
+        Object(arena_, {{"expression", writer_.WriteInline(And(is_among(patterns, true),
+                                                               Not(is_among(skipped, false))))}}));
+    return doc::MakeList(arena_, out);
+  }
+
+  // Kyverno's CEL policies take an identity literally, so wildcards become regular expressions.
+  Value WithRegexps(const Value& attestor) const {
+    const doc::Path path{"cosign", "keyless", "identities", std::int64_t{0}};
+    const Value* identity = doc::Lookup(attestor, path);
+    if (identity == nullptr) return attestor;
+    doc::MapBuilder out(*identity);
+    for (const auto& [field, regexp] :
+         {std::pair{"subject", "subjectRegExp"}, std::pair{"issuer", "issuerRegExp"}}) {
+      if (!base::HasWildcard(identity->StringAt(field))) continue;
+      if (identity->Find(regexp) != nullptr)
+        job_.Decline("an identity has a wildcard and a regular expression");
+      const std::string text = WildcardRegex(identity->StringAt(field));
+      out.Remove(field);
+      out.Set(regexp, doc::MakeString(arena_, text.empty() ? ".*" : text));
+    }
+    return doc::SetAt(arena_, attestor, path, out.Build(arena_)).value();
+  }
+
+  Value Finished(Value attestor) {
+    const Value key = MapIn(MapIn(attestor, "cosign"), "key");
+    if (HasVariables(ValueIn(key, "kms"))) {
+      const Value expression =
+          writer_.Write(ValueOf(scope_.FillText(key.StringAt("kms"))), Type::kString);
+      const Value computed =
+          doc::WithEntry(arena_, doc::WithoutEntry(arena_, key, "kms"), "expression", expression);
+      attestor = doc::SetAt(arena_, attestor, doc::Path{"cosign", "key"}, computed).value();
+    }
+    if (HasVariables(attestor))
+      job_.Decline("of an attestor, only the public key may be a variable");
+    const Value name = doc::MakeString(arena_, "attestor" + std::to_string(attestors_.size() + 1));
+    return WithRegexps(
+        doc::WithEntry(arena_, doc::WithoutEntry(arena_, attestor, "classic"), "name", name));
+  }
+
+  // Every set of attestors needs its count of signatures.
+  Expr IsSigned(const Value& owner, std::string_view function, const Exprs& subject) {
+    classic::AttestorDefaults defaults;
+    defaults.notary = IsNotary();
+    defaults.repository = entry_.StringAt("repository");
+    defaults.annotations = ValueIn(entry_, "annotations");
+    Exprs tests;
+    for (const Value& set : doc::Items(owner, "attestors")) {
+      if (std::ranges::any_of(doc::Items(set, "entries"),
+                              [](const Value& e) { return e.Find("attestor") != nullptr; }))
+        job_.Decline("nested attestors are not converted");
+      Exprs names;
+      // The classic engine hands each attestor to its verifier in the form of the CEL policies.
+      const auto collect = [&](const Value& attestor) {
+        attestors_.push_back(Finished(attestor));
+        names.push_back(Select(Name("attestors"), attestors_.back().StringAt("name")));
+        return provider::ImageCheck{provider::ImageCheck::State::kRefused, {}};
+      };
+      const auto required =
+          classic::CheckAttestors({&set, 1}, {}, defaults, collect, arena_).required;
+      Exprs args = subject;
+      args.push_back(Verbatim("[" + base::Join(names, ", ", Print) + "]"));
+      tests.push_back(Binary(">=", Call(function, std::move(args)),
+                             Int(static_cast<std::int64_t>(std::max<std::size_t>(required, 1)))));
+    }
+    return And(tests);
+  }
+
+  Value entry_;
+  const Scope& scope_;
+  Job& job_;
+  base::Arena& arena_;
+  SpecWriter& writer_;
+  std::vector<Value> attestors_;
+};
+
+}  // namespace
+
+void ConvertVerifyImages(const Rule& written, const Source& source, Job& job, Drafts& out) {
+  Rule rule = Narrowed(written, source, job);
+  if (doc::Member(rule.body, "imageExtractors") != nullptr) {
+    const Job::Place place(job, "imageExtractors");
+    job.Decline("image extractors are not converted; write spec.images in the new policy");
+  }
+  // An ImageValidatingPolicy finds no images in a ReplicationController. Its Pods are verified.
+  std::erase_if(rule.selection.resources,
+                [](const Resource& r) { return r.is_controller && r.group.empty(); });
+  const auto entries = doc::Items(rule.body, "verifyImages");
+  const Scope scope = ScopeOf(rule, source, job);
+  const Applicability when = ApplicabilityOf(rule, source, scope);
+  for (std::size_t i = 0; i < entries.size() && !job.refusal(); ++i) {
+    const Job::Place place(job, Indexed("verifyImages", i));
+    const std::vector<ActionChoice> actions = ActionsOf(entries[i], rule, source, scope);
+    for (const ActionChoice& action : actions) {
+      SpecWriter writer(rule.selection, source, job);
+      Expr rest = writer.RequireSelection(when);
+      rest = And(rest, writer.Require("namespace-of-this-action", action.when));
+      rest = And(rest, writer.Require("preconditions", FailingIf(when.preconditions.error,
+                                                                 when.preconditions.holds)));
+      if (!IsTrue(rest)) writer.RequireOfEngine("applies", rest);
+      writer.SkipControllerRequests(rule, autogen::GeneratedRule::Effect::kChecks, action.enforces);
+      const SpecWriter::Members body = ImageEntryConverter(entries[i], scope, writer).Run();
+      SpecWriter::Members head = writer.Settings(true);
+      head.insert(head.begin(),
+                  {"validationActions", ValidationActions(action.enforces, source, job.arena())});
+      const std::string suffix = (entries.size() > 1 ? "-" + std::to_string(i + 1) : "") +
+                                 (actions.size() > 1 && !action.enforces ? "-audit" : "");
+      out.push_back(writer.MakeDraft("ImageValidatingPolicy", suffix, {rule},
+                                     writer.Finish(MapIn(rule.body, "match"), head, body)));
+    }
+  }
+}
+
+}  // namespace portcullis::convert

@@ -1,0 +1,198 @@
+#include "convert/test_files.h"
+
+#include <algorithm>
+
+#include "convert/check.h"
+#include "convert/rules/documents.h"
+#include "engine/manifest.h"
+
+namespace portcullis::convert {
+namespace {
+
+using doc::Value;
+
+constexpr std::string_view kOperationValue = "request.operation";
+
+base::Error Unconvertible(std::string reason, std::string path) {
+  return {base::ErrorCode::kUnsupported, std::move(reason), std::move(path)};
+}
+
+std::string_view LastSegment(std::string_view name) { return name.substr(name.rfind('/') + 1); }
+
+class TestConverter {
+ public:
+  TestConverter(const TestToConvert& test, const Options& options, base::Arena& arena)
+      : test_(test), arena_(arena), loaded_(TextOf(test), options.crds) {}
+
+  base::Result<Value> Run() {
+    if (!doc::Items(test_.test, "checks").empty())
+      return Unconvertible("checks read the results of classic rules", "checks");
+    PC_TRY(CheckValues());
+    const auto results = doc::Items(test_.test, "results");
+    for (std::size_t i = 0; i < results.size(); ++i) PC_TRY(Add(results[i], Indexed("results", i)));
+    doc::MapBuilder out(test_.test);
+    out.Remove("variables");
+    out.Remove("values");
+    out.Set("results", doc::MakeList(arena_, results_));
+    const Value values = Object(
+        arena_, {{"globalValues",
+                  Object(arena_, {{kOperationValue, ValueIn(MapIn(test_.values, "globalValues"),
+                                                            kOperationValue)}})},
+                 {"namespaceSelector", ValueIn(test_.values, "namespaceSelector")},
+                 {"namespaces", ValueIn(test_.values, "namespaces")},
+                 {"subresources", ValueIn(test_.values, "subresources")}});
+    if (values.size() != 0) out.Set("values", values);
+    return out.Build(arena_);
+  }
+
+ private:
+  static std::string TextOf(const TestToConvert& test) {
+    std::string text = test.exceptions;
+    for (const auto& [name, conversion] : test.policies) text += conversion->text;
+    return text;
+  }
+
+  // A CEL policy has no variables that a test could set.
+  base::Result<void> CheckValues() const {
+    std::vector<Value> maps{MapIn(test_.values, "globalValues")};
+    for (const Value& policy : doc::Items(test_.values, "policies")) {
+      for (const std::string_view list : {"rules", "resources"}) {
+        for (const Value& entry : doc::Items(policy, list))
+          maps.insert(maps.end(), {MapIn(entry, "values"), MapIn(entry, "foreachValues")});
+      }
+    }
+    for (const Value& map : maps) {
+      for (const doc::MapEntry& entry : map.as_map()) {
+        if (entry.key.as_string() == kOperationValue) continue;
+        return Unconvertible(
+            "it sets the variable " + std::string(entry.key.as_string()) +
+                ", which a CEL policy reads from objects; give it those in a Context",
+            test_.test.Find("values") != nullptr ? "values" : "variables");
+      }
+    }
+    return {};
+  }
+
+  // Of one resource, if the values give it an operation of its own.
+  std::string_view OwnOperation(const Value& result, std::string_view resource) const {
+    for (const Value& policy : doc::Items(test_.values, "policies")) {
+      if (policy.StringAt("name") != LastSegment(result.StringAt("policy"))) continue;
+      for (const Value& entry : doc::Items(policy, "resources")) {
+        if (entry.StringAt("name") == LastSegment(resource))
+          return MapIn(entry, "values").StringAt(kOperationValue);
+      }
+    }
+    return result.StringAt("operation");
+  }
+
+  // What the new policy says about the resource; empty if that is not known.
+  std::string_view Actual(const Value& result, const NewPolicy& policy,
+                          std::string_view name) const {
+    std::string_view operation = OwnOperation(result, name);
+    if (operation.empty())
+      operation = MapIn(test_.values, "globalValues").StringAt(kOperationValue);
+    for (const Value& resource : test_.resources) {
+      const Value metadata = MapIn(resource, "metadata");
+      const std::string qualified = std::string(metadata.StringAt("namespace", "default")) + "/" +
+                                    std::string(metadata.StringAt("name"));
+      const std::string_view kind = LastSegment(result.StringAt("kind"));
+      if ((name != metadata.StringAt("name") && name != qualified) ||
+          (!kind.empty() && resource.StringAt("kind") != kind))
+        continue;
+      engine::ManifestOptions options;
+      options.facts.operation =
+          match::ParseOperation(operation).value_or(match::Operation::kCreate);
+      options.only = [&](const policy::PolicyInfo& info) { return info.name == policy.name; };
+      const auto evaluated =
+          engine::EvaluateManifest(loaded_.snapshot(), resource, {}, arena_, options);
+      if (!evaluated.ok()) return {};
+      return evaluated->answer.rows.empty()
+                 ? "skip"
+                 : policy::OutcomeName(evaluated->answer.rows[0].outcome);
+    }
+    return {};
+  }
+
+  // CEL policies pass some objects that classic rules skip, and fail those on which they err.
+  // No other expectation changes, so a test that fails after the conversion shows a difference.
+  static std::string_view Expected(std::string_view classic, std::string_view actual) {
+    const auto admits = [](std::string_view word) { return word == "pass" || word == "skip"; };
+    if (classic == "warn") return "fail";
+    return (admits(classic) && admits(actual)) || (classic == "error" && actual == "fail")
+               ? actual
+               : classic;
+  }
+
+  void Append(const Value& result, const NewPolicy& policy, const std::string& name) {
+    doc::MapBuilder entry(result);
+    entry.Remove("rule");
+    entry.Remove("resource");
+    entry.Remove("resources");
+    const std::string_view written = result.StringAt("policy");
+    const std::string_view ns = written.substr(0, written.size() - LastSegment(written).size());
+    const bool is_namespaced = policy.kind.starts_with("Namespaced");
+    entry.Set("policy", Value::String(arena_.Join({is_namespaced ? ns : "", policy.name})));
+    entry.Set(Value::String(arena_.Join(
+                  {"is", std::string_view(policy.kind).substr(is_namespaced ? 10 : 0)})),
+              Value::Bool(true));
+    entry.Set("result",
+              Value::String(Expected(result.StringAt("result"), Actual(result, policy, name))));
+    if (const std::string_view operation = OwnOperation(result, name); !operation.empty())
+      entry.Set("operation", Value::String(operation));
+    const Value common = entry.Build(arena_);
+    // Resources with one expectation share an entry.
+    const auto same = std::ranges::find_if(results_, [&](const Value& other) {
+      return doc::DataEqual(doc::WithoutEntry(arena_, other, "resources"), common);
+    });
+    std::vector<std::string> names =
+        same == results_.end() ? std::vector<std::string>() : TextsIn(*same, "resources");
+    if (std::ranges::count(names, name) == 0) names.push_back(name);
+    (same == results_.end() ? results_.emplace_back() : *same) =
+        name.empty() ? common
+                     : doc::WithEntry(arena_, common, "resources", TextList(arena_, names));
+  }
+
+  base::Result<void> Add(const Value& result, const std::string& path) {
+    const auto conversion = std::ranges::find_if(test_.policies, [&](const auto& entry) {
+      return entry.first == result.StringAt("policy") ||
+             LastSegment(entry.first) == result.StringAt("policy");
+    });
+    if (conversion == test_.policies.end()) {
+      results_.push_back(result);
+      return {};
+    }
+    std::vector<const NewPolicy*> candidates;
+    const std::string_view rule = result.StringAt("rule");
+    for (const NewPolicy& policy : conversion->second->policies) {
+      if (rule.empty() || std::ranges::count(policy.rules, rule) != 0)
+        candidates.push_back(&policy);
+    }
+    if (candidates.empty())
+      return Unconvertible("the policy has no rule " + std::string(rule), path + ".rule");
+    std::vector<std::string> names = TextsIn(result, "resources");
+    if (names.empty()) names.emplace_back(result.StringAt("resource"));
+    for (const std::string& name : names) {
+      // A rule may have become one policy for each action, or for each group of kinds.
+      const auto applying = std::ranges::find_if(candidates, [&](const NewPolicy* policy) {
+        return Actual(result, *policy, name) != "skip";
+      });
+      Append(result, applying != candidates.end() ? **applying : *candidates[0], name);
+    }
+    return {};
+  }
+
+  const TestToConvert& test_;
+  base::Arena& arena_;
+  LoadedPolicies loaded_;
+  std::vector<Value> results_;
+};
+
+}  // namespace
+
+base::Result<Value> ConvertTest(const TestToConvert& test, const Options& options,
+                                base::Arena& arena) {
+  PC_ASSIGN(const Value converted, TestConverter(test, options, arena).Run());
+  return doc::DeepCopy(arena, converted);
+}
+
+}  // namespace portcullis::convert

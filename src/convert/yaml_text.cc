@@ -1,0 +1,66 @@
+#include "convert/yaml_text.h"
+
+#include <algorithm>
+
+#include "base/join.h"
+#include "json/json.h"
+#include "yaml/yaml.h"
+
+namespace portcullis::convert {
+namespace {
+
+using doc::Value;
+
+bool IsPlainWord(const Value& value) {
+  return value.is_string() &&
+         value.as_string().find_first_of(",[]{}:#? \t\n") == std::string_view::npos &&
+         yaml::ChooseStyle(value.as_string(), false) == yaml::StringStyle::kPlain;
+}
+
+bool HasMembers(const Value& value) { return value.is_map() && value.size() != 0; }
+
+void WriteMembers(const Value& map, std::size_t indent, std::string& out) {
+  for (const doc::MapEntry& entry : map.as_map()) {
+    const Value& value = entry.value;
+    const std::string_view key = entry.key.as_string();
+    const std::string head = std::string(indent, ' ') + std::string(key) + ":";
+    const bool is_simple = IsPlainWord(entry.key);
+    const bool is_list = is_simple && value.is_list() && value.size() != 0;
+    if (is_simple && HasMembers(value)) {
+      out += head + "\n";
+      WriteMembers(value, indent + 2, out);
+    } else if (is_list && std::ranges::all_of(value.as_list(), HasMembers)) {
+      out += head + "\n";
+      for (const Value& item : value.as_list()) {
+        const std::size_t start = out.size();
+        WriteMembers(item, indent + 2, out);
+        out[start + indent] = '-';
+      }
+    } else if (is_list && std::ranges::all_of(value.as_list(), &Value::is_string)) {
+      out += head + " [" +
+             base::Join(value.as_list(), ", ",
+                        [](const Value& item) {
+                          return IsPlainWord(item) ? std::string(item.as_string())
+                                                   : json::ToString(item);
+                        }) +
+             "]\n";
+    } else if (is_simple && key.ends_with("xpression") && value.is_string() &&
+               yaml::ChooseStyle(value.as_string(), true) == yaml::StringStyle::kSingleQuoted) {
+      out += head + " ";
+      yaml::AppendLiteral(&out, value.as_string(), indent + 2, 2);
+    } else {
+      base::Arena arena;
+      yaml::Write(doc::MakeMap(arena, {&entry, 1}), &out, {.indent = static_cast<int>(indent)});
+    }
+  }
+}
+
+}  // namespace
+
+std::string PolicyYaml(const Value& document) {
+  std::string out;
+  WriteMembers(document, 0, out);
+  return out;
+}
+
+}  // namespace portcullis::convert
