@@ -9,7 +9,9 @@ set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
 set(CMAKE_POSITION_INDEPENDENT_CODE ON)
 # Everything ends in one executable: calls inside a library need not be replaceable.
-add_compile_options(-fno-semantic-interposition)
+if(NOT APPLE)
+  add_compile_options(-fno-semantic-interposition)
+endif()
 # Other processors than x86-64 join a product and a sum with one rounding where the compiler may, and
 # have an unsigned `char`. Answers must not depend on the machine.
 if(NOT CMAKE_SYSTEM_PROCESSOR MATCHES "^(x86_64|AMD64)$")

@@ -1,12 +1,12 @@
 // Any bytes as a kubeconfig. Properties: nothing crashes, nothing that the file names is run, and
 // it is an API server with an address or an error that says something.
 
-#include <sys/mman.h>
 #include <unistd.h>
 
 #include <cstddef>
 #include <cstdint>
 #include <cstdlib>
+#include <filesystem>
 #include <string>
 
 #include "kube/config.h"
@@ -20,14 +20,15 @@ void Require(bool condition) {
 }  // namespace
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
-  const int file = ::memfd_create("kubeconfig", MFD_CLOEXEC);
+  std::string path = std::filesystem::temp_directory_path() / "portcullis-kubeconfig-XXXXXX";
+  const int file = ::mkstemp(path.data());
   Require(file >= 0 && ::write(file, data, size) == static_cast<ssize_t>(size));
-  const std::string path = "/proc/self/fd/" + std::to_string(file);
   for (const char* context : {"", "other"}) {
     const auto server = portcullis::kube::ReadKubeconfig(path, context);
     Require(server.ok() ? !server->host.empty() && server->port != 0
                         : !server.error().message.empty());
   }
   ::close(file);
+  ::unlink(path.c_str());
   return 0;
 }

@@ -1,7 +1,6 @@
 #include "background/environment.h"
 
-#include <sys/resource.h>
-#include <unistd.h>
+#include "base/platform.h"
 
 namespace portcullis::background {
 
@@ -24,9 +23,7 @@ void ThreadPool::Stop() {
 }
 
 void ThreadPool::Work() {
-  // On Linux, each thread has its own priority.
-  const auto self = static_cast<id_t>(::gettid());
-  ::setpriority(PRIO_PROCESS, self, ::getpriority(PRIO_PROCESS, self) + 5);
+  base::LowerThreadPriority();
   for (;;) {
     std::unique_lock lock(mutex_);
     ++idle_;

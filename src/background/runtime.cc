@@ -1,7 +1,5 @@
 #include "background/runtime.h"
 
-#include <malloc.h>
-
 #include <algorithm>
 #include <chrono>
 #include <cstdint>
@@ -17,6 +15,7 @@
 #include "background/switches.h"
 #include "background/triggers/request_recorder.h"
 #include "background/triggers/trigger_controller.h"
+#include "base/platform.h"
 
 namespace portcullis::background {
 
@@ -174,7 +173,7 @@ void Runtime::Tick() {
   }
   queued_ = queued;
   parts.peak_queued = std::max(parts.peak_queued, queued);
-  if (queued == 0 && std::exchange(parts.peak_queued, 0) > 100) ::malloc_trim(0);
+  if (queued == 0 && std::exchange(parts.peak_queued, 0) > 100) base::TrimHeap();
 }
 
 void Runtime::Release() {

@@ -1,17 +1,14 @@
 #include "base/hash.h"
 
-#include <sys/random.h>
+#include "base/platform.h"
 
 namespace portcullis::base {
 namespace {
 
 std::uint64_t MakeSeed() {
-  std::uint64_t seed = 0x243F6A8885A308D3ULL;
-  if (getrandom(&seed, sizeof seed, GRND_NONBLOCK) != sizeof seed) {
-    // Early boot without entropy: the address space layout is still not known to a client.
-    seed ^= reinterpret_cast<std::uintptr_t>(&seed);
-  }
-  return seed;
+  const std::uint64_t fallback = 0x243F6A8885A308D3ULL;
+  // Early boot without entropy: the address space layout is still not known to a client.
+  return RandomSeed().value_or(fallback ^ reinterpret_cast<std::uintptr_t>(&fallback));
 }
 
 }  // namespace

@@ -1,6 +1,8 @@
 #include "net/curl_transfer.h"
 
+#if __has_include(<nss.h>)
 #include <nss.h>
+#endif
 
 #include <algorithm>
 #include <cstring>

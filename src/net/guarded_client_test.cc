@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 #include <netinet/in.h>
+#include <poll.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -18,23 +19,30 @@ namespace {
 class LoopbackServer {
  public:
   explicit LoopbackServer(const std::string& head) {
-    sockaddr_in address{AF_INET, 0, {htonl(INADDR_LOOPBACK)}, {}};
+    sockaddr_in address{};
+    address.sin_family = AF_INET;
+    address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
     socklen_t size = sizeof address;
     PC_CHECK(::bind(socket_, reinterpret_cast<sockaddr*>(&address), size) == 0 &&
              ::listen(socket_, 8) == 0);
     ::getsockname(socket_, reinterpret_cast<sockaddr*>(&address), &size);
     port = std::to_string(ntohs(address.sin_port));
     thread_ = std::thread([this, text = "HTTP/1.0 " + head + "\r\n\r\n"] {
-      for (int client = 0; (client = ::accept(socket_, nullptr, nullptr)) >= 0; ::close(client)) {
+      while (!is_stopped_) {
+        // Only on Linux does shutdown() end an accept() that waits.
+        pollfd waiting{socket_, POLLIN, 0};
+        if (::poll(&waiting, 1, 10) <= 0) continue;
+        const int client = ::accept(socket_, nullptr, nullptr);
         ++connections;
         char request[4096];
         if (::read(client, request, sizeof request) > 0)
           ::send(client, text.data(), text.size(), MSG_NOSIGNAL);
+        ::close(client);
       }
     });
   }
   ~LoopbackServer() {
-    ::shutdown(socket_, SHUT_RDWR);
+    is_stopped_ = true;
     thread_.join();
     ::close(socket_);
   }
@@ -44,6 +52,7 @@ class LoopbackServer {
 
  private:
   const int socket_ = ::socket(AF_INET, SOCK_STREAM, 0);
+  std::atomic<bool> is_stopped_{false};
   std::thread thread_;
 };
 

@@ -16,6 +16,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/platform.h"
 #include "doc/value.h"
 #include "functions/crypto.h"
 #include "go/text.h"
@@ -161,9 +162,10 @@ std::optional<std::string> BuildCache::DigestOf(const std::string& file) {
   struct stat status = {};
   if (::stat(file.c_str(), &status) != 0 || !S_ISREG(status.st_mode) || status.st_size > kLargest)
     return std::nullopt;
-  const std::string state =
-      file + '\0' + std::to_string(status.st_ino) + " " + std::to_string(status.st_size) + " " +
-      std::to_string(status.st_ctim.tv_sec) + " " + std::to_string(status.st_ctim.tv_nsec);
+  const timespec changed = base::StatusChangeTime(status);
+  const std::string state = file + '\0' + std::to_string(status.st_ino) + " " +
+                            std::to_string(status.st_size) + " " + std::to_string(changed.tv_sec) +
+                            " " + std::to_string(changed.tv_nsec);
   const std::scoped_lock lock(mutex_);
   if (const auto known = digests_.find(state); known != digests_.end()) return known->second;
   // Not input::ReadWhole, which decodes the text.

@@ -12,13 +12,15 @@
 #include <csignal>
 #include <cstring>
 
+#include "base/platform.h"
+
 namespace portcullis::project {
 namespace {
 
 // Both ends of a pipe, closed at the end.
 class Pipe {
  public:
-  Pipe() { ok_ = ::pipe2(ends_.data(), O_CLOEXEC) == 0; }
+  Pipe() { ok_ = base::OpenPipe(ends_) == 0; }
   ~Pipe() {
     CloseWriter();
     if (ends_[0] >= 0) ::close(ends_[0]);
@@ -121,7 +123,8 @@ base::Result<std::string> RunProgram(const std::vector<std::string>& words,
   arguments.push_back(nullptr);
   std::vector<char*> variables;
   for (std::string& entry : environment) variables.push_back(entry.data());
-  for (char** entry = environ; *entry != nullptr; ++entry) variables.push_back(*entry);
+  for (char** entry = base::EnvironmentVariables(); *entry != nullptr; ++entry)
+    variables.push_back(*entry);
   variables.push_back(nullptr);
   pid_t child = 0;
   const int started =

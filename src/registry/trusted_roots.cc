@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <utility>
 
+#include "base/platform.h"
 #include "base/small_file.h"
 #include "go/encoding.h"
 #include "signature/tuf.h"
@@ -51,8 +52,9 @@ base::Result<TrustedRoots::Root> TrustedRoots::FromFile(const std::string& path)
 std::string TrustedRoots::FileVersion() const {
   struct stat file = {};
   if (options_.trusted_root.empty() || ::stat(options_.trusted_root.c_str(), &file) != 0) return {};
+  const timespec changed = base::StatusChangeTime(file);
   return std::to_string(file.st_ino) + " " + std::to_string(file.st_size) + " " +
-         std::to_string(file.st_ctim.tv_sec) + " " + std::to_string(file.st_ctim.tv_nsec);
+         std::to_string(changed.tv_sec) + " " + std::to_string(changed.tv_nsec);
 }
 
 base::Result<TrustedRoots::Root> TrustedRoots::FromText(const std::string& text) {

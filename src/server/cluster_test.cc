@@ -193,6 +193,9 @@ TEST(CredentialPlugin, RunsOnceForAllWhoAsk) {
 }
 
 TEST(CredentialPlugin, EachVariableOnce) {
+#ifndef __linux__
+  GTEST_SKIP() << "only /proc shows the environment as it was passed";
+#endif
   ::setenv("PLUGIN_TEST", "inherited", 1);
   const std::string said =
       RunPlugin("tr '\\0' '\\n' </proc/$$/environ | grep ^PLUGIN_TEST= | tr '\\n' ' ' >&2; exit 1",

@@ -1,11 +1,10 @@
 #include "server/loader.h"
 
-#include <malloc.h>
-
 #include <algorithm>
 #include <chrono>
 #include <utility>
 
+#include "base/platform.h"
 #include "policy/common/family.h"
 
 namespace portcullis::server {
@@ -108,7 +107,7 @@ bool Loader::Load() {
   if (epoch != 0) state_.epoch.store(epoch);
   loaded_(folders);
   // What reading took is not needed until the next change.
-  if (!has_same_policies) ::malloc_trim(0);
+  if (!has_same_policies) base::TrimHeap();
   return has_same_policies;
 }
 

@@ -8,6 +8,7 @@
 #include <system_error>
 #include <utility>
 
+#include "base/platform.h"
 #include "doc/edit.h"
 #include "engine/policy_set.h"
 #include "input/document_stream.h"
@@ -204,11 +205,12 @@ std::vector<std::string> PolicyFolder::Stamps() const {
   for (const input::InputFile& file : input::ExpandPaths(options_.paths, &ignored)) {
     struct stat info{};
     if (::stat(file.path.c_str(), &info) != 0) continue;
+    const timespec modified = base::ModificationTime(info);
     std::string& stamp = out.emplace_back(file.path);
     for (const auto number :
          {static_cast<std::int64_t>(info.st_dev), static_cast<std::int64_t>(info.st_ino),
-          static_cast<std::int64_t>(info.st_size), static_cast<std::int64_t>(info.st_mtim.tv_sec),
-          static_cast<std::int64_t>(info.st_mtim.tv_nsec)}) {
+          static_cast<std::int64_t>(info.st_size), static_cast<std::int64_t>(modified.tv_sec),
+          static_cast<std::int64_t>(modified.tv_nsec)}) {
       stamp += ' ';
       stamp += std::to_string(number);
     }

@@ -1,14 +1,14 @@
 #include "server/reviewer.h"
 #include "background/runtime.h"
 
-#include <malloc.h>
-
 #include <algorithm>
 #include <chrono>
 #include <optional>
 #include <span>
 #include <string>
 #include <utility>
+
+#include "base/platform.h"
 
 namespace portcullis::server {
 namespace {
@@ -132,7 +132,7 @@ void Reviewer::Release() {
   arena_.Reset();
   if (arena_.bytes_reserved() <= kKeptMemory) return;
   arena_ = base::Arena();
-  ::malloc_trim(0);
+  base::TrimHeap();
 }
 
 bool Reviewer::CanResume(const Review& review) const {

@@ -1,9 +1,7 @@
 #include "server/server.h"
 
 #include <arpa/inet.h>
-#include <malloc.h>
 #include <netinet/in.h>
-#include <sys/resource.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -23,6 +21,7 @@
 #include <utility>
 
 #include "base/cgroup.h"
+#include "base/platform.h"
 #include "base/processors.h"
 #include "kube/config.h"
 #include "registry/service.h"
@@ -94,7 +93,7 @@ base::Result<Address> ParseAddress(const std::string& text) {
 base::Result<int> Listen(const Address& address, const std::string& text) {
   constexpr int kBacklog = 1024;
   const int family = address.storage.ss_family;
-  const int socket = ::socket(family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+  const int socket = base::OpenStreamSocket(family);
   if (socket < 0 && errno == EAFNOSUPPORT && text.starts_with(':')) {  // no IPv6
     return Listen(*ParseAddress("0.0.0.0" + text), "0.0.0.0" + text);
   }
@@ -110,13 +109,6 @@ base::Result<int> Listen(const Address& address, const std::string& text) {
   base::Error error = SystemError("listen " + text);
   ::close(socket);
   return error;
-}
-
-void RaiseFileLimit() {
-  rlimit limit{};
-  if (::getrlimit(RLIMIT_NOFILE, &limit) != 0) return;
-  limit.rlim_cur = limit.rlim_max;
-  ::setrlimit(RLIMIT_NOFILE, &limit);
 }
 
 // The main thread's part: everything but requests.
@@ -325,7 +317,7 @@ void Server::Accept() {
   // Other events are not to wait for ever.
   constexpr int kAtOnce = 256;
   for (int i = 0; i < kAtOnce; ++i) {
-    const int socket = ::accept4(listener_, nullptr, nullptr, SOCK_NONBLOCK | SOCK_CLOEXEC);
+    const int socket = base::AcceptConnection(listener_);
     if (socket < 0) {
       if (errno == EMFILE || errno == ENFILE || errno == ENOBUFS || errno == ENOMEM) {
         log_.Write(telemetry::Level::kError, "cannot accept connections",
@@ -516,11 +508,10 @@ void Server::Stop() {
 
 base::Result<void> Serve(const ServerOptions& options) {
   std::signal(SIGPIPE, SIG_IGN);
-  RaiseFileLimit();
+  base::RaiseFileLimit();
 
   // Large texts come and go; they are not to stay with the process.
-  ::mallopt(M_MMAP_THRESHOLD, 256 << 10);
-  ::mallopt(M_TRIM_THRESHOLD, 1 << 20);
+  base::ReturnLargeBlocksOnFree();
   telemetry::Log log(STDERR_FILENO, options.log_format);
   const std::size_t memory = options.memory_limit != 0
                                  ? options.memory_limit

@@ -1,16 +1,15 @@
 #include "telemetry/metrics.h"
 
 #include <sys/resource.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <charconv>
 #include <chrono>
 #include <cmath>
 #include <cstdio>
-#include <filesystem>
 #include <system_error>
 
+#include "base/platform.h"
 #include "policy/common/family.h"
 
 namespace portcullis::telemetry {
@@ -31,18 +30,6 @@ void AppendNumber(std::string& out, double value) {
   out.append(text, end.ptr);
 }
 
-// Resident memory in bytes.
-double ResidentMemory() {
-  std::FILE* file = std::fopen("/proc/self/statm", "r");
-  if (file == nullptr) return 0;
-  unsigned long size = 0;
-  unsigned long resident = 0;
-  const int read = std::fscanf(file, "%lu %lu", &size, &resident);
-  std::fclose(file);
-  return read == 2 ? static_cast<double>(resident) * static_cast<double>(::sysconf(_SC_PAGESIZE))
-                   : 0;
-}
-
 double CpuSeconds() {
   rusage usage{};
   ::getrusage(RUSAGE_SELF, &usage);
@@ -50,14 +37,6 @@ double CpuSeconds() {
     return static_cast<double>(time.tv_sec) + static_cast<double>(time.tv_usec) * kMicro;
   };
   return seconds(usage.ru_utime) + seconds(usage.ru_stime);
-}
-
-double OpenFiles() {
-  std::error_code error;
-  double count = 0;
-  std::filesystem::directory_iterator files("/proc/self/fd", error);
-  for (; !error && files != std::filesystem::directory_iterator(); files.increment(error)) ++count;
-  return count;
 }
 
 const std::chrono::system_clock::time_point kStart = std::chrono::system_clock::now();
@@ -193,8 +172,9 @@ void MetricsText::AddPolicies(const std::vector<std::shared_ptr<PolicyCounters>>
 
 void MetricsText::AddProcess() {
   Single("process_cpu_seconds_total", "counter", "User and system time.", CpuSeconds());
-  Single("process_resident_memory_bytes", "gauge", "Resident memory.", ResidentMemory());
-  Single("process_open_fds", "gauge", "Open files.", OpenFiles());
+  Single("process_resident_memory_bytes", "gauge", "Resident memory.",
+         static_cast<double>(base::ResidentBytes()));
+  Single("process_open_fds", "gauge", "Open files.", static_cast<double>(base::OpenFileCount()));
   Single("process_start_time_seconds", "gauge", "Process start time in Unix seconds.",
          std::chrono::duration<double>(kStart.time_since_epoch()).count());
 }

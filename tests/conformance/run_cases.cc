@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "base/platform.h"
 #include "cases_part.h"
 #include "runner.h"
 #include "yaml/yaml.h"
@@ -104,7 +105,7 @@ bool Run(const Options& options, Reporter& reporter) {
   std::sort(files.begin(), files.end());
   std::string binary = options.binary;
   if (binary.empty()) {
-    binary = (fs::read_symlink("/proc/self/exe", error).parent_path() / "portcullis").string();
+    binary = (fs::path(base::ExecutablePath()).parent_path() / "portcullis").string();
   }
   for (const fs::path& path : files) {
     const std::string name = path.parent_path().filename().string();

@@ -11,6 +11,7 @@
 #include <string>
 #include <vector>
 
+#include "base/platform.h"
 #include "doc/edit.h"
 #include "json/json.h"
 #include "kyverno_golden_part.h"
@@ -72,10 +73,9 @@ std::vector<Value> ReadDocuments(std::string_view text, base::Arena& arena) {
 class Golden {
  public:
   Golden(const Options& options, Reporter& reporter) : options_(options), reporter_(reporter) {
-    std::error_code error;
     binary_ = options.binary;
     if (binary_.empty()) {
-      binary_ = (fs::read_symlink("/proc/self/exe", error).parent_path() / "portcullis").string();
+      binary_ = (fs::path(base::ExecutablePath()).parent_path() / "portcullis").string();
     }
     binary_ = fs::absolute(binary_).string();
     std::string name = fs::temp_directory_path() / "portcullis-golden-XXXXXX";
