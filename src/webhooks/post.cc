@@ -223,7 +223,9 @@ Reply AnswerPost(const engine::Snapshot& snapshot, const Endpoint& endpoint, std
         is_review
             ? "AdmissionReview request is nil"
             : arena.Join({"an AdmissionReview is expected, not a ", go::GoQuote(kind, arena)});
-    return NoRequest(endpoint, *review, problem, kBadRequest, arena);
+    Reply refusal = NoRequest(endpoint, *review, problem, kBadRequest, arena);
+    refusal.is_other_kind = !is_review;
+    return refusal;
   }
   Reply reply;
   reply.content_type = kJson;

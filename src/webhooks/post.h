@@ -59,6 +59,7 @@ struct Reply {
   std::string_view body;
   // An error of what was posted and no verdict of a policy; empty: none. For logs.
   std::string_view problem;
+  bool is_other_kind = false;  // the problem: an object of another kind than AdmissionReview
   // What was asked, as far as it could be read, and what policies said: rows for each policy that
   // took part, also for those that only audit. For logs and metrics.
   match::AdmissionRequest request;

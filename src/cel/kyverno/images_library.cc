@@ -10,6 +10,7 @@
 #include "cel/kyverno/libraries.h"
 #include "cel/lib/call_support.h"
 #include "functions/image_reference.h"
+#include "provider/no_registry.h"
 
 namespace portcullis::cel {
 namespace {
@@ -153,7 +154,7 @@ Value ImageData(CallContext& context, Args args) noexcept {
   if (answer.found()) return answer.object;
   if (!answer.error.empty()) return kyverno::Failure(context, kFailed, answer.error);
   return kyverno::Failure(context, kFailed,
-                          std::string(image) + ": no registry access in offline mode");
+                          std::string(image) + ": " + std::string(provider::kNoRegistry));
 }
 
 constexpr Overload kVerifyOverloads[] = {

@@ -139,9 +139,7 @@ class ReviewRun {
     if (!reply.problem.empty()) {
       base::Error error(base::ErrorCode::kInvalid, std::string(reply.problem));
       error.span = place;
-      if (error.message.starts_with("an AdmissionReview is expected")) {
-        error.hint = "pass manifests with -r";
-      }
+      if (reply.is_other_kind) error.hint = "pass manifests with -r";
       sink_.Error(error);
     }
     for (const policy::ResultRow& row : reply.answer.rows) {

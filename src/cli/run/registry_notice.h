@@ -8,6 +8,7 @@
 
 #include "base/error.h"
 #include "cli/run/diagnostics.h"
+#include "provider/no_registry.h"
 
 namespace portcullis::cli {
 
@@ -15,7 +16,7 @@ class RegistryNotice {
  public:
   // The message of a result.
   void Add(std::string_view message) {
-    is_needed_ = is_needed_ || message.find("no registry access") != std::string_view::npos;
+    is_needed_ = is_needed_ || message.find(provider::kNoRegistry) != std::string_view::npos;
   }
 
   void Finish(DiagnosticSink& sink) const {

@@ -16,12 +16,13 @@
 #include "policy/kyverno/classic/attestors.h"
 #include "policy/kyverno/classic/conditions.h"
 #include "policy/kyverno/classic/policy.h"
+#include "provider/no_registry.h"
 #include "provider/providers.h"
 #include "variables/template.h"
 
 namespace portcullis::policy::kyverno::classic {
 
-inline constexpr std::string_view kNoRegistry = "no registry access in offline mode";
+using provider::kNoRegistry;
 
 class ImageEntry {
  public:

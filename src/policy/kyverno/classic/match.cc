@@ -321,6 +321,14 @@ std::string_view FirstMismatch(const Filter& filter, const Subject& subject,
   return {};
 }
 
+match::Mismatch::About AboutOf(std::string_view attribute) {
+  using About = match::Mismatch::About;
+  if (attribute == "kinds") return About::kKind;
+  const bool is_request = attribute == "operations" || attribute == "roles" ||
+                          attribute == "clusterRoles" || attribute == "subjects";
+  return is_request ? About::kRequest : About::kObject;
+}
+
 // What the filter asks for and what the request has, for people who wonder why a rule is silent.
 std::string Explain(const Filter& filter, const Subject& subject, std::string_view attribute) {
   const auto sides = [&](const std::string& wanted, std::string_view actual) {
@@ -389,10 +397,12 @@ Block Block::Compile(const Value& block) {
   return out;
 }
 
-bool Block::Matches(const Subject& subject, const MatchRules& rules, std::string* why) const {
+bool Block::Matches(const Subject& subject, const MatchRules& rules, std::string* why,
+                    match::Mismatch::About* cause) const {
   // Without a user nothing is asked about users. What is left must say something.
   const bool ask_users =
       rules.users_are_asked || (subject.requester != nullptr && subject.requester->known);
+  auto explained = match::Mismatch::About::kObject;
   const auto mismatch = [&](const Filter& filter) {
     if (filter.empty() || (!ask_users && !filter.names_resources())) {
       if (why != nullptr && why->empty()) *why = "the filter is empty";
@@ -400,8 +410,11 @@ bool Block::Matches(const Subject& subject, const MatchRules& rules, std::string
     }
     const std::string_view attribute = FirstMismatch(filter, subject, rules, ask_users);
     // The filter that came closest says more than one for other kinds.
-    if (!attribute.empty() && why != nullptr && (why->empty() || why->starts_with("kinds: "))) {
+    if (!attribute.empty() && why != nullptr &&
+        (why->empty() || explained == match::Mismatch::About::kKind)) {
       *why = Explain(filter, subject, attribute);
+      explained = AboutOf(attribute);
+      if (cause != nullptr) *cause = explained;
     }
     return !attribute.empty();
   };

@@ -109,8 +109,9 @@ class Block {
   static Block Compile(const doc::Value& block);
 
   // Whether a request is matched. `why`, if asked for, names the first constraint that fails, with
-  // both sides.
-  bool Matches(const Subject& subject, const MatchRules& rules, std::string* why = nullptr) const;
+  // both sides. `cause`, which needs `why`, is set for the same constraint.
+  bool Matches(const Subject& subject, const MatchRules& rules, std::string* why = nullptr,
+               match::Mismatch::About* cause = nullptr) const;
   // Whether a request that is matched is excluded. `why`, if asked for, names the filter that does
   // it: `any[1]`.
   bool Excludes(const Subject& subject, const MatchRules& rules, std::string* why = nullptr) const;

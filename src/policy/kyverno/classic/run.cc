@@ -212,7 +212,8 @@ void PolicyRun::ExplainMismatch(const Rule& rule, const Subject& subject) const 
   if (!asks_for_part && !IsWondered()) return;
   Silence silence = Silence::kNoMatch;
   std::string why;
-  if (rule.match.Matches(subject, kPolicyRules, &why)) {
+  auto cause = match::Mismatch::About::kObject;
+  if (rule.match.Matches(subject, kPolicyRules, &why, &cause)) {
     // The rule for another kind has its own say.
     std::string filter;
     if (!rule.exclude.Excludes(subject, kPolicyRules, &filter)) return;
@@ -220,12 +221,7 @@ void PolicyRun::ExplainMismatch(const Rule& rule, const Subject& subject) const 
     why = "rule " + rule.name + " excludes it: exclude" + (filter.empty() ? "" : "." + filter) +
           " matches";
   } else {
-    if (why.starts_with("kinds")) {
-      silence = Silence::kOtherKind;
-    } else if (why.starts_with("operations") || why.starts_with("roles") ||
-               why.starts_with("clusterRoles") || why.starts_with("subjects")) {
-      silence = Silence::kOtherRequest;
-    }
+    silence = SilenceOf(cause);
     why = "rule " + rule.name + " matches " + why;
   }
   if (IsWondered()) request_.silences->Note(policy_.info, silence, why);

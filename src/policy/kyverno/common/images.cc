@@ -6,6 +6,7 @@
 
 #include "policy/kyverno/common/image_access.h"
 #include "policy/kyverno/common/objects.h"
+#include "provider/no_registry.h"
 #include "provider/providers.h"
 
 namespace portcullis::policy::kyverno {
@@ -18,8 +19,8 @@ doc::Value Failure(base::Arena& arena, std::string_view text) {
 }
 
 std::string Offline(std::string_view image) {
-  return "failed to get imagedata: " + std::string(image) +
-         ": no registry access in offline mode; signatures need a registry";
+  return "failed to get imagedata: " + std::string(image) + ": " +
+         std::string(provider::kNoRegistry) + "; signatures need a registry";
 }
 
 constexpr std::array<std::string_view, 3> kCategories = {"containers", "initContainers",
@@ -290,8 +291,8 @@ doc::Value ImageVerification::Payload(std::string_view image, std::string_view a
     return Failure(arena, "attestation not found in policy: " + std::string(attestation));
   }
   if (context_.providers.images == nullptr) {
-    return Failure(
-        arena, std::string(kFailed) + std::string(image) + ": no registry access in offline mode");
+    return Failure(arena, std::string(kFailed) + std::string(image) + ": " +
+                              std::string(provider::kNoRegistry));
   }
   const auto found = attested_.find({std::string(image), known->name});
   if (found != attested_.end()) return found->second;
