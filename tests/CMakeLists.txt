@@ -53,6 +53,10 @@ add_executable(pc_embed_api_test compatibility/embed_api_test.cc)
 target_link_libraries(pc_embed_api_test PRIVATE pc_embed pc_warnings pc_test_warnings GTest::gtest_main)
 add_test(NAME pc_embed_api_test COMMAND pc_embed_api_test)
 
+add_executable(pc_journal_test compatibility/journal_test.cc)
+target_link_libraries(pc_journal_test PRIVATE pc_background pc_warnings pc_test_warnings GTest::gtest_main)
+add_test(NAME pc_journal_test COMMAND pc_journal_test WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
+
 # The naive CEL walker as the oracle of the fast evaluator.
 add_executable(pc_oracle_test oracle/oracle_test.cc oracle/naive_walker.cc)
 target_include_directories(pc_oracle_test PRIVATE ${CMAKE_CURRENT_SOURCE_DIR}/oracle)

@@ -1,0 +1,107 @@
+// The journal that release 36bc84c wrote in a real cluster means the same to today's controllers.
+
+#include <gtest/gtest.h>
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "background/catalog.h"
+#include "background/triggers/checkpoint.h"
+#include "background/triggers/journal.h"
+#include "background/triggers/recorded_request.h"
+#include "go/encoding.h"
+#include "input/files.h"
+#include "json/json.h"
+#include "webhooks/route.h"
+
+namespace portcullis::background {
+namespace {
+
+class ReleasedJournal : public testing::Test {
+ protected:
+  template <typename Shards>
+  std::map<std::string, std::string> Entries(const Shards& shards) const {
+    std::map<std::string, std::string> out;
+    for (const std::size_t shard : shards) {
+      const doc::Value& secret = FieldAt(recording_, {"secrets", std::to_string(shard)});
+      if (!secret.is_map()) continue;
+      for (const auto& [key, value] : secret.as_map()) {
+        out.emplace(key.as_string(),
+                    *go::GzipDecompress(*go::Base64Decode(value.as_string()), kJournalShardBytes));
+      }
+    }
+    return out;
+  }
+
+  Checkpoint StoredCheckpoint() const {
+    return *Checkpoint::Parse(Entries(std::vector{kCheckpointShard}).at("checkpoint"));
+  }
+
+  base::Arena arena_;
+  const doc::Value recording_ = *json::Parse(
+      arena_.CopyString(
+          *input::ReadWhole({.path = "tests/data/compatibility/journal-36bc84c.json"})),
+      arena_);
+};
+
+TEST_F(ReleasedJournal, CheckpointIsReadWhole) {
+  const Checkpoint checkpoint = StoredCheckpoint();
+  EXPECT_EQ(checkpoint.start, 1798257153);
+  EXPECT_EQ(checkpoint.handled.at("/api/v1/serviceaccounts"), (Moment{1798257165, 387}));
+  const RuleRecord& rule = checkpoint.rules.at("ClusterPolicy//owner/r");
+  EXPECT_EQ(rule.api_version, "kyverno.io/v1");
+  EXPECT_EQ(rule.policy_uid, "850c137f-7960-41ae-b76f-1bca6fcb7eaf");
+  EXPECT_EQ(rule.since, (Moment{1798257151, 353}));
+  EXPECT_EQ(rule.version, 353);
+  EXPECT_TRUE(rule.deletes);
+  EXPECT_FALSE(rule.is_removed);
+  EXPECT_FALSE(checkpoint.rules.at("ClusterPolicy//deleted/r").deletes);
+  EXPECT_EQ(*Checkpoint::Parse(checkpoint.ToJson()), checkpoint);
+}
+
+// With another name or digest, an upgrade would look like an edit of every rule.
+TEST_F(ReleasedJournal, RulesKeepTheirNamesAndDigests) {
+  const Checkpoint checkpoint = StoredCheckpoint();
+  std::size_t compared = 0;
+  for (const doc::Value& policy : recording_.Find("policies")->as_list()) {
+    for (const TriggerRule& rule : ReadTriggerRules(policy)) {
+      ASSERT_TRUE(checkpoint.rules.contains(rule.id)) << rule.id;
+      EXPECT_EQ(checkpoint.rules.at(rule.id).digest, rule.digest) << rule.id;
+      EXPECT_EQ(checkpoint.rules.at(rule.id).match_digest, rule.match_digest) << rule.id;
+      ++compared;
+    }
+  }
+  EXPECT_EQ(compared, 4U);
+}
+
+TEST_F(ReleasedJournal, WaitingRequestsOfBothVersionsAreRead) {
+  std::map<std::string_view, doc::Value> requests;
+  for (const auto& [key, text] : Entries(kRequestShards)) {
+    const auto entry = ParseEntry(text, arena_);
+    ASSERT_TRUE(entry.ok()) << key;
+    // The entry borrows from `text`.
+    const doc::Value own = *json::Parse(arena_.CopyString(json::ToString(*entry)), arena_);
+    requests[own.Find("rules")->as_list()[0].as_string()] = MapAt(own, "request");
+  }
+  ASSERT_EQ(requests.size(), 2U);
+  const doc::Value deletion = requests.at("ClusterPolicy//deleted/r");
+  EXPECT_EQ(deletion.StringAt("operation"), "DELETE");
+  EXPECT_EQ(MapAt(deletion, "userInfo").StringAt("username"), "bob");
+  EXPECT_EQ(MetadataField(MapAt(deletion, "oldObject"), "name"), "b");
+  const doc::Value update = requests.at("ClusterPolicy//was/r");
+  EXPECT_EQ(FieldAt(update, {"oldObject", "metadata", "labels"}).StringAt("v"), "1");
+  EXPECT_EQ(FieldAt(update, {"object", "metadata", "labels"}).StringAt("v"), "2");
+  EXPECT_EQ(FieldAt(update, {"oldObject", "data"}).StringAt("k").size(), 40'000U);
+}
+
+TEST_F(ReleasedJournal, RequestersAreFoundByTheDigestOfTheirRule) {
+  const auto origins = Entries(kOriginShards);
+  const auto found = origins.find("c" + webhooks::ShortDigest("ClusterPolicy//owner/r", 16) +
+                                  ".3e8c5a2b-146d-4337-a6dc-b2ff2025f410");
+  ASSERT_NE(found, origins.end());
+  EXPECT_EQ(MapAt(*json::Parse(found->second, arena_), "userInfo").StringAt("username"), "alice");
+}
+
+}  // namespace
+}  // namespace portcullis::background

@@ -1,0 +1,5 @@
+observe: false
+controllers:
+  deletionGracePeriod: 30m
+resourceQuota:
+  enabled: true
