@@ -42,3 +42,22 @@ jobs:
         env:
           GH_TOKEN: ${{ github.token }}
         run: gh release create "$GITHUB_REF_NAME" --repo "$GITHUB_REPOSITORY" --verify-tag --generate-notes build/packages/*
+  macos:
+    uses: ./.github/workflows/macos.yml
+  macos-archive:
+    needs: [release, macos]
+    permissions:
+      contents: write
+      id-token: write
+      attestations: write
+    runs-on: ubuntu-24.04
+    steps:
+      - uses: actions/download-artifact@v4
+        with: {name: macos, path: packages}
+      - uses: actions/attest-build-provenance@v4
+        with:
+          subject-path: packages/*
+      - name: Add it to the release
+        env:
+          GH_TOKEN: ${{ github.token }}
+        run: gh release upload "$GITHUB_REF_NAME" --repo "$GITHUB_REPOSITORY" packages/*

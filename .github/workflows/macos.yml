@@ -1,0 +1,40 @@
+# Builds, tests and packs on macOS, each week and for a release. The Linux release does not wait for it.
+name: macos
+on:
+  schedule:
+    - cron: "47 3 * * 1"
+  workflow_dispatch:
+  workflow_call:
+
+permissions:
+  contents: read
+
+jobs:
+  build:
+    runs-on: macos-15
+    timeout-minutes: 120
+    defaults:
+      run:
+        shell: bash -el {0} # activates the environment
+    steps:
+      - uses: actions/checkout@v6
+        with: {persist-credentials: false}
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          environment-name: portcullis
+          create-args: >-
+            -c conda-forge cxx-compiler cmake ninja pkg-config libabseil cli11 libcurl re2 openssl libuv yaml llhttp zlib simde
+            gtest simdjson python pyyaml jsonschema
+      - name: Build
+        env:
+          MACOSX_DEPLOYMENT_TARGET: "13.3"
+        run: |
+          cmake -B build/macos -G Ninja -DPORTCULLIS_TESTS=ON
+          cmake --build build/macos
+      - name: Test
+        run: |
+          ctest --test-dir build/macos --output-on-failure
+          tests/run_all --build build/macos recorded cli/apply_test cli/test_test cli/validate_test cli/threads_test cli/help_test
+      - run: package/make-macos build/macos build/packages
+      - uses: actions/upload-artifact@v4
+        with: {name: macos, path: build/packages/*}
