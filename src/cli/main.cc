@@ -136,6 +136,9 @@ int Main(int argc, char** argv) {
     case Command::kCrds:
       status = RunCrds(args);
       break;
+    case Command::kSchema:
+      status = RunSchema(args);
+      break;
     case Command::kPss:
       status = RunPss(args);
       break;

@@ -79,6 +79,8 @@ constexpr ConfigKey kKeys[] = {
      "Exit status when there are warnings but no failures."},
 };
 
+}  // namespace
+
 doc::Field FieldOf(const ConfigKey& key) {
   doc::Field field{key.name, doc::FieldType::kString};
   field.values = key.values;
@@ -104,6 +106,8 @@ doc::Field FieldOf(const ConfigKey& key) {
   }
   return field;
 }
+
+namespace {
 
 class ConfigReader {
  public:

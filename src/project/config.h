@@ -14,6 +14,7 @@
 #include <string_view>
 #include <vector>
 
+#include "doc/fields.h"
 #include "input/document.h"
 
 namespace portcullis::project {
@@ -39,6 +40,7 @@ struct ConfigKey {
 };
 
 std::span<const ConfigKey> ConfigKeys();
+doc::Field FieldOf(const ConfigKey& key);
 
 // What the file says about one key, as values of its option. A switch has none.
 struct Setting {

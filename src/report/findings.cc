@@ -8,6 +8,8 @@
 #include "base/text.h"
 #include "input/files.h"
 #include "input/source_names.h"
+#include "report/check_findings.h"
+#include "report/validation_errors.h"
 
 namespace portcullis::report {
 
@@ -74,6 +76,11 @@ std::string RuleName(const Result& result) {
   return out;
 }
 
+std::string RuleId(const Result& result) {
+  if (!IsValidationFailure(result)) return RuleName(result);
+  return RuleName(result) + "/" + std::string(InfoOf(ValidationErrorOf(result)).property.second);
+}
+
 std::string PathText(const Result& result) {
   std::string out(result.path);
   out += result.value.empty() ? " is not set" : " = ";
@@ -88,6 +95,18 @@ std::string FullMessage(const Result& result) {
     out += PathText(result);
   }
   return out;
+}
+
+std::string MessageWithResource(const ResourceResults& results, const Result& result) {
+  return (IsCheckFinding(result) ? "" : results.resource.ToString() + ": ") + FullMessage(result) +
+         (result.help.empty() ? "" : "\nhelp: " + result.help);
+}
+
+std::string DiagnosticMessage(const base::Error& error) {
+  // Messages of the API server already start with their path.
+  const bool adds_path = !error.path.empty() && !error.message.starts_with(error.path + ": ");
+  return (adds_path ? error.path + ": " : "") + error.message +
+         (error.hint.empty() ? "" : "\n" + error.hint);
 }
 
 std::string CountText(std::size_t n, std::string_view one, std::string_view many) {
@@ -114,6 +133,7 @@ std::string IgnoredText(const Summary& summary) {
 }
 
 std::string SummaryText(const Summary& summary) {
+  if (!summary.line.empty()) return summary.line;
   return CountText(summary.resources, "resource", "resources") +
          (summary.only_validates ? "" : ", " + CountText(summary.policies, "policy", "policies")) +
          ": pass: " + std::to_string(summary.pass) + ", fail: " + std::to_string(summary.fail) +

@@ -56,10 +56,17 @@ int Rank(const Result& result);
 // belongs to no policy.
 std::string RuleName(const Result& result);
 
+// The same, with one rule for each kind of validation error: "api-validation/required-field".
+std::string RuleId(const Result& result);
+
 // The offending member with its value: `spec.replicas = 1`. Requires a path.
 std::string PathText(const Result& result);
 // The message and, when known, the offending member with its value.
 std::string FullMessage(const Result& result);
+// "Pod/shop/web: " and the full message, followed by the advice if there is any.
+std::string MessageWithResource(const ResourceResults& results, const Result& result);
+// The field, the message and the hint of a diagnostic.
+std::string DiagnosticMessage(const base::Error& error);
 
 // "1 file", "2 files".
 std::string CountText(std::size_t n, std::string_view one, std::string_view many);

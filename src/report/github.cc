@@ -101,20 +101,17 @@ class GithubWriter : public FileWriter {
       at = paths_.Existing(at);
       kind.Add(2 * Rank(result) + (is_first ? 0 : 1), at,
                RuleName(result) + " " + std::string(policy::OutcomeName(result.outcome)),
-               results.resource.ToString() + ": " + FullMessage(result) +
-                   (result.help.empty() ? "" : "\nhelp: " + result.help));
+               MessageWithResource(results, result));
     }
   }
 
   void Add(const Diagnostic& diagnostic) override {
-    std::string text = diagnostic.error.message;
-    if (!diagnostic.error.path.empty()) text = diagnostic.error.path + ": " + text;
-    if (!diagnostic.error.hint.empty()) text += "\n" + diagnostic.error.hint;
     const bool error = diagnostic.severity == Severity::kError;
     base::SourceSpan at = diagnostic.error.span;
     at = paths_.Existing(at);
     (error ? input_errors_ : input_warnings_)
-        .Add(0, at, error ? "portcullis: input" : "portcullis", text);
+        .Add(0, at, error ? "portcullis: input" : "portcullis",
+             DiagnosticMessage(diagnostic.error));
   }
 
   bool Wants(Outcome outcome) const override { return options_.show_passes || IsFinding(outcome); }

@@ -63,7 +63,7 @@ constexpr Format kFormats[] = {
     {"text", MakeTextWriter},   {"table", MakeTableWriter},   {"json", MakeJsonWriter},
     {"yaml", MakeYamlWriter},   {"report", MakeReportWriter}, {"sarif", MakeSarifWriter},
     {"junit", MakeJunitWriter}, {"github", MakeGithubWriter}, {"markdown", MakeMarkdownWriter},
-    {"html", MakeHtmlWriter},
+    {"html", MakeHtmlWriter},   {"gitlab", MakeGitlabWriter},
 };
 
 }  // namespace

@@ -108,6 +108,7 @@ struct Summary {
   std::size_t unchecked = 0;    // inputs that deploy something which was not checked
   doc::Value inputs = {};       // with -v: the state of every input (project/input_record.h)
   bool only_validates = false;  // `validate`, which has no policies
+  std::string line = {};        // `check`: the last line for people, in the place of these counts
   bool is_loaded = false;       // any error is in a single manifest, and all others were checked
 
   void Count(policy::Outcome outcome);

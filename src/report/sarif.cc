@@ -15,6 +15,7 @@
 #include "base/arena.h"
 #include "functions/crypto.h"
 #include "go/url.h"
+#include "report/check_findings.h"
 #include "report/findings.h"
 #include "report/output.h"
 #include "report/validation_errors.h"
@@ -148,11 +149,6 @@ class SarifWriter : public FileWriter {
     bool refuses = false;
   };
 
-  static std::string RuleId(const Result& result) {
-    if (!IsValidationFailure(result)) return RuleName(result);
-    return RuleName(result) + "/" + std::string(InfoOf(ValidationErrorOf(result)).property.second);
-  }
-
   // The number of the result's rule, registered at its first use.
   std::size_t RuleIndex(const Result& result) {
     const auto [at, is_new] = rules_.try_emplace(RuleId(result));
@@ -270,7 +266,9 @@ class SarifWriter : public FileWriter {
     out.Add("message", message.Build(arena_));
     base::SourceSpan at = result.place;
     if (at.file.empty()) at.file = results.file;
-    const Value place = PlaceDocument(at, results.resource.ToString(), "resource");
+    const Value place = IsCheckFinding(result)
+                            ? PlaceDocument(at, result.policy_path, "member")
+                            : PlaceDocument(at, results.resource.ToString(), "resource");
     out.Add("locations", doc::MakeList(arena_, {&place, 1}));
     Members fingerprints;
     fingerprints.Add("primaryLocationLineHash", arena_.CopyString(Fingerprint(results, result)));

@@ -17,6 +17,7 @@ std::unique_ptr<Writer> MakeReportWriter(const WriterOptions& options);
 std::unique_ptr<Writer> MakeSarifWriter(const WriterOptions& options);
 std::unique_ptr<Writer> MakeJunitWriter(const WriterOptions& options);
 std::unique_ptr<Writer> MakeGithubWriter(const WriterOptions& options);
+std::unique_ptr<Writer> MakeGitlabWriter(const WriterOptions& options);
 std::unique_ptr<Writer> MakeMarkdownWriter(const WriterOptions& options);
 std::unique_ptr<Writer> MakeHtmlWriter(const WriterOptions& options);
 

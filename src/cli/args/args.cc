@@ -19,12 +19,6 @@
 namespace portcullis::cli {
 namespace {
 
-// The same for every command; see commands.h.
-constexpr const char* kExitStatuses =
-    "Exit status: 0 success; 1 a result is fail or error; 2 invalid usage, input or output (valid "
-    "inputs are still evaluated); 3 nothing was evaluated, or no policy matched. Precedence: 2, 1, "
-    "3.";
-
 constexpr const char* kDescription =
     "Check Kubernetes manifests against admission policies, offline or as an admission webhook.";
 
@@ -235,10 +229,10 @@ std::string OneValue(std::string value) {
 
 std::unique_ptr<CLI::App> MakeApp(Parsed& parsed, bool only_apply) {
   auto app = std::make_unique<CLI::App>(kDescription, "portcullis");
-  app->set_version_flag("--version", std::string("portcullis ") + PORTCULLIS_VERSION);
+  app->set_version_flag("--version", std::string("portcullis ") + PORTCULLIS_VERSION,
+                        "print the version");
   app->require_subcommand(0, 1);
-  app->get_formatter()->column_width(34);
-  app->footer(kExitStatuses);
+  UseOwnHelp(*app);
   AddApply(*app, parsed);
   if (!only_apply) {
     AddValidate(*app, parsed);

@@ -34,6 +34,7 @@ enum class Command : std::uint8_t {
   kConvert,
   kPss,
   kCrds,
+  kSchema,
   kReview,
   kWebhooksRoute,
   kServe,
@@ -273,6 +274,8 @@ struct Args {
   ConvertArgs convert;
   WebhooksArgs webhooks;
   ServeArgs serve;
+
+  std::string schema_name;  // of `schema`
 
   // completion
   std::string shell;

@@ -83,7 +83,8 @@ void AddResultOptions(CLI::App* app, Parsed& parsed) {
   Args& args = parsed.args;
   AddOutput(
       app, parsed,
-      "text, table, json, yaml, report, sarif, junit, github, markdown or html. FORMAT=FILE, or a "
+      "text, table, json, yaml, report, sarif, junit, github, gitlab, markdown or html. "
+      "FORMAT=FILE, or a "
       "file ending in .json, .sarif, .html, .md, .xml or .txt, also writes a report (repeatable). "
       "Any other value is a file or directory for mutated and generated objects");
   app->add_flag("--stats", args.stats, "start with finding counts per policy");

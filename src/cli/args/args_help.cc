@@ -37,7 +37,7 @@ const std::vector<Group>& GroupsOfApply() {
                    "--baseline",      "--update-baseline", "--allow-ignores", "--show-ignored",
                    "--changed-since", "--fetch-charts",    "--no-cache",      "--schemas",
                    "--from-cluster"}},
-      {"Exit status",
+      {"What fails the run",
        {"--strict", "--allow-empty", "--audit-warn", "--warn-exit-code", "--warn-no-pass",
         "--warnings-as-errors", "--fail-on", "--accept"}},
       {"Kyverno compatibility flags (ignored)",

@@ -58,6 +58,9 @@ std::vector<std::string> FormatsOf(Command command) {
   if (command == Command::kCelFunctions) return {"text", "json", "markdown"};
   if (command == Command::kReview) return {"json", "yaml"};
   if (command == Command::kCrds) return {"yaml", "json"};
+  if (command == Command::kSchema) return {"json", "yaml"};
+  if (command == Command::kCheck || command == Command::kWebhooksCheck)
+    return {"text", "json", "yaml", "sarif", "github", "gitlab"};
   if (command != Command::kApply) return {"text", "json", "yaml"};
   return {report::FormatNames().begin(), report::FormatNames().end()};
 }
@@ -68,7 +71,8 @@ std::string SettleOutputs(Parsed& parsed) {
   const auto is_format = [&](std::string_view word) {
     return std::ranges::find(formats, word) != formats.end();
   };
-  if (args.command == Command::kReview) args.format = formats.front();
+  if (args.command == Command::kReview || args.command == Command::kSchema)
+    args.format = formats.front();
   bool has_shown = false;  // something that goes to standard output
   for (const std::string& word : parsed.outputs) {
     const std::size_t equals = word.find('=');

@@ -92,6 +92,10 @@ std::string SettleOutputs(Parsed& parsed);
 // Sorts the options of `apply` into groups, and gives it examples. Options without a group are
 // known and not shown.
 void GroupOptions(CLI::App& apply);
+// Sets the layout of --help. Commands that are added afterwards inherit it.
+void UseOwnHelp(CLI::App& root);
+// The values that the option is restricted to; empty if it takes any.
+std::vector<std::string> ValuesOf(const CLI::Option& option);
 
 // What is wrong with the words that name a command, such as `cel evl`, and what was probably meant;
 // also when the command needs one more word. Empty when there is such a command. `words` are in the

@@ -85,7 +85,7 @@ void AddPolicyCommands(CLI::App& root, Parsed& parsed) {
                   "check each directory as an API server's staticManifestsDir");
   AddSearch(check, parsed);
   AddConfig(check, parsed);
-  AddOutput(check, parsed);
+  AddOutput(check, parsed, "text, json, yaml, sarif, github or gitlab");
   check->callback([&args] { args.command = Command::kCheck; });
 
   CLI::App* explain = root.add_subcommand("explain", "Show how each verdict was reached");
@@ -108,6 +108,13 @@ void AddPolicyCommands(CLI::App& root, Parsed& parsed) {
   CLI::App* crds = root.add_subcommand("crds", "Print the CRDs of the Kyverno policy kinds");
   AddOutput(crds, parsed, "yaml or json");
   crds->callback([&args] { args.command = Command::kCrds; });
+
+  CLI::App* schema = root.add_subcommand("schema", "Print a JSON Schema for editors");
+  schema->add_option("kind", args.schema_name,
+                     "policy, exception, test, values, user-info, config, or one kind such as "
+                     "ValidatingPolicy (default: list the names)");
+  AddOutput(schema, parsed, "json or yaml");
+  schema->callback([&args] { args.command = Command::kSchema; });
 
   CLI::App* autogen = root.add_subcommand(
       "autogen", "Show the Pod controller rules generated from Kyverno policies");

@@ -36,7 +36,8 @@ void AddValidate(CLI::App& root, Parsed& parsed) {
   app->add_option("--old", args.old_file,
                   "existing objects; a manifest of the same kind and name is checked as an update");
   AddOutput(app, parsed,
-            "text, table, json, yaml, report, sarif, junit, github, markdown or html; FORMAT=FILE "
+            "text, table, json, yaml, report, sarif, junit, github, gitlab, markdown or html; "
+            "FORMAT=FILE "
             "writes a file");
   app->add_flag("-q,--quiet", args.quiet, "one line for each error, and no summary");
   app->add_option("--limit", args.limit, "list at most this many errors");

@@ -50,18 +50,15 @@ std::string Quoted(std::string_view text) {
   return out + "'";
 }
 
-// The values that an option is checked against stand in the name of its type: `TEXT:{on,off}`.
-std::vector<std::string> ValuesOf(const CLI::Option& option) {
-  const std::string type = option.get_type_name();
-  const std::size_t start = type.find(":{");
-  if (start == std::string::npos || !type.ends_with('}')) return {};
-  return CLI::detail::split(type.substr(start + 2, type.size() - start - 3), ',');
-}
-
 std::vector<std::string> FormatsAt(const std::string& path) {
   static const std::map<std::string, Command> kCommands = {
       {"apply", Command::kApply},
       {"scan", Command::kApply},
+      {"validate", Command::kApply},
+      {"check", Command::kCheck},
+      {"webhooks check", Command::kWebhooksCheck},
+      {"crds", Command::kCrds},
+      {"schema", Command::kSchema},
       {"test", Command::kTest},
       {"review", Command::kReview},
       {"cel functions", Command::kCelFunctions},
@@ -70,7 +67,7 @@ std::vector<std::string> FormatsAt(const std::string& path) {
       {"jp function", Command::kJmespathFunction},
   };
   const auto known = kCommands.find(path);
-  return FormatsOf(known == kCommands.end() ? Command::kCheck : known->second);
+  return FormatsOf(known == kCommands.end() ? Command::kExplain : known->second);
 }
 
 void Collect(const CLI::App& app, const std::string& path, std::vector<Place>& places) {

@@ -6,6 +6,7 @@
 
 #include "cli/commands/commands.h"
 #include "input/source_names.h"
+#include "report/check_findings.h"
 #include "report/output.h"
 
 namespace portcullis::cli {
@@ -14,7 +15,7 @@ using doc::Value;
 
 CheckReport::CheckReport(const Args& args)
     : args_(args),
-      machine_(args.format == "json" || args.format == "yaml"),
+      machine_(args.format != "text"),
       sink_(&collector_, UseColor(args, STDOUT_FILENO), machine_ ? nullptr : stdout) {
   sink_.ShowDetails(args.verbose);
 }
@@ -23,7 +24,7 @@ void CheckReport::Note(base::Error note) { notes_.push_back(std::move(note)); }
 
 void CheckReport::Print(std::initializer_list<Count> counts) {
   sink_.Finish();
-  if (machine_) {
+  if (args_.format == "json" || args_.format == "yaml") {
     base::Arena arena;
     PrintMachineDocument(args_, Document(counts, arena));
     return;
@@ -31,6 +32,12 @@ void CheckReport::Print(std::initializer_list<Count> counts) {
   const auto many = [](const Count& count) {
     return std::to_string(count.number) + " " + (count.number == 1 ? count.one : count.many);
   };
+  std::string line;
+  for (const Count& count : counts) line += (line.empty() ? "" : ", ") + many(count);
+  line += ": " + many({"error", "errors", sink_.errors()}) + ", " +
+          many({"warning", "warnings", sink_.warnings()});
+  if (!notes_.empty()) line += ", " + many({"note", "notes", notes_.size()});
+  if (machine_) return Annotate(std::move(line));
   const report::Style style(UseColor(args_, STDOUT_FILENO));
   for (const base::Error& note : notes_) {
     const std::string text = style.Bold(input::WithCloneUrls(note.span.ToString())) +
@@ -39,13 +46,18 @@ void CheckReport::Print(std::initializer_list<Count> counts) {
                              "\n";
     std::fputs(text.c_str(), stdout);
   }
-  std::string line;
-  for (const Count& count : counts) line += (line.empty() ? "" : ", ") + many(count);
-  line += ": " + many({"error", "errors", sink_.errors()}) + ", " +
-          many({"warning", "warnings", sink_.warnings()});
-  if (!notes_.empty()) line += ", " + many({"note", "notes", notes_.size()});
-  line += "\n";
-  std::fputs(line.c_str(), stdout);
+  std::puts(line.c_str());
+}
+
+void CheckReport::Annotate(std::string counts) const {
+  for (const input::Diagnostic& diagnostic : collector_.list) {
+    // These have no line, so a platform may not show them.
+    if (diagnostic.error.span.line != 0) continue;
+    std::fputs(report::DiagnosticText(report::Printable(diagnostic), false).c_str(), stderr);
+  }
+  const input::SecretMask secrets;
+  const auto writer = report::MakeGuardedWriter(report::MakeWriter(args_.format, {}), secrets);
+  report::WriteCheckFindings(collector_.list, std::move(counts), *writer);
 }
 
 Value CheckReport::Document(std::initializer_list<Count> counts, base::Arena& arena) const {

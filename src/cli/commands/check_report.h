@@ -6,6 +6,7 @@
 
 #include <cstddef>
 #include <initializer_list>
+#include <string>
 #include <vector>
 
 #include "cli/args/args.h"
@@ -47,6 +48,8 @@ class CheckReport {
   };
 
   doc::Value Document(std::initializer_list<Count> counts, base::Arena& arena) const;
+  // SARIF, GitHub and GitLab. They leave out the notes.
+  void Annotate(std::string counts) const;
 
   const Args& args_;
   bool machine_;

@@ -51,6 +51,7 @@ int RunAutogen(const Args& args);
 int RunConvert(const Args& args);
 int RunPss(const Args& args);
 int RunCrds(const Args& args);
+int RunSchema(const Args& args);
 int RunCelEval(const Args& args);
 int RunCelCheck(const Args& args);
 int RunCelFunctions(const Args& args);

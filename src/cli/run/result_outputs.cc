@@ -36,6 +36,7 @@ bool IsResultDocument(const std::string& path) {
                                           R"({"$schema": "https://docs.oasis-open.org/sarif/)",
                                           R"({"apiVersion":"openreports.io/)",
                                           "apiVersion: openreports.io/",
+                                          R"([{"type":"issue")",
                                           "<?xml ",
                                           "<!doctype html>",
                                           "## Portcullis",

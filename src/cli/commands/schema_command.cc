@@ -1,0 +1,28 @@
+// `schema`: prints a JSON Schema for editors, or the names of all.
+
+#include <cstdio>
+#include <string>
+
+#include "cli/commands/commands.h"
+#include "editor/json_schemas.h"
+#include "report/output.h"
+
+namespace portcullis::cli {
+
+int RunSchema(const Args& args) {
+  if (args.schema_name.empty()) {
+    for (const std::string& name : editor::SchemaNames()) std::puts(name.c_str());
+    return kExitClean;
+  }
+  base::Arena arena;
+  const auto schema = editor::JsonSchema(args.schema_name, arena);
+  if (!schema.ok()) {
+    std::fprintf(stderr, "error: %s: %s\n", report::PrintableLine(schema.error().message).c_str(),
+                 schema.error().hint.c_str());
+    return kExitInput;
+  }
+  PrintMachineDocument(args, *schema);
+  return kExitClean;
+}
+
+}  // namespace portcullis::cli

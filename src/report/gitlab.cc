@@ -1,0 +1,98 @@
+// GitLab's Code Quality report: a JSON array with one issue for each finding and for each problem
+// of an input. GitLab compares the fingerprints of two branches to show what a merge request
+// changes, so a fingerprint leaves out the line and must be unique within the report.
+
+#include <algorithm>
+#include <cstdint>
+#include <map>
+#include <string>
+#include <string_view>
+
+#include "base/arena.h"
+#include "functions/crypto.h"
+#include "report/findings.h"
+#include "report/output.h"
+#include "report/writers.h"
+
+namespace portcullis::report {
+namespace {
+
+// A finding that rejects no object is at most `minor`.
+std::string_view GitlabSeverity(const Result& result) {
+  constexpr std::string_view kByRank[kRanks] = {"blocker", "critical", "major", "minor", "info",
+                                                "minor",   "minor",    "minor", "minor", "info"};
+  return kByRank[Rank(result)];
+}
+
+class GitlabWriter final : public FileWriter {
+ public:
+  explicit GitlabWriter(const WriterOptions& options) : FileWriter(options) { Print("["); }
+
+  void Add(const ResourceResults& results) override {
+    for (const Result& result : results.results) {
+      if (!IsFinding(result.outcome)) continue;
+      base::SourceSpan at = result.place;
+      if (at.file.empty()) at.file = results.file;
+      const std::string identity = results.resource.ToString() + '\n' +
+                                   std::string(result.policy_path) + '\n' +
+                                   std::string(result.path);
+      AddIssue({RuleId(result), MessageWithResource(results, result), GitlabSeverity(result), at},
+               identity);
+    }
+  }
+
+  void Add(const Diagnostic& diagnostic) override {
+    const base::Error& error = diagnostic.error;
+    if (error.span.file.empty()) return;  // an issue needs a file; standard error shows the others
+    const std::string_view severity = diagnostic.severity == Severity::kError ? "major" : "minor";
+    AddIssue({"input", DiagnosticMessage(error), severity, error.span}, error.path);
+  }
+
+  bool Escapes() const override { return true; }
+  bool Wants(policy::Outcome outcome) const override { return IsFinding(outcome); }
+  void Finish(const Summary& /*summary*/) override { Print("]\n"); }
+
+ private:
+  struct Issue {
+    std::string check;
+    std::string description;
+    std::string_view severity;
+    base::SourceSpan place;
+  };
+
+  void AddIssue(const Issue& issue, const std::string& identity) {
+    constexpr std::size_t kMaxDescription = 4'000;
+    constexpr std::size_t kDigits = 32;
+    const base::SourceSpan at = paths_.Existing(issue.place);
+    const std::string digest(functions::Sha256(issue.check + '\n' + at.file + '\n' + identity)
+                                 .view()
+                                 .substr(0, kDigits));
+    const bool is_first = counts_.empty();
+    Members lines;
+    lines.Add("begin", doc::Value::Int(std::max<std::uint32_t>(at.line, 1)));
+    Members location;
+    location.Add("path", at.file == "-" ? std::string_view("stdin") : at.file);
+    location.Add("lines", lines.Build(arena_));
+    Members out;
+    out.Add("type", "issue");
+    out.Add("check_name", issue.check);
+    out.Add("description", arena_.CopyString(Shortened(issue.description, kMaxDescription)));
+    out.Add("severity", issue.severity);
+    out.Add("fingerprint", arena_.Join({digest, "-", std::to_string(++counts_[digest])}));
+    out.Add("location", location.Build(arena_));
+    Print((is_first ? "" : ",\n ") + JsonText(out.Build(arena_)));
+    arena_.Reset();
+  }
+
+  base::Arena arena_;
+  RepositoryPaths paths_;
+  std::map<std::string, std::size_t> counts_;  // of the issues with each digest
+};
+
+}  // namespace
+
+std::unique_ptr<Writer> MakeGitlabWriter(const WriterOptions& options) {
+  return std::make_unique<GitlabWriter>(options);
+}
+
+}  // namespace portcullis::report
