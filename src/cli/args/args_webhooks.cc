@@ -221,7 +221,7 @@ void AddCheck(CLI::App& webhooks, Parsed& parsed) {
       ->delimiter(',')
       ->needs(resources);
   app->add_flag("--allow-empty", args.allow_empty, "succeed when there are no configurations");
-  AddOutput(app, parsed, kFormats);
+  AddOutput(app, parsed, "text, json, yaml, sarif, github or gitlab");
   app->callback([&args] { args.command = Command::kWebhooksCheck; });
 }
 
