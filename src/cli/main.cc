@@ -106,6 +106,12 @@ int Main(int argc, char** argv) {
     case Command::kScanCompare:
       status = RunScanCompare(args);
       break;
+    case Command::kMigratePlan:
+      status = RunMigratePlan(args);
+      break;
+    case Command::kMigrateStatus:
+      status = RunMigrateStatus(args);
+      break;
     case Command::kTest:
       status = RunTest(args);
       break;

@@ -237,6 +237,7 @@ std::unique_ptr<CLI::App> MakeApp(Parsed& parsed, bool only_apply) {
   if (!only_apply) {
     AddValidate(*app, parsed);
     AddScan(*app, parsed);
+    AddMigrate(*app, parsed);
     AddDiff(*app, parsed);
     AddPolicyCommands(*app, parsed);
     AddExpressionCommands(*app, parsed);

@@ -46,6 +46,8 @@ enum class Command : std::uint8_t {
   kCreate,
   kScanPlan,
   kScanCompare,
+  kMigratePlan,
+  kMigrateStatus,
   kTriggersList,
   kTriggersRetry,
 };
@@ -137,6 +139,16 @@ struct ScanArgs {
   int page_size = 100;
   bool plan = false;
   bool compare_reports = false;
+};
+
+struct MigrateArgs {
+  std::string ns;  // of Portcullis
+  std::string kyverno_namespace;
+  std::string directory;
+  std::string image;
+  std::string chart = "deploy/chart";
+  std::string step;  // empty: the next one
+  std::string wait = "0s";
 };
 
 struct CreateArgs {
@@ -265,6 +277,7 @@ struct Args {
 
   ApplyArgs apply;
   ScanArgs scan;
+  MigrateArgs migrate;
   DiffArgs diff;
   CreateArgs create;
   TestArgs test;

@@ -79,6 +79,7 @@ ProjectWords ReadProjectWords(const CLI::App& command, const Parsed& parsed);
 // One function for each group of commands.
 void AddApply(CLI::App& root, Parsed& parsed);
 void AddScan(CLI::App& root, Parsed& parsed);
+void AddMigrate(CLI::App& root, Parsed& parsed);
 void AddValidate(CLI::App& root, Parsed& parsed);
 void AddDiff(CLI::App& root, Parsed& parsed);
 void AddCreate(CLI::App& root, Args& args);

@@ -44,6 +44,8 @@ int RunCreate(const Args& args);
 int RunDiff(const Args& args);
 int RunScanPlan(const Args& args);
 int RunScanCompare(const Args& args);
+int RunMigratePlan(const Args& args);
+int RunMigrateStatus(const Args& args);
 int RunExplain(const Args& args);
 int RunAutogen(const Args& args);
 

@@ -191,7 +191,11 @@ LiveCluster::StoredObjects LiveCluster::AddDefinitions(Inputs& inputs) {
 void LiveCluster::LoadSettings() {
   std::string data;
   if (args_.serve.kyverno_compat) {
-    const auto config = client_.Get("/api/v1/namespaces/kyverno/configmaps/kyverno", arena_);
+    const std::string& name = args_.serve.kyverno_config;
+    const std::size_t slash = name.find('/');
+    const auto config = client_.Get("/api/v1/namespaces/" + go::PathEscape(name.substr(0, slash)) +
+                                        "/configmaps/" + go::PathEscape(name.substr(slash + 1)),
+                                    arena_);
     if (config.ok()) {
       data = json::ToString(background::MapAt(*config, "data"));
     } else {

@@ -1,0 +1,89 @@
+// The options of `migrate plan` and `migrate status`.
+
+#include <algorithm>
+#include <string>
+#include <vector>
+
+#include "cli/args/args_parts.h"
+#include "schema/names.h"
+
+namespace portcullis::cli {
+namespace {
+
+CLI::App* AddMigrateCommand(CLI::App& migrate, const char* name, const char* summary, Args& args) {
+  const auto is_namespace = [](const std::string& word) {
+    return schema::IsDns1123Label(word) ? std::string() : "expected the name of a namespace";
+  };
+  CLI::App* app = migrate.add_subcommand(name, summary);
+  app->add_option("--kubeconfig", args.serve.kubeconfig,
+                  "kubeconfig file (default: as for kubectl)");
+  app->add_option("--context", args.serve.context, "kubeconfig context (default: current context)");
+  app->add_option("-n,--namespace", args.migrate.ns,
+                  "namespace of Portcullis (default: where it is installed, or portcullis)")
+      ->type_name("NAME")
+      ->check(is_namespace);
+  app->add_option("--kyverno-namespace", args.migrate.kyverno_namespace,
+                  "namespace of Kyverno (default: where it is installed)")
+      ->type_name("NAME")
+      ->check(is_namespace);
+  return app;
+}
+
+void AddMigratePlan(CLI::App& migrate, Parsed& parsed) {
+  Args& args = parsed.args;
+  CLI::App* app = AddMigrateCommand(
+      migrate, "plan", "List what would behave differently, and write values and scripts", args);
+  AddOutput(app, parsed, "text, json or yaml; or the directory for values and scripts");
+  app->add_option("--image", args.migrate.image, "image of Portcullis (default: the installed one)")
+      ->type_name("NAME");
+  app->add_option("--chart", args.migrate.chart, "the Helm chart that the scripts install")
+      ->type_name("PATH")
+      ->capture_default_str();
+  app->add_flag("-q,--quiet", args.quiet, "show no progress and no notes");
+  AddRegistry(app, args.registry);
+  app->footer(
+      "Exit status: 0 nothing needs attention; 1 something does; 2 something could not be read, or "
+      "Kyverno is not installed.\n\n"
+      "Examples:\n"
+      "  portcullis migrate plan -o migration --image registry.example.com/portcullis\n");
+  app->callback([&args, &parsed] {
+    args.command = Command::kMigratePlan;
+    const std::vector<std::string> formats = FormatsOf(args.command);
+    std::erase_if(parsed.outputs, [&](const std::string& word) {
+      if (std::ranges::count(formats, word) != 0) return false;
+      if (!args.migrate.directory.empty() || word.empty())
+        parsed.refused = "-o takes one directory";
+      args.migrate.directory = word;
+      return true;
+    });
+  });
+}
+
+void AddMigrateStatus(CLI::App& migrate, Parsed& parsed) {
+  Args& args = parsed.args;
+  CLI::App* app = AddMigrateCommand(
+      migrate, "status", "Show which engine does what, and whether the next step is safe", args);
+  AddOutput(app, parsed);
+  app->add_option("--before", args.migrate.step, "check this step instead of the next one")
+      ->check(CLI::IsMember({"observe", "enforce", "stop-kyverno", "start-controllers", "uninstall",
+                             "start-kyverno-controllers"}));
+  app->add_option("--wait", args.migrate.wait, "how long to wait until the step is safe")
+      ->type_name("DURATION");
+  app->footer(
+      "Exit status: 0 the step is safe; 1 it is not, or something is wrong; 2 the cluster could "
+      "not "
+      "be read.");
+  app->callback([&args] { args.command = Command::kMigrateStatus; });
+}
+
+}  // namespace
+
+void AddMigrate(CLI::App& root, Parsed& parsed) {
+  CLI::App* migrate =
+      root.add_subcommand("migrate", "Plan and check a migration from Kyverno, read-only");
+  migrate->require_subcommand(1);
+  AddMigratePlan(*migrate, parsed);
+  AddMigrateStatus(*migrate, parsed);
+}
+
+}  // namespace portcullis::cli

@@ -1,0 +1,214 @@
+// `migrate plan`: what would behave differently under Portcullis, and the files that carry out the
+// migration (docs/migrate.md).
+
+#include <unistd.h>
+#include <cstddef>
+#include <cstdio>
+#include <filesystem>
+#include <string>
+#include <system_error>
+#include <vector>
+
+#include "base/join.h"
+#include "cli/commands/commands.h"
+#include "cli/scan/compare_reports.h"
+#include "cli/scan/migration_site.h"
+#include "migrate/controller_changes.h"
+#include "migrate/object_checks.h"
+#include "migrate/scripts.h"
+#include "project/output_file.h"
+#include "report/output.h"
+
+namespace portcullis::cli {
+namespace {
+
+class MigrationPlanner {
+ public:
+  MigrationPlanner(const Args& args, const migrate::Survey& survey, LiveCluster& cluster,
+                   DiagnosticSink& sink)
+      : args_(args), survey_(survey), cluster_(cluster), sink_(sink) {}
+
+  int Run() {
+    values_ = migrate::ChooseValues(survey_, args_.migrate.image, arena_, findings_);
+    const base::Result<migrate::Leftovers> leftovers = migrate::FindLeftovers(survey_, findings_);
+    if (!leftovers.ok()) sink_.Error(leftovers.error());
+    Check(migrate::FindSettingDifferences(survey_, findings_));
+    CheckObjects();
+    migrate::FindControllerChanges(
+        survey_, findings_,
+        [this](const doc::Value& object) { cluster_.NoteProgress(object.StringAt("kind")); },
+        [this](const base::Error& error) { sink_.Error(error); });
+    if (!args_.migrate.directory.empty() && leftovers.ok()) Check(WriteFiles(*leftovers));
+    if (args_.format == "text") {
+      PrintText();
+    } else {
+      PrintMachineDocument(args_, Document());
+    }
+    if (sink_.errors() != 0) return kExitInput;
+    return findings_.Count(migrate::Level::kAttention) != 0 ? kExitFindings : kExitClean;
+  }
+
+ private:
+  void Check(const base::Result<void>& result) {
+    if (!result.ok()) sink_.Error(result.error());
+  }
+
+  void CheckObjects() {
+    migrate::ObjectChecks checks(survey_, args_.registry.enabled, findings_);
+    migrate::ReportComparison comparison(
+        survey_.catalog(), {.tuning = survey_.tuning,
+                            .selects = [](std::string_view, std::string_view) { return true; },
+                            .differs = std::bind_front(&migrate::ObjectChecks::Judge, &checks)});
+    if (ReadReports(cluster_, comparison) != StoredReports::kIncomplete) {
+      CompareObjects(cluster_, comparison,
+                     {migrate::ObjectChecks::Needs,
+                      std::bind_front(&migrate::ObjectChecks::AddObject, &checks)});
+    }
+    checks.Finish();
+    Check(migrate::FindPolicyDifferences(survey_, checks.examples(), findings_));
+    equal_ = comparison.equal();
+    different_ = comparison.different();
+    ignored_ = comparison.ignored();
+    if (equal_ + different_ == 0 && ignored_ != 0)
+      findings_.Note("not-compared", "Reports",
+                     "Kyverno has no results to compare, so only observing shows other verdicts");
+  }
+
+  base::Result<void> WriteFiles(const migrate::Leftovers& leftovers) {
+    namespace fs = std::filesystem;
+    std::error_code error;
+    const auto absolute = [&error](const std::string& path) {
+      return path.empty() || !fs::exists(path, error) ? path : fs::absolute(path, error).string();
+    };
+    const std::vector<migrate::PlanFile> files = migrate::PlanFiles(
+        survey_, values_, leftovers,
+        {absolute(args_.serve.kubeconfig), args_.serve.context, absolute(args_.migrate.chart)});
+    const fs::path directory = args_.migrate.directory;
+    const std::string summary = (directory / "plan.json").string();
+    // A values.yaml that somebody wrote must not be lost.
+    const bool is_plan = fs::exists(summary, error);
+    for (const std::string name : {"values.yaml", "controllers.yaml", "rbac.yaml", "common.sh"}) {
+      if (!is_plan && fs::exists(directory / name, error))
+        return project::OutputError(
+            (directory / name).string(),
+            "it exists and is not part of a plan; choose another directory");
+    }
+    fs::create_directories(directory, error);
+    if (error) return project::OutputError(directory.string(), "cannot create it", error.value());
+    for (const migrate::PlanFile& file : files) files_.push_back(file.name);
+    PC_TRY(project::WriteWhole(summary, report::JsonText(Document(), 2) + "\n"));
+    if (values_.bindings.empty()) fs::remove(directory / "rbac.yaml", error);
+    for (const migrate::PlanFile& file : files) {
+      PC_TRY(project::WriteWhole((directory / file.name).string(), file.text));
+      if (file.text.starts_with("#!"))
+        fs::permissions(directory / file.name, fs::perms::owner_exec, fs::perm_options::add, error);
+    }
+    return {};
+  }
+
+  std::vector<std::pair<std::string_view, std::size_t>> Summary() const {
+    return {{"attention", findings_.Count(migrate::Level::kAttention)},
+            {"notes", findings_.Count(migrate::Level::kNote)},
+            {"equal", equal_},
+            {"different", different_},
+            {"ignored", ignored_},
+            {"errors", sink_.errors()}};
+  }
+
+  doc::Value Document() {
+    using migrate::MapOf;
+    const auto number = [](std::size_t n) { return doc::Value::Int(static_cast<std::int64_t>(n)); };
+    doc::ListBuilder findings;
+    for (const auto& [finding, objects] : findings_.all()) {
+      findings.Add(
+          MapOf(arena_, {{"code", finding.code},
+                         {"level", finding.level == migrate::Level::kNote ? "note" : "attention"},
+                         {"subject", finding.subject},
+                         {"message", finding.message},
+                         {"count", number(objects.count)},
+                         {"objects", migrate::TextList(arena_, objects.first)}}));
+    }
+    doc::MapBuilder summary;
+    for (const auto& [name, count] : Summary()) summary.Set(name, number(count));
+    const migrate::Kyverno& kyverno = survey_.kyverno;
+    return MapOf(arena_, {{"schema", "portcullis/migration-plan/v1"},
+                          {"kyverno", MapOf(arena_, {{"namespace", kyverno.ns},
+                                                     {"release", kyverno.Release()},
+                                                     {"version", kyverno.Version()},
+                                                     {"configMap", kyverno.ConfigMapName()}})},
+                          {"values", values_.values},
+                          {"controllers", migrate::MapAt(values_.controllers, "controllers")},
+                          {"files", migrate::TextList(arena_, files_)},
+                          {"findings", findings.Build(arena_)},
+                          {"summary", summary.Build(arena_)}});
+  }
+
+  void PrintText() const {
+    const auto line = [](const std::string& text) {
+      std::printf("%s\n", report::PrintableLine(text).c_str());
+    };
+    line("Kyverno " + survey_.kyverno.Version() + " in the namespace " + survey_.kyverno.ns);
+    for (const migrate::Level level : {migrate::Level::kNote, migrate::Level::kAttention}) {
+      const bool is_note = level == migrate::Level::kNote;
+      if (findings_.Count(level) == 0 || (is_note && args_.quiet)) continue;
+      std::puts(is_note ? "\nNotes" : "\nNeeds attention");
+      for (const auto& [finding, objects] : findings_.all()) {
+        if (finding.level != level) continue;
+        line("  " + finding.subject + ": " + finding.message + " [" + std::string(finding.code) +
+             "]");
+        for (const std::string& object : objects.first) line("      " + object);
+        if (objects.count > objects.first.size())
+          line("      and " + std::to_string(objects.count - objects.first.size()) + " more");
+      }
+    }
+    std::puts("");
+    line(base::Join(Summary(), ", ", [](const auto& one) {
+      return std::string(one.first) + ": " + std::to_string(one.second);
+    }));
+    if (args_.migrate.directory.empty()) line("Pass -o DIR to write the values and scripts.");
+    if (!files_.empty())
+      line("Wrote the values and scripts to " + args_.migrate.directory +
+           ". `portcullis migrate status` names the next one to run.");
+  }
+
+  const Args& args_;
+  const migrate::Survey& survey_;
+  LiveCluster& cluster_;
+  DiagnosticSink& sink_;
+  base::Arena arena_;
+  migrate::Findings findings_;
+  migrate::ChartValues values_;
+  std::vector<std::string> files_;
+  std::size_t equal_ = 0;
+  std::size_t different_ = 0;
+  std::size_t ignored_ = 0;
+};
+
+}  // namespace
+
+int RunMigratePlan(const Args& args) {
+  DiagnosticSink sink(nullptr, UseColor(args, STDERR_FILENO));
+  base::Arena arena;
+  MigrationSite site(args, sink);
+  if (!site.Connect()) return kExitInput;
+  const base::Result<migrate::Installation> found = site.ReadInstallation(arena);
+  if (!found.ok()) {
+    sink.Error(found.error());
+    return kExitInput;
+  }
+  if (!found->kyverno[migrate::Component::kAdmission]) {
+    const std::string& ns = args.migrate.kyverno_namespace;
+    base::Error error(
+        base::ErrorCode::kNotFound,
+        "Kyverno is not installed: " + (ns.empty() ? "the cluster" : "the namespace " + ns) +
+            " has no Deployment of its admission controller");
+    error.hint = "without Kyverno there is nothing to migrate; install the chart of Portcullis";
+    sink.Error(error);
+    return kExitInput;
+  }
+  const migrate::Survey* survey = site.Survey(*found);
+  return survey == nullptr ? kExitInput
+                           : MigrationPlanner(args, *survey, site.cluster(), sink).Run();
+}
+
+}  // namespace portcullis::cli

@@ -1,0 +1,124 @@
+// `migrate status`: which engine does what, and whether a step is safe (docs/migrate.md).
+
+#include <unistd.h>
+#include <algorithm>
+#include <chrono>
+#include <cstddef>
+#include <cstdio>
+#include <string>
+#include <thread>
+#include <vector>
+
+#include "base/join.h"
+#include "cli/commands/commands.h"
+#include "cli/scan/migration_site.h"
+#include "go/time.h"
+#include "migrate/status.h"
+#include "migrate/values.h"
+#include "report/output.h"
+
+namespace portcullis::cli {
+namespace {
+
+struct MigrationVerdict {
+  migrate::Installation found;
+  migrate::Status status;
+  migrate::Step step = migrate::Step::kNone;
+  std::vector<std::string> obstacles;
+};
+
+base::Result<MigrationVerdict> JudgeMigration(const Args& args, MigrationSite& site,
+                                              base::Arena& arena) {
+  MigrationVerdict out;
+  PC_ASSIGN(out.found, site.ReadInstallation(arena));
+  PC_ASSIGN(out.status, migrate::ReadStatus(site.cluster().client(), out.found,
+                                            args.migrate.kyverno_namespace));
+  const auto* named = std::ranges::find(migrate::kStepNames, args.migrate.step);
+  out.step = named == migrate::kStepNames.end()
+                 ? out.status.Next()
+                 : static_cast<migrate::Step>(named - migrate::kStepNames.begin());
+  out.obstacles = out.status.Obstacles(out.step);
+  return out;
+}
+
+void PrintMigrationStatus(const Args& args, const MigrationVerdict& verdict) {
+  using migrate::TextList;
+  const migrate::Status& status = verdict.status;
+  const std::string step(migrate::kStepNames[static_cast<std::size_t>(verdict.step)]);
+  const std::string script(migrate::ScriptOf(verdict.step));
+  if (args.format != "text") {
+    base::Arena arena;
+    const doc::Value next =
+        migrate::MapOf(arena, {{"step", step},
+                               {"script", script},
+                               {"safe", doc::Value::Bool(verdict.obstacles.empty())},
+                               {"reasons", TextList(arena, verdict.obstacles)}});
+    const auto pending = static_cast<std::int64_t>(status.pending_requests);
+    return PrintMachineDocument(
+        args, migrate::MapOf(arena, {{"schema", "portcullis/migration-status/v1"},
+                                     {"phase", status.Phase()},
+                                     {"enforcing", TextList(arena, status.Enforcing())},
+                                     {"controllers", TextList(arena, status.RunningControllers())},
+                                     {"pendingUpdateRequests", doc::Value::Int(pending)},
+                                     {"next", next},
+                                     {"problems", TextList(arena, status.Problems())}}));
+  }
+  const auto line = [](const char* label, const std::string& text) {
+    std::printf("%-13s%s\n", label, text.empty() ? "none" : report::PrintableLine(text).c_str());
+  };
+  line("Phase:", std::string(status.Phase()));
+  line("Enforcing:", base::Join(status.Enforcing()));
+  line("Controllers:", base::Join(status.RunningControllers()));
+  for (const std::string& problem : status.Problems()) line("Problem:", problem);
+  line(args.migrate.step.empty() ? "Next step:" : "Step:",
+       script.empty()
+           ? ""
+           : step + " (" + script + ") is " + (verdict.obstacles.empty() ? "safe" : "not safe"));
+  for (const std::string& obstacle : verdict.obstacles) line("", "- " + obstacle);
+}
+
+}  // namespace
+
+int RunMigrateStatus(const Args& args) {
+  DiagnosticSink sink(nullptr, UseColor(args, STDERR_FILENO));
+  sink.ShowErrorsOnly();
+  std::int64_t wait = 0;
+  if (!go::ParseGoDuration(args.migrate.wait, wait)) {
+    sink.Error({base::ErrorCode::kInvalid, "--wait: expected a duration such as 90s or 5m"});
+    return kExitInput;
+  }
+  base::Arena arena;
+  MigrationSite site(args, sink);
+  if (!site.Connect()) return kExitInput;
+  const auto start = std::chrono::steady_clock::now();
+  base::Result<MigrationVerdict> verdict = JudgeMigration(args, site, arena);
+  for (std::string told;
+       std::chrono::steady_clock::now() - start < std::chrono::nanoseconds(wait);) {
+    if (verdict.ok() ? verdict->obstacles.empty() : !background::IsTransient(verdict.error()))
+      break;
+    const std::string reason = verdict.ok() ? verdict->obstacles.front() : verdict.error().message;
+    if (reason != told)
+      std::fprintf(stderr, "waiting: %s\n", report::PrintableLine(reason).c_str());
+    told = reason;
+    std::this_thread::sleep_for(std::chrono::seconds(1));
+    arena.Reset();
+    verdict = JudgeMigration(args, site, arena);
+  }
+  if (!verdict.ok()) {
+    sink.Error(verdict.error());
+    return kExitInput;
+  }
+  const migrate::Installation& found = verdict->found;
+  if (verdict->step == migrate::Step::kEnforce && verdict->status.observes &&
+      found.kyverno[migrate::Component::kAdmission]) {
+    const migrate::Survey* survey = site.Survey(found);
+    if (survey == nullptr) return kExitInput;
+    for (std::string& obstacle : PolicyObstacles(*survey, found.portcullis.webhook->program()))
+      verdict->obstacles.push_back(std::move(obstacle));
+  }
+  PrintMigrationStatus(args, *verdict);
+  const bool has_problems = args.migrate.step.empty() && !verdict->status.Problems().empty();
+  return verdict->obstacles.empty() && !has_problems ? kExitClean : kExitFindings;
+}
+
+}  // namespace portcullis::cli

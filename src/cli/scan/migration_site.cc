@@ -1,0 +1,47 @@
+#include "cli/scan/migration_site.h"
+
+#include <utility>
+
+namespace portcullis::cli {
+namespace {
+
+world::Options MigrationWorld(const Args& args) {
+  world::Options out;
+  out.clock = std::make_shared<provider::FixedClock>(RunTime(args));
+  return out;
+}
+
+}  // namespace
+
+MigrationSite::MigrationSite(Args args, DiagnosticSink& sink)
+    : args_(std::move(args)), sink_(sink), inputs_(MigrationWorld(args_), unshown_) {
+  args_.scan.enabled = args_.scan.cluster_policies = args_.serve.kyverno_compat = true;
+}
+
+bool MigrationSite::Connect() {
+  cluster_ = LiveCluster::Connect(args_, sink_);
+  return cluster_ != nullptr;
+}
+
+base::Result<migrate::Installation> MigrationSite::ReadInstallation(base::Arena& arena) {
+  return migrate::ReadInstallation(cluster_->client(), args_.migrate.kyverno_namespace,
+                                   args_.migrate.ns, arena);
+}
+
+const migrate::Survey* MigrationSite::Survey(const migrate::Installation& found) {
+  migrate::Survey& survey = survey_.emplace(cluster_->client(), found);
+  if (const base::Result<void> read = survey.Read(); !read.ok()) {
+    sink_.Error(read.error());
+    return nullptr;
+  }
+  args_.serve.kyverno_config = found.kyverno.ns + "/" + found.kyverno.ConfigMapName();
+  args_.excluded_namespaces = {found.portcullis.ns};
+  args_.serve.exception_namespaces = survey.exception_namespaces;
+  // A scan takes an empty list for all namespaces.
+  if (survey.exception_namespaces.empty()) args_.serve.exception_namespaces = {"-"};
+  cluster_->Load(inputs_);
+  survey.SetPolicies(inputs_.builder(), cluster_->view());
+  return sink_.errors() == 0 ? &survey : nullptr;
+}
+
+}  // namespace portcullis::cli

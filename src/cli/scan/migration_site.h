@@ -1,0 +1,40 @@
+#ifndef PORTCULLIS_CLI_SCAN_MIGRATION_SITE_H_
+#define PORTCULLIS_CLI_SCAN_MIGRATION_SITE_H_
+
+// The cluster of `migrate plan` and `migrate status`, with its policies loaded as the planned
+// server would load them. One thread.
+
+#include <memory>
+#include <optional>
+
+#include "cli/run/inputs.h"
+#include "cli/scan/live_cluster.h"
+#include "migrate/survey.h"
+
+namespace portcullis::cli {
+
+class MigrationSite {
+ public:
+  // `sink` is borrowed, and gets what cannot be read.
+  MigrationSite(Args args, DiagnosticSink& sink);
+
+  // False after an error.
+  bool Connect();
+  LiveCluster& cluster() { return *cluster_; }
+  base::Result<migrate::Installation> ReadInstallation(base::Arena& arena);
+  // Call it once. `found` is borrowed, and has Kyverno's admission controller. Null after an error.
+  const migrate::Survey* Survey(const migrate::Installation& found);
+
+ private:
+  Args args_;  // the cluster sees later changes
+  DiagnosticSink& sink_;
+  // A policy that does not load is a finding, and not an error of the run.
+  DiagnosticSink unshown_{nullptr, false, nullptr};
+  Inputs inputs_;
+  std::shared_ptr<LiveCluster> cluster_;
+  std::optional<migrate::Survey> survey_;
+};
+
+}  // namespace portcullis::cli
+
+#endif  // PORTCULLIS_CLI_SCAN_MIGRATION_SITE_H_

@@ -1,0 +1,1 @@
+pc_library(migrate DEPS pc_background)

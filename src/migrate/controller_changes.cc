@@ -1,0 +1,109 @@
+#include "migrate/controller_changes.h"
+
+#include <algorithm>
+#include <cstddef>
+#include <string>
+
+#include "background/plan.h"
+#include "background/reports/results.h"
+#include "background/triggers/downstream.h"
+
+namespace portcullis::migrate {
+namespace {
+
+using background::GenerateLabel;
+using background::TriggerRule;
+
+// Why the object would no longer follow its rule; empty if it would.
+std::string_view WhyUnsynchronized(const TriggerRule& rule, const Value& object) {
+  if (rule.MatchesEvents()) return {};  // no stored object stands for its trigger in either engine
+  if (rule.reads_requester || rule.reads_old_object)
+    return "it reads the requester or the old object, which Portcullis does not know for what "
+           "Kyverno generated. These objects are not restored or updated until their trigger is";
+  const std::string_view ns = GenerateLabel(object, "trigger-kind") == "Namespace"
+                                  ? MetadataField(object, "namespace")
+                                  : GenerateLabel(object, "trigger-namespace");
+  if (ns == "kube-system" || ns == "kube-node-lease")
+    return "the triggers of these objects are in a namespace that Portcullis excludes, so they are "
+           "no longer synchronized";
+  return {};
+}
+
+base::Result<void> FindUnsynchronized(const Survey& survey, const background::ApiResource& resource,
+                                      Findings& findings) {
+  const std::vector<TriggerRule>& rules = survey.catalog().rules();
+  return survey.client.List(
+      resource, {.label_selector = background::kPolicyNameLabel, .metadata_only = true},
+      [&](const Value& object) {
+        const auto rule = std::ranges::find(
+            rules, background::Owner::Of(object, survey.catalog()).rule, &TriggerRule::id);
+        if (rule == rules.end() || !rule->synchronizes) return true;
+        const background::Subject subject{
+            {}, resource.kind, std::string(MetadataField(object, "namespace")), NameOf(object), {}};
+        if (const std::string_view why = WhyUnsynchronized(*rule, object); !why.empty())
+          findings.Attention("not-synchronized", rule->policy->Describe(), std::string(why),
+                             subject.Describe());
+        return true;
+      });
+}
+
+}  // namespace
+
+void FindControllerChanges(const Survey& survey, Findings& findings,
+                           const std::function<void(const Value&)>& progress,
+                           const std::function<void(const base::Error&)>& unreadable) {
+  background::PlanSink sink;
+  sink.includes = [&](const Value& object) {
+    progress(object);
+    return true;
+  };
+  sink.problem = [&](const std::string& cause, const base::Error& error) {
+    if (background::IsTransient(error) || error.code == base::ErrorCode::kForbidden)
+      return unreadable({error.code, cause + ": " + error.message});
+    const std::size_t at = cause.find(", for ");
+    findings.Attention(
+        "rule-fails", cause.substr(0, at), "it would fail; scan --plan shows each error",
+        (at == std::string::npos ? "" : cause.substr(at + 6) + ": ") + error.message);
+  };
+
+  controllers::Selection writers = survey.controllers;
+  writers.cleanup = writers.ttl = false;
+  sink.change = [&](const std::string& cause, const background::Change& change) {
+    constexpr std::string_view kVerbs[] = {"create", "update", "delete"};
+    findings.Attention("controller-change", cause,
+                       "the controllers would " +
+                           std::string(kVerbs[static_cast<std::size_t>(change.verb)]) +
+                           " these objects; scan --plan shows the changes",
+                       change.object.Describe());
+  };
+  PlanChanges(survey.client, *survey.view, writers, sink);
+
+  // Kyverno would delete the same at its next run.
+  controllers::Selection deleters = survey.controllers;
+  deleters.generate = deleters.mutate_existing = false;
+  sink.change = [&](const std::string& cause, const background::Change& change) {
+    const background::ApiResource& resource = *change.object.resource;
+    if (survey.grants.Allows(Component::kCleanup, {"delete", resource.group, resource.plural,
+                                                   change.object.ns, change.object.name}))
+      findings.Note("deletion-due", cause, "these objects will be deleted when that is due",
+                    change.object.Describe());
+  };
+  PlanChanges(survey.client, *survey.view, deleters, sink);
+
+  const std::vector<TriggerRule>& rules = survey.catalog().rules();
+  if (!writers.generate || std::ranges::none_of(rules, &TriggerRule::synchronizes)) return;
+  for (const TriggerRule& rule : rules) {
+    if (rule.synchronizes && rule.on_existing && rule.is_volatile)
+      findings.Note(
+          "rollback-regenerates", rule.policy->Describe(),
+          "it uses random values or the time. Whenever Kyverno starts, also in a rollback, "
+          "it gives the generated objects new values");
+  }
+  for (const background::ResourcePtr& resource : survey.client.resources()->all()) {
+    if (!background::IsSearchedForLabels(*resource)) continue;
+    if (const auto found = FindUnsynchronized(survey, *resource, findings); !found.ok())
+      unreadable(found.error());
+  }
+}
+
+}  // namespace portcullis::migrate

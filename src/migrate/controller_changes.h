@@ -1,0 +1,21 @@
+#ifndef PORTCULLIS_MIGRATE_CONTROLLER_CHANGES_H_
+#define PORTCULLIS_MIGRATE_CONTROLLER_CHANGES_H_
+
+// What the controllers of Portcullis would do first after a cut-over, and which generated objects
+// they would not keep synchronized. Blocks.
+
+#include <functional>
+
+#include "migrate/findings.h"
+#include "migrate/survey.h"
+
+namespace portcullis::migrate {
+
+// `progress` sees each trigger. `unreadable` gets what could not be read.
+void FindControllerChanges(const Survey& survey, Findings& findings,
+                           const std::function<void(const Value&)>& progress,
+                           const std::function<void(const base::Error&)>& unreadable);
+
+}  // namespace portcullis::migrate
+
+#endif  // PORTCULLIS_MIGRATE_CONTROLLER_CHANGES_H_

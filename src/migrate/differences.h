@@ -1,0 +1,29 @@
+#ifndef PORTCULLIS_MIGRATE_DIFFERENCES_H_
+#define PORTCULLIS_MIGRATE_DIFFERENCES_H_
+
+// What would behave differently under Portcullis, as far as Kyverno's settings and the texts of
+// the policies tell (docs/differences.md). Blocks.
+
+#include <map>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "migrate/findings.h"
+#include "migrate/survey.h"
+
+namespace portcullis::migrate {
+
+// The Kyverno policies that do not load, each with its first error.
+std::vector<std::pair<std::string, std::string>> BrokenPolicies(const Survey& survey);
+
+base::Result<void> FindSettingDifferences(const Survey& survey, Findings& findings);
+
+// An object that a policy applies to, by the policy's description.
+using Examples = std::map<std::string, std::string>;
+base::Result<void> FindPolicyDifferences(const Survey& survey, const Examples& examples,
+                                         Findings& findings);
+
+}  // namespace portcullis::migrate
+
+#endif  // PORTCULLIS_MIGRATE_DIFFERENCES_H_

@@ -1,0 +1,68 @@
+#ifndef PORTCULLIS_MIGRATE_FINDINGS_H_
+#define PORTCULLIS_MIGRATE_FINDINGS_H_
+
+// What `migrate plan` tells about an installation (docs/migrate.md). One thread.
+
+#include <algorithm>
+#include <compare>
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+namespace portcullis::migrate {
+
+enum class Level : std::uint8_t {
+  kAttention,  // the user has to decide or change something
+  kNote,       // the plan takes care of it, or it is harmless
+};
+
+struct Finding {
+  Level level = Level::kAttention;
+  std::string_view code;
+  std::string subject;  // "ClusterPolicy add-quota"
+  std::string message;
+
+  auto operator<=>(const Finding&) const = default;
+};
+
+class Findings {
+ public:
+  struct Objects {
+    std::size_t count = 0;
+    std::vector<std::string> first;
+  };
+
+  // Equal findings become one, with all their objects.
+  void Add(Finding finding, std::string object = {}) {
+    constexpr std::size_t kMaxObjects = 10;
+    Objects& objects = all_[std::move(finding)];
+    if (object.empty() || std::ranges::count(objects.first, object) != 0) return;
+    ++objects.count;
+    if (objects.first.size() < kMaxObjects) objects.first.push_back(std::move(object));
+  }
+  void Attention(std::string_view code, std::string subject, std::string message,
+                 std::string object = {}) {
+    Add({Level::kAttention, code, std::move(subject), std::move(message)}, std::move(object));
+  }
+  void Note(std::string_view code, std::string subject, std::string message,
+            std::string object = {}) {
+    Add({Level::kNote, code, std::move(subject), std::move(message)}, std::move(object));
+  }
+
+  const std::map<Finding, Objects>& all() const { return all_; }
+  std::size_t Count(Level level) const {
+    return static_cast<std::size_t>(
+        std::ranges::count_if(all_, [level](const auto& one) { return one.first.level == level; }));
+  }
+
+ private:
+  std::map<Finding, Objects> all_;
+};
+
+}  // namespace portcullis::migrate
+
+#endif  // PORTCULLIS_MIGRATE_FINDINGS_H_

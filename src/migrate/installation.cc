@@ -1,0 +1,218 @@
+#include "migrate/installation.h"
+
+#include <algorithm>
+#include <charconv>
+#include <cstddef>
+#include <set>
+
+#include "base/join.h"
+#include "go/text.h"
+
+namespace portcullis::migrate {
+namespace {
+
+constexpr std::string_view kReleaseAnnotation = "meta.helm.sh/release-name";
+constexpr std::string_view kVersionLabel = "app.kubernetes.io/version";
+constexpr std::string_view kComponentLabel = "app.kubernetes.io/component";
+
+// The Deployments with these labels that `wanted` accepts, all of one namespace.
+base::Result<std::vector<Deployment>> FindDeployments(background::ClusterClient& client,
+                                                      const std::string& ns,
+                                                      std::string_view selector,
+                                                      bool (*wanted)(const Deployment&),
+                                                      const std::string& engine,
+                                                      const std::string& flag, base::Arena& arena) {
+  std::vector<Deployment> out;
+  std::set<std::string> namespaces;
+  PC_TRY(ListAll(client, "apps", "deployments", {.ns = ns, .label_selector = selector},
+                 [&](const Value& object) {
+                   if (!wanted({object})) return;
+                   out.push_back({doc::DeepCopy(arena, object)});
+                   namespaces.emplace(MetadataField(object, "namespace"));
+                 }));
+  if (namespaces.size() <= 1) return out;
+  return base::Error(base::ErrorCode::kTooMany, engine + " is installed in several namespaces (" +
+                                                    base::Join(namespaces) + "); choose one with " +
+                                                    flag);
+}
+
+base::Result<Kyverno> ReadKyverno(background::ClusterClient& client, const std::string& ns,
+                                  base::Arena& arena) {
+  // Releases before 1.10 have one Deployment.
+  std::string selector(kKyvernoPods);
+  selector.insert(selector.size() - 1, ",kyverno");
+  PC_ASSIGN(
+      const std::vector<Deployment> found,
+      FindDeployments(
+          client, ns, selector, [](const Deployment& one) { return one.program().is_kyverno(); },
+          "Kyverno", "--kyverno-namespace", arena));
+  const bool was_stopped_by_hand = std::ranges::all_of(found, [](const Deployment& one) {
+    return one.replicas() == 0 && AnnotationOf(one.object, kReplicasAnnotation).empty();
+  });
+  Kyverno out;
+  for (Deployment deployment : found) {
+    const std::string_view label = LabelsOf(deployment.object).StringAt(kComponentLabel);
+    const auto* component = std::ranges::find(kComponents, label, ComponentName);
+    if (component == kComponents.end())
+      return base::Error(base::ErrorCode::kUnsupported,
+                         Describe(deployment.object) +
+                             " is a Kyverno older than 1.10; upgrade it before you migrate");
+    std::optional<Deployment>& place = out.deployments[static_cast<std::size_t>(*component)];
+    if (place)
+      return base::Error(base::ErrorCode::kTooMany,
+                         Describe(place->object) + " and " + Describe(deployment.object) +
+                             " are both Kyverno's " + std::string(label));
+    deployment.is_used = was_stopped_by_hand || deployment.replicas() != 0 ||
+                         *component == Component::kAdmission ||
+                         !AnnotationOf(deployment.object, kReplicasAnnotation).empty();
+    out.ns = MetadataField(deployment.object, "namespace");
+    place = deployment;
+  }
+  return out;
+}
+
+}  // namespace
+
+Program::Program(const Value& pod_spec) {
+  for (const Value& container : doc::Items(pod_spec, "containers")) {
+    container_ = container;
+    if (is_kyverno() || container.StringAt("name") == "portcullis") return;
+  }
+  container_ = Value::EmptyMap();
+}
+
+std::vector<std::string> Program::FlagValues(std::string_view name) const {
+  std::vector<std::string> words = StringsAt(container_, "command");
+  for (std::string& word : StringsAt(container_, "args")) words.push_back(std::move(word));
+  std::vector<std::string> out;
+  for (std::size_t i = 0; i < words.size(); ++i) {
+    if (!words[i].starts_with('-')) continue;
+    const std::string word = words[i].substr(words[i].starts_with("--") ? 2 : 1);
+    const std::size_t equals = word.find('=');
+    if (word.substr(0, equals) != name) continue;
+    const bool has_next = i + 1 < words.size() && !words[i + 1].starts_with('-');
+    out.push_back(equals != std::string::npos ? word.substr(equals + 1)
+                  : has_next                  ? words[i + 1]
+                                              : "true");
+  }
+  return out;
+}
+
+std::string Program::Flag(std::string_view name, std::string_view otherwise) const {
+  const std::vector<std::string> values = FlagValues(name);
+  return values.empty() ? std::string(otherwise) : values.back();
+}
+
+bool Program::Switch(std::string_view name, bool otherwise, std::string_view variable) const {
+  const std::string word = go::ToLower(Flag(name, Variable(variable)));
+  return word.empty() ? otherwise : word == "true" || word == "t" || word == "1";
+}
+
+bool Program::HasVariable(std::string_view name) const {
+  return std::ranges::any_of(doc::Items(container_, "env"),
+                             [name](const Value& one) { return one.StringAt("name") == name; });
+}
+
+std::string_view Program::Variable(std::string_view name, std::string_view otherwise) const {
+  for (const Value& one : doc::Items(container_, "env")) {
+    if (one.StringAt("name") == name) otherwise = one.StringAt("value", otherwise);
+  }
+  return otherwise;
+}
+
+std::int64_t Deployment::UsualReplicas() const {
+  std::int64_t count = replicas();
+  const std::string_view noted = AnnotationOf(object, kReplicasAnnotation);
+  if (count == 0) std::from_chars(noted.begin(), noted.end(), count);
+  return std::max<std::int64_t>(count, 1);
+}
+
+bool Deployment::IsAvailable() const {
+  return replicas() != 0 && background::IntegerAt(object, {"status", "availableReplicas"}) != 0;
+}
+
+bool Deployment::IsRolledOut() const {
+  const auto status = [this](std::string_view field) {
+    return background::IntegerAt(object, {"status", field});
+  };
+  return IsAvailable() &&
+         status("observedGeneration") >=
+             background::IntegerAt(object, {"metadata", "generation"}) &&
+         status("updatedReplicas") >= replicas() &&
+         status("replicas") == status("updatedReplicas") &&
+         status("availableReplicas") >= replicas();
+}
+
+std::string_view ComponentName(Component component) {
+  constexpr std::string_view kNames[] = {"admission-controller", "background-controller",
+                                         "cleanup-controller", "reports-controller"};
+  return kNames[static_cast<std::size_t>(component)];
+}
+
+Program Kyverno::ProgramOf(Component component) const {
+  return Uses(component) ? (*this)[component]->program() : Program(Value::EmptyMap());
+}
+
+std::string Kyverno::Version() const {
+  std::string_view image = admission().program().container().StringAt("image");
+  image = image.substr(0, image.find('@'));
+  const std::size_t colon = image.find_last_of(":/");
+  if (colon == std::string_view::npos || image[colon] != ':') return "unknown";
+  return std::string(image.substr(colon + (image.substr(colon).starts_with(":v") ? 2 : 1)));
+}
+
+std::string Kyverno::ConfigMapName() const {
+  return std::string(admission().program().Variable("INIT_CONFIG", "kyverno"));
+}
+
+std::string Kyverno::Release() const {
+  return std::string(AnnotationOf(admission().object, kReleaseAnnotation));
+}
+
+std::string_view Kyverno::Synchronizer() const {
+  std::string_view out;
+  // Argo CD may track by a label that Helm sets too, so its field manager counts as well.
+  ForEachMember(MapAt(admission().object, "metadata"), [&](std::string_view key, const Value& one) {
+    if (key == "manager" && one.is_string()) key = one.as_string();
+    if (key.starts_with("argocd")) out = "Argo CD";
+    if (key.ends_with(".toolkit.fluxcd.io/name")) out = "Flux";
+  });
+  return out;
+}
+
+bool Kyverno::Owns(const Value& object) const {
+  const Value ours = LabelsOf(admission().object);
+  const auto agrees = [&](std::string_view label) {
+    return LabelsOf(object).StringAt(label) == ours.StringAt(label);
+  };
+  const std::string release = Release();
+  return (!release.empty() || !ours.StringAt(kVersionLabel).empty()) &&
+         agrees("app.kubernetes.io/instance") && agrees("app.kubernetes.io/part-of") &&
+         agrees(kVersionLabel) &&
+         (AnnotationOf(object, kReleaseAnnotation) == release ||
+          !AnnotationOf(object, "helm.sh/hook").empty());
+}
+
+base::Result<Installation> ReadInstallation(background::ClusterClient& client,
+                                            const std::string& kyverno_namespace,
+                                            const std::string& portcullis_namespace,
+                                            base::Arena& arena) {
+  Installation out;
+  PC_ASSIGN(out.kyverno, ReadKyverno(client, kyverno_namespace, arena));
+  PC_ASSIGN(const std::vector<Deployment> own,
+            FindDeployments(
+                client, portcullis_namespace, "app.kubernetes.io/part-of=portcullis",
+                [](const Deployment& one) {
+                  return one.name() == "portcullis" || one.name() == "portcullis-controllers";
+                },
+                "Portcullis", "--namespace", arena));
+  out.portcullis.ns = portcullis_namespace.empty() ? "portcullis" : portcullis_namespace;
+  for (const Deployment& deployment : own) {
+    out.portcullis.ns = MetadataField(deployment.object, "namespace");
+    (deployment.name() == "portcullis" ? out.portcullis.webhook : out.portcullis.worker) =
+        deployment;
+  }
+  return out;
+}
+
+}  // namespace portcullis::migrate

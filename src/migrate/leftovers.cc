@@ -1,0 +1,139 @@
+#include "migrate/leftovers.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "migrate/policy_uses.h"
+
+namespace portcullis::migrate {
+namespace {
+
+// The kinds of Kyverno's chart, apart from Deployments and those that hold users' data.
+constexpr std::pair<std::string_view, std::string_view> kChartResources[] = {
+    {"", "services"},
+    {"", "serviceaccounts"},
+    {"autoscaling", "horizontalpodautoscalers"},
+    {"batch", "jobs"},
+    {"cert-manager.io", "certificates"},
+    {"cert-manager.io", "issuers"},
+    {"flowcontrol.apiserver.k8s.io", "flowschemas"},
+    {"flowcontrol.apiserver.k8s.io", "prioritylevelconfigurations"},
+    {"monitoring.coreos.com", "prometheusrules"},
+    {"monitoring.coreos.com", "servicemonitors"},
+    {"networking.k8s.io", "networkpolicies"},
+    {"policy", "poddisruptionbudgets"},
+    {kRbacGroup, "clusterrolebindings"},
+    {kRbacGroup, "clusterroles"},
+    {kRbacGroup, "rolebindings"},
+    {kRbacGroup, "roles"},
+};
+
+base::Result<void> FindChartObjects(const Survey& survey, Leftovers& out, Findings& findings) {
+  const Kyverno& kyverno = survey.kyverno;
+  std::string selector = "app.kubernetes.io/part-of=";
+  selector += LabelsOf(kyverno.admission().object).StringAt("app.kubernetes.io/part-of");
+  for (const auto& [group, plural] : kChartResources) {
+    const background::ResourcePtr resource = survey.client.resources()->Find(group, {}, plural);
+    if (resource == nullptr) continue;
+    const bool is_anywhere = !resource->namespaced || group == "monitoring.coreos.com";
+    PC_TRY(survey.client.List(
+        *resource,
+        {.ns = is_anywhere ? std::string_view() : kyverno.ns, .label_selector = selector},
+        [&](const Value& object) {
+          if (!kyverno.Owns(object)) return true;
+          if (resource->kind == "ClusterRole" && survey.grants.IsStillBound(NameOf(object))) {
+            findings.Note("kept", "RBAC", "the uninstall keeps these roles, which you have bound",
+                          Describe(object));
+          } else {
+            out.objects[std::string(MetadataField(object, "namespace"))].insert(
+                resource->name() + "/" + NameOf(object));
+          }
+          return true;
+        }));
+  }
+  return {};
+}
+
+// What Kyverno's programs create themselves, and the settings of their metrics.
+void AddRuntimeObjects(const Kyverno& kyverno, std::set<std::string>& out) {
+  for (const Component component : kComponents) {
+    if (!kyverno[component]) continue;
+    const Program program = kyverno[component]->program();
+    for (const std::string_view flag : {"caSecretName", "tlsSecretName"}) {
+      if (const std::string name = program.Flag(flag); !name.empty()) out.insert("secrets/" + name);
+    }
+    const std::string metrics(program.Variable("METRICS_CONFIG"));
+    if (!metrics.empty() && metrics != kyverno.ConfigMapName()) out.insert("configmaps/" + metrics);
+  }
+  for (const std::string name :
+       {"kyverno", "kyverno-background-controller", "kyverno-cleanup-controller", "kyverno-health",
+        "kyverno-reports-controller", "kyvernopre", "kyvernopre-lock"})
+    out.insert("leases.coordination.k8s.io/" + name);
+}
+
+void TellWhatStays(const Survey& survey, Findings& findings) {
+  const std::string& ns = survey.kyverno.ns;
+  const auto keep = [&](std::string object) {
+    findings.Note("kept", "Namespace " + ns,
+                  "the uninstall keeps it. Do not delete it while Portcullis uses these objects",
+                  std::move(object));
+  };
+  const auto keep_named = [&](std::string kind, std::string_view name) {
+    keep(kind.append(" ").append(ns).append("/").append(name));
+  };
+  const auto keep_secret = [&](const std::string& name) {
+    if (!Contains(name, "/") || name.starts_with(ns + "/"))
+      keep_named("Secret", name.substr(name.find('/') + 1));
+  };
+  if (!survey.config.is_null()) keep(Describe(survey.config));
+  for (const std::string& name :
+       CommaItems(survey.kyverno.admission().program().Flag("imagePullSecrets")))
+    keep_secret(name);
+  for (const Value& document : survey.documents) {
+    const std::string_view own = MetadataField(document, "namespace");
+    if (own == ns) keep(Describe(document));
+    if (!own.empty()) continue;
+    std::ranges::for_each(UsesOf(document).secrets, keep_secret);
+    ForEachMember(MapAt(document, "spec"), [&](std::string_view key, const Value& value) {
+      if (const Value clone = MapAt(value, "clone"); clone.StringAt("namespace") == ns)
+        keep_named(std::string(value.StringAt("kind")), clone.StringAt("name"));
+      if (key == "configMap" && value.StringAt("namespace") == ns)
+        keep_named("ConfigMap", value.StringAt("name"));
+      const bool reads_there = key == "expression" && value.is_string() &&
+                               Contains(value.as_string(), "resource.") &&
+                               (Contains(value.as_string(), "'" + ns + "'") ||
+                                Contains(value.as_string(), '"' + ns + '"'));
+      if (reads_there || (key == "cloneList" && value.StringAt("namespace") == ns))
+        keep("the objects that " + Describe(document) + " reads");
+    });
+  }
+}
+
+}  // namespace
+
+base::Result<Leftovers> FindLeftovers(const Survey& survey, Findings& findings) {
+  Leftovers out;
+  PC_TRY(FindChartObjects(survey, out, findings));
+  AddRuntimeObjects(survey.kyverno, out.objects[survey.kyverno.ns]);
+  TellWhatStays(survey, findings);
+  std::set<std::string> seen;
+  for (const background::ResourcePtr& resource : survey.client.resources()->all()) {
+    const std::string& group = resource->group;
+    if (!seen.insert(resource->name()).second) continue;
+    if (group == "reports.kyverno.io" || resource->name() == "updaterequests.kyverno.io") {
+      out.work_items.push_back(resource->name());
+    } else if (group == "kyverno.io" || group == "policies.kyverno.io") {
+      out.policy_kinds.push_back(resource->name());
+    }
+  }
+  PC_TRY(ListAll(survey.client, "apiextensions.k8s.io", "customresourcedefinitions",
+                 {.metadata_only = true}, [&](const Value& definition) {
+                   const std::string name = NameOf(definition);
+                   if (name.ends_with(".kyverno.io") || name.ends_with(".wgpolicyk8s.io") ||
+                       name.ends_with(".openreports.io"))
+                     out.definitions.push_back(name);
+                 }));
+  return out;
+}
+
+}  // namespace portcullis::migrate

@@ -1,0 +1,199 @@
+#include "migrate/object_checks.h"
+
+#include <algorithm>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "base/join.h"
+#include "migrate/policy_uses.h"
+
+namespace portcullis::migrate {
+namespace {
+
+using background::ApiResource;
+using background::PolicyEntry;
+using policy::Outcome;
+
+constexpr std::string_view kRepeated =
+    "While both engines enforce, an object gets this change twice; make the policy check whether "
+    "it is already present";
+
+// "pass" stands for all outcomes that let an object through without a finding.
+std::string VerdictOf(const std::set<std::string>& outcomes) {
+  if (outcomes.contains("error")) return "error";
+  return outcomes.contains("fail") || outcomes.contains("warn") ? "fail" : "pass";
+}
+
+std::string OutcomesText(const std::set<std::string>& outcomes) {
+  return outcomes.empty() ? "no result" : base::Join(outcomes, ",");
+}
+
+std::int64_t ChangedAt(const Value& object) {
+  return std::max(background::CreationOf(object).seconds,
+                  background::LastWriteOf(object).by_anyone);
+}
+
+// Whether a JSON Patch appends to a list, and nothing looks like a test for the item.
+bool AppendsBlindly(const Value& spec) {
+  bool appends = false;
+  bool is_guarded = false;
+  ForEachMember(spec, [&](std::string_view key, const Value& value) {
+    is_guarded = is_guarded || key == "preconditions" || key == "matchConditions";
+    if (!value.is_string() || (key != "patchesJson6902" && key != "expression")) return;
+    const std::string text = std::string(value.as_string()) + "\n";
+    appends = appends || Contains(text, "/-\"") || Contains(text, "/-'") || Contains(text, "/-\n");
+    is_guarded = is_guarded || Contains(text, ".exists(") || Contains(text, ".all(");
+  });
+  return appends && !is_guarded;
+}
+
+}  // namespace
+
+ObjectChecks::ObjectChecks(const Survey& survey, bool has_registry, Findings& findings)
+    : survey_(survey),
+      has_registry_(has_registry),
+      findings_(findings),
+      evaluator_(survey.client, *survey.view, background::Evaluator::Use::kReport) {
+  for (const PolicyEntry& policy : survey.catalog().policies()) {
+    if (Needs(policy)) mutations_[&policy];
+  }
+}
+
+bool ObjectChecks::Needs(const PolicyEntry& policy) {
+  return policy.Has(policy::RuleType::kMutate) && !policy.info->background_only &&
+         policy.info->type->family != policy::Family::kNative;
+}
+
+base::Result<void> ObjectChecks::AddObject(const ApiResource& resource, const Value& object,
+                                           std::span<const background::Finding> scanned) {
+  resource_ = &resource;
+  for (const background::Finding& finding : scanned) {
+    if (finding.outcome == Outcome::kSkip) continue;
+    // The differences of mutations are about Pod controllers that they would change.
+    const bool is_best = finding.type != policy::RuleType::kMutate ||
+                         (resource.kind != "Pod" && finding.outcome != Outcome::kPass);
+    const auto [known, is_new] = is_example_final_.try_emplace(finding.policy, is_best);
+    if (!is_new && (known->second || !is_best)) continue;
+    known->second = is_best;
+    examples_[finding.policy->Describe()] = Describe(object);
+  }
+  return mutations_.empty() ? base::Result<void>() : CheckMutations(resource, object);
+}
+
+base::Result<Value> ObjectChecks::Mutate(const PolicyEntry& policy, const ApiResource& resource,
+                                         const Value& object, base::Arena& arena) {
+  engine::Options options;
+  options.part = engine::Part::kMutation;
+  options.reinvoke = false;
+  options.only = [&](const policy::PolicyInfo& info) { return &info == policy.info; };
+  PC_ASSIGN(const engine::Answer answer,
+            evaluator_.Evaluate(background::RequestFor(resource, object), options));
+  return answer.allowed && answer.mutated ? doc::DeepCopy(arena, answer.object) : Value();
+}
+
+base::Result<void> ObjectChecks::CheckMutations(const ApiResource& resource, const Value& object) {
+  constexpr std::size_t kMaxTries = 5;
+  const auto is_open = [&](const policy::PolicyInfo& info) {
+    const auto found = mutations_.find(survey_.catalog().Find(info));
+    return found != mutations_.end() && !found->second.repeats && found->second.tries < kMaxTries;
+  };
+  // One evaluation finds the policies that change this object.
+  engine::Options options;
+  options.purpose = policy::Purpose::kReport;
+  options.part = engine::Part::kMutation;
+  options.reinvoke = false;
+  options.only = is_open;
+  const match::AdmissionRequest request = background::RequestFor(resource, object);
+  PC_ASSIGN(const engine::Answer answer, evaluator_.Evaluate(request, options));
+  if (!answer.mutated) return {};
+  std::set<const PolicyEntry*> applied;
+  for (const policy::ResultRow& row : answer.rows) {
+    if (row.outcome == Outcome::kPass && is_open(*row.policy))
+      applied.insert(survey_.catalog().Find(*row.policy));
+  }
+  for (const PolicyEntry* policy : applied) {
+    base::Arena arena;
+    PC_ASSIGN(const Value once, Mutate(*policy, resource, object, arena));
+    if (once.is_null()) continue;
+    PC_ASSIGN(const Value twice, Mutate(*policy, resource, once, arena));
+    Mutation& mutation = mutations_[policy];
+    ++mutation.tries;
+    mutation.repeats = !twice.is_null();
+    examples_.try_emplace(policy->Describe(), Describe(object));
+    if (mutation.repeats)
+      findings_.Attention("not-idempotent", policy->Describe(),
+                          "it changes an object every time it runs. " + std::string(kRepeated),
+                          Describe(object));
+  }
+  return {};
+}
+
+std::int64_t ObjectChecks::LastChangeOf(const PolicyEntry& policy) {
+  const auto [known, is_new] = changes_.try_emplace(&policy);
+  if (is_new) {
+    // The loaded policy lacks its managedFields.
+    base::Arena arena;
+    const auto stored = background::CurrentPolicy(survey_.client, policy, arena);
+    known->second =
+        ChangedAt(stored.ok() && !stored->is_null() ? *stored : survey_.DocumentOf(policy));
+  }
+  return known->second;
+}
+
+bool ObjectChecks::IsResultExpected(const ReportComparison::Difference& difference,
+                                    std::int64_t changed) {
+  const Program reports = survey_.kyverno.ProgramOf(Component::kReports);
+  if (!survey_.controllers.reports || !reports.Switch("backgroundScan", true)) return false;
+  const auto [may_list, is_new] = may_list_.try_emplace(resource_->name());
+  if (is_new)
+    may_list->second =
+        survey_.grants.Allows(Component::kReports, {"list", resource_->group, resource_->plural});
+  constexpr std::int64_t kScanDelay = 300;
+  return may_list->second && background::IsStored(*difference.ours.begin(), survey_.tuning) &&
+         (difference.time > changed || background::NowSeconds() - changed > kScanDelay) &&
+         // Results for objects that admission never sees change no verdict.
+         !evaluator_.IsExempt(background::RequestFor(*resource_, difference.object))
+              .value_or(false);
+}
+
+bool ObjectChecks::Judge(const ReportComparison::Difference& difference) {
+  const PolicyEntry* policy = difference.policy;
+  if (policy == nullptr || difference.object.is_null() ||
+      policy->info->type->family == policy::Family::kNative ||
+      VerdictOf(difference.reported) == VerdictOf(difference.ours))
+    return false;
+  const std::int64_t changed = std::max(ChangedAt(difference.object), LastChangeOf(*policy));
+  if (difference.reported.empty() && !IsResultExpected(difference, changed)) return false;
+  const std::string object = difference.subject.Describe();
+  if (!difference.reported.empty() && difference.time != 0 && difference.time < changed) {
+    findings_.Note("report-outdated", "Reports",
+                   "these have another result, but it is older than the object or its policy. Plan "
+                   "again after Kyverno's next scan",
+                   object);
+    return false;
+  }
+  const PolicyUses uses = UsesOf(survey_.DocumentOf(*policy));
+  if ((uses.images && !has_registry_) || (uses.http && difference.ours.contains("error"))) {
+    findings_.Note("not-compared", policy->Describe(),
+                   "its results were not compared, because they need --registry or --allow-http");
+    return false;
+  }
+  const std::string& rule = difference.check.rule;
+  findings_.Attention("result-differs", policy->Describe() + (rule.empty() ? "" : ", rule " + rule),
+                      "Kyverno reports " + OutcomesText(difference.reported) +
+                          ", and Portcullis finds " + OutcomesText(difference.ours) +
+                          "; scan --compare-reports shows the messages",
+                      object);
+  return true;
+}
+
+void ObjectChecks::Finish() {
+  for (const auto& [policy, mutation] : mutations_) {
+    if (mutation.tries == 0 && AppendsBlindly(MapAt(survey_.DocumentOf(*policy), "spec")))
+      findings_.Attention("not-idempotent", policy->Describe(),
+                          "it appends to a list without a condition. " + std::string(kRepeated));
+  }
+}
+
+}  // namespace portcullis::migrate

@@ -1,0 +1,277 @@
+// The part of differences.h that is about policies and exceptions.
+
+#include <algorithm>
+#include <string>
+#include <vector>
+
+#include "autogen/generate.h"
+#include "autogen/skips.h"
+#include "controllers/native/translate.h"
+#include "go/url.h"
+#include "migrate/differences.h"
+#include "migrate/policy_uses.h"
+
+namespace portcullis::migrate {
+namespace {
+
+using background::PolicyEntry;
+
+// A documented difference that shows in one member of a policy or exception.
+struct MemberDifference {
+  std::string_view kind;  // the end of its name; empty: any
+  bool (*is_shown_by)(std::string_view key, const Value& value);
+  std::string_view message;
+};
+
+bool TextHas(const Value& value, std::string_view part) {
+  return value.is_string() && Contains(value.as_string(), part);
+}
+
+bool SelectsNamespacesByLabel(std::string_view key, const Value& value) {
+  return key == "resources" && value.Find("namespaceSelector") != nullptr &&
+         std::ranges::count(StringsAt(value, "kinds"), "Namespace") != 0;
+}
+
+// Whether a strategic merge patch has a map for which `test` holds, at any depth.
+bool PatchHas(std::string_view key, const Value& patch, bool (*test)(const Value& map)) {
+  bool is_found = false;
+  if (key == "patchStrategicMerge")
+    ForEachMember(patch, [&](std::string_view, const Value& one) {
+      is_found = is_found || (one.is_map() && test(one));
+    });
+  return is_found;
+}
+
+bool HasKeyStartingWith(const Value& map, std::string_view start) {
+  return map.is_map() && std::ranges::any_of(map.as_map(), [start](const doc::MapEntry& entry) {
+           return entry.key.is_string() && entry.key.as_string().starts_with(start);
+         });
+}
+
+bool HasSeveralAnchoredItems(const Value& map) {
+  return std::ranges::any_of(map.as_map(), [](const doc::MapEntry& entry) {
+    return entry.value.is_list() &&
+           std::ranges::count_if(entry.value.as_list(), [](const Value& item) {
+             return HasKeyStartingWith(item, "(");
+           }) > 1;
+  });
+}
+
+// An item such as {(name): "*", +(imagePullPolicy): Always}, which stands for many.
+bool AddsToEachItem(const Value& item) {
+  const std::string_view name = item.StringAt("(name)", item.StringAt("(image)"));
+  bool adds = false;
+  if (Contains(name, "*"))
+    ForEachMember(
+        item, [&](std::string_view key, const Value&) { adds = adds || key.starts_with("+("); });
+  return adds;
+}
+
+constexpr MemberDifference kMemberDifferences[] = {
+    {"",
+     [](std::string_view key, const Value& value) {
+       return PatchHas(key, value, HasSeveralAnchoredItems);
+     },
+     "all anchored items of a list are now patched; Kyverno loses all but the last"},
+    {"",
+     [](std::string_view key, const Value& value) { return PatchHas(key, value, AddsToEachItem); },
+     "+( ) in a list is now resolved for each item; Kyverno resolves it for the first and reuses "
+     "that"},
+    {"",
+     [](std::string_view key, const Value& value) {
+       return PatchHas(key, value, [](const Value& map) { return map.size() == 0; });
+     },
+     "the empty maps of its patch, such as emptyDir: {}, are now kept; Kyverno drops them"},
+    {"",
+     [](std::string_view key, const Value& value) {
+       return PatchHas(key, value, [](const Value& map) {
+         return std::ranges::any_of(doc::Items(map, "initContainers"), [](const Value& item) {
+           return HasKeyStartingWith(item, "(") || Contains(item.StringAt("name"), "element");
+         });
+       });
+     },
+     "patched init containers now keep their order; Kyverno moves them to the front"},
+    {"PolicyException",
+     [](std::string_view key, const Value& value) {
+       return key == "expression" && TextHas(value, "object.spec") &&
+              !TextHas(value, "object.kind") && !TextHas(value, "spec.template");
+     },
+     "for a Pod controller, object.spec now means its Pod template; in Kyverno it is the "
+     "controller's"},
+    {"", [](std::string_view, const Value& value) { return TextHas(value, "is_external_url("); },
+     "is_external_url resolves no host names, so it fails for them"},
+    {"",
+     [](std::string_view key, const Value& value) {
+       return key == "apiCall" && value.StringAt("method") == "POST" &&
+              !value.StringAt("urlPath").empty() &&
+              !Contains(value.StringAt("urlPath"), "accessreviews");
+     },
+     "it sends a POST to the API server, which fails unless it is an access review"},
+    {"",
+     [](std::string_view key, const Value& value) {
+       return key == "expression" && TextHas(value, "resource.Post(") &&
+              !TextHas(value, "accessreviews");
+     },
+     "it sends a POST to the API server, which fails unless it is an access review"},
+    {"",
+     [](std::string_view key, const Value& value) {
+       return key == "kinds" && TextHas(value, "Pod/status");
+     },
+     "a rule for Pod/status no longer matches requests for ephemeral containers"},
+    {"",
+     [](std::string_view key, const Value& value) {
+       return key.ends_with("ailureActionOverrides") && value.Find("namespaceSelector") != nullptr;
+     },
+     "an action override with a selector now always sees the labels of the Namespace, and its "
+     "namespaces must match as well"},
+    {"CleanupPolicy", SelectsNamespacesByLabel,
+     "its namespaceSelector now tests a Namespace's own labels; in Kyverno it holds for all"},
+    {"PolicyException", SelectsNamespacesByLabel,
+     "its namespaceSelector now tests a Namespace's own labels; in Kyverno it holds for all"},
+    {"PolicyException",
+     [](std::string_view key, const Value& value) {
+       return key == "resources" && !doc::Items(value, "operations").empty();
+     },
+     "it now exempts only its operations, which Kyverno ignores"},
+};
+
+bool IsMissedByKyverno(const autogen::Note& note) {
+  return note.outcome == autogen::Note::Outcome::kMoved &&
+         (Contains(note.before, "object.?spec") || Contains(note.before, "object['spec']") ||
+          Contains(note.before, "object[\"spec\"]"));
+}
+
+std::string FirstErrorOf(const world::PolicySource& source) {
+  if (source.report.errors.empty()) return "its kind or version is not supported";
+  const base::Error& error = source.report.errors.front();
+  return (error.path.empty() ? "" : error.path + ": ") +
+         error.message.substr(0, error.message.find('\n'));
+}
+
+bool IsKyvernoDocument(const world::PolicySource& source) {
+  return Contains(source.document.root.StringAt("apiVersion"), "kyverno.io/");
+}
+
+class PolicyChecker {
+ public:
+  PolicyChecker(const Survey& survey, const Examples& examples, Findings& findings)
+      : survey_(survey), examples_(examples), findings_(findings) {}
+
+  base::Result<void> Run() {
+    for (auto& [policy, problem] : BrokenPolicies(survey_))
+      findings_.Attention("policy-broken", policy,
+                          "Portcullis cannot load it, which blocks the cut-over: " + problem);
+    for (const world::PolicySource& source : survey_.builder->policies().all()) {
+      if (!source.loaded && source.document.kind == "PolicyException")
+        findings_.Attention("exception-broken", Describe(source.document.root),
+                            "it is invalid, so it exempts nothing: " + FirstErrorOf(source));
+      if (source.loaded && IsKyvernoDocument(source)) CheckMembers(source.document.root);
+    }
+    for (const PolicyEntry& policy : survey_.catalog().policies()) CheckPolicy(policy);
+    for (const std::string& policy : survey_.catalog().Idle(survey_.controllers))
+      findings_.Note("controller-off", policy,
+                     "Kyverno does not run its controller, so Portcullis will not either");
+    return CheckConfigMaps();
+  }
+
+ private:
+  void Tell(const std::string& subject, std::string_view message) {
+    const auto example = examples_.find(subject);
+    findings_.Attention("difference", subject, std::string(message),
+                        example == examples_.end() ? std::string() : example->second);
+  }
+
+  void CheckMembers(const Value& document) {
+    const std::string_view kind = document.StringAt("kind");
+    ForEachMember(MapAt(document, "spec"), [&](std::string_view key, const Value& value) {
+      for (const MemberDifference& one : kMemberDifferences) {
+        if (kind.ends_with(one.kind) && one.is_shown_by(key, value))
+          Tell(Describe(document), one.message);
+      }
+    });
+  }
+
+  void CheckPolicy(const PolicyEntry& policy) {
+    if (policy.info->type->family == policy::Family::kNative) return;
+    const Value document = survey_.DocumentOf(policy);
+    if (policy.Has(policy::RuleType::kVerifyImages))
+      findings_.Note("images", "Image policies",
+                     "Portcullis also verifies image volumes, and unchanged images on most updates",
+                     policy.Describe());
+    if (controllers::AsksForNativePolicy(document)) CheckNative(policy);
+    if (policy.info->type->family != policy::Family::kKyvernoCel) return;
+    base::Arena arena;
+    const autogen::Generated generated = autogen::Generate(document, arena);
+    if (!generated.refusals.empty())
+      Tell(policy.Describe(),
+           "an expression cannot be rewritten for Pod controllers, so only their Pods are checked");
+    if (policy.type != policy::RuleType::kMutate && !generated.variants.empty() &&
+        std::ranges::any_of(generated.variants.front().notes, IsMissedByKyverno))
+      Tell(policy.Describe(),
+           "for Pod controllers, object.?spec and object['spec'] now read the Pod template, so "
+           "controllers get the verdict of their Pods. Kyverno reads the controller's own spec");
+    const auto is_new = [](const autogen::Variant& variant) {
+      return variant.group != autogen::Group::kExtract &&
+             autogen::MutationEffectOf(variant) == autogen::GeneratedRule::Effect::kMutatesChanges;
+    };
+    if (policy.type == policy::RuleType::kMutate && std::ranges::any_of(generated.variants, is_new))
+      Tell(policy.Describe(),
+           "it will also mutate the Pod templates of controllers when they are created or changed. "
+           "Under Kyverno only Pods are mutated; set spec.autogen.podControllers.controllers to [] "
+           "to keep that");
+  }
+
+  // One controller of Portcullis generates both kinds.
+  void CheckNative(const PolicyEntry& policy) {
+    const Program admission = survey_.kyverno.admission().program();
+    const bool is_generated = policy.type == policy::RuleType::kMutate
+                                  ? admission.Switch("generateMutatingAdmissionPolicy", false,
+                                                     "FLAG_GENERATE_MUTATING_ADMISSION_POLICY")
+                                  : admission.Switch("generateValidatingAdmissionPolicy", true,
+                                                     "FLAG_GENERATE_VALIDATING_ADMISSION_POLICY");
+    if (!is_generated && survey_.controllers.native_policies)
+      Tell(policy.Describe(),
+           "it asks for a native policy, which Kyverno does not generate and Portcullis will. "
+           "Filters and excluded namespaces do not apply to native policies");
+  }
+
+  base::Result<void> CheckConfigMaps() {
+    for (const auto& [place, readers] : survey_.builder->reads().config_maps()) {
+      const std::string ns = place.first.empty() ? "default" : place.first;
+      base::Arena arena;
+      PC_ASSIGN(const Value config_map,
+                survey_.client.Get("/api/v1/namespaces/" + go::PathEscape(ns) + "/configmaps/" +
+                                       go::PathEscape(place.second),
+                                   arena));
+      if (!Mentions(MapAt(config_map, "data"), "{{")) continue;
+      for (const std::string& reader : readers)
+        findings_.Attention("difference", reader,
+                            "it reads a ConfigMap that has {{ }}, which Kyverno evaluates and "
+                            "Portcullis keeps as text; move the template into the policy",
+                            Describe(config_map));
+    }
+    return {};
+  }
+
+  const Survey& survey_;
+  const Examples& examples_;
+  Findings& findings_;
+};
+
+}  // namespace
+
+std::vector<std::pair<std::string, std::string>> BrokenPolicies(const Survey& survey) {
+  std::vector<std::pair<std::string, std::string>> out;
+  for (const world::PolicySource& source : survey.builder->policies().all()) {
+    if (!source.loaded && IsKyvernoDocument(source) && source.document.kind != "PolicyException")
+      out.emplace_back(Describe(source.document.root), FirstErrorOf(source));
+  }
+  return out;
+}
+
+base::Result<void> FindPolicyDifferences(const Survey& survey, const Examples& examples,
+                                         Findings& findings) {
+  return PolicyChecker(survey, examples, findings).Run();
+}
+
+}  // namespace portcullis::migrate

@@ -1,0 +1,62 @@
+#include "migrate/reading.h"
+
+#include <algorithm>
+#include <cstddef>
+
+#include "go/text.h"
+
+namespace portcullis::migrate {
+
+std::string NameOf(const Value& object) { return std::string(MetadataField(object, "name")); }
+
+std::string Describe(const Value& object) {
+  const std::string ns(MetadataField(object, "namespace"));
+  return std::string(object.StringAt("kind")) + " " + (ns.empty() ? "" : ns + "/") + NameOf(object);
+}
+
+std::string_view AnnotationOf(const Value& object, std::string_view name) {
+  return MapAt(MapAt(object, "metadata"), "annotations").StringAt(name);
+}
+
+std::vector<std::string> StringsAt(const Value& object, std::string_view list) {
+  std::vector<std::string> out;
+  for (const Value& item : doc::Items(object, list)) {
+    if (item.is_string()) out.emplace_back(item.as_string());
+  }
+  return out;
+}
+
+std::vector<std::string> CommaItems(std::string_view text) {
+  std::vector<std::string> out;
+  for (std::size_t at = 0; at < text.size();) {
+    const std::size_t end = std::min(text.find(',', at), text.size());
+    if (const std::string_view item = go::TrimSpace(text.substr(at, end - at)); !item.empty())
+      out.emplace_back(item);
+    at = end + 1;
+  }
+  return out;
+}
+
+void ForEachMember(const Value& value, const MemberVisit& visit, std::string_view key) {
+  if (value.is_list()) {
+    for (const Value& item : value.as_list()) ForEachMember(item, visit, key);
+    return;
+  }
+  visit(key, value);
+  if (!value.is_map()) return;
+  for (const auto& [name, member] : value.as_map())
+    ForEachMember(member, visit, name.is_string() ? name.as_string() : std::string_view());
+}
+
+base::Result<void> ListAll(background::ClusterClient& client, std::string_view group,
+                           std::string_view plural, const background::ListOptions& options,
+                           const std::function<void(const Value&)>& visit) {
+  const background::ResourcePtr resource = client.resources()->Find(group, {}, plural);
+  if (resource == nullptr) return {};
+  return client.List(*resource, options, [&](const Value& object) {
+    visit(object);
+    return true;
+  });
+}
+
+}  // namespace portcullis::migrate

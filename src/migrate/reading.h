@@ -1,0 +1,59 @@
+#ifndef PORTCULLIS_MIGRATE_READING_H_
+#define PORTCULLIS_MIGRATE_READING_H_
+
+// Small helpers for the API objects that a migration reads and the documents that it writes.
+
+#include <functional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "background/cluster/cluster_client.h"
+#include "background/cluster/objects.h"
+
+namespace portcullis::migrate {
+
+using background::FieldAt;
+using background::LabelsOf;
+using background::MapAt;
+using background::MapOf;
+using background::MetadataField;
+using doc::Value;
+
+inline constexpr std::string_view kRbacGroup = "rbac.authorization.k8s.io";
+
+std::string NameOf(const Value& object);
+// "Deployment shop/web".
+std::string Describe(const Value& object);
+std::string_view AnnotationOf(const Value& object, std::string_view name);
+std::vector<std::string> StringsAt(const Value& object, std::string_view list);
+// The items of "a, b", without empty ones.
+std::vector<std::string> CommaItems(std::string_view text);
+inline bool Contains(std::string_view text, std::string_view part) {
+  return text.find(part) != std::string_view::npos;
+}
+
+// Visits every value below `value` with its key. The items of a list have the key of the list.
+using MemberVisit = std::function<void(std::string_view key, const Value& value)>;
+void ForEachMember(const Value& value, const MemberVisit& visit, std::string_view key = {});
+
+template <typename Texts>
+Value TextList(base::Arena& arena, const Texts& texts) {
+  doc::ListBuilder out;
+  for (const auto& text : texts) out.Add(doc::MakeString(arena, text));
+  return out.Build(arena);
+}
+// The same, but null if there are none, so that MapOf leaves it out.
+template <typename Texts>
+Value TextListOrNull(base::Arena& arena, const Texts& texts) {
+  return texts.empty() ? Value() : TextList(arena, texts);
+}
+
+// Lists a resource in its preferred version. One that is not served has no objects. Blocks.
+base::Result<void> ListAll(background::ClusterClient& client, std::string_view group,
+                           std::string_view plural, const background::ListOptions& options,
+                           const std::function<void(const Value&)>& visit);
+
+}  // namespace portcullis::migrate
+
+#endif  // PORTCULLIS_MIGRATE_READING_H_

@@ -1,0 +1,36 @@
+#ifndef PORTCULLIS_MIGRATE_SCRIPTS_H_
+#define PORTCULLIS_MIGRATE_SCRIPTS_H_
+
+// The files of a plan. The scripts check each step with `migrate status`, and can be run again, in
+// any order, after any interruption (docs/migrate.md). Pure functions.
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "migrate/leftovers.h"
+#include "migrate/values.h"
+
+namespace portcullis::migrate {
+
+struct PlanFile {
+  std::string name;
+  std::string text;
+};
+
+// Paths are absolute. Both of the first two may be empty.
+struct ScriptOptions {
+  std::string kubeconfig;
+  std::string context;
+  std::string chart;
+};
+
+std::vector<PlanFile> PlanFiles(const Survey& survey, const ChartValues& values,
+                                const Leftovers& leftovers, const ScriptOptions& options);
+
+// The text as one word of a shell command.
+std::string ShellWord(std::string_view text);
+
+}  // namespace portcullis::migrate
+
+#endif  // PORTCULLIS_MIGRATE_SCRIPTS_H_

@@ -1,0 +1,177 @@
+// The part of differences.h that is about Kyverno's flags, ConfigMap and accounts.
+
+#include <algorithm>
+#include <string>
+#include <vector>
+
+#include "migrate/differences.h"
+#include "migrate/policy_uses.h"
+
+namespace portcullis::migrate {
+namespace {
+
+constexpr std::string_view kTestedKyverno = "1.19.";
+
+struct FlagDifference {
+  Component component;
+  std::string_view flag;
+  std::string_view variable;
+  bool usual;
+  std::string_view message;
+};
+constexpr FlagDifference kFlagDifferences[] = {
+    {Component::kAdmission, "protectManagedResources", "FLAG_PROTECT_MANAGED_RESOURCES", false,
+     "Portcullis does not deny changes of generated objects; write a policy for that"},
+    {Component::kAdmission, "excludeBootstrapResources", "", false,
+     "policies for Nodes and CertificateSigningRequests will be enforced, unless the ConfigMap "
+     "filters those kinds"},
+    {Component::kAdmission, "autoUpdateWebhooks", "", true,
+     "Portcullis derives its webhooks from the policies, so your changes of Kyverno's webhook "
+     "configurations are not carried over, and a rollback does not restore them"},
+    {Component::kReports, "backgroundScan", "", true,
+     "the reports controller of Portcullis always scans existing objects"},
+};
+
+void CheckFlags(const Survey& survey, Findings& findings) {
+  const Kyverno& kyverno = survey.kyverno;
+  if (!kyverno.Version().starts_with(kTestedKyverno))
+    findings.Attention("untested-version", "Kyverno " + kyverno.Version(),
+                       "only the migration from Kyverno " + std::string(kTestedKyverno) +
+                           "x is tested. Upgrade first, or rehearse on a staging cluster");
+  if (const std::string_view tool = kyverno.Synchronizer(); !tool.empty())
+    findings.Attention("synchronized", Describe(kyverno.admission().object),
+                       std::string(tool) +
+                           " would start Kyverno again. Suspend that before the cut-over, and run "
+                           "the scripts with KYVERNO_SYNC_SUSPENDED=yes");
+  for (const FlagDifference& one : kFlagDifferences) {
+    if (kyverno.ProgramOf(one.component).Switch(one.flag, one.usual, one.variable) != one.usual)
+      findings.Attention("setting", "--" + std::string(one.flag), std::string(one.message));
+  }
+  for (const Value& mount : doc::Items(kyverno.admission().program().container(), "volumeMounts")) {
+    if (mount.StringAt("mountPath").starts_with("/etc/ssl"))
+      findings.Attention("setting", "CA certificates",
+                         "Kyverno has its own; put those of private registries and services into "
+                         "the value registry.ca");
+  }
+  for (const std::string key :
+       {"excludeUsernames", "excludeGroups", "excludeRoles", "excludeClusterRoles"}) {
+    const std::string_view excluded = MapAt(survey.config, "data").StringAt(key);
+    if (excluded.empty() || excluded == "system:nodes") continue;
+    for (const background::TriggerRule& rule : survey.catalog().rules()) {
+      if (rule.follows_watch())
+        findings.Attention("setting", key,
+                           "a watch does not show the requester, so the objects of excluded users "
+                           "will trigger these policies",
+                           rule.policy->Describe());
+    }
+  }
+  if (survey.config.is_null())
+    findings.Note("setting", "ConfigMap " + kyverno.ns + "/" + kyverno.ConfigMapName(),
+                  "it does not exist, so no filters apply");
+}
+
+void CheckExceptions(const Survey& survey, Findings& findings) {
+  const Program admission = survey.kyverno.admission().program();
+  const std::vector<std::string>& granted = survey.exception_namespaces;
+  const bool is_guessed = admission.Switch("enablePolicyException", false) &&
+                          admission.Flag("exceptionNamespace").empty();
+  if (is_guessed)
+    findings.Attention("setting", "--exceptionNamespace",
+                       "without it, Kyverno applies CEL exceptions from all namespaces and no "
+                       "classic ones. Portcullis applies both from exceptionNamespaces, which now "
+                       "has the namespaces that hold CEL exceptions");
+  for (const ExceptionPlace& exception : survey.exceptions) {
+    if (std::ranges::count(granted, exception.ns) + std::ranges::count(granted, "*") == 0) {
+      findings.Note("exception-ignored", "PolicyExceptions",
+                    "neither engine applies exceptions from these namespaces",
+                    exception.description);
+    } else if (is_guessed && exception.is_classic) {
+      findings.Attention("exception-starts", "PolicyExceptions",
+                         "Kyverno ignores these, and Portcullis will apply them",
+                         exception.description);
+    }
+  }
+}
+
+// Whether Kyverno's ConfigMap exempts a Pod in the namespace.
+base::Result<bool> KyvernoExempts(const Survey& survey, const std::string& ns) {
+  background::PolicyView view = *survey.view;
+  view.excluded_namespaces.clear();
+  base::Arena arena;
+  const background::ApiResource pods{"", "v1", "pods", "Pod", true};
+  const Value pod = pods.Typed(
+      MapOf(arena, {{"metadata", MapOf(arena, {{"name", "any"}, {"namespace", ns}})}}), arena);
+  return background::Evaluator(survey.client, view, background::Evaluator::Use::kReport)
+      .IsExempt(background::RequestFor(pods, pod));
+}
+
+base::Result<void> CheckNamespaces(const Survey& survey, Findings& findings) {
+  for (const std::string ns : {"kube-system", "kube-node-lease"}) {
+    PC_ASSIGN(const bool is_exempt, KyvernoExempts(survey, ns));
+    if (!is_exempt)
+      findings.Attention("namespace-excluded", "Namespace " + ns,
+                         "Kyverno enforces policies there, and Portcullis never does");
+  }
+  PC_ASSIGN(const bool is_exempt, KyvernoExempts(survey, survey.kyverno.ns));
+  if (!is_exempt)
+    findings.Attention("namespace-enforced", "Namespace " + survey.kyverno.ns,
+                       "policies apply there, so they could keep Kyverno from starting in a "
+                       "rollback; add it to excludeNamespaces");
+  if (survey.found.portcullis.ns == survey.kyverno.ns)
+    findings.Attention("namespace-shared", "Namespace " + survey.kyverno.ns,
+                       "Portcullis should have a namespace of its own; pass --namespace");
+  return {};
+}
+
+bool NamesAccount(const Value& spec, const std::string& ns, const std::vector<std::string>& names) {
+  bool is_named = false;
+  ForEachMember(spec, [&](std::string_view key, const Value& value) {
+    if (value.StringAt("kind") == "ServiceAccount" && value.StringAt("namespace") == ns)
+      is_named = is_named || key == "subjects";
+    if (!value.is_string() || key == "resourceFilters" || key == "message") return;
+    const std::string_view text = value.as_string();
+    const std::string group = "system:serviceaccounts:" + ns;
+    const std::size_t at = text.find(group);
+    const std::string_view rest =
+        at == std::string_view::npos ? "-" : text.substr(at + group.size());
+    is_named = is_named || rest.empty() || Contains("'\",* ", rest.substr(0, 1)) ||
+               Contains(text, "system:serviceaccount:" + ns + ":") ||
+               std::ranges::any_of(names, std::bind_front(Contains, text));
+  });
+  return is_named;
+}
+
+void CheckAccounts(const Survey& survey, Findings& findings) {
+  std::vector<std::string> names = survey.grants.OwnRoleNames();
+  for (const Value& account : survey.accounts) names.push_back(NameOf(account));
+  // A name such as "kyverno" occurs in most policies.
+  std::erase_if(names, [](const std::string& name) { return !Contains(name, "-controller"); });
+  const std::string& own = survey.found.portcullis.ns;
+  const auto check = [&](const Value& object, const Value& part) {
+    if (!NamesAccount(part, survey.kyverno.ns, names) ||
+        NamesAccount(part, own, {"portcullis-controllers"}))
+      return;
+    std::string message = "it names an account or role of Kyverno. The controllers will run as ";
+    message += "system:serviceaccount:" + own + ":portcullis-controllers; name that as well";
+    findings.Attention("account-named", Describe(object), std::move(message));
+  };
+  for (const Value& document : survey.documents) {
+    // Generated native policies follow their source.
+    if (doc::Items(MapAt(document, "metadata"), "ownerReferences").empty() ||
+        LabelsOf(document).StringAt(background::kManagedByLabel) != "kyverno" ||
+        !Contains(document.StringAt("kind"), "Admission"))
+      check(document, MapAt(document, "spec"));
+  }
+  if (!survey.config.is_null()) check(survey.config, MapAt(survey.config, "data"));
+}
+
+}  // namespace
+
+base::Result<void> FindSettingDifferences(const Survey& survey, Findings& findings) {
+  CheckFlags(survey, findings);
+  CheckExceptions(survey, findings);
+  CheckAccounts(survey, findings);
+  return CheckNamespaces(survey, findings);
+}
+
+}  // namespace portcullis::migrate

@@ -1,0 +1,281 @@
+#include "migrate/status.h"
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include "kube/lease.h"
+
+namespace portcullis::migrate {
+namespace {
+
+using Reasons = std::vector<std::string>;
+
+constexpr std::string_view kAdmissionGroup = "admissionregistration.k8s.io";
+
+class StatusReader {
+ public:
+  StatusReader(background::ClusterClient& client, const Installation& found)
+      : client_(client), kyverno_(found.kyverno), portcullis_(found.portcullis) {}
+
+  base::Result<Status> Read(const std::string& kyverno_namespace) {
+    PC_TRY(ReadPortcullis());
+    PC_TRY(ReadWebhooks("validating"));
+    PC_TRY(ReadWebhooks("mutating"));
+    PC_TRY(ReadKyverno(kyverno_.ns.empty() ? kyverno_namespace : kyverno_.ns));
+    return std::move(out_);
+  }
+
+ private:
+  base::Result<void> ForEachLivePod(const std::string& ns, std::string_view selector,
+                                    const std::function<void(const Value&)>& visit) {
+    return ListAll(client_, "", "pods", {.ns = ns, .label_selector = selector},
+                   [&](const Value& pod) {
+                     const std::string_view phase = MapAt(pod, "status").StringAt("phase");
+                     if (phase != "Succeeded" && phase != "Failed") visit(pod);
+                   });
+  }
+
+  base::Result<Value> GetLease(const std::string& name) {
+    return client_.Get(
+        "/apis/coordination.k8s.io/v1/namespaces/" + portcullis_.ns + "/leases/" + name, arena_);
+  }
+
+  void CheckRollout(const Deployment& deployment) {
+    out_.has_controllers =
+        out_.has_controllers || !deployment.program().Flag("controllers").empty();
+    if (deployment.IsRolledOut()) return;
+    std::string reason = Describe(deployment.object) + " is not rolled out";
+    for (const Value& condition : doc::Items(MapAt(deployment.object, "status"), "conditions")) {
+      if (condition.StringAt("type") == "ReplicaFailure")
+        reason.append(": ").append(condition.StringAt("message"));
+    }
+    out_.portcullis_is_ready.push_back(std::move(reason));
+  }
+
+  base::Result<void> ReadPortcullis() {
+    Reasons& enforces = out_.portcullis_enforces;
+    PC_TRY(ForEachLivePod(
+        portcullis_.ns, "app.kubernetes.io/name in (portcullis,portcullis-controllers)",
+        [&](const Value& pod) {
+          const Program program(MapAt(pod, "spec"));
+          out_.has_controllers = out_.has_controllers || !program.Flag("controllers").empty();
+          if (program.Switch("observe", false)) enforces.assign({Describe(pod) + " only observes"});
+        }));
+    if (portcullis_.worker) CheckRollout(*portcullis_.worker);
+    out_.has_portcullis = portcullis_.webhook.has_value();
+    if (!portcullis_.webhook) {
+      enforces = out_.portcullis_is_ready = {"Portcullis is not installed in the namespace " +
+                                             portcullis_.ns + "; run observe.sh"};
+      return {};
+    }
+    CheckRollout(*portcullis_.webhook);
+    out_.observes = portcullis_.webhook->program().Switch("observe", false);
+    if (out_.observes) enforces = {"Portcullis only observes"};
+    if (!portcullis_.webhook->IsAvailable())
+      enforces.emplace_back("Portcullis has no available Pod");
+    PC_ASSIGN(const Value lease, GetLease("portcullis"));
+    out_.is_paused = !lease.is_null() && kube::PausesControllers(lease);
+    if (AnnotationOf(lease, kube::kSwitch) == "off") {
+      enforces.emplace_back("the emergency stop of Portcullis is on");
+      out_.portcullis_is_ready.push_back(enforces.back());
+    }
+    PC_ASSIGN(const Value leader, GetLease("portcullis-controllers"));
+    constexpr std::int64_t kLongestSilence = 60;
+    const Value spec = MapAt(leader, "spec");
+    out_.has_leader =
+        !spec.StringAt("holderIdentity").empty() &&
+        background::NowSeconds() - background::SecondsOf(spec.StringAt("renewTime")) <=
+            kLongestSilence;
+    return {};
+  }
+
+  // `type` is "validating" or "mutating".
+  base::Result<void> ReadWebhooks(const std::string& type) {
+    const std::string plural = type + "webhookconfigurations";
+    PC_ASSIGN(
+        const Value own,
+        client_.Get("/apis/admissionregistration.k8s.io/v1/" + plural + "/portcullis", arena_));
+    if (out_.has_portcullis && own.is_null() && type == "validating") {
+      out_.portcullis_enforces.emplace_back("Portcullis has not registered its webhooks");
+      out_.portcullis_is_ready.push_back(out_.portcullis_enforces.back());
+    }
+    if (!out_.observes && AnnotationOf(own, "portcullis/mode") == "observe")
+      out_.portcullis_enforces.push_back("the " + type + " webhooks of Portcullis still fail open");
+
+    // A starting Kyverno may register empty configurations. One that stays empty has no policies.
+    constexpr std::int64_t kSettled = 30;
+    const std::string name = "kyverno-resource-" + type + "-webhook-cfg";
+    bool is_registered = false;
+    PC_TRY(ListAll(client_, kAdmissionGroup, plural, {.label_selector = kKyvernoWebhookLabel},
+                   [&](const Value& configuration) {
+                     has_kyverno_webhooks_ = true;
+                     if (NameOf(configuration) != name) return;
+                     const std::int64_t created = background::CreationOf(configuration).seconds;
+                     is_registered = !doc::Items(configuration, "webhooks").empty() ||
+                                     own.is_null() || background::NowSeconds() - created > kSettled;
+                   }));
+    if (!is_registered) out_.kyverno_enforces.push_back("Kyverno has not registered " + name);
+    return {};
+  }
+
+  base::Result<void> ReadKyverno(const std::string& ns) {
+    Reasons& stopped = out_.kyverno_is_stopped;
+    out_.has_kyverno = !kyverno_.ns.empty();
+    for (const Component component : kComponents) {
+      const std::optional<Deployment>& deployment = kyverno_[component];
+      if (!deployment) continue;
+      const bool runs = deployment->replicas() != 0;
+      if (runs) stopped.push_back(Describe(deployment->object) + " is not scaled to 0");
+      if (component == Component::kAdmission) continue;
+      out_.kyverno_runs_controllers = out_.kyverno_runs_controllers || runs;
+      out_.kyverno_lacks_controllers =
+          out_.kyverno_lacks_controllers || (deployment->is_used && !runs);
+    }
+    const bool is_scaled_down = stopped.empty();
+    if (!ns.empty()) {
+      PC_TRY(ForEachLivePod(ns, kKyvernoPods, [&](const Value& pod) {
+        if (!Program(MapAt(pod, "spec")).is_kyverno()) return;
+        if (is_scaled_down) stopped.push_back(Describe(pod) + " has not stopped");
+        if (LabelsOf(pod).StringAt("app.kubernetes.io/component") !=
+            ComponentName(Component::kAdmission))
+          out_.kyverno_runs_controllers = true;
+      }));
+    }
+    if (has_kyverno_webhooks_) stopped.emplace_back("Kyverno has webhook configurations");
+    if (!kyverno_[Component::kAdmission] || !kyverno_.admission().IsAvailable()) {
+      out_.kyverno_enforces = {"Kyverno's admission controller has no available Pod"};
+      out_.kyverno_has_dead_webhooks = has_kyverno_webhooks_;
+    }
+    return kyverno_.Uses(Component::kBackground) ? CountPendingRequests() : base::Result<void>();
+  }
+
+  // Those whose policy is gone can never run, so they do not count.
+  base::Result<void> CountPendingRequests() {
+    std::multiset<std::string> policies;  // as NAME or NAMESPACE/NAME
+    PC_TRY(ListAll(client_, "kyverno.io", "updaterequests", {.ns = kyverno_.ns},
+                   [&](const Value& request) {
+                     const std::string_view state = MapAt(request, "status").StringAt("state");
+                     if (state.empty() || state == "Pending")
+                       policies.emplace(MapAt(request, "spec").StringAt("policy"));
+                   }));
+    if (policies.empty()) return {};
+    const auto count = [&](const Value& policy) {
+      const std::string ns(MetadataField(policy, "namespace"));
+      out_.pending_requests += policies.erase((ns.empty() ? "" : ns + "/") + NameOf(policy));
+    };
+    for (const std::string_view plural : {"clusterpolicies", "policies"})
+      PC_TRY(ListAll(client_, "kyverno.io", plural, {.metadata_only = true}, count));
+    for (const std::string_view plural : {"generatingpolicies", "namespacedgeneratingpolicies",
+                                          "mutatingpolicies", "namespacedmutatingpolicies"})
+      PC_TRY(ListAll(client_, "policies.kyverno.io", plural, {.metadata_only = true}, count));
+    return {};
+  }
+
+  background::ClusterClient& client_;
+  const Kyverno& kyverno_;
+  const Portcullis& portcullis_;
+  base::Arena arena_;
+  bool has_kyverno_webhooks_ = false;
+  Status out_;
+};
+
+Reasons Engines(bool kyverno, bool portcullis) {
+  Reasons out;
+  if (kyverno) out.emplace_back("kyverno");
+  if (portcullis) out.emplace_back("portcullis");
+  return out;
+}
+
+}  // namespace
+
+std::string_view ScriptOf(Step step) {
+  constexpr std::string_view kScripts[] = {
+      "observe.sh", "cut-over.sh", "cut-over.sh", "cut-over.sh", "uninstall.sh", "rollback.sh", ""};
+  return kScripts[static_cast<std::size_t>(step)];
+}
+
+Reasons Status::Enforcing() const {
+  return Engines(kyverno_enforces.empty(), portcullis_enforces.empty());
+}
+
+Reasons Status::RunningControllers() const {
+  return Engines(kyverno_runs_controllers, has_controllers && !is_paused);
+}
+
+Step Status::Next() const {
+  if (!has_kyverno) return Step::kNone;
+  if (!has_portcullis) return Step::kObserve;
+  if (observes) return kyverno_lacks_controllers ? Step::kStartKyvernoControllers : Step::kEnforce;
+  if (!kyverno_is_stopped.empty()) return Step::kStopKyverno;
+  return is_paused || !has_controllers ? Step::kStartControllers : Step::kUninstall;
+}
+
+std::string_view Status::Phase() const {
+  switch (Next()) {
+    case Step::kNone:
+      return has_portcullis ? "done" : "none";
+    case Step::kObserve:
+      return "kyverno";
+    case Step::kEnforce:
+      return "observing";
+    case Step::kUninstall:
+      return "portcullis";
+    default:
+      return "handing-over";
+  }
+}
+
+Reasons Status::Obstacles(Step step) const {
+  Reasons out;
+  const auto add = [&out](const Reasons& reasons) {
+    for (const std::string& reason : reasons) {
+      if (std::ranges::count(out, reason) == 0) out.push_back(reason);
+    }
+  };
+  switch (step) {
+    case Step::kNone:
+      return {};
+    case Step::kObserve:
+      return kyverno_enforces;
+    case Step::kEnforce:
+      // A cut-over that has begun can always be run again, also to repair its rollout.
+      return observes || !has_portcullis ? portcullis_is_ready : Reasons();
+    case Step::kStartKyvernoControllers:
+      if (has_controllers) add({"Portcullis still has controllers"});
+      return out;
+    case Step::kUninstall:
+      if (is_paused) add({"the controllers of Portcullis are paused"});
+      if (pending_requests != 0)
+        add({"UpdateRequests of Kyverno are pending: " + std::to_string(pending_requests)});
+      [[fallthrough]];
+    case Step::kStartControllers:
+      add(kyverno_is_stopped);
+      [[fallthrough]];
+    case Step::kStopKyverno:
+      add(portcullis_enforces);
+      add(portcullis_is_ready);
+      if (has_portcullis && !observes && (!has_controllers || !has_leader))
+        add({"no Pod of Portcullis is ready to run the controllers"});
+  }
+  return out;
+}
+
+Reasons Status::Problems() const {
+  Reasons out;
+  if (Enforcing().empty())
+    out.emplace_back(has_kyverno || has_portcullis ? "no engine enforces"
+                                                   : "neither Kyverno nor Portcullis is installed");
+  if (RunningControllers().size() > 1)
+    out.emplace_back("both engines run controllers; run cut-over.sh or rollback.sh");
+  if (kyverno_has_dead_webhooks)
+    out.emplace_back("no Pod answers Kyverno's webhooks, so requests may be rejected");
+  return out;
+}
+
+base::Result<Status> ReadStatus(background::ClusterClient& client, const Installation& found,
+                                const std::string& kyverno_namespace) {
+  return StatusReader(client, found).Read(kyverno_namespace);
+}
+
+}  // namespace portcullis::migrate

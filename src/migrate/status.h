@@ -1,0 +1,70 @@
+#ifndef PORTCULLIS_MIGRATE_STATUS_H_
+#define PORTCULLIS_MIGRATE_STATUS_H_
+
+// Which engine enforces, which runs the controllers, and which steps of a migration are safe
+// (docs/migrate.md). A step is safe if afterwards at least one engine enforces and at most one runs
+// controllers. What cannot be seen to hold counts as not holding.
+
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "migrate/installation.h"
+
+namespace portcullis::migrate {
+
+enum class Step : std::uint8_t {
+  kObserve,  // install Portcullis, or stop it from enforcing
+  kEnforce,
+  kStopKyverno,
+  kStartControllers,
+  kUninstall,
+  kStartKyvernoControllers,
+  kNone,
+};
+inline constexpr std::array<std::string_view, 7> kStepNames = {
+    "observe",      "enforce",
+    "stop-kyverno", "start-controllers",
+    "uninstall",    "start-kyverno-controllers",
+    "none"};
+// The generated script that takes the step.
+std::string_view ScriptOf(Step step);
+
+// Each list of texts holds the reasons against what its name says.
+struct Status {
+  bool has_kyverno = false;
+  std::vector<std::string> kyverno_enforces;
+  std::vector<std::string> kyverno_is_stopped;  // no Pods and no webhooks
+  bool kyverno_runs_controllers = false;
+  bool kyverno_lacks_controllers = false;  // a cut-over has stopped one
+  bool kyverno_has_dead_webhooks = false;
+  std::size_t pending_requests = 0;
+
+  bool has_portcullis = false;
+  bool observes = false;
+  std::vector<std::string> portcullis_is_ready;
+  std::vector<std::string> portcullis_enforces;
+  bool has_controllers = false;  // also paused ones, and Pods that are still stopping
+  bool has_leader = false;
+  bool is_paused = false;
+
+  std::vector<std::string> Enforcing() const;
+  std::vector<std::string> RunningControllers() const;
+  std::string_view Phase() const;
+  Step Next() const;
+  // Empty: the step is safe.
+  std::vector<std::string> Obstacles(Step step) const;
+  // What is wrong now, whatever comes next.
+  std::vector<std::string> Problems() const;
+};
+
+// `kyverno_namespace` is where to look for Pods that have outlived their Deployments. Blocks.
+base::Result<Status> ReadStatus(background::ClusterClient& client, const Installation& found,
+                                const std::string& kyverno_namespace);
+
+}  // namespace portcullis::migrate
+
+#endif  // PORTCULLIS_MIGRATE_STATUS_H_

@@ -1,0 +1,105 @@
+#include "migrate/survey.h"
+
+#include <algorithm>
+#include <set>
+
+#include "controllers/native/translate.h"
+#include "go/url.h"
+
+namespace portcullis::migrate {
+namespace {
+
+std::vector<std::string> ExceptionNamespacesOf(const Program& admission,
+                                               const std::vector<ExceptionPlace>& exceptions) {
+  if (!admission.Switch("enablePolicyException", false)) return {};
+  if (std::string ns = admission.Flag("exceptionNamespace"); !ns.empty()) return {std::move(ns)};
+  // Without the flag Kyverno applies CEL exceptions from everywhere, and classic ones from nowhere.
+  std::set<std::string> used;
+  for (const ExceptionPlace& exception : exceptions) {
+    if (!exception.is_classic) used.insert(exception.ns);
+  }
+  return {used.begin(), used.end()};
+}
+
+// Empty if the flag has all `choices`.
+std::vector<std::string> ChosenBy(const Program& program, std::string_view flag,
+                                  std::initializer_list<std::string_view> choices) {
+  const std::vector<std::string> given = CommaItems(program.Flag(flag));
+  std::vector<std::string> out;
+  for (const std::string_view choice : choices) {
+    if (std::ranges::count(given, choice) != 0) out.emplace_back(choice);
+  }
+  return out.size() == choices.size() ? std::vector<std::string>() : out;
+}
+
+}  // namespace
+
+base::Result<void> Survey::Read() {
+  const std::string ns = "/api/v1/namespaces/" + kyverno.ns;
+  PC_ASSIGN(const Value system, client.Get("/api/v1/namespaces/kube-system", arena));
+  cluster_id = MetadataField(system, "uid");
+  PC_ASSIGN(config,
+            client.Get(ns + "/configmaps/" + go::PathEscape(kyverno.ConfigMapName()), arena));
+  for (const Component component : kComponents) {
+    if (!kyverno.Uses(component)) continue;
+    PC_ASSIGN(const Value account,
+              client.Get(ns + "/serviceaccounts/" + kyverno[component]->account(), arena));
+    if (!account.is_null()) accounts.push_back(account);
+  }
+  PC_TRY(grants.Read(client));
+  PC_TRY(ListAll(client, "kyverno.io", "globalcontextentries", {}, [&](const Value& entry) {
+    context_entries.push_back(doc::DeepCopy(arena, entry));
+  }));
+  for (const std::string_view group : {"kyverno.io", "policies.kyverno.io"}) {
+    PC_TRY(ListAll(client, group, "policyexceptions", {}, [&](const Value& exception) {
+      exceptions.push_back({std::string(MetadataField(exception, "namespace")), Describe(exception),
+                            group == "kyverno.io"});
+    }));
+  }
+
+  const Program admission = kyverno.ProgramOf(Component::kAdmission);
+  const Program reports = kyverno.ProgramOf(Component::kReports);
+  exception_namespaces = ExceptionNamespacesOf(admission, exceptions);
+  controllers.reports = kyverno.Uses(Component::kReports) && reports.Switch("policyReports", true);
+  controllers.events = true;
+  controllers.generate = controllers.mutate_existing = kyverno.Uses(Component::kBackground);
+  controllers.cleanup = controllers.ttl = kyverno.Uses(Component::kCleanup);
+  controllers.native_policies = admission.Switch("generateValidatingAdmissionPolicy", true,
+                                                 "FLAG_GENERATE_VALIDATING_ADMISSION_POLICY") ||
+                                admission.Switch("generateMutatingAdmissionPolicy", false,
+                                                 "FLAG_GENERATE_MUTATING_ADMISSION_POLICY");
+  tuning.open_reports = reports.Switch("openreportsEnabled", false);
+  tuning.reports_native_mutations = reports.Switch("mutatingAdmissionPolicyReports", false);
+  tuning.report_results =
+      ChosenBy(reports, "allowedResults", {"pass", "fail", "error", "warn", "skip"});
+  tuning.report_rule_types =
+      ChosenBy(reports, "enableReporting",
+               {"validate", "mutate", "mutateExisting", "generate", "imageVerify"});
+  constexpr std::string_view kReasons[] = {"PolicyViolation", "PolicyApplied", "PolicyError",
+                                           "PolicySkipped"};
+  tuning.omitted_events = CommaItems(admission.Flag("omitEvents"));
+  std::erase_if(tuning.omitted_events, [&](const std::string& reason) {
+    return std::ranges::count(kReasons, reason) == 0;
+  });
+  return {};
+}
+
+void Survey::SetPolicies(world::Builder& built, const background::PolicyView& loaded) {
+  builder = &built;
+  view = &loaded;
+  documents = context_entries;
+  for (const world::PolicySource& source : built.policies().all())
+    documents.push_back(source.document.root);
+}
+
+Value Survey::DocumentOf(const background::PolicyEntry& policy) const {
+  return builder->policies().Find(policy.info->span)->document.root;
+}
+
+bool Survey::AsksForNativePolicies() const {
+  return std::ranges::any_of(catalog().policies(), [this](const background::PolicyEntry& policy) {
+    return controllers::AsksForNativePolicy(DocumentOf(policy));
+  });
+}
+
+}  // namespace portcullis::migrate

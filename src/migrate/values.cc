@@ -1,0 +1,251 @@
+#include "migrate/values.h"
+
+#include <algorithm>
+#include <set>
+
+#include "base/join.h"
+#include "go/encoding.h"
+#include "go/text.h"
+#include "go/time.h"
+#include "migrate/differences.h"
+#include "migrate/permissions.h"
+#include "migrate/policy_uses.h"
+
+namespace portcullis::migrate {
+namespace {
+
+Value TrueOrNull(bool is_true) { return is_true ? Value::Bool(true) : Value(); }
+Value UnlessEmpty(const Value& value) {
+  return (value.is_map() || value.is_list()) && value.size() != 0 ? value : Value();
+}
+
+bool IsDuration(std::string_view text) {
+  std::int64_t nanoseconds = 0;
+  return go::ParseGoDuration(text, nanoseconds) && nanoseconds > 0;
+}
+
+class ValueChooser {
+ public:
+  ValueChooser(const Survey& survey, base::Arena& arena, Findings& findings)
+      : survey_(survey),
+        kyverno_(survey.kyverno),
+        admission_(kyverno_.ProgramOf(Component::kAdmission)),
+        arena_(arena),
+        findings_(findings) {
+    for (const Value& document : survey.documents) AddUses(document);
+  }
+
+  Value Values(std::string image) {
+    if (const auto& installed = survey_.found.portcullis.webhook; installed && image.empty())
+      image = installed->program().container().StringAt("image");
+    if (image.empty())
+      findings_.Note("image", "Portcullis",
+                     "no image is given; pass --image, or set image in my-values.yaml");
+    const LookUps look_ups = ChooseLookUps(survey_, findings_);
+    const std::string config = kyverno_.ns + "/" + kyverno_.ConfigMapName();
+    const Value pod = kyverno_.admission().pod();
+    const bool host_network = background::FlagAt(pod, {"hostNetwork"});
+    // Both engines may run on one node.
+    constexpr std::int64_t kOtherPort = 9445;
+    return MapOf(
+        arena_, {{"image", image},
+                 {"kyvernoCompat", Value::Bool(true)},
+                 {"kyvernoConfig", config == "kyverno/kyverno" ? std::string() : config},
+                 {"lookUp", TextList(arena_, look_ups.granted)},
+                 {"parameters", TextListOrNull(arena_, look_ups.parameters)},
+                 {"exceptionNamespaces", TextList(arena_, survey_.exception_namespaces)},
+                 {"userRoles", TrueOrNull(survey_.grants.HasUserRoles())},
+                 {"registry", Registry()},
+                 {"allowHTTP", TextListOrNull(arena_, uses_.hosts)},
+                 {"allowHTTPInNamespacedPolicies", TrueOrNull(AllowsTenantsHttp())},
+                 {"extraArgs", TextListOrNull(arena_, Arguments(look_ups))},
+                 {"extraEnv", ProxyVariables()},
+                 {"serviceAccount", UnlessEmpty(MapOf(arena_, {{"annotations", CloudIdentity()}}))},
+                 {"podLabels", UnlessEmpty(MapOf(arena_, {{kAzureLabel, AzureLabel()}}))},
+                 {"nodeSelector", UnlessEmpty(MapAt(pod, "nodeSelector"))},
+                 {"tolerations", UnlessEmpty(FieldAt(pod, {"tolerations"}))},
+                 {"hostNetwork", TrueOrNull(host_network)},
+                 {"containerPort", host_network ? Value::Int(kOtherPort) : Value()}});
+  }
+
+  Value Controllers() {
+    const controllers::Selection& enabled = survey_.controllers;
+    const auto one = [this](bool is_enabled, std::optional<Component> source = {}) {
+      const std::vector<Value> rules = is_enabled && source
+                                           ? ChooseRules(survey_, *source, arena_, findings_)
+                                           : std::vector<Value>();
+      return MapOf(arena_, {{"enabled", Value::Bool(is_enabled)},
+                            {"rules", UnlessEmpty(doc::MakeList(arena_, rules))}});
+    };
+    // Controllers that share an account share its rules.
+    const Value all =
+        MapOf(arena_, {{"reports", one(enabled.reports, Component::kReports)},
+                       {"events", one(enabled.events)},
+                       {"generate", one(enabled.generate, Component::kBackground)},
+                       {"mutateExisting", one(enabled.mutate_existing)},
+                       {"cleanup", one(enabled.cleanup, Component::kCleanup)},
+                       {"ttl", one(enabled.ttl)},
+                       {"nativePolicies", one(enabled.native_policies)},
+                       {"deployment", one(true)},
+                       {"updateRequestsFrom", enabled.generate ? kyverno_.ns : std::string()}});
+    return MapOf(arena_, {{"controllers", all}});
+  }
+
+  bool calls_services() const { return !uses_.hosts.empty(); }
+
+ private:
+  static constexpr std::string_view kAzureLabel = "azure.workload.identity/use";
+
+  bool AllowsTenantsHttp() const {
+    return admission_.Switch("allowHTTPInNamespacedPolicies", false,
+                             "FLAG_ENABLE_HTTP_IN_NAMESPACED_POLICIES");
+  }
+
+  void AddUses(const Value& document) {
+    const PolicyUses uses = UsesOf(document);
+    uses_.images = uses_.images || uses.images;
+    const bool is_tenants = !MetadataField(document, "namespace").empty();
+    for (const std::string& secret : is_tenants ? std::set<std::string>() : uses.secrets) {
+      const std::size_t slash = secret.find('/');
+      const std::string ns = slash == std::string::npos ? kyverno_.ns : secret.substr(0, slash);
+      const std::string name = secret.substr(slash + 1);
+      if (survey_.grants.Allows(Component::kAdmission, {"get", "", "secrets", ns, name}))
+        uses_.secrets.insert(secret);
+    }
+    if (!uses.http || (document.StringAt("kind").starts_with("Namespaced") && !AllowsTenantsHttp()))
+      return;
+    uses_.hosts.insert(uses.hosts.begin(), uses.hosts.end());
+    if (uses.has_unknown_host)
+      findings_.Attention("service-unknown", Describe(document),
+                          "only a request tells which host it calls; add the hosts to allowHTTP");
+    if (!uses.hosts.empty())
+      findings_.Attention("service-call", Describe(document),
+                          "it calls " + base::Join(uses.hosts) +
+                              ", which allowHTTP allows. Check that the service accepts calls from "
+                              "the namespace of Portcullis, without a service account token");
+  }
+
+  Value Registry() {
+    const std::vector<std::string> pull_secrets = CommaItems(admission_.Flag("imagePullSecrets"));
+    if (!uses_.images && pull_secrets.empty()) return {};
+    std::vector<std::string> providers = CommaItems(admission_.Flag("registryCredentialHelpers"));
+    std::erase_if(providers, [](const std::string& name) {
+      return name != "amazon" && name != "azure" && name != "github" && name != "google";
+    });
+    const bool has_tuf = admission_.Switch("enableTuf", false);
+    const std::string root =
+        has_tuf ? go::Base64Decode(admission_.Flag("tufRootRaw")).value_or("") : "";
+    if (has_tuf && !admission_.Flag("tufRoot").empty())
+      findings_.Attention("setting", "--tufRoot", "put that file into the value registry.tufRoot");
+    const std::string ttl = admission_.Flag("imageVerifyCacheTTLDuration");
+    return MapOf(arena_,
+                 {{"secretNamespace", kyverno_.ns},
+                  {"pullSecrets", TextListOrNull(arena_, pull_secrets)},
+                  {"secrets", TextListOrNull(arena_, uses_.secrets)},
+                  {"providers", TextListOrNull(arena_, providers)},
+                  {"allowInsecure", TrueOrNull(admission_.Switch("allowInsecureRegistry", false))},
+                  {"cacheTTL", IsDuration(ttl) ? ttl : std::string()},
+                  {"tufMirror", has_tuf ? admission_.Flag("tufMirror") : std::string()},
+                  {"tufRoot", root}});
+  }
+
+  std::vector<std::string> Arguments(const LookUps& look_ups) const {
+    std::vector<std::string> out;
+    const auto add_list = [&out](const std::string& flag, const auto& items) {
+      if (!items.empty()) out.push_back(flag + "=" + base::Join(items, ","));
+    };
+    const controllers::Tuning& tuning = survey_.tuning;
+    add_list("--look-up", look_ups.allowed);
+    add_list("--report-results", tuning.report_results);
+    add_list("--report-rule-types", tuning.report_rule_types);
+    add_list("--omit-events", tuning.omitted_events);
+    if (tuning.open_reports) out.emplace_back("--open-reports");
+    if (tuning.reports_native_mutations) out.emplace_back("--report-native-mutations");
+    if (admission_.Switch("forceFailurePolicyIgnore", false, "FLAG_FORCE_FAILURE_POLICY_IGNORE"))
+      out.emplace_back("--ignore-failures");
+    const std::string interval =
+        kyverno_.ProgramOf(Component::kReports).Flag("backgroundScanInterval");
+    if (IsDuration(interval) && interval != "1h") out.push_back("--resync-interval=" + interval);
+    return out;
+  }
+
+  Value ProxyVariables() {
+    doc::ListBuilder out;
+    for (const Value& variable : doc::Items(admission_.container(), "env")) {
+      const std::string name(variable.StringAt("name"));
+      if (!go::ToLower(name).ends_with("_proxy")) continue;
+      // A password must not get into a file that is likely to be committed.
+      if (variable.Find("value") != nullptr && !Contains(variable.StringAt("value"), "@")) {
+        out.Add(variable);
+      } else {
+        findings_.Attention("setting", name, "set this variable of Kyverno in extraEnv");
+      }
+    }
+    return UnlessEmpty(out.Build(arena_));
+  }
+
+  Value CloudIdentity() {
+    doc::MapBuilder out;
+    for (const Value& account : survey_.accounts) {
+      for (const auto& [key, value] : MapAt(MapAt(account, "metadata"), "annotations").as_map()) {
+        const std::string_view name = key.as_string();
+        if (!name.starts_with("eks.amazonaws.com/") && !name.starts_with("iam.gke.io/") &&
+            !name.starts_with("azure.workload.identity/"))
+          continue;
+        if (out.Find(name) == nullptr) out.Set(key, value);
+        findings_.Attention(
+            "cloud-identity", "Registry logins",
+            "values.yaml has the cloud identity of these accounts. Let it trust the "
+            "accounts portcullis and portcullis-controllers in the namespace " +
+                survey_.found.portcullis.ns,
+            "ServiceAccount " + kyverno_.ns + "/" + NameOf(account));
+      }
+    }
+    return UnlessEmpty(out.Build(arena_));
+  }
+
+  std::string_view AzureLabel() const {
+    return LabelsOf(MapAt(MapAt(kyverno_.admission().object, "spec"), "template"))
+        .StringAt(kAzureLabel);
+  }
+
+  const Survey& survey_;
+  const Kyverno& kyverno_;
+  const Program admission_;
+  base::Arena& arena_;
+  Findings& findings_;
+  PolicyUses uses_;  // of all policies
+};
+
+}  // namespace
+
+ChartValues ChooseValues(const Survey& survey, const std::string& image, base::Arena& arena,
+                         Findings& findings) {
+  ValueChooser chooser(survey, arena, findings);
+  return {chooser.Values(image), chooser.Controllers(),
+          survey.grants.CopyBindings(arena, findings)};
+}
+
+std::vector<std::string> PolicyObstacles(const Survey& survey, const Program& installed) {
+  std::vector<std::string> out;
+  for (const auto& [policy, problem] : BrokenPolicies(survey))
+    out.push_back(std::string(policy).append(" does not load: ").append(problem));
+  const auto flag = [&installed](std::string_view name) {
+    return CommaItems(base::Join(installed.FlagValues(name), ","));
+  };
+  const auto lacks = [&out](const std::string& what) {
+    out.push_back("the installed values lack " + what + "; run migrate plan and observe.sh again");
+  };
+  Findings ignored;
+  std::set<std::string> missing = ChooseLookUps(survey, ignored).named;
+  for (const std::string& entry : flag("look-up")) missing.erase(entry.substr(0, entry.find('@')));
+  if (!missing.empty()) lacks("the lookUp of " + base::Join(missing));
+  base::Arena arena;
+  if (ValueChooser(survey, arena, ignored).calls_services() && flag("allow-http").empty())
+    lacks("allowHTTP");
+  if (!survey.exception_namespaces.empty() && flag("exception-namespace").empty())
+    lacks("exceptionNamespaces");
+  return out;
+}
+
+}  // namespace portcullis::migrate

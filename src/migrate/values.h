@@ -1,0 +1,30 @@
+#ifndef PORTCULLIS_MIGRATE_VALUES_H_
+#define PORTCULLIS_MIGRATE_VALUES_H_
+
+// The chart values that give Portcullis the settings of a Kyverno installation. Pure functions.
+
+#include <string>
+#include <vector>
+
+#include "migrate/findings.h"
+#include "migrate/survey.h"
+
+namespace portcullis::migrate {
+
+// The values live in the arena.
+struct ChartValues {
+  Value values;       // in force from the first step on
+  Value controllers;  // added by the cut-over
+  std::vector<Value> bindings;
+};
+
+// `image` may be empty.
+ChartValues ChooseValues(const Survey& survey, const std::string& image, base::Arena& arena,
+                         Findings& findings);
+
+// Why the installed Portcullis would deny requests that the policies allow, if it enforced now.
+std::vector<std::string> PolicyObstacles(const Survey& survey, const Program& installed);
+
+}  // namespace portcullis::migrate
+
+#endif  // PORTCULLIS_MIGRATE_VALUES_H_

@@ -1,0 +1,1 @@
+"""What the scenarios and the benchmark of `portcullis migrate` share."""
