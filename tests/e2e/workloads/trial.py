@@ -10,7 +10,7 @@ from whole_cluster.control_plane import ControlPlane, Object, eventually
 from workloads import manifests
 from workloads.manifests import KINDS, OLDER, REPAIRED, VIOLATING, Variant, collection, template_of
 from workloads.observer import Observer, Refusal
-from workloads.policies import WORKLOADS, Policy
+from workloads.policies import FORBIDS_REPAIR, WORKLOADS, Policy, limits
 
 REST, REPAIR, NO_BLOCK, NO_FORBIDDEN_POD = "the cluster comes to rest", "a repair completes", "what Portcullis adds never blocks", "no forbidden Pod is created"
 SCALED = {"Deployment": "replicas", "StatefulSet": "replicas", "Job": "parallelism"}
@@ -115,6 +115,8 @@ class Trial:
 
     def refusal_of_pod(self, kind: str) -> list[Refusal]:
         answer = self.cluster.request("POST", collection("Pod", self.namespace) + "?dryRun=All", manifests.pod_of(self.build(kind, REPAIRED)))
+        if answer.allowed and limits().get(self.policy.name) == FORBIDS_REPAIR:  # it may deny only the controllers' accounts
+            return [r for r in self.activity.refusals if r.is_new_pod and self.is_own(r)]
         return [] if answer.allowed or not self.enforces or self.policy.is_strict else [Refusal(USER, "create", "pods", "", answer.status, answer.message)]
 
     # ---- steps
