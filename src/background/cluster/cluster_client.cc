@@ -125,8 +125,13 @@ net::HttpResponse ClusterClient::Exchange(const kube::ApiRequest& request) {
   return out;
 }
 
-kube::ApiAnswer ClusterClient::Call(const kube::ApiRequest& request, base::Arena& arena) {
-  net::HttpResponse response = Exchange(request);
+kube::ApiAnswer ClusterClient::Call(const kube::ApiRequest& request, base::Arena& arena,
+                                    const std::function<bool()>& may_repeat) {
+  // A busy API server queues a request for up to 15 seconds before it answers with 429.
+  constexpr std::uint64_t kLongerThanItsQueue = 17'000;
+  kube::ApiRequest patient = request;
+  patient.silence = std::max(request.silence, kLongerThanItsQueue);
+  net::HttpResponse response = Exchange(patient);
   for (int retries = 0; retries < kube::kMaxRetries; ++retries) {
     const auto delay = kube::RetryDelay(request, response);
     if (!delay) break;
@@ -134,7 +139,8 @@ kube::ApiAnswer ClusterClient::Call(const kube::ApiRequest& request, base::Arena
     progress_.wait_for(lock, std::chrono::milliseconds(*delay),
                        [this] { return interrupted_.load(); });
     lock.unlock();
-    response = Exchange(request);
+    if (may_repeat && !may_repeat()) break;
+    response = Exchange(patient);
   }
   base::Arena parsed;
   kube::ApiAnswer answer = kube::ReadAnswer(response, parsed);
@@ -237,7 +243,9 @@ base::Result<void> ClusterClient::Discover() {
     const kube::ApiAnswer answer = Call({.target = root, .accept = kube::kDiscoveryForm}, arena);
     if (!answer.ok()) return ErrorOf("discover resources", answer);
     if (answer.object.StringAt("kind") != "APIGroupDiscoveryList")
-      return base::Error(base::ErrorCode::kUnsupported, "Kubernetes 1.27 or later is needed");
+      return base::Error(
+          base::ErrorCode::kUnsupported,
+          "Kubernetes 1.27 or later is needed, and a proxy must pass the Accept header on");
     found->Add(answer.object);
   }
   const std::lock_guard lock(mutex_);

@@ -67,8 +67,9 @@ class ClusterClient {
   // The rest blocks, and is for any thread but that of the loop. Values live in `arena`.
 
   void RunOnLoop(const std::function<void()>& task);
-  // Follows Retry-After a few times.
-  kube::ApiAnswer Call(const kube::ApiRequest& request, base::Arena& arena);
+  // Follows Retry-After a few times, while `may_repeat` is null or true.
+  kube::ApiAnswer Call(const kube::ApiRequest& request, base::Arena& arena,
+                       const std::function<bool()>& may_repeat = {});
   // Null: the object does not exist.
   base::Result<doc::Value> Get(const std::string& path, base::Arena& arena);
   // Visits each object, page by page, until `visit` returns false.
@@ -80,8 +81,8 @@ class ClusterClient {
                                                  base::Arena& arena);
   // Like Get, for callers that RBAC allows only to list.
   base::Result<doc::Value> ListOne(const ObjectRef& object, base::Arena& arena);
-  // The watch events of one object since a resourceVersion; takes a second. Fails with kNotFound if
-  // the API server no longer has them.
+  // The watch events of one object since a resourceVersion, as far as they arrive in a second.
+  // Fails with kNotFound if the API server no longer has them.
   base::Result<std::vector<doc::Value>> History(const ObjectRef& object, std::string_view version,
                                                 base::Arena& arena);
   // False: it was interrupted.

@@ -49,7 +49,7 @@ base::Result<Value> Store(const Writer& writer, const Change& change, const Writ
        .body = json::ToString(change.after),
        .silence = kWriteTimeout,
        .is_bulk = options.is_bulk},
-      arena);
+      arena, writer.may_write);
   const std::int64_t version = CreationOf(answer.object).version;
   if (own != nullptr)
     own->End(ref.Key(), version == CreationOf(change.before).version ? 0 : version);
@@ -125,7 +125,8 @@ base::Result<void> Writer::Delete(const ObjectRef& ref, const Value& live,
   const std::string body = json::ToString(
       MapOf(arena, {{"preconditions", preconditions}, {"propagationPolicy", options.propagation}}));
   const kube::ApiAnswer answer = client.Call(
-      {.target = ref.Path(), .method = "DELETE", .body = body, .silence = kWriteTimeout}, arena);
+      {.target = ref.Path(), .method = "DELETE", .body = body, .silence = kWriteTimeout}, arena,
+      may_write);
   if (!answer.ok() && !IsMissing(answer)) return ErrorOf("delete " + ref.Describe(), answer);
   if (writes != nullptr) ++*writes;
   if (log != nullptr && answer.ok()) {

@@ -31,6 +31,16 @@ bool ReadSettings(const Value& policy, const std::string& id, RuleRecord& record
   return false;
 }
 
+// Whether a watch event gives the policy as it is now. The API server ends a watch on time,
+// whatever it has not sent yet.
+bool LeadsTo(const Value& event, const Value& policy) {
+  if (policy.is_null()) return event.StringAt("type") == "DELETED";
+  const Value seen = MapAt(event, "object");
+  return MetadataField(seen, "uid") == MetadataField(policy, "uid") &&
+         IntegerAt(seen, {"metadata", "generation"}) ==
+             IntegerAt(policy, {"metadata", "generation"});
+}
+
 // Deleting the CRD, as uninstalling Kyverno does, deletes all policies.
 base::Result<void> CheckDefinition(ClusterClient& client, const ObjectRef& policy,
                                    const RuleRecord& record) {
@@ -97,7 +107,7 @@ base::Result<std::optional<RuleRecord>> LastSettings(ClusterClient& client, cons
   PC_ASSIGN(const Value policy, client.Get(ref.Path(), arena));
   if (ReadSettings(policy, id, record)) return std::optional<RuleRecord>();
   if (!history.ok()) return history.error();
-  if (history->empty())
+  if (history->empty() || !LeadsTo(history->back(), policy))
     return base::Error(base::ErrorCode::kInvalid, "the last version of the policy is not known");
   for (const Value& event : *history) ReadSettings(MapAt(event, "object"), id, record);
   record.deletes = record.deletes && schema::IsLabelValue(ref.name);

@@ -93,6 +93,19 @@ def test_failed_reads_delete_nothing(site, ns):
     check("nothing was deleted", not [call for call in writes(replica, "/configmaps") if call[0] == "DELETE"])
 
 
+def test_an_incomplete_history_deletes_nothing(site, ns):
+    replica = start(site)
+    policy = generates("cut", ns, V1)
+    site.enact(policy)
+    site.put(account("a", ns))
+    becomes("it generates", lambda: data_of(site, "cut-a", ns), V1)
+    replica.proxy.cuts = lambda target: "timeoutSeconds=1&" in target
+    site.patch(policy, {"metadata": {"annotations": {"note": "the first event"}}})
+    site.patch(policy, generates("cut", ns, V1, orphanDownstreamOnPolicyDelete=True))
+    site.remove(policy)
+    check("the downstream is kept", eventually(lambda: "cut/r are kept" in replica.log(), 90) and data_of(site, "cut-a", ns) == V1)
+
+
 def test_last_version_of_a_policy_decides(site, ns):
     replica = start(site)
     names = ("deletes", "orphans", "uninstalled")

@@ -64,6 +64,19 @@ def test_pause(site, ns):
     becomes("the journal forgets it", lambda: keys(site, 8), [])
 
 
+def test_a_pause_ends_the_retries_of_a_write(site, ns):
+    replica = start(site)
+    replica.proxy.retry_after = 3
+    replica.proxy.fail(f"/namespaces/{ns}/configmaps/expired", 429)
+    site.put(thing("ConfigMap", "expired", ns, labels={TTL: "1s"}, data=V1))
+    assert eventually(lambda: any(call[0] == "DELETE" for call in writes(replica, "/configmaps/expired")))
+    pause(site, replica)
+    replica.proxy.heal()
+    check("the deletion is not sent again", not eventually(lambda: data_of(site, "expired", ns) is None, 7))
+    pause(site, replica, position="on")
+    becomes("it is done after the pause", lambda: data_of(site, "expired", ns), None)
+
+
 def test_failed_triggers_are_kept(site, ns):
     allow(site, "", "limitranges")
     replica = start(site)

@@ -17,7 +17,8 @@ import server
 class FaultProxy(http.server.ThreadingHTTPServer):
     """`lag`: seconds by which watch events are held back. `fault`: from a request target to None, an HTTP status, or "hang".
     Watches that get a status end; with 410 and 500 they send an ERROR event. `calls`: (method, target) of all requests.
-    `watches`: the target of each watch so far, by the client's port. Those whose port is in `stalled` fall silent and stay open."""
+    `watches`: the target of each watch so far, by the client's port. Those whose port is in `stalled` fall silent and stay open.
+    `cuts`: from the target of a watch to whether it ends normally after its first event."""
 
     request_queue_size = 128
 
@@ -32,7 +33,7 @@ class FaultProxy(http.server.ThreadingHTTPServer):
         threading.Thread(target=self.serve_forever, daemon=True).start()
 
     def heal(self):
-        self.lag, self.fault = 0, lambda target: None
+        self.lag, self.fault, self.cuts = 0, lambda target: None, lambda target: False
 
     def fail(self, part, status):
         self.fault = lambda target: status if part in target else None
@@ -110,5 +111,7 @@ class Forwarder(http.server.BaseHTTPRequestHandler):
                 if not line:
                     return
                 self.chunk(line)
+                if self.server.cuts(self.path):
+                    return
         if fault in (410, 500):
             self.chunk(json.dumps({"type": "ERROR", "object": failure(fault)}).encode() + b"\n")
