@@ -150,7 +150,7 @@ base::Result<HttpResponse> GuardedClient::SendWithRetries(HttpRequest request, c
     const std::size_t charged = budget.bytes;
     base::Result<HttpResponse> response = Send(request, guard, budget);
     // A download that broke off late, or was too large, is not repeated.
-    const bool is_transient = response.ok() ? response->status == 429 || response->status >= 500
+    const bool is_transient = response.ok() ? IsWorthRepeating(response->status)
                                             : response.error().code == base::ErrorCode::kIo &&
                                                   budget.bytes - charged < request.max_buffered / 2;
     if (!is_transient || failures == kRetries) return response;

@@ -23,6 +23,9 @@ class ConnectionPool;
 // The addresses of a host name, best first. Empty: there are none.
 using Resolver = std::function<std::vector<go::IpAddress>(const std::string& host)>;
 
+// Whether an HTTP status says that the server was busy or broken. Proxies send 499 for a timeout.
+inline bool IsWorthRepeating(int status) { return status == 408 || status == 429 || status >= 499; }
+
 class GuardedClient {
  public:
   // Without a `resolver`, the system's is used.

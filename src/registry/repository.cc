@@ -5,9 +5,9 @@
 #include <optional>
 #include <utility>
 
+#include "base/join.h"
 #include "doc/edit.h"
 #include "go/encoding.h"
-#include "go/text.h"
 #include "json/json.h"
 
 namespace portcullis::registry {
@@ -16,7 +16,7 @@ namespace {
 constexpr std::size_t kMaxManifest = std::size_t{4} << 20;
 constexpr std::size_t kMaxBlob = std::size_t{32} << 20;
 constexpr std::size_t kMaxTokenResponse = std::size_t{256} << 10;
-constexpr int kMaxReferrerPages = 20;
+constexpr int kMaxReferrerPages = 100;
 constexpr std::chrono::minutes kRemembered(5);
 constexpr const char* kBearer = "Authorization: Bearer ";
 constexpr const char* kAcceptManifests =
@@ -35,21 +35,32 @@ bool IsMoved(const net::HttpResponse& response) {
 }
 
 // The specification asks for 404. Like go-containerregistry, this also accepts 400, 406 and an
-// answer that is no index. A redirect is left only if it leads to a web page.
+// answer that is no index. A redirect is left only if it leads to GHCR's web page.
 bool LacksReferrersApi(const net::HttpResponse& response) {
+  base::Arena arena;
+  const auto body = [&] {
+    return json::Parse(response.body, arena, {.max_depth = 200}).value_or({});
+  };
   if (response.status == 200) {
     return !response.content_type.starts_with("application/vnd.oci.image.index.v1+json") &&
-           !go::TrimSpace(response.body).starts_with('{');
+           !body().is_map();
   }
-  return response.status == 404 || response.status == 400 || response.status == 406 ||
-         response.status == 501 || IsMoved(response);
+  if (response.status == 500) {
+    const doc::Value failure = body();
+    return failure.is_map() &&
+           std::ranges::any_of(doc::Items(failure, "errors"), [](const doc::Value& error) {
+             return error.is_map() && error.StringAt("code") == "UNSUPPORTED";
+           });
+  }
+  return response.status == 404 || response.status == 400 || response.status == 405 ||
+         response.status == 406 || response.status == 501 || IsMoved(response);
 }
 
 std::string PullScope(const std::string& repository) {
   return "repository:" + repository + ":pull";
 }
 
-bool IsDefinite(int status) { return status / 100 == 4 && status != 408 && status != 429; }
+bool IsDefinite(int status) { return status / 100 == 4 && !net::IsWorthRepeating(status); }
 
 base::Error StatusError(const std::string& request, const net::HttpResponse& response) {
   const int status = response.status;
@@ -160,17 +171,13 @@ base::Result<net::HttpResponse> Repository::SendElsewhere(const Read& read,
 base::Result<net::HttpResponse> Repository::Send(const Read& read,
                                                  const std::string& authorization) {
   constexpr int kMaxHosts = 5;
-  const bool wants_referrers = read.kind == Read::Kind::kReferrers;
   PC_ASSIGN(net::HttpResponse response, SendTo(read, Origin() + read.path, authorization));
   for (int hosts = 0; IsMoved(response); ++hosts) {
-    // GHCR has no referrers API, and answers with "See Other" and a rate-limited web page.
-    if (wants_referrers && response.status == 303) break;
     if (hosts == kMaxHosts) return Broken("GET " + Origin() + read.path + ": too many redirects");
     PC_ASSIGN(const net::Endpoint to, net::ParseEndpoint(response.location));
+    // GHCR has no referrers API, and redirects to a rate-limited web page with such a path.
+    if (read.kind == Read::Kind::kReferrers && to.url.path.starts_with("/-/")) break;
     PC_ASSIGN(net::HttpResponse next, SendElsewhere(read, to));
-    if (wants_referrers && !IsMoved(next) && !to.url.path.starts_with("/v2/") &&
-        next.content_type.starts_with("text/html"))
-      break;
     response = std::move(next);
     response.challenges.clear();  // the registry's logins must not answer them
   }
@@ -200,22 +207,28 @@ base::Result<Authorization> Repository::RequestToken(const Challenge& challenge,
                       !(allows_http_ && net::IsLoopbackHost(realm->host)))) {
     return Broken("the token service of " + host_ + " has no valid HTTPS URL");
   }
-  std::string query;
-  for (const std::string& scope : scopes) query += "scope=" + go::QueryEscape(scope) + "&";
-  query += "service=" + go::QueryEscape(challenge.service);
+  const std::string service = "service=" + go::QueryEscape(challenge.service);
   net::HttpRequest request;
   request.url = challenge.realm;
   request.max_buffered = kMaxTokenResponse;
-  if (login.identity_token.empty()) {
-    request.url += (request.url.find('?') == std::string::npos ? "?" : "&") + query;
-    if (!basic.empty()) request.headers = {basic};
-  } else {
+  net::HttpResponse response;
+  if (!login.identity_token.empty()) {
     request.method = "POST";
-    request.body = query + "&client_id=portcullis&grant_type=refresh_token&refresh_token=" +
+    request.body = "scope=" + go::QueryEscape(base::Join(scopes, " ")) + "&" + service +
+                   "&client_id=portcullis&grant_type=refresh_token&refresh_token=" +
                    go::QueryEscape(login.identity_token);
+    PC_ASSIGN(response, client_.http.SendWithRetries(request, guard_, budget_));
   }
-  PC_ASSIGN(const net::HttpResponse response,
-            client_.http.SendWithRetries(request, guard_, budget_));
+  // A token service without OAuth answers the POST with 404.
+  if (login.identity_token.empty() || response.status == 404) {
+    request.method = "GET";
+    request.body.clear();
+    request.url += request.url.find('?') == std::string::npos ? "?" : "&";
+    for (const std::string& scope : scopes) request.url += "scope=" + go::QueryEscape(scope) + "&";
+    request.url += service;
+    if (!basic.empty()) request.headers = {basic};
+    PC_ASSIGN(response, client_.http.SendWithRetries(request, guard_, budget_));
+  }
   if (response.status != 200) return StatusError(request.method + " " + realm->Shown(), response);
   const doc::Value answer = Parse(response.body, "the token").value_or({});
   std::string token(answer.StringAt("token"));
@@ -288,6 +301,12 @@ base::Result<net::HttpResponse> Repository::Get(const Read& read) {
   std::optional<Challenge> challenge = client_.challenges.Find(Origin());
   if (known || !challenge) {
     PC_ASSIGN(net::HttpResponse response, Send(read, known.value_or("")));
+    // Some registries ask for a login only at their root, and hide repositories from strangers.
+    if (response.status == 404 && !known && !credentials_.logins.empty() &&
+        !std::exchange(has_asked_root_, true)) {
+      auto root = SendTo({"/v2/", kMaxManifest}, Origin() + "/v2/", "");
+      if (root.ok() && IsDenied(*root) && !root->challenges.empty()) response = std::move(*root);
+    }
     if (!IsDenied(response)) return response;
     if (!challenge || !response.challenges.empty()) challenge = ParseChallenge(response.challenges);
   }
@@ -386,7 +405,8 @@ base::Result<std::vector<doc::Value>> Repository::GetReferrers(const std::string
       return Broken("the list of referrers continues on another host");
     path = next->url.EscapedPath() + "?" + next->url.raw_query;
   }
-  return Broken("the list of referrers has too many pages");
+  return base::Error(base::ErrorCode::kTooMany, "the list of referrers has more than " +
+                                                    std::to_string(kMaxReferrerPages) + " pages");
 }
 
 base::Result<std::string> Repository::GetMetadata(std::string_view written) {

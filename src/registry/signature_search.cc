@@ -141,9 +141,12 @@ class Searcher {
     std::vector<doc::Value> descriptors;
     if (storage == Storage::kReferrersApi) {
       auto listed = repository_.GetReferrers(search_.digest);
-      // Some registries without this API answer with 401, 403 or 405.
-      if (!listed.ok() && listed.error().code != base::ErrorCode::kIo && !must_read_all_) return {};
+      // Some registries without this API answer with 401 or 403.
+      if (!listed.ok() && listed.error().code != base::ErrorCode::kIo &&
+          listed.error().code != base::ErrorCode::kTooMany && !must_read_all_)
+        return {};
       PC_ASSIGN(descriptors, std::move(listed));
+      has_listed_ = !descriptors.empty();
     } else {
       PC_ASSIGN(const Manifest index, OrEmpty(repository_.GetManifest(TagOf(search_.digest))));
       for (const doc::Value& item : doc::Items(index.document, "manifests"))
@@ -155,16 +158,17 @@ class Searcher {
       if (!IsUntyped(type) && !WantsArtifact(type)) continue;
       if (!visited_.insert(descriptor.StringAt("digest")).second) continue;
       if (visited_.size() > kMaxCandidates) return TooMany("referrers");
-      NoteUnread(VisitReferrer(descriptor));
+      // Nobody updates the fallback tag once the registry has the API.
+      NoteUnread(VisitReferrer(descriptor, storage == Storage::kReferrersTag && has_listed_));
       if (is_signed_) break;
     }
     return {};
   }
 
-  base::Result<void> VisitReferrer(const doc::Value& descriptor) {
+  base::Result<void> VisitReferrer(const doc::Value& descriptor, bool may_be_outdated) {
     base::Result<Manifest> child = repository_.GetChild(descriptor);
     // Conditions must hold for every attestation, so one that is listed must be readable.
-    if (!must_read_all_) child = OrEmpty(std::move(child));
+    if (!must_read_all_ || may_be_outdated) child = OrEmpty(std::move(child));
     PC_ASSIGN(const Manifest manifest, std::move(child));
     const std::string_view type = ArtifactTypeOf(manifest.document);
     others_.insert(FormatOf(type));
@@ -275,6 +279,7 @@ class Searcher {
   Client& client_;
   bool must_read_all_;  // what is skipped could hide an attestation
   bool is_signed_ = false;
+  bool has_listed_ = false;  // the referrers API has named something
   bool has_other_types_ = false;
   std::string documents_;              // separated by commas
   std::optional<base::Error> unread_;  // the first candidate that could not be judged
