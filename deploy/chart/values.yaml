@@ -89,6 +89,8 @@ userRoles: false
 
 # Requests that are admitted without evaluation. kube-system and the release namespace are always excluded.
 excludeNamespaces: []
+# On OpenShift, also the namespaces of its networking, DNS and control plane, which must be able to start while Portcullis is down.
+excludeOpenShiftNamespaces: true
 excludeGroups: []
 excludeUsernames: []
 excludeRoles: []

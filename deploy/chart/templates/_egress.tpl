@@ -10,7 +10,7 @@
 {{- range .Values.extraEnv }}
 {{- if and .value (has (upper .name) (list "HTTPS_PROXY" "HTTP_PROXY")) }}
 {{- $addresses = append $addresses .value }}
-{{- if not (regexMatch ":[0-9]+/?$" .value) }}{{ $ports = append $ports (hasPrefix "https:" .value | ternary 443 80) }}{{ end }}
+{{- if not (regexMatch ":[0-9]+/?$" .value) }}{{ $ports = append $ports (hasPrefix "socks" .value | ternary 1080 (hasPrefix "https:" .value | ternary 443 80)) }}{{ end }}
 {{- end }}
 {{- end }}
 {{- $verifies := ne (toString $registry.enabled) "false" }}

@@ -102,7 +102,7 @@ annotations: {{- toYaml . | nindent 2 }}
 {{- range $flag, $list := dict
   "look-up" .Values.lookUp
   "exception-namespace" .Values.exceptionNamespaces
-  "exclude-namespaces" .Values.excludeNamespaces
+  "exclude-namespaces" (include "portcullis.excludedNamespaces" . | fromJsonArray)
   "exclude-groups" .Values.excludeGroups
   "exclude-usernames" .Values.excludeUsernames
   "exclude-roles" .Values.excludeRoles
