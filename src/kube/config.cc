@@ -3,6 +3,7 @@
 #include <cctype>
 #include <cstdlib>
 #include <filesystem>
+#include <sstream>
 #include <utility>
 
 #include "base/arena.h"
@@ -42,13 +43,25 @@ struct Entry {
 
 // The authorities that the system trusts, for clusters that name none.
 base::Result<std::string> SystemAuthorities() {
+  std::string out;
   const char* chosen = std::getenv("SSL_CERT_FILE");
   for (const char* path :
        {chosen, "/etc/ssl/certs/ca-certificates.crt", "/etc/pki/tls/certs/ca-bundle.crt",
         "/etc/ssl/ca-bundle.pem", "/etc/ssl/cert.pem"}) {
-    if (path == nullptr) continue;
-    if (auto text = base::ReadSmallFile(path); text.ok()) return text;
+    if (path != nullptr && out.empty()) out = base::ReadSmallFile(path).value_or("");
   }
+  const char* listed = std::getenv("SSL_CERT_DIR");
+  std::istringstream directories(listed == nullptr ? "" : listed);
+  for (std::string directory; std::getline(directories, directory, ':');) {
+    std::error_code error;
+    for (std::filesystem::directory_iterator file(directory, error), end; !error && file != end;
+         file.increment(error)) {
+      const std::string text = base::ReadSmallFile(file->path().string()).value_or("");
+      if (text.find("-----BEGIN CERTIFICATE-----") != std::string::npos)
+        out.append("\n").append(text);
+    }
+  }
+  if (!out.empty()) return out;
   return ConfigError("the cluster names no certificate-authority, and the system has none");
 }
 
@@ -189,7 +202,9 @@ base::Result<ApiServer> ReadContext(const Entry& cluster, const Entry& user,
   base::Arena arena;
   const Value info = ClusterInfo(cluster.fields, authorities, arena);
   if (IsSet(cluster.fields, "insecure-skip-tls-verify")) {
-    authorities.clear();  // anybody is trusted
+    if (!authorities.empty())
+      return ConfigError(cluster.path +
+                         ": insecure-skip-tls-verify cannot be used with a certificate-authority");
   } else if (authorities.empty()) {
     PC_ASSIGN(authorities, cluster.Named(SystemAuthorities()));
   }
@@ -203,8 +218,8 @@ base::Result<ApiServer> ReadContext(const Entry& cluster, const Entry& user,
 base::Result<std::string> ApiServer::Token() const {
   if (token_file.empty()) return token;
   const base::Result<std::string> text = base::ReadSmallFile(token_file);
-  if (text.ok()) return std::string(go::TrimSpace(*text));
-  if (token.empty()) return text.error();
+  if (text.ok() && !go::TrimSpace(*text).empty()) return std::string(go::TrimSpace(*text));
+  if (token.empty() && !text.ok()) return text.error();
   return token;
 }
 

@@ -84,7 +84,8 @@ base::Result<bool> Deleter::Consider(Evaluator& evaluator, const PolicyEntry& po
 void Deleter::RunPolicy(const PolicyEntry& policy, const Callbacks& callbacks) {
   writer_.tenant = policy.info->ns;
   std::optional<Evaluator> evaluator;
-  for (const ResourcePtr& resource : writer_.client.resources()->Matching(policy.resources)) {
+  for (const ResourcePtr& resource :
+       writer_.client.resources()->Matching(policy.resources, /*lists_only=*/true)) {
     const base::Result<void> listed =
         writer_.client.List(*resource, {.ns = policy.info->ns}, [&](const Value& object) {
           if (callbacks.includes && !callbacks.includes(object)) return true;

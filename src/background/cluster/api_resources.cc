@@ -64,6 +64,7 @@ void ApiResources::Add(const Value& discovery) {
         resource->kind = MapAt(item, "responseKind").StringAt("kind");
         resource->namespaced = item.StringAt("scope") == "Namespaced";
         resource->is_stored = allows("list") && allows("watch");
+        resource->is_listable = allows("list");
         resource->is_deletable = allows("delete");
         resource->is_preferred = seen.insert(resource->plural).second;
         resource->has_status = std::ranges::any_of(
@@ -97,7 +98,8 @@ ResourcePtr ApiResources::FindKind(std::string_view api_version, std::string_vie
   return nullptr;
 }
 
-std::vector<ResourcePtr> ApiResources::Matching(std::span<const match::Rule> rules) const {
+std::vector<ResourcePtr> ApiResources::Matching(std::span<const match::Rule> rules,
+                                                bool lists_only) const {
   std::vector<ResourcePtr> out;
   std::set<std::string> seen;
   for (const ResourcePtr& one : all_) {
@@ -108,7 +110,7 @@ std::vector<ResourcePtr> ApiResources::Matching(std::span<const match::Rule> rul
     };
     const auto is_named = [&](const match::ResourcePattern& pattern) {
       return (pattern.resource == one->plural ||
-              (pattern.resource == "*" && !IsBookkeeping(*one))) &&
+              (pattern.resource == "*" && one->is_stored && !IsBookkeeping(*one))) &&
              (pattern.subresource.empty() || pattern.subresource == "*");
     };
     const auto matches = [&](const match::Rule& rule) {
@@ -116,7 +118,8 @@ std::vector<ResourcePtr> ApiResources::Matching(std::span<const match::Rule> rul
              has(rule.versions, one->version) &&
              rule.scope != (one->namespaced ? match::Scope::kCluster : match::Scope::kNamespaced);
     };
-    if (one->is_stored && std::ranges::any_of(rules, matches) && seen.insert(one->name()).second)
+    if ((one->is_stored || (lists_only && one->is_listable)) &&
+        std::ranges::any_of(rules, matches) && seen.insert(one->name()).second)
       out.push_back(one);
   }
   return out;

@@ -26,6 +26,7 @@ struct ApiResource {
   bool is_deletable = false;
   bool is_preferred = false;  // among its versions
   bool has_status = false;    // as a subresource; otherwise `status` is a field like any other
+  bool is_listable = false;
 
   std::string api_version() const { return match::ApiVersionString(group, version); }
   // "deployments.apps", for every version.
@@ -73,7 +74,9 @@ class ApiResources {
   // The stored resources that the rules name, whatever their operations, each in its best version.
   // Wildcards leave out Events, Leases and reports, which change constantly or in response to a
   // scan.
-  std::vector<ResourcePtr> Matching(std::span<const match::Rule> rules) const;
+  // With `lists_only`, also those that a rule names and that can be listed but not watched.
+  std::vector<ResourcePtr> Matching(std::span<const match::Rule> rules,
+                                    bool lists_only = false) const;
 
   bool operator==(const ApiResources& other) const;
 

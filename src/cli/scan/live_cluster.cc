@@ -262,7 +262,7 @@ std::vector<ResourcePtr> LiveCluster::KindsOf(const PolicyFilter& wanted) {
       sink_.Error({base::ErrorCode::kIo,
                    "cannot list the kinds of " + name + ": its API service is unavailable"});
   }
-  return served->Matching(rules);
+  return served->Matching(rules, /*lists_only=*/true);
 }
 
 bool LiveCluster::IsInShard(std::string_view ns, std::string_view name) const {
