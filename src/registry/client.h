@@ -57,6 +57,7 @@ struct Client {
   net::GuardedClient& http;
   const net::HostList hosts;
   net::ExpiringCache<std::string> schemes{kHostBytes};  // of hosts that may use plain HTTP
+  net::ExpiringCache<bool> open_hosts{kHostBytes};      // by origin: its root asks for no login
   net::ExpiringCache<Challenge> challenges{kHostBytes};
   net::ExpiringCache<Storage> storage{kHostBytes};  // of the last signature that was verified
   net::ExpiringCache<Login> logins{kHostBytes};     // from helpers and providers

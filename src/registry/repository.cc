@@ -136,6 +136,7 @@ base::Result<void> Repository::FindScheme() {
   if (const Challenge challenge = ParseChallenge(response->challenges);
       IsDenied(*response) && challenge.is_bearer)
     Remember(challenge);
+  if (response->status == 200) client_.open_hosts.Put(Origin(), true, kRemembered);
   return {};
 }
 
@@ -302,10 +303,13 @@ base::Result<net::HttpResponse> Repository::Get(const Read& read) {
   if (known || !challenge) {
     PC_ASSIGN(net::HttpResponse response, Send(read, known.value_or("")));
     // Some registries ask for a login only at their root, and hide repositories from strangers.
-    if (response.status == 404 && !known && !credentials_.logins.empty() &&
-        !std::exchange(has_asked_root_, true)) {
+    if (response.status == 404 && !known && !client_.open_hosts.Find(Origin())) {
       auto root = SendTo({"/v2/", kMaxManifest}, Origin() + "/v2/", "");
-      if (root.ok() && IsDenied(*root) && !root->challenges.empty()) response = std::move(*root);
+      if (root.ok() && IsDenied(*root) && !root->challenges.empty()) {
+        response = std::move(*root);
+      } else {
+        client_.open_hosts.Put(Origin(), true, kRemembered);
+      }
     }
     if (!IsDenied(response)) return response;
     if (!challenge || !response.challenges.empty()) challenge = ParseChallenge(response.challenges);

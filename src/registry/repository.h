@@ -90,7 +90,6 @@ class Repository {
   const std::string cache_key_;
   net::Guard guard_;
   bool allows_http_ = false;
-  bool has_asked_root_ = false;
   std::string scheme_;  // empty: not known yet
   base::Arena arena_;
 };
