@@ -64,6 +64,14 @@ class Translation {
     } else if (variant.move_patch_paths) {
       Refuse("a patch path is computed, so it cannot be rewritten for a native policy");
     }
+    const auto is_patch = [](const Note& note) {
+      return note.path.find(".jsonPatch.") != std::string::npos;
+    };
+    if (variant.group == Group::kDefaults && std::ranges::any_of(variant.notes, is_patch)) {
+      form_.warnings.push_back(
+          "the JSON Patch is applied to the Pod template and again to the Pod; unless that is "
+          "harmless, set autogen.podControllers.controllers to []");
+    }
     MoveExceptions(variant.group);
     if (variant.group != Group::kExtract) skips_ = SkipConditions(RuleOf(variant));
   }

@@ -1,5 +1,6 @@
 #include <utility>
 
+#include "doc/path.h"
 #include "policy/common/expression.h"
 #include "policy/common/mutation.h"
 #include "policy/kyverno/cel/evaluate.h"
@@ -188,6 +189,27 @@ void Summarise(const Evaluation& of_target, std::string_view name, Evaluation& o
   out.withheld.insert(out.withheld.end(), of_target.withheld.begin(), of_target.withheld.end());
 }
 
+// Whether a generated rule may keep what it has made of `before`. The policy will meet the Pod too,
+// so a second run must change nothing, and Kubernetes must allow the result in a template.
+bool SuitsTemplate(const MutatingPolicy& rule, const doc::Value& before, RequestContext& context) {
+  for (const std::string_view field : {"/spec/activeDeadlineSeconds", "/spec/restartPolicy"}) {
+    const auto tokens = doc::ParsePointer(autogen::MovePointer(field, *rule.group));
+    const doc::Value* old_value = doc::LookupPointer(before, *tokens);
+    const doc::Value* value = doc::LookupPointer(context.request.object, *tokens);
+    if (value != nullptr && (old_value == nullptr || !doc::DataEqual(*old_value, *value)))
+      return false;
+  }
+  match::AdmissionRequest request = context.request;
+  RequestContext again(request, context);
+  again.observer = nullptr;
+  Activation activation(rule, again);
+  Evaluation second(context.arena);
+  MutatingEvaluateRun(rule, activation, again, second)
+      .Evaluate(rule.match_conditions, "spec.matchConditions", Effect::kAdmits);
+  return second.outcome != Outcome::kError &&
+         doc::DataEqual(request.object, context.request.object);
+}
+
 }  // namespace
 
 Evaluation EvaluateMutating(const MutatingPolicy& policy, const doc::Value& original,
@@ -204,8 +226,15 @@ Evaluation EvaluateMutating(const MutatingPolicy& policy, const doc::Value& orig
   activation.KeepRequestObject(original);
   // A controller applies the policy to an object that is stored already.
   const Effect effect = context.reconciling != nullptr ? Effect::kWrites : Effect::kAdmits;
+  const doc::Value before = context.request.object;
   MutatingEvaluateRun(rule, activation, context, out)
       .Evaluate(rule.match_conditions, "spec.matchConditions", effect);
+  if (rule.group && rule.generated.effect == autogen::GeneratedRule::Effect::kMutatesChanges &&
+      before.bits() != context.request.object.bits() && !SuitsTemplate(rule, before, context)) {
+    context.request.object = before;
+    out.Set(Outcome::kSkip, "",
+            "only the Pods are mutated: the change cannot be made to their template too");
+  }
   return out;
 }
 
