@@ -67,7 +67,9 @@ base::Result<void> RunIfDue(Environment& env, const Writer& writer, const Policy
   constexpr unsigned kMaxRuns = 4;
   base::Arena arena;
   PC_ASSIGN(const Value stored, CurrentPolicy(env.client, policy, arena));
-  last = std::max({last, CreationOf(stored).seconds,
+  // A new schedule has missed nothing.
+  const bool is_edited = IntegerAt(stored, {"metadata", "generation"}) > 1;
+  last = std::max({last, is_edited ? LastWriteOf(stored).by_anyone : CreationOf(stored).seconds,
                    SecondsOf(MapAt(stored, "status").StringAt("lastExecutionTime"))});
   const std::int64_t now = NowSeconds();
   if (NextRun(policy, last).value_or(now + 1) > now) return {};
@@ -108,7 +110,7 @@ void CleanupController::Update() {
     const std::int64_t digest =
         policy.digest ^ static_cast<std::int64_t>(env_.view->catalog->AttachedDigest(0));
     if (schedule.token != nullptr && schedule.digest == digest) continue;
-    schedule = {digest, schedule.last == 0 && policy.uid.empty() ? NowSeconds() : schedule.last,
+    schedule = {digest, policy.uid.empty() ? NowSeconds() : schedule.last,
                 std::make_shared<bool>()};
     queue_.Hurry(policy.Describe());
   }

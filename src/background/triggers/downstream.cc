@@ -116,6 +116,10 @@ Value Storable(const ApiResource& resource, const Value& generated, base::Arena&
   out = WithMetadata(out, "name", FieldAt(generated, {"metadata", "name"}), arena);
   if (resource.namespaced)
     out = WithMetadata(out, "namespace", FieldAt(generated, {"metadata", "namespace"}), arena);
+  // The controller that has put a finalizer on the source would never release the clone.
+  if (!GenerateLabel(out, "source-uid").empty())
+    out = doc::WithEntry(arena, out, "metadata",
+                         doc::WithoutEntry(arena, MapAt(out, "metadata"), "finalizers"));
   // A variable such as `{{elementIndex}}` keeps its type.
   for (const std::string_view field : {"labels", "annotations"}) {
     doc::MapBuilder pairs;

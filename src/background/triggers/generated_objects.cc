@@ -244,11 +244,11 @@ void GeneratedObjects::OnDownstream(const ObjectRef& ref, const Seen* before, co
     return;
   }
   has_pairing_changed_ = true;
-  bool is_paired = false;
+  bool was_paired = false;
   if (before != nullptr) {
     std::vector<Downstream>& all = by_owner_[before->owner];
     std::erase_if(all, [&](const Downstream& one) {
-      is_paired = is_paired || (is_same && one.uid == before->uid && one.is_paired);
+      was_paired = was_paired || (is_same && one.uid == before->uid && one.is_paired);
       return one.uid == before->uid;
     });
     if (all.empty()) by_owner_.erase(before->owner);
@@ -262,17 +262,22 @@ void GeneratedObjects::OnDownstream(const ObjectRef& ref, const Seen* before, co
     for (const Owner& owner : contenders_[ref.Key()]) notify_(owner, kResync, nullptr);
     return;
   }
+  const auto contested = contested_.find(after->owner);
+  const bool is_heir = contested != contested_.end() && contested->second.contains(ref.Key()) &&
+                       (!is_same || before->owner.rule == after->owner.rule);
+  // Anybody can write the UID of a trigger into the labels, and that trigger may never have
+  // existed.
+  const bool stays_paired =
+      was_paired && (is_heir || before->owner.trigger_uid == after->owner.trigger_uid ||
+                     env_.own_writes.Contains(ref.Key(), after->created.version) == true);
   const bool is_expected = expected_.erase(after->uid) != 0;
   by_owner_[after->owner].push_back(
       {.ref = ref,
        .uid = after->uid,
        .is_confirmed = is_expected,
-       .is_paired = is_paired || is_expected || WasPaired(ref, *after),
+       .is_paired = stays_paired || is_expected || WasPaired(ref, *after),
        .created = after->created.seconds});
   // Its trigger may have changed while this was not known.
-  const auto contested = contested_.find(after->owner);
-  const bool is_heir = contested != contested_.end() && contested->second.contains(ref.Key()) &&
-                       (!is_same || before->owner.rule == after->owner.rule);
   notify_(after->owner, is_heir ? kRedefined : kResync, nullptr);
 }
 

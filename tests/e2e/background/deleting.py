@@ -30,6 +30,17 @@ def copies(name, ns, source_ns):
     return policy
 
 
+def test_a_clone_gets_no_finalizers(site, ns):
+    start(site)
+    sources = [thing("ConfigMap", name, ns + "-from", data=V1) for name in ("classic", "copied")]
+    site.namespace(ns + "-from")
+    site.put(*(source | {"metadata": source["metadata"] | {"finalizers": ["example.com/held"]}} for source in sources))
+    site.enact(generates("classic", ns, clone={"namespace": ns + "-from", "name": "classic"}), copies("copied", ns, ns + "-from"))
+    site.put(account("a", ns))
+    becomes("both clone", lambda: [data_of(site, name, ns) for name in ("classic-a", "copied")], [V1] * 2)
+    check("without them", not any("finalizers" in stored(site, thing("ConfigMap", name, ns))["metadata"] for name in ("classic-a", "copied")))
+
+
 def test_clones_wait_for_their_source_and_return_with_it(site, ns):
     replica = start(site, GRACE + "1h")
     names = ("classic-a", "listed", "copied")

@@ -2,7 +2,7 @@
 
 import random
 
-from background.common import LABEL, account, becomes, data_of, generates, generating, settle, start, stop, stored, writes
+from background.common import LABEL, account, becomes, data_of, generates, generating, settle, start, stop, stored, uid_of, writes
 from safety.installation import eventually
 from safety.objects import thing
 from stage import check
@@ -54,6 +54,21 @@ def test_edited_labels_and_copies(site, ns):
         becomes(f"the downstream goes with its {cause['kind']}", lambda name=name: data_of(site, f"p-{name}", ns), None)
         settle(replica)
         check("a user's copy stays", data_of(site, f"copy-{name}", ns) == V1)
+
+
+def test_a_foreign_trigger_uid_deletes_nothing(site, ns):
+    replica = start(site)
+    site.enact(generates("p", ns, V1))
+    site.put(account("a", ns))
+    becomes("it generates", lambda: data_of(site, "p-a", ns), V1)
+    settle(replica)
+    uid = uid_of(site, thing("ConfigMap", "p-a", ns))
+    repair = f"/namespaces/{ns}/configmaps/p-a?fieldManager"
+    replica.proxy.fail(repair, 500)
+    site.patch(thing("ConfigMap", "p-a", ns), {"metadata": {"labels": {"generate.kyverno.io/trigger-uid": "unknown"}}})
+    check("it stays while it cannot be repaired", not eventually(lambda: any(call[0] == "DELETE" for call in writes(replica, "/configmaps/p-a")), 10))
+    replica.proxy.heal()
+    check("it is the same object", uid_of(site, thing("ConfigMap", "p-a", ns)) == uid)
 
 
 def test_rules_that_read_their_downstreams(site, ns):

@@ -129,6 +129,16 @@ def cleanup(ns):
         "conditions": {"all": [{"key": "{{target.data.state}}", "operator": "Equals", "value": "stale"}]}})
 
 
+def test_a_new_schedule_has_missed_nothing(site, ns):
+    replica = start(site)
+    policy = cleanup(ns)
+    site.put(thing("ConfigMap", "stale", ns, data={"state": "stale"}), policy | {"spec": policy["spec"] | {"schedule": "0 0 29 2 *"}})
+    settle(replica, 9)
+    site.patch(policy, {"spec": {"schedule": "@every 8s"}})
+    check("the edit deletes nothing", not eventually(lambda: data_of(site, "stale", ns) is None, 2))
+    becomes("the schedule does", lambda: data_of(site, "stale", ns), None)
+
+
 def test_deletes_only_when_named_and_what_was_evaluated(site, ns):
     stale, fresh = {"state": "stale"}, {"state": "fresh"}
     goes = [thing("ConfigMap", "stale", ns, data=stale), thing("ConfigMap", "expired", ns, labels={TTL: "1s"}, data=fresh)]

@@ -97,6 +97,7 @@ Targets Targets::Compile(std::span<const Value> targets, CompileContext& compile
     }
     target.where = variables::Template::Compile(doc::MakeMap(compile.arena, where), {.path = {}},
                                                 compile.arena);
+    target.has_name = !targets[i].StringAt("name").empty();
     target.entries = compile.Entries(targets[i], path);
     if (const Value* conditions = doc::Member(targets[i], "preconditions")) {
       target.has_preconditions = true;
@@ -116,6 +117,12 @@ void Targets::Visit(RuleRun& run, RuleResults& out,
     if (!where.ok()) {
       out.push_back(RuleResult::Error(run.Join({"failed to substitute variables in target[",
                                                 Number(i, run.arena()), "]: ", where.error})));
+      continue;
+    }
+    // No name means all objects, which is not what the author of a variable asked for.
+    if (target.has_name && where.value.StringAt("name").empty()) {
+      out.push_back(RuleResult::Error(
+          run.Join({"the name of target[", Number(i, run.arena()), "] is empty"})));
       continue;
     }
     const TargetObjects found = Find(where.value, run);

@@ -29,6 +29,7 @@ class Targets {
     ContextEntries entries;
     Conditions preconditions;
     bool has_preconditions = false;
+    bool has_name = false;
   };
 
   std::vector<Target> targets_;
