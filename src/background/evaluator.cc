@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <optional>
 #include <string_view>
 #include <utility>
 
@@ -31,6 +32,22 @@ class PolicyScope final : public policy::PolicyTimer {
  private:
   lookup::Session& session_;
   const std::string_view ns_;
+};
+
+class NamespaceVersions final : public provider::Namespaces {
+ public:
+  NamespaceVersions(const provider::Namespaces& source, std::int64_t& newest)
+      : source_(source), newest_(newest) {}
+
+  provider::Lookup Find(std::string_view name) const override {
+    const provider::Lookup out = source_.Find(name);
+    if (out.found()) newest_ = std::max(newest_, CreationOf(out.object).version);
+    return out;
+  }
+
+ private:
+  const provider::Namespaces& source_;
+  std::int64_t& newest_;
 };
 
 }  // namespace
@@ -113,6 +130,9 @@ base::Result<engine::Answer> Evaluator::Evaluate(const match::AdmissionRequest& 
                                            session);
     provider::Providers providers = cluster.providers();
     providers.settings = view_.settings;
+    std::optional<NamespaceVersions> namespaces;
+    if (providers.namespaces != nullptr)
+      providers.namespaces = &namespaces.emplace(*providers.namespaces, namespace_version_);
     const world::SecretWatch watch(providers, &secrets_);
     PolicyScope scope(session, request);
     options.providers = &watch.providers();

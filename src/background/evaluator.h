@@ -74,6 +74,8 @@ class Evaluator {
   input::SecretMask& secrets() { return secrets_; }
   // The lookups so far.
   const lookup::Memo& memo() const { return memo_; }
+  // The newest resourceVersion of a Namespace that a policy has read so far; 0: none.
+  std::int64_t namespace_version() const { return namespace_version_; }
   // All later evaluations get the same responses to those lookups, and the same time.
   void PinLookups() {
     pinned_ = memo_;
@@ -90,6 +92,7 @@ class Evaluator {
   lookup::Memo memo_;
   lookup::Memo pinned_;
   std::int64_t memo_since_ = 0;
+  std::int64_t namespace_version_ = 0;
   base::Arena scratch_;
   input::SecretMask secrets_;
   std::shared_ptr<const schema::TypeTable> types_;

@@ -112,7 +112,8 @@ LastWrite LastWriteOf(const Value& object) {
     const bool is_controller = manager == kFieldManager || manager == "background-controller" ||
                                manager.starts_with("kyverno");
     out.by_controllers = out.by_controllers || is_controller;
-    if (!is_controller) out.by_others = std::max(out.by_others, time);
+    std::int64_t& latest = is_controller ? out.of_controllers : out.by_others;
+    latest = std::max(latest, time);
   }
   if (out.by_anyone == 0) out.by_anyone = out.by_others = CreationOf(object).seconds;
   return out;

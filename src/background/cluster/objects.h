@@ -72,8 +72,9 @@ Moment CreationOf(const doc::Value& object);
 // The last write of more than the status, according to managedFields.
 struct LastWrite {
   std::int64_t by_anyone = 0;
-  std::int64_t by_others = 0;   // than our controllers and Kyverno's; 0: never
-  bool by_controllers = false;  // they own some of its fields
+  std::int64_t by_others = 0;       // than our controllers and Kyverno's; 0: never
+  bool by_controllers = false;      // they own some of its fields
+  std::int64_t of_controllers = 0;  // when they last wrote them
 };
 LastWrite LastWriteOf(const doc::Value& object);
 

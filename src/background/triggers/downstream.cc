@@ -72,6 +72,12 @@ Owner Owner::Of(const Value& object, const Catalog& catalog) {
   return out;
 }
 
+bool IsOriginal(const Value& object) {
+  // A new object gets its managedFields before admission, and its creationTimestamp after it.
+  const LastWrite write = LastWriteOf(object);
+  return write.by_controllers && write.of_controllers + 1 >= CreationOf(object).seconds;
+}
+
 Value WithGenerateLabels(const Value& object, const policy::PolicyInfo& policy,
                          const Value& trigger, const Value& source, base::Arena& arena) {
   doc::MapBuilder labels;

@@ -40,6 +40,10 @@ struct Owner {
 // The label generate.kyverno.io/NAME.
 std::string_view GenerateLabel(const doc::Value& object, std::string_view name);
 
+// Whether our controllers or Kyverno's have written this very object. A copy has its labels, and a
+// restored one also its managedFields, but those are older than the object.
+bool IsOriginal(const doc::Value& object);
+
 // Adds the labels for a GeneratingPolicy. `source` is null for inline data.
 doc::Value WithGenerateLabels(const doc::Value& object, const policy::PolicyInfo& policy,
                               const doc::Value& trigger, const doc::Value& source,

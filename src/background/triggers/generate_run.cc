@@ -147,6 +147,7 @@ class GenerateRun final : public RuleEvaluation {
     if (!rule_.synchronizes || !rule_.is_volatile || rule_.MatchesEvents() ||
         owner.rule != rule_.id || owner == owner_)
       return false;
+    if (!IsOriginal(live)) return !IsTerminating(live);  // its first trigger may still exist
     PC_ASSIGN(const std::optional<ObjectRef> trigger,
               LocateTrigger(writer_.client, {ref, {}}, owner.trigger_uid));
     return trigger && trigger->name.empty() && !IsTerminating(live);
@@ -278,7 +279,7 @@ class GenerateRun final : public RuleEvaluation {
         continue;
       const std::string_view source = GenerateLabel(live, "source-uid");
       if (which != Pruning::kAll && source.empty()) continue;
-      if (!downstream.is_confirmed && !LastWriteOf(live).by_controllers) continue;
+      if (!downstream.is_confirmed && !IsOriginal(live)) continue;
       // A classic rule that was edited to clone something else leaves its old clones behind.
       const auto is_read = [&](const ObjectRef& read) {
         return read.resource->name() == downstream.ref.resource->name() &&
@@ -293,7 +294,8 @@ class GenerateRun final : public RuleEvaluation {
       // An unrelated update of the trigger does not cut a period short.
       const bool is_by_trigger =
           !lacks_source && !misses_object_ && !out_.error &&
-          (is_trigger_gone_ || (!has_period && (IsFresh() || Has(kTriggerChanged))));
+          (is_trigger_gone_ ||
+           (!has_period && (IsFresh() || Has(kTriggerChanged)) && !MayHaveOtherCause(live)));
       if (task_.has_grace_period && !is_by_trigger && !(has_period && obsolete->second)) {
         out_.obsolete.emplace_back(
             downstream, lacks_source ? "its source is missing" : "its rule no longer generates it");
@@ -303,6 +305,14 @@ class GenerateRun final : public RuleEvaluation {
       out_.has_written = true;
     }
     return {};
+  }
+
+  // Whether the rule may have stopped matching because of something other than the trigger.
+  bool MayHaveOtherCause(const Value& downstream) const {
+    const bool is_own_namespace = request_.ns == request_.name && request_.kind.kind == "Namespace";
+    return !out_.matched &&
+           (has_lookups_ ||
+            (!is_own_namespace && evaluator_.namespace_version() > CreationOf(downstream).version));
   }
 
   // Whether the object is a clone whose source is gone.

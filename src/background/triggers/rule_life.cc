@@ -56,7 +56,7 @@ base::Result<void> CheckDefinition(ClusterClient& client, const ObjectRef& polic
 // Spares copies, sources, and objects whose trigger is unknown.
 base::Result<void> DeleteIfProven(const Writer& writer, const ObjectRef& ref, const Value& object,
                                   const Downstream& known) {
-  if (known.is_source || (!known.is_confirmed && !LastWriteOf(object).by_controllers)) return {};
+  if (known.is_source || (!known.is_confirmed && !IsOriginal(object))) return {};
   if (!known.is_paired) {
     PC_ASSIGN(
         const std::optional<ObjectRef> trigger,

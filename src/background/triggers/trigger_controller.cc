@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "background/triggers/rule_life.h"
+#include "base/join.h"
 
 namespace portcullis::background {
 namespace {
@@ -41,6 +42,20 @@ base::Result<StoredState> ReadState(Environment& env) {
     out.origins.merge(origins);
   }
   return out;
+}
+
+// After a first installation, but also after uninstalling or `helm upgrade --force`.
+void WarnOfNewJournal(Environment& env) {
+  std::set<std::string> policies;
+  for (const TriggerRule& rule : env.view->catalog->rules()) {
+    if (rule.IsEnabled(env.enabled) && rule.on_requests && !rule.synchronizes)
+      policies.insert(rule.policy->Describe());
+  }
+  if (policies.empty()) return;
+  env.log.Write(telemetry::Level::kWarning,
+                "the journal is new, so triggers from before now do not run; update such an object "
+                "to trigger it again",
+                {{"policies", base::Join(policies, ", ")}});
 }
 
 bool IsInScope(const TriggerRule& rule, const ObjectRef& object) {
@@ -80,7 +95,10 @@ void TriggerController::Load() {
     env_.complaints.Tell("read the journal", state.ok() ? "" : state.error().message);
     if (!state.ok()) return load_.Start(1000);
     saved_ = checkpoint_ = state->checkpoint;
-    if (checkpoint_.start == 0) checkpoint_.start = env_.started;
+    if (checkpoint_.start == 0) {
+      checkpoint_.start = env_.started;
+      WarnOfNewJournal(env_);
+    }
     origins_.emplace(env_, std::move(state->origins));
     kept_.emplace(env_, std::bind_front(&TriggerController::OnKeptLoaded, this));
     publisher_.emplace(env_, std::move(state->backlog));
@@ -356,7 +374,8 @@ void TriggerController::OnTrigger(const TriggerWatches::Change& change) {
     const TriggerRule& rule = *state->rule;
     if (!state->followed.contains(path) || !IsInScope(rule, change.object)) continue;
     TriggerQueue::Item item{state};
-    const bool is_skipped = change.is_own && rule.skips_own_requests;
+    const bool is_skipped = (change.is_own && rule.skips_own_requests) ||
+                            env_.view->excluded_namespaces.contains(change.object.ns);
     if (change.type != Type::kDeleted && rule.follows_watch() && !is_skipped) {
       item.causes = change.type == Type::kCreated ? kCreated : kUpdated;
       item.event = {

@@ -99,10 +99,13 @@ def test_an_incomplete_history_deletes_nothing(site, ns):
     site.enact(policy)
     site.put(account("a", ns))
     becomes("it generates", lambda: data_of(site, "cut-a", ns), V1)
+    settle(replica)
+    stop(replica)
     replica.proxy.cuts = lambda target: "timeoutSeconds=1&" in target
     site.patch(policy, {"metadata": {"annotations": {"note": "the first event"}}})
     site.patch(policy, generates("cut", ns, V1, orphanDownstreamOnPolicyDelete=True))
     site.remove(policy)
+    replica.start()
     check("the downstream is kept", eventually(lambda: "cut/r are kept" in replica.log(), 90) and data_of(site, "cut-a", ns) == V1)
 
 

@@ -65,7 +65,10 @@ class Batch:
     def is_valid(self, trial: Trial, variant: Variant) -> bool:
         if account := variant.pod["spec"].get("serviceAccountName"):
             self.cluster.call("POST", f"/api/v1/namespaces/{SCRATCH}/serviceaccounts", {"metadata": {"name": account}})
-        return all(self.cluster.call("POST", collection(o["kind"], SCRATCH) + "?dryRun=All", o) for o in objects_of(trial, variant, SCRATCH))
+        sent = objects_of(trial, variant, SCRATCH)
+        stored = [self.cluster.call("POST", collection(o["kind"], SCRATCH) + "?dryRun=All", o) for o in sent]
+        # Where its feature gate is off, Kubernetes resets procMount, and the Pod then complies.
+        return all(stored) and ("Unmasked" in str(sent[0])) == ("Unmasked" in str(stored[0]))
 
     def choose_templates(self) -> None:
         """The webhook is not asked, so a webhook that admits everything cannot pass."""

@@ -210,7 +210,8 @@ bool MutatingSet::Mutate(std::span<const std::uint32_t> candidates, int pass, Mu
     }
     if (verdict.want_rows) Tell(policy, evaluation, pass, context, verdict);
   }
-  if (!errors.empty()) verdict.denials.push_back(Denial(original, errors));
+  if (!errors.empty() && !OnlyReleasesPod(original, context))
+    verdict.denials.push_back(Denial(original, errors));
   context.request.object = WithoutBlockingChange(original, context);
   const bool changed = !doc::DataEqual(original, context.request.object);
   if (!changed) {

@@ -78,6 +78,7 @@ bool ClassicSet::Mutate(std::span<const std::uint32_t> candidates, int pass,
   if (pass != 0 || context.request.object.is_null()) return false;
   if (LacksNamespace(candidates, context, verdict)) return false;
   const doc::Value before = context.request.object;
+  const bool only_releases_pod = OnlyReleasesPod(before, context);
   Context variables(context);
   for (const std::uint32_t number : candidates) {
     const Policy& policy = *policies_[number];
@@ -88,7 +89,7 @@ bool ClassicSet::Mutate(std::span<const std::uint32_t> candidates, int pass,
     for (const RuleAnswer& answer : answers) {
       AddRow(policy, answer, policy.action, context.arena, verdict);
     }
-    AnswerMutation(policy, answers, context.arena, verdict);
+    if (!only_releases_pod) AnswerMutation(policy, answers, context.arena, verdict);
     if (verdict.refuses() && context.purpose == Purpose::kAdmission) return false;
   }
   if (const doc::Value kept = WithoutBlockingChange(before, context);

@@ -1,6 +1,7 @@
 #include "policy/kyverno/common/controller_requests.h"
 
 #include "doc/edit.h"
+#include "policy/kyverno/common/objects.h"
 
 namespace portcullis::policy::kyverno {
 
@@ -15,6 +16,16 @@ bool SkipsGeneratedRule(autogen::GeneratedRule rule, const PolicyInfo& policy,
   if (!why.empty() && context.silences != nullptr && context.silences->IsWanted(policy))
     context.silences->Note(policy, Silence::kNoWork, why);
   return !why.empty();
+}
+
+bool OnlyReleasesPod(const doc::Value& before, const RequestContext& context) {
+  match::AdmissionRequest sent = context.request;
+  sent.object = before;
+  const auto is_unchanged = [&](std::string_view field) {
+    return doc::DataEqual(MapAt(MapAt(before, "metadata"), field),
+                          MapAt(MapAt(sent.old_object, "metadata"), field));
+  };
+  return autogen::ReleasesPod(sent) && is_unchanged("labels") && is_unchanged("annotations");
 }
 
 doc::Value WithoutBlockingChange(const doc::Value& before, const RequestContext& context) {

@@ -18,6 +18,10 @@ bool SkipsGeneratedRule(autogen::GeneratedRule rule, const PolicyInfo& policy,
 // The object after mutations, with the spec of `before` if the request only releases a Pod.
 doc::Value WithoutBlockingChange(const doc::Value& before, const RequestContext& context);
 
+// Whether the request, whose object was `before`, changes nothing of a Pod but finalizers or
+// owners. A mutation that fails does not deny it.
+bool OnlyReleasesPod(const doc::Value& before, const RequestContext& context);
+
 // Whether a report only asks if a policy still matches a stored object.
 inline bool IsScopeCheck(const RequestContext& context) {
   return context.purpose == Purpose::kReport && context.reconciling != nullptr &&
