@@ -3,7 +3,8 @@
 
 // Keeps the output of Kustomize between runs. Kustomize reads only files in or below the
 // directories of the kustomizations that it builds, so an entry is keyed by all those files. A
-// build that may read anything else, such as a URL, is not cached. Thread-safe.
+// build that may read anything else, such as a URL, is not cached. The output may hold Secrets, so
+// it is encrypted with that key. Thread-safe.
 
 #include <functional>
 #include <map>
@@ -23,7 +24,8 @@ class BuildCache {
  public:
   // Flags can lift the restriction on files, so any flag turns the cache off.
   explicit BuildCache(const SearchOptions& options)
-      : flags_(options.kustomize_flags), cache_("builds", options.cache && flags_.empty()) {}
+      : flags_(options.kustomize_flags),
+        cache_("builds", options.cache && flags_.empty(), Cache::Storage::kEncrypted) {}
 
   // The objects of a directory, with `edits` (gitops/overlay.h) unless they are empty.
   base::Result<std::string> Build(const std::string& directory, const std::string& edits);

@@ -11,8 +11,11 @@
 #include <string>
 #include <string_view>
 #include <system_error>
+#include <utility>
 
 #include "functions/crypto.h"
+#include "functions/encryption.h"
+#include "go/encoding.h"
 #include "input/files.h"
 #include "project/output_file.h"
 
@@ -22,6 +25,7 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr std::size_t kDigestLength = 64;
+constexpr std::string_view kEncryptedSuffix = ".enc";
 
 std::string CacheRoot() {
   const auto variable = [](const char* name) {
@@ -44,7 +48,8 @@ std::chrono::seconds AgeOf(const fs::path& path) {
 
 }  // namespace
 
-Cache::Cache(std::string_view part, bool is_on) : directory_(is_on ? CacheRoot() : "") {
+Cache::Cache(std::string_view part, bool is_on, Storage storage)
+    : directory_(is_on ? CacheRoot() : ""), is_encrypted_(storage == Storage::kEncrypted) {
   if (!directory_.empty()) directory_.append("/").append(part);
 }
 
@@ -53,7 +58,7 @@ void Cache::Open() {
   std::error_code error;
   directory_ = fs::absolute(directory_, error).string();
   fs::create_directories(directory_, error);
-  // Entries may hold Secrets, and whoever can write one decides what a run checks.
+  // Whoever can write one decides what a run checks.
   struct stat status = {};
   if (::stat(directory_.c_str(), &status) != 0 || status.st_uid != ::geteuid()) {
     directory_.clear();
@@ -65,22 +70,32 @@ void Cache::Open() {
     const bool is_entry =
         (at->path().filename().string() + ".").find_first_not_of("0123456789abcdef") ==
         kDigestLength;
+    // Earlier releases did not encrypt.
+    const bool is_exposed = is_encrypted_ && !at->path().has_extension();
     std::error_code ignored;
-    if (is_entry && AgeOf(at->path()) > std::chrono::days(30)) fs::remove_all(at->path(), ignored);
+    if (is_entry && (is_exposed || AgeOf(at->path()) > std::chrono::days(30)))
+      fs::remove_all(at->path(), ignored);
   }
 }
 
 std::string Cache::PathOf(std::string_view key) {
   std::call_once(opened_, [this] { Open(); });
   if (directory_.empty()) return {};
-  return directory_ + "/" + std::string(functions::Sha256(key).view());
+  return directory_ + "/" +
+         std::string(functions::Sha256(key).view()).append(is_encrypted_ ? kEncryptedSuffix : "");
 }
 
-// An entry begins with the digest of its text.
+// A plain entry begins with the digest of its text.
 std::optional<Cache::Entry> Cache::Read(std::string_view key) {
   const std::string path = PathOf(key);
   if (path.empty()) return std::nullopt;
   const std::string stored = input::ReadWhole({.path = path}).value_or("");
+  if (is_encrypted_) {
+    std::optional<std::string> text =
+        functions::Decrypt(key, go::Base64Decode(stored).value_or(""));
+    if (!text) return std::nullopt;
+    return Entry{std::move(*text), AgeOf(path)};
+  }
   if (stored.size() < kDigestLength) return std::nullopt;
   Entry entry{stored.substr(kDigestLength), AgeOf(path)};
   if (!stored.starts_with(functions::Sha256(entry.text).view())) return std::nullopt;
@@ -89,8 +104,12 @@ std::optional<Cache::Entry> Cache::Read(std::string_view key) {
 
 void Cache::Write(std::string_view key, std::string_view text) {
   const std::string path = PathOf(key);
-  if (!path.empty())
+  if (path.empty()) return;
+  if (!is_encrypted_) {
     static_cast<void>(WriteWhole(path, std::string(functions::Sha256(text).view()).append(text)));
+  } else if (const auto stored = functions::Encrypt(key, text)) {
+    static_cast<void>(WriteWhole(path, go::Base64Encode(*stored)));
+  }
 }
 
 void Cache::Touch(std::string_view key) {

@@ -6,6 +6,7 @@
 // atomically, so threads and processes may share it.
 
 #include <chrono>
+#include <cstdint>
 #include <mutex>
 #include <optional>
 #include <string>
@@ -15,8 +16,11 @@ namespace portcullis::project {
 
 class Cache {
  public:
+  // An encrypted entry can be read only by whoever knows its key, which is not stored.
+  enum class Storage : std::uint8_t { kPlain, kEncrypted };
+
   // `part` is a directory in the user's cache. It is created when it is first used.
-  Cache(std::string_view part, bool is_on);
+  Cache(std::string_view part, bool is_on, Storage storage = Storage::kPlain);
 
   struct Entry {
     std::string text;
@@ -34,6 +38,7 @@ class Cache {
   void Open();
 
   std::string directory_;
+  bool is_encrypted_;
   std::once_flag opened_;
 };
 
