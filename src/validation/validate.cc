@@ -34,8 +34,12 @@ constexpr std::string_view kFullyCheckedKinds =
     "CustomResourceDefinition APIService Endpoints EndpointSlice IngressClass RuntimeClass Lease "
     "CSIDriver VolumeAttributesClass FlowSchema PriorityLevelConfiguration ServiceCIDR Event";
 
-// Some of their rules are missing: a Node's status, and the signature of a certificate request.
-constexpr std::string_view kPartlyCheckedKinds = "Node CertificateSigningRequest";
+// Some of their rules are missing: a Node's status, the signature of a certificate request, and
+// updates of a CSINode.
+constexpr std::string_view kPartlyCheckedKinds = "Node CertificateSigningRequest CSINode";
+
+// Fully checked in resource.k8s.io/v1, except for the types and cost of their expressions.
+constexpr std::string_view kDeviceKinds = "DeviceClass ResourceClaim ResourceClaimTemplate";
 
 // Their finalizers need no domain.
 constexpr std::string_view kAnyFinalizerKinds =
@@ -108,6 +112,9 @@ Result Validate(const doc::Value& object, const doc::Value& old, const schema::T
     ValidateCustom(Node(context), *kind);
   } else if (IsOneOf(kind->kind, kFullyCheckedKinds)) {
     ValidateBuiltin(context, *kind, types);
+  } else if (kind->version == "v1" && IsOneOf(kind->kind, kDeviceKinds)) {
+    ValidateBuiltin(context, *kind, types);
+    if (HasDeviceExpression(Node(context)["spec"])) coverage = Coverage::kPartial;
   } else {
     if (IsOneOf(kind->kind, kPartlyCheckedKinds)) ValidateBuiltin(context, *kind, types);
     coverage = Coverage::kPartial;

@@ -233,6 +233,17 @@ def compare(binary: str, objects: list[Object], crds: list[Object], cases: list[
                 yield case, ""
 
 
+def compare_fields(binary: str, objects: list[Object], cases: list[Case]) -> Iterator[str]:
+    """Like `compare`, for kinds whose messages we word differently: the verdict, and the fields of a new object."""
+    for update in False, True:
+        chosen = [case for case in cases if case.update == update]
+        results = validate(binary, [case.edited(objects) for case in chosen], [], objects if update else [])
+        for case, ours in zip(chosen, results, strict=True):
+            named = update or all(any(text.startswith(field) for text in ours) for field, _ in case.causes or [])
+            if not named or bool(ours) != (case.causes is not None):
+                yield f"{case}\n  ours: {ours}"
+
+
 def save(cases: list[Case], name: str = "answers.json") -> None:
     """Keeps one case for each kind of answer, and for each accepted field."""
     messages: dict[str, int] = {}

@@ -22,10 +22,6 @@ bool IsNativeResource(std::string_view name) {
 bool CanOvercommit(std::string_view name) {
   return IsNativeResource(name) && !name.starts_with(kHugePages);
 }
-bool IsExtendedResource(std::string_view name) {
-  return !IsNativeResource(name) && !name.starts_with("requests.") &&
-         schema::IsQualifiedName(Cat("requests.", name));
-}
 bool IsQuotaResource(std::string_view name) {
   return IsOneOf(name, kComputeQuotas) || IsOneOf(name, kObjectCounts) ||
          IsOneOf(name,
@@ -299,6 +295,11 @@ void ContainerResourceName(const Node& name) {
     name.Invalid("must be a standard resource for containers");
   if (!IsNativeResource(text) && !IsExtendedResource(text))
     name.Invalid("doesn't follow extended resource name standard");
+}
+
+bool IsExtendedResource(std::string_view name) {
+  return !IsNativeResource(name) && !name.starts_with("requests.") &&
+         schema::IsQualifiedName(Cat("requests.", name));
 }
 
 }  // namespace portcullis::validation

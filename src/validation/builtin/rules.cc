@@ -23,7 +23,8 @@ RulesByType IndexRules() {
         &kSecurityRules,      &kServiceRules,      &kStorageClassRules,   &kStorageRules,
         &kVolumeRules,        &kWorkloadRules,     &kApiServiceRules,     &kCoreClusterRules,
         &kEndpointSliceRules, &kEndpointsRules,    &kEventRules,          &kFlowControlRules,
-        &kLeaseRules,         &kRuntimeClassRules, &kSigningRequestRules, &kOlderVersionRules}) {
+        &kLeaseRules,         &kRuntimeClassRules, &kSigningRequestRules, &kOlderVersionRules,
+        &kDeviceRules}) {
     for (const Rule& rule : table->rules) {
       for (const std::string_view name : Split(rule.types)) {
         const char* prefix = table->package.starts_with("io.k8s.") ? "" : "io.k8s.api.";

@@ -57,7 +57,7 @@ extern const RuleTable kAutoscalingRules, kBatchRules, kConfigRules, kContainerR
     kResourceRules, kSchedulingRules, kSecurityRules, kServiceRules, kStorageClassRules,
     kStorageRules, kVolumeRules, kWorkloadRules, kApiServiceRules, kCoreClusterRules,
     kEndpointSliceRules, kEndpointsRules, kEventRules, kFlowControlRules, kLeaseRules,
-    kRuntimeClassRules, kSigningRequestRules, kOlderVersionRules;
+    kRuntimeClassRules, kSigningRequestRules, kOlderVersionRules, kDeviceRules;
 
 void ApplyRules(const Node& node, const schema::Schema& schema);
 
@@ -75,6 +75,10 @@ inline constexpr std::string_view kPersistentSources =
 // Checks that several tables use.
 void ContainerResourceName(const Node& name);
 void OverheadAmounts(const Node& overhead, const Node& amounts);
+void CsiDriver(const Node& name);
+bool IsExtendedResource(std::string_view name);
+// Whether a claim or class of devices has a CEL expression at or below the node.
+bool HasDeviceExpression(const Node& node);
 void SignerName(const Node& name);
 void DownwardField(const Node& reference, std::string_view supported);
 NameSet ContainerNames(const Node& pod_spec);

@@ -136,6 +136,15 @@ constexpr Rule kStorageRows[] = {
     {"TopologySelectorLabelRequirement", "values", kRequired, UniqueItems},
 };
 
+// The server reports them at the driver.
+void TopologyKeys(const Node& driver) {
+  NameSet seen;
+  for (const Node& key : driver["topologyKeys"].Each()) {
+    if (!seen.insert(key.Text()).second) driver.With(key.Text()).Duplicate();
+    QualifiedName(driver.With(key.Text()));
+  }
+}
+
 constexpr Rule kStorageClassRows[] = {
     {"StorageClass", "provisioner", kRequired, Provisioner},
     {"StorageClass", "parameters", kIfSet, ClassParameters},
@@ -147,6 +156,11 @@ constexpr Rule kStorageClassRows[] = {
      "must contain at least one key/value pair"},
     {"CSIDriverSpec", "fsGroupPolicy", kIfSet, "File None ReadWriteOnceWithFSType"},
     {"CSIDriverSpec", DriverSettings},
+    {"CSINodeSpec", "drivers", kIfSet, UniqueNames},
+    {"CSINodeDriver", "name", kRequired, CsiDriver},
+    {"CSINodeDriver", "nodeID", kRequired},
+    {"CSINodeDriver", TopologyKeys},
+    {"VolumeNodeResources", "count", kIfSet, NonNegative},
 };
 
 }  // namespace

@@ -344,6 +344,7 @@ constexpr UpdateRule kUpdateRules[] = {
     {"EndpointSlice", "addressType"},
     {"IngressClass", "spec.controller"},
     {"RuntimeClass", "handler"},
+    {"ResourceClaim ResourceClaimTemplate", "spec"},
     {"CSIDriver", "spec.volumeLifecycleModes", DriverUpdate},
     {"VolumeAttributesClass", "", AttributesClassUpdate},
     {"ServiceCIDR", "", ServiceRangeUpdate},

@@ -194,11 +194,6 @@ void AzureDiskUri(const Node& source) {
               : "https://{account-name}.blob.core.windows.net/{container-name}/{disk-name}.vhd");
 }
 
-void CsiDriver(const Node& name) {
-  if (name.Text().size() > 63) name.TooLong(63);
-  name.InvalidFor(schema::ValidateDns1123Subdomain(go::ToLower(name.Text())));
-}
-
 void HasName(const Node& reference) { NotEmpty(reference["name"]); }
 
 void HasNameAndNamespace(const Node& reference) {
@@ -334,5 +329,10 @@ void SignerName(const Node& name) {
 }
 
 constinit const RuleTable kVolumeRules{"core.v1", kVolumeRows};
+
+void CsiDriver(const Node& name) {
+  if (name.Text().size() > 63) name.TooLong(63);
+  name.InvalidFor(schema::ValidateDns1123Subdomain(go::ToLower(name.Text())));
+}
 
 }  // namespace portcullis::validation
