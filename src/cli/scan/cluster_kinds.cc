@@ -7,23 +7,14 @@
 #include <vector>
 
 #include "background/cluster/cluster_client.h"
+#include "cli/scan/cluster_version.h"
 #include "cli/scan/kubeconfig.h"
 #include "doc/edit.h"
 #include "json/json.h"
-#include "schema/version_table.h"
 #include "telemetry/log.h"
 
 namespace portcullis::cli {
 namespace {
-
-base::Result<void> TargetClusterVersion(background::ClusterClient& client, DiagnosticSink& sink) {
-  base::Arena arena;
-  const kube::ApiAnswer answer = client.Call({.target = "/version"}, arena);
-  if (!answer.ok()) return background::ErrorOf("read the version", answer);
-  if (const std::string warning = schema::TargetServer(answer.object); !warning.empty())
-    sink.Warning({base::ErrorCode::kUnsupported, warning});
-  return {};
-}
 
 ClusterCrd ClusterCrdOf(const doc::Value& object) {
   base::Arena arena;
@@ -47,7 +38,7 @@ base::Result<std::vector<ClusterCrd>> AskCluster(const Args& args, DiagnosticSin
   PC_ASSIGN(kube::ApiServer server, FindApiServer(args.serve.kubeconfig, args.serve.context));
   telemetry::Log log(STDERR_FILENO, telemetry::LogFormat::kText);
   background::ClusterClient client(std::move(server), log, 0);
-  if (args.kubernetes == 0) PC_TRY(TargetClusterVersion(client, sink));
+  PC_TRY(TargetClusterVersion(args, client, sink));
   const background::ApiResource resource{"apiextensions.k8s.io", "v1", "customresourcedefinitions",
                                          "CustomResourceDefinition"};
   std::vector<ClusterCrd> crds;

@@ -13,13 +13,14 @@
 #include <vector>
 
 #include "background/cluster/objects.h"
+#include "cli/scan/cluster_version.h"
 #include "cli/scan/kubeconfig.h"
 #include "go/url.h"
 #include "json/json.h"
 #include "lookup/blocking_runner.h"
 #include "report/findings.h"
 #include "report/output.h"
-#include "schema/version_table.h"
+#include "schema/kubernetes_version.h"
 #include "server/crd_schemas.h"
 #include "server/discovery.h"
 #include "server/stored_objects.h"
@@ -102,11 +103,9 @@ std::shared_ptr<LiveCluster> LiveCluster::Connect(const Args& args, DiagnosticSi
       cluster->client_.Call({.target = "/apis", .accept = kube::kDiscoveryForm}, cluster->arena_);
   if (!groups.ok()) return fail(background::ErrorOf("discover resources", groups));
   cluster->discovery_ = groups.object;
-  if (args.kubernetes == 0) {
-    std::string doubt =
-        schema::TargetServer(cluster->client_.Call({.target = "/version"}, cluster->arena_).object);
-    if (!doubt.empty()) sink.Advice({base::ErrorCode::kUnsupported, std::move(doubt)});
-  }
+  if (const auto known = TargetClusterVersion(args, cluster->client_, sink); !known.ok())
+    sink.Advice({known.error().code,
+                 known.error().message + "; assuming Kubernetes " + schema::KubernetesName()});
   cluster->ChooseNamespaces();
   return cluster;
 }
