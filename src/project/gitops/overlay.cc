@@ -12,6 +12,7 @@
 #include "doc/edit.h"
 #include "input/files.h"
 #include "json/json.h"
+#include "project/gitops/merge_schemas.h"
 #include "project/neighbours.h"
 #include "project/output_file.h"
 #include "project/search.h"
@@ -151,8 +152,16 @@ base::Result<std::string> BuildInPlace(const fs::path& directory, const std::str
   std::error_code error;
   // One of them may be a link into the checkout.
   for (const std::string_view name : kKustomizationNames) fs::remove(directory / name, error);
-  PC_TRY(WriteWhole((directory / kKustomizationNames[0]).string(),
-                    json::ToString(EditKustomization(kustomization, changes, arena))));
+  kustomization = EditKustomization(kustomization, changes, arena);
+  if (MergesOnlyCustomResources(kustomization, directory.string(), arena)) {
+    constexpr std::string_view kNoSchemas = ".no-schemas.json";
+    fs::remove(directory / kNoSchemas, error);
+    PC_TRY(WriteWhole((directory / kNoSchemas).string(), R"({"definitions": {}})"));
+    kustomization =
+        doc::WithEntry(arena, kustomization, "openapi",
+                       doc::WithEntry(arena, Value::EmptyMap(), "path", Value::String(kNoSchemas)));
+  }
+  PC_TRY(WriteWhole((directory / kKustomizationNames[0]).string(), json::ToString(kustomization)));
   PC_ASSIGN(std::vector<RenderedText> built, RenderKustomization(directory.string(), flags));
   return std::move(built.front().text);
 }

@@ -103,7 +103,8 @@ class PatchCollector {
                                      metadata == nullptr ? "" : metadata->StringAt("name")),
                         {},
                         loaded.file,
-                        target != nullptr && body.is_map()};
+                        target != nullptr && body.is_map(),
+                        body};
       if (body.is_list()) {
         for (const Value& operation : body.as_list()) AddOperation(operation, patch.fields);
       } else {

@@ -24,6 +24,7 @@ struct PatchFields {
   std::vector<PatchedField> fields;
   std::string file = {};          // absolute; empty for an inline patch
   bool merges_by_target = false;  // a merge patch with an explicit `target`
+  doc::Value body = {};           // a merge patch or a list of operations; null for other changes
 
   bool MaySelect(const input::Document& object) const;
 };
