@@ -48,9 +48,14 @@ bool IsPlainName(const std::string& name) {
 
 }  // namespace
 
-bool IsCatalogName(std::string_view location) {
-  return std::ranges::any_of(kCatalogs, [&](const auto& one) { return one.first == location; });
+std::string_view ResolveCatalogName(std::string_view location) {
+  for (const auto& [name, url] : kCatalogs) {
+    if (location == name) return url;
+  }
+  return location;
 }
+
+bool IsCatalogName(std::string_view location) { return ResolveCatalogName(location) != location; }
 
 bool IsSchemaUrl(std::string_view location) {
   return location.starts_with("https://") || location.starts_with("http://");
@@ -59,9 +64,7 @@ bool IsSchemaUrl(std::string_view location) {
 base::Result<std::vector<std::string>> SchemaPlaces(std::string_view location,
                                                     std::string_view api_version,
                                                     std::string_view kind) {
-  for (const auto& [name, url] : kCatalogs) {
-    if (location == name) location = url;
-  }
+  location = ResolveCatalogName(location);
   const schema::GroupVersion parsed = schema::ParseApiVersion(api_version);
   const std::string group(parsed.group);
   const std::string prefix = group.substr(0, group.find('.'));
@@ -100,6 +103,23 @@ base::Result<std::vector<std::string>> SchemaPlaces(std::string_view location,
     }
   }
   return places;
+}
+
+std::string CatalogInComment(std::string_view text, std::string_view api_version,
+                             std::string_view kind) {
+  constexpr std::string_view kComment = "yaml-language-server: $schema=";
+  // The result is shown as part of a command.
+  constexpr std::string_view kSafe =
+      "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-._:/";
+  const std::size_t at = text.find(kComment);
+  if (at == std::string_view::npos) return {};
+  std::string_view url = text.substr(at + kComment.size());
+  url = url.substr(0, url.find_first_not_of(kSafe));
+  const schema::GroupVersion parsed = schema::ParseApiVersion(api_version);
+  const std::string file = "/" + std::string(parsed.group) + "/" + go::ToLower(kind) + "_" +
+                           std::string(parsed.version) + ".json";
+  if (!IsSchemaUrl(url) || !url.ends_with(file)) return {};
+  return std::string(url.substr(0, url.size() - file.size()));
 }
 
 }  // namespace portcullis::project

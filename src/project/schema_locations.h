@@ -12,6 +12,8 @@
 namespace portcullis::project {
 
 bool IsCatalogName(std::string_view location);
+// The URL of a catalogue with this name; any other location is returned as it is.
+std::string_view ResolveCatalogName(std::string_view location);
 bool IsSchemaUrl(std::string_view location);
 
 // The files or URLs to try, in order. `location` is a catalogue's name, a directory, a URL, or a
@@ -19,6 +21,11 @@ bool IsSchemaUrl(std::string_view location);
 base::Result<std::vector<std::string>> SchemaPlaces(std::string_view location,
                                                     std::string_view api_version,
                                                     std::string_view kind);
+
+// The URL of the catalogue that a `# yaml-language-server: $schema=URL` comment in the text of an
+// object names for its kind. Empty if there is none, or if it has another layout.
+std::string CatalogInComment(std::string_view text, std::string_view api_version,
+                             std::string_view kind);
 
 }  // namespace portcullis::project
 

@@ -1,5 +1,6 @@
 #include "cli/run/schema_catalog.h"
 
+#include <algorithm>
 #include <chrono>
 #include <cstddef>
 #include <filesystem>
@@ -34,12 +35,14 @@ using doc::Value;
 struct SchemaSearch {
   std::string api_version;
   std::string kind;
-  std::string place;  // where it was found; empty: nowhere
+  std::string place;       // where it was found; empty: nowhere
+  std::size_t misses = 0;  // how many locations lack it, from the first one on
   base::Arena arena;
   Value schema;
   std::optional<base::Error> error;
   std::string outage;  // why an old copy was used
 };
+using SchemaSearches = std::vector<std::unique_ptr<SchemaSearch>>;
 
 // Thread-safe.
 class SchemaFinder {
@@ -50,23 +53,63 @@ class SchemaFinder {
         client_(std::move(trust)) {}
 
   base::Result<void> Find(SchemaSearch& search) {
-    for (const std::string& location : locations_) {
-      PC_ASSIGN(const std::vector<std::string> places,
-                project::SchemaPlaces(location, search.api_version, search.kind));
-      for (const std::string& place : places) {
-        if (project::IsSchemaUrl(place)) {
-          PC_TRY(ReadUrl(place, search));
-        } else if (std::error_code error; std::filesystem::exists(place, error) || error) {
-          PC_ASSIGN(const std::string text, input::ReadWhole({.path = place}));
-          PC_TRY(Take(text, place, search));
-        }
-        if (!search.place.empty()) return {};
-      }
+    for (; search.misses < locations_.size(); ++search.misses) {
+      PC_TRY(FindAt(locations_[search.misses], search));
+      if (!search.place.empty()) break;
     }
     return {};
   }
 
+  // A mistyped URL answers 404 to everything, and must not look like a catalogue that lacks the
+  // kinds of this run. So a URL that had none of them must have some other kind, or an index.
+  base::Result<void> CheckUrl(std::size_t location, const SchemaSearches& searches) {
+    constexpr std::size_t kMostProbes = 12;
+    const std::string url(project::ResolveCatalogName(locations_[location]));
+    std::vector<std::pair<std::string, std::string>> probes = {
+        {"helm.toolkit.fluxcd.io/v2", "HelmRelease"},
+        {"cert-manager.io/v1", "Certificate"},
+        {"apps/v1", "Deployment"}};
+    bool has_missed = false;
+    for (const auto& search : searches) {
+      if (search->error || !search->outage.empty() || search->misses == location) return {};
+      has_missed = has_missed || search->misses > location;
+      if (search->misses < location && probes.size() < kMostProbes)
+        probes.emplace_back(search->api_version, search->kind);
+    }
+    if (!has_missed || !project::IsSchemaUrl(url)) return {};
+    for (const auto& [api_version, kind] : probes) {
+      SchemaSearch probe;
+      probe.api_version = api_version;
+      probe.kind = kind;
+      if (FindAt(url, probe).ok() && !probe.place.empty()) return {};
+    }
+    std::string directory = url.substr(0, url.find_first_of("{?"));
+    if (url.find("{{") != std::string::npos) directory.resize(directory.rfind('/'));
+    PC_ASSIGN(const net::Endpoint index,
+              net::ParseEndpoint(directory + (directory.ends_with('/') ? "" : "/")));
+    if (!Download(index).value_or("").empty()) return {};
+    base::Error error(base::ErrorCode::kNotFound,
+                      "--schemas " + index.Shown() + ": the server answers 404 for every schema");
+    error.hint = "check the URL; if it is right, add --accept missing-schemas";
+    return error;
+  }
+
  private:
+  base::Result<void> FindAt(const std::string& location, SchemaSearch& search) {
+    PC_ASSIGN(const std::vector<std::string> places,
+              project::SchemaPlaces(location, search.api_version, search.kind));
+    for (const std::string& place : places) {
+      if (project::IsSchemaUrl(place)) {
+        PC_TRY(ReadUrl(place, search));
+      } else if (std::error_code error; std::filesystem::exists(place, error) || error) {
+        PC_ASSIGN(const std::string text, input::ReadWhole({.path = place}));
+        PC_TRY(Take(text, place, search));
+      }
+      if (!search.place.empty()) break;
+    }
+    return {};
+  }
+
   static base::Result<void> Take(const std::string& text, const std::string& place,
                                  SchemaSearch& search) {
     auto parsed = json::Parse(search.arena.CopyString(text), search.arena);
@@ -133,8 +176,8 @@ base::Result<void> CheckLocation(const std::string& location) {
                      "expected a directory, a URL, crds-catalog or flux-schema");
 }
 
-std::vector<std::unique_ptr<SchemaSearch>> KindsWithoutSchema(const schema::TypeTable& types,
-                                                              input::DocumentStream& resources) {
+SchemaSearches KindsWithoutSchema(const schema::TypeTable& types,
+                                  input::DocumentStream& resources) {
   std::set<std::pair<std::string, std::string>> kinds;
   const auto note = [&](std::string_view api_version, std::string_view kind) {
     const std::string_view group = schema::ParseApiVersion(api_version).group;
@@ -146,7 +189,7 @@ std::vector<std::unique_ptr<SchemaSearch>> KindsWithoutSchema(const schema::Type
   input::Document unused;
   resources.Next(&unused, note);
   resources.Rewind();
-  std::vector<std::unique_ptr<SchemaSearch>> searches;
+  SchemaSearches searches;
   for (const auto& [api_version, kind] : kinds) {
     searches.push_back(std::make_unique<SchemaSearch>());
     searches.back()->api_version = api_version;
@@ -208,6 +251,12 @@ std::unique_ptr<const engine::Snapshot> LoadSchemas(const Args& args,
   project::RunInParallel(searches.size(), kDownloads, [&](std::size_t i) {
     if (auto found = finder.Find(*searches[i]); !found.ok()) searches[i]->error = found.TakeError();
   });
+  if (std::ranges::count(args.apply.accept, "missing-schemas") == 0) {
+    for (std::size_t i = 0; i < args.apply.schemas.size(); ++i) {
+      if (const auto checked = finder.CheckUrl(i, searches); !checked.ok())
+        sink.Error(checked.error());
+    }
+  }
   auto types = std::make_shared<schema::TypeTable>(snapshot.types.get());
   std::map<std::pair<std::string_view, std::string_view>, doc::ListBuilder> versions;
   std::vector<std::string> failures;
