@@ -220,6 +220,17 @@ class ReleasePlanner {
     return &source->document;
   }
 
+  // Flux may refuse or choose another artifact than the one that `helm pull` gets. That one is
+  // still rendered. `spec` is that of a HelmChart or an OCIRepository.
+  void CheckDownload(const Value& spec) {
+    constexpr std::string_view kChartLayer = "application/vnd.cncf.helm.chart.content.v1.tar+gzip";
+    if (doc::Member(spec, "verify") != nullptr)
+      Unchecked(
+          "the field verify of its source is not applied: the chart's signature is not checked");
+    if (FieldAt(spec, {"layerSelector"}).StringAt("mediaType", kChartLayer) != kChartLayer)
+      Unchecked("the field layerSelector of its source is not applied");
+  }
+
   bool SetRemote(ChartReference remote, ReleasePlan::Chart& chart) {
     chart.remote = std::move(remote);
     return chart.remote.IsValid() ||
@@ -230,6 +241,7 @@ class ReleasePlanner {
     const input::Document* source = Fetches(true) ? FindSource(reference, release_) : nullptr;
     if (source == nullptr) return false;
     const Value spec = FieldAt(source->root, {"spec"});
+    CheckDownload(spec);
     const Value ref = FieldAt(spec, {"ref"});
     const std::string_view version =
         ref.StringAt("digest", ref.StringAt("semver", ref.StringAt("tag", "latest")));
@@ -251,6 +263,7 @@ class ReleasePlanner {
                                           ? FindSource(reference, from)
                                           : nullptr;
       if (source == nullptr) return false;
+      CheckDownload(spec);
       const Value repository = FieldAt(source->root, {"spec"});
       if (!SetRemote({std::string(repository.StringAt("url")), std::string(spec.StringAt("chart")),
                       std::string(spec.StringAt("version")), /*may_move=*/false,
