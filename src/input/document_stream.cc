@@ -2,9 +2,11 @@
 
 #include <algorithm>
 #include <array>
+#include <optional>
 
 #include "base/text.h"
 #include "doc/edit.h"
+#include "input/duplicate_keys.h"
 #include "input/normalize.h"
 #include "input/syntax_error.h"
 #include "json/json.h"
@@ -65,18 +67,6 @@ std::string_view TypeName(const doc::Value& value) {
     default:
       return value.is_number() ? "a number" : "null";
   }
-}
-
-// An object without a separator before it repeats every key of the one above: one mistake.
-void ShortenRepeated(base::Error& error) {
-  constexpr std::string_view kVersion = "key \"apiVersion\" already set in map";
-  if (error.code != base::ErrorCode::kDuplicate ||
-      error.message.find(kVersion) == std::string::npos ||
-      error.message.find("key \"kind\" already set in map") == std::string::npos) {
-    return;
-  }
-  error.message = kVersion;
-  error.hint = "a second object begins here: a line of three dashes is missing before it";
 }
 
 }  // namespace
@@ -513,11 +503,11 @@ DocumentStream::Step DocumentStream::ReadYaml(const HeadFilter& filter,
     }
   }
   const std::string_view text = StartRoot(chunk.text);
-  base::Result<doc::Value> root = yaml::Parse(text, *arena_,
-                                              {.input_outlives = true,
-                                               .strict = true,
-                                               .overrides_merged = true,
-                                               .first_line = chunk.first_line});
+  const yaml::ReadOptions options = {.input_outlives = true,
+                                     .strict = true,
+                                     .overrides_merged = true,
+                                     .first_line = chunk.first_line};
+  base::Result<doc::Value> root = yaml::Parse(text, *arena_, options);
   if (!root.ok()) {
     base::Error error = root.TakeError();
     if (json_error != nullptr) error = *json_error;
@@ -526,9 +516,12 @@ DocumentStream::Step DocumentStream::ReadYaml(const HeadFilter& filter,
     HideQuotes(text, error.message);
     ShortenRepeated(error);
     error.span.file = file_->path;
-    Report(Severity::kError, std::move(error));
+    const std::optional<doc::Value> lenient =
+        file_->may_repeat_keys ? ObjectWithLastKeys(text, *arena_, options, error) : std::nullopt;
+    Report(lenient ? Severity::kWarning : Severity::kError, std::move(error));
     file_has_object_ = true;
-    return Step::kGoOn;
+    if (!lenient) return Step::kGoOn;
+    root = *lenient;
   }
   // A lone separator is a null document: nothing was meant.
   if (root->is_null()) return Step::kGoOn;

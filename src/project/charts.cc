@@ -113,6 +113,22 @@ base::Result<void> CopyChart(const std::string& chart, const std::string& copy) 
   return {};
 }
 
+// Helm gives a chart its alias only if its version fits the dependency's range.
+base::Result<void> WriteStandIn(const Value& dependency, const std::string& directory) {
+  std::string_view range = dependency.StringAt("version");
+  range.remove_prefix(std::min(range.find_first_not_of("^~>= "), range.size()));
+  std::string version(range.substr(0, range.find_first_of(" ,")));
+  std::ranges::replace_if(version, [](char c) { return c == 'x' || c == '*'; }, '0');
+  std::error_code error;
+  fs::create_directories(directory + "/templates", error);
+  PC_TRY(WriteWhole(
+      directory + "/Chart.yaml",
+      "apiVersion: v2\nname: " + json::ToString(Value::String(dependency.StringAt("name"))) +
+          "\nversion: " + (IsExactVersion(version) ? version : "0.0.0") + "\n"));
+  return WriteWhole(directory + "/templates/mark.yaml",
+                    "kind: " + std::string(ChartStore::kStandInMark) + "\n");
+}
+
 }  // namespace
 
 bool ChartReference::IsValid() const {
@@ -192,7 +208,8 @@ base::Result<std::string> ChartStore::Locate(const Value& dependency, const std:
 }
 
 base::Result<void> ChartStore::CopyWithDependencies(const std::string& chart,
-                                                    const std::string& copy, int depth) {
+                                                    const std::string& copy, int depth,
+                                                    bool stands_in) {
   constexpr int kDeepest = 10;
   if (depth > kDeepest)
     return base::Error(base::ErrorCode::kResourceLimit, "its dependencies form a cycle");
@@ -200,10 +217,16 @@ base::Result<void> ChartStore::CopyWithDependencies(const std::string& chart,
   base::Arena arena;
   std::set<std::string> added;  // aliases share one copy
   for (const Value& dependency : MissingDependencies(chart, arena)) {
-    PC_ASSIGN(const std::string source, Locate(dependency, chart));
+    auto located = Locate(dependency, chart);
+    if (stands_in && !located.ok() && located.error().code == base::ErrorCode::kUnsupported) {
+      PC_TRY(WriteStandIn(dependency, copy + "/charts/stand-in" + std::to_string(added.size())));
+      added.insert(std::to_string(added.size()));
+      continue;
+    }
+    PC_ASSIGN(const std::string source, std::move(located));
     if (!added.insert(source).second) continue;
     PC_TRY(CopyWithDependencies(source, copy + "/charts/dependency" + std::to_string(added.size()),
-                                depth + 1));
+                                depth + 1, stands_in));
   }
   // Flux and Argo CD add dependencies whatever this file says about `charts/`.
   if (!added.empty()) {
@@ -221,11 +244,11 @@ base::Result<void> ChartStore::CopyWithDependencies(const std::string& chart,
 
 base::Result<std::string> ChartStore::Prepare(const std::string& chart,
                                               const std::optional<std::string>& values,
-                                              TemporaryDirectory& scratch) {
+                                              TemporaryDirectory& scratch, bool stands_in) {
   if (base::Arena arena; !values && MissingDependencies(chart, arena).empty()) return chart;
   PC_ASSIGN(std::string copy, scratch.Path());
   copy += "/" + fs::path(chart).filename().string();
-  PC_TRY(CopyWithDependencies(chart, copy, 0));
+  PC_TRY(CopyWithDependencies(chart, copy, 0, stands_in));
   if (values) PC_TRY(WriteWhole(copy + "/values.yaml", *values));
   return copy;
 }

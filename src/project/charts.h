@@ -8,6 +8,7 @@
 #include <mutex>
 #include <optional>
 #include <string>
+#include <string_view>
 
 #include "base/error.h"
 #include "doc/value.h"
@@ -39,10 +40,12 @@ class ChartStore {
 
   // The directory to render: `chart` itself if it is complete, or else a copy in `scratch` that has
   // its dependencies, and `values` in place of its values.yaml. The error is kUnsupported if a
-  // dependency is remote and fetching is off.
+  // dependency is remote and fetching is off. With `stands_in`, such a dependency is replaced by a
+  // chart whose only output holds kStandInMark.
   base::Result<std::string> Prepare(const std::string& chart,
                                     const std::optional<std::string>& values,
-                                    TemporaryDirectory& scratch);
+                                    TemporaryDirectory& scratch, bool stands_in = false);
+  static constexpr std::string_view kStandInMark = "portcullis-unfetched-dependency";
 
  private:
   struct Download {
@@ -53,7 +56,7 @@ class ChartStore {
 
   base::Result<std::string> Pull(const ChartReference& chart, TemporaryDirectory& scratch);
   base::Result<void> CopyWithDependencies(const std::string& chart, const std::string& copy,
-                                          int depth);
+                                          int depth, bool stands_in);
   base::Result<std::string> Locate(const doc::Value& dependency, const std::string& chart);
 
   bool fetches_;

@@ -187,9 +187,14 @@ const std::string* FoundFiles::DescriptionOf(const std::string& path) const {
   return neighbours_.IsPart(path) ? nullptr : outside_.DescriptionOf(path);
 }
 
-std::vector<std::string> FoundFiles::UnbuiltKustomizations() const {
+std::vector<std::string> FoundFiles::Kustomizations() const {
   std::vector<std::string> directories = neighbours_.Kustomizations();
   std::ranges::copy(outside_.Kustomizations(), std::back_inserter(directories));
+  return directories;
+}
+
+std::vector<std::string> FoundFiles::UnbuiltKustomizations() const {
+  std::vector<std::string> directories = Kustomizations();
   std::erase_if(directories, [this](const std::string& one) { return IsReplaced(one); });
   return directories;
 }
@@ -282,6 +287,7 @@ FoundFiles::Sorted FoundFiles::Sort(std::vector<input::InputFile>& files, InputU
   for (input::InputFile& file : files) {
     path.assign(FolderOf(file.path)).append("/").append(file.path, file.path.rfind('/') + 1);
     file.kustomized = neighbours_.IsPart(path);
+    file.may_repeat_keys = validates_ && use == InputUse::kResources && !file.kustomized;
     if (input::HasHelmfileName(path) && TakeHelmfile(file, use)) continue;
     if (file.from_folder) {
       if (included.contains(path)) {
@@ -345,6 +351,7 @@ void FoundFiles::AddUncheckedRelease(std::string_view file, const std::string& l
                                      InputUse use, const std::string& reason, Gap gap) {
   record_.Add(use, file, InputState::kUnchecked, ForCommand(reason), gap);
   releases_.push_back(location + ": " + ForCommand(reason));
+  examples_.try_emplace(gap, releases_.back());
 }
 
 void FoundFiles::AddUnselectedRelease(const input::Document& release) {
@@ -384,13 +391,27 @@ base::ErrorList FoundFiles::Notes(bool lists) const {
         Note("the workloads of " +
                  Count(releases_.size(), "release or template", "releases or templates") +
                  " were not checked" + more,
-             lists ? base::Join(releases_, kNextLine) : releases_.front()));
+             lists ? base::Join(releases_, kNextLine)
+                   : base::Join(examples_, kNextLine, [](const auto& one) { return one.second; })));
   }
   if (!unselected_.empty()) {
     notes.push_back(
         Note("left out " + Count(unselected_.size(), "other release", "other releases") +
                  " of the same files; the releases among the inputs select the cluster" + more,
              lists ? base::Join(unselected_, kNextLine) : unselected_.front()));
+  }
+  if (!changed_bases_.empty()) {
+    notes.push_back(Note(
+        Count(changed_bases_.size(), "kustomization was", "kustomizations were") +
+            " checked only as changed by an overlay; pass one alone to check it as it is" + more,
+        lists ? base::Join(changed_bases_, kNextLine) : changed_bases_.front()));
+  }
+  if (!partly_rendered_.empty()) {
+    notes.push_back(Note(
+        Count(partly_rendered_.size(), "chart", "charts") +
+            " without a release may deploy more with other values; pass them with --helm-values" +
+            more,
+        lists ? base::Join(partly_rendered_, kNextLine) : partly_rendered_.front()));
   }
   for (base::Error& note : notes) note.hint = ForCommand(std::move(note.hint));
   return notes;

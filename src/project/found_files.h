@@ -43,7 +43,9 @@ class FoundFiles {
   // The patches and data that this kustomization names are no manifests, although it is not among
   // the inputs. Before Sort. `directory` is absolute.
   void AddOutsideKustomization(const std::string& directory) { outside_.Read(directory); }
-  // The absolute directories of those, and of the inputs' kustomizations that are not built.
+  // The absolute directories of those, and of the inputs' kustomizations.
+  std::vector<std::string> Kustomizations() const;
+  // The same without those that are built.
   std::vector<std::string> UnbuiltKustomizations() const;
 
   struct Sorted {
@@ -70,6 +72,12 @@ class FoundFiles {
                            const std::string& reason, Gap gap = Gap::kRelease);
   // A release outside the inputs that gives way to one among them.
   void AddUnselectedRelease(const input::Document& release);
+  // A kustomization that was built only as part of others that change it.
+  void AddChangedBase(std::string directory) { changed_bases_.push_back(std::move(directory)); }
+  // A chart without a release. `unused` says what its values left out.
+  void AddPartlyRenderedChart(const std::string& chart, const std::string& unused) {
+    partly_rendered_.push_back(chart + ": " + unused);
+  }
   // Whether a kustomization is built or counted as unchecked, or whether a built one includes the
   // path without changing it. `path` is absolute, as for the next.
   bool IsAccountedFor(const std::string& path) const { return accounted_.contains(path); }
@@ -114,7 +122,10 @@ class FoundFiles {
   std::set<std::string> charts_;          // as the user would write them
   std::set<std::string> kustomizations_;  // unbuilt ones that change or add objects
   std::vector<std::string> releases_;     // unchecked ones, with location and reason
+  std::map<Gap, std::string> examples_;   // the first of those in each class
   std::vector<std::string> unselected_;
+  std::vector<std::string> changed_bases_;
+  std::vector<std::string> partly_rendered_;
 };
 
 }  // namespace portcullis::project

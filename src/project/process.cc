@@ -86,10 +86,16 @@ std::string LastLine(std::string text) {
     std::ranges::replace(text, '\n', ' ');
     return text.substr(0, text.find_last_not_of(' ') + 1);
   }
-  // Helm and git follow the error with general advice.
+  // Helm and git follow the error with general advice. Helm indents the lines that continue it.
   for (const std::string_view mark : {"Error: ", "fatal: "}) {
-    if (const std::size_t at = text.find(mark); at != std::string::npos)
-      return text.substr(at, text.find('\n', at) - at);
+    const std::size_t at = text.find(mark);
+    if (at == std::string::npos) continue;
+    std::size_t end = text.find('\n', at);
+    while (end != std::string::npos && text[end + 1] == ' ') {
+      text.replace(end, text.find_first_not_of(' ', end + 1) - end, " ");
+      end = text.find('\n', end);
+    }
+    return text.substr(at, end - at);
   }
   while (!text.empty() && (text.back() == '\n' || text.back() == '\r')) text.pop_back();
   return text.substr(text.rfind('\n') + 1);

@@ -137,6 +137,10 @@ base::Result<std::vector<RenderedText>> RenderKustomization(const std::string& f
       if (error.message.find(symptom) != std::string::npos)
         error.hint = std::string("if you trust the repository, pass --kustomize-flag=") + flag;
     }
+    // The rest of that message is the chart's whole configuration.
+    if (error.hint.ends_with("--enable-helm"))
+      error.message =
+          "its helmCharts need Kustomize's HelmChartInflationGenerator, which is turned off";
     return error;
   }
   return std::vector<RenderedText>{{folder + std::string(kRenderedMark), std::move(text).value()}};

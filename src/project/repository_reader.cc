@@ -9,9 +9,12 @@
 #include <vector>
 
 #include "input/document_stream.h"
+#include "project/chart_values.h"
 #include "project/file_kind.h"
+#include "project/gitops/flux_paths.h"
 #include "project/gitops/kustomize_edits.h"
 #include "project/gitops/outside_releases.h"
+#include "project/gitops/overlay.h"
 #include "project/gitops/release_renderer.h"
 #include "project/gitops/release_sources.h"
 #include "project/gitops/source_coverage.h"
@@ -65,8 +68,10 @@ std::vector<input::InputFile> RepositoryReader::Expand(std::span<const std::stri
   variables_.Invalidate();
   if (options_.gitops && use == InputUse::kResources) {
     RecordOutsideReleases(paths, index_, found_);
-    for (const std::string& directory : found_.UnbuiltKustomizations())
-      repairs_.AddKustomization(directory);
+    for (const std::string& directory : found_.Kustomizations())
+      repairs_.AddKustomization(directory, found_.IsReplaced(directory));
+    RecordHidden(paths, files);
+    if (options_.validates) ReportObstacles(problems);
   }
   for (const input::InputFile& file : files) found_.record().Expect(use, file.path);
   for (const input::Diagnostic& problem : problems) {
@@ -122,12 +127,59 @@ void RepositoryReader::ReportMissing(const FoundFiles::Sorted& sorted,
   }
 }
 
+// A search omits hidden names, but Flux and Argo CD do not.
+void RepositoryReader::RecordHidden(std::span<const std::string> paths,
+                                    const std::vector<input::InputFile>& files) {
+  for (const std::string& path : paths) {
+    for (const HiddenManifest& hidden : HiddenManifestsIn(path, filter_)) {
+      if (HasKustomization(hidden.parent) || !repairs_.Map().Deploys(hidden.parent)) continue;
+      const std::string file = AbsolutePath(hidden.file);
+      const auto is_same = [&file](const input::InputFile& one) {
+        return one.path.ends_with(file.substr(file.rfind('/') + 1)) &&
+               AbsolutePath(one.path) == file;
+      };
+      if (found_.IsReplaced(file) || std::ranges::any_of(files, is_same)) continue;
+      found_.AddUncheckedRelease(
+          hidden.file, hidden.file, InputUse::kResources,
+          "a release deploys this file, but a search omits hidden names; add it to the inputs");
+    }
+  }
+}
+
+void RepositoryReader::ReportObstacles(input::Diagnostics& problems) {
+  const std::vector<GitOpsIndex::Object> releases = index_.OfKind("Kustomization");
+  for (const GitOpsIndex::Object& release : releases) {
+    if (!IsRelease(release.document.api_version, release.document.kind)) continue;
+    for (base::Error& obstacle : ObstaclesOf(release.document, index_)) {
+      if (index_.files().inputs().Contains(SourcePath(obstacle.span.file)))
+        problems.push_back({input::Severity::kWarning, std::move(obstacle)});
+    }
+  }
+}
+
+void RepositoryReader::NotePartialRendering(const FoundFiles::Sorted& sorted,
+                                            const ReleaseRenderer::Output& output) {
+  std::set<std::string> rendered;
+  for (const input::InputFile& file : output.files) {
+    if (IsRendered(file.path)) rendered.insert(SourcePath(file.path));
+  }
+  for (const std::string& base : sorted.bases) {
+    if (!found_.IsAccountedFor(base) && !rendered.contains(base))
+      found_.AddChangedBase(ShownPath(base));
+  }
+  for (const std::string& chart : output.charts_without_release) {
+    const std::string unused = UnusedPartsOf(chart, rendered, options_.helm_values.empty());
+    if (!unused.empty()) found_.AddPartlyRenderedChart(chart, unused);
+  }
+}
+
 void RepositoryReader::Render(const FoundFiles::Sorted& sorted, const std::set<std::string>& edited,
                               InputUse use, std::vector<input::InputFile>& files,
                               input::Diagnostics& problems) {
   if (files.empty() && sorted.kustomizations.empty() && sorted.charts.empty()) return;
   ReleaseRenderer::Output output =
       ReleaseRenderer(options_, index_, variables_, context_).Run(std::move(files), sorted, edited);
+  if (use == InputUse::kResources) NotePartialRendering(sorted, output);
   files = std::move(output.files);
   for (const std::string& path : output.replaced)
     found_.record().Add(use, path, InputState::kSkipped,
@@ -162,6 +214,16 @@ std::vector<Substituted> RepositoryReader::Variants(const input::Document& docum
 std::string RepositoryReader::RepairerOf(const input::Document& document,
                                          const InvalidField& field) {
   return options_.gitops ? repairs_.Find(document, field) : std::string();
+}
+
+bool RepositoryReader::IsAppliedServerSide(const input::Document& document) {
+  return IsDeployedByFlux(document) ||
+         (options_.gitops && repairs_.Map().IsServerSide(SourcePath(document.input)));
+}
+
+bool RepositoryReader::GetsNoNamespace(const input::Document& document) {
+  return document.namespace_name().empty() && IsDeployedByFlux(document) &&
+         RepairerOf(document, {doc::Path{"metadata", "namespace"}, /*is_missing=*/true}).empty();
 }
 
 // Apart from its remote charts.

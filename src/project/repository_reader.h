@@ -33,8 +33,15 @@ class RepositoryReader {
   // The document with its Flux variables substituted; empty if it has none.
   std::vector<Substituted> Variants(const input::Document& document, base::Arena& arena);
   bool IsDeployedByFlux(const input::Document& document) {
-    return options_.gitops && variables_.Deploys(document.input);
+    return IsDeployedByFlux(document.input);
   }
+  bool IsDeployedByFlux(std::string_view input) {
+    return options_.gitops && variables_.Deploys(input);
+  }
+  // By Flux, or by an Application with that sync option.
+  bool IsAppliedServerSide(const input::Document& document);
+  // Whether Flux deploys the object, and nothing may give it a namespace on the way.
+  bool GetsNoNamespace(const input::Document& document);
 
   // If the document deploys objects that this run does not see, records that and returns true.
   // With `changed`, only if it deploys one of those files.
@@ -57,6 +64,10 @@ class RepositoryReader {
   void Render(const FoundFiles::Sorted& sorted, const std::set<std::string>& edited, InputUse use,
               std::vector<input::InputFile>& files, input::Diagnostics& problems);
   void ReportMissing(const FoundFiles::Sorted& sorted, input::Diagnostics& problems);
+  void RecordHidden(std::span<const std::string> paths, const std::vector<input::InputFile>& files);
+  void ReportObstacles(input::Diagnostics& problems);
+  void NotePartialRendering(const FoundFiles::Sorted& sorted,
+                            const ReleaseRenderer::Output& output);
   std::string WhyUnchecked(const input::Document& release, const ReleasePlan& plan);
 
   SearchOptions options_;

@@ -11,6 +11,7 @@
 #include "go/text.h"
 #include "yaml/events.h"
 #include "yaml/plain_reader.h"
+#include "yaml/repeated_keys.h"
 #include "yaml/yaml.h"
 
 namespace portcullis::yaml {
@@ -588,6 +589,12 @@ base::Result<Value> ParseAny(std::string_view text, base::Arena& arena,
   base::Result<Value> value = run(false, &has_repeated);
   // The places of keys are only kept when they are needed: reading again is cheaper.
   return options.strict && has_repeated ? run(true, &has_repeated) : std::move(value);
+}
+
+base::Result<Value> ParseKeepingLastKeys(std::string_view text, base::Arena& arena,
+                                         const ReadOptions& options) {
+  Scratch scratch;
+  return Composer(text, arena, options, scratch, /*reports_repeated=*/false).Run();
 }
 
 }  // namespace portcullis::yaml

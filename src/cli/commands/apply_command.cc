@@ -518,6 +518,8 @@ class ApplyRun {
                           "no policy applies to any of the resources: nothing was checked "
                           "(--allow-empty makes this exit 0)");
       if (!reason.empty()) nothing.hint = "most common reason: " + std::move(reason);
+      if (session_.record().Has(project::Gap::kRemoteChart))
+        nothing.hint = "the workloads may be in remote charts: use --render --fetch-charts";
       sink_.Warning(nothing);
     }
   }

@@ -129,7 +129,7 @@ bool IsServerSide(const Args& args, const input::Document& document,
   base::Arena arena;
   validation::Context found(document.root, {}, arena);
   validation::CheckListKeys(Node(found), *kind->schema);
-  return !found.errors.empty() && reader.IsDeployedByFlux(document);
+  return !found.errors.empty() && reader.IsAppliedServerSide(document);
 }
 
 void CheckDeployment(const Deployment& deployment, engine::ManifestResult& result,
@@ -152,22 +152,21 @@ void CheckDeployment(const Deployment& deployment, engine::ManifestResult& resul
   errors = {found.errors.data(), found.errors.size()};
 }
 
-void ExcusePrivileged(const Deployment& deployment, engine::ManifestResult& result,
+bool ExcusePrivileged(const Deployment& deployment, engine::ManifestResult& result,
                       base::Arena& arena) {
   engine::Answer& answer = result.answer;
   if (std::ranges::count(answer.rows, policy::Outcome::kFail, &policy::ResultRow::outcome) == 0)
-    return;
+    return false;
   const doc::Value namespace_object = NamespaceObjectOf(deployment, answer.object);
-  if (validation::EnforcedLevel(namespace_object) != podsecurity::Level::kPrivileged) return;
+  if (validation::EnforcedLevel(namespace_object) != podsecurity::Level::kPrivileged) return false;
   base::ArenaVector<policy::ResultRow> rows(answer.rows.begin(), answer.rows.end(),
                                             base::ArenaAllocator<policy::ResultRow>(arena));
   for (policy::ResultRow& row : rows) {
-    if (row.outcome != policy::Outcome::kFail) continue;
-    row.outcome = policy::Outcome::kSkip;
-    row.message = "the Namespace enforces the Pod Security level privileged";
+    if (row.outcome == policy::Outcome::kFail) row.outcome = policy::Outcome::kWarn;
   }
   answer.rows = {rows.data(), rows.size()};
   answer.allowed = true;
+  return true;
 }
 
 }  // namespace portcullis::cli

@@ -3,7 +3,6 @@
 
 // What the target cluster would say about a manifest beyond the rules of its kind: whether it
 // serves the API, what the object's Namespace enforces, and what server-side apply rejects.
-//
 
 #include "base/arena.h"
 #include "cli/args/args.h"
@@ -15,7 +14,7 @@
 namespace portcullis::cli {
 
 // Whether to apply the rules of server-side apply: on request, and where validation counts also to
-// what Flux deploys. For the thread that owns `reader`.
+// what Flux deploys, or Argo CD with that option. For the thread that owns `reader`.
 bool IsServerSide(const Args& args, const input::Document& document,
                   project::RepositoryReader& reader);
 
@@ -33,8 +32,9 @@ void CheckDeployment(const Deployment& deployment, engine::ManifestResult& resul
                      input::Diagnostics& problems, base::Arena& arena);
 
 // For a run that checks the Pod Security Standards only because it has no policies: turns the
-// failures into skips if the object's Namespace enforces the level `privileged`.
-void ExcusePrivileged(const Deployment& deployment, engine::ManifestResult& result,
+// failures into warnings if the object's Namespace enforces the level `privileged`.
+// Returns whether it did.
+bool ExcusePrivileged(const Deployment& deployment, engine::ManifestResult& result,
                       base::Arena& arena);
 
 }  // namespace portcullis::cli

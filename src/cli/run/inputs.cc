@@ -78,6 +78,11 @@ void Inputs::TakeProblems(const input::Diagnostics& problems, const project::Cha
     const std::string& file = problem.error.span.file;
     if (changed != nullptr && !project::IsRendered(file) && !changed->Contains(file)) {
       record().Add(use, file, InputState::kSkipped, "unchanged");
+    } else if (problem.error.code == base::ErrorCode::kDuplicate &&
+               problem.severity == input::Severity::kWarning) {
+      // The object was read despite a repeated key. Flux would not read it.
+      sink_.Add(problem.error,
+                reader_.IsDeployedByFlux(file) ? input::Severity::kError : problem.severity);
     } else if (!reader_.found().Explains(problem.error, use)) {
       sink_.Add(problem.error, problem.severity);
       const bool is_error = problem.severity == input::Severity::kError;

@@ -276,6 +276,8 @@ void Session::EvaluateAll(const Take& take, policy::ExpressionObserver* observer
     if (!visit.result) return;
     if (!visit.variables.unresolved.empty()) AccountForVariables(visit);
     AccountForRepairs(visit);
+    WarnOfMissingNamespace(visit);
+    NoteCatalogErrors(visit);
     CountResource(visit);
     any_rows_ = any_rows_ || !visit.result->answer.rows.empty();
     take(visit.document, *visit.result);

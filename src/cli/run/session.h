@@ -163,6 +163,8 @@ class Session {
                            engine::ManifestOptions options) const;
   void AccountForRepairs(Visit& visit);
   void ReportRepairable();
+  void WarnOfMissingNamespace(const Visit& visit);
+  void NoteCatalogErrors(const Visit& visit);
   static void AddError(base::Error error, Visit& visit);
   void TellProblems(const Visit& visit);
   void CountResource(const Visit& visit);
@@ -183,8 +185,7 @@ class Session {
   std::map<policy::DocumentForm, input::Payloads> payloads_;
   std::shared_ptr<const engine::Snapshot> snapshot_;  // its kinds and policies
   std::unique_ptr<const engine::Snapshot> catalog_;   // with the kinds of --schemas
-  std::size_t repairable_ = 0;
-  std::string first_repairable_;
+  std::vector<std::string> repairable_;  // a line about each object that an overlay may repair
   std::shared_ptr<LiveCluster> cluster_;
   std::shared_ptr<ObjectCheck> cluster_trials_;  // for Try
   std::optional<project::ChangedFiles> changed_;

@@ -1,15 +1,19 @@
 // Which schema a Session validates an object against, and which errors it does not count
 // (docs/validate.md, docs/schemas.md).
 
+#include <algorithm>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "base/join.h"
 #include "cli/args/pod_security.h"
 #include "cli/run/deployment_checks.h"
 #include "cli/run/session.h"
 #include "cli/run/validation_results.h"
 #include "cli/scan/cluster_kinds.h"
+#include "report/findings.h"
+#include "report/validation_errors.h"
 
 namespace portcullis::cli {
 
@@ -68,8 +72,14 @@ void Session::AddValidation(Visit& visit, const Worker& worker) const {
   }
   const Deployment deployment{visit.document, types(), worker.outlook.providers().namespaces,
                               validate_mode(), visit.is_server_side};
-  if (args_.pss.empty() && PodSecurityOf(args_))
-    ExcusePrivileged(deployment, *visit.result, visit.arena);
+  if (args_.pss.empty() && PodSecurityOf(args_) &&
+      ExcusePrivileged(deployment, *visit.result, visit.arena)) {
+    base::Error warning(base::ErrorCode::kForbidden,
+                        "violations of the baseline Pod Security Standards are only warnings in a "
+                        "Namespace that enforces privileged");
+    warning.hint = "use --pss baseline to fail on them";
+    visit.problems.push_back({input::Severity::kWarning, std::move(warning)});
+  }
   CheckDeployment(deployment, *visit.result, visit.problems, visit.arena);
   AddValidationRows(
       validate_mode(),
@@ -78,27 +88,66 @@ void Session::AddValidation(Visit& visit, const Worker& worker) const {
 }
 
 void Session::AccountForRepairs(Visit& visit) {
-  const std::string repairer = WithdrawRepairableErrors(
+  std::string first;  // without the value, which may be a secret
+  visit.repairer = WithdrawRepairableErrors(
       [&](const project::InvalidField& field) {
-        return inputs_.reader().RepairerOf(visit.document, field);
+        std::string repairer = inputs_.reader().RepairerOf(visit.document, field);
+        if (!repairer.empty() && first.empty()) {
+          first = visit.document.Locate(field.path).ToString() + ": " +
+                  (field.path.empty() ? "the object" : doc::RenderPath(field.path)) +
+                  (field.is_missing ? " is missing" : " is invalid") + "; it may be completed by " +
+                  repairer;
+        }
+        return repairer;
       },
       *visit.result, visit.arena);
-  if (repairer.empty()) return;
-  visit.repairer = repairer;
+  if (visit.repairer.empty()) return;
   record().AddGap(project::Gap::kKustomization);
-  if (repairable_++ != 0) return;
-  first_repairable_ = visit.document.Locate({}).ToString() + " may be completed by " + repairer;
+  repairable_.push_back(std::move(first));
 }
 
 void Session::ReportRepairable() {
-  if (repairable_ == 0) return;
-  base::Error note(base::ErrorCode::kUnsupported,
-                   std::to_string(repairable_) +
-                       (repairable_ == 1 ? " object is" : " objects are") +
-                       " invalid as written, in fields that a kustomization or release may set; " +
-                       (args_.search.render ? "add those to the inputs" : "use --render"));
-  note.hint = first_repairable_;
+  if (repairable_.empty()) return;
+  const bool lists = args_.verbose || repairable_.size() == 1;
+  base::Error note(
+      base::ErrorCode::kUnsupported,
+      report::CountText(repairable_.size(), "object is", "objects are") +
+          " unchecked: invalid as written, in fields that a kustomization or release may set; " +
+          (args_.search.render ? "add those to the inputs" : "use --render") +
+          (lists ? "" : " (-v lists them)"));
+  note.hint = lists ? base::Join(repairable_, "\n    ") : repairable_.front();
   sink_.Advice(note);
+}
+
+void Session::WarnOfMissingNamespace(const Visit& visit) {
+  if (validate_mode() < ValidateMode::kStrict) return;
+  const input::Document& document = visit.document;
+  const schema::Kind* kind = visit.snapshot->types->FindKind(document.api_version, document.kind);
+  const bool is_namespaced =
+      kind != nullptr ? kind->namespaced
+                      : document.api_version.find(".toolkit.fluxcd.io/") != std::string_view::npos;
+  if (!is_namespaced || !inputs_.reader().GetsNoNamespace(document)) return;
+  base::Error warning(base::ErrorCode::kRequired,
+                      "Flux cannot apply this object: it has no namespace");
+  warning.span = document.LocateField("metadata");
+  warning.hint = "set metadata.namespace, or the targetNamespace of its Kustomization";
+  sink_.Warning(warning);
+}
+
+void Session::NoteCatalogErrors(const Visit& visit) {
+  const auto may_be_new = [](const policy::ResultRow& row) {
+    return report::IsValidationFailure(row) &&
+           (report::ValidationErrorOf(row) == report::ValidationError::kUnknownField ||
+            report::ValidationErrorOf(row) == report::ValidationError::kUnsupported);
+  };
+  if (visit.schemas == visit.snapshot ||
+      std::ranges::none_of(visit.result->answer.rows, may_be_new))
+    return;
+  base::Error note(base::ErrorCode::kUnknownField,
+                   "a schema from --schemas rejects a field or value, and may be older than the "
+                   "CRD in your cluster");
+  note.hint = "CRDs from --crd and --from-cluster take precedence";
+  sink_.Notice(note);
 }
 
 }  // namespace portcullis::cli

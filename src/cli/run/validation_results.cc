@@ -10,6 +10,7 @@
 #include "engine/validate_object.h"
 #include "functions/crypto.h"
 #include "json/json.h"
+#include "project/schema_locations.h"
 #include "report/findings.h"
 #include "report/validation_errors.h"
 #include "world/object_checks.h"
@@ -164,10 +165,11 @@ void AddValidationRows(ValidateMode mode, const ManifestFindings& findings,
   };
   std::erase_if(findings.problems, [&](const input::Diagnostic& problem) {
     const base::Error& error = problem.error;
-    const bool rejected =
-        problem.severity == input::Severity::kError
-            ? mode == ValidateMode::kOnly
-            : error.message.starts_with("no matches for kind") && CannotBeServed(document, types);
+    const bool rejected = problem.severity == input::Severity::kError
+                              ? mode == ValidateMode::kOnly
+                              : error.code == base::ErrorCode::kNotFound &&
+                                    (error.path == "kind" || error.path == "apiVersion") &&
+                                    CannotBeServed(document, types);
     if (rejected)
       add(policy::Outcome::kFail,
           error.message + (error.hint.empty() ? "" : " (" + error.hint + ")"), error.path,
@@ -233,7 +235,8 @@ std::string WithdrawRepairableErrors(
     skip.policy = &ValidationPolicy();
     skip.outcome = policy::Outcome::kSkip;
     skip.action = "Deny";
-    skip.message = arena.CopyString("not checked: it may be completed by " + repairer);
+    skip.message =
+        arena.CopyString("not checked: invalid as written, but it may be completed by " + repairer);
   }
   errors = {kept.data(), kept.size()};
   result.answer.rows = {rows.data(), rows.size()};
@@ -305,11 +308,39 @@ void ValidationNotes::Add(const input::Document& document, const engine::Manifes
   });
   const Coverage coverage = failed ? Coverage::kFull : result.answer.validation.coverage;
   checked_any_ = checked_any_ || coverage != Coverage::kNone;
+  if (const TypeName type(document.api_version, document.kind);
+      result.answer.validation.coverage != Coverage::kNone) {
+    validated_.insert(type);
+  } else if (!failed && !unknown_.contains(type)) {
+    unknown_.emplace(type, document.LocateField("kind"));
+  }
   // A DELETE has no object to validate.
   if (coverage == Coverage::kFull || result.answer.object.is_null()) return;
   if (coverage == Coverage::kNone && input::IsPolicyRole(document.role))
     has_policy_without_schema_ = true;
+  if (coverage == Coverage::kNone && named_catalog_.empty())
+    named_catalog_ =
+        project::CatalogInComment(document.source.text(), document.api_version, document.kind);
   ++(coverage == Coverage::kNone ? without_schema_ : partial_)[std::string(document.kind)];
+}
+
+// A kind without a schema that nearly is one of the others is probably misspelled.
+void ValidationNotes::WarnOfSlips() {
+  constexpr std::size_t kMostTypos = 2;
+  for (const auto& unknown : unknown_) {
+    const TypeName& type = unknown.first;
+    const auto near = std::ranges::find_if(validated_, [&type](const TypeName& other) {
+      return other != type &&
+             base::EditDistance(type.first + type.second, other.first + other.second, kMostTypos) <=
+                 kMostTypos;
+    });
+    if (near == validated_.end()) continue;
+    base::Error slip(base::ErrorCode::kNotFound,
+                     "there is no schema for " + type.first + " " + type.second);
+    slip.span = unknown.second;
+    slip.hint = "did you mean " + near->first + " " + near->second + "?";
+    sink_.Advice(slip);
+  }
 }
 
 void ValidationNotes::Finish() {
@@ -326,8 +357,11 @@ void ValidationNotes::Finish() {
   };
   if (!partial_.empty()) sink_.Advice(note(partial_, " only partially validated: "));
   if (without_schema_.empty()) return;
+  WarnOfSlips();
   base::Error missing = note(without_schema_, " not validated, for lack of a schema: ");
   missing.hint = "pass the CRDs with --crd, or use --schemas crds-catalog or --from-cluster";
+  if (!named_catalog_.empty())
+    missing.hint += "; comments in the files suggest --schemas " + named_catalog_;
   if (has_policy_without_schema_) {
     missing.hint +=
         "; `portcullis crds` prints those of Kyverno's policy kinds, and `portcullis check` checks "

@@ -7,8 +7,10 @@
 #include <cstddef>
 #include <functional>
 #include <map>
+#include <set>
 #include <span>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "base/arena.h"
@@ -68,12 +70,18 @@ class ValidationNotes {
 
  private:
   using KindCounts = std::map<std::string, std::size_t>;
+  using TypeName = std::pair<std::string, std::string>;  // apiVersion and kind
+
+  void WarnOfSlips();
 
   ValidateMode mode_;
   DiagnosticSink& sink_;
   project::InputRecord& record_;
   KindCounts partial_;
   KindCounts without_schema_;
+  std::set<TypeName, std::less<>> validated_;
+  std::map<TypeName, base::SourceSpan> unknown_;  // where the first object is
+  std::string named_catalog_;                     // that a comment on such an object names
   bool has_policy_without_schema_ = false;
   bool checked_any_ = false;
 };

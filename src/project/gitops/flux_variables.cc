@@ -2,17 +2,14 @@
 
 #include <algorithm>
 #include <cstddef>
-#include <filesystem>
 #include <optional>
 #include <set>
 #include <span>
 #include <string>
 #include <string_view>
-#include <system_error>
 #include <utility>
 #include <vector>
 
-#include "base/text.h"
 #include "doc/edit.h"
 #include "json/json.h"
 #include "project/gitops/release_sources.h"
@@ -42,28 +39,6 @@ bool PatchSelects(const Value& target, const input::Document& child) {
   const bool negated = selector.find('!') != std::string_view::npos ||
                        selector.find(" notin") != std::string_view::npos;
   return matches != negated;
-}
-
-// The directories at `path` below `top`, where a variable stands for any part of a name.
-std::vector<std::string> DirectoriesLike(const std::string& top, std::string_view path) {
-  std::string pattern(path);
-  for (std::size_t at = pattern.find("${"); at != std::string::npos; at = pattern.find("${"))
-    pattern.replace(at, std::min(pattern.find('}', at), pattern.size()) + 1 - at, "*");
-  std::vector<std::string> found = {top};
-  for (const std::filesystem::path& step : std::filesystem::path(pattern).lexically_normal()) {
-    if (step.empty()) continue;
-    for (const std::string& parent : std::exchange(found, {})) {
-      std::error_code error;
-      for (std::filesystem::directory_iterator at(parent, error), end; !error && at != end;
-           at.increment(error)) {
-        const std::string name = at->path().filename().string();
-        if (std::error_code ignored; !name.starts_with('.') && at->is_directory(ignored) &&
-                                     base::WildcardMatch(step.string(), name))
-          found.push_back(at->path().string());
-      }
-    }
-  }
-  return found;
 }
 
 }  // namespace
@@ -154,12 +129,7 @@ void FluxVariables::ResolveVariablePath(Kustomization& child, bool guesses) {
   }
   if (!guesses || !child.paths.empty()) return;
   const Value spec = FieldAt(root, {"spec"});
-  const std::string_view path = spec.StringAt("path");
-  const std::size_t fixed = path.rfind('/', path.find("${")) + 1;
-  const std::string top = index_.FluxDirectory(child.object.document, FieldAt(spec, {"sourceRef"}),
-                                               path.substr(0, fixed));
-  if (top.empty()) return;
-  for (const std::string& directory : DirectoriesLike(top, path.substr(fixed)))
+  for (const std::string& directory : FluxDirectoriesOf(child.object.document, spec, index_))
     child.paths.merge(index_.neighbours().PartsOf(directory, spec));
 }
 

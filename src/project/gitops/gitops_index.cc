@@ -37,6 +37,18 @@ bool ProvideSameData(const doc::Value& a, const doc::Value& b) {
              });
 }
 
+// It reads the file in pieces, because most files do not have the word.
+bool FileHasWord(const input::InputFile& file, std::string_view word) {
+  input::TextWindow window;
+  for (bool is_open = window.Open(file).ok(); is_open; is_open = window.ReadMore().ok()) {
+    const std::string_view text = window.lines();
+    if (text.find(word) != std::string_view::npos) return true;
+    if (window.at_end()) break;
+    window.Consume(text.size());
+  }
+  return false;
+}
+
 bool IsGitOpsGroup(std::string_view api_version) {
   return api_version.find("fluxcd.") != std::string_view::npos ||
          api_version.starts_with("argoproj.io/");
@@ -141,7 +153,7 @@ bool GitOpsIndex::IsInChart(const std::string& file) {
 void GitOpsIndex::ReadObjects(const input::InputFile& file, std::string_view kind, bool is_input,
                               std::vector<Object>& objects) {
   if (file.size > kLargestIndexedFile) return;
-  if (!kind.empty() && input::ReadWhole(file).value_or("").find(kind) == std::string::npos) return;
+  if (!kind.empty() && !FileHasWord(file, kind)) return;
   input::InputFile named = file;
   if (!is_input) named.path = ShownPath(file.path);
   input::DocumentStream stream({named}, {.arena = &arena_});

@@ -58,6 +58,29 @@ base::Result<std::string> MergeValuesFiles(const std::vector<std::string>& files
   return json::ToString(merged);
 }
 
+base::Result<std::vector<RenderedText>> RenderWithDependencies(
+    const ReleasePlan::Chart& chart, const std::optional<std::string>& defaults,
+    const std::string& shown, ChartStore& store) {
+  TemporaryDirectory scratch;
+  auto directory = store.Prepare(chart.directory, defaults, scratch);
+  if (directory.ok()) {
+    auto texts = RenderChart(*directory, chart.options, shown);
+    if (texts.ok() || texts.error().code != base::ErrorCode::kIo) return texts;
+    return base::Error(base::ErrorCode::kRefused, texts.error().message);
+  }
+  if (directory.error().code != base::ErrorCode::kUnsupported) return directory.TakeError();
+  // A dependency that the values turn off need not be fetched.
+  TemporaryDirectory other;
+  PC_ASSIGN(const std::string copy,
+            store.Prepare(chart.directory, defaults, other, /*stands_in=*/true));
+  auto texts = RenderChart(copy, chart.options, shown);
+  const auto is_stand_in = [](const RenderedText& part) {
+    return part.text.find(ChartStore::kStandInMark) != std::string::npos;
+  };
+  if (!texts.ok() || std::ranges::any_of(*texts, is_stand_in)) return directory.TakeError();
+  return texts;
+}
+
 base::Result<std::vector<RenderedText>> RenderReleaseChart(ReleasePlan::Chart chart,
                                                            const std::string& shown,
                                                            ChartStore& store) {
@@ -70,11 +93,7 @@ base::Result<std::vector<RenderedText>> RenderReleaseChart(ReleasePlan::Chart ch
   if (chart.default_values) {
     PC_ASSIGN(defaults, MergeValuesFiles(*chart.default_values));
   }
-  TemporaryDirectory scratch;
-  PC_ASSIGN(const std::string directory, store.Prepare(chart.directory, defaults, scratch));
-  auto texts = RenderChart(directory, chart.options, shown);
-  if (!texts.ok() && texts.error().code == base::ErrorCode::kIo)
-    return base::Error(base::ErrorCode::kRefused, texts.error().message);
+  auto texts = RenderWithDependencies(chart, defaults, shown, store);
   if (!texts.ok() || chart.post_renderers.empty() || texts->empty()) return texts;
   std::string all;
   for (const RenderedText& text : *texts) all += text.text;
@@ -168,6 +187,7 @@ ReleaseRenderer::Output ReleaseRenderer::Run(std::vector<input::InputFile> files
     if (!is_settled) {
       std::erase_if(round.builds,
                     [&](const auto& build) { return build.second.is_chart && is_new(build); });
+      PostponeChildren(round);
     }
     const auto is_same = [](const auto& a, const auto& b) {
       return a.first == b.first && a.second.owners == b.second.owners;
@@ -214,6 +234,8 @@ void ReleaseRenderer::AddRelease(input::Document release, const std::set<std::st
       Build& build = AddPath(path, shown(path.source), round);
       build.release = release.name();
       build.owners.insert(id);
+      build.declared_in = SourcePath(release.input);
+      if (path.changes_objects()) build.parts = path.parts;
     }
   }
 }
@@ -276,6 +298,23 @@ ReleaseRenderer::Build& ReleaseRenderer::AddPath(const ReleasePlan::Path& path,
   return round.builds.try_emplace(key, Build{run, shown, {}, path.ns}).first->second;
 }
 
+// A release that another new build may still patch would be built twice, so it waits a round.
+void ReleaseRenderer::PostponeChildren(Round& round) const {
+  std::vector<std::pair<const std::string*, const Build*>> pending;
+  for (const auto& [key, build] : round.builds) {
+    if (!built_.contains(key)) pending.emplace_back(&key, &build);
+  }
+  std::vector<std::string> children;
+  for (const auto& one : pending) {
+    const auto is_parent = [&one](const auto& other) {
+      return other != one && other.second->parts.contains(one.second->declared_in);
+    };
+    if (std::ranges::any_of(pending, is_parent)) children.push_back(*one.first);
+  }
+  if (children.size() == pending.size()) return;  // they deploy each other
+  for (const std::string& key : children) round.builds.erase(key);
+}
+
 void ReleaseRenderer::RunBuilds(const Round& round) {
   std::vector<std::pair<const Build*, Texts*>> pending;
   for (const auto& [key, build] : round.builds) {
@@ -320,6 +359,8 @@ ReleaseRenderer::Output ReleaseRenderer::Assemble(const Round& round) {
       if (!build.release.empty()) error.message.insert(0, "as deployed by " + build.release + ": ");
       continue;
     }
+    if (build.is_chart && build.release.empty())
+      output.charts_without_release.push_back(build.source);
     if (texts->empty()) output.empty_charts.push_back(build.source);
     for (const RenderedText& text : *texts) {
       if (HoldsNothing(text.text)) continue;
@@ -331,6 +372,7 @@ ReleaseRenderer::Output ReleaseRenderer::Assemble(const Round& round) {
               : input::RenderedName(file, label);
       output.files.push_back(input::TextInput(name, context_.arena.CopyString(text.text)));
       output.files.back().release_namespace = context_.arena.CopyString(build.ns);
+      output.files.back().may_repeat_keys = build.is_chart;
       if (build.is_chart) {
         variables_.AddHelmOutput(name, build.unknown);
       } else {

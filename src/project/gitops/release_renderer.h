@@ -45,6 +45,7 @@ class ReleaseRenderer {
     std::vector<input::InputFile> files;
     std::vector<std::string> replaced;  // sources that are not deployed as written
     std::vector<std::string> empty_charts;
+    std::vector<std::string> charts_without_release;
     base::ErrorList errors;
     base::ErrorList unfetched;  // charts with a remote dependency
     base::ErrorList uncertain;  // charts that failed, perhaps only for lack of a variable's value
@@ -66,6 +67,8 @@ class ReleaseRenderer {
     bool is_remote = false;             // `source` holds the release, not the chart
     std::set<std::string> owners = {};  // see ReleaseId
     std::vector<UnknownField> unknown = {};
+    std::string declared_in = {};      // the absolute path that holds the release of a path
+    std::set<std::string> parts = {};  // that such a build replaces
   };
   // What the releases among the current files ask for.
   struct Round {
@@ -82,6 +85,7 @@ class ReleaseRenderer {
   void ScanCrds(std::span<const input::InputFile> files);
   Build& AddChart(ReleasePlan::Chart chart, const std::string& shown, Round& round);
   Build& AddPath(const ReleasePlan::Path& path, const std::string& shown, Round& round);
+  void PostponeChildren(Round& round) const;
   void RunBuilds(const Round& round);
   Output Assemble(const Round& round);
 

@@ -11,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/text.h"
 #include "doc/edit.h"
 #include "json/json.h"
 #include "project/gitops/argo_source.h"
@@ -43,6 +44,28 @@ std::vector<std::string> ValuesInText(std::string_view text, std::string_view ke
     if (!rest.empty()) values.emplace_back(rest);
   }
   return values;
+}
+
+// The directories at `path` below `top`, where a variable stands for any part of a name.
+std::vector<std::string> DirectoriesLike(const std::string& top, std::string_view path) {
+  std::string pattern(path);
+  for (std::size_t at = pattern.find("${"); at != std::string::npos; at = pattern.find("${"))
+    pattern.replace(at, std::min(pattern.find('}', at), pattern.size()) + 1 - at, "*");
+  std::vector<std::string> found = {top};
+  for (const std::filesystem::path& step : std::filesystem::path(pattern).lexically_normal()) {
+    if (step.empty()) continue;
+    for (const std::string& parent : std::exchange(found, {})) {
+      std::error_code error;
+      for (std::filesystem::directory_iterator at(parent, error), end; !error && at != end;
+           at.increment(error)) {
+        const std::string name = at->path().filename().string();
+        if (std::error_code ignored; !name.starts_with('.') && at->is_directory(ignored) &&
+                                     base::WildcardMatch(step.string(), name))
+          found.push_back(at->path().string());
+      }
+    }
+  }
+  return found;
 }
 
 class SourceFinder {
@@ -239,25 +262,38 @@ std::vector<ReleaseSource> SourcesOf(const input::Document& release,
   return finder.Take();
 }
 
+std::vector<std::string> FluxDirectoriesOf(const input::Document& release, const Value& spec,
+                                           GitOpsIndex& index) {
+  const std::string_view path = spec.StringAt("path", ".");
+  const std::size_t variable = path.find("${");
+  const std::size_t fixed =
+      variable == std::string_view::npos ? path.size() : path.rfind('/', variable) + 1;
+  const std::string top =
+      index.FluxDirectory(release, FieldAt(spec, {"sourceRef"}), path.substr(0, fixed));
+  if (top.empty()) return {};
+  std::vector<std::string> found = DirectoriesLike(top, path.substr(fixed));
+  if (std::ranges::any_of(found, HasKustomization))
+    std::erase_if(found, std::not_fn(HasKustomization));
+  return found;
+}
+
 std::vector<std::pair<std::string, std::string>> EditsOf(const input::Document& release,
                                                          GitOpsIndex& index) {
   std::vector<std::pair<std::string, std::string>> found;
   const Value spec = FieldAt(release.root, {"spec"});
-  const auto add = [&](std::string edits, const auto& find_directory) {
-    if (edits.empty()) return;
-    if (std::string directory = find_directory(); !directory.empty())
-      found.emplace_back(std::move(directory), std::move(edits));
-  };
   if (release.kind == "Kustomization") {
-    add(FluxEdits(spec), [&] {
-      return index.FluxDirectory(release, FieldAt(spec, {"sourceRef"}), spec.StringAt("path", "."));
-    });
+    const std::string edits = FluxEdits(spec);
+    if (edits.empty()) return found;
+    for (std::string& directory : FluxDirectoriesOf(release, spec, index))
+      found.emplace_back(std::move(directory), edits);
   } else if (release.kind == "Application") {
     for (const Value& source : ArgoSources(spec)) {
       std::string unsupported;
-      add(ArgoEdits(FieldAt(source, {"kustomize"}), unsupported), [&] {
-        return index.LocalDirectory(release, source.StringAt("repoURL"), source.StringAt("path"));
-      });
+      std::string edits = ArgoEdits(FieldAt(source, {"kustomize"}), unsupported);
+      if (edits.empty()) continue;
+      std::string directory =
+          index.LocalDirectory(release, source.StringAt("repoURL"), source.StringAt("path"));
+      if (!directory.empty()) found.emplace_back(std::move(directory), std::move(edits));
     }
   }
   return found;

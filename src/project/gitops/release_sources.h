@@ -27,6 +27,11 @@ std::vector<ReleaseSource> SourcesOf(const input::Document& release,
                                      std::span<const OutsideChange> changes,
                                      ReleaseEffects inherited, GitOpsIndex& index);
 
+// The directories that a Flux Kustomization with this `spec` may deploy. A variable in its path
+// stands for any part of a name; if some such directories have a kustomization, only those count.
+std::vector<std::string> FluxDirectoriesOf(const input::Document& release, const doc::Value& spec,
+                                           GitOpsIndex& index);
+
 // The directories that a Flux Kustomization or an Application deploys with edits (overlay.h), each
 // with its edits.
 std::vector<std::pair<std::string, std::string>> EditsOf(const input::Document& release,

@@ -6,15 +6,11 @@
 #include <string>
 #include <string_view>
 #include <utility>
-#include <vector>
 
 #include "base/text.h"
-#include "project/gitops/kustomize_edits.h"
+#include "input/source_names.h"
 #include "project/gitops/overlay.h"
-#include "project/gitops/release_fields.h"
-#include "project/gitops/release_sources.h"
 #include "project/render.h"
-#include "yaml/yaml.h"
 
 namespace portcullis::project {
 namespace {
@@ -72,6 +68,27 @@ bool PatchMayRepair(const PatchedField& patched, const std::string& field, bool 
   });
 }
 
+bool AnyFieldMayRepair(const PatchFields& patch, const InvalidField& invalid,
+                       const input::Document& object) {
+  const std::string pattern = FieldPattern(invalid.path);
+  return patch.MaySelect(object) &&
+         std::ranges::any_of(patch.fields, [&](const PatchedField& patched) {
+           return PatchMayRepair(patched, pattern, invalid.is_missing, object);
+         });
+}
+
+bool HoldsFluxVariable(const InvalidField& invalid, const input::Document& object) {
+  // The server copies the name of a Namespace to a label.
+  const bool is_copy =
+      object.kind == "Namespace" &&
+      FieldPattern(invalid.path).starts_with("/metadata/labels/kubernetes.io/metadata.name/");
+  const Value* value = doc::Lookup(object.root, invalid.path);
+  const std::string_view text = is_copy                                  ? object.name()
+                                : value != nullptr && value->is_string() ? value->as_string()
+                                                                         : "";
+  return text.find("${") != std::string_view::npos;
+}
+
 // `members` are those of a kustomization, such as `namespace`.
 bool TransformerMayRepair(const std::set<std::string>& members, const std::string& field,
                           const InvalidField& invalid, const input::Document& object) {
@@ -83,6 +100,8 @@ bool TransformerMayRepair(const std::set<std::string>& members, const std::strin
     return true;
   if ((members.contains("commonLabels") || members.contains("labels")) &&
       (field.ends_with("/spec/selector/") || field.ends_with("/template/metadata/labels/")))
+    return true;
+  if (members.contains(OverlayMap::kAddedVariables) && HoldsFluxVariable(invalid, object))
     return true;
   if (members.contains("replicas") && field == "/spec/replicas/") return true;
   const Value* value = doc::Lookup(object.root, invalid.path);
@@ -99,70 +118,49 @@ bool TransformerMayRepair(const std::set<std::string>& members, const std::strin
 
 }  // namespace
 
-void Repairs::AddMembers(const Value& kustomization, const std::string& directory,
-                         std::set<std::string>& visited, Overlay& overlay) {
-  if (!kustomization.is_map() || !visited.insert(directory).second) return;
-  for (const auto& [key, value] : kustomization.as_map()) {
-    // `labels` reach selectors and templates only if they say so.
-    const auto reaches_spec = [](const Value& item) {
-      return !IsEmptyField(FieldAt(item, {"includeSelectors"})) ||
-             !IsEmptyField(FieldAt(item, {"includeTemplates"}));
-    };
-    if (key.as_string() == "labels"
-            ? std::ranges::any_of(doc::Items(kustomization, "labels"), reaches_spec)
-            : !IsEmptyField(value))
-      overlay.members.emplace(key.as_string());
-  }
-  for (const Value& item : doc::Items(kustomization, "components")) {
-    if (!item.is_string()) continue;
-    const std::string component = AbsolutePath(directory + "/" + std::string(item.as_string()));
-    AddMembers(ReadKustomizationIn(component, arena_).value_or(Value::Null()), component, visited,
-               overlay);
-  }
+const OverlayMap& Repairs::Map() {
+  if (!map_) map_.emplace(kustomizations_, index_, renders_);
+  return *map_;
 }
 
-void Repairs::Add(const std::string& file, const std::string& directory,
-                  const Value& kustomization) {
-  Overlay overlay{ShownPath(file),
-                  index_.neighbours().PartsOf(directory, kustomization),
-                  PatchFieldsOf(kustomization, directory, arena_),
-                  {}};
-  std::set<std::string> visited;
-  AddMembers(kustomization, directory, visited, overlay);
-  overlays_->push_back(std::move(overlay));
-}
-
-void Repairs::Load() {
-  overlays_.emplace();
-  for (const std::string& directory : directories_)
-    Add(directory, directory, ReadKustomizationIn(directory, arena_).value_or(Value::Null()));
-  for (const char* kind : {"Kustomization", "Application"}) {
-    for (const GitOpsIndex::Object& release : index_.OfKind(kind)) {
-      if (renders_ && release.is_input) continue;
-      for (const auto& [directory, edits] : EditsOf(release.document, index_))
-        Add(release.path, directory, yaml::Parse(edits, arena_).value_or(Value::Null()));
-    }
+// A file that nothing deploys is often a patch or a base that is no longer listed. It is excused
+// for what it lacks only if the repository completes such objects elsewhere.
+std::string Repairs::FindForUnused(const input::Document& object, const InvalidField& field) const {
+  if (HoldsFluxVariable(field, object)) return map_->substituter();
+  const bool lacks_selector = FieldPattern(field.path) == "/spec/template/metadata/labels/" &&
+                              FieldAt(object.root, {"spec", "selector"}).is_null();
+  if (!field.is_missing && !lacks_selector) return {};
+  const auto completes = [&](const PatchFields& patch) {
+    return patch.target.StringAt("kind") == object.kind &&
+           ((!patch.file.empty() && patch.target.StringAt("name") == object.name()) ||
+            AnyFieldMayRepair(patch, field, object));
+  };
+  for (const OverlayMap::Overlay& overlay : map_->overlays()) {
+    if (std::ranges::any_of(overlay.patches, completes)) return overlay.shown;
   }
+  return {};
 }
 
 std::string Repairs::Find(const input::Document& object, const InvalidField& field) {
-  if (object.input == "-" || IsRendered(object.input)) return {};
-  if (!overlays_) Load();
+  if (object.input == "-" || (Map().overlays().empty() && Map().substituter().empty())) return {};
   const std::string path = SourcePath(object.input);
+  // What a release or Helm has rendered is final, but a kustomization may be a base.
+  if (IsRendered(object.input) &&
+      (object.input != input::RenderedName(input::RenderedSource(object.input), {}) ||
+       !HasKustomization(path)))
+    return {};
   const std::string pattern = FieldPattern(field.path);
   const auto repairs = [&](const PatchFields& patch) {
-    return patch.MaySelect(object) &&
-           std::ranges::any_of(patch.fields, [&](const PatchedField& patched) {
-             return PatchMayRepair(patched, pattern, field.is_missing, object);
-           });
+    return AnyFieldMayRepair(patch, field, object);
   };
-  for (const Overlay& overlay : *overlays_) {
-    if (overlay.parts.contains(path) &&
+  for (const OverlayMap::Overlay& overlay : Map().overlays()) {
+    if (!overlay.is_built && overlay.parts.contains(path) &&
         (TransformerMayRepair(overlay.members, pattern, field, object) ||
          std::ranges::any_of(overlay.patches, repairs)))
       return overlay.shown;
   }
-  return {};
+  const std::string other = map_->IsUnused(path) ? FindForUnused(object, field) : std::string();
+  return other.empty() ? std::string() : other + ", although no release deploys this file";
 }
 
 }  // namespace portcullis::project

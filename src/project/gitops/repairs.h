@@ -5,16 +5,14 @@
 // manifest, so that an error in that field says nothing about what is deployed (docs/validate.md).
 // Nothing is read until the first question. One thread.
 
+#include <map>
 #include <optional>
-#include <set>
 #include <string>
-#include <vector>
 
-#include "base/arena.h"
 #include "doc/path.h"
 #include "input/document.h"
 #include "project/gitops/gitops_index.h"
-#include "project/gitops/patch_fields.h"
+#include "project/gitops/overlay_map.h"
 
 namespace portcullis::project {
 
@@ -28,30 +26,23 @@ class Repairs {
   // `index` is borrowed. With `renders`, the releases among the inputs are built.
   Repairs(GitOpsIndex& index, bool renders) : index_(index), renders_(renders) {}
 
-  // An absolute directory whose kustomization is not built.
-  void AddKustomization(const std::string& directory) { directories_.insert(directory); }
+  // An absolute directory with a kustomization.
+  void AddKustomization(const std::string& directory, bool is_built = false) {
+    kustomizations_[directory] = is_built;
+    map_.reset();
+  }
+  const OverlayMap& Map();
 
   // The kustomization or release that may repair the field, as messages show it; empty if none may.
   std::string Find(const input::Document& object, const InvalidField& field);
 
  private:
-  struct Overlay {
-    std::string shown;
-    std::set<std::string> parts;
-    std::vector<PatchFields> patches;
-    std::set<std::string> members;  // that it, or one of its components, sets
-  };
-
-  void Load();
-  void Add(const std::string& file, const std::string& directory, const doc::Value& kustomization);
-  void AddMembers(const doc::Value& kustomization, const std::string& directory,
-                  std::set<std::string>& visited, Overlay& overlay);
+  std::string FindForUnused(const input::Document& object, const InvalidField& field) const;
 
   GitOpsIndex& index_;
   bool renders_;
-  base::Arena arena_;
-  std::set<std::string> directories_;
-  std::optional<std::vector<Overlay>> overlays_;
+  std::map<std::string, bool> kustomizations_;
+  std::optional<OverlayMap> map_;
 };
 
 }  // namespace portcullis::project

@@ -1,0 +1,39 @@
+#include "input/duplicate_keys.h"
+
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "yaml/repeated_keys.h"
+
+namespace portcullis::input {
+namespace {
+
+constexpr std::string_view kRepeatedVersion = "key \"apiVersion\" already set in map";
+constexpr std::string_view kRepeatedKind = "key \"kind\" already set in map";
+
+}  // namespace
+
+void ShortenRepeated(base::Error& error) {
+  if (error.code != base::ErrorCode::kDuplicate ||
+      error.message.find(kRepeatedVersion) == std::string::npos ||
+      error.message.find(kRepeatedKind) == std::string::npos) {
+    return;
+  }
+  error.message = kRepeatedVersion;
+  error.hint = "a second object begins here: a line of three dashes is missing before it";
+}
+
+std::optional<doc::Value> ObjectWithLastKeys(std::string_view text, base::Arena& arena,
+                                             const yaml::ReadOptions& options, base::Error& error) {
+  if (error.code != base::ErrorCode::kDuplicate) return std::nullopt;
+  const auto root = yaml::ParseKeepingLastKeys(text, arena, options);
+  if (!root.ok() || root->StringAt("apiVersion").empty() || root->StringAt("kind").empty())
+    return std::nullopt;
+  const std::string lines = "\n" + std::string(text);
+  if (lines.find("\nkind:") != lines.rfind("\nkind:")) return std::nullopt;
+  error.hint += "; kubectl and Helm use the last value, but Kustomize and Flux refuse the file";
+  return *root;
+}
+
+}  // namespace portcullis::input
