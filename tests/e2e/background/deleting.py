@@ -89,37 +89,38 @@ def test_a_restore_beside_the_original(site, ns):
     replica = start(site)
     there = ns + "-2"
     site.namespace(there)
-    policy = generates("p", ns, {"v": "{{ random('[a-z]{12}') }}"}, {"namespaces": [ns, there], "names": ["a"]})
+    policy = generates("random", ns, {"v": "{{ random('[a-z]{12}') }}"}, {"namespaces": [ns, there], "names": ["a"]})
     policy["spec"]["rules"][0]["generate"]["namespace"] = "{{request.namespace}}"
     site.enact(policy, generating("cel", ns, "{'v': '1'}"))
     site.put(account("a", ns))
-    assert eventually(lambda: data_of(site, "p-a", ns) and data_of(site, "cel-a", ns))
-    backups = [stored(site, thing("ConfigMap", name, ns)) for name in ("p-a", "cel-a")]
+    assert eventually(lambda: data_of(site, "random-a", ns) and data_of(site, "cel-a", ns))
+    backups = [stored(site, thing("ConfigMap", name, ns)) for name in ("random-a", "cel-a")]
     time.sleep(2)  # timestamps have whole seconds
     for backup in backups:
         restore(site, backup | {"metadata": backup["metadata"] | {"namespace": there}})
     site.put(account("a", there))
     trigger = uid_of(site, account("a", there))
-    assert eventually(lambda: stored(site, thing("ConfigMap", "p-a", there))["metadata"]["labels"][LABEL + "trigger-uid"] == trigger)
+    assert eventually(lambda: stored(site, thing("ConfigMap", "random-a", there))["metadata"]["labels"][LABEL + "trigger-uid"] == trigger)
     site.remove(account("a", ns))
     becomes("the original goes with its trigger", lambda: data_of(site, "cel-a", ns), None)
     settle(replica, 2)
-    check("the copies keep their data", [data_of(site, name, there) for name in ("p-a", "cel-a")] == [backup["data"] for backup in backups])
+    check("the copies keep their data", [data_of(site, name, there) for name in ("random-a", "cel-a")] == [backup["data"] for backup in backups])
 
 
 def test_a_namespace_label_waits(site, ns):
-    start(site, GRACE + "1h")
+    replica = start(site, GRACE + "1h")
     namespace = thing("Namespace", ns, None)
     site.patch(namespace, {"metadata": {"labels": {"selected": "yes"}}})
-    site.enact(generates("p", ns, V1, {"namespaceSelector": {"matchLabels": {"selected": "yes"}}, "selector": {"matchLabels": {"on": "yes"}}}))
+    site.enact(generates("selected", ns, V1, {"namespaceSelector": {"matchLabels": {"selected": "yes"}}, "selector": {"matchLabels": {"on": "yes"}}}))
     site.put(account("a", ns, on="yes"), account("b", ns, on="yes"))
-    becomes("it generates", lambda: [data_of(site, name, ns) for name in ("p-a", "p-b")], [V1] * 2)
+    becomes("it generates", lambda: [data_of(site, name, ns) for name in ("selected-a", "selected-b")], [V1] * 2)
+    settle(replica)
     site.patch(account("b", ns), account("b", ns, on="no"))
-    becomes("a change of the trigger deletes at once", lambda: data_of(site, "p-b", ns), None)
+    becomes("a change of the trigger deletes at once", lambda: data_of(site, "selected-b", ns), None)
     site.patch(namespace, {"metadata": {"labels": {"selected": None}}})
     time.sleep(1)  # for the replica's watch of Namespaces
     site.patch(account("a", ns), account("a", ns, other="label"))
-    becomes("one of the Namespace starts the grace period", lambda: backlog(site, "deleting"), [f"ConfigMap {ns}/p-a"])
+    becomes("one of the Namespace starts the grace period", lambda: backlog(site, "deleting"), [f"ConfigMap {ns}/selected-a"])
 
 
 def test_restores_in_any_order(site, ns):
