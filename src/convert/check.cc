@@ -13,7 +13,6 @@ namespace portcullis::convert {
 namespace {
 
 using doc::Value;
-using match::Operation;
 using search::Admission;
 
 world::Options WorldOptions() {
@@ -62,7 +61,12 @@ class KnownDifferences {
       return std::ranges::any_of(decision.objections, &search::Objection::is_error);
     };
     // Where the original cannot be evaluated, only the admission must be the same.
-    if (has_error(before) && (was_denied == is_denied || example.operation == Operation::kDelete))
+    const bool has_same_effects =
+        std::ranges::none_of(search::Compare(before, after), [](search::Change change) {
+          return change >= search::Change::kDeleted && change != search::Change::kError;
+        });
+    if (has_error(before) && has_same_effects &&
+        (was_denied == is_denied || example.operation == match::Operation::kDelete))
       return true;
     // The search has no registry, and no objects to look up.
     if ((verifies_images_ || looks_up_) && has_error(before)) return true;
@@ -76,10 +80,10 @@ class KnownDifferences {
       return true;
     // A report of an Audit override lists an existing violation if an update changes nothing.
     if (has_overrides_ && before.admission == Admission::kAudited &&
-        after.admission == Admission::kAdmitted && example.operation == Operation::kUpdate)
+        after.admission == Admission::kAdmitted && example.operation == match::Operation::kUpdate)
       return true;
     // An object without a schema may have a type or lack a field that no real one does.
-    if ((is_guess || example.operation == Operation::kDelete) && has_error(after) &&
+    if ((is_guess || example.operation == match::Operation::kDelete) && has_error(after) &&
         !before.objections.empty() && was_denied == is_denied)
       return true;
     return has_controllers_ && !was_denied && before.objections.empty() && after.effects.empty() &&
@@ -171,10 +175,10 @@ CheckResult CheckConversion(const LoadedPolicies& original, const LoadedPolicies
   wanted.seed = options.seed;
   wanted.max_objects = options.max_objects;
   wanted.max_counterexamples = 1;
-  wanted.operations = {Operation::kCreate, Operation::kUpdate};
+  wanted.operations = {match::Operation::kCreate, match::Operation::kUpdate};
   if (std::ranges::any_of(
           drafts, [](const Draft& draft) { return draft.rules[0].selection.Has("DELETE"); }))
-    wanted.operations.push_back(Operation::kDelete);
+    wanted.operations.push_back(match::Operation::kDelete);
   wanted.is_expected = KnownDifferences(drafts, *original.snapshot().types, options.is_native);
   base::Arena arena;
   const search::Result result =

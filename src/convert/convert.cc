@@ -39,6 +39,13 @@ std::string AsNamePart(std::string_view name) {
   return out;
 }
 
+// The same for the same text in every run and release, since clusters know policies by it (FNV-1a).
+std::string MarkOf(std::string_view text) {
+  std::uint32_t hash = 2'166'136'261U;
+  for (const char c : text) hash = (hash ^ static_cast<unsigned char>(c)) * 16'777'619U;
+  return std::to_string(hash % 100'000);
+}
+
 // A policy that is the only one of its kind keeps the classic name. The others add their rule's.
 void NameDrafts(Drafts& drafts, const Source& source) {
   // Kyverno puts the name into labels.
@@ -57,7 +64,7 @@ void NameDrafts(Drafts& drafts, const Source& source) {
     name += rule.suffix + draft.suffix;
     if (name.ends_with('-')) name.pop_back();
     if (name != source.name && (name.size() > kLongest || taken.contains(name))) {
-      const std::string mark = std::to_string(base::HashBytes(name + rule.path) % 100'000);
+      const std::string mark = MarkOf(name + (taken.contains(name) ? rule.path : ""));
       name = AsNamePart(name.substr(0, kLongest - 6)) + "-" + mark;
     }
     draft.name = *taken.insert(name).first;
@@ -294,7 +301,10 @@ class PolicyConverter {
     for (const std::string& exception : out_.exceptions) text += exception;
     auto loaded = std::make_unique<LoadedPolicies>(std::move(text), crds_);
     if (loaded->errors().empty()) return loaded;
-    const std::string& message = loaded->errors()[0].message;
+    // The message begins with the whole expression.
+    std::string message = loaded->errors()[0].message;
+    if (const std::size_t at = message.find("ERROR: "); at != std::string::npos)
+      message.erase(0, at);
     base::Error reason(base::ErrorCode::kUnsupported,
                        options_.is_native ? "it has no native form that an API server accepts"
                                           : "the conversion is not a valid policy",

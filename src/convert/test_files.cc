@@ -12,6 +12,7 @@ namespace {
 using doc::Value;
 
 constexpr std::string_view kOperationValue = "request.operation";
+constexpr std::string_view kNoResult = "none";  // the policy does not match the resource
 
 base::Error Unconvertible(std::string reason, std::string path) {
   return {base::ErrorCode::kUnsupported, std::move(reason), std::move(path)};
@@ -107,7 +108,7 @@ class TestConverter {
           engine::EvaluateManifest(loaded_.snapshot(), resource, {}, arena_, options);
       if (!evaluated.ok()) return {};
       return evaluated->answer.rows.empty()
-                 ? "skip"
+                 ? kNoResult
                  : policy::OutcomeName(evaluated->answer.rows[0].outcome);
     }
     return {};
@@ -124,6 +125,13 @@ class TestConverter {
   }
 
   void Append(const Value& result, const NewPolicy& policy, const std::string& name) {
+    // A CEL policy has no result for a resource that it does not match, not even `skip`.
+    const std::string_view actual = Actual(result, policy, name);
+    const bool has_kind =
+        std::ranges::count(policy.kinds, LastSegment(result.StringAt("kind"))) != 0;
+    if (actual == kNoResult &&
+        (result.StringAt("result") == "skip" || (result.StringAt("result") == "pass" && !has_kind)))
+      return;
     doc::MapBuilder entry(result);
     entry.Remove("rule");
     entry.Remove("resource");
@@ -135,8 +143,7 @@ class TestConverter {
     entry.Set(Value::String(arena_.Join(
                   {"is", std::string_view(policy.kind).substr(is_namespaced ? 10 : 0)})),
               Value::Bool(true));
-    entry.Set("result",
-              Value::String(Expected(result.StringAt("result"), Actual(result, policy, name))));
+    entry.Set("result", Value::String(Expected(result.StringAt("result"), actual)));
     if (const std::string_view operation = OwnOperation(result, name); !operation.empty())
       entry.Set("operation", Value::String(operation));
     const Value common = entry.Build(arena_);
@@ -167,6 +174,9 @@ class TestConverter {
       if (rule.empty() || std::ranges::count(policy.rules, rule) != 0)
         candidates.push_back(&policy);
     }
+    std::ranges::stable_partition(candidates, [&](const NewPolicy* policy) {
+      return std::ranges::count(policy->kinds, LastSegment(result.StringAt("kind"))) != 0;
+    });
     if (candidates.empty())
       return Unconvertible("the policy has no rule " + std::string(rule), path + ".rule");
     std::vector<std::string> names = TextsIn(result, "resources");
@@ -174,7 +184,8 @@ class TestConverter {
     for (const std::string& name : names) {
       // A rule may have become one policy for each action, or for each group of kinds.
       const auto applying = std::ranges::find_if(candidates, [&](const NewPolicy* policy) {
-        return Actual(result, *policy, name) != "skip";
+        const std::string_view actual = Actual(result, *policy, name);
+        return actual != "skip" && actual != kNoResult;
       });
       Append(result, applying != candidates.end() ? **applying : *candidates[0], name);
     }

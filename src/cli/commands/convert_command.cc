@@ -207,7 +207,9 @@ class ConvertRun {
 
   void ShowProgress() {
     const auto now = std::chrono::steady_clock::now();
-    if (now - last_progress_ < std::chrono::seconds(3)) return;
+    if (now - last_progress_ < std::chrono::seconds(3) ||
+        conversions_.size() == inputs_.policies().size())
+      return;
     last_progress_ = now;
     std::fprintf(stderr, "checked %zu of %zu policies\n", conversions_.size(),
                  inputs_.policies().size());

@@ -54,6 +54,22 @@ Cases ContainsFunction(const Arguments& a) {
   });
 }
 
+Cases JoinFunction(const Arguments& a) {
+  const Expr& list = a.value(1);
+  if (list->op != Op::kList || a[1].shape.Item().type != Type::kString)
+    return Always(Method(list, "join", {a.text(0)}, Type::kString));
+  Expr out = Text("");
+  for (const Expr& item : list->args)
+    out = Plus(&item == list->args.data() ? out : Plus(out, a.text(0)), item);
+  return Always(out, Shape::Of(Type::kString));
+}
+
+Cases LookupFunction(const Arguments& a) {
+  if (!a[1].is(Type::kString))
+    return a.job.Decline("lookup is only converted for a key that is a string");
+  return OrNull(Member(a[0], a.value(1)));
+}
+
 Cases KeysFunction(const Arguments& a) {
   // Only the fields of a schema and the keys of labels and the like are certain to be plain.
   const auto is_plain = [](const schema::Schema* s) {
@@ -212,11 +228,11 @@ constexpr Function kFunctions[] = {
      [](A a) {
        return Always(Equal(Method(a.text(0), "lowerAscii"), Method(a.text(1), "lowerAscii")));
      }},
-    {"join", "sl",
-     [](A a) { return Always(Method(a.value(1), "join", {a.text(0)}, Type::kString)); }},
+    {"join", "sl", JoinFunction},
     {"keys", "m", KeysFunction},
     {"label_match", "mm", LabelMatchFunction},
     {"length", "z", [](A a) { return Always(Size(a.value(0))); }},
+    {"lookup", "mv", LookupFunction},
     {"merge", "mm", MergeFunction},
     {"modulo", "vv", [](A a) { return Arithmetic(a, "%"); }},
     {"multiply", "vv", [](A a) { return Arithmetic(a, "*"); }},
@@ -300,6 +316,8 @@ Cases Apply(std::string_view name, const Cases& arguments, Job& job) {
   if (function == std::end(kFunctions) || function->parameters.size() != arguments.size())
     return job.Decline("the function " + std::string(name) + " is not converted");
   for (std::size_t i = 0; i < arguments.size(); ++i) {
+    if (name == "lookup" && arguments[i].is(Type::kList))
+      return job.Decline("lookup is only converted for maps");
     if (!Accepts(function->parameters[i], arguments[i])) return Always(State::kError);
     if (arguments[i].shape.is_duration)
       return job.Decline("a difference of times is only converted where it is compared");

@@ -4,6 +4,7 @@
 #include "convert/rules/checks.h"
 #include "convert/rules/documents.h"
 #include "convert/rules/patches.h"
+#include "convert/tree/simplify.h"
 #include "go/text.h"
 #include "policy/kyverno/classic/mutate.h"
 #include "variables/scan.h"
@@ -124,8 +125,8 @@ class JsonPatchTranslator {
       // Of the item that `-` adds, only the shape matters.
       if (!is_item_) return Always(Name("new"), one.shape.Item());
       for (const Element& element : target_.elements) {
-        const Expr& list = element.list->op == Op::kOrValue ? element.list->args[0] : element.list;
-        if (Same(key, element.index) && Same(list, one.value)) return {element.item};
+        if (Same(key, element.index) && Same(Simplify(element.list, one.when), one.value))
+          return {element.item};
       }
       return Choose(Binary(">", Size(one.value), key),
                     Always(Index(one.value, key), one.shape.Item()), Always(State::kNull));

@@ -5,17 +5,24 @@
 #include "base/text.h"
 #include "convert/language/conditions.h"
 #include "convert/language/text_tests.h"
+#include "convert/rules/checks.h"
 #include "convert/rules/documents.h"
 #include "convert/rules/loops.h"
 #include "convert/rules/patches.h"
 #include "convert/rules/spec_writer.h"
 #include "convert/tree/simplify.h"
+#include "json/json.h"
 #include "match/request.h"
 
 namespace portcullis::convert {
 namespace {
 
 using doc::Value;
+
+// When a policy is installed, Kyverno makes up an UPDATE without an old object for every object of
+// the target's kind. Each would then be its own trigger, and be changed.
+constexpr std::string_view kHasTrigger =
+    "request.operation != 'UPDATE' || dyn(request).?oldObject.orValue(null) != null";
 
 // Steps under one condition are written under it once.
 Expr Concatenation(const PatchSteps& steps) {
@@ -161,6 +168,14 @@ Selection JointSelection(const std::vector<Rule>& rules, Job& job) {
   return out;
 }
 
+// Only a merge is certain to be, and only if it does not compute with what it changes.
+bool IsIdempotent(const Rule& rule) {
+  std::string text = json::ToString(MapIn(rule.body, "mutate"));
+  for (const char* name : {"{{element.name}}", "{{ element.name }}"})
+    text = ReplacedAll(text, name, "");
+  return text.find("{{") == std::string::npos && text.find("patchesJson6902") == std::string::npos;
+}
+
 // Which objects a target means, beyond their kind.
 Expr IsTarget(const Value& target, const Scope& scope, Expr& error) {
   const Expr metadata = Select(Name("object"), "metadata");
@@ -239,12 +254,23 @@ void ConvertMutate(const std::vector<Rule>& written, const Source& source, Job& 
   }
   writer.SkipControllerRequests(rules[0], autogen::GeneratedRule::Effect::kMutates, true);
   if (source.is_native) writer.SkipPodReleases();
-  // Classic rules run again if something else changes the object after them.
+  // Classic rules run again if something else changes the object after them. IfNeeded also repeats
+  // a policy after its own change, which would append an item twice.
   SpecWriter::Members head = writer.Settings(false);
-  head.emplace_back("reinvocationPolicy", Value::String("IfNeeded"));
+  if (std::ranges::all_of(rules, IsIdempotent))
+    head.emplace_back("reinvocationPolicy", Value::String("IfNeeded"));
   const Value match = selects_once ? MapIn(rules[0].body, "match") : Value();
   out.push_back(writer.MakeDraft("MutatingPolicy", "", rules,
                                  writer.Finish(match, head, {{"mutations", mutations.Take()}})));
+  if (std::ranges::any_of(rules, [](const Rule& rule) {
+        const std::string text = json::ToString(MapIn(rule.body, "mutate"));
+        return text.find("patchStrategicMerge") != std::string::npos &&
+               text.find("\"initContainers\"") != std::string::npos;
+      })) {
+    out.back().notes.emplace_back(
+        "Kyverno's classic merge moves a changed init container to the front. This policy keeps "
+        "their order.");
+  }
 }
 
 void ConvertMutateExisting(const Rule& written, const Source& source, Job& job, Drafts& out) {
@@ -265,7 +291,7 @@ void ConvertMutateExisting(const Rule& written, const Source& source, Job& job, 
     const std::string version(targets[i].StringAt("apiVersion", "*"));
     const std::string kind = version + "/" + std::string(targets[i].StringAt("kind"));
     if (HasVariables(Value::String(kind))) job.Decline("the kind of a target is computed");
-    const Selection changed{ResourcesOf(kind, job), {"CREATE", "UPDATE"}};
+    const Selection changed{ResourcesOf(kind, job), {"*"}};
     if (job.refusal() || changed.resources.empty())
       return static_cast<void>(job.Decline("a target has no kind"));
     const Cases object = ObjectOf(Name("object"), changed.resources, job);
@@ -275,7 +301,9 @@ void ConvertMutateExisting(const Rule& written, const Source& source, Job& job, 
     is_target = Both(is_target, TranslateConditions(targets[i], "preconditions", scope));
     place.reset();
 
-    std::vector<Value> conditions;
+    const bool replays = FlagIn(mutate, "mutateExistingOnPolicyUpdate",
+                                FlagIn(source.spec, "mutateExistingOnPolicyUpdate", false));
+    std::vector<Value> conditions{writer.Named("has-a-trigger", Value::String(kHasTrigger))};
     if (const Expr test = AsGuard(is_target); !IsTrue(test))
       conditions.push_back(writer.Named("target", writer.Write(test, Type::kBool)));
     MutationWriter mutations(writer, job);
@@ -294,11 +322,10 @@ void ConvertMutateExisting(const Rule& written, const Source& source, Job& job, 
     out.push_back(writer.MakeDraft("MutatingPolicy",
                                    targets.size() > 1 ? "-" + std::to_string(i + 1) : "", {rule},
                                    writer.Finish(MapIn(rule.body, "match"), head, body)));
-    if (!FlagIn(mutate, "mutateExistingOnPolicyUpdate",
-                FlagIn(source.spec, "mutateExistingOnPolicyUpdate", false)))
-      out.back().notes.emplace_back(
-          "Unlike the classic rule, this policy also changes its targets when it is installed or "
-          "updated.");
+    out.back().notes.emplace_back(replays ? "Kyverno runs this policy only on requests, and not "
+                                            "for the triggers that already exist."
+                                          : "Unlike the classic rule, Portcullis also runs this "
+                                            "policy for the triggers that already exist.");
   }
 }
 

@@ -43,7 +43,8 @@ Resource ResourceFor(const KindPattern& pattern, const schema::Kind& kind,
   out.plural = kind.plural;
   out.subresource = pattern.subresource;
   out.version = pattern.version;
-  if (out.version == "*" && !kind.custom && types.Versions(kind.group, kind.kind).size() == 1)
+  // Other groups have or had several versions.
+  if (out.version == "*" && (kind.group.empty() || kind.group == "apps"))
     out.version = kind.version;
   const schema::Kind* exact = types.FindKind(kind.group, pattern.version, kind.kind);
   out.known = exact != nullptr ? exact : &kind;

@@ -83,6 +83,9 @@ Expr SpecWriter::DeclareAll(const Expr& e) {
 Value SpecWriter::Printed(const Expr& e, Type type) {
   if (const Node* whole = FindPlaceholder(e))
     job_.Decline(whole->text + " has no equivalent in CEL");
+  if (!IsClosed(e))
+    job_.Decline(
+        "whether the rule can be evaluated depends on elementIndex or on {{ @ }} in a list");
   looks_up_ = looks_up_ || Contains(e, [](const Expr& x) {
                 return x->op == Op::kCall &&
                        (x->text.starts_with("resource.") || x->text.starts_with("image.") ||
