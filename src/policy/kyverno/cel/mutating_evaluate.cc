@@ -1,10 +1,12 @@
 #include <utility>
 
+#include "doc/edit.h"
 #include "doc/path.h"
 #include "policy/common/expression.h"
 #include "policy/common/mutation.h"
 #include "policy/kyverno/cel/evaluate.h"
 #include "policy/kyverno/cel/mutating.h"
+#include "policy/kyverno/common/objects.h"
 #include "policy/kyverno/common/produced.h"
 #include "schema/schema.h"
 
@@ -189,25 +191,54 @@ void Summarise(const Evaluation& of_target, std::string_view name, Evaluation& o
   out.withheld.insert(out.withheld.end(), of_target.withheld.begin(), of_target.withheld.end());
 }
 
-// Whether a generated rule may keep what it has made of `before`. The policy will meet the Pod too,
-// so a second run must change nothing, and Kubernetes must allow the result in a template.
-bool SuitsTemplate(const MutatingPolicy& rule, const doc::Value& before, RequestContext& context) {
-  for (const std::string_view field : {"/spec/activeDeadlineSeconds", "/spec/restartPolicy"}) {
-    const auto tokens = doc::ParsePointer(autogen::MovePointer(field, *rule.group));
-    const doc::Value* old_value = doc::LookupPointer(before, *tokens);
-    const doc::Value* value = doc::LookupPointer(context.request.object, *tokens);
-    if (value != nullptr && (old_value == nullptr || !doc::DataEqual(*old_value, *value)))
-      return false;
-  }
+// The spec that the rule makes of `object`; null if it fails.
+doc::Value TrySpec(const MutatingPolicy& rule, const doc::Value& object, RequestContext& context) {
   match::AdmissionRequest request = context.request;
+  request.object = object;
   RequestContext again(request, context);
   again.observer = nullptr;
   Activation activation(rule, again);
-  Evaluation second(context.arena);
-  MutatingEvaluateRun(rule, activation, again, second)
+  Evaluation out(context.arena);
+  MutatingEvaluateRun(rule, activation, again, out)
       .Evaluate(rule.match_conditions, "spec.matchConditions", Effect::kAdmits);
-  return second.outcome != Outcome::kError &&
-         doc::DataEqual(request.object, context.request.object);
+  return out.outcome == Outcome::kError ? doc::Value() : MapAt(request.object, "spec");
+}
+
+// The workload with a name and an owner such as its Pods will have.
+doc::Value AsItsPod(const doc::Value& workload, base::Arena& arena) {
+  const std::string_view kind = workload.StringAt("kind");
+  const std::string_view name = MetadataText(workload, "name");
+  const bool is_batch = kind == "Job" || kind == "CronJob";
+  doc::MapBuilder owner;
+  owner.Set("apiVersion", doc::Value::String(is_batch ? "batch/v1" : "apps/v1"));
+  owner.Set("kind", doc::Value::String(is_batch               ? "Job"
+                                       : kind == "Deployment" ? "ReplicaSet"
+                                                              : kind));
+  owner.Set("name", doc::Value::String(name));
+  owner.Set("controller", doc::Value::Bool(true));
+  const doc::Value owners[] = {owner.Build(arena)};
+  doc::MapBuilder metadata(MapAt(workload, "metadata"));
+  metadata.Set("name", doc::Value::String(arena.Join({name, "-0"})));
+  metadata.Set("ownerReferences", doc::MakeList(arena, owners));
+  return doc::WithEntry(arena, workload, "metadata", metadata.Build(arena));
+}
+
+// Whether a generated rule may keep what it has made of `before`. It must have changed only the
+// template, as it would change the Pod, and it must change nothing when it meets that Pod.
+bool SuitsTemplate(const MutatingPolicy& rule, const doc::Value& before, RequestContext& context) {
+  const doc::Value after = context.request.object;
+  // Kubernetes allows fewer values for these in a template.
+  for (const std::string_view field : {"/spec/activeDeadlineSeconds", "/spec/restartPolicy"}) {
+    const auto tokens = doc::ParsePointer(autogen::MovePointer(field, *rule.group));
+    const doc::Value* old_value = doc::LookupPointer(before, *tokens);
+    const doc::Value* value = doc::LookupPointer(after, *tokens);
+    if (value != nullptr && (old_value == nullptr || !doc::DataEqual(*old_value, *value)))
+      return false;
+  }
+  const doc::Value spec = MapAt(after, "spec");
+  return doc::DataEqual(MapAt(before, "metadata"), MapAt(after, "metadata")) &&
+         doc::DataEqual(TrySpec(rule, after, context), spec) &&
+         doc::DataEqual(TrySpec(rule, AsItsPod(before, context.arena), context), spec);
 }
 
 }  // namespace

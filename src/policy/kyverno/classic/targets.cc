@@ -98,6 +98,7 @@ Targets Targets::Compile(std::span<const Value> targets, CompileContext& compile
     target.where = variables::Template::Compile(doc::MakeMap(compile.arena, where), {.path = {}},
                                                 compile.arena);
     target.has_name = !targets[i].StringAt("name").empty();
+    target.has_namespace = !targets[i].StringAt("namespace").empty();
     target.entries = compile.Entries(targets[i], path);
     if (const Value* conditions = doc::Member(targets[i], "preconditions")) {
       target.has_preconditions = true;
@@ -119,10 +120,13 @@ void Targets::Visit(RuleRun& run, RuleResults& out,
                                                 Number(i, run.arena()), "]: ", where.error})));
       continue;
     }
-    // No name means all objects, which is not what the author of a variable asked for.
-    if (target.has_name && where.value.StringAt("name").empty()) {
+    // An empty field means all objects, which is not what the author of a variable asked for. Only
+    // a cluster-scoped trigger has a reason to give no namespace.
+    if ((target.has_name && where.value.StringAt("name").empty()) ||
+        (target.has_namespace && where.value.StringAt("namespace").empty() &&
+         !run.request.request.ns.empty())) {
       out.push_back(RuleResult::Error(
-          run.Join({"the name of target[", Number(i, run.arena()), "] is empty"})));
+          run.Join({"the name or namespace of target[", Number(i, run.arena()), "] is empty"})));
       continue;
     }
     const TargetObjects found = Find(where.value, run);

@@ -30,6 +30,7 @@ class Targets {
     Conditions preconditions;
     bool has_preconditions = false;
     bool has_name = false;
+    bool has_namespace = false;
   };
 
   std::vector<Target> targets_;

@@ -1,6 +1,7 @@
 #include "policy/kyverno/common/controller_requests.h"
 
 #include "doc/edit.h"
+#include "policy/kyverno/common/image_updates.h"
 #include "policy/kyverno/common/objects.h"
 
 namespace portcullis::policy::kyverno {
@@ -12,7 +13,12 @@ bool SkipsGeneratedRule(autogen::GeneratedRule rule, const PolicyInfo& policy,
   // A check that tells Pods from controllers may be meant for controllers alone.
   rule.sees_every_pod = !context.may_exempt_pod_creator && !reads.requester &&
                         !(reads.kind && rule.effect == autogen::GeneratedRule::Effect::kChecks);
-  const std::string_view why = autogen::WhySkipped(rule, context.request);
+  match::AdmissionRequest request = context.request;
+  // An image rule may be about to restore the digests, and a mutation must not get in between.
+  if (rule.effect != autogen::GeneratedRule::Effect::kChecks && request.old_object.is_map())
+    request.object = WithStoredPins(
+        rule.group == autogen::Group::kCronJobs ? "jobTemplate" : "template", context);
+  const std::string_view why = autogen::WhySkipped(rule, request);
   if (!why.empty() && context.silences != nullptr && context.silences->IsWanted(policy))
     context.silences->Note(policy, Silence::kNoWork, why);
   return !why.empty();

@@ -96,6 +96,15 @@ bool ChangesBelow(std::span<const std::string_view> path, const RequestContext& 
 
 }  // namespace
 
+doc::Value WithStoredPins(std::string_view field, const RequestContext& context) {
+  const doc::Value& object = context.request.object;
+  const std::string_view path[] = {"spec", field};
+  const doc::Value stored = MapAt(MapAt(context.request.old_object, "spec"), field);
+  if (!object.is_map() || stored.size() == 0 || ChangesBelow(path, context)) return object;
+  return doc::WithEntry(context.arena, object, "spec",
+                        doc::WithEntry(context.arena, MapAt(object, "spec"), field, stored));
+}
+
 bool StartsNothing(const RequestContext& context) {
   const match::AdmissionRequest& request = context.request;
   if (context.purpose != Purpose::kAdmission) return false;

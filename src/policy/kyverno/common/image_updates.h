@@ -22,6 +22,10 @@ bool StartsNothing(const RequestContext& context);
 // with its own template and annotations, so an image rule must not change it.
 bool MirrorsItsOwner(const match::AdmissionRequest& request);
 
+// The object of the request, with the stored `spec.FIELD` if an update changes that only by leaving
+// out digests.
+doc::Value WithStoredPins(std::string_view field, const RequestContext& context);
+
 // What `mutateDigest` does with a tag.
 struct Pinning {
   enum class Action : std::uint8_t {
