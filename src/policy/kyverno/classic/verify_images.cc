@@ -117,8 +117,11 @@ class ImagesRun {
     bool checks = false;
     bool verified = false;
     for (const ImageEntry& entry : entries_) {
-      if (!entry.verify_digest() && !entry.required()) continue;
-      checks = true;
+      // A later mutation may have brought in an image that the mutating pass has not seen.
+      const bool rechecks =
+          entry.required() || (entry.verifies() && run_.request.purpose == Purpose::kAdmission);
+      if (!entry.verify_digest() && !rechecks) continue;
+      checks = checks || entry.verify_digest() || entry.required();
       for (const RuleImage& image : images_) {
         if (!Covers(entry, image)) continue;
         if (entry.verify_digest() && image.digest.empty() &&
@@ -129,8 +132,11 @@ class ImagesRun {
           Undecided(entry, image, run_.Join({"missing digest for ", image.name, ": ", problem}));
           continue;
         }
-        if (!entry.required()) continue;
+        if (!rechecks) continue;
         const RuleResult result = Recheck(image);
+        if (!entry.required() &&
+            (result.outcome == Outcome::kPass || result.outcome == Outcome::kSkip))
+          continue;
         if (result.outcome == Outcome::kError) {
           Undecided(entry, image, result.message);
         } else if (result.outcome == Outcome::kSkip) {
@@ -142,8 +148,8 @@ class ImagesRun {
         }
       }
     }
-    if (!checks) return;
     if (undecided_) return out_.push_back(*undecided_);
+    if (!checks) return;
     const bool passes = verified || skipped.empty();
     std::string_view text = passes ? "image verified" : "image skipped";
     if (!skipped.empty()) {
