@@ -68,17 +68,25 @@ bool ObjectChecks::Needs(const PolicyEntry& policy) {
 base::Result<void> ObjectChecks::AddObject(const ApiResource& resource, const Value& object,
                                            std::span<const background::Finding> scanned) {
   resource_ = &resource;
+  is_exempt_.reset();
   for (const background::Finding& finding : scanned) {
     if (finding.outcome == Outcome::kSkip) continue;
     // The differences of mutations are about Pod controllers that they would change.
     const bool is_best = finding.type != policy::RuleType::kMutate ||
                          (resource.kind != "Pod" && finding.outcome != Outcome::kPass);
-    const auto [known, is_new] = is_example_final_.try_emplace(finding.policy, is_best);
-    if (!is_new && (known->second || !is_best)) continue;
-    known->second = is_best;
+    const auto known = is_example_final_.find(finding.policy);
+    if ((known != is_example_final_.end() && (known->second || !is_best)) || IsExempt(object))
+      continue;
+    is_example_final_[finding.policy] = is_best;
     examples_[finding.policy->Describe()] = Describe(object);
   }
   return mutations_.empty() ? base::Result<void>() : CheckMutations(resource, object);
+}
+
+bool ObjectChecks::IsExempt(const Value& object) {
+  if (!is_exempt_)
+    is_exempt_ = evaluator_.IsExempt(background::RequestFor(*resource_, object)).value_or(false);
+  return *is_exempt_;
 }
 
 base::Result<Value> ObjectChecks::Mutate(const PolicyEntry& policy, const ApiResource& resource,
@@ -112,6 +120,7 @@ base::Result<void> ObjectChecks::CheckMutations(const ApiResource& resource, con
     if (row.outcome == Outcome::kPass && is_open(*row.policy))
       applied.insert(survey_.catalog().Find(*row.policy));
   }
+  if (IsExempt(object)) return {};
   for (const PolicyEntry* policy : applied) {
     base::Arena arena;
     PC_ASSIGN(const Value once, Mutate(*policy, resource, object, arena));
@@ -153,8 +162,7 @@ bool ObjectChecks::IsResultExpected(const ReportComparison::Difference& differen
   return may_list->second && background::IsStored(*difference.ours.begin(), survey_.tuning) &&
          (difference.time > changed || background::NowSeconds() - changed > kScanDelay) &&
          // Results for objects that admission never sees change no verdict.
-         !evaluator_.IsExempt(background::RequestFor(*resource_, difference.object))
-              .value_or(false);
+         !IsExempt(difference.object);
 }
 
 bool ObjectChecks::Judge(const ReportComparison::Difference& difference) {

@@ -7,6 +7,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <span>
 
 #include "migrate/differences.h"
@@ -36,6 +37,8 @@ class ObjectChecks {
     bool repeats = false;
   };
 
+  // Whether admission never sees the current object.
+  bool IsExempt(const Value& object);
   base::Result<void> CheckMutations(const background::ApiResource& resource, const Value& object);
   // The object as the policy alone leaves it; null if it is unchanged.
   base::Result<Value> Mutate(const background::PolicyEntry& policy,
@@ -50,6 +53,7 @@ class ObjectChecks {
   Findings& findings_;
   background::Evaluator evaluator_;
   const background::ApiResource* resource_ = nullptr;  // of the current object
+  std::optional<bool> is_exempt_;                      // the same
   std::map<const background::PolicyEntry*, Mutation> mutations_;
   std::map<const background::PolicyEntry*, std::int64_t> changes_;
   std::map<const background::PolicyEntry*, bool> is_example_final_;

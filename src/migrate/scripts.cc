@@ -144,7 +144,7 @@ fi
 
 observe
 start_kyverno ${kyverno_controllers[@]+"${kyverno_controllers[@]}"}
-status || true
+status --wait "${MIGRATE_TIMEOUT:-30s}" || true
 )sh";
 
 constexpr std::string_view kUninstallScript = R"sh(
@@ -247,12 +247,13 @@ std::string DeleteCommands(const Leftovers& leftovers) {
   std::string out;
   for (const auto& [ns, objects] : leftovers.objects) {
     out += "kubectl " + (ns.empty() ? "" : "--namespace " + ShellWord(ns) + " ");
-    out += "delete --ignore-not-found \\\n  " + base::Join(objects, " \\\n  ", ShellWord) + "\n";
+    out += "delete --ignore-not-found --timeout 5m \\\n  " +
+           base::Join(objects, " \\\n  ", ShellWord) + "\n";
   }
   for (const std::string& resource : leftovers.work_items)
     out += "kubectl delete " + ShellWord(resource) + " --all --all-namespaces --wait=false\n";
   return out +
-         "# The Deployments go last, so that a new plan can still find the rest.\n"
+         "# The Deployments go last, so that `migrate status` shows an unfinished uninstall.\n"
          "kubectl --namespace \"$kyverno_namespace\" delete --ignore-not-found "
          "\"${kyverno_deployments[@]}\"\nremove_guard\nstatus\n";
 }

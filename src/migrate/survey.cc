@@ -47,6 +47,12 @@ base::Result<void> Survey::Read() {
     if (!account.is_null()) accounts.push_back(account);
   }
   PC_TRY(grants.Read(client));
+  // A plan grants what Kyverno may do, so it would now replace good values with empty ones.
+  if (kyverno.admission().replicas() == 0 &&
+      !grants.Allows(Component::kAdmission, {"watch", "", "namespaces"}))
+    return base::Error(
+        base::ErrorCode::kNotFound,
+        "Kyverno is stopped and its roles are gone; run uninstall.sh of the earlier plan again");
   PC_TRY(ListAll(client, "kyverno.io", "globalcontextentries", {}, [&](const Value& entry) {
     context_entries.push_back(doc::DeepCopy(arena, entry));
   }));
