@@ -37,6 +37,9 @@ deploy() {
 
 switch_webhooks_on() { kubectl --namespace "$namespace" annotate leases --field-selector metadata.name=portcullis portcullis/webhooks-; }
 
+# A controller that is stopping may write its journal again after Helm has deleted it. Helm would then refuse the next cut-over.
+delete_journal() { kubectl --namespace "$namespace" delete secrets portcullis-journal-{0..9} --ignore-not-found; }
+
 observe() {
   require observe
   # The upgrade takes the journal away from Pods that still answer, and they would deny what they cannot record. So their webhooks go first.
@@ -48,6 +51,7 @@ observe() {
   fi
   deploy --set observe=true
   await start-kyverno-controllers
+  delete_journal
   switch_webhooks_on
 }
 
@@ -90,6 +94,7 @@ fi
 
 # Portcullis enforces beside Kyverno. Its controllers are paused, and only collect triggers.
 if [[ -f $dir/rbac.yaml ]]; then kubectl apply --filename "$dir/rbac.yaml"; fi
+if status --before start-kyverno-controllers > /dev/null; then delete_journal; fi
 kubectl --namespace "$namespace" annotate lease portcullis portcullis/controllers=off --overwrite
 deploy --values "$dir/controllers.yaml" --set observe=false
 await stop-kyverno
