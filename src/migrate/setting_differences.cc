@@ -117,6 +117,10 @@ base::Result<void> CheckNamespaces(const Survey& survey, Findings& findings) {
     findings.Attention("namespace-enforced", "Namespace " + survey.kyverno.ns,
                        "policies apply there, so they could keep Kyverno from starting in a "
                        "rollback; add it to excludeNamespaces");
+  if (survey.client.resources()->Find("security.openshift.io", {}, "securitycontextconstraints"))
+    findings.Attention("namespace-excluded", "OpenShift",
+                       "Portcullis enforces no policies in the namespaces of networking, DNS and "
+                       "the control plane, unless you set excludeOpenShiftNamespaces to false");
   if (survey.found.portcullis.ns == survey.kyverno.ns)
     findings.Attention("namespace-shared", "Namespace " + survey.kyverno.ns,
                        "Portcullis should have a namespace of its own; pass --namespace");
