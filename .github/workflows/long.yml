@@ -25,7 +25,6 @@ jobs:
           - {name: ThreadSanitizer, command: ./dev tsan}
           - {name: controllers under ASan, command: ./dev e2e asan}
           - {name: controllers under ThreadSanitizer, command: ./dev e2e tsan}
-          - {name: sources for macOS, command: apt-get install -y libsimde-dev && tools/check_macos}
     uses: ./.github/workflows/ci.yml
     with:
       command: ./dev setup && ./dev suites && ${{ matrix.command }}

@@ -10,6 +10,10 @@ permissions:
   contents: read
 
 jobs:
+  syntax:
+    uses: ./.github/workflows/ci.yml
+    with:
+      command: ./dev setup && apt-get install -y libsimde-dev && tools/check_macos
   build:
     runs-on: macos-15
     timeout-minutes: 120
