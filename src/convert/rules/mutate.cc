@@ -138,6 +138,7 @@ class MutationWriter {
           loops.empty() ? PatchOf(mutate, target, scope) : LoopPatch(loops[i], target, scope);
       const Value expression =
           writer_.Write(OnlyIf(guard, FailingIf(patch.error, Concatenation(patch.steps))));
+      if (expression.as_string() == "[]") job_.Decline("the mutation never changes anything");
       mutations_.push_back(Object(
           job_.arena(), {{"patchType", Value::String("JSONPatch")},
                          {"jsonPatch", Object(job_.arena(), {{"expression", expression}})}}));
