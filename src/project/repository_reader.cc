@@ -213,6 +213,11 @@ std::vector<Substituted> RepositoryReader::Variants(const input::Document& docum
 
 std::string RepositoryReader::RepairerOf(const input::Document& document,
                                          const InvalidField& field) {
+  // Where an invalid object is only a warning, it is enough that the variable's release is counted.
+  const doc::Value* value = doc::Lookup(document.root, field.path);
+  if (!options_.validates && value != nullptr && value->is_string() &&
+      value->as_string().find("${") != std::string_view::npos)
+    return {};
   return options_.gitops ? repairs_.Find(document, field) : std::string();
 }
 
