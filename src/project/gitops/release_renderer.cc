@@ -16,6 +16,7 @@
 #include "input/source_names.h"
 #include "json/json.h"
 #include "project/file_kind.h"
+#include "project/gitops/load_restrictions.h"
 #include "project/gitops/overlay.h"
 #include "project/gitops/release_fields.h"
 #include "project/parallel.h"
@@ -103,12 +104,23 @@ base::Result<std::vector<RenderedText>> RenderReleaseChart(ReleasePlan::Chart ch
   return std::vector<RenderedText>{{shown, std::move(all)}};
 }
 
+base::Result<std::string> BuildDirectory(const std::string& directory, const std::string& edits,
+                                         const SearchOptions& options, BuildCache& cache) {
+  if (!options.validates || !options.kustomize_flags.empty() ||
+      !NeedsFluxLoadRules(directory, edits))
+    return cache.Build(directory, edits);
+  SearchOptions lifted;
+  lifted.kustomize_flags.emplace_back(kNoLoadRestrictions);
+  return BuildCache(lifted).Build(directory, edits);
+}
+
 base::Result<std::vector<RenderedText>> RenderReleasePath(const std::string& edits,
                                                           const std::string& shown,
+                                                          const SearchOptions& options,
                                                           BuildCache& cache) {
   std::error_code error;
   PC_ASSIGN(std::string text, std::filesystem::is_directory(shown, error)
-                                  ? cache.Build(shown, edits)
+                                  ? BuildDirectory(shown, edits, options, cache)
                                   : input::ReadWhole({.path = shown}));
   return std::vector<RenderedText>{{shown, std::move(text)}};
 }
@@ -119,7 +131,7 @@ base::Result<std::vector<RenderedText>> RenderReleasePath(const std::string& edi
 bool ReleaseRenderer::BuildKustomizations(const std::vector<std::string>& directories) {
   std::vector<std::optional<base::Result<std::string>>> texts(directories.size());
   RunInParallel(directories.size(), BuildThreads(), [&](std::size_t i) {
-    texts[i].emplace(context_.builds.Build(directories[i], {}));
+    texts[i].emplace(BuildDirectory(directories[i], {}, options_, context_.builds));
   });
   for (std::size_t i = 0; i < directories.size(); ++i) {
     unbuilt_.erase(directories[i]);
@@ -293,7 +305,7 @@ ReleaseRenderer::Build& ReleaseRenderer::AddPath(const ReleasePlan::Path& path,
                                                  const std::string& shown, Round& round) {
   const std::string key = shown + '\n' + path.ns + '\n' + path.edits;
   const auto run = [this, shown, edits = path.edits] {
-    return RenderReleasePath(edits, shown, context_.builds);
+    return RenderReleasePath(edits, shown, options_, context_.builds);
   };
   return round.builds.try_emplace(key, Build{run, shown, {}, path.ns}).first->second;
 }
