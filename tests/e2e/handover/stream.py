@@ -1,0 +1,122 @@
+"""Users who go on working during a migration, and what happens to their objects."""
+
+import json
+import threading
+import time
+
+from safety.objects import thing
+from stage import check
+from whole_cluster.control_plane import NO_ANSWER, Object, eventually, path_of
+from whole_cluster.installation import WholeCluster
+
+from handover.material import SOURCE, Generated, secret_value
+
+MAPS, ACCOUNTS = (f"/api/v1/namespaces/stream/{resource}" for resource in ("configmaps", "serviceaccounts"))
+BAD = {"bad": "yes"}
+KEPT_TEAMS = 6  # every second older one is deleted
+WATCHED = ("/api/v1/configmaps", "/api/v1/secrets", "/apis/rbac.authorization.k8s.io/v1/rolebindings", "/apis/networking.k8s.io/v1/networkpolicies")
+
+
+def covers(whole: object, part: object) -> bool:
+    if isinstance(part, dict):
+        return isinstance(whole, dict) and all(key in whole and covers(whole[key], value) for key, value in part.items())
+    return whole == part
+
+
+class Stream(threading.Thread):
+    """Each round sends forbidden and valid objects. Some rounds create a Namespace, delete one, or change the source of the clones."""
+
+    def __init__(self, cluster: WholeCluster, generated: list[Generated], pause: float, has_exceptions: bool) -> None:
+        super().__init__(daemon=True)
+        self.cluster, self.generated, self.pause, self.has_exceptions = cluster, generated, pause, has_exceptions
+        self.step = "before"  # of the migration, for messages
+        self.rounds = self.requests = self.level = 0
+        self.teams: list[str] = []
+        self.deleted: list[str] = []
+        self.faults: dict[str, list[str]] = {}
+        self.objects: dict[str, Object] = {}  # generated ones, by path
+        self.running, self.in_round = threading.Event(), threading.Lock()
+        for collection in WATCHED:
+            cluster.follow(collection, lambda event, o, collection=collection: self.on_object(path_of(collection, o), event, o))
+
+    def fault(self, kind: str, detail: object) -> None:
+        self.faults.setdefault(kind, []).append(f"{time.strftime('%T')} {self.step}: {str(detail)[:300]}")
+
+    def on_object(self, path: str, event: str, o: Object) -> None:
+        if "generate.kyverno.io/policy-name" not in o["metadata"].get("labels", {}) and not path.endswith("/seen"):
+            return
+        before = self.objects.get(path)
+        if event == "DELETED":
+            self.objects.pop(path, None)
+            if not {o["metadata"]["namespace"], o["metadata"]["name"]} & set(self.deleted):
+                self.fault("deleted", path)
+            return
+        self.objects[path] = o
+        # Kyverno draws new values whenever it looks at a trigger again.
+        writers = [entry["manager"] for entry in o["metadata"].get("managedFields", []) if "f:value" in entry.get("fieldsV1", {}).get("f:data", {})]
+        if before and "/secrets/" in path and secret_value(before) != secret_value(o) and "portcullis" in writers:
+            self.fault("changed", path)
+
+    def send(self, method: str, path: str, body: Object | None = None, is_forbidden: bool = False) -> Object:
+        self.requests += 1
+        answer = self.cluster.request(method, path, body)
+        if is_forbidden and answer.allowed:
+            self.fault("admitted", path)
+        if not is_forbidden and not answer.allowed:
+            self.fault("rejected", f"{method} {path}: {answer}")
+        return answer.document if answer.allowed else {}
+
+    def play_round(self) -> None:
+        for path, kind in ((MAPS, "ConfigMap"), (ACCOUNTS, "ServiceAccount")):
+            self.send("POST", path + "?dryRun=All", thing(kind, "forbidden", labels=BAD), is_forbidden=True)
+            if self.has_exceptions:
+                self.send("POST", path + "?dryRun=All", thing(kind, "exempt-1", labels=BAD))
+        valid = self.send("POST", MAPS + "?dryRun=All", thing("ConfigMap", "valid"))
+        if valid and "marked" not in valid["metadata"].get("labels", {}):
+            self.fault("unmutated", valid["metadata"])
+        if self.rounds % 8 == 0 and self.send("POST", "/api/v1/namespaces", thing("Namespace", name := f"team-{self.rounds // 8}")):
+            self.teams.append(name)
+        if self.rounds % 16 == 4 and len(self.teams) > KEPT_TEAMS:
+            self.deleted.append(self.teams.pop(-KEPT_TEAMS))
+            self.send("DELETE", f"/api/v1/namespaces/{self.deleted[-1]}")
+        if self.rounds % 48 == 22 and self.send("PATCH", path_of("/api/v1/configmaps", SOURCE), {"data": {"level": str(self.level + 1)}}):
+            self.level += 1
+
+    def run(self) -> None:
+        while self.running.wait():
+            with self.in_round:
+                try:
+                    self.play_round()
+                except NO_ANSWER as error:
+                    self.fault("rejected", repr(error))
+            self.rounds += 1
+            time.sleep(self.pause)
+
+    def halt(self) -> None:
+        self.running.clear()
+        with self.in_round:
+            pass
+
+    def wait(self, rounds: int) -> None:
+        target = self.rounds + rounds
+        self.cluster.require("the stream", lambda: self.rounds >= target)
+
+    def defects(self, teams: list[str], deleted: list[str], level: int) -> list[str]:
+        found = [f"{name} is still in the inventory" for name in deleted if f"/api/v1/namespaces/inventory/configmaps/{name}" in self.objects]
+        for name in set(teams) - set(self.deleted):
+            for one in self.generated:
+                wanted = json.loads(json.dumps(one.has).replace('"{}"', json.dumps(name)))
+                if not covers(self.objects.get(one.path.format(name)), wanted):
+                    found.append(f"{one.policy} has not generated for {name}")
+        return found + [f"{path} is stale" for path, o in list(self.objects.items())
+                        if path.endswith("/shared") and o["metadata"]["namespace"] not in self.deleted and int(o["data"]["level"]) < level]
+
+    def check_generated(self, seconds: float) -> None:
+        """Everything that has been asked for until now."""
+        asked = list(self.teams), list(self.deleted), self.level
+        check(f"{self.step}: no generated object is missing or stale", eventually(lambda: not self.defects(*asked), seconds), self.defects(*asked))
+
+    def check_faults(self) -> None:
+        for kind, what in {"admitted": "no forbidden object is admitted", "rejected": "no valid request is rejected", "unmutated": "every valid object is mutated",
+                           "deleted": "no generated object is deleted", "changed": "Portcullis changes no random value"}.items():
+            check(what, kind not in self.faults, f"{len(self.faults.get(kind, []))} times: {self.faults.get(kind)}")
