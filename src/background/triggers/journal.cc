@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "background/cluster/objects.h"
+#include "background/switches.h"
 #include "go/encoding.h"
 #include "json/json.h"
 
@@ -84,16 +85,29 @@ void JournalWriter::Send(std::size_t shard, bool creates) {
   const Value metadata = MapOf(
       arena,
       {{"name", name}, {"labels", MapOf(arena, {{"app.kubernetes.io/part-of", "portcullis"}})}});
-  const auto on_answer = [this, shard, creates, name](const kube::ApiAnswer& answer) {
-    if (creates ? answer.is_conflict() : IsMissing(answer)) return Send(shard, !creates);
-    env_.complaints.Tell("write the Secret " + name, answer.problem);
+  const auto finish = [this, shard, name](bool is_stored, const std::string& problem) {
+    env_.complaints.Tell("write the Secret " + name, problem);
     // A failure is a lasting problem only while it recurs.
-    shards_[shard].has_complained = !answer.ok();
-    if (!answer.ok()) recovery_.Start(60'000);
+    shards_[shard].has_complained = !is_stored;
+    if (!is_stored) recovery_.Start(60'000);
     const Batch sent = std::exchange(shards_[shard].sent, {});
     shards_[shard].call = 0;
-    for (const Done& done : sent.waiting) done(answer.ok());
+    for (const Done& done : sent.waiting) done(is_stored);
     Flush(shard);
+  };
+  // Helm deletes the journal when the controllers are disabled, before their Pods stop. It would
+  // refuse to enable them again if it found a Secret of ours in that place.
+  const auto create_unless_helm_does = [this, shard, finish](const kube::ApiAnswer& lease) {
+    if (!lease.ok() && !lease.is_refused()) return finish(false, lease.problem);
+    if (lease.ok() && LabelsOf(lease.object).StringAt(kManagedByLabel) == "Helm")
+      return finish(false, "it was deleted; `helm upgrade` creates it again");
+    Send(shard, /*creates=*/true);
+  };
+  const auto on_answer = [=, this](const kube::ApiAnswer& answer) {
+    if (creates && answer.is_conflict()) return Send(shard, /*creates=*/false);
+    if (creates || !IsMissing(answer)) return finish(answer.ok(), answer.problem);
+    shards_[shard].call = env_.client.api().Send(
+        {.target = SwitchesPath(env_.ns, env_.name), .silence = 5'000}, create_unless_helm_does);
   };
   shards_[shard].call = env_.client.api().Send(
       {.target = creates ? path : path + "/" + name,

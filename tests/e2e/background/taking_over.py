@@ -103,3 +103,14 @@ def test_downstreams_in_our_own_namespace(site, ns):
     site.put(account("new", "portcullis"))
     settle(replica)
     check("new triggers there generate nothing", not data_of(site, "own-new", "portcullis"))
+
+
+def test_the_journal_of_a_helm_release(site, ns):
+    """A rollback has Helm delete the journal while the leader runs. If it came back, the next cut-over would fail."""
+    lease = thing("Lease", "portcullis", "portcullis", "coordination.k8s.io/v1")
+    site.must_create(lease, also=[409])
+    site.patch(lease, {"metadata": {"labels": {"app.kubernetes.io/managed-by": "Helm"}}})
+    site.put(generates("p", ns, {"v": "1"}))
+    replica = site.replica(ALL)
+    check("it says what to do", eventually(lambda: "`helm upgrade` creates it again" in replica.log()), replica.log()[-2000:])
+    check("and creates no Secret", not stored(site, thing("Secret", "portcullis-journal-0", "portcullis")))
