@@ -1,5 +1,4 @@
 # A reference (REPOSITORY, REPOSITORY:TAG or REPOSITORY@DIGEST), or a map with any of registry, repository, tag, digest and pullPolicy.
-# The default, `portcullis`, must already be on the nodes: its pull policy is Never.
 # The repository defaults to `portcullis` and the tag to the chart's appVersion.
 image:
 imagePullSecrets: []

@@ -6,9 +6,6 @@ namespace: portcullis
 labels:
   - pairs: {app.kubernetes.io/name: portcullis, app.kubernetes.io/part-of: portcullis}
 resources: [../server, registration.yaml, rights.yaml]
-# Replace newName with your image. Without a registry in the name, a node would ask Docker Hub, where the name is not ours.
-images:
-  - {name: portcullis, newName: localhost/portcullis}
 patches:
   - target: {kind: ServiceAccount, name: portcullis}
     patch: |-

@@ -33,7 +33,7 @@ spec: # how many replicas there are says scaling.yaml
           labelSelector: {matchLabels: {app.kubernetes.io/name: portcullis}}
       containers:
         - name: portcullis
-          image: portcullis:0.1.0 # set in ../cluster/kustomization.yaml or ../webhooks/kustomization.yaml
+          image: portcullis:0.1.0 # kustomize edit set image portcullis=REGISTRY/portcullis:0.1.0
           args:
             - serve
             - --policies=/policies

@@ -3,9 +3,6 @@
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources: [../server, webhooks.yaml]
-# Replace newName with your image. Without a registry in the name, a node would ask Docker Hub, where the name is not ours.
-images:
-  - {name: portcullis, newName: localhost/portcullis}
 generatorOptions: {disableNameSuffixHash: true}
 secretGenerator:
   - name: portcullis-tls

@@ -34,8 +34,7 @@ releases lack; tests/e2e/chart_values holds the two equal.
 {{- $reference = printf "%s:%s" $reference ($image.tag | default .Chart.AppVersion) }}
 {{- end -}}
 image: {{ $reference | quote }}
-{{- /* A node would look for the default name on Docker Hub, where it is not ours. */}}
-{{- with $image.pullPolicy | default (regexMatch "^portcullis([:@][^/]*)?$" $reference | ternary "Never" "") }}
+{{- with $image.pullPolicy }}
 imagePullPolicy: {{ . }}
 {{- end }}
 {{- with .Values.extraEnv }}
