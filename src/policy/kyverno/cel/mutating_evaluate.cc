@@ -207,7 +207,7 @@ doc::Value TrySpec(const MutatingPolicy& rule, const doc::Value& object, Request
 // The workload with a name and an owner such as its Pods will have.
 doc::Value AsItsPod(const doc::Value& workload, base::Arena& arena) {
   const std::string_view kind = workload.StringAt("kind");
-  const std::string_view name = MetadataText(workload, "name");
+  const std::string_view name = MapAt(workload, "metadata").StringAt("name");
   const bool is_batch = kind == "Job" || kind == "CronJob";
   doc::MapBuilder owner;
   owner.Set("apiVersion", doc::Value::String(is_batch ? "batch/v1" : "apps/v1"));
