@@ -139,6 +139,9 @@ std::vector<input::Document> CrdsFor(const input::Document& policy,
   const std::string text = json::ToString(policy.root);
   std::vector<input::Document> out;
   for (const input::Document& crd : crds) {
+    // With some kinds of these groups known, the policy's own kind would count as unknown.
+    const std::string_view group = MapIn(crd.root, "spec").StringAt("group");
+    if (group == "kyverno.io" || group == "policies.kyverno.io") continue;
     const Value names = MapIn(MapIn(crd.root, "spec"), "names");
     if (text.find(names.StringAt("kind")) != std::string::npos ||
         text.find("/" + std::string(names.StringAt("plural"))) != std::string::npos)
