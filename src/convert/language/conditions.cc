@@ -87,7 +87,7 @@ Expr EqualTexts(const Case& key, const Case& value) {
   if (IsNumber(value) || key.shape.is_duration || value.shape.is_duration)
     return ByDuration("==", key, value, Bool(false));
   if (!value.is(Type::kString)) return Bool(false);
-  const Expr matches = MatchesWildcard(key.value, value);
+  Expr matches = MatchesWildcard(key.value, value);
   const Expr same_amount = And(IsQuantity(value), CompareQuantities("==", key.value, value.value));
   if (value.is_constant() && IsFalse(IsQuantity(value))) {
     // A key that is a quantity equals nothing but a quantity.
@@ -327,7 +327,7 @@ Verdict OfConditionList(std::span<const doc::Value> list, const std::string& nam
 
 Verdict OfBlock(const doc::Value& block, const std::string& name, const Scope& scope) {
   const Job::Place place(scope.job(), name);
-  const Verdict all = OfConditionList(doc::Items(block, "all"), "all", false, scope);
+  Verdict all = OfConditionList(doc::Items(block, "all"), "all", false, scope);
   if (doc::Member(block, "any") == nullptr) return all;
   // Both lists are always evaluated.
   const Verdict any = OfConditionList(doc::Items(block, "any"), "any", true, scope);

@@ -107,9 +107,9 @@ Cases Arithmetic(const Arguments& a, std::string_view op) {
     return a.job.Decline("arithmetic is only converted for values that are known to be numbers");
   const bool are_ints = a[0].is(Type::kInt) && a[1].is(Type::kInt);
   if (op == "%" && !are_ints) return a.job.Decline("modulo is only converted for integers");
-  const Cases result = are_ints && op != "/"
-                           ? Always(Binary(op, a.value(0), a.value(1)), Shape::Of(Type::kInt))
-                           : Always(Binary(op, AsDouble(a[0]), AsDouble(a[1])));
+  Cases result = are_ints && op != "/"
+                     ? Always(Binary(op, a.value(0), a.value(1)), Shape::Of(Type::kInt))
+                     : Always(Binary(op, AsDouble(a[0]), AsDouble(a[1])));
   if (op != "/" && op != "%") return result;
   const Expr is_zero = Equal(a[1].is(Type::kInt) ? a.value(1) : Call("dyn", {a.value(1)}), Int(0));
   return Choose(is_zero, Always(State::kError), result);

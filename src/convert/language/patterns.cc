@@ -130,7 +130,7 @@ class PatternTranslator {
     if (entry.anchor == Anchor::kExistence) {
       return {Where(member, [&](const Case& list) { return Not(HasItems(*entry.node, list)); })};
     }
-    const PatternOutcome inner = Match(*entry.node, member);
+    PatternOutcome inner = Match(*entry.node, member);
     switch (entry.anchor) {
       case Anchor::kEquality:
         return {And(is_there, inner.fails), And(is_there, inner.skips)};

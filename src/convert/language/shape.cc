@@ -181,7 +181,7 @@ Cases Member(const Case& of, const Expr& key) {
   shape.has_any_name = of.shape.has_any_name;
   const Expr value = Select(of.value, key, !is_certain, shape.type);
   if (value->op != Op::kSelect) return Always(value);
-  const Cases present = Always(value, std::move(shape));
+  Cases present = Always(value, std::move(shape));
   if (is_certain) return present;
   return Choose(Has(value),
                 is_nullable ? Choose(Equal(value, Null()), Always(State::kNull), present) : present,

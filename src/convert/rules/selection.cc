@@ -172,7 +172,7 @@ class FilterTranslator {
       return And(MatchesWildcard(Select(Select(request, "resource"), "resource"), plural),
                  MatchesWildcard(OptionalText(request, "subResource"), pattern.subresource));
     }
-    const Expr kind =
+    Expr kind =
         MatchesWildcard(Select(reading_.object, "kind", false, Type::kString), pattern.kind);
     if (!is_exact || (pattern.group == "*" && pattern.version == "*")) return kind;
     const Expr version = Select(reading_.object, "apiVersion", false, Type::kString);

@@ -18,7 +18,7 @@ constexpr std::size_t kLongestExpression = 20'000;
 Expr ForOperations(const Expr& e, const std::vector<std::string>& operations) {
   const Expr operation = Select(Name("request"), "operation");
   if (operations.empty() || Count(e, operation) == 0) return e;
-  const Expr first = Replace(e, operation, Text(operations[0]));
+  Expr first = Replace(e, operation, Text(operations[0]));
   if (std::ranges::all_of(operations, [&](const std::string& other) {
         return Same(first, Replace(e, operation, Text(other)));
       }))

@@ -81,7 +81,7 @@ bool AreUniform(const Exprs& values) {
 class Printer {
  public:
   std::string Write(const Expr& e, int least = kLowest) {
-    const std::string text = Bare(e);
+    std::string text = Bare(e);
     if (PrecedenceOf(e) >= least) return text;
     // A comment in somebody's expression lasts to the end of its line.
     if (e->op == Op::kVerbatim && text.find("//") != std::string::npos) return "(" + text + "\n)";
