@@ -37,23 +37,23 @@ bool IsMoved(const net::HttpResponse& response) {
 // The specification asks for 404. Like go-containerregistry, this also accepts 400, 406 and an
 // answer that is no index. A redirect is left only if it leads to GHCR's web page.
 bool LacksReferrersApi(const net::HttpResponse& response) {
-  base::Arena arena;
-  const auto body = [&] {
-    return json::Parse(response.body, arena, {.max_depth = 200}).value_or({});
-  };
   if (response.status == 200) {
+    base::Arena arena;
     return !response.content_type.starts_with("application/vnd.oci.image.index.v1+json") &&
-           !body().is_map();
+           !json::Parse(response.body, arena, {.max_depth = 200}).value_or({}).is_map();
   }
-  if (response.status == 500) {
-    const doc::Value failure = body();
-    return failure.is_map() &&
-           std::ranges::any_of(doc::Items(failure, "errors"), [](const doc::Value& error) {
-             return error.is_map() && error.StringAt("code") == "UNSUPPORTED";
-           });
-  }
-  return response.status == 404 || response.status == 400 || response.status == 405 ||
-         response.status == 406 || response.status == 501 || IsMoved(response);
+  return response.status == 404 || response.status == 400 || response.status == 406 ||
+         response.status == 501 || IsMoved(response);
+}
+
+// Whether the registry says that it will never answer this, whatever the status.
+bool IsUnsupported(const net::HttpResponse& response) {
+  base::Arena arena;
+  const doc::Value body = json::Parse(response.body, arena, {.max_depth = 200}).value_or({});
+  return body.is_map() &&
+         std::ranges::any_of(doc::Items(body, "errors"), [](const doc::Value& error) {
+           return error.is_map() && error.StringAt("code") == "UNSUPPORTED";
+         });
 }
 
 std::string PullScope(const std::string& repository) {
@@ -64,9 +64,9 @@ bool IsDefinite(int status) { return status / 100 == 4 && !net::IsWorthRepeating
 
 base::Error StatusError(const std::string& request, const net::HttpResponse& response) {
   const int status = response.status;
-  return {!IsDefinite(status) ? base::ErrorCode::kIo
-          : status == 404     ? base::ErrorCode::kNotFound
-                              : base::ErrorCode::kForbidden,
+  return {!IsDefinite(status) && !IsUnsupported(response) ? base::ErrorCode::kIo
+          : status == 404                                 ? base::ErrorCode::kNotFound
+                                                          : base::ErrorCode::kForbidden,
           request + ": " + DescribeFailure(status, response.body)};
 }
 
