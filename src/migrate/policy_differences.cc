@@ -216,7 +216,7 @@ class PolicyChecker {
     };
     if (policy.type == policy::RuleType::kMutate && std::ranges::any_of(generated.variants, is_new))
       Tell(policy.Describe(),
-           "it will also mutate the Pod templates of controllers when they are created or changed. "
+           "it may also mutate the Pod templates of controllers when they are created or changed. "
            "Under Kyverno only Pods are mutated; set spec.autogen.podControllers.controllers to [] "
            "to keep that");
   }
