@@ -237,6 +237,8 @@ class GenerateRun final : public RuleEvaluation {
       has_written = out_.has_taken_over = true;
     } else if (IsOwnSource(live, produced.object)) {
       return {};
+    } else if (HasValuesToKeep(live)) {
+      // It is this trigger's already, although the watch of downstreams has not shown that yet.
     } else if ((rule_.synchronizes && !keeps_values_) ||
                (rule_.applies && rule_.name.empty() && IsFresh())) {
       const base::Result<bool> is_ours = MayOverwrite(ref, live);
@@ -255,6 +257,11 @@ class GenerateRun final : public RuleEvaluation {
     out_.objects.push_back({ref, std::string(MetadataField(live, "uid"))});
     if (has_written) Written(live);
     return {};
+  }
+
+  bool HasValuesToKeep(const Value& live) const {
+    return rule_.is_volatile && !IsFresh() && !Has(kDrifted | kRedefined) &&
+           Owner::Of(live, *view_.catalog) == owner_;
   }
 
   // Synchronization may just have been switched off, and the watch of policies may lag.
