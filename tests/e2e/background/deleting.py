@@ -166,7 +166,7 @@ def test_restores_in_any_order(site, ns):
 
 
 def test_renaming_in_either_order(site, ns):
-    replica = start(site, GRACE + "6s")
+    replica = start(site, GRACE + "14s")
     site.put(thing("ConfigMap", "source", ns, data=V1))
     by = {"by": "{{request.userInfo.username}}"}
 
