@@ -116,9 +116,7 @@ const engine::Snapshot* CrdDefinitions::SnapshotFor(const input::Document& objec
                                     "/" + std::string(object.kind));
   if (name == contested_.end()) return nullptr;
   const auto rank = [&](const base::SourceSpan& place) {
-    const bool is_same_environment =
-        Environments().Between(object.file, place.file) == Environments::Relation::kOne;
-    return std::pair(is_same_environment, Nearness(object.file, place.file));
+    return NearnessOf(object.file, place.file);
   };
   using Candidate = std::pair<const Variant*, const base::SourceSpan*>;
   std::vector<Candidate> nearest;

@@ -1,9 +1,11 @@
 #include "world/held_objects.h"
 
 #include <algorithm>
-#include <tuple>
+#include <string>
 
 #include "apiserver/stored.h"
+#include "input/files.h"
+#include "input/source_names.h"
 
 namespace portcullis::world {
 namespace {
@@ -14,16 +16,25 @@ std::string_view FolderOf(std::string_view file) {
   return slash == std::string_view::npos ? std::string_view() : file.substr(0, slash + 1);
 }
 
+std::string PlaceOfText(std::string_view name) {
+  const std::string source(input::RenderedSource(name));
+  if (source.size() == name.size() || input::HasManifestExtension(source)) return source;
+  return source == "." ? "" : source + "/";
+}
+
 }  // namespace
 
-std::tuple<bool, std::size_t, bool> Nearness(std::string_view viewer, std::string_view file) {
-  const std::string_view here = FolderOf(viewer);
-  const std::string_view there = FolderOf(file);
+Nearness NearnessOf(std::string_view viewer, std::string_view file) {
+  const std::string from = PlaceOfText(viewer);
+  const std::string to = PlaceOfText(file);
+  const std::string_view here = FolderOf(from);
+  const std::string_view there = FolderOf(to);
   std::size_t shared = 0;
   for (std::size_t i = 0; i < std::min(here.size(), there.size()) && here[i] == there[i]; ++i) {
     if (here[i] == '/') shared = i + 1;
   }
-  return {viewer == file, shared, shared == there.size()};
+  const bool is_same_environment = Environments().Between(from, to) == Environments::Relation::kOne;
+  return {viewer == file, is_same_environment, shared, shared == there.size()};
 }
 
 const HeldObject& Viewpoint::Nearest(const HeldChain& chain) {
@@ -31,9 +42,9 @@ const HeldObject& Viewpoint::Nearest(const HeldChain& chain) {
   if (first.next == nullptr || first.file.empty()) return first;
   const HeldObject* best = &first;
   const HeldObject* rival = nullptr;
-  auto nearness = Nearness(file_, first.file);
+  auto nearness = NearnessOf(file_, first.file);
   for (const HeldObject* other = first.next; other != nullptr; other = other->next) {
-    const auto found = Nearness(file_, other->file);
+    const auto found = NearnessOf(file_, other->file);
     if (found < nearness) continue;
     if (found > nearness) {
       best = other;

@@ -13,12 +13,13 @@
 // but a Viewpoint belongs to one thread.
 
 #include <atomic>
+#include <compare>
+#include <cstddef>
 #include <cstdint>
 #include <map>
 #include <mutex>
 #include <string>
 #include <string_view>
-#include <tuple>
 #include <vector>
 
 #include "base/arena.h"
@@ -52,8 +53,16 @@ struct HeldChain {
   HeldObject* last = nullptr;
 };
 
-// Greater is nearer: the same file, then the deepest shared folder, then that folder itself.
-std::tuple<bool, std::size_t, bool> Nearness(std::string_view viewer, std::string_view file);
+// Greater is nearer. What was built from a folder stands in that folder.
+struct Nearness {
+  bool is_same_file;
+  bool is_same_environment;  // as far as names tell
+  std::size_t shared;        // the length of the deepest shared folder
+  bool is_above;             // the file stands in that folder itself
+
+  auto operator<=>(const Nearness&) const = default;
+};
+Nearness NearnessOf(std::string_view viewer, std::string_view file);
 
 // The file of an object under test. Remembers where it could not tell which object is meant.
 class Viewpoint {

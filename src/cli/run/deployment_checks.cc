@@ -70,9 +70,11 @@ void CheckTargetVersion(const Deployment& deployment, const schema::Kind& kind,
     manifest.Adopt(validation::FieldError{validation::Reason::kNotFound, {}, message, path});
   };
   const auto warn = [&](std::string text, const std::string& path) {
+    if (!counts)
+      return deployment.advice.push_back(text.starts_with(path + ":") ? text : path + ": " + text);
     base::Error warning(base::ErrorCode::kUnsupported, std::move(text));
     warning.span = document.LocateField(path);
-    if (counts) problems.push_back({input::Severity::kWarning, std::move(warning)});
+    problems.push_back({input::Severity::kWarning, std::move(warning)});
   };
   if (const schema::ApiHistory* api = schema::HistoryOf(document.api_version, document.kind)) {
     if (!api->served.Contains(target))
@@ -152,13 +154,18 @@ void CheckDeployment(const Deployment& deployment, engine::ManifestResult& resul
   errors = {found.errors.data(), found.errors.size()};
 }
 
-bool ExcusePrivileged(const Deployment& deployment, engine::ManifestResult& result,
-                      base::Arena& arena) {
-  engine::Answer& answer = result.answer;
+std::string_view PrivilegedNamespaceOf(const Deployment& deployment,
+                                       const engine::ManifestResult& result) {
+  const engine::Answer& answer = result.answer;
   if (std::ranges::count(answer.rows, policy::Outcome::kFail, &policy::ResultRow::outcome) == 0)
-    return false;
+    return {};
   const doc::Value namespace_object = NamespaceObjectOf(deployment, answer.object);
-  if (validation::EnforcedLevel(namespace_object) != podsecurity::Level::kPrivileged) return false;
+  if (validation::EnforcedLevel(namespace_object) != podsecurity::Level::kPrivileged) return {};
+  return project::FieldAt(namespace_object, {"metadata"}).StringAt("name");
+}
+
+void ExcusePrivileged(engine::ManifestResult& result, base::Arena& arena) {
+  engine::Answer& answer = result.answer;
   base::ArenaVector<policy::ResultRow> rows(answer.rows.begin(), answer.rows.end(),
                                             base::ArenaAllocator<policy::ResultRow>(arena));
   for (policy::ResultRow& row : rows) {
@@ -166,7 +173,6 @@ bool ExcusePrivileged(const Deployment& deployment, engine::ManifestResult& resu
   }
   answer.rows = {rows.data(), rows.size()};
   answer.allowed = true;
-  return true;
 }
 
 }  // namespace portcullis::cli

@@ -4,6 +4,10 @@
 // What the target cluster would say about a manifest beyond the rules of its kind: whether it
 // serves the API, what the object's Namespace enforces, and what server-side apply rejects.
 
+#include <string>
+#include <string_view>
+#include <vector>
+
 #include "base/arena.h"
 #include "cli/args/args.h"
 #include "engine/manifest.h"
@@ -24,6 +28,7 @@ struct Deployment {
   const provider::Namespaces* namespaces;  // as seen from the document; may be null
   ValidateMode mode;
   bool is_server_side;
+  std::vector<std::string>& advice;  // `PATH: TEXT`, for what is no warning in this mode
 };
 
 // Adds errors to the validation in `result`. Where validation counts, it also adds to `problems` a
@@ -31,11 +36,12 @@ struct Deployment {
 void CheckDeployment(const Deployment& deployment, engine::ManifestResult& result,
                      input::Diagnostics& problems, base::Arena& arena);
 
+// The name of the object's Namespace, if the object fails and that enforces the level `privileged`.
+std::string_view PrivilegedNamespaceOf(const Deployment& deployment,
+                                       const engine::ManifestResult& result);
 // For a run that checks the Pod Security Standards only because it has no policies: turns the
-// failures into warnings if the object's Namespace enforces the level `privileged`.
-// Returns whether it did.
-bool ExcusePrivileged(const Deployment& deployment, engine::ManifestResult& result,
-                      base::Arena& arena);
+// failures into warnings.
+void ExcusePrivileged(engine::ManifestResult& result, base::Arena& arena);
 
 }  // namespace portcullis::cli
 

@@ -265,6 +265,7 @@ void Inputs::AddAll(std::span<const std::string> paths, DocumentRole role, std::
   for (const input::Document& document : Read(paths)) {
     if (document.role == role) {
       builder_.Add(document, Given::kObject);
+      if (role == DocumentRole::kNamespace) privileged_.Trust(document.name());
       continue;
     }
     base::Error error(base::ErrorCode::kInvalid,
@@ -312,6 +313,11 @@ input::DocumentStream& Inputs::AddResources(std::span<const std::string> paths,
   input::DocumentStream& stream = *streams_.back();
   resources_ = &stream;
   stream.set_rewrite([this](input::Document& document, base::Arena& arena) {
+    if (document.role == DocumentRole::kNamespace) {
+      const std::vector<project::Substituted> variants = reader_.Variants(document, arena);
+      if (variants.empty()) privileged_.Add(document.file, document.root);
+      for (const project::Substituted& one : variants) privileged_.Add(document.file, one.object);
+    }
     SubstituteOnce(document, arena, false);
   });
   builder_.AddResources(stream);

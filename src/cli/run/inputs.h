@@ -19,6 +19,7 @@
 #include "base/arena.h"
 #include "cli/run/built_in_namespaces.h"
 #include "cli/run/diagnostics.h"
+#include "cli/run/privileged_namespaces.h"
 #include "cli/run/test_source.h"
 #include "doc/value.h"
 #include "engine/snapshot.h"
@@ -116,6 +117,7 @@ class Inputs {
   std::vector<input::Document> Read(std::span<const std::string> paths);
 
   const world::CrdDefinitions& crds() const { return builder_.crds(); }
+  const PrivilegedNamespaces& privileged() const { return privileged_; }
   // For what no file of its own holds.
   world::Builder& builder() { return builder_; }
   // Evaluate it with the providers of an outlook, which tell the sink which Secrets policies read.
@@ -161,6 +163,7 @@ class Inputs {
   std::vector<std::unique_ptr<input::DocumentStream>> streams_;
   input::DocumentStream* resources_ = nullptr;
   world::Builder builder_;
+  PrivilegedNamespaces privileged_;
   std::shared_ptr<const engine::Snapshot> world_;
   std::unique_ptr<lookup::BlockingRunner> remote_;
   std::optional<Outlook> outlook_;

@@ -277,6 +277,7 @@ void Session::EvaluateAll(const Take& take, policy::ExpressionObserver* observer
     if (!visit.variables.unresolved.empty()) AccountForVariables(visit);
     AccountForRepairs(visit);
     WarnOfMissingNamespace(visit);
+    NoteDistantNamespace(visit);
     NoteCatalogErrors(visit);
     CountResource(visit);
     any_rows_ = any_rows_ || !visit.result->answer.rows.empty();

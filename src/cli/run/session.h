@@ -125,7 +125,8 @@ class Session {
     doc::Value unsubstituted;
     std::shared_ptr<base::Arena> variable_memory;
     bool is_server_side = false;
-    bool is_unchecked = false;  // a result may depend on an unresolved variable
+    bool has_distant_namespace = false;  // privileged, but perhaps in another cluster
+    bool is_unchecked = false;           // a result may depend on an unresolved variable
 
     base::Arena arena;
     bool is_usable = false;  // an object under test
@@ -164,6 +165,7 @@ class Session {
   void AccountForRepairs(Visit& visit);
   void ReportRepairable();
   void WarnOfMissingNamespace(const Visit& visit);
+  void NoteDistantNamespace(const Visit& visit);
   void NoteCatalogErrors(const Visit& visit);
   static void AddError(base::Error error, Visit& visit);
   void TellProblems(const Visit& visit);

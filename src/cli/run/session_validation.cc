@@ -70,10 +70,19 @@ void Session::AddValidation(Visit& visit, const Worker& worker) const {
       visit.problems.push_back({input::Severity::kError, std::move(error)});
     }
   }
-  const Deployment deployment{visit.document, types(), worker.outlook.providers().namespaces,
-                              validate_mode(), visit.is_server_side};
-  if (args_.pss.empty() && PodSecurityOf(args_) &&
-      ExcusePrivileged(deployment, *visit.result, visit.arena)) {
+  const Deployment deployment{visit.document,
+                              types(),
+                              worker.outlook.providers().namespaces,
+                              validate_mode(),
+                              visit.is_server_side,
+                              visit.server_warnings};
+  const std::string_view privileged = args_.pss.empty() && PodSecurityOf(args_)
+                                          ? PrivilegedNamespaceOf(deployment, *visit.result)
+                                          : "";
+  visit.has_distant_namespace =
+      !privileged.empty() && !inputs_.privileged().Covers(privileged, visit.document.file);
+  if (!privileged.empty() && !visit.has_distant_namespace) {
+    ExcusePrivileged(*visit.result, visit.arena);
     base::Error warning(base::ErrorCode::kForbidden,
                         "violations of the baseline Pod Security Standards are only warnings in a "
                         "Namespace that enforces privileged");
@@ -132,6 +141,16 @@ void Session::WarnOfMissingNamespace(const Visit& visit) {
   warning.span = document.LocateField("metadata");
   warning.hint = "set metadata.namespace, or the targetNamespace of its Kustomization";
   sink_.Warning(warning);
+}
+
+void Session::NoteDistantNamespace(const Visit& visit) {
+  if (!visit.has_distant_namespace) return;
+  base::Error note(
+      base::ErrorCode::kForbidden,
+      "a Namespace " + NamespaceOf(visit.document) +
+          " enforces privileged, but may belong to another cluster than its workloads");
+  note.hint = "if it does not, pass its file with --namespaces";
+  sink_.Notice(note);
 }
 
 void Session::NoteCatalogErrors(const Visit& visit) {
