@@ -76,9 +76,11 @@ class OrderedWork {
     std::unique_lock lock(mutex_);
     entries_.push_back({std::move(job), bytes, false});
     bytes_ += bytes;
-    if (idle_ != 0) given_.notify_one();
-    TakeFinished(lock);
-    while (entries_.size() > kJobs * workers_ || (bytes_ > kBytes && entries_.size() > 1)) {
+    // Waking a thread for each small job costs more than the job. So does a change between giving,
+    // working and taking, which share no code that a processor could keep in its caches.
+    if (idle_ != 0 && entries_.size() - begun_ >= kJobs / 2) given_.notify_one();
+    if (entries_.size() <= kJobs * workers_ && bytes_ <= kBytes) return;
+    while (entries_.size() > kJobs * workers_ / 2 || (bytes_ > kBytes && entries_.size() > 1)) {
       Help(lock);
     }
   }
@@ -135,6 +137,7 @@ class OrderedWork {
   // The owner works, or waits for the first job if there is nothing left to do.
   void Help(std::unique_lock<std::mutex>& lock) {
     if (begun_ != entries_.size()) {
+      if (idle_ != 0 && begun_ + 1 != entries_.size()) given_.notify_all();
       RunNext(lock, 0);
     } else {
       owner_waits_ = true;
