@@ -9,6 +9,7 @@
 #include "project/git_sources.h"
 #include "project/schema_locations.h"
 #include "project/search.h"
+#include "schema/kubernetes_version.h"
 
 namespace portcullis::project {
 namespace {
@@ -154,6 +155,12 @@ class ConfigReader {
       error.path = WithoutDot(error.path);
       Fail(document, std::move(error));
     }
+    if (const Value* version = document.root.Find("kubernetesVersion");
+        version != nullptr && version->is_string()) {
+      if (std::string why = KubernetesVersionProblem(std::string(version->as_string()));
+          !why.empty())
+        Fail(document, {base::ErrorCode::kUnsupported, std::move(why), "kubernetesVersion"});
+    }
     if (!out_.problems.empty()) return;
     for (const ConfigKey& key : kKeys) {
       const Value* value = document.root.Find(key.name);
@@ -248,6 +255,16 @@ std::string FindConfig() {
     if (repository.empty() || at == repository || !at.has_relative_path()) return {};
     up += "../";
   }
+}
+
+std::string KubernetesVersionProblem(const std::string& word) {
+  const int minor = schema::ParseKubernetesVersion(word).value_or(0);
+  if (minor >= schema::kOldestKubernetes && minor <= schema::kNewestKubernetes) return {};
+  std::string text = "unknown Kubernetes version " + word + "; the known ones are ";
+  for (int known = schema::kOldestKubernetes; known <= schema::kNewestKubernetes; ++known)
+    text.append(known == schema::kOldestKubernetes ? "" : ", ")
+        .append(schema::KubernetesName(known));
+  return text;
 }
 
 Config ReadConfig(const std::string& path) { return ConfigReader(path).Read(); }

@@ -60,6 +60,9 @@ std::string FindConfig();
 
 Config ReadConfig(const std::string& path);
 
+// What is wrong with a value of `kubernetesVersion` or its flag; empty if nothing is.
+std::string KubernetesVersionProblem(const std::string& word);
+
 }  // namespace portcullis::project
 
 #endif  // PORTCULLIS_PROJECT_CONFIG_H_

@@ -13,6 +13,7 @@
 #include "base/text.h"
 #include "cli/args/args_parts.h"
 #include "go/unix_time.h"
+#include "project/config.h"
 #include "report/results.h"
 #include "schema/kubernetes_version.h"
 
@@ -140,29 +141,25 @@ void AddOwnCommands(CLI::App& root, Parsed& parsed) {
   completion->callback([&args] { args.command = Command::kCompletion; });
 }
 
-// Nanoseconds since 1970; nothing for other texts and for times beyond the years 1678 to 2262.
-bool ReadsConfig(const Args& args) {
-  if (args.scan.enabled) return false;  // the configuration describes a repository
+// The command that was given, such as `eval` of `cel eval`.
+const CLI::App& InnermostCommand(const CLI::App& app) {
+  const std::vector<CLI::App*> given = app.get_subcommands();
+  return given.empty() ? app : InnermostCommand(*given.front());
+}
 
-  return args.command == Command::kApply || args.command == Command::kDiff ||
-         args.command == Command::kExplain || args.command == Command::kCheck;
+bool ReadsConfig(const CLI::App& command, const Args& args) {
+  // The configuration describes a repository, not a cluster.
+  const CLI::Option* cluster = command.get_option_no_throw("--cluster");
+  return !args.scan.enabled && (cluster == nullptr || cluster->count() == 0) &&
+         command.get_option_no_throw("--kubernetes-version") != nullptr;
 }
 
 // --kubernetes-version, for the commands whose results depend on it. Those that work with a cluster
 // ask it instead.
 void AddKubernetesVersion(CLI::App& parent, Args& args) {
-  constexpr std::string_view kCommands[] = {"apply", "validate", "check", "diff",  "explain",
-                                            "test",  "review",   "pss",   "route", "eval"};
-  const auto problem = [](const std::string& word) {
-    const int minor = schema::ParseKubernetesVersion(word).value_or(0);
-    if (minor >= schema::kOldestKubernetes && minor <= schema::kNewestKubernetes)
-      return std::string();
-    std::string text = "unknown Kubernetes version " + word + "; the known ones are ";
-    for (int known = schema::kOldestKubernetes; known <= schema::kNewestKubernetes; ++known)
-      text.append(known == schema::kOldestKubernetes ? "" : ", ")
-          .append(schema::KubernetesName(known));
-    return text;
-  };
+  constexpr std::string_view kCommands[] = {"apply",   "validate", "check",   "diff",
+                                            "explain", "test",     "review",  "pss",
+                                            "route",   "eval",     "autogen", "convert"};
   for (CLI::App* command : parent.get_subcommands({})) {
     AddKubernetesVersion(*command, args);
     if (std::ranges::count(kCommands, command->get_name()) == 0) continue;
@@ -173,7 +170,7 @@ void AddKubernetesVersion(CLI::App& parent, Args& args) {
               args.kubernetes = schema::ParseKubernetesVersion(word).value_or(0);
             },
             "version of the target cluster, such as 1.34 (default: the newest known)")
-        ->check(problem)
+        ->check(project::KubernetesVersionProblem)
         ->group(command->get_name() == "apply" ? "Requests" : "Options");
   }
 }
@@ -298,8 +295,8 @@ Args ParseArgs(int argc, char** argv) {
     return parsed.args;
   }
   if (!ParseWords(*app, words, parsed)) return parsed.args;
-  if (ReadsConfig(parsed.args)) {
-    const ProjectWords project = ReadProjectWords(*app->get_subcommands().front(), parsed);
+  if (const CLI::App& command = InnermostCommand(*app); ReadsConfig(command, parsed.args)) {
+    const ProjectWords project = ReadProjectWords(command, parsed);
     if (!project.ok) {
       parsed.args.command = Command::kDone;
       parsed.args.status = 2;
@@ -312,6 +309,7 @@ Args ParseArgs(int argc, char** argv) {
       app = MakeApp(parsed, only_apply);
       if (!ParseWords(*app, words, parsed)) return parsed.args;
     }
+    if (project.kubernetes != 0) parsed.args.kubernetes = project.kubernetes;
     parsed.args.config_file = project.file;
     if (project.has_excludes) parsed.args.search.exclude_folder = project.folder;
   }

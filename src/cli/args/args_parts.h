@@ -72,6 +72,7 @@ struct ProjectWords {
   std::string file;
   std::string folder;  // to which its patterns are relative
   bool has_excludes = false;
+  int kubernetes = 0;  // the target, unless the command line names one
   std::vector<std::string> words;
 };
 ProjectWords ReadProjectWords(const CLI::App& command, const Parsed& parsed);

@@ -1,6 +1,7 @@
 // The options about a project: which of its files count, what it configures, and which findings it
 // has got used to.
 
+#include <algorithm>
 #include <cstdio>
 
 #include "base/join.h"
@@ -8,6 +9,7 @@
 #include "project/config.h"
 #include "project/input_record.h"
 #include "report/results.h"
+#include "schema/kubernetes_version.h"
 
 namespace portcullis::cli {
 
@@ -27,7 +29,8 @@ void AddSearch(CLI::App* app, Parsed& parsed) {
   app->add_flag("--render", args.search.render,
                 "render charts and kustomizations with helm and kubectl");
   app->add_flag("--fetch-charts", args.search.fetch_charts,
-                "with --render: download the remote charts of releases, and chart dependencies");
+                "with --render: download remote charts, chart dependencies and the remote "
+                "resources of kustomizations");
   app->add_flag_callback(
       "--no-cache", [&args] { args.search.cache = false; },
       "do not use or store cached builds, charts and schemas");
@@ -137,9 +140,18 @@ ProjectWords ReadProjectWords(const CLI::App& command, const Parsed& parsed) {
   if (out.file.empty()) return out;
   const project::Config config = project::ReadConfig(out.file);
   out.folder = config.folder;
-  // `check` with paths of its own takes only the target from the project.
-  const bool only_target = command.get_name() == "check" && !parsed.args.policies.empty();
-  if (only_target && !config.problems.empty()) {
+  // Other commands, and `check` with paths of its own, take only the target from the project.
+  const Command given = parsed.args.command;
+  const bool only_target =
+      given == Command::kCheck
+          ? !parsed.args.policies.empty()
+          : given != Command::kApply && given != Command::kDiff && given != Command::kExplain;
+  if (only_target && parsed.args.kubernetes != 0) return out;
+  const auto is_about_target = [](const input::Diagnostic& problem) {
+    return problem.error.path == "kubernetesVersion";
+  };
+  if (only_target && !config.problems.empty() &&
+      std::ranges::none_of(config.problems, is_about_target)) {
     std::fputs("warning: the configuration has errors, so its kubernetesVersion is not used\n",
                stderr);
     return out;
@@ -167,8 +179,10 @@ ProjectWords ReadProjectWords(const CLI::App& command, const Parsed& parsed) {
     // A command without them has other forms.
     const bool has_form = is_given("--table") || is_given("--policy-report");
     if (name == "--output" && (has_form || !is_apply)) continue;
-    if (name == "--strict" && !is_apply) continue;
-    if (only_target && name != "--kubernetes-version") continue;
+    if (name == "--strict" && given != Command::kApply) continue;  // `validate` is one of those
+    if (name == "--kubernetes-version" && !is_given(name))
+      out.kubernetes = schema::ParseKubernetesVersion(setting.values.front()).value_or(0);
+    if (only_target || name == "--kubernetes-version") continue;
     if (name == "--resource" && has_manifests) continue;
     if (is_given(name) || (is_values && (is_given("--set") || is_given("--values-file")))) continue;
     if (name == "--exclude") out.has_excludes = true;
