@@ -8,8 +8,9 @@
 
 namespace portcullis::project {
 
-// A phrase about the templates of `chart` that are not among the absolute paths in `rendered`, and,
-// with `names_values`, about its other values files. Empty if there are neither.
+// A phrase about the templates of `chart` and its subcharts that are not among the absolute paths
+// in `rendered`, and, with `names_values`, about its other values files. Empty if there are
+// neither.
 std::string UnusedPartsOf(const std::string& chart, const std::set<std::string>& rendered,
                           bool names_values);
 

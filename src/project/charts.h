@@ -45,6 +45,7 @@ class ChartStore {
   base::Result<std::string> Prepare(const std::string& chart,
                                     const std::optional<std::string>& values,
                                     TemporaryDirectory& scratch, bool stands_in = false);
+  bool fetches() const { return fetches_; }
   static constexpr std::string_view kStandInMark = "portcullis-unfetched-dependency";
 
  private:

@@ -14,6 +14,7 @@
 
 #include "base/join.h"
 #include "input/helmfile.h"
+#include "project/downloads.h"
 #include "project/file_kind.h"
 #include "project/search.h"
 
@@ -104,8 +105,13 @@ std::set<std::string> FoundFiles::ChooseKustomizations(std::span<const input::In
     neighbours_.Read(folder);
     if (!file.from_folder) continue;
     last = &folder;
-    if (renders_ && neighbours_.IsBuildable(folder))
+    if (!options_.render || !neighbours_.IsBuildable(folder) || candidates.contains(folder))
+      continue;
+    if (std::string reason = ForbiddenDownload(folder, {}, options_); reason.empty()) {
       candidates.emplace(folder, ParentOf(file.path));
+    } else {
+      downloading_.emplace(folder, std::move(reason));
+    }
   }
   std::set<std::string> bases;
   for (const auto& [folder, shown] : candidates) {
@@ -153,7 +159,7 @@ void FoundFiles::RecordUnbuilt(std::span<const input::InputFile> files,
       named.insert((fs::path(directory) / name).string());
     }
     if (file.from_folder
-            ? !renders_
+            ? !options_.render || downloading_.contains(directory)
             : std::ranges::count(kKustomizationNames, name) != 0 && !built.contains(directory)) {
       if (!unbuilt.contains(directory)) unbuilt.emplace(directory, ParentOf(file.path));
     }
@@ -166,7 +172,9 @@ void FoundFiles::RecordUnbuilt(std::span<const input::InputFile> files,
   };
   for (const auto& [directory, shown] : unbuilt) {
     const bool is_complete = std::ranges::all_of(neighbours_.ListedIn(directory), is_input);
-    if (is_complete && !neighbours_.HasPatches(directory)) continue;
+    const auto download = downloading_.find(directory);
+    if (is_complete && !neighbours_.HasPatches(directory) && download == downloading_.end())
+      continue;
     for (const std::string& part : neighbours_.ListedIn(directory)) {
       // A remote resource has a colon, or no directory here.
       std::error_code error;
@@ -174,11 +182,21 @@ void FoundFiles::RecordUnbuilt(std::span<const input::InputFile> files,
           !fs::exists(part, error) && fs::exists(ParentOf(part), error))
         sorted.missing.emplace_back(shown, part);
     }
-    kustomizations_.insert(shown);
     accounted_.insert(directory);
-    if (!is_complete || use == InputUse::kResources)
-      record_.Add(use, shown, InputState::kUnchecked, "kustomization that was not built",
+    const std::string reason = "kustomization that was not built";
+    if (download == downloading_.end()) {
+      kustomizations_.insert(shown);
+      if (!is_complete || use == InputUse::kResources)
+        record_.Add(use, shown, InputState::kUnchecked, reason, Gap::kKustomization);
+    } else if (use == InputUse::kPolicies) {
+      // Policies that are not loaded would let everything pass.
+      sorted.problems.push_back({input::Severity::kError,
+                                 Note("these policies were not built", download->second, shown)});
+      record_.Add(use, shown, InputState::kError);
+    } else {
+      record_.Add(use, shown, InputState::kUnchecked, reason + ": " + download->second,
                   Gap::kKustomization);
+    }
   }
 }
 
@@ -201,7 +219,7 @@ std::vector<std::string> FoundFiles::UnbuiltKustomizations() const {
 
 // `apply` only warns of an invalid object, so `validate` must not suggest it.
 std::string FoundFiles::ForCommand(std::string hint) const {
-  if (validates_ && hint.ends_with(kPipeToApply))
+  if (options_.validates && hint.ends_with(kPipeToApply))
     hint.replace(hint.size() - kPipeToApply.size(), kPipeToApply.size(), "portcullis validate -");
   return hint;
 }
@@ -224,14 +242,14 @@ bool FoundFiles::TakeChartFile(const input::InputFile& file, InputUse use, Sorte
       !HasOtherTemplates(folder))
     return false;
   // A template without any action is applied as it is written.
-  if (!is_metadata && !renders_ && text.find("{{") == std::string::npos) return false;
+  if (!is_metadata && !options_.render && text.find("{{") == std::string::npos) return false;
   if (input::ReadWhole({.path = chart + "/Chart.yaml"}).value_or("").find("\ntype: library") !=
       std::string::npos) {
     Skip(file.path, "part of a Helm library chart", use);
     return true;
   }
   const std::string& shown = *charts_.insert(ShownChart(file.path, chart)).first;
-  if (renders_) {
+  if (options_.render) {
     sorted.charts.insert(shown);
     record_.Add(use, file.path, InputState::kSkipped, "replaced by the rendered chart");
   } else if (use == InputUse::kPolicies && LooksLikePolicy(text)) {
@@ -265,7 +283,7 @@ bool FoundFiles::TakeHelmfile(const input::InputFile& file, InputUse use) {
 void FoundFiles::SkipNamed(const input::InputFile& file, const std::string& description,
                            InputUse use, Sorted& sorted) {
   Skip(file.path, description, use);
-  if (use != InputUse::kPolicies || (renders_ && description.ends_with("patch"))) return;
+  if (use != InputUse::kPolicies || (options_.render && description.ends_with("patch"))) return;
   const std::string text = input::ReadWhole(file).value_or("");
   // A test that asserts a policy's status contains no rules.
   if (!LooksLikePolicy(text) ||
@@ -287,7 +305,7 @@ FoundFiles::Sorted FoundFiles::Sort(std::vector<input::InputFile>& files, InputU
   for (input::InputFile& file : files) {
     path.assign(FolderOf(file.path)).append("/").append(file.path, file.path.rfind('/') + 1);
     file.kustomized = neighbours_.IsPart(path);
-    file.may_repeat_keys = validates_ && use == InputUse::kResources && !file.kustomized;
+    file.may_repeat_keys = options_.validates && use == InputUse::kResources && !file.kustomized;
     if (input::HasHelmfileName(path) && TakeHelmfile(file, use)) continue;
     if (file.from_folder) {
       if (included.contains(path)) {
@@ -354,6 +372,18 @@ void FoundFiles::AddUncheckedRelease(std::string_view file, const std::string& l
   examples_.try_emplace(gap, releases_.back());
 }
 
+void FoundFiles::AddChangedBase(const std::string& directory) {
+  record_.Add(InputUse::kResources, directory, InputState::kUnchecked,
+              "base that was built only as changed by an overlay", Gap::kBase);
+  changed_bases_.push_back(directory);
+}
+
+void FoundFiles::AddPartlyRenderedChart(const std::string& chart, const std::string& unused) {
+  record_.Add(InputUse::kResources, chart, InputState::kUnchecked,
+              "chart that may deploy more with other values: " + unused, Gap::kChartValues);
+  partly_rendered_.push_back(chart + ": " + unused);
+}
+
 void FoundFiles::AddUnselectedRelease(const input::Document& release) {
   const std::string name = std::string(release.kind) + " " + std::string(release.name());
   record_.Add(InputUse::kResources, release.input, InputState::kSkipped,
@@ -374,17 +404,26 @@ base::ErrorList FoundFiles::Notes(bool lists) const {
   if (!templates_.empty()) {
     notes.push_back(Note(Count(templates_.size(), "template was", "templates were") +
                              " not rendered, and not checked" + more,
-                         lists                         ? base::Join(templates_, kNextLine)
-                         : charts_.empty() || renders_ ? *templates_.begin()
-                                                       : RenderHint("helm template ", charts_)));
+                         lists ? base::Join(templates_, kNextLine)
+                         : charts_.empty() || options_.render
+                             ? *templates_.begin()
+                             : RenderHint("helm template ", charts_)));
   }
   if (!kustomizations_.empty()) {
+    notes.push_back(Note(Count(kustomizations_.size(), "kustomization was", "kustomizations were") +
+                             " not built; the resources were checked as written",
+                         lists             ? base::Join(kustomizations_, kNextLine)
+                         : options_.render ? "pass the directory " +
+                                                 Quoted(*kustomizations_.begin()) + " to build it"
+                                           : RenderHint("kubectl kustomize ", kustomizations_)));
+  }
+  if (!downloading_.empty()) {
+    std::set<std::string> reasons;
+    for (const auto& [directory, reason] : downloading_) reasons.insert(reason);
     notes.push_back(
-        Note(Count(kustomizations_.size(), "kustomization was", "kustomizations were") +
-                 " not built; the resources were checked as written",
-             lists      ? base::Join(kustomizations_, kNextLine)
-             : renders_ ? "pass the directory " + Quoted(*kustomizations_.begin()) + " to build it"
-                        : RenderHint("kubectl kustomize ", kustomizations_)));
+        Note(Count(downloading_.size(), "kustomization was", "kustomizations were") +
+                 " not built, to avoid a download; the resources were checked as written" + more,
+             lists ? base::Join(reasons, kNextLine) : *reasons.begin()));
   }
   if (!releases_.empty()) {
     notes.push_back(

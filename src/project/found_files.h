@@ -27,6 +27,7 @@
 #include "input/files.h"
 #include "project/input_record.h"
 #include "project/neighbours.h"
+#include "project/search.h"
 
 namespace portcullis::project {
 
@@ -35,10 +36,8 @@ inline constexpr std::string_view kPipeToApply = "portcullis apply ... -r -";
 
 class FoundFiles {
  public:
-  // `renders`: the caller renders the charts and kustomizations that Sort returns.
-  // `validates`: hints name `portcullis validate`.
-  explicit FoundFiles(bool renders = false, bool validates = false)
-      : renders_(renders), validates_(validates) {}
+  // With `render`, the caller renders the charts and kustomizations that Sort returns.
+  explicit FoundFiles(SearchOptions options = {}) : options_(std::move(options)) {}
 
   // The patches and data that this kustomization names are no manifests, although it is not among
   // the inputs. Before Sort. `directory` is absolute.
@@ -73,11 +72,9 @@ class FoundFiles {
   // A release outside the inputs that gives way to one among them.
   void AddUnselectedRelease(const input::Document& release);
   // A kustomization that was built only as part of others that change it.
-  void AddChangedBase(std::string directory) { changed_bases_.push_back(std::move(directory)); }
+  void AddChangedBase(const std::string& directory);
   // A chart without a release. `unused` says what its values left out.
-  void AddPartlyRenderedChart(const std::string& chart, const std::string& unused) {
-    partly_rendered_.push_back(chart + ": " + unused);
-  }
+  void AddPartlyRenderedChart(const std::string& chart, const std::string& unused);
   // Whether a kustomization is built or counted as unchecked, or whether a built one includes the
   // path without changing it. `path` is absolute, as for the next.
   bool IsAccountedFor(const std::string& path) const { return accounted_.contains(path); }
@@ -107,8 +104,7 @@ class FoundFiles {
                  Sorted& sorted);
   void AddTemplate(const std::string& path, InputUse use);
 
-  bool renders_;
-  bool validates_;
+  SearchOptions options_;
   Neighbours neighbours_;
   Neighbours outside_;
   InputRecord record_;
@@ -119,10 +115,11 @@ class FoundFiles {
   std::set<std::string> accounted_;
   std::set<std::string> replaced_;
   std::set<std::string> templates_;
-  std::set<std::string> charts_;          // as the user would write them
-  std::set<std::string> kustomizations_;  // unbuilt ones that change or add objects
-  std::vector<std::string> releases_;     // unchecked ones, with location and reason
-  std::map<Gap, std::string> examples_;   // the first of those in each class
+  std::set<std::string> charts_;                    // as the user would write them
+  std::set<std::string> kustomizations_;            // unbuilt ones that change or add objects
+  std::map<std::string, std::string> downloading_;  // unbuilt for that: absolute directory, reason
+  std::vector<std::string> releases_;               // unchecked ones, with location and reason
+  std::map<Gap, std::string> examples_;             // the first of those in each class
   std::vector<std::string> unselected_;
   std::vector<std::string> changed_bases_;
   std::vector<std::string> partly_rendered_;

@@ -40,10 +40,12 @@ enum class Gap : std::uint8_t {
   kTemplate,
   kRemoteChart,
   kRelease,  // for any other reason
+  kBase,
+  kChartValues,
 };
-inline constexpr std::array<std::string_view, 8> kGapNames = {
-    "missing-schemas", "missing-rules", "encrypted",     "variables",
-    "kustomizations",  "templates",     "remote-charts", "releases"};
+inline constexpr std::array<std::string_view, 10> kGapNames = {
+    "missing-schemas", "missing-rules", "encrypted", "variables", "kustomizations",
+    "templates",       "remote-charts", "releases",  "bases",     "chart-values"};
 
 class InputRecord {
  public:

@@ -131,16 +131,10 @@ base::Result<std::vector<RenderedText>> RenderKustomization(const std::string& f
   }
   if (!text.ok()) {
     base::Error error = RenderError(text.TakeError(), folder, "kubectl or kustomize");
-    for (const auto& [symptom, flag] :
-         {std::pair{"specify --enable-helm", "--enable-helm"},
-          std::pair{"is not in or below", "--load-restrictor=LoadRestrictionsNone"}}) {
-      if (error.message.find(symptom) != std::string::npos)
-        error.hint = std::string("if you trust the repository, pass --kustomize-flag=") + flag;
-    }
-    // The rest of that message is the chart's whole configuration.
-    if (error.hint.ends_with("--enable-helm"))
-      error.message =
-          "its helmCharts need Kustomize's HelmChartInflationGenerator, which is turned off";
+    if (error.message.find("is not in or below") != std::string::npos)
+      error.hint =
+          "if you trust the repository, pass "
+          "--kustomize-flag=--load-restrictor=LoadRestrictionsNone";
     return error;
   }
   return std::vector<RenderedText>{{folder + std::string(kRenderedMark), std::move(text).value()}};

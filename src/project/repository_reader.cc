@@ -40,12 +40,20 @@ bool MayRedirectChildren(const input::Document& release, std::span<const Outside
                              });
 }
 
+std::set<std::string> RenderedSources(const std::vector<input::InputFile>& files) {
+  std::set<std::string> sources;
+  for (const input::InputFile& file : files) {
+    if (IsRendered(file.path)) sources.insert(SourcePath(file.path));
+  }
+  return sources;
+}
+
 }  // namespace
 
 RepositoryReader::RepositoryReader(const SearchOptions& options)
     : options_(options),
       filter_(options),
-      found_(options.render, options.validates),
+      found_(options),
       index_(options),
       variables_(index_, options.flux_variables),
       repairs_(index_, options.render),
@@ -71,6 +79,7 @@ std::vector<input::InputFile> RepositoryReader::Expand(std::span<const std::stri
     for (const std::string& directory : found_.Kustomizations())
       repairs_.AddKustomization(directory, found_.IsReplaced(directory));
     RecordHidden(paths, files);
+    RecordChangedBases(sorted, files);
     if (options_.validates) ReportObstacles(problems);
   }
   for (const input::InputFile& file : files) found_.record().Expect(use, file.path);
@@ -157,16 +166,20 @@ void RepositoryReader::ReportObstacles(input::Diagnostics& problems) {
   }
 }
 
-void RepositoryReader::NotePartialRendering(const FoundFiles::Sorted& sorted,
-                                            const ReleaseRenderer::Output& output) {
-  std::set<std::string> rendered;
-  for (const input::InputFile& file : output.files) {
-    if (IsRendered(file.path)) rendered.insert(SourcePath(file.path));
-  }
+// People also apply a base itself, unless the repository's releases say how it is deployed.
+void RepositoryReader::RecordChangedBases(const FoundFiles::Sorted& sorted,
+                                          const std::vector<input::InputFile>& files) {
+  if (sorted.bases.empty()) return;
+  const std::set<std::string> rendered = RenderedSources(files);
   for (const std::string& base : sorted.bases) {
-    if (!found_.IsAccountedFor(base) && !rendered.contains(base))
+    if (!found_.IsAccountedFor(base) && !rendered.contains(base) && !repairs_.Map().Deploys(base))
       found_.AddChangedBase(ShownPath(base));
   }
+}
+
+void RepositoryReader::RecordPartlyRenderedCharts(const ReleaseRenderer::Output& output) {
+  if (output.charts_without_release.empty()) return;
+  const std::set<std::string> rendered = RenderedSources(output.files);
   for (const std::string& chart : output.charts_without_release) {
     const std::string unused = UnusedPartsOf(chart, rendered, options_.helm_values.empty());
     if (!unused.empty()) found_.AddPartlyRenderedChart(chart, unused);
@@ -179,7 +192,7 @@ void RepositoryReader::Render(const FoundFiles::Sorted& sorted, const std::set<s
   if (files.empty() && sorted.kustomizations.empty() && sorted.charts.empty()) return;
   ReleaseRenderer::Output output =
       ReleaseRenderer(options_, index_, variables_, context_).Run(std::move(files), sorted, edited);
-  if (use == InputUse::kResources) NotePartialRendering(sorted, output);
+  if (use == InputUse::kResources) RecordPartlyRenderedCharts(output);
   files = std::move(output.files);
   for (const std::string& path : output.replaced)
     found_.record().Add(use, path, InputState::kSkipped,

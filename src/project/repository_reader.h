@@ -66,8 +66,9 @@ class RepositoryReader {
   void ReportMissing(const FoundFiles::Sorted& sorted, input::Diagnostics& problems);
   void RecordHidden(std::span<const std::string> paths, const std::vector<input::InputFile>& files);
   void ReportObstacles(input::Diagnostics& problems);
-  void NotePartialRendering(const FoundFiles::Sorted& sorted,
-                            const ReleaseRenderer::Output& output);
+  void RecordChangedBases(const FoundFiles::Sorted& sorted,
+                          const std::vector<input::InputFile>& files);
+  void RecordPartlyRenderedCharts(const ReleaseRenderer::Output& output);
   std::string WhyUnchecked(const input::Document& release, const ReleasePlan& plan);
 
   SearchOptions options_;

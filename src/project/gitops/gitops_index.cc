@@ -2,7 +2,9 @@
 
 #include <algorithm>
 #include <array>
+#include <cstring>
 #include <filesystem>
+#include <initializer_list>
 #include <map>
 #include <optional>
 #include <set>
@@ -38,11 +40,13 @@ bool ProvideSameData(const doc::Value& a, const doc::Value& b) {
 }
 
 // It reads the file in pieces, because most files do not have the word.
-bool FileHasWord(const input::InputFile& file, std::string_view word) {
+bool FileHasWord(const input::InputFile& file, std::initializer_list<std::string_view> words) {
   input::TextWindow window;
   for (bool is_open = window.Open(file).ok(); is_open; is_open = window.ReadMore().ok()) {
     const std::string_view text = window.lines();
-    if (text.find(word) != std::string_view::npos) return true;
+    for (const std::string_view word : words) {
+      if (::memmem(text.data(), text.size(), word.data(), word.size()) != nullptr) return true;
+    }
     if (window.at_end()) break;
     window.Consume(text.size());
   }
@@ -153,7 +157,7 @@ bool GitOpsIndex::IsInChart(const std::string& file) {
 void GitOpsIndex::ReadObjects(const input::InputFile& file, std::string_view kind, bool is_input,
                               std::vector<Object>& objects) {
   if (file.size > kLargestIndexedFile) return;
-  if (!kind.empty() && !FileHasWord(file, kind)) return;
+  if (!kind.empty() && !FileHasWord(file, {kind})) return;
   input::InputFile named = file;
   if (!is_input) named.path = ShownPath(file.path);
   input::DocumentStream stream({named}, {.arena = &arena_});
@@ -178,13 +182,24 @@ const std::vector<GitOpsIndex::Object>& GitOpsIndex::OutsideObjects(const std::s
   return known->second;
 }
 
+bool GitOpsIndex::MayHoldGitOps(const input::InputFile& file) {
+  // A rendered text may change under its name.
+  if (file.text) return true;
+  const auto [known, is_new] = mentions_gitops_.try_emplace(file.path);
+  if (is_new)
+    known->second =
+        file.size <= kLargestIndexedFile && FileHasWord(file, {"fluxcd.", "argoproj.io"});
+  return known->second;
+}
+
 const std::vector<GitOpsIndex::Object>& GitOpsIndex::OfKind(std::string_view kind) {
   const auto [known, is_new] = kinds_.try_emplace(std::string(kind));
   std::vector<Object>& objects = known->second;
   if (!is_new) return objects;
   std::set<std::string_view> read;
   for (const input::InputFile& file : inputs_) {
-    if (read.insert(file.path).second) ReadObjects(file, kind, true, objects);
+    if (read.insert(file.path).second && (IsDataKind(kind) || MayHoldGitOps(file)))
+      ReadObjects(file, kind, true, objects);
   }
   std::set<std::string> paths;  // lookup data is both an input and outside
   for (const Object& object : objects) paths.insert(object.path);

@@ -46,8 +46,7 @@ class GitOpsIndex {
     bool is_input;
   };
 
-  explicit GitOpsIndex(const SearchOptions& options)
-      : files_(options), fetches_charts_(options.fetch_charts) {}
+  explicit GitOpsIndex(const SearchOptions& options) : files_(options), options_(options) {}
 
   // Command-line arguments with policies or resources. The rest of a repository is outside.
   void AddArguments(std::span<const std::string> arguments);
@@ -84,7 +83,7 @@ class GitOpsIndex {
   // Whether the file at an absolute path is a Helm template.
   bool IsInChart(const std::string& file);
 
-  bool fetches_charts() const { return fetches_charts_; }
+  const SearchOptions& options() const { return options_; }
   RepositoryFiles& files() { return files_; }
   Neighbours& neighbours() { return neighbours_; }
 
@@ -99,11 +98,12 @@ class GitOpsIndex {
   void ResolveInputs();
   void ReadObjects(const input::InputFile& file, std::string_view kind, bool is_input,
                    std::vector<Object>& objects);
+  bool MayHoldGitOps(const input::InputFile& file);
   void LoadPatches(const std::string& repository, OutsidePatches& patches);
   bool IsRemoteOf(const std::string& repository, std::string_view url);
 
   RepositoryFiles files_;
-  bool fetches_charts_;
+  SearchOptions options_;
   Neighbours neighbours_;
   base::Arena arena_;
   std::vector<input::InputFile> inputs_;
@@ -111,6 +111,7 @@ class GitOpsIndex {
   std::set<std::string> directories_;  // of the inputs, absolute, with a trailing slash
   std::set<std::string> repositories_;
   std::set<std::string> with_errors_;
+  std::map<std::string, bool> mentions_gitops_;       // by input
   std::map<std::string, Place, std::less<>> places_;  // by input
   std::map<std::string, std::string> remotes_;        // by repository
   std::map<std::string, std::vector<Object>, std::less<>> kinds_;

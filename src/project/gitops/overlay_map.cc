@@ -11,6 +11,7 @@
 #include "base/text.h"
 #include "doc/edit.h"
 #include "json/json.h"
+#include "project/downloads.h"
 #include "project/gitops/overlay.h"
 #include "project/gitops/release_fields.h"
 #include "project/gitops/release_sources.h"
@@ -114,8 +115,10 @@ void OverlayMap::AddRelease(const GitOpsIndex::Object& release, const Value& pat
   const Value spec = MergeValues(FieldAt(patched.root, {"spec"}), patch, arena_);
   patched.root = doc::WithEntry(arena_, patched.root, "spec", spec);
   if (!added_.insert(release.path + '\n' + json::ToString(patched.root)).second) return;
-  for (const auto& [directory, edits] : EditsOf(patched, index_))
-    Add(release.path, directory, yaml::Parse(edits, arena_).value_or(Value::Null()), is_built);
+  for (const auto& [directory, edits] : EditsOf(patched, index_)) {
+    Add(release.path, directory, yaml::Parse(edits, arena_).value_or(Value::Null()),
+        is_built && ForbiddenDownload(directory, edits, index_.options()).empty());
+  }
   if (patched.kind != "Kustomization") {
     const bool is_server_side = json::ToString(FieldAt(spec, {"syncPolicy", "syncOptions"}))
                                     .find("\"ServerSideApply=true\"") != std::string::npos;

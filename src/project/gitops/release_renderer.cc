@@ -15,6 +15,7 @@
 #include "input/document_stream.h"
 #include "input/source_names.h"
 #include "json/json.h"
+#include "project/downloads.h"
 #include "project/file_kind.h"
 #include "project/gitops/load_restrictions.h"
 #include "project/gitops/overlay.h"
@@ -62,10 +63,16 @@ base::Result<std::string> MergeValuesFiles(const std::vector<std::string>& files
 base::Result<std::vector<RenderedText>> RenderWithDependencies(
     const ReleasePlan::Chart& chart, const std::optional<std::string>& defaults,
     const std::string& shown, ChartStore& store) {
+  const auto render = [&](const std::string& directory) {
+    HelmOptions options = chart.options;
+    if (!store.fetches() && HasRemoteValuesSchema(directory))
+      options.flags.emplace_back("--skip-schema-validation");
+    return RenderChart(directory, options, shown);
+  };
   TemporaryDirectory scratch;
   auto directory = store.Prepare(chart.directory, defaults, scratch);
   if (directory.ok()) {
-    auto texts = RenderChart(*directory, chart.options, shown);
+    auto texts = render(*directory);
     if (texts.ok() || texts.error().code != base::ErrorCode::kIo) return texts;
     return base::Error(base::ErrorCode::kRefused, texts.error().message);
   }
@@ -74,7 +81,7 @@ base::Result<std::vector<RenderedText>> RenderWithDependencies(
   TemporaryDirectory other;
   PC_ASSIGN(const std::string copy,
             store.Prepare(chart.directory, defaults, other, /*stands_in=*/true));
-  auto texts = RenderChart(copy, chart.options, shown);
+  auto texts = render(copy);
   const auto is_stand_in = [](const RenderedText& part) {
     return part.text.find(ChartStore::kStandInMark) != std::string::npos;
   };

@@ -12,6 +12,7 @@
 #include "functions/crypto.h"
 #include "input/document_stream.h"
 #include "json/json.h"
+#include "project/downloads.h"
 #include "project/found_files.h"
 #include "project/gitops/argo_source.h"
 #include "project/gitops/flux_values.h"
@@ -103,10 +104,25 @@ class ReleasePlanner {
     } else {
       for (const Value& source : ArgoSources(spec_)) AddArgoSource(source);
     }
+    if (index_.options().render) DropDownloads();
     return std::move(plan_);
   }
 
  private:
+  void DropDownloads() {
+    const auto is_forbidden = [this](const std::string& directory, const std::string& edits) {
+      std::string reason = ForbiddenDownload(directory, edits, index_.options());
+      return !reason.empty() && !Unchecked(std::move(reason));
+    };
+    std::erase_if(plan_.paths, [&](const ReleasePlan::Path& path) {
+      return is_forbidden(path.source, path.edits);
+    });
+    for (ReleasePlan::Chart& chart : plan_.charts) {
+      std::erase_if(chart.post_renderers,
+                    [&](const std::string& edits) { return is_forbidden({}, edits); });
+    }
+  }
+
   bool Unchecked(std::string reason) {
     if (plan_.unchecked.empty()) plan_.unchecked = std::move(reason);
     return false;
@@ -133,7 +149,7 @@ class ReleasePlanner {
 
   // Whether a remote chart is to be planned. `can_fetch`: it is in a chart repository or registry.
   bool Fetches(bool can_fetch) {
-    if (can_fetch && index_.fetches_charts()) return true;
+    if (can_fetch && index_.options().fetch_charts) return true;
     plan_.has_remote_chart = true;
     plan_.can_fetch = plan_.can_fetch || can_fetch;
     return false;
