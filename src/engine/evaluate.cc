@@ -74,7 +74,8 @@ class Run {
       states.push_back(member.set->mutates() ? member.set->NewMutationState() : nullptr);
     }
     bool again = true;
-    for (int pass = 0; pass < (options_.reinvoke ? 2 : 1) && again; ++pass) {
+    for (int pass = options_.is_reinvoked ? 1 : 0; pass < (options_.reinvoke ? 2 : 1) && again;
+         ++pass) {
       again = false;
       for (std::size_t i = 0; i < set_.families().size(); ++i) {
         const PolicySet::Member& member = set_.families()[i];

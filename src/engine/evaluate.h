@@ -89,6 +89,8 @@ struct Options {
   const schema::TypeTable* types = nullptr;
   // Whether mutations that ask for it run a second time. False when the caller reinvokes them.
   bool reinvoke = true;
+  // Mutations have had their first run, in another call.
+  bool is_reinvoked = false;
   // An evaluation error never denies under failurePolicy Ignore, also where it does in Kyverno.
   bool ignore_errors = false;
   // The caller may admit the Pods of the ReplicaSet controller without evaluating them.

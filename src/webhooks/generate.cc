@@ -63,9 +63,10 @@ struct HookPart {
   bool fails_open = false;
   bool reinvoke = false;
   std::map<std::string_view, std::string> conditions;  // by name
+  bool again = false;                                  // see Route
 };
 
-// Parts that exclude each other.
+// Parts that exclude each other, except that one with `again` follows the one that it repeats.
 std::vector<HookPart> PartsOf(const HookPlan& plan) {
   std::vector<HookPart> out = {{plan.fails_open, plan.reinvoke, {}}};
   unsigned named = 0;
@@ -76,15 +77,17 @@ std::vector<HookPart> PartsOf(const HookPlan& plan) {
   if (guards_policies) skipped |= kPolicyChanges;
   if (skipped != 0)
     out[0].conditions["portcullis/not-protected"] = "!(" + ProtectedCondition(skipped) + ")";
-  if (!plan.no_reinvoke_in.empty()) {
+  if (!plan.again_in.empty()) {
     std::string inside = "has(request.namespace) && request.namespace in [";
-    for (const std::string& ns : plan.no_reinvoke_in) inside += "'" + ns + "',";
+    for (const std::string& ns : plan.again_in) inside += "'" + ns + "',";
     inside.back() = ']';
     out.push_back(out[0]);
     out[0].conditions["portcullis/other-namespaces"] = "!(" + inside + ")";
     out[1].conditions["portcullis/tenant-namespaces"] = inside;
     out[1].reinvoke = false;
   }
+  if (plan.again || (!plan.again_in.empty() && plan.is_classic()))
+    out.push_back({plan.fails_open, true, out.back().conditions, true});
   if (guards_policies)
     out.push_back(
         {true, false, {{"portcullis/policy-changes", ProtectedCondition(kPolicyChanges)}}});
@@ -92,15 +95,17 @@ std::vector<HookPart> PartsOf(const HookPlan& plan) {
 }
 
 // `siblings` are all webhooks of the configuration.
-std::string PathOf(const HookPlan& plan, bool fails_open,
+std::string PathOf(const HookPlan& plan, const HookPart& own,
                    std::span<const HookPlan* const> siblings) {
+  const bool fails_open = own.fails_open;
   const std::string kind = go::ToLower(plan.policies.front()->policy->kind);
-  const Route route{plan.revision,
+  // By the revision, a release that knows no second run would find the policies, and repeat them.
+  const Route route{own.again ? std::string_view("0") : plan.revision,
                     plan.mutating    ? std::string_view(kind)
                     : plan.records() ? kRecordingKind
                                      : "any",
-                    plan.once};
-  bool needs_route = route.is_pinned() || route.once;
+                    plan.once, own.again};
+  bool needs_route = route.is_pinned() || route.once || route.again;
   std::set<std::string> names;
   for (const PolicyNeed* need : plan.policies) {
     const std::string& name = need->policy->name;
@@ -144,7 +149,7 @@ class Generator {
       const Value rules = MergedRules(plan->rules, types_, mutating, arena_);
       if (rules.size() == 0) continue;
       for (const HookPart& part : PartsOf(*plan)) {
-        hooks.push_back(HookOf(*plan, part, rules, PathOf(*plan, part.fails_open, plans)));
+        hooks.push_back(HookOf(*plan, part, rules, PathOf(*plan, part, plans)));
       }
     }
     if (!mutating && target_.checks_policies) hooks.push_back(PolicyCheck());
@@ -176,7 +181,7 @@ class Generator {
     return doc::MakeMap(arena_, entries);
   }
 
-  std::string UniqueName(const HookPlan& plan) {
+  std::string UniqueName(const HookPlan& plan, const HookPart& part) {
     std::string name = std::string(plan.mutating    ? "mutate"
                                    : plan.records() ? "record"
                                                     : "validate") +
@@ -184,6 +189,7 @@ class Generator {
     if (!plan.key.empty()) name += "-" + ShortHash(plan.key);
     if (target_.kyverno_names)
       name = plan.records() ? "record." + KyvernoName(plan) : KyvernoName(plan);
+    if (part.again) name = "again." + name;
     const std::string plain = name;
     for (int number = 2; !names_.insert(name).second; ++number)
       name = plain + "-" + std::to_string(number);
@@ -199,7 +205,7 @@ class Generator {
   Value HookOf(const HookPlan& plan, const HookPart& part, const Value& rules,
                const std::string& path) {
     doc::MapBuilder out;
-    out.Set("name", Text(UniqueName(plan)));
+    out.Set("name", Text(UniqueName(plan, part)));
     out.Set("clientConfig", Client(path));
     out.Set("rules", rules);
     out.Set("matchPolicy", Value::String(plan.filter.exact ? "Exact" : "Equivalent"));

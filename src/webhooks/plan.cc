@@ -168,21 +168,21 @@ class Planner {
   std::vector<HookPlan> out_;
 };
 
-// The API server cannot tell our changes from those of other webhooks. A classic policy, which runs
-// once, gives up seeing the latter wherever one of our own webhooks follows it.
+// The API server cannot tell our changes from those of other webhooks. So wherever one of our own
+// webhooks follows that of a classic policy, only the rules that can be repeated run again.
 void LimitReinvocation(HookPlan& hook, std::span<const HookPlan> later) {
   bool everywhere = false;
   for (const HookPlan& other : later) {
     if (!MayOverlap(hook.rules, other.rules)) continue;
     everywhere = everywhere || other.tenants.empty();
     for (const std::string& ns : other.tenants) {
-      if (hook.tenants.empty() || hook.tenants.contains(ns)) hook.no_reinvoke_in.insert(ns);
+      if (hook.tenants.empty() || hook.tenants.contains(ns)) hook.again_in.insert(ns);
     }
   }
-  const bool is_classic = hook.policies.front()->policy->type->verb == policy::Verb::kRules;
-  if (!everywhere && hook.no_reinvoke_in.size() <= kMaxNamespacesInCondition) return;
-  hook.no_reinvoke_in.clear();
-  hook.reinvoke = hook.once = !is_classic;
+  if (!everywhere && hook.again_in.size() <= kMaxNamespacesInCondition) return;
+  hook.again_in.clear();
+  hook.again = hook.is_classic();
+  hook.reinvoke = hook.once = !hook.again;
 }
 
 // Independent of the API version in which a replica has read the document.

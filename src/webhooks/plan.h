@@ -8,7 +8,7 @@
 // - A filter that a webhook cannot have is left to the engine, which checks it anyway.
 // - Namespaced policies never share a webhook with cluster-wide ones. Only their rules reach the
 // configuration, and their share of its size is bounded.
-// - Mutating webhooks keep the engine's order, and do not make each other run again.
+// - Mutating webhooks keep the engine's order, and do not make each other repeat a mutation.
 //
 // Pure functions.
 
@@ -35,12 +35,15 @@ struct HookPlan {
   std::string key;  // what sets it apart from the plain webhook of its failurePolicy, if anything
 
   bool reinvoke = false;  // reinvocationPolicy: IfNeeded
-  // Except in these namespaces, where one of our own webhooks would trigger it.
-  std::set<std::string> no_reinvoke_in;
+  // Where one of our own webhooks would trigger that, a second webhook is reinvoked in its place
+  // (Route::again): everywhere, or in these namespaces.
+  bool again = false;
+  std::set<std::string> again_in;
   bool once = false;           // see Route
   std::string revision = "0";  // see Route
 
   bool records() const { return policies.front()->records; }
+  bool is_classic() const { return policies.front()->policy->type->verb == policy::Verb::kRules; }
 };
 
 struct PlanOptions {

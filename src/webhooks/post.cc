@@ -175,6 +175,7 @@ base::Result<engine::Answer> Ask(const engine::Snapshot& snapshot, const Endpoin
   options.rows = true;
   options.limits = posted.limits;
   options.reinvoke = !endpoint.route() || !endpoint.route()->once;
+  options.is_reinvoked = endpoint.route() && endpoint.route()->again;
   options.only = [&endpoint](const policy::PolicyInfo& policy) {
     return endpoint.Concerns(policy);
   };

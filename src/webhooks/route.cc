@@ -9,6 +9,8 @@
 
 namespace portcullis::webhooks {
 
+constexpr std::string_view kAgainPrefix = "again-";
+
 std::optional<Route> Route::Parse(std::string_view segment) {
   if (!segment.starts_with("route.") || std::ranges::count(segment, '.') != 3) return std::nullopt;
   const auto next = [&segment] {
@@ -18,6 +20,8 @@ std::optional<Route> Route::Parse(std::string_view segment) {
   Route out;
   out.revision = next();
   out.kind = next();
+  out.again = out.kind.starts_with(kAgainPrefix);
+  if (out.again) out.kind.remove_prefix(kAgainPrefix.size());
   const std::string_view mode = next();
   out.once = mode == "once";
   constexpr std::size_t kMaxRevision = 63;
@@ -27,8 +31,8 @@ std::optional<Route> Route::Parse(std::string_view segment) {
 }
 
 std::string Route::Segment() const {
-  return std::string("route.").append(revision).append(".").append(kind).append(once ? ".once"
-                                                                                     : ".full");
+  std::string out = std::string("route.").append(revision).append(".");
+  return out.append(again ? kAgainPrefix : "").append(kind).append(once ? ".once" : ".full");
 }
 
 bool Route::Selects(const policy::PolicyInfo& policy, std::string_view names) const {

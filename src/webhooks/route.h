@@ -22,6 +22,7 @@ struct Route {
   std::string_view revision = "0";
   std::string_view kind = "any";  // of the policies, in lower case
   bool once = false;              // the API server reinvokes this webhook, so the engine does not
+  bool again = false;  // only the second run of classic rules; KIND then starts with `again-`
 
   // Borrows from `segment`. Nullopt: it is the name of a policy.
   static std::optional<Route> Parse(std::string_view segment);

@@ -81,6 +81,20 @@ def appender(name, letter, choose):
     return mutating(name, f'[JSONPatch{{op: "replace", path: "/data/v", value: object.data.v + "{letter}"}}]', namespace, match, **failure)
 
 
+def test_classic_rules_see_later_mutations(site):
+    site.replica()
+    site.namespace("tenant")
+    copy = classic("copy", mutate={"patchStrategicMerge": {"data": {"seen": "{{ request.object.data.late || 'nothing' }}"}}})
+    append = classic("append", mutate={"patchStrategicMerge": {"data": {"v": "{{ request.object.data.v }}a"}}})
+    site.enact(copy, append)
+    for namespace in None, "tenant":
+        late = mutating("late", '[JSONPatch{op: "add", path: "/data/late", value: "this"}]', namespace)
+        site.enact(late)
+        stored = site.create(config_map("c", "tenant", v="x")).document.get("data")
+        check(f"after a {late['kind']}, and none is repeated", stored == {"v": "xa", "late": "this", "seen": "this"}, stored)
+        site.remove(late)
+
+
 def test_mutations_run_as_in_apply(site):
     site.replica()
     site.namespace("tenant")

@@ -4,6 +4,7 @@
 
 #include "apiserver/convert.h"
 #include "policy/kyverno/classic/answer.h"
+#include "policy/kyverno/classic/second_run.h"
 #include "policy/kyverno/common/controller_requests.h"
 
 namespace portcullis::policy::kyverno::classic {
@@ -75,15 +76,20 @@ bool ClassicSet::takes_part(Phase phase) const {
 
 bool ClassicSet::Mutate(std::span<const std::uint32_t> candidates, int pass,
                         MutationState* /*state*/, RequestContext& context, Verdict& verdict) const {
-  if (pass != 0 || context.request.object.is_null()) return false;
-  if (LacksNamespace(candidates, context, verdict)) return false;
+  if (context.request.object.is_null()) return false;
+  if (pass == 0 && LacksNamespace(candidates, context, verdict)) return false;
   const doc::Value before = context.request.object;
+  const Unobserved unobserved(context, pass > 0);
   const bool only_releases_pod = OnlyReleasesPod(before, context);
   Context variables(context);
   for (const std::uint32_t number : candidates) {
     const Policy& policy = *policies_[number];
     if (!policy.admission && context.purpose == Purpose::kAdmission) continue;
     context.StartPolicy(policy.info);
+    if (pass > 0) {
+      MutateAgain(policy, variables, context, verdict);
+      continue;
+    }
     RuleAnswers answers{base::ArenaAllocator<RuleAnswer>(context.arena)};
     PolicyRun(policy, variables, context).Evaluate(RuleKind::kMutate, answers);
     for (const RuleAnswer& answer : answers) {
@@ -95,7 +101,7 @@ bool ClassicSet::Mutate(std::span<const std::uint32_t> candidates, int pass,
   if (const doc::Value kept = WithoutBlockingChange(before, context);
       kept.bits() != context.request.object.bits())
     variables.ReplaceObject(kept);
-  if (Has(RuleKind::kVerifyImages)) VerifyImages(candidates, variables, context, verdict);
+  if (Has(RuleKind::kVerifyImages)) VerifyImages(candidates, pass, variables, context, verdict);
   // The API server reads what the webhook answers as it reads every object.
   if (context.defaulting && !doc::DataEqual(before, context.request.object)) {
     variables.ReplaceObject(apiserver::CompleteMutated(context.request.object, context.request.kind,
@@ -104,8 +110,8 @@ bool ClassicSet::Mutate(std::span<const std::uint32_t> candidates, int pass,
   return false;
 }
 
-void ClassicSet::VerifyImages(std::span<const std::uint32_t> candidates, Context& variables,
-                              RequestContext& context, Verdict& verdict) const {
+void ClassicSet::VerifyImages(std::span<const std::uint32_t> candidates, int pass,
+                              Context& variables, RequestContext& context, Verdict& verdict) const {
   WebhookAnswer webhook(context, verdict);
   for (const std::uint32_t number : candidates) {
     const Policy& policy = *policies_[number];
@@ -114,6 +120,7 @@ void ClassicSet::VerifyImages(std::span<const std::uint32_t> candidates, Context
     RuleAnswers answers{base::ArenaAllocator<RuleAnswer>(context.arena)};
     PolicyRun(policy, variables, context, Pass::kMutating)
         .Evaluate(RuleKind::kVerifyImages, answers);
+    if (pass > 0) continue;  // it only pins; the validating phase checks every image
     for (const RuleAnswer& answer : answers) {
       const Action action = ActionOf(policy, *answer.rule, context);
       AddRow(policy, answer, action, context.arena, verdict);

@@ -33,7 +33,7 @@ class ClassicSet final : public FamilySet {
 
  private:
   // Verifies the images of the object as all mutations left it, and writes their digests.
-  void VerifyImages(std::span<const std::uint32_t> candidates, Context& variables,
+  void VerifyImages(std::span<const std::uint32_t> candidates, int pass, Context& variables,
                     RequestContext& context, Verdict& verdict) const;
 
   // Refuses a request about a Namespace that does not exist if a policy selects by its labels.

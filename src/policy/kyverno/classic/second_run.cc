@@ -1,0 +1,40 @@
+#include "policy/kyverno/classic/second_run.h"
+
+#include <vector>
+
+#include "policy/kyverno/classic/answer.h"
+#include "policy/kyverno/classic/run.h"
+
+namespace portcullis::policy::kyverno::classic {
+
+void MutateAgain(const Policy& policy, Context& variables, RequestContext& context,
+                 Verdict& verdict) {
+  for (const auto& rule : policy.rules) {
+    if (rule->kind != RuleKind::kMutate) continue;
+    // With applyRules: One, the rules stand in for each other, so they run together.
+    const auto apply = [&](RuleAnswers& answers) {
+      const doc::Value given = context.request.object;
+      PolicyRun(policy, variables, context)
+          .Evaluate(RuleKind::kMutate, answers,
+                    [&](const Rule& other) { return policy.apply_one || &other == rule.get(); });
+      return !doc::DataEqual(given, context.request.object);
+    };
+    const doc::Value before = context.request.object;
+    RuleAnswers answers{base::ArenaAllocator<RuleAnswer>(context.arena)};
+    RuleAnswers repeated{base::ArenaAllocator<RuleAnswer>(context.arena)};
+    const bool changes = apply(answers);
+    if (changes && apply(repeated)) {
+      variables.ReplaceObject(before);
+    } else if (changes) {
+      for (const RuleAnswer& answer : answers) {
+        std::erase_if(verdict.rows, [&](const ResultRow& row) {
+          return row.policy == &policy.info && row.rule == answer.rule->name;
+        });
+        AddRow(policy, answer, policy.action, context.arena, verdict);
+      }
+    }
+    if (policy.apply_one) return;
+  }
+}
+
+}  // namespace portcullis::policy::kyverno::classic

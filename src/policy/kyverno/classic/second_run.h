@@ -1,0 +1,41 @@
+#ifndef PORTCULLIS_POLICY_KYVERNO_CLASSIC_SECOND_RUN_H_
+#define PORTCULLIS_POLICY_KYVERNO_CLASSIC_SECOND_RUN_H_
+
+// The second run of mutate rules, after a later mutation may have changed the object
+// (docs/server-guarantees.md, "Reinvocation"). Used by the thread of the request.
+
+#include "policy/common/family.h"
+#include "policy/kyverno/classic/policy.h"
+
+namespace portcullis::policy::kyverno::classic {
+
+// Applies each mutate rule of the policy, unless it would change its own result again. Never
+// denies.
+void MutateAgain(const Policy& policy, Context& variables, RequestContext& context,
+                 Verdict& verdict);
+
+// Keeps a second run out of traces and explanations, which already show the first.
+class Unobserved {
+ public:
+  Unobserved(RequestContext& context, bool hides)
+      : context_(context), observer_(context.observer), silences_(context.silences) {
+    if (!hides) return;
+    context.observer = nullptr;
+    context.silences = nullptr;
+  }
+  ~Unobserved() {
+    context_.observer = observer_;
+    context_.silences = silences_;
+  }
+  Unobserved(const Unobserved&) = delete;
+  Unobserved& operator=(const Unobserved&) = delete;
+
+ private:
+  RequestContext& context_;
+  ExpressionObserver* const observer_;
+  SilenceObserver* const silences_;
+};
+
+}  // namespace portcullis::policy::kyverno::classic
+
+#endif  // PORTCULLIS_POLICY_KYVERNO_CLASSIC_SECOND_RUN_H_
