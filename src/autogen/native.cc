@@ -38,6 +38,17 @@ bool HasName(const doc::Value& value, std::span<const std::string_view> names,
          });
 }
 
+// Whether a JSON Patch in the expression names a position in a list, as in `/spec/containers/-`.
+bool NamesListPosition(std::string_view expression) {
+  return std::ranges::any_of(Tokenize(expression), [&](const cel::Token& token) {
+    const std::string_view text = token.Text(expression);
+    const std::size_t slash = text.rfind('/');
+    if (slash == std::string_view::npos || text.size() < slash + 3) return false;
+    const std::string_view last = text.substr(slash + 1, text.size() - slash - 2);
+    return last == "-" || last.find_first_not_of("0123456789") == std::string_view::npos;
+  });
+}
+
 // One translation: of a policy, or of what it says about Pod controllers.
 // Behind a comment at the end of an expression nothing else may follow on its line.
 std::string Parenthesised(std::string_view expression) {
@@ -67,7 +78,14 @@ class Translation {
     const auto is_patch = [](const Note& note) {
       return note.path.find(".jsonPatch.") != std::string::npos;
     };
-    if (variant.group == Group::kDefaults && std::ranges::any_of(variant.notes, is_patch)) {
+    only_pods_ = std::ranges::any_of(variant.notes, [&](const Note& note) {
+      return is_patch(note) && NamesListPosition(note.before);
+    });
+    if (only_pods_) {
+      form_.warnings.emplace_back(
+          "only the Pods are mutated: on the template too, the JSON Patch would change a list "
+          "twice");
+    } else if (variant.group == Group::kDefaults && std::ranges::any_of(variant.notes, is_patch)) {
       form_.warnings.push_back(
           "the JSON Patch is applied to the Pod template and again to the Pod; unless that is "
           "harmless, set autogen.podControllers.controllers to []");
@@ -79,7 +97,7 @@ class Translation {
   NativeForm Run() {
     CheckKind();
     if (form_.refusals.empty()) CheckSpec();
-    if (!form_.refusals.empty()) return std::move(form_);
+    if (!form_.refusals.empty() || only_pods_) return std::move(form_);
     folded_ = FoldExceptions(policy_, exceptions_, /*controls=*/true);
     Append(form_.refusals, folded_.refusals);
     Append(form_.warnings, folded_.warnings);
@@ -386,6 +404,7 @@ class Translation {
   const doc::Value* spec_;
   std::string suffix_;  // of the names of rules for Pod controllers
   bool mutating_;
+  bool only_pods_ = false;  // this rule for Pod controllers is left out
   std::vector<SkipCondition> skips_;
   FoldedExceptions folded_;
   std::string images_;  // what stands for `exceptions.allowedImages` without variables

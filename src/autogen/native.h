@@ -19,7 +19,7 @@ namespace portcullis::autogen {
 struct NativeForm {
   // The kinds that it is about, as `Deployment, Job`; empty for the rule that the author wrote.
   std::string controllers;
-  std::vector<doc::Value> objects;    // policy and binding; empty if refused
+  std::vector<doc::Value> objects;    // policy and binding; empty if refused or left out
   std::vector<std::string> refusals;  // why there is no native form
   std::vector<std::string> warnings;  // what the native form lacks without deciding otherwise
 };

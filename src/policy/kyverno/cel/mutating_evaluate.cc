@@ -223,6 +223,32 @@ doc::Value AsItsPod(const doc::Value& workload, base::Arena& arena) {
   return doc::WithEntry(arena, workload, "metadata", metadata.Build(arena));
 }
 
+// The workload with the labels that its controller gives to the Pods, and not to the template.
+doc::Value WithPodLabels(const doc::Value& workload, autogen::Group group, base::Arena& arena) {
+  constexpr std::pair<std::string_view, std::string_view> kLabels[] = {
+      {"Deployment", "pod-template-hash"},
+      {"DaemonSet", "controller-revision-hash"},
+      {"DaemonSet", "pod-template-generation"},
+      {"StatefulSet", "controller-revision-hash"},
+      {"StatefulSet", "statefulset.kubernetes.io/pod-name"},
+      {"StatefulSet", "apps.kubernetes.io/pod-index"},
+      {"Job", "job-name"},
+      {"Job", "controller-uid"},
+      {"Job", "batch.kubernetes.io/job-name"},
+      {"Job", "batch.kubernetes.io/controller-uid"}};
+  const std::string_view own = workload.StringAt("kind");
+  const auto tokens = doc::ParsePointer(autogen::MovePointer("/metadata/labels", group));
+  const doc::Value* written = doc::LookupPointer(workload, *tokens);
+  doc::MapBuilder labels(written != nullptr && written->is_map() ? *written
+                                                                 : doc::Value::EmptyMap());
+  for (const auto& [kind, label] : kLabels) {
+    if (kind == (own == "CronJob" ? "Job" : own)) labels.Set(label, doc::Value::String("0"));
+  }
+  return doc::SetAt(arena, workload, doc::PointerToPath(workload, *tokens), labels.Build(arena),
+                    {.create_parents = true})
+      .value_or(workload);
+}
+
 // Whether a generated rule may keep what it has made of `before`. It must have changed only the
 // template, as it would change the Pod, and it must change nothing when it meets that Pod.
 bool SuitsTemplate(const MutatingPolicy& rule, const doc::Value& before, RequestContext& context) {
@@ -236,9 +262,16 @@ bool SuitsTemplate(const MutatingPolicy& rule, const doc::Value& before, Request
       return false;
   }
   const doc::Value spec = MapAt(after, "spec");
+  const auto labelled = [&](const doc::Value& object) {
+    return WithPodLabels(object, *rule.group, context.arena);
+  };
+  // A patch may replace all labels, so both sides get them afterwards.
+  const doc::Value of_pod =
+      doc::WithEntry(context.arena, after, "spec",
+                     TrySpec(rule, AsItsPod(labelled(before), context.arena), context));
   return doc::DataEqual(MapAt(before, "metadata"), MapAt(after, "metadata")) &&
          doc::DataEqual(TrySpec(rule, after, context), spec) &&
-         doc::DataEqual(TrySpec(rule, AsItsPod(before, context.arena), context), spec);
+         doc::DataEqual(labelled(of_pod), labelled(after));
 }
 
 }  // namespace
