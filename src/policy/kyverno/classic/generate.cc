@@ -241,6 +241,12 @@ class GenerateBody final : public RuleBody {
                                Generator& generator) {
     const variables::Rendered rendered = spec.Render(run.context, run.arena());
     if (!rendered.ok()) return run.Join({"variable substitution failed: ", rendered.error});
+    // Empty, they would stand for all namespaces, or for an object without content.
+    for (const auto& [part, field] : {std::pair{"cloneList", "namespace"}, {"clone", "name"}}) {
+      if (!MapAt(spec.document(), part).StringAt(field).empty() &&
+          MapAt(rendered.value, part).StringAt(field).empty())
+        return run.Join({part, ".", field, " is empty"});
+    }
     return generator.Make(rendered.value);
   }
 

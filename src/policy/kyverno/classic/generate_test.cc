@@ -81,6 +81,21 @@ TEST_F(GenerateRules, CopyListsOfObjects) {
   EXPECT_EQ(answer.find(R"("name":"b")"), std::string::npos) << answer;
 }
 
+TEST_F(GenerateRules, CopyNoListFromAnEmptyVariable) {
+  Given("secrets", "{apiVersion: v1, kind: Secret, metadata: {name: a, namespace: default}}");
+  const std::string answer = Answer(
+      "namespace: x, cloneList: {namespace: \"{{ request.object.metadata.labels.from || '' }}\", "
+      "kinds: [v1/Secret]}");
+  EXPECT_NE(answer.find("error: cloneList.namespace is empty"), std::string::npos) << answer;
+}
+
+TEST_F(GenerateRules, CopyNoObjectFromAnEmptyVariable) {
+  const std::string answer = Answer(
+      "apiVersion: v1, kind: Secret, name: a, namespace: x, clone: {namespace: default, name: "
+      "\"{{ request.object.metadata.labels.from || '' }}\"}");
+  EXPECT_NE(answer.find("error: clone.name is empty"), std::string::npos) << answer;
+}
+
 TEST_F(GenerateRules, GoThroughLists) {
   const std::string answer = Answer(
       "foreach: [{list: \"`[\\\"a\\\",\\\"b\\\"]`\", apiVersion: v1, kind: ConfigMap, name: "
