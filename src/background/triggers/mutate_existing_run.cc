@@ -36,6 +36,10 @@ class MutateExistingRun final : public RuleEvaluation {
     Value object = produced.object;
     PC_ASSIGN(const ResourcePtr resource,
               writer_.client.ResourceOf(object.StringAt("apiVersion"), object.StringAt("kind")));
+    // As in Kyverno, resource filters cover the targets of a MutatingPolicy, but not of a rule.
+    if (rule_.name.empty() && view_.filter != nullptr &&
+        view_.filter->ExemptsResource(RequestFor(*resource, object)))
+      return {};
     const Downstream target{ObjectRef::Of(resource, object),
                             std::string(MetadataField(object, "uid"))};
     if (!produced.is_unchanged && !mutated_.contains(target.uid)) {

@@ -160,6 +160,17 @@ def test_targets_are_paged(site, ns):
     check("triggers that do the same are not all run", values("all") == {"set"} and len(replica.proxy.calls) < 210, len(replica.proxy.calls))
 
 
+def test_filtered_targets_of_a_mutating_policy(site, ns):
+    site.put(thing("ConfigMap", "guarded", ns, data=V1), thing("ConfigMap", "open", ns, data=V1))
+    replica = start(site, "--resource-filters=[ConfigMap,*,guarded]")
+    site.enact(mutating("p", "[JSONPatch{op: 'add', path: '/data/v', value: '2'}]", ns, rules("serviceaccounts"),
+                        evaluation={"mutateExisting": {"enabled": True}}, targetMatchConstraints=rules()))
+    site.put(account("a", ns))
+    becomes("another target is changed", lambda: data_of(site, "open", ns), V2)
+    settle(replica)
+    check("the filtered one is not", data_of(site, "guarded", ns) == V1)
+
+
 def test_tenants_stay_in_their_namespace(site, ns):
     site.put(thing("ConfigMap", "foreign", "default", data=V1))
     policy = mutating("escape", "[JSONPatch{op: 'replace', path: '/metadata/namespace', value: 'default'}]", ns, rules("serviceaccounts"),
