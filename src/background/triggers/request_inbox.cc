@@ -140,6 +140,12 @@ base::Result<void> RequestInbox::Read(Environment& env, const PolicyView& view,
       env.Fail(Controller::kGenerate, "a dropped request for " + ref.Describe(), fate.error());
       ++env.counters(Controller::kGenerate).dropped;
     }
+    if (disposal == Disposal::kDiscard && *fate == Fate::kUndecided && !rules.empty() &&
+        request.operation == match::Operation::kCreate && ref.resource != nullptr) {
+      env.log.Write(telemetry::Level::kInfo,
+                    "a recorded request does not run: it was rejected, or its object is gone again",
+                    {{"object", ref.Describe()}});
+    }
     batch.decided.push_back(item->first);
     if (disposal != Disposal::kHandle) continue;
     for (const Value& id : doc::Items(record->entry, "excludedFrom")) {
