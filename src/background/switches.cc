@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "background/cluster/objects.h"
-#include "kube/lease.h"
 
 namespace portcullis::background {
 
@@ -18,6 +17,7 @@ Switches::Switches(Environment& env, std::function<void()> toggled, std::functio
       toggled_(std::move(toggled)),
       retry_(std::move(retry)),
       path_(SwitchesPath(env.ns, env.name)),
+      lease_(env.ns, env.name, {}),
       timer_(env.loop(), [this] { Read(); }) {
   env_.paused = true;
   Read();
@@ -36,7 +36,8 @@ void Switches::OnAnswer(const kube::ApiAnswer& answer) {
   // Neither an error nor the deletion of the Lease ends a pause.
   if (!answer.ok() && (is_known_ || !(answer.is_absent() || answer.status == 403))) return;
   const bool was_known = std::exchange(is_known_, true);
-  const bool pauses = answer.ok() && kube::PausesControllers(answer.object);
+  if (answer.ok()) lease_.See(answer.object, 0);
+  const bool pauses = lease_.is_paused();
   const bool has_toggled = env_.paused.exchange(pauses) != pauses;
   env_.shows_pause = pauses;
   if (was_known ? has_toggled : pauses) {

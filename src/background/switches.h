@@ -9,6 +9,7 @@
 #include <string_view>
 
 #include "background/environment.h"
+#include "kube/lease.h"
 
 namespace portcullis::background {
 
@@ -34,6 +35,7 @@ class Switches {
   const std::function<void()> toggled_;
   const std::function<void()> retry_;
   const std::string path_;
+  kube::Lease lease_;  // only read
   net::Timer timer_;
   kube::ApiClient::CallId call_ = 0;
   bool is_known_ = false;

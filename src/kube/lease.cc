@@ -40,6 +40,16 @@ bool IsSwitchedOff(const Value& lease, std::string_view annotation) {
   return !position.empty() && position != "on";
 }
 
+Value WithSwitchOff(const Value& lease, std::string_view annotation, base::Arena& arena) {
+  const Value* metadata = doc::Member(lease, "metadata");
+  if (metadata == nullptr) return lease;
+  const Value* old = doc::Member(*metadata, "annotations");
+  const Value annotations = doc::WithEntry(arena, old == nullptr ? Value::EmptyMap() : *old,
+                                           annotation, Value::String("off"));
+  return doc::WithEntry(arena, lease, "metadata",
+                        doc::WithEntry(arena, *metadata, "annotations", annotations));
+}
+
 }  // namespace
 
 bool PausesControllers(const Value& lease) { return IsSwitchedOff(lease, kControllersSwitch); }
@@ -48,8 +58,13 @@ Lease::Lease(std::string ns, std::string name, std::string identity)
     : namespace_(std::move(ns)), name_(std::move(name)), identity_(std::move(identity)) {}
 
 void Lease::See(const Value& lease, std::uint64_t now) {
-  is_off_ = IsSwitchedOff(lease, kSwitch);
-  is_paused_ = PausesControllers(lease);
+  const Value* metadata = doc::Member(lease, "metadata");
+  const std::string_view uid = metadata == nullptr ? "" : metadata->StringAt("uid");
+  const bool is_used = doc::LookupKeys(lease, {"spec", "renewTime"}) != nullptr;
+  if (is_used) used_uid_ = uid;
+  is_replaced_ = !is_used && !uid.empty() && uid == used_uid_;
+  is_off_ = (is_replaced_ && is_off_) || IsSwitchedOff(lease, kSwitch);
+  is_paused_ = (is_replaced_ && is_paused_) || PausesControllers(lease);
   std::string text = json::ToString(lease);
   if (text == text_) return;
   has_changed_ = exists();
@@ -70,7 +85,9 @@ bool Lease::IsHeld(std::uint64_t now) const { return !holder_.empty() && now < e
 std::string Lease::Written(const std::string& holder, std::int64_t seconds,
                            std::int64_t micros) const {
   base::Arena arena;
-  const Value found = exists() ? *json::Parse(text_, arena) : Value::EmptyMap();
+  Value found = exists() ? *json::Parse(text_, arena) : Value::EmptyMap();
+  if (is_replaced_ && is_off_) found = WithSwitchOff(found, kSwitch, arena);
+  if (is_replaced_ && is_paused_) found = WithSwitchOff(found, kControllersSwitch, arena);
   const Value* old = doc::Member(found, "spec");
   doc::MapBuilder spec(old == nullptr ? Value::EmptyMap() : *old);
   const std::string time = MicroTime(micros);
@@ -105,14 +122,7 @@ std::string Lease::GivenBack(std::int64_t micros) const { return Written("", 1, 
 
 std::string Lease::SwitchedOff() const {
   base::Arena arena;
-  const Value found = *json::Parse(text_, arena);
-  const Value* metadata = doc::Member(found, "metadata");
-  if (metadata == nullptr) return text_;
-  const Value* old = doc::Member(*metadata, "annotations");
-  const Value annotations = doc::WithEntry(arena, old == nullptr ? Value::EmptyMap() : *old,
-                                           kSwitch, Value::String("off"));
-  return json::ToString(doc::WithEntry(
-      arena, found, "metadata", doc::WithEntry(arena, *metadata, "annotations", annotations)));
+  return json::ToString(WithSwitchOff(*json::Parse(text_, arena), kSwitch, arena));
 }
 
 }  // namespace portcullis::kube

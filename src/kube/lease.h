@@ -41,7 +41,8 @@ class Lease {
   bool IsKept(std::uint64_t now) const { return IsHeld(now) && has_changed_; }
   // Whether this one may write its name into it.
   bool IsFree(std::uint64_t now) const { return is_mine() || !IsHeld(now); }
-  // Somebody has switched the webhooks off. That is still so when the Lease is gone.
+  // Somebody has switched the webhooks off. That is still so when the Lease is gone, and when a
+  // deployment tool has replaced it with an empty one; the next write then restores the switch.
   bool is_off() const { return is_off_; }
   // The same for the controllers.
   bool is_paused() const { return is_paused_; }
@@ -63,6 +64,8 @@ class Lease {
   std::string holder_;
   bool has_changed_ = false;  // since it was seen first
   std::uint64_t ends_ = 0;    // when nobody will have it, unless it is renewed
+  std::string used_uid_;      // of the last version that a replica had written
+  bool is_replaced_ = false;
   bool is_off_ = false;
   bool is_paused_ = false;
 };

@@ -84,7 +84,9 @@ void JournalWriter::Send(std::size_t shard, bool creates) {
   const std::string path = kube::CollectionPath("", "v1", "secrets", env_.ns);
   const Value metadata = MapOf(
       arena,
-      {{"name", name}, {"labels", MapOf(arena, {{"app.kubernetes.io/part-of", "portcullis"}})}});
+      {{"name", name},
+       {"labels", creates ? MapOf(arena, {{"app.kubernetes.io/part-of", "portcullis"}}) : Value()},
+       {"annotations", MapOf(arena, {{kJournalMark, "written"}})}});
   const auto finish = [this, shard, name](bool is_stored, const std::string& problem) {
     env_.complaints.Tell("write the Secret " + name, problem);
     // A failure is a lasting problem only while it recurs.
@@ -114,8 +116,7 @@ void JournalWriter::Send(std::size_t shard, bool creates) {
        .method = creates ? "POST" : "PATCH",
        .accept = kube::kMetadataOnly,
        .content_type = creates ? "application/json" : "application/merge-patch+json",
-       .body = json::ToString(
-           MapOf(arena, {{"metadata", creates ? metadata : Value()}, {"data", data.Build(arena)}})),
+       .body = json::ToString(MapOf(arena, {{"metadata", metadata}, {"data", data.Build(arena)}})),
        .silence = 5'000},
       on_answer);
 }

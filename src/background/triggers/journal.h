@@ -23,6 +23,9 @@ inline constexpr std::size_t kCheckpointShard = 0;
 inline constexpr std::array<std::size_t, 4> kOriginShards = {1, 2, 3, 6};
 inline constexpr std::array<std::size_t, 3> kRequestShards = {4, 5, 7};
 inline constexpr std::array<std::size_t, 2> kKeptShards = {8, 9};
+// Every write sets this annotation, so a Secret that is empty without it was replaced.
+inline constexpr std::string_view kJournalMark = "portcullis/journal";
+inline constexpr std::size_t kJournalShards = 10;
 // A little less than the 1 MiB of a Secret.
 inline constexpr std::size_t kJournalShardBytes = std::size_t{1000} << 10;
 
@@ -75,7 +78,7 @@ class JournalWriter {
   void Send(std::size_t shard, bool creates);
 
   Environment& env_;
-  std::array<Shard, 10> shards_;
+  std::array<Shard, kJournalShards> shards_;
   net::Timer recovery_;
 };
 

@@ -64,6 +64,28 @@ def test_pause(site, ns):
     becomes("the journal forgets it", lambda: keys(site, 8), [])
 
 
+def test_a_forced_upgrade_loses_nothing(site, ns):
+    """`helm upgrade --force` replaces each object with that of the chart."""
+    replica = start(site)
+    site.enact(generates("seen", ns, V1, {"operations": ["UPDATE"]}, synchronize=False))
+    site.put(account("a", ns))
+    pause(site, replica)
+    site.patch(account("a", ns), account("a", ns, n="1"))
+    becomes("the request waits", lambda: (len(keys(site, 8)), keys(site, 4, 5), "checkpoint" in keys(site, 0)), (1, [], True))
+    waiting, lease = keys(site, 8), thing("Lease", "portcullis", "portcullis", "coordination.k8s.io/v1")
+    for empty in journal(0), journal(8), lease:
+        site.kubectl("replace", "-f", "-", text=json.dumps(empty))
+    becomes("the journal is written back", lambda: (keys(site, 8), "checkpoint" in keys(site, 0)), (waiting, True))
+    becomes("and so is the pause", lambda: stored(site, lease)["metadata"].get("annotations"), {"portcullis/controllers": "off"})
+    check("nothing has run meanwhile", not data_of(site, "seen-a", ns))
+    stop(replica)
+    replica.start()
+    pause(site, replica, position="on")
+    becomes("the next leader runs the request", lambda: data_of(site, "seen-a", ns), V1)
+    settle(replica)
+    becomes("what is done does not come back", lambda: keys(site, 8), [])
+
+
 def test_a_pause_ends_the_retries_of_a_write(site, ns):
     replica = start(site)
     replica.proxy.retry_after = 3

@@ -1,0 +1,41 @@
+#ifndef PORTCULLIS_BACKGROUND_TRIGGERS_JOURNAL_GUARD_H_
+#define PORTCULLIS_BACKGROUND_TRIGGERS_JOURNAL_GUARD_H_
+
+// Writes the entries of a journal Secret back when a deployment tool replaces it with the chart's
+// empty one, as `helm upgrade --force` does. Runs in the leader. Thread of the loop only.
+
+#include <cstddef>
+#include <deque>
+#include <map>
+#include <string>
+
+#include "background/environment.h"
+#include "background/triggers/journal.h"
+#include "kube/informer.h"
+
+namespace portcullis::background {
+
+class JournalGuard {
+ public:
+  explicit JournalGuard(Environment& env);
+
+ private:
+  using Entries = std::map<std::string, std::string>;  // packed, by key
+  struct Copy {
+    std::string uid;
+    Entries entries;
+  };
+
+  Copy See(std::size_t shard, const doc::Value& secret, const Copy* before);
+  void WriteBack();
+
+  Environment& env_;
+  JournalWriter journal_;
+  std::map<std::size_t, Entries> lost_;  // by shard
+  net::Timer write_back_;
+  std::deque<kube::Informer<Copy>> shards_;
+};
+
+}  // namespace portcullis::background
+
+#endif  // PORTCULLIS_BACKGROUND_TRIGGERS_JOURNAL_GUARD_H_
