@@ -46,6 +46,7 @@ class Repository {
   base::Result<doc::Value> Parse(std::string_view text, std::string_view what);
   const ImageName& image() const { return image_; }
   const net::Guard& guard() const { return guard_; }
+  bool is_late() const { return budget_.is_late(); }
 
  private:
   struct Read {

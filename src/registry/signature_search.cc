@@ -62,6 +62,12 @@ class Searcher {
       return std::string();
     }
     if (unread_) return *unread_;
+    // The tags were readable, so this is no outage of the registry. Unlike kRefused, it is not
+    // cached.
+    if (!listing_failure_.empty())
+      return base::Error(base::ErrorCode::kForbidden,
+                         (documents_.empty() ? Refusal() + "; " : "") +
+                             "the referrers API fails: " + listing_failure_);
     if (!documents_.empty()) return "[" + documents_ + "]";
     return base::Error(base::ErrorCode::kRefused, Refusal());
   }
@@ -141,6 +147,10 @@ class Searcher {
     std::vector<doc::Value> descriptors;
     if (storage == Storage::kReferrersApi) {
       auto listed = repository_.GetReferrers(search_.digest);
+      if (!listed.ok() && listed.error().code == base::ErrorCode::kIo && !repository_.is_late()) {
+        listing_failure_ = listed.error().message;
+        return {};
+      }
       // Some registries without this API answer with 401 or 403.
       if (!listed.ok() && listed.error().code != base::ErrorCode::kIo &&
           listed.error().code != base::ErrorCode::kTooMany && !must_read_all_)
@@ -283,6 +293,7 @@ class Searcher {
   bool has_other_types_ = false;
   std::string documents_;              // separated by commas
   std::optional<base::Error> unread_;  // the first candidate that could not be judged
+  std::string listing_failure_;
   std::set<std::string> reasons_;
   std::string mismatch_;  // a valid signature of another identity
   std::set<std::string_view> visited_;
