@@ -4,6 +4,7 @@
 #include <charconv>
 #include <cstddef>
 #include <set>
+#include <utility>
 
 #include "base/join.h"
 #include "go/text.h"
@@ -165,17 +166,32 @@ std::string Kyverno::ConfigMapName() const {
   return std::string(admission().program().Variable("INIT_CONFIG", "kyverno"));
 }
 
+bool Kyverno::ProtectsManagedResources(Component component) const {
+  return ProgramOf(component).Switch("protectManagedResources", false,
+                                     "FLAG_PROTECT_MANAGED_RESOURCES");
+}
+
 std::string Kyverno::Release() const {
   return std::string(AnnotationOf(admission().object, kReleaseAnnotation));
 }
 
 std::string_view Kyverno::Synchronizer() const {
+  // By a part of the name of a label, annotation or field manager.
+  constexpr std::pair<std::string_view, std::string_view> kTools[] = {
+      {"argocd", "Argo CD"},
+      {".toolkit.fluxcd.io/name", "Flux"},
+      {"configmanagement.gke.io/", "Config Sync"},
+      {"configsync.gke.io/", "Config Sync"},
+      {"objectset.rio.cattle.io/", "Fleet"},
+      {"kapp.k14s.io/", "kapp"},
+      {"ownerReferences", "the owner of its Deployment"}};
   std::string_view out;
   // Argo CD may track by a label that Helm sets too, so its field manager counts as well.
   ForEachMember(MapAt(admission().object, "metadata"), [&](std::string_view key, const Value& one) {
     if (key == "manager" && one.is_string()) key = one.as_string();
-    if (key.starts_with("argocd")) out = "Argo CD";
-    if (key.ends_with(".toolkit.fluxcd.io/name")) out = "Flux";
+    for (const auto& [mark, tool] : kTools) {
+      if (Contains(key, mark)) out = tool;
+    }
   });
   return out;
 }

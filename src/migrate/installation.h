@@ -76,6 +76,7 @@ struct Kyverno {
   bool Uses(Component component) const { return (*this)[component] && (*this)[component]->is_used; }
   // The flags of a component; none if it is not used.
   Program ProgramOf(Component component) const;
+  bool ProtectsManagedResources(Component component) const;
 
   // The rest needs the admission controller.
   const Deployment& admission() const { return *(*this)[Component::kAdmission]; }
@@ -83,7 +84,7 @@ struct Kyverno {
   std::string ConfigMapName() const;
   // Empty: Helm did not install it.
   std::string Release() const;
-  // "Argo CD" or "Flux", if one of them would undo changes; otherwise empty.
+  // The tool that would undo changes, such as "Argo CD"; otherwise empty.
   std::string_view Synchronizer() const;
   // Whether the object came with Kyverno's chart or manifest. Users give their own ClusterRoles
   // Kyverno's labels too, but not its version and release.

@@ -50,6 +50,12 @@ bool AppendsBlindly(const Value& spec) {
 
 }  // namespace
 
+std::string Coverage::Describe() const {
+  return std::to_string(compared) + " of " + std::to_string(compared + uncompared) +
+         " results and " + std::to_string(compared_policies) + " of " + std::to_string(policies) +
+         " policies";
+}
+
 ObjectChecks::ObjectChecks(const Survey& survey, bool has_registry, Findings& findings)
     : survey_(survey),
       has_registry_(has_registry),
@@ -159,47 +165,97 @@ bool ObjectChecks::IsResultExpected(const ReportComparison::Difference& differen
     may_list->second =
         survey_.grants.Allows(Component::kReports, {"list", resource_->group, resource_->plural});
   constexpr std::int64_t kScanDelay = 300;
-  return may_list->second && background::IsStored(*difference.ours.begin(), survey_.tuning) &&
-         (difference.time > changed || background::NowSeconds() - changed > kScanDelay) &&
-         // Results for objects that admission never sees change no verdict.
-         !IsExempt(difference.object);
+  return may_list->second &&
+         (difference.time > changed || background::NowSeconds() - changed > kScanDelay);
+}
+
+void ObjectChecks::Count(const PolicyEntry& policy, bool is_compared) {
+  if (policy.info->type->family == policy::Family::kNative) return;
+  ++(is_compared ? coverage_.compared : coverage_.uncompared);
+  if (is_compared) compared_.insert(&policy);
 }
 
 bool ObjectChecks::Judge(const ReportComparison::Difference& difference) {
   const PolicyEntry* policy = difference.policy;
   if (policy == nullptr || difference.object.is_null() ||
-      policy->info->type->family == policy::Family::kNative ||
-      VerdictOf(difference.reported) == VerdictOf(difference.ours))
+      policy->info->type->family == policy::Family::kNative)
     return false;
-  const std::int64_t changed = std::max(ChangedAt(difference.object), LastChangeOf(*policy));
-  if (difference.reported.empty() && !IsResultExpected(difference, changed)) return false;
-  const std::string object = difference.subject.Describe();
-  if (!difference.reported.empty() && difference.time != 0 && difference.time < changed) {
-    findings_.Note("report-outdated", "Reports",
-                   "these have another result, but it is older than the object or its policy. Plan "
-                   "again after Kyverno's next scan",
-                   object);
+  // Results for objects that admission never sees change no verdict.
+  if (difference.reported.empty() &&
+      (!background::IsStored(*difference.ours.begin(), survey_.tuning) ||
+       IsExempt(difference.object)))
+    return false;
+  if (VerdictOf(difference.reported) == VerdictOf(difference.ours)) {
+    Count(*policy, !difference.reported.empty() && !difference.ours.empty());
     return false;
   }
-  const PolicyUses uses = UsesOf(survey_.DocumentOf(*policy));
-  if ((uses.images && !has_registry_) || (uses.http && difference.ours.contains("error"))) {
-    findings_.Note("not-compared", policy->Describe(),
-                   "its results were not compared, because they need --registry or --allow-http");
-    return false;
-  }
+  const bool differs = IsComparable(difference);
+  Count(*policy, differs);
+  if (!differs) return false;
   const std::string& rule = difference.check.rule;
   findings_.Attention("result-differs", policy->Describe() + (rule.empty() ? "" : ", rule " + rule),
                       "Kyverno reports " + OutcomesText(difference.reported) +
                           ", and Portcullis finds " + OutcomesText(difference.ours) +
                           "; scan --compare-reports shows the messages",
-                      object);
+                      difference.subject.Describe());
   return true;
 }
 
-void ObjectChecks::Finish() {
-  for (const auto& [policy, mutation] : mutations_) {
-    if (mutation.tries == 0 && AppendsBlindly(MapAt(survey_.DocumentOf(*policy), "spec")))
-      findings_.Attention("not-idempotent", policy->Describe(),
+bool ObjectChecks::IsComparable(const ReportComparison::Difference& difference) {
+  const PolicyEntry& policy = *difference.policy;
+  const std::int64_t changed = std::max(ChangedAt(difference.object), LastChangeOf(policy));
+  if (difference.reported.empty() && !IsResultExpected(difference, changed)) return false;
+  if (!difference.reported.empty() && difference.time != 0 && difference.time < changed) {
+    findings_.Note("report-outdated", "Reports",
+                   "these have another result, but it is older than the object or its policy. Plan "
+                   "again after Kyverno's next scan",
+                   difference.subject.Describe());
+    return false;
+  }
+  const PolicyUses uses = UsesOf(survey_.DocumentOf(policy));
+  if ((uses.images && !has_registry_) || (uses.http && difference.ours.contains("error"))) {
+    findings_.Note("not-compared", policy.Describe(),
+                   "its results were not compared, because they need --registry or --allow-http");
+    return false;
+  }
+  return true;
+}
+
+void ObjectChecks::TellCoverage(const ReportComparison& comparison) {
+  for (const PolicyEntry& policy : survey_.catalog().policies()) {
+    const bool checks =
+        policy.Has(policy::RuleType::kValidate) || policy.Has(policy::RuleType::kVerifyImages);
+    if (policy.info->type->family == policy::Family::kNative || comparison.IsHandedOver(policy) ||
+        !(checks || Needs(policy)))
+      continue;
+    ++coverage_.policies;
+    if (compared_.contains(&policy)) {
+      ++coverage_.compared_policies;
+    } else {
+      findings_.Note("not-compared", "Policies",
+                     "no result of these could be compared, so only observing shows whether they "
+                     "decide as in Kyverno",
+                     policy.Describe());
+    }
+  }
+  if (coverage_.compared >= coverage_.uncompared &&
+      2 * coverage_.compared_policies >= coverage_.policies)
+    return;
+  findings_.Attention(
+      "little-compared", "Reports",
+      "the comparison covers only " + coverage_.Describe() +
+          ", so it can miss other verdicts. Plan again after Kyverno's next background scan. If "
+          "its policies or settings allow none, observe for longer before the cut-over");
+}
+
+void ObjectChecks::Finish(const ReportComparison& comparison) {
+  TellCoverage(comparison);
+  for (const PolicyEntry& policy : survey_.catalog().policies()) {
+    const auto mutation = mutations_.find(&policy);
+    const bool is_untried = mutation != mutations_.end() && mutation->second.tries == 0;
+    if ((is_untried || policy.Has(policy::RuleType::kMutateExisting)) &&
+        AppendsBlindly(MapAt(survey_.DocumentOf(policy), "spec")))
+      findings_.Attention("not-idempotent", policy.Describe(),
                           "it appends to a list without a condition. " + std::string(kRepeated));
   }
 }

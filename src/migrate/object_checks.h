@@ -8,12 +8,24 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <span>
+#include <string>
 
 #include "migrate/differences.h"
 #include "migrate/report_comparison.h"
 
 namespace portcullis::migrate {
+
+// How much the comparison shows. It is about Kyverno's policies that check or change requests.
+struct Coverage {
+  std::size_t compared = 0;    // results that both engines have
+  std::size_t uncompared = 0;  // results that one lacks, or that are outdated or need the network
+  std::size_t policies = 0;
+  std::size_t compared_policies = 0;  // those with a compared result
+
+  std::string Describe() const;
+};
 
 class ObjectChecks {
  public:
@@ -27,9 +39,11 @@ class ObjectChecks {
                                std::span<const background::Finding> scanned);
   // Whether the engines really disagree. If so, it becomes a finding.
   bool Judge(const ReportComparison::Difference& difference);
-  void Finish();
+  void Agree(const background::PolicyEntry& policy) { Count(policy, true); }
+  void Finish(const ReportComparison& comparison);
 
   const Examples& examples() const { return examples_; }
+  const Coverage& coverage() const { return coverage_; }
 
  private:
   struct Mutation {
@@ -37,6 +51,8 @@ class ObjectChecks {
     bool repeats = false;
   };
 
+  void Count(const background::PolicyEntry& policy, bool is_compared);
+  void TellCoverage(const ReportComparison& comparison);
   // Whether admission never sees the current object.
   bool IsExempt(const Value& object);
   base::Result<void> CheckMutations(const background::ApiResource& resource, const Value& object);
@@ -44,6 +60,8 @@ class ObjectChecks {
   base::Result<Value> Mutate(const background::PolicyEntry& policy,
                              const background::ApiResource& resource, const Value& object,
                              base::Arena& arena);
+  // Whether two verdicts are about the same object and policy, with the same means.
+  bool IsComparable(const ReportComparison::Difference& difference);
   // Whether Kyverno would have a result for the object by now, if its rule applied.
   bool IsResultExpected(const ReportComparison::Difference& difference, std::int64_t changed);
   std::int64_t LastChangeOf(const background::PolicyEntry& policy);
@@ -59,6 +77,8 @@ class ObjectChecks {
   std::map<const background::PolicyEntry*, bool> is_example_final_;
   std::map<std::string, bool> may_list_;  // Kyverno's reports controller, by resource
   Examples examples_;
+  std::set<const background::PolicyEntry*> compared_;
+  Coverage coverage_;
 };
 
 }  // namespace portcullis::migrate

@@ -67,7 +67,26 @@ bool AddsToEachItem(const Value& item) {
   return adds;
 }
 
+bool HasAnchoredListWithoutMergeKey(const Value& map) {
+  constexpr std::string_view kUnmerged[] = {
+      "tolerations",      "envFrom",          "rules", "subjects", "tls", "paths",
+      "matchExpressions", "nodeSelectorTerms"};
+  return std::ranges::any_of(kUnmerged, [&](std::string_view list) {
+    return std::ranges::any_of(doc::Items(map, list),
+                               [](const Value& item) { return HasKeyStartingWith(item, "("); });
+  });
+}
+
 constexpr MemberDifference kMemberDifferences[] = {
+    {"",
+     [](std::string_view key, const Value& value) {
+       return PatchHas(key, value, HasAnchoredListWithoutMergeKey);
+     },
+     "the items of a list without a merge key that no anchor selects are now kept; Kyverno drops "
+     "them"},
+    {"", [](std::string_view, const Value& value) { return TextHas(value, "semver_compare("); },
+     "semver_compare is now an error for a version such as latest or 1.2; Kyverno takes it for "
+     "0.0.0"},
     {"",
      [](std::string_view key, const Value& value) {
        return PatchHas(key, value, HasSeveralAnchoredItems);
@@ -135,6 +154,12 @@ constexpr MemberDifference kMemberDifferences[] = {
      "it now exempts only its operations, which Kyverno ignores"},
 };
 
+bool MatchesResource(const PolicyEntry& policy, std::string_view plural) {
+  return std::ranges::any_of(policy.resources, [plural](const match::Rule& rule) {
+    return std::ranges::count(rule.resources, plural, &match::ResourcePattern::resource) != 0;
+  });
+}
+
 bool IsMissedByKyverno(const autogen::Note& note) {
   return note.outcome == autogen::Note::Outcome::kMoved &&
          (Contains(note.before, "object.?spec") || Contains(note.before, "object['spec']") ||
@@ -198,6 +223,11 @@ class PolicyChecker {
       findings_.Note("images", "Image policies",
                      "Portcullis also verifies image volumes, and unchanged images on most updates",
                      policy.Describe());
+    if (MatchesResource(policy, "pods") && MatchesResource(policy, "replicasets"))
+      findings_.Note("workloads", "Policies for Pods",
+                     "their rules for Pod controllers now skip owned ReplicaSets, and updates that "
+                     "only scale down, suspend or release a workload. Pods are still checked",
+                     policy.Describe());
     if (controllers::AsksForNativePolicy(document)) CheckNative(policy);
     if (policy.info->type->family != policy::Family::kKyvernoCel) return;
     base::Arena arena;
@@ -233,6 +263,10 @@ class PolicyChecker {
       Tell(policy.Describe(),
            "it asks for a native policy, which Kyverno does not generate and Portcullis will. "
            "Filters and excluded namespaces do not apply to native policies");
+    if (is_generated && policy.info->fails_open && policy.type != policy::RuleType::kMutate)
+      Tell(policy.Describe(),
+           "its native policy now has failurePolicy: Ignore too, so an error admits the request. "
+           "Kyverno generates it with Fail");
   }
 
   base::Result<void> CheckConfigMaps() {

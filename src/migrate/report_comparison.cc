@@ -112,7 +112,7 @@ bool ReportComparison::IsNoise(const Difference& difference) const {
   };
   // Kyverno stops reporting a policy once it has generated a native one from it.
   if (difference.reported.empty())
-    return is_skip(difference.ours) || handed_over_.contains(difference.policy);
+    return is_skip(difference.ours) || IsHandedOver(*difference.policy);
   // Neither engine applied the rule, or Portcullis applies it to the owner and the Pods instead.
   const std::string& rule = difference.check.rule;
   return difference.ours.empty() &&
@@ -128,6 +128,7 @@ void ReportComparison::Compare(const StoredReport& stored, const Value& object,
     std::set<std::string> ours;
     std::string_view message;
     std::int64_t time = 0;
+    const background::PolicyEntry* policy = nullptr;  // of ours
   };
   std::map<Check, Sides> checks;
   std::int64_t newest = 0;
@@ -144,10 +145,12 @@ void ReportComparison::Compare(const StoredReport& stored, const Value& object,
                            kind.has_rules ? finding.rule : ""}];
     sides.ours.emplace(policy::OutcomeName(finding.outcome));
     sides.message = finding.message;
+    sides.policy = finding.policy;
   }
   for (const auto& [check, sides] : checks) {
     if (sides.reported == sides.ours) {
       ++equal_;
+      if (options_.agrees) options_.agrees(*sides.policy);
       continue;
     }
     const background::PolicyEntry* policy = catalog_.FindReported(check.source, check.policy);

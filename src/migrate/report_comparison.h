@@ -47,6 +47,8 @@ class ReportComparison {
     std::function<bool(std::string_view, std::string_view)> selects;
     // Returns whether it counts; otherwise it is ignored.
     std::function<bool(const Difference&)> differs;
+    // Told of each equal result. Optional.
+    std::function<void(const background::PolicyEntry&)> agrees = {};
   };
 
   // `catalog` is borrowed.
@@ -60,6 +62,10 @@ class ReportComparison {
   void Finish();
 
   const controllers::Tuning& tuning() const { return options_.tuning; }
+  // Whether the API server enforces it, so that Kyverno has no results for it.
+  bool IsHandedOver(const background::PolicyEntry& policy) const {
+    return handed_over_.contains(&policy);
+  }
   std::size_t equal() const { return equal_; }
   std::size_t different() const { return different_; }
   std::size_t ignored() const { return ignored_; }

@@ -16,10 +16,23 @@ chart=${PORTCULLIS_CHART:-$chart}
 run() { echo "+ $*" >&2; command "$@"; }
 fail() { echo "error: $*" >&2; exit 1; }
 kubectl() { run kubectl ${kubeconfig:+"--kubeconfig=$kubeconfig"} ${context:+"--context=$context"} "$@"; }
-helm() { run helm ${kubeconfig:+"--kubeconfig=$kubeconfig"} ${context:+"--kube-context=$context"} "$@"; }
+helm() { check_cluster; run helm ${kubeconfig:+"--kubeconfig=$kubeconfig"} ${context:+"--kube-context=$context"} "$@"; }
 portcullis() { run "${PORTCULLIS:-portcullis}" "$@" ${kubeconfig:+"--kubeconfig=$kubeconfig"} ${context:+"--context=$context"}; }
 
-status() { portcullis migrate status --namespace "$namespace" --kyverno-namespace "$kyverno_namespace" "$@"; }
+check_cluster() {
+  local found
+  found=$(kubectl get namespace kube-system --output 'jsonpath={.metadata.uid}') || fail "cannot read the cluster"
+  [[ $found == "$cluster" ]] || fail "this plan is for another cluster; check the context of kubectl"
+}
+
+status() { portcullis migrate status --namespace "$namespace" --kyverno-namespace "$kyverno_namespace" --plan "$dir" "$@"; }
+# Whether Portcullis has controllers, also paused or stopping ones. No answer stops the script.
+has_controllers() {
+  local code=0
+  status --before start-kyverno-controllers > /dev/null || code=$?
+  ((code < 2)) || fail "cannot read the state of the migration"
+  ((code == 1))
+}
 # Both stop the script unless the step is safe. The second is for a state that the script has just asked for.
 require() { status --before "$1" --wait "${MIGRATE_TIMEOUT:-30s}"; }
 await() { status --before "$1" --wait "${MIGRATE_TIMEOUT:-10m}"; }
@@ -43,7 +56,7 @@ delete_journal() { kubectl --namespace "$namespace" delete secrets portcullis-jo
 observe() {
   require observe
   # The upgrade takes the journal away from Pods that still answer, and they would deny what they cannot record. So their webhooks go first.
-  if ! status --before start-kyverno-controllers > /dev/null; then
+  if has_controllers; then
     kubectl --namespace "$namespace" annotate lease portcullis portcullis/webhooks=off --overwrite
     kubectl wait validatingwebhookconfiguration/portcullis --for delete --timeout 20s || true
     kubectl delete validatingwebhookconfigurations,mutatingwebhookconfigurations portcullis --ignore-not-found
@@ -69,8 +82,10 @@ start_kyverno() {
 
 remove_guard() { kubectl delete --filename "$dir/guard.yaml" --ignore-not-found; }
 
-found=$(kubectl get namespace kube-system --output 'jsonpath={.metadata.uid}')
-[[ $found == "$cluster" ]] || fail "this plan is for another cluster; check the context of kubectl"
+# All three programs must use one cluster and user, also if somebody switches the context meanwhile.
+unset "${!HELM_KUBE@}"
+context=${context:-$(kubectl config current-context 2> /dev/null || true)}
+check_cluster
 )sh";
 
 constexpr std::string_view kObserveScript = R"sh(
@@ -86,15 +101,16 @@ constexpr std::string_view kCutOverScript = R"sh(
 require_no_sync
 switch_webhooks_on # an interrupted rollback may have left them off
 require enforce
-# While Portcullis observes, nobody notices if the API server cannot reach it.
-if [[ ${MIGRATE_SKIP_PROBE:-} != yes ]] && status --before observe > /dev/null; then
-  kubectl get --raw "/api/v1/namespaces/$namespace/services/https:portcullis:443/proxy/readyz" --request-timeout 20s > /dev/null ||
+if ! has_controllers; then
+  delete_journal
+  # While Portcullis observes, nobody notices if the API server cannot reach it.
+  [[ ${MIGRATE_SKIP_PROBE:-} == yes ]] ||
+    kubectl get --raw "/api/v1/namespaces/$namespace/services/https:portcullis:443/proxy/readyz" --request-timeout 20s > /dev/null ||
     fail "the API server cannot reach Portcullis; check firewalls and NetworkPolicies. If only its proxy is blocked, set MIGRATE_SKIP_PROBE=yes"
 fi
 
 # Portcullis enforces beside Kyverno. Its controllers are paused, and only collect triggers.
 if [[ -f $dir/rbac.yaml ]]; then kubectl apply --filename "$dir/rbac.yaml"; fi
-if status --before start-kyverno-controllers > /dev/null; then delete_journal; fi
 kubectl --namespace "$namespace" annotate lease portcullis portcullis/controllers=off --overwrite
 deploy --values "$dir/controllers.yaml" --set observe=false
 await stop-kyverno
@@ -124,7 +140,7 @@ status || true
 
 constexpr std::string_view kRollbackScript = R"sh(
 # Kyverno's admission controller generates native policies, so Portcullis stops that first. A failure must not hold up the rollback.
-if [[ $has_native_policies == yes ]] && ! status --before start-kyverno-controllers > /dev/null; then
+if [[ $has_native_policies == yes ]] && has_controllers; then
   helm upgrade portcullis "$chart" --namespace "$namespace" --reuse-values --set controllers.nativePolicies.enabled=false &&
     kubectl --namespace "$namespace" rollout status deployment/portcullis --timeout 2m || true
 fi
@@ -160,15 +176,22 @@ back_up
 # `helm uninstall` would delete the CRDs, and every policy and report with them. So Helm only forgets the release.
 kubectl annotate customresourcedefinitions "${definitions[@]}" helm.sh/resource-policy=keep --overwrite
 if [[ -n $release ]]; then
-  records=$(kubectl --namespace "$release_namespace" get secrets,configmaps --selector "owner=helm,name=$release" --output name)
-  if [[ -n $records ]]; then
-    metadata=$(helm get metadata "$release" --namespace "$release_namespace")
+  # Flux may keep the records in another namespace than the release's.
+  places=$(kubectl get secrets,configmaps --all-namespaces --selector "owner=helm,name=$release" \
+    --output 'jsonpath={range .items[*]}{.metadata.namespace}{"\n"}{end}' | sort -u)
+  for place in $places; do
+    metadata=$(helm get metadata "$release" --namespace "$place")
+    grep --quiet --line-regexp --fixed-strings "NAMESPACE: $release_namespace" <<< "$metadata" || continue
     if grep --quiet --line-regexp 'CHART: kyverno' <<< "$metadata"; then
-      kubectl --namespace "$release_namespace" delete secrets,configmaps --selector "owner=helm,name=$release"
+      kubectl --namespace "$place" delete secrets,configmaps --selector "owner=helm,name=$release"
     else
-      echo "warning: the release $release has more than Kyverno. Remove Kyverno from its chart and upgrade it; do not uninstall it" >&2
+      echo "warning: the release $release has more than Kyverno; do not uninstall it. Annotate the objects that the plan lists as kept" \
+        "with helm.sh/resource-policy=keep, remove Kyverno from the chart, and upgrade it" >&2
     fi
-  fi
+  done
+fi
+if [[ -n $synchronizer ]]; then
+  echo "warning: remove Kyverno from $synchronizer while that is suspended, and without deleting its resources" >&2
 fi
 
 )sh";
@@ -281,7 +304,7 @@ std::vector<PlanFile> PlanFiles(const Survey& survey, const ChartValues& values,
   const auto yaml_of = [](const Value& value) { return yaml::ToString(value); };
   const std::string notice =
       "# `portcullis migrate plan` overwrites this file. Put your own values into "
-      "my-values.yaml.\n";
+      "my-values.yaml.\n# A list there replaces the one here, so repeat its entries.\n";
   std::vector<PlanFile> out = {
       {"values.yaml", notice + yaml_of(values.values)},
       {"controllers.yaml", notice + yaml_of(values.controllers)},

@@ -4,8 +4,11 @@
 #include <string>
 #include <vector>
 
+#include "go/netip.h"
+#include "go/text.h"
 #include "migrate/differences.h"
 #include "migrate/policy_uses.h"
+#include "schema/names.h"
 
 namespace portcullis::migrate {
 namespace {
@@ -20,8 +23,8 @@ struct FlagDifference {
   std::string_view message;
 };
 constexpr FlagDifference kFlagDifferences[] = {
-    {Component::kAdmission, "protectManagedResources", "FLAG_PROTECT_MANAGED_RESOURCES", false,
-     "Portcullis does not deny changes of generated objects; write a policy for that"},
+    {Component::kAdmission, "enableDeferredLoading", "FLAG_ENABLE_DEFERRED_LOADING", true,
+     "Portcullis loads a context entry only when a rule reads it, so an unused one cannot fail"},
     {Component::kAdmission, "excludeBootstrapResources", "", false,
      "policies for Nodes and CertificateSigningRequests will be enforced, unless the ConfigMap "
      "filters those kinds"},
@@ -31,6 +34,57 @@ constexpr FlagDifference kFlagDifferences[] = {
     {Component::kReports, "backgroundScan", "", true,
      "the reports controller of Portcullis always scans existing objects"},
 };
+
+// Flags of the admission controller that Portcullis has no equivalent for, with Kyverno's defaults.
+struct ValueDifference {
+  std::string_view flag;
+  std::string_view variable;
+  std::string_view usual;
+  std::string_view message;
+};
+constexpr std::string_view kHostsInstead =
+    "allowHTTP alone decides which hosts policies may call; remove the others from values.yaml";
+constexpr ValueDifference kValueDifferences[] = {
+    {"webhookTimeout", "", "10",
+     "the webhooks of Portcullis wait 10 seconds; set timeoutSeconds in the policies that need "
+     "more"},
+    {"httpAllowlist", "FLAG_HTTP_ALLOWLIST", "", kHostsInstead},
+    {"httpBlocklist", "FLAG_HTTP_BLOCKLIST", "", kHostsInstead},
+};
+
+// Variables by which Kyverno's libraries choose whom to trust and how to log in.
+bool IsTrustVariable(std::string_view name) {
+  constexpr std::string_view kStarts[] = {"SIGSTORE_",    "COSIGN_", "SSL_CERT_", "DOCKER_CONFIG",
+                                          "GITHUB_TOKEN", "AWS_",    "AZURE_",    "GOOGLE_"};
+  return std::ranges::any_of(kStarts,
+                             [name](std::string_view start) { return name.starts_with(start); });
+}
+
+// Values that Kyverno ignores or never matches, and that Portcullis applies.
+void CheckIgnoredValues(const Survey& survey, Findings& findings) {
+  const Value data = MapAt(survey.config, "data");
+  const auto tell = [&](std::string key, std::string_view value) {
+    findings.Attention(
+        "setting", std::move(key),
+        "Kyverno ignores this value of its ConfigMap. Portcullis applies it, and can then "
+        "admit what Kyverno denies; correct or remove it",
+        std::string(value));
+  };
+  const std::string_view registry = data.StringAt("defaultRegistry");
+  const std::string host = go::ToLower(registry.substr(0, registry.find('/')));
+  if (!registry.empty() && (!schema::IsDns1123Subdomain(host) || go::ParseIpAddress(host).ok()))
+    tell("defaultRegistry", registry);
+  if (const std::string_view hooks = go::TrimSpace(data.StringAt("webhooks"));
+      hooks.starts_with('['))
+    tell("webhooks", hooks);
+  const std::string_view filters = data.StringAt("resourceFilters");
+  for (std::size_t open = filters.find('['); open != filters.npos;
+       open = filters.find('[', open + 1)) {
+    const std::string_view filter = filters.substr(open, filters.find(']', open) - open + 1);
+    if (filter.find_first_of(" \t\n") != filter.npos || std::ranges::count(filter, ',') != 2)
+      tell("resourceFilters", filter);
+  }
+}
 
 void CheckFlags(const Survey& survey, Findings& findings) {
   const Kyverno& kyverno = survey.kyverno;
@@ -47,7 +101,22 @@ void CheckFlags(const Survey& survey, Findings& findings) {
     if (kyverno.ProgramOf(one.component).Switch(one.flag, one.usual, one.variable) != one.usual)
       findings.Attention("setting", "--" + std::string(one.flag), std::string(one.message));
   }
-  for (const Value& mount : doc::Items(kyverno.admission().program().container(), "volumeMounts")) {
+  const Program admission = kyverno.admission().program();
+  for (const ValueDifference& one : kValueDifferences) {
+    if (admission.Flag(one.flag, admission.Variable(one.variable, one.usual)) != one.usual)
+      findings.Attention("setting", "--" + std::string(one.flag), std::string(one.message));
+  }
+  if (kyverno.ProtectsManagedResources(Component::kAdmission))
+    findings.Attention(
+        "setting", "--protectManagedResources",
+        "Portcullis does not deny changes of generated objects; write a policy for that");
+  for (const Value& variable : doc::Items(admission.container(), "env")) {
+    if (const std::string name(variable.StringAt("name")); IsTrustVariable(name))
+      findings.Attention("setting", name,
+                         "this variable of Kyverno is not carried over; put what it stands for "
+                         "into the values below registry, or into extraEnv");
+  }
+  for (const Value& mount : doc::Items(admission.container(), "volumeMounts")) {
     if (mount.StringAt("mountPath").starts_with("/etc/ssl"))
       findings.Attention("setting", "CA certificates",
                          "Kyverno has its own; put those of private registries and services into "
@@ -117,7 +186,7 @@ base::Result<void> CheckNamespaces(const Survey& survey, Findings& findings) {
     findings.Attention("namespace-enforced", "Namespace " + survey.kyverno.ns,
                        "policies apply there, so they could keep Kyverno from starting in a "
                        "rollback; add it to excludeNamespaces");
-  if (survey.client.resources()->Find("security.openshift.io", {}, "securitycontextconstraints"))
+  if (survey.IsOpenShift())
     findings.Attention("namespace-excluded", "OpenShift",
                        "Portcullis enforces no policies in the namespaces of networking, DNS and "
                        "the control plane, unless you set excludeOpenShiftNamespaces to false");
@@ -173,6 +242,7 @@ void CheckAccounts(const Survey& survey, Findings& findings) {
 
 base::Result<void> FindSettingDifferences(const Survey& survey, Findings& findings) {
   CheckFlags(survey, findings);
+  CheckIgnoredValues(survey, findings);
   CheckExceptions(survey, findings);
   CheckAccounts(survey, findings);
   return CheckNamespaces(survey, findings);

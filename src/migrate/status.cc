@@ -156,7 +156,7 @@ class StatusReader {
     PC_TRY(ListAll(client_, "kyverno.io", "updaterequests", {.ns = kyverno_.ns},
                    [&](const Value& request) {
                      const std::string_view state = MapAt(request, "status").StringAt("state");
-                     if (state.empty() || state == "Pending")
+                     if (state != "Completed" && state != "Skip")
                        policies.emplace(MapAt(request, "spec").StringAt("policy"));
                    }));
     if (policies.empty()) return {};

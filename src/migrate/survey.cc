@@ -102,6 +102,11 @@ Value Survey::DocumentOf(const background::PolicyEntry& policy) const {
   return builder->policies().Find(policy.info->span)->document.root;
 }
 
+bool Survey::IsOpenShift() const {
+  return client.resources()->Find("security.openshift.io", {}, "securitycontextconstraints") !=
+         nullptr;
+}
+
 bool Survey::AsksForNativePolicies() const {
   return std::ranges::any_of(catalog().policies(), [this](const background::PolicyEntry& policy) {
     return controllers::AsksForNativePolicy(DocumentOf(policy));

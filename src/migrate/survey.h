@@ -36,6 +36,7 @@ struct Survey {
   Value DocumentOf(const background::PolicyEntry& policy) const;
   // Whether some policy asks to be turned into a native one.
   bool AsksForNativePolicies() const;
+  bool IsOpenShift() const;
 
   background::ClusterClient& client;
   const Installation& found;

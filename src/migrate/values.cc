@@ -1,6 +1,7 @@
 #include "migrate/values.h"
 
 #include <algorithm>
+#include <charconv>
 #include <set>
 
 #include "base/join.h"
@@ -10,6 +11,7 @@
 #include "migrate/differences.h"
 #include "migrate/permissions.h"
 #include "migrate/policy_uses.h"
+#include "net/destinations.h"
 
 namespace portcullis::migrate {
 namespace {
@@ -47,6 +49,7 @@ class ValueChooser {
     const bool host_network = background::FlagAt(pod, {"hostNetwork"});
     // Both engines may run on one node.
     constexpr std::int64_t kOtherPort = 9445;
+    const Value affinity = UnlessEmpty(MapAt(MapAt(pod, "affinity"), "nodeAffinity"));
     return MapOf(
         arena_, {{"image", image},
                  {"kyvernoCompat", Value::Bool(true)},
@@ -64,8 +67,11 @@ class ValueChooser {
                  {"podLabels", UnlessEmpty(MapOf(arena_, {{kAzureLabel, AzureLabel()}}))},
                  {"nodeSelector", UnlessEmpty(MapAt(pod, "nodeSelector"))},
                  {"tolerations", UnlessEmpty(FieldAt(pod, {"tolerations"}))},
+                 {"affinity", UnlessEmpty(MapOf(arena_, {{"nodeAffinity", affinity}}))},
+                 {"podSecurityContext", survey_.IsOpenShift() ? AssignedUser() : Value()},
+                 {"networkPolicy", NetworkPolicy()},
                  {"hostNetwork", TrueOrNull(host_network)},
-                 {"containerPort", host_network ? Value::Int(kOtherPort) : Value()}});
+                 {"containerPort", host_network ? Value::Int(kOtherPort) : WebhookPort()}});
   }
 
   Value Controllers() {
@@ -77,21 +83,29 @@ class ValueChooser {
       return MapOf(arena_, {{"enabled", Value::Bool(is_enabled)},
                             {"rules", UnlessEmpty(doc::MakeList(arena_, rules))}});
     };
+    const bool cleans = enabled.cleanup && !kyverno_.ProtectsManagedResources(Component::kCleanup);
+    if (cleans != enabled.cleanup)
+      findings_.Attention(
+          "setting", "--protectManagedResources",
+          "Kyverno's cleanup spares objects with the label app.kubernetes.io/managed-by=kyverno, "
+          "and that of Portcullis would not, so it stays off. "
+          "Exclude that label in your cleanup and deleting policies, and set "
+          "controllers.cleanup.enabled in controllers.yaml");
     // Controllers that share an account share its rules.
     const Value all =
         MapOf(arena_, {{"reports", one(enabled.reports, Component::kReports)},
                        {"events", one(enabled.events)},
                        {"generate", one(enabled.generate, Component::kBackground)},
                        {"mutateExisting", one(enabled.mutate_existing)},
-                       {"cleanup", one(enabled.cleanup, Component::kCleanup)},
-                       {"ttl", one(enabled.ttl)},
+                       {"cleanup", one(cleans, Component::kCleanup)},
+                       {"ttl", cleans ? one(enabled.ttl) : one(enabled.ttl, Component::kCleanup)},
                        {"nativePolicies", one(enabled.native_policies)},
                        {"deployment", one(true)},
                        {"updateRequestsFrom", enabled.generate ? kyverno_.ns : std::string()}});
     return MapOf(arena_, {{"controllers", all}});
   }
 
-  bool calls_services() const { return !uses_.hosts.empty(); }
+  const std::set<std::string>& called_hosts() const { return uses_.hosts; }
 
  private:
   static constexpr std::string_view kAzureLabel = "azure.workload.identity/use";
@@ -101,8 +115,45 @@ class ValueChooser {
                              "FLAG_ENABLE_HTTP_IN_NAMESPACED_POLICIES");
   }
 
+  // A firewall may admit the API server only to this port.
+  Value WebhookPort() const {
+    const std::string text = admission_.Flag("webhookServerPort");
+    constexpr std::int64_t kUsual = 9443;
+    std::int64_t port = kUsual;
+    std::from_chars(text.data(), text.data() + text.size(), port);
+    return port == kUsual ? Value() : Value::Int(port);
+  }
+
+  // Without a user ID, which OpenShift assigns.
+  Value AssignedUser() {
+    return MapOf(arena_, {{"runAsNonRoot", Value::Bool(true)},
+                          {"seccompProfile", MapOf(arena_, {{"type", "RuntimeDefault"}})}});
+  }
+
+  // No policy tells the ports of all registries, or those of the Pods behind a Service. A blocked
+  // one would be an outage, which failurePolicy: Ignore admits.
+  Value NetworkPolicy() {
+    if (!uses_.images && !uses_.http) return {};
+    findings_.Note("egress", "NetworkPolicy",
+                   "policies contact registries or services, so values.yaml allows all outgoing "
+                   "connections; narrow networkPolicy.extraEgress if you know their ports");
+    return MapOf(arena_, {{"extraEgress", doc::MakeList(arena_, std::vector{Value::EmptyMap()})}});
+  }
+
+  void CheckCloudRegistries(const Value& document) {
+    for (const std::string_view host : {"amazonaws.com", "gcr.io", "pkg.dev", "azurecr."}) {
+      if (Mentions(MapAt(document, "spec"), host))
+        findings_.Attention(
+            "cloud-identity", "Cloud registries",
+            "Portcullis does not log in as the node. If these policies read private images without "
+            "pull secrets, give its accounts a workload identity",
+            Describe(document));
+    }
+  }
+
   void AddUses(const Value& document) {
     const PolicyUses uses = UsesOf(document);
+    if (uses.images) CheckCloudRegistries(document);
     uses_.images = uses_.images || uses.images;
     const bool is_tenants = !MetadataField(document, "namespace").empty();
     for (const std::string& secret : is_tenants ? std::set<std::string>() : uses.secrets) {
@@ -114,10 +165,12 @@ class ValueChooser {
     }
     if (!uses.http || (document.StringAt("kind").starts_with("Namespaced") && !AllowsTenantsHttp()))
       return;
+    uses_.http = true;
     uses_.hosts.insert(uses.hosts.begin(), uses.hosts.end());
     if (uses.has_unknown_host)
       findings_.Attention("service-unknown", Describe(document),
-                          "only a request tells which host it calls; add the hosts to allowHTTP");
+                          "only a request tells which host it calls; copy allowHTTP to "
+                          "my-values.yaml, and add the hosts");
     if (!uses.hosts.empty())
       findings_.Attention("service-call", Describe(document),
                           "it calls " + base::Join(uses.hosts) +
@@ -137,14 +190,20 @@ class ValueChooser {
         has_tuf ? go::Base64Decode(admission_.Flag("tufRootRaw")).value_or("") : "";
     if (has_tuf && !admission_.Flag("tufRoot").empty())
       findings_.Attention("setting", "--tufRoot", "put that file into the value registry.tufRoot");
-    const std::string ttl = admission_.Flag("imageVerifyCacheTTLDuration");
+    if (has_tuf && !admission_.Flag("tufMirror").empty())
+      findings_.Attention("setting", "--tufMirror",
+                          "Portcullis reads only the target trusted_root.json. If the repository "
+                          "lacks it, put such a file into the value registry.trustedRoot");
+    std::string ttl = admission_.Flag("imageVerifyCacheTTLDuration");
+    if (!IsDuration(ttl)) ttl.clear();
+    if (!admission_.Switch("imageVerifyCacheEnabled", true)) ttl = "0s";
     return MapOf(arena_,
                  {{"secretNamespace", kyverno_.ns},
                   {"pullSecrets", TextListOrNull(arena_, pull_secrets)},
                   {"secrets", TextListOrNull(arena_, uses_.secrets)},
                   {"providers", TextListOrNull(arena_, providers)},
                   {"allowInsecure", TrueOrNull(admission_.Switch("allowInsecureRegistry", false))},
-                  {"cacheTTL", IsDuration(ttl) ? ttl : std::string()},
+                  {"cacheTTL", ttl},
                   {"tufMirror", has_tuf ? admission_.Flag("tufMirror") : std::string()},
                   {"tufRoot", root}});
   }
@@ -241,10 +300,26 @@ std::vector<std::string> PolicyObstacles(const Survey& survey, const Program& in
   for (const std::string& entry : flag("look-up")) missing.erase(entry.substr(0, entry.find('@')));
   if (!missing.empty()) lacks("the lookUp of " + base::Join(missing));
   base::Arena arena;
-  if (ValueChooser(survey, arena, ignored).calls_services() && flag("allow-http").empty())
-    lacks("allowHTTP");
-  if (!survey.exception_namespaces.empty() && flag("exception-namespace").empty())
-    lacks("exceptionNamespaces");
+  const net::HostList allowed = net::HostList::Parse(flag("allow-http")).value_or({});
+  const ValueChooser chooser(survey, arena, ignored);
+  for (const std::string& host : chooser.called_hosts()) {
+    const auto is_listed = [&](const std::string& scheme) {
+      const auto endpoint = net::ParseEndpoint(scheme + host);
+      return endpoint.ok() && allowed.HasName(*endpoint);
+    };
+    if (!allowed.has_networks() && !is_listed("https://") && !is_listed("http://"))
+      lacks("the allowHTTP of " + host);
+  }
+  const auto covers = [](const std::vector<std::string>& list, const std::string& ns) {
+    return std::ranges::count(list, ns) + std::ranges::count(list, "*") != 0;
+  };
+  std::set<std::string> missing_places;
+  const std::vector<std::string> granted = flag("exception-namespace");
+  for (const ExceptionPlace& exception : survey.exceptions) {
+    if (covers(survey.exception_namespaces, exception.ns) && !covers(granted, exception.ns))
+      missing_places.insert(exception.ns);
+  }
+  if (!missing_places.empty()) lacks("the exceptionNamespaces " + base::Join(missing_places));
   return out;
 }
 

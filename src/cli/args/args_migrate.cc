@@ -67,6 +67,9 @@ void AddMigrateStatus(CLI::App& migrate, Parsed& parsed) {
   app->add_option("--before", args.migrate.step, "check this step instead of the next one")
       ->check(CLI::IsMember({"observe", "enforce", "stop-kyverno", "start-controllers", "uninstall",
                              "start-kyverno-controllers"}));
+  app->add_option("--plan", args.migrate.directory,
+                  "before enforce, also check my-values.yaml in the directory of this plan")
+      ->type_name("DIR");
   app->add_option("--wait", args.migrate.wait, "how long to wait until the step is safe")
       ->type_name("DURATION");
   app->footer(

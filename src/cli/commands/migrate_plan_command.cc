@@ -15,6 +15,7 @@
 #include "cli/scan/migration_site.h"
 #include "migrate/controller_changes.h"
 #include "migrate/object_checks.h"
+#include "migrate/own_values.h"
 #include "migrate/scripts.h"
 #include "project/output_file.h"
 #include "report/output.h"
@@ -58,20 +59,19 @@ class MigrationPlanner {
     migrate::ReportComparison comparison(
         survey_.catalog(), {.tuning = survey_.tuning,
                             .selects = [](std::string_view, std::string_view) { return true; },
-                            .differs = std::bind_front(&migrate::ObjectChecks::Judge, &checks)});
+                            .differs = std::bind_front(&migrate::ObjectChecks::Judge, &checks),
+                            .agrees = std::bind_front(&migrate::ObjectChecks::Agree, &checks)});
     if (ReadReports(cluster_, comparison) != StoredReports::kIncomplete) {
       CompareObjects(cluster_, comparison,
                      {migrate::ObjectChecks::Needs,
                       std::bind_front(&migrate::ObjectChecks::AddObject, &checks)});
     }
-    checks.Finish();
+    checks.Finish(comparison);
     Check(migrate::FindPolicyDifferences(survey_, checks.examples(), findings_));
     equal_ = comparison.equal();
     different_ = comparison.different();
     ignored_ = comparison.ignored();
-    if (equal_ + different_ == 0 && ignored_ != 0)
-      findings_.Note("not-compared", "Reports",
-                     "Kyverno has no results to compare, so only observing shows other verdicts");
+    coverage_ = checks.coverage();
   }
 
   base::Result<void> WriteFiles(const migrate::Leftovers& leftovers) {
@@ -96,14 +96,22 @@ class MigrationPlanner {
     fs::create_directories(directory, error);
     if (error) return project::OutputError(directory.string(), "cannot create it", error.value());
     for (const migrate::PlanFile& file : files) files_.push_back(file.name);
-    PC_TRY(project::WriteWhole(summary, report::JsonText(Document(), 2) + "\n"));
+    const auto write_summary = [&] {
+      return project::WriteWhole(summary, report::JsonText(Document(), 2) + "\n");
+    };
+    PC_TRY(write_summary());
     if (values_.bindings.empty()) fs::remove(directory / "rbac.yaml", error);
     for (const migrate::PlanFile& file : files) {
       PC_TRY(project::WriteWhole((directory / file.name).string(), file.text));
       if (file.text.starts_with("#!"))
         fs::permissions(directory / file.name, fs::perms::owner_exec, fs::perm_options::add, error);
     }
-    return {};
+    PC_ASSIGN(const std::vector<std::string> replaced,
+              migrate::FindReplacedLists(directory.string()));
+    for (const std::string& problem : replaced)
+      findings_.Attention("values-replaced", "Values", problem);
+    // The first one has marked the directory as a plan's.
+    return replaced.empty() ? base::Result<void>() : write_summary();
   }
 
   std::vector<std::pair<std::string_view, std::size_t>> Summary() const {
@@ -131,16 +139,22 @@ class MigrationPlanner {
     doc::MapBuilder summary;
     for (const auto& [name, count] : Summary()) summary.Set(name, number(count));
     const migrate::Kyverno& kyverno = survey_.kyverno;
-    return MapOf(arena_, {{"schema", "portcullis/migration-plan/v1"},
-                          {"kyverno", MapOf(arena_, {{"namespace", kyverno.ns},
-                                                     {"release", kyverno.Release()},
-                                                     {"version", kyverno.Version()},
-                                                     {"configMap", kyverno.ConfigMapName()}})},
-                          {"values", values_.values},
-                          {"controllers", migrate::MapAt(values_.controllers, "controllers")},
-                          {"files", migrate::TextList(arena_, files_)},
-                          {"findings", findings.Build(arena_)},
-                          {"summary", summary.Build(arena_)}});
+    return MapOf(
+        arena_,
+        {{"schema", "portcullis/migration-plan/v1"},
+         {"kyverno", MapOf(arena_, {{"namespace", kyverno.ns},
+                                    {"release", kyverno.Release()},
+                                    {"version", kyverno.Version()},
+                                    {"configMap", kyverno.ConfigMapName()}})},
+         {"values", values_.values},
+         {"controllers", migrate::MapAt(values_.controllers, "controllers")},
+         {"files", migrate::TextList(arena_, files_)},
+         {"findings", findings.Build(arena_)},
+         {"coverage", MapOf(arena_, {{"results", number(coverage_.compared + coverage_.uncompared)},
+                                     {"comparedResults", number(coverage_.compared)},
+                                     {"policies", number(coverage_.policies)},
+                                     {"comparedPolicies", number(coverage_.compared_policies)}})},
+         {"summary", summary.Build(arena_)}});
   }
 
   void PrintText() const {
@@ -162,6 +176,7 @@ class MigrationPlanner {
       }
     }
     std::puts("");
+    line("Compared " + coverage_.Describe() + " with Kyverno's reports.");
     line(base::Join(Summary(), ", ", [](const auto& one) {
       return std::string(one.first) + ": " + std::to_string(one.second);
     }));
@@ -179,6 +194,7 @@ class MigrationPlanner {
   migrate::Findings findings_;
   migrate::ChartValues values_;
   std::vector<std::string> files_;
+  migrate::Coverage coverage_;
   std::size_t equal_ = 0;
   std::size_t different_ = 0;
   std::size_t ignored_ = 0;

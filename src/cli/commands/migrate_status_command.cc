@@ -13,6 +13,7 @@
 #include "cli/commands/commands.h"
 #include "cli/scan/migration_site.h"
 #include "go/time.h"
+#include "migrate/own_values.h"
 #include "migrate/status.h"
 #include "migrate/values.h"
 #include "report/output.h"
@@ -115,6 +116,14 @@ int RunMigrateStatus(const Args& args) {
     if (survey == nullptr) return kExitInput;
     for (std::string& obstacle : PolicyObstacles(*survey, found.portcullis.webhook->program()))
       verdict->obstacles.push_back(std::move(obstacle));
+  }
+  if (verdict->step == migrate::Step::kEnforce && !args.migrate.directory.empty()) {
+    const auto replaced = migrate::FindReplacedLists(args.migrate.directory);
+    if (!replaced.ok()) {
+      sink.Error(replaced.error());
+      return kExitInput;
+    }
+    verdict->obstacles.insert(verdict->obstacles.end(), replaced->begin(), replaced->end());
   }
   PrintMigrationStatus(args, *verdict);
   const bool has_problems = args.migrate.step.empty() && !verdict->status.Problems().empty();

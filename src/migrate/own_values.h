@@ -1,0 +1,19 @@
+#ifndef PORTCULLIS_MIGRATE_OWN_VALUES_H_
+#define PORTCULLIS_MIGRATE_OWN_VALUES_H_
+
+// The user's my-values.yaml beside the values of a plan. Helm merges maps but replaces lists, so
+// one added entry would drop all planned ones. Reads files.
+
+#include <string>
+#include <vector>
+
+#include "base/error.h"
+
+namespace portcullis::migrate {
+
+// A sentence for each planned list that would lose entries. None if there is no my-values.yaml.
+base::Result<std::vector<std::string>> FindReplacedLists(const std::string& directory);
+
+}  // namespace portcullis::migrate
+
+#endif  // PORTCULLIS_MIGRATE_OWN_VALUES_H_
