@@ -73,7 +73,7 @@ class KnownDifferences {
     // An API server removes null from a custom resource before any policy sees it.
     const bool is_guess = types_.FindKindOf(example.object) == nullptr;
     if (is_guess && (HasNull(example.object) || HasNull(example.old_object))) return true;
-    if (is_guess && base::HasWildcard(MapIn(example.object, "metadata").StringAt("name")))
+    if (is_guess && base::HasWildcard(MapAt(example.object, "metadata").StringAt("name")))
       return true;
     const match::AdmissionRequest request = RequestOf(example);
     if (is_native_ && autogen::ReleasesPod(request) && after.effects.empty() && !is_denied)

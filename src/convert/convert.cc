@@ -114,7 +114,7 @@ Drafts DraftsOf(const Source& source, Job& job) {
       ConvertValidate(rule, source, job, out);
     } else if (has("generate")) {
       ConvertGenerate(rule, source, job, out);
-    } else if (doc::Member(MapIn(rule.body, "mutate"), "targets") != nullptr) {
+    } else if (doc::Member(MapAt(rule.body, "mutate"), "targets") != nullptr) {
       ConvertMutateExisting(rule, source, job, out);
     } else {
       mutations.push_back(rule);
@@ -140,9 +140,9 @@ std::vector<input::Document> CrdsFor(const input::Document& policy,
   std::vector<input::Document> out;
   for (const input::Document& crd : crds) {
     // With some kinds of these groups known, the policy's own kind would count as unknown.
-    const std::string_view group = MapIn(crd.root, "spec").StringAt("group");
+    const std::string_view group = MapAt(crd.root, "spec").StringAt("group");
     if (group == "kyverno.io" || group == "policies.kyverno.io") continue;
-    const Value names = MapIn(MapIn(crd.root, "spec"), "names");
+    const Value names = MapAt(MapAt(crd.root, "spec"), "names");
     if (text.find(names.StringAt("kind")) != std::string::npos ||
         text.find("/" + std::string(names.StringAt("plural"))) != std::string::npos)
       out.push_back(crd);
@@ -191,12 +191,12 @@ class PolicyConverter {
   Source SourceOf(const LoadedPolicies& original) const {
     Source source;
     source.document = policy_.root;
-    source.spec = MapIn(policy_.root, "spec");
+    source.spec = MapAt(policy_.root, "spec");
     source.name = policy_.name();
     source.ns = NamespaceOf(policy_);
     source.is_native = options_.is_native;
     source.ignores_errors =
-        MapIn(source.spec, "webhookConfiguration")
+        MapAt(source.spec, "webhookConfiguration")
             .StringAt("failurePolicy", source.spec.StringAt("failurePolicy")) == "Ignore";
     for (const engine::PolicySet::Member& family : original.snapshot().policies->families()) {
       for (std::size_t i = 0; i < family.set->size(); ++i) {
@@ -269,7 +269,7 @@ class PolicyConverter {
   // The policy and its binding, under the policy's own name.
   bool MakeNative(const Draft& draft, const std::vector<Value>& exemptions,
                   std::vector<Value>& objects) {
-    const Value metadata = MapIn(objects[0], "metadata");
+    const Value metadata = MapAt(objects[0], "metadata");
     const autogen::NativeForm form = autogen::ToNative(objects[0], exemptions, arena_).front();
     if (!form.refusals.empty() || draft.looks_up) {
       return Decline(
@@ -283,9 +283,9 @@ class PolicyConverter {
     Value policy = form.objects[0];
     Value binding =
         doc::SetAt(arena_, form.objects[1], doc::Path{"spec", "policyName"}, name).value();
-    const Value cel = MapIn(MapIn(draft.rules[0].body, "validate"), "cel");
+    const Value cel = MapAt(MapAt(draft.rules[0].body, "validate"), "cel");
     if (const Value* kind = doc::Member(cel, "paramKind")) {
-      Value ref = MapIn(cel, "paramRef");
+      Value ref = MapAt(cel, "paramRef");
       if (ref.StringAt("parameterNotFoundAction").empty())
         ref = doc::WithEntry(arena_, ref, "parameterNotFoundAction", Value::String("Deny"));
       policy = doc::SetAt(arena_, policy, doc::Path{"spec", "paramKind"}, *kind).value();
@@ -354,7 +354,7 @@ bool RefersTo(const input::Document& exception, const input::Document& policy) {
   const std::string ns = NamespaceOf(policy);
   const std::string key = (ns.empty() ? "" : ns + "/") + std::string(policy.name());
   return std::ranges::any_of(
-      doc::Items(MapIn(exception.root, "spec"), "exceptions"),
+      doc::Items(MapAt(exception.root, "spec"), "exceptions"),
       [&](const Value& entry) { return entry.StringAt("policyName") == key; });
 }
 

@@ -37,7 +37,7 @@ class TestConverter {
     out.Set("results", doc::MakeList(arena_, results_));
     const Value values = Object(
         arena_, {{"globalValues",
-                  Object(arena_, {{kOperationValue, ValueIn(MapIn(test_.values, "globalValues"),
+                  Object(arena_, {{kOperationValue, ValueIn(MapAt(test_.values, "globalValues"),
                                                             kOperationValue)}})},
                  {"namespaceSelector", ValueIn(test_.values, "namespaceSelector")},
                  {"namespaces", ValueIn(test_.values, "namespaces")},
@@ -55,11 +55,11 @@ class TestConverter {
 
   // A CEL policy has no variables that a test could set.
   base::Result<void> CheckValues() const {
-    std::vector<Value> maps{MapIn(test_.values, "globalValues")};
+    std::vector<Value> maps{MapAt(test_.values, "globalValues")};
     for (const Value& policy : doc::Items(test_.values, "policies")) {
       for (const std::string_view list : {"rules", "resources"}) {
         for (const Value& entry : doc::Items(policy, list))
-          maps.insert(maps.end(), {MapIn(entry, "values"), MapIn(entry, "foreachValues")});
+          maps.insert(maps.end(), {MapAt(entry, "values"), MapAt(entry, "foreachValues")});
       }
     }
     for (const Value& map : maps) {
@@ -80,7 +80,7 @@ class TestConverter {
       if (policy.StringAt("name") != LastSegment(result.StringAt("policy"))) continue;
       for (const Value& entry : doc::Items(policy, "resources")) {
         if (entry.StringAt("name") == LastSegment(resource))
-          return MapIn(entry, "values").StringAt(kOperationValue);
+          return MapAt(entry, "values").StringAt(kOperationValue);
       }
     }
     return result.StringAt("operation");
@@ -91,9 +91,9 @@ class TestConverter {
                           std::string_view name) const {
     std::string_view operation = OwnOperation(result, name);
     if (operation.empty())
-      operation = MapIn(test_.values, "globalValues").StringAt(kOperationValue);
+      operation = MapAt(test_.values, "globalValues").StringAt(kOperationValue);
     for (const Value& resource : test_.resources) {
-      const Value metadata = MapIn(resource, "metadata");
+      const Value metadata = MapAt(resource, "metadata");
       const std::string qualified = std::string(metadata.StringAt("namespace", "default")) + "/" +
                                     std::string(metadata.StringAt("name"));
       const std::string_view kind = LastSegment(result.StringAt("kind"));

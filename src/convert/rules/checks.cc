@@ -87,7 +87,7 @@ std::vector<Check> LoopChecks(const Value& loop, const Cases& subject, std::stri
     const Case item = ItemOf(list);
     const Scope scope = outer.WithElement(item, nullptr).WithContext(loop);
     const Expr applies = TranslateConditions(loop, "preconditions", scope).holds;
-    const bool is_scoped = FlagIn(loop, "elementScope", item.is(Type::kMap) || item.is(Type::kAny));
+    const bool is_scoped = BoolAt(loop, "elementScope", item.is(Type::kMap) || item.is(Type::kAny));
     if (is_scoped && !item.is(Type::kMap) && !item.is(Type::kAny))
       outer.job().Decline("elementScope is set for elements that are not maps");
     for (Check& check : ChecksOn(loop, is_scoped ? Cases{item} : subject, text, scope)) {

@@ -11,7 +11,7 @@ void ConvertCleanup(const Source& source, Job& job, Drafts& out) {
   const Job::Place place(job, "spec", false);
   base::Arena& arena = job.arena();
   Rule rule{
-      source.spec, "spec", source.name, "", {ResourcesOf(MapIn(source.spec, "match"), job), {"*"}}};
+      source.spec, "spec", source.name, "", {ResourcesOf(MapAt(source.spec, "match"), job), {"*"}}};
   for (const Resource& resource : rule.selection.resources) {
     if (resource.kind == "*" || !resource.subresource.empty())
       job.Decline("a DeletingPolicy must name whole kinds");
@@ -20,10 +20,10 @@ void ConvertCleanup(const Source& source, Job& job, Drafts& out) {
   reading.object = Name("object");
   reading.has_request = reading.has_requester = false;
   reading.has_own_labels = true;
-  const Expr matches = InBlock(MapIn(source.spec, "match"), rule.selection, reading, job);
+  const Expr matches = InBlock(MapAt(source.spec, "match"), rule.selection, reading, job);
   reading.has_own_labels = false;
   reading.selects_namespaces = true;
-  const Expr is_excluded = InBlock(MapIn(source.spec, "exclude"), rule.selection, reading, job);
+  const Expr is_excluded = InBlock(MapAt(source.spec, "exclude"), rule.selection, reading, job);
 
   // There is no request when a schedule is due.
   Request request;

@@ -9,8 +9,12 @@
 
 #include "doc/edit.h"
 #include "doc/value.h"
+#include "policy/kyverno/common/objects.h"
 
 namespace portcullis::convert {
+
+using policy::kyverno::BoolAt;
+using policy::kyverno::MapAt;
 
 inline constexpr std::string_view kCelPolicyVersion = "policies.kyverno.io/v1";
 
@@ -18,17 +22,6 @@ inline constexpr std::string_view kCelPolicyVersion = "policies.kyverno.io/v1";
 inline doc::Value ValueIn(const doc::Value& owner, std::string_view name) {
   const doc::Value* member = doc::Member(owner, name);
   return member != nullptr ? *member : doc::Value();
-}
-
-// Empty if absent.
-inline doc::Value MapIn(const doc::Value& owner, std::string_view name) {
-  const doc::Value member = ValueIn(owner, name);
-  return member.is_map() ? member : doc::Value::EmptyMap();
-}
-
-inline bool FlagIn(const doc::Value& owner, std::string_view name, bool otherwise) {
-  const doc::Value member = ValueIn(owner, name);
-  return member.is_bool() ? member.as_bool() : otherwise;
 }
 
 inline std::vector<std::string> TextsIn(const doc::Value& owner, std::string_view name) {

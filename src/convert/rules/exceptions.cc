@@ -49,17 +49,17 @@ Value ConditionsFor(const Value& spec, const Expr& is_named, Rule rule, const So
   for (Resource& resource : rule.selection.resources) resource.is_controller = false;
   const Scope scope = ScopeOf(rule, source, job);
   const bool writes = rule.body.Find("generate") != nullptr ||
-                      MapIn(rule.body, "mutate").Find("targets") != nullptr;
+                      MapAt(rule.body, "mutate").Find("targets") != nullptr;
   BlockReading reading = ReadingOf(rule, scope);
   if (writes) reading.operation = nullptr;
   reading.selects_namespaces = true;
   reading.has_own_labels = !writes;
   const Job::Place place(job, "spec", false);
   const Expr matches =
-      Simplify(And(is_named, InBlock(MapIn(spec, "match"), rule.selection, reading, job)));
+      Simplify(And(is_named, InBlock(MapAt(spec, "match"), rule.selection, reading, job)));
   const Verdict verdict = TranslateConditions(spec, "conditions", scope);
   if (IsFalse(Tidy(matches))) return {};
-  if (MapIn(rule.body, "mutate").Find("targets") != nullptr)
+  if (MapAt(rule.body, "mutate").Find("targets") != nullptr)
     job.Decline(
         "an exception of a MutatingPolicy is about the targets, and a classic one about the "
         "trigger");
@@ -80,7 +80,7 @@ Value ConditionsFor(const Value& spec, const Expr& is_named, Rule rule, const So
 std::vector<Value> ConvertException(const Value& exception, const Source& source,
                                     const Drafts& drafts, Job& job) {
   base::Arena& arena = job.arena();
-  const Value spec = MapIn(exception, "spec");
+  const Value spec = MapAt(exception, "spec");
   const std::vector<std::string> names = RuleNamesFor(spec, source);
   if (!doc::Items(spec, "podSecurity").empty()) {
     const Job::Place place(job, "spec.podSecurity", false);
@@ -114,7 +114,7 @@ std::vector<Value> ConvertException(const Value& exception, const Source& source
                         });
   std::vector<Value> out;
   for (const Group& group : groups) {
-    std::string name(MapIn(exception, "metadata").StringAt("name"));
+    std::string name(MapAt(exception, "metadata").StringAt("name"));
     if (!is_alone) name.append("-").append(group.references[0].StringAt("name"));
     out.push_back(Object(
         arena, {{"apiVersion", Value::String(kCelPolicyVersion)},

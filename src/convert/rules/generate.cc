@@ -31,8 +31,8 @@ class GenerationTranslator {
 
   Expr Apply() const {
     const Expr ns = TextAt(spec_, "namespace");
-    const Value clone = MapIn(spec_, "clone");
-    const Value list = MapIn(spec_, "cloneList");
+    const Value clone = MapAt(spec_, "clone");
+    const Value list = MapAt(spec_, "cloneList");
     Exprs args{!clone.StringAt("name").empty()      ? Clone(clone)
                : !doc::Items(list, "kinds").empty() ? CloneList(list)
                                                     : List({Call("dyn", {Data()})})};
@@ -54,9 +54,9 @@ class GenerationTranslator {
     base::Arena& arena = job_.arena();
     if (!ValueIn(spec_, "data").is_null() && !ValueIn(spec_, "data").is_map())
       job_.Decline("the data is computed");
-    const Value data = WithoutReferences(MapIn(spec_, "data"), job_);
+    const Value data = WithoutReferences(MapAt(spec_, "data"), job_);
     if (ValueIn(data, "metadata").is_string()) job_.Decline("the metadata is computed");
-    doc::MapBuilder metadata(MapIn(data, "metadata"));
+    doc::MapBuilder metadata(MapAt(data, "metadata"));
     metadata.Set("name", ValueIn(spec_, "name"));
     metadata.Remove("namespace");
     doc::MapBuilder object;
@@ -124,14 +124,14 @@ class GenerationTranslator {
   }
 
   Expr CloneList(const Value& list) const {
-    const Value selector = MapIn(list, "selector");
+    const Value selector = MapAt(list, "selector");
     if (!doc::Items(selector, "matchExpressions").empty())
       job_.Decline("resource.List selects only by exact labels");
     Exprs lists;
     for (const std::string& kind : TextsIn(list, "kinds")) {
       Exprs args = Where(kind, list);
-      if (MapIn(selector, "matchLabels").size() != 0)
-        args.push_back(ValueOf(scope_.Fill(MapIn(selector, "matchLabels"))));
+      if (MapAt(selector, "matchLabels").size() != 0)
+        args.push_back(ValueOf(scope_.Fill(MapAt(selector, "matchLabels"))));
       lists.push_back(Call("resource.List", std::move(args)));
     }
     return List(std::move(lists));
@@ -147,7 +147,7 @@ class GenerationTranslator {
 std::vector<Expr> GenerationsOf(const Value& generate, const Source& source, const Scope& scope) {
   const Job::Place place(scope.job(), "generate");
   const auto loops = doc::Items(generate, "foreach");
-  const bool synchronizes = FlagIn(generate, "synchronize", false);
+  const bool synchronizes = BoolAt(generate, "synchronize", false);
   if (loops.empty()) {
     const GenerationTranslator one(generate, synchronizes, source, scope);
     return {FailingIf(one.Error(), one.Apply())};
@@ -178,7 +178,7 @@ void ConvertGenerate(const Rule& written, const Source& source, Job& job, Drafts
   const Rule rule = Narrowed(written, source, job);
   if (job.refusal()) return;
   base::Arena& arena = job.arena();
-  const Value generate = MapIn(rule.body, "generate");
+  const Value generate = MapAt(rule.body, "generate");
   const Scope scope = ScopeOf(rule, source, job);
   const Applicability when = ApplicabilityOf(rule, source, scope);
   SpecWriter writer(rule.selection, source, job);
@@ -193,28 +193,28 @@ void ConvertGenerate(const Rule& written, const Source& source, Job& job, Drafts
         arena,
         {{"expression", writer.Write(FailingIf(preconditions.error, generation), Type::kBool)}}));
   }
-  const bool synchronizes = FlagIn(generate, "synchronize", false);
-  const bool orphans = FlagIn(generate, "orphanDownstreamOnPolicyDelete", false);
+  const bool synchronizes = BoolAt(generate, "synchronize", false);
+  const bool orphans = BoolAt(generate, "orphanDownstreamOnPolicyDelete", false);
   const bool is_retroactive =
-      FlagIn(generate, "generateExisting",
-             FlagIn(source.spec, "generateExisting",
-                    FlagIn(source.spec, "generateExistingOnPolicyUpdate", false)));
+      BoolAt(generate, "generateExisting",
+             BoolAt(source.spec, "generateExisting",
+                    BoolAt(source.spec, "generateExistingOnPolicyUpdate", false)));
   // A classic rule never deletes its clones with the policy.
   const bool has_data =
       Contains(Literal(generate), [](const Expr& e) { return Is(e, Op::kString, "data"); });
   const Value evaluation = Object(
-      arena, {{"admission", Switch(arena, FlagIn(source.spec, "admission", true), true)},
+      arena, {{"admission", Switch(arena, BoolAt(source.spec, "admission", true), true)},
               {"synchronize", Switch(arena, synchronizes, false)},
               {"generateExisting", Switch(arena, is_retroactive, false)},
               {"orphanDownstreamOnPolicyDelete",
                Switch(arena, orphans || (synchronizes && !has_data), false)},
               {"skipBackgroundRequests",
-               FlagIn(rule.body, "skipBackgroundRequests", true) ? Value() : Value::Bool(false)}});
+               BoolAt(rule.body, "skipBackgroundRequests", true) ? Value() : Value::Bool(false)}});
   const SpecWriter::Members head{
       {"evaluation", evaluation},
       {"useServerSideApply", ValueIn(source.spec, "useServerSideApply")}};
   out.push_back(writer.MakeDraft("GeneratingPolicy", "", {rule},
-                                 writer.Finish(MapIn(rule.body, "match"), head,
+                                 writer.Finish(MapAt(rule.body, "match"), head,
                                                {{"generate", doc::MakeList(arena, generations)}})));
   if (!synchronizes) return;
   if (has_data && !orphans) {

@@ -171,7 +171,7 @@ Selection JointSelection(const std::vector<Rule>& rules, Job& job) {
 
 // Only a merge is certain to be, and only if it does not compute with what it changes.
 bool IsIdempotent(const Rule& rule) {
-  std::string text = json::ToString(MapIn(rule.body, "mutate"));
+  std::string text = json::ToString(MapAt(rule.body, "mutate"));
   for (const char* name : {"{{element.name}}", "{{ element.name }}"})
     text = ReplacedAll(text, name, "");
   return text.find("{{") == std::string::npos && text.find("patchesJson6902") == std::string::npos;
@@ -238,11 +238,11 @@ void ConvertMutate(const std::vector<Rule>& written, const Source& source, Job& 
     Expr guard = AsGuard(when.preconditions);
     // The preconditions must be the first to read the context if a later loop is to see its values.
     const bool pins_context = !doc::Items(rule.body, "context").empty() &&
-                              doc::Items(MapIn(rule.body, "mutate"), "foreach").size() > 1;
+                              doc::Items(MapAt(rule.body, "mutate"), "foreach").size() > 1;
     if (rules.size() == 1 && IsTrue(shared) && !pins_context)
       guard = writer.Require("preconditions", guard);
     guard = If(selects_once ? shared : when.selected(), guard, Bool(false));
-    mutations.Add(MapIn(rule.body, "mutate"), guard, [&](int stage) {
+    mutations.Add(MapAt(rule.body, "mutate"), guard, [&](int stage) {
       // The entries of `context` keep the value that they had when they were first read.
       const Scope now =
           scope.WithRequest(ScopeOf(rule, source, job, View::kRequest, stage).request());
@@ -260,11 +260,11 @@ void ConvertMutate(const std::vector<Rule>& written, const Source& source, Job& 
   SpecWriter::Members head = writer.Settings(false);
   if (std::ranges::all_of(rules, IsIdempotent))
     head.emplace_back("reinvocationPolicy", Value::String("IfNeeded"));
-  const Value match = selects_once ? MapIn(rules[0].body, "match") : Value();
+  const Value match = selects_once ? MapAt(rules[0].body, "match") : Value();
   out.push_back(writer.MakeDraft("MutatingPolicy", "", rules,
                                  writer.Finish(match, head, {{"mutations", mutations.Take()}})));
   if (std::ranges::any_of(rules, [](const Rule& rule) {
-        const std::string text = json::ToString(MapIn(rule.body, "mutate"));
+        const std::string text = json::ToString(MapAt(rule.body, "mutate"));
         return text.find("patchStrategicMerge") != std::string::npos &&
                text.find("\"initContainers\"") != std::string::npos;
       })) {
@@ -276,7 +276,7 @@ void ConvertMutate(const std::vector<Rule>& written, const Source& source, Job& 
 
 void ConvertMutateExisting(const Rule& written, const Source& source, Job& job, Drafts& out) {
   const Rule rule = Narrowed(written, source, job);
-  const Value mutate = MapIn(rule.body, "mutate");
+  const Value mutate = MapAt(rule.body, "mutate");
   const auto targets = doc::Items(mutate, "targets");
   base::Arena& arena = job.arena();
   for (std::size_t i = 0; i < targets.size() && !job.refusal(); ++i) {
@@ -302,8 +302,8 @@ void ConvertMutateExisting(const Rule& written, const Source& source, Job& job, 
     is_target = Both(is_target, TranslateConditions(targets[i], "preconditions", scope));
     place.reset();
 
-    const bool replays = FlagIn(mutate, "mutateExistingOnPolicyUpdate",
-                                FlagIn(source.spec, "mutateExistingOnPolicyUpdate", false));
+    const bool replays = BoolAt(mutate, "mutateExistingOnPolicyUpdate",
+                                BoolAt(source.spec, "mutateExistingOnPolicyUpdate", false));
     std::vector<Value> conditions{writer.Named("has-a-trigger", Value::String(kHasTrigger))};
     if (const Expr test = AsGuard(is_target); !IsTrue(test))
       conditions.push_back(writer.Named("target", writer.Write(test, Type::kBool)));
@@ -322,7 +322,7 @@ void ConvertMutateExisting(const Rule& written, const Source& source, Job& job, 
         {"mutations", mutations.Take()}};
     out.push_back(writer.MakeDraft("MutatingPolicy",
                                    targets.size() > 1 ? "-" + std::to_string(i + 1) : "", {rule},
-                                   writer.Finish(MapIn(rule.body, "match"), head, body)));
+                                   writer.Finish(MapAt(rule.body, "match"), head, body)));
     out.back().notes.emplace_back(replays ? "Kyverno runs this policy only on requests, and not "
                                             "for the triggers that already exist."
                                           : "Unlike the classic rule, Portcullis also runs this "

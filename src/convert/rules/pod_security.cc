@@ -47,7 +47,7 @@ std::vector<Value> ControlPolicies(podsecurity::Level level, int version, base::
       for (yaml::Chunk chunk; splitter.Next(&chunk).value_or(false);) {
         const Value policy = yaml::Parse(chunk.text, arena).value();
         if (policy.StringAt("kind") == "ValidatingAdmissionPolicy" &&
-            names.insert(MapIn(policy, "metadata").StringAt("name")).second)
+            names.insert(MapAt(policy, "metadata").StringAt("name")).second)
           out.push_back(policy);
       }
     }
@@ -117,7 +117,7 @@ std::vector<Check> PodSecurityChecks(const Value& settings, View view, Job& job)
   std::vector<Check> out;
   int excluded = 0;
   for (const Value& policy : ControlPolicies(level, version, job.arena())) {
-    const std::string_view name = MapIn(policy, "metadata").StringAt("name");
+    const std::string_view name = MapAt(policy, "metadata").StringAt("name");
     const auto* control =
         std::ranges::find(kControlNames, name, [](const auto& c) { return c.first; });
     std::vector<std::string> images;
@@ -131,10 +131,10 @@ std::vector<Check> PodSecurityChecks(const Value& settings, View view, Job& job)
       images.insert(images.end(), own.begin(), own.end());
       covers_pod = covers_pod || own.empty();
     }
-    ControlVariables variables(MapIn(policy, "spec"), view);
+    ControlVariables variables(MapAt(policy, "spec"), view);
     if (covers_pod || !images.empty())
       variables.Exclude(images, covers_pod, "Checked" + std::to_string(++excluded));
-    for (const Value& validation : doc::Items(MapIn(policy, "spec"), "validations")) {
+    for (const Value& validation : doc::Items(MapAt(policy, "spec"), "validations")) {
       const std::string text(validation.StringAt("expression"));
       const bool is_about_pod = text.find("variables.containers.all") == std::string::npos &&
                                 text.find("variables.settings.all") == std::string::npos;

@@ -16,7 +16,7 @@ using doc::Value;
 
 // Whether the rule's `kinds` name nothing but Pods, so that its generated rules say the same.
 bool NamesOnlyPods(const Value& part, Job& job) {
-  for (const std::string& kind : TextsIn(MapIn(part, "resources"), "kinds")) {
+  for (const std::string& kind : TextsIn(MapAt(part, "resources"), "kinds")) {
     for (const Resource& resource : ResourcesOf(kind, job)) {
       if (resource.kind != "Pod" || !resource.subresource.empty()) return false;
     }
@@ -37,7 +37,7 @@ bool SpellsPathsPlainly(const Value& rule) {
 
 // A generated `foreach` mutation loses its order and its nested loops.
 bool IsMovedWhole(const Value& rule) {
-  const Value mutate = MapIn(rule, "mutate");
+  const Value mutate = MapAt(rule, "mutate");
   return doc::Items(mutate, "targets").empty() &&
          std::ranges::none_of(doc::Items(mutate, "foreach"), [](const Value& loop) {
            return loop.Find("foreach") != nullptr || loop.StringAt("order") == "Ascending";
@@ -48,13 +48,13 @@ Selection SelectionOf(const autogen::ComputedRule& computed, Job& job) {
   const Value& rule = computed.rule;
   const Job::Place place(job, "match");
   Selection out;
-  for (Resource& resource : ResourcesOf(MapIn(rule, "match"), job)) {
+  for (Resource& resource : ResourcesOf(MapAt(rule, "match"), job)) {
     if (resource.kind != "*" && !computed.IsFor(resource.kind)) continue;
     resource.rule_name = rule.StringAt("name");
     out.resources.push_back(resource);
     // Ephemeral containers change the Pod, so rules for Pods are about them too.
     const bool checks =
-        rule.Find("generate") == nullptr && MapIn(rule, "mutate").Find("targets") == nullptr;
+        rule.Find("generate") == nullptr && MapAt(rule, "mutate").Find("targets") == nullptr;
     if (resource.kind == "Pod" && resource.subresource.empty() && checks) {
       resource.subresource = "ephemeralcontainers";
       out.resources.push_back(resource);
@@ -62,9 +62,9 @@ Selection SelectionOf(const autogen::ComputedRule& computed, Job& job) {
   }
   out.operations = {"CREATE", "UPDATE"};
   const bool names_delete =
-      json::ToString(MapIn(rule, "match")).find("\"DELETE\"") != std::string::npos;
+      json::ToString(MapAt(rule, "match")).find("\"DELETE\"") != std::string::npos;
   const bool follows =
-      rule.Find("generate") != nullptr || MapIn(rule, "mutate").Find("targets") != nullptr;
+      rule.Find("generate") != nullptr || MapAt(rule, "mutate").Find("targets") != nullptr;
   if (rule.Find("validate") != nullptr || (follows && names_delete))
     out.operations.emplace_back("DELETE");
   if (std::ranges::any_of(out.resources, [](const Resource& r) {
@@ -107,8 +107,8 @@ std::vector<Rule> RulesOf(const Source& source, Job& job) {
       if (selection.resources.empty()) continue;
       const bool joins =
           one.generated && out.size() > first && IsMovedWhole(written[i]) &&
-          SpellsPathsPlainly(written[i]) && NamesOnlyPods(MapIn(written[i], "match"), job) &&
-          NamesOnlyPods(MapIn(written[i], "exclude"), job) &&
+          SpellsPathsPlainly(written[i]) && NamesOnlyPods(MapAt(written[i], "match"), job) &&
+          NamesOnlyPods(MapAt(written[i], "exclude"), job) &&
           std::ranges::all_of(out[first].selection.resources,
                               [](const Resource& r) { return r.known != nullptr; }) &&
           std::ranges::all_of(selection.resources,
@@ -215,11 +215,11 @@ Applicability ApplicabilityOf(const Rule& rule, const Source& source, const Scop
   Applicability out;
   {
     const Job::Place place(job, "exclude");
-    out.is_excluded = InBlock(MapIn(rule.body, "exclude"), rule.selection, reading, job);
+    out.is_excluded = InBlock(MapAt(rule.body, "exclude"), rule.selection, reading, job);
   }
   {
     const Job::Place place(job, "match");
-    const Value match = MapIn(rule.body, "match");
+    const Value match = MapAt(rule.body, "match");
     reading.skips_namespace_selector =
         has_constraints && !SharedNamespaceSelector(match, rule.selection).is_null();
     out.matches = InBlock(match, rule.selection, reading, job);
@@ -256,8 +256,8 @@ Rule Narrowed(Rule rule, const Source& source, Job& job,
 
 Value MetadataFor(const Value& document, std::string_view name, bool keeps_namespace,
                   base::Arena& arena) {
-  const Value metadata = MapIn(document, "metadata");
-  doc::MapBuilder annotations(MapIn(metadata, "annotations"));
+  const Value metadata = MapAt(document, "metadata");
+  doc::MapBuilder annotations(MapAt(metadata, "annotations"));
   annotations.Remove("kubectl.kubernetes.io/last-applied-configuration");
   annotations.Remove("pod-policies.kyverno.io/autogen-controllers");
   return Object(arena, {{"name", doc::MakeString(arena, name)},

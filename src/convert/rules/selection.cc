@@ -75,7 +75,7 @@ class FilterTranslator {
 
   // Null if the filter says nothing.
   Expr Translate(const Value& filter) const {
-    const Value resources = MapIn(filter, "resources");
+    const Value resources = MapAt(filter, "resources");
     if (HasVariables(filter)) job_.Decline("variables in match and exclude are not converted");
     Exprs tests;
     if (const auto kinds = TextsIn(resources, "kinds"); !kinds.empty())
@@ -88,7 +88,7 @@ class FilterTranslator {
     std::vector<std::string> names = TextsIn(resources, "names");
     if (!resources.StringAt("name").empty()) names.emplace_back(resources.StringAt("name"));
     if (!names.empty()) tests.push_back(MatchesAnyWildcard(ObjectName(), names));
-    for (const doc::MapEntry& entry : MapIn(resources, "annotations").as_map()) {
+    for (const doc::MapEntry& entry : MapAt(resources, "annotations").as_map()) {
       tests.push_back(HasPair(Select(metadata_, "annotations", true, Type::kMap),
                               entry.key.as_string(),
                               entry.value.is_string() ? entry.value.as_string() : ""));
@@ -299,7 +299,7 @@ std::vector<Resource> ResourcesOf(const Value& match, Job& job) {
   const Filters filters = FiltersOf(match);
   Selection out;
   for (const Value& filter : filters.all) {
-    std::vector<std::string> kinds = TextsIn(MapIn(filter, "resources"), "kinds");
+    std::vector<std::string> kinds = TextsIn(MapAt(filter, "resources"), "kinds");
     if (kinds.empty() && !filters.needs_all) kinds = {"*"};
     // With `all`, the first kinds are enough: the others become conditions.
     if (filters.needs_all && !out.resources.empty()) break;
@@ -349,10 +349,10 @@ Value SharedNamespaceSelector(const Value& match, const Selection& selection) {
       }))
     return {};
   const Filters filters = FiltersOf(match);
-  const Value* first = doc::Member(MapIn(filters.all[0], "resources"), "namespaceSelector");
+  const Value* first = doc::Member(MapAt(filters.all[0], "resources"), "namespaceSelector");
   if (first == nullptr || base::HasWildcard(json::ToString(*first))) return {};
   for (const Value& filter : filters.all) {
-    const Value* own = doc::Member(MapIn(filter, "resources"), "namespaceSelector");
+    const Value* own = doc::Member(MapAt(filter, "resources"), "namespaceSelector");
     if (own == nullptr || !doc::DataEqual(*own, *first)) return {};
   }
   return *first;
@@ -360,7 +360,7 @@ Value SharedNamespaceSelector(const Value& match, const Selection& selection) {
 
 Expr MatchesSelector(const Value& selector, const Expr& labels, Job& job) {
   Exprs tests;
-  for (const doc::MapEntry& entry : MapIn(selector, "matchLabels").as_map()) {
+  for (const doc::MapEntry& entry : MapAt(selector, "matchLabels").as_map()) {
     tests.push_back(HasPair(labels, entry.key.as_string(),
                             entry.value.is_string() ? entry.value.as_string() : ""));
   }

@@ -190,21 +190,21 @@ void SpecWriter::SkipPodReleases() {
 SpecWriter::Members SpecWriter::Settings(bool has_background) const {
   base::Arena& arena = job_.arena();
   const Value& spec = source_.spec;
-  Value timeout = ValueIn(MapIn(spec, "webhookConfiguration"), "timeoutSeconds");
+  Value timeout = ValueIn(MapAt(spec, "webhookConfiguration"), "timeoutSeconds");
   if (timeout.is_null()) timeout = ValueIn(spec, "webhookTimeoutSeconds");
-  const bool scans = !has_background || FlagIn(spec, "background", true);
+  const bool scans = !has_background || BoolAt(spec, "background", true);
   return {{"failurePolicy", source_.ignores_errors ? Value::String("Ignore")
                             : source_.is_native    ? Value::String("Fail")
                                                    : Value()},
           {"webhookConfiguration", Object(arena, {{"timeoutSeconds", timeout}})},
           {"evaluation",
-           Object(arena, {{"admission", Switch(arena, FlagIn(spec, "admission", true), true)},
+           Object(arena, {{"admission", Switch(arena, BoolAt(spec, "admission", true), true)},
                           {"background", Switch(arena, scans, true)}})}};
 }
 
 Value SpecWriter::Finish(const Value& match, const Members& first, const Members& last) {
   base::Arena& arena = job_.arena();
-  const auto given = doc::Items(MapIn(source_.spec, "webhookConfiguration"), "matchConditions");
+  const auto given = doc::Items(MapAt(source_.spec, "webhookConfiguration"), "matchConditions");
   conditions_.insert(conditions_.begin(), given.begin(), given.end());
   Members all = first;
   all.emplace_back(
@@ -265,7 +265,7 @@ std::vector<ActionChoice> ActionsOf(const Value& owner, const Rule& rule, const 
 
 Value ValidationActions(bool enforces, const Source& source, base::Arena& arena) {
   if (enforces) return TextList(arena, {"Deny"});
-  return FlagIn(source.spec, "emitWarning", false) ? TextList(arena, {"Audit", "Warn"})
+  return BoolAt(source.spec, "emitWarning", false) ? TextList(arena, {"Audit", "Warn"})
                                                    : TextList(arena, {"Audit"});
 }
 

@@ -26,7 +26,7 @@ class ValidateConverter {
  public:
   ValidateConverter(const Rule& rule, const Source& source, Job& job)
       : rule_(rule),
-        validate_(MapIn(rule.body, "validate")),
+        validate_(MapAt(rule.body, "validate")),
         source_(source),
         job_(job),
         arena_(job.arena()),
@@ -55,7 +55,7 @@ class ValidateConverter {
                   {"validationActions", ValidationActions(action.enforces, source_, arena_)});
       out.push_back(writer.MakeDraft(
           "ValidatingPolicy", actions.size() > 1 && !action.enforces ? "-audit" : "", {rule_},
-          writer.Finish(MapIn(rule_.body, "match"), head, body)));
+          writer.Finish(MapAt(rule_.body, "match"), head, body)));
       if (rule_.selection.Has("DELETE") && !NamesDelete())
         out.back().notes.emplace_back(
             "Like the classic rule, this policy also checks DELETE requests.");
@@ -70,7 +70,7 @@ class ValidateConverter {
 
   bool Tolerates() const {
     return source_.keeps_tolerance && DeclaresEnforce(validate_, source_) &&
-           FlagIn(validate_, "allowExistingViolations", true) && rule_.selection.Has("UPDATE") &&
+           BoolAt(validate_, "allowExistingViolations", true) && rule_.selection.Has("UPDATE") &&
            doc::Member(rule_.body, "preconditions") == nullptr &&
            doc::Member(validate_, "cel") == nullptr;
   }
@@ -116,10 +116,10 @@ class ValidateConverter {
 
   // A ValidatingPolicy has no parameters, but can get the object.
   Expr Parameters(const Value& cel) const {
-    const Value ref = MapIn(cel, "paramRef");
-    const std::string version(MapIn(cel, "paramKind").StringAt("apiVersion"));
+    const Value ref = MapAt(cel, "paramRef");
+    const std::string version(MapAt(cel, "paramKind").StringAt("apiVersion"));
     const std::vector<Resource> kinds =
-        ResourcesOf(version + "/" + std::string(MapIn(cel, "paramKind").StringAt("kind")), job_);
+        ResourcesOf(version + "/" + std::string(MapAt(cel, "paramKind").StringAt("kind")), job_);
     if (ref.StringAt("name").empty() || ref.StringAt("parameterNotFoundAction") == "Allow" ||
         kinds.empty() || kinds[0].known == nullptr) {
       job_.Decline(
@@ -161,7 +161,7 @@ class ValidateConverter {
   }
 
   SpecWriter::Members CelBody(SpecWriter& writer, Expr guard, const Expr& error) {
-    const Value cel = MapIn(validate_, "cel");
+    const Value cel = MapAt(validate_, "cel");
     const Job::Place place(job_, "validate.cel");
     if (doc::Member(cel, "paramKind") != nullptr && !source_.is_native)
       parameters_ = Parameters(cel);
@@ -223,7 +223,7 @@ class ValidateConverter {
 }  // namespace
 
 void ConvertValidate(const Rule& rule, const Source& source, Job& job, Drafts& out) {
-  const Value validate = MapIn(rule.body, "validate");
+  const Value validate = MapAt(rule.body, "validate");
   const auto can_fail = [&](const Rule& probe, const Scope& scope) {
     if (!probe.selection.Has("DELETE") || doc::Member(validate, "cel") != nullptr) return true;
     return std::ranges::any_of(ChecksFor(validate, scope, View::kRequest),

@@ -69,7 +69,7 @@ class ImageEntryConverter {
     }
     if (validations.empty()) job_.Decline("an ImageValidatingPolicy needs an attestor");
     const auto flag = [&](std::string_view name) {
-      return Value::Bool(FlagIn(entry_, name, true));
+      return Value::Bool(BoolAt(entry_, name, true));
     };
     return {{"matchImageReferences", References()},
             {"credentials", ValueIn(entry_, "imageRegistryCredentials")},
@@ -130,7 +130,7 @@ class ImageEntryConverter {
   }
 
   Value Finished(Value attestor) {
-    const Value key = MapIn(MapIn(attestor, "cosign"), "key");
+    const Value key = MapAt(MapAt(attestor, "cosign"), "key");
     if (HasVariables(ValueIn(key, "kms"))) {
       const Value expression =
           writer_.Write(ValueOf(scope_.FillText(key.StringAt("kms"))), Type::kString);
@@ -213,7 +213,7 @@ void ConvertVerifyImages(const Rule& written, const Source& source, Job& job, Dr
       const std::string suffix = (entries.size() > 1 ? "-" + std::to_string(i + 1) : "") +
                                  (actions.size() > 1 && !action.enforces ? "-audit" : "");
       out.push_back(writer.MakeDraft("ImageValidatingPolicy", suffix, {rule},
-                                     writer.Finish(MapIn(rule.body, "match"), head, body)));
+                                     writer.Finish(MapAt(rule.body, "match"), head, body)));
     }
   }
 }
