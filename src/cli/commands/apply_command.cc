@@ -332,7 +332,7 @@ class ApplyRun {
     }
     for (const policy::ProducedObject& produced : result.answer.produced) {
       uses_.Note(produced);
-      AddProduced(produced, out);
+      if (!produced.is_unchanged) AddProduced(produced, out);
     }
     Write(document, out);
     for (const auto& [row, is_suppressed] : findings) {

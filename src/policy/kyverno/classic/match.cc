@@ -247,6 +247,7 @@ bool NamespaceSelected(const Filter& filter, const Subject& subject, const Match
     if (found.state == provider::Lookup::State::kUnknown && subject.unknown_namespace != nullptr &&
         !filter.namespace_selector.OnlyReads("kubernetes.io/metadata.name")) {
       *subject.unknown_namespace = name;
+      return false;
     }
   }
   return filter.namespace_selector.Matches(labels);
