@@ -48,7 +48,8 @@ Flow Reads::Select(const Flow& from, std::string_view name) {
       out.reads.push_back(&member);
     } else if (name == "name" || name == "namespace") {
       out.Add(At({"object", "metadata", name}));
-    } else if (name == "object" || name == "oldObject" || name == "userInfo") {
+    } else if (name == "object" || name == "oldObject" || name == "userInfo" || name == "kind") {
+      // `request.kind.kind` is the kind of the object.
       out.Add(At({name == "userInfo" ? name : "object"}));
     }
   }

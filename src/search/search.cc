@@ -22,12 +22,10 @@ using match::Operation;
 class Search {
  public:
   Search(const Side& before, const Side& after, const Options& options, base::Arena& arena)
-      : options_(options),
-        random_(options.seed),
-        trial_(before, after, options, arena),
-        targets_(TargetsOf(before, after, options, arena)) {
+      : options_(options), random_(options.seed), trial_(before, after, options, arena) {
     for (const Value& document : before.documents) reads_.Add(document, 0);
     for (const Value& document : after.documents) reads_.Add(document, 1);
+    targets_ = TargetsOf(before, after, reads_.root(), options, arena);
     for (const schema::Kind& kind : targets_.kinds)
       pools_.push_back({Generator(kind, reads_.root(), random_, arena), {}, 0});
   }
@@ -37,8 +35,7 @@ class Search {
     // Most changes to a small object lead to one that was tried before.
     const std::size_t attempts = pools_.empty() ? 0 : 3 * options_.max_objects;
     for (std::size_t i = 0; i < attempts && !IsDone(); ++i) {
-      const bool prefers_pod = pools_.front().generator.kind().kind == "Pod" && Chance(60);
-      Step(pools_[prefers_pod ? 0 : Below(random_, pools_.size())]);
+      Step(NextPool());
     }
     return Finish();
   }
@@ -52,12 +49,22 @@ class Search {
     Generator generator;
     std::vector<Kept> cases;
     std::size_t objects = 0;
+    bool is_matched = false;
   };
 
   bool Chance(std::size_t percent) { return Below(random_, 100) < percent; }
   bool IsDone() const {
     return out_.objects >= options_.max_objects ||
            (options_.max_counterexamples == 1 && !found_.empty());
+  }
+
+  // Prefers Pods, and the kinds to which some policy has applied.
+  Pool& NextPool() {
+    for (;;) {
+      const bool prefers_pod = pools_.front().generator.kind().kind == "Pod" && Chance(60);
+      Pool& pool = pools_[prefers_pod ? 0 : Below(random_, pools_.size())];
+      if (pool.is_matched || Chance(5)) return pool;
+    }
   }
 
   void Begin(Pool& pool) {
@@ -125,6 +132,7 @@ class Search {
     const Decision before = trial_.Decide(one, 0, &logs_[0], is_matched);
     const Decision after = trial_.Decide(one, 1, &logs_[1], is_matched);
     if (is_matched) ++out_.matched;
+    pool.is_matched = pool.is_matched || is_matched;
     if (before.by_error && after.by_error && errors_++ == 0)
       first_error_ = after.objections.front().message;
     Keep(pool, one, before, after, is_matched);

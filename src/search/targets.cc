@@ -14,7 +14,12 @@ class TargetFinder {
     for (const match::Operation one : options.operations) operations_ |= Bit(one);
   }
 
-  Targets Find(const std::vector<policy::IndexEntry>& entries, const Options& options) {
+  Targets Find(const std::vector<policy::IndexEntry>& entries, const Read& reads,
+               const Options& options) {
+    if (const auto object = reads.members.find("object");
+        object != reads.members.end() && object->second.members.contains("kind"))
+      tested_ = object->second.members.at("kind").constants;
+    std::erase_if(tested_, [](const std::string& name) { return name[0] < 'A' || name[0] > 'Z'; });
     for (const policy::IndexEntry& entry : entries) {
       for (const auto& use : entry.kinds) named_.insert(use.kind);
     }
@@ -89,7 +94,11 @@ class TargetFinder {
         out_.gaps.insert("requests to subresources were not tried");
         continue;
       }
-      if (pattern.resource == "*") AddCommonKinds();
+      if (pattern.resource == "*" && !rule.groups.empty() && !rule.versions.empty()) {
+        if (allows(rule.groups, "*") || tested_.empty()) AddCommonKinds();
+        for (const std::string& name : tested_)
+          AddKindUse({name, rule.operations, rule.groups.front(), rule.versions.front()});
+      }
       bool is_known = pattern.resource == "*";
       for (const schema::Kind* kind : types_.All()) {
         const bool is_named = kind->plural == pattern.resource;
@@ -124,12 +133,13 @@ class TargetFinder {
   base::Arena& arena_;
   unsigned operations_ = 0;
   std::set<std::string> named_;
+  std::set<std::string> tested_;  // with which expressions compare the kind
   Targets out_;
 };
 
 }  // namespace
 
-Targets TargetsOf(const Side& before, const Side& after, const Options& options,
+Targets TargetsOf(const Side& before, const Side& after, const Read& reads, const Options& options,
                   base::Arena& arena) {
   std::vector<policy::IndexEntry> entries;
   for (const Side* side : {&before, &after}) {
@@ -138,7 +148,7 @@ Targets TargetsOf(const Side& before, const Side& after, const Options& options,
         entries.push_back(family.set->index_entry(i));
     }
   }
-  return TargetFinder(*after.snapshot->types, options, arena).Find(entries, options);
+  return TargetFinder(*after.snapshot->types, options, arena).Find(entries, reads, options);
 }
 
 }  // namespace portcullis::search

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "search/reads.h"
 #include "search/search.h"
 
 namespace portcullis::search {
@@ -16,7 +17,8 @@ struct Targets {
   std::set<std::string> gaps;       // see Result
 };
 
-Targets TargetsOf(const Side& before, const Side& after, const Options& options,
+// `reads` tells which kinds a rule about all resources tests for.
+Targets TargetsOf(const Side& before, const Side& after, const Read& reads, const Options& options,
                   base::Arena& arena);
 
 }  // namespace portcullis::search

@@ -4,6 +4,7 @@
 
 #include "apiserver/complete.h"
 #include "apiserver/decode.h"
+#include "apiserver/plugins.h"
 #include "apiserver/stored.h"
 #include "doc/edit.h"
 #include "engine/manifest.h"
@@ -35,6 +36,13 @@ bool HasWholeEphemeralContainers(const Value& object) {
   return spec == nullptr ||
          std::ranges::all_of(doc::Items(*spec, "ephemeralContainers"), [](const Value& c) {
            return !c.StringAt("name").empty() && !c.StringAt("image").empty();
+         });
+}
+
+bool HasToken(const Value& pod) {
+  const Value* spec = doc::Member(pod, "spec");
+  return spec != nullptr && std::ranges::any_of(doc::Items(*spec, "volumes"), [](const Value& v) {
+           return v.StringAt("name").starts_with("kube-api-access-");
          });
 }
 
@@ -70,7 +78,10 @@ match::AdmissionRequest Trial::RequestOf(const Case& one, Operation operation) {
   doc::MapBuilder user(options_.user_info.is_map() ? options_.user_info : OrdinaryUser());
   const Value varied = PartOf(one, "userInfo");
   for (const std::string_view name : {"username", "groups"}) {
-    if (const Value* value = doc::Member(varied, name)) user.Set(name, *value);
+    // Every requester has a name.
+    const Value* value = doc::Member(varied, name);
+    if (value != nullptr && (value->is_list() || !varied.StringAt(name).empty()))
+      user.Set(name, *value);
   }
   engine::ManifestOptions options;
   options.facts.operation = operation;
@@ -139,8 +150,20 @@ Decision Trial::Decide(const Case& one, std::size_t side, ConditionLog* log, boo
   options.object_is_input = options.rows = true;
   options.providers = &providers;
   options.observer = log;
-  const engine::Answer answer = engine::Evaluate(snapshot, request, options, scratch_);
-  is_matched = is_matched || !answer.rows.empty();
+  engine::Answer answer = engine::Evaluate(snapshot, request, options, scratch_);
+  // The API server completes what any policy has added, such as a sidecar. The engine does so only
+  // after CEL policies. A token that a policy has removed must stay visible as its effect.
+  if (answer.mutated && HasToken(answer.object) == HasToken(request.object)) {
+    match::AdmissionRequest changed = request;
+    changed.object = answer.object;
+    answer.object =
+        apiserver::RunMutatingPlugins(
+            changed, {providers.params, snapshot.complete, server.service_accounts}, scratch_)
+            .object;
+  }
+  is_matched = is_matched || std::ranges::any_of(answer.rows, [](const policy::ResultRow& row) {
+                 return row.outcome != policy::Outcome::kSkip;
+               });
   if (one.operation == Operation::kUpdate && !answer.allowed) {
     // A report does not tolerate an existing violation if the update changes nothing, but a webhook
     // does.
