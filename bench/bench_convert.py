@@ -18,6 +18,11 @@ CLASSIC = re.compile(r"^kind: (ClusterPolicy|Policy|ClusterCleanupPolicy|Cleanup
 HOUR = 3600
 
 
+def classic_policies(library: pathlib.Path) -> list[pathlib.Path]:
+    """A policy of the library has the name of its directory. The others belong to tests."""
+    return [p for p in sorted(library.rglob("*.yaml")) if p.stem == p.parent.name and p.is_file() and CLASSIC.search(p.read_text())]
+
+
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("library", type=pathlib.Path)
@@ -25,9 +30,7 @@ def main() -> None:
     parser.add_argument("--kyverno", help="Kyverno's CLI; without it there is no ratio")
     args = parser.parse_args()
 
-    # A policy of the library has the name of its directory. The others belong to tests.
-    files = [str(p) for p in sorted(args.library.rglob("*.yaml")) if p.stem == p.parent.name and p.is_file() and CLASSIC.search(p.read_text())]
-    ours = run_once([args.portcullis, "convert", *files], HOUR, 0)
+    ours = run_once([args.portcullis, "convert", *map(str, classic_policies(args.library))], HOUR, 0)
     cpu = ours["user"] + ours["sys"]
     row = {"summary": ours["stderr"].decode().splitlines()[-1], "cpu_s": round(cpu, 1), "peak_mib": round(ours["rss"])}
     if args.kyverno:
