@@ -6,6 +6,7 @@
 #include "base/join.h"
 #include "base/text.h"
 #include "convert/rules/documents.h"
+#include "engine/manifest.h"
 #include "json/json.h"
 #include "search/search.h"
 
@@ -17,8 +18,8 @@ using search::Admission;
 
 world::Options WorldOptions() {
   world::Options options;
-  options.clock =
-      std::make_shared<provider::FixedClock>(std::int64_t{1'767'225'600} * 1'000'000'000);
+  // A real clock is not at a whole second either.
+  options.clock = std::make_shared<provider::FixedClock>(1'767'225'600'250'000'000);
   return options;
 }
 
@@ -28,20 +29,11 @@ bool HasNull(const Value& value) {
   return value.is_map() && std::ranges::any_of(value.as_map(), is_or_has, &doc::MapEntry::value);
 }
 
-match::AdmissionRequest RequestOf(const search::Counterexample& example) {
-  match::AdmissionRequest request;
-  request.operation = example.operation;
-  request.object = example.object;
-  request.old_object = example.old_object;
-  request.kind.kind = example.object.StringAt("kind");
-  return request;
-}
-
 // The differences that docs/convert.md lists, none of which admits a new object that was denied.
 class KnownDifferences {
  public:
-  KnownDifferences(const Drafts& drafts, const schema::TypeTable& types, bool is_native)
-      : types_(types), is_native_(is_native) {
+  KnownDifferences(const Drafts& drafts, const engine::Snapshot& snapshot, bool is_native)
+      : snapshot_(snapshot), is_native_(is_native) {
     for (const Draft& draft : drafts) {
       verifies_images_ = verifies_images_ || draft.kind == "ImageValidatingPolicy";
       has_overrides_ = has_overrides_ || draft.suffix.ends_with("-audit");
@@ -71,11 +63,15 @@ class KnownDifferences {
     // The search has no registry, and no objects to look up.
     if ((verifies_images_ || looks_up_) && has_error(before)) return true;
     // An API server removes null from a custom resource before any policy sees it.
-    const bool is_guess = types_.FindKindOf(example.object) == nullptr;
+    const bool is_guess = snapshot_.types->FindKindOf(example.object) == nullptr;
     if (is_guess && (HasNull(example.object) || HasNull(example.old_object))) return true;
     if (is_guess && base::HasWildcard(MapAt(example.object, "metadata").StringAt("name")))
       return true;
-    const match::AdmissionRequest request = RequestOf(example);
+    base::Arena arena;
+    engine::ManifestOptions how;
+    how.facts.operation = example.operation;
+    const match::AdmissionRequest request =
+        engine::RequestOf(snapshot_, example.object, example.old_object, arena, how).value_or({});
     if (is_native_ && autogen::ReleasesPod(request) && after.effects.empty() && !is_denied)
       return true;
     // A report of an Audit override lists an existing violation if an update changes nothing.
@@ -86,12 +82,13 @@ class KnownDifferences {
     if ((is_guess || example.operation == match::Operation::kDelete) && has_error(after) &&
         !before.objections.empty() && was_denied == is_denied)
       return true;
-    return has_controllers_ && !was_denied && before.objections.empty() && after.effects.empty() &&
-           request.kind.kind != "Pod" && !autogen::WhySkipped({}, request).empty();
+    return has_controllers_ && example.operation == match::Operation::kUpdate && !was_denied &&
+           before.objections.empty() && after.effects.empty() && request.kind.kind != "Pod" &&
+           !autogen::WhySkipped({}, request).empty();
   }
 
  private:
-  const schema::TypeTable& types_;
+  const engine::Snapshot& snapshot_;
   bool is_native_;
   bool has_overrides_ = false;
   bool looks_up_ = false;
@@ -170,24 +167,26 @@ void LoadedPolicies::Load(std::span<const input::Document> documents,
 }
 
 CheckResult CheckConversion(const LoadedPolicies& original, const LoadedPolicies& converted,
-                            const Drafts& drafts, const Options& options) {
+                            const Drafts& drafts, const Options& options, bool tries_updates) {
   search::Options wanted;
   wanted.seed = options.seed;
   wanted.max_objects = options.max_objects;
   wanted.max_counterexamples = 1;
-  wanted.operations = {match::Operation::kCreate, match::Operation::kUpdate};
+  wanted.operations = {match::Operation::kCreate};
+  if (tries_updates) wanted.operations.push_back(match::Operation::kUpdate);
   if (std::ranges::any_of(
           drafts, [](const Draft& draft) { return draft.rules[0].selection.Has("DELETE"); }))
     wanted.operations.push_back(match::Operation::kDelete);
-  wanted.is_expected = KnownDifferences(drafts, *original.snapshot().types, options.is_native);
+  wanted.is_expected = KnownDifferences(drafts, original.snapshot(), options.is_native);
   base::Arena arena;
   const search::Result result =
       search::FindDifferences({&original.snapshot(), original.documents(), {}},
                               {&converted.snapshot(), converted.documents(), {}}, wanted, arena);
-  CheckResult out{std::nullopt, {}, result.objects, WhatIsUnchecked(drafts, result)};
+  CheckResult out{std::nullopt, {}, false, result.objects, WhatIsUnchecked(drafts, result)};
   if (result.counterexamples.empty()) return out;
   const search::Counterexample& example = result.counterexamples[0];
   out.difference = Describe(example);
+  out.mutates_differently = !example.before.effects.empty() || !example.after.effects.empty();
   if (example.after.by_error) {
     // CEL has no other way to name the field.
     constexpr std::string_view kWords = "no such key: ";

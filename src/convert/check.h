@@ -41,12 +41,13 @@ class LoadedPolicies {
 struct CheckResult {
   std::optional<base::Error> difference;  // its path is in the original
   std::string absent_field;               // if it is that the conversion cannot read this field
+  bool mutates_differently = false;
   std::size_t objects = 0;
   std::string unchecked;
 };
 
 CheckResult CheckConversion(const LoadedPolicies& original, const LoadedPolicies& converted,
-                            const Drafts& drafts, const Options& options);
+                            const Drafts& drafts, const Options& options, bool tries_updates);
 
 }  // namespace portcullis::convert
 

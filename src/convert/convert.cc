@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <set>
+#include <utility>
 
 #include "autogen/native.h"
 #include "base/shorten.h"
@@ -94,6 +95,11 @@ Drafts DraftsOf(const Source& source, Job& job) {
     ConvertCleanup(source, job, out);
     return out;
   }
+  if (source.is_native && !source.ns.empty() &&
+      MapAt(source.document, "metadata").StringAt("namespace").empty()) {
+    const Job::Place place(job, "metadata", false);
+    job.Decline("a native policy must name the namespace of this Policy; set metadata.namespace");
+  }
   const std::vector<Rule> rules = RulesOf(source, job);
   if (rules.empty()) job.Decline("it has no rules");
   if (source.spec.StringAt("applyRules") == "One" && doc::Items(source.spec, "rules").size() > 1) {
@@ -170,20 +176,24 @@ class PolicyConverter {
     }
     Job job(arena_, *original.snapshot().types);
     Source source = SourceOf(original);
-    // What is printed without the tolerance is checked with it: the two differ by design.
+    // Only with the tolerance can updates be compared.
     source.keeps_tolerance = true;
     // The search names the fields that the author's own CEL must guard, one at a time.
     constexpr std::size_t kMostGuards = 6;
     for (;; out_ = {}) {
-      std::string field;
       if (!Translate(source, job)) return out_;
-      if (Check(original, field)) break;
-      if (field.empty() || source.absent_fields.size() == kMostGuards ||
-          !source.absent_fields.insert(field).second)
+      const CheckResult result = Check(original, true);
+      if (out_.state == Conversion::State::kConverted) break;
+      // The difference may be what the API server itself adds, such as a token.
+      if (result.mutates_differently && !std::exchange(source.needs_reinvocation, true)) continue;
+      if (result.absent_field.empty() || source.absent_fields.size() == kMostGuards ||
+          !source.absent_fields.insert(result.absent_field).second)
         return out_;
     }
     source.keeps_tolerance = options_.keeps_tolerance;
-    if (!source.keeps_tolerance && Translate(source, job)) Load();
+    const std::string checked = out_.text;
+    if (!source.keeps_tolerance && Translate(source, job) && out_.text != checked)
+      Check(original, false);
     return out_;
   }
 
@@ -195,6 +205,7 @@ class PolicyConverter {
     source.name = policy_.name();
     source.ns = NamespaceOf(policy_);
     source.is_native = options_.is_native;
+    source.keeps_init_order = options_.keeps_init_order;
     source.ignores_errors =
         MapAt(source.spec, "webhookConfiguration")
             .StringAt("failurePolicy", source.spec.StringAt("failurePolicy")) == "Ignore";
@@ -250,6 +261,10 @@ class PolicyConverter {
     for (const std::string& note : draft.notes) {
       out_.text += "# " + OneLine(note) + "\n";
       if (std::ranges::count(out_.notes, note) == 0) out_.notes.push_back(note);
+    }
+    for (const std::string& step : HandOverNotes(draft, source)) {
+      out_.text += "# " + OneLine(step) + "\n";
+      out_.notes.push_back(step);
     }
     for (const Value& object : objects)
       out_.text += (&object == objects.data() ? "" : "---\n") + PolicyYaml(object);
@@ -317,18 +332,19 @@ class PolicyConverter {
     return nullptr;
   }
 
-  bool Check(const LoadedPolicies& original, std::string& absent_field) {
+  // Declines the policy if the search finds a difference.
+  CheckResult Check(const LoadedPolicies& original, bool tries_updates) {
     const std::unique_ptr<LoadedPolicies> converted = Load();
-    if (converted == nullptr) return false;
-    CheckResult result = CheckConversion(original, *converted, drafts_, options_);
+    if (converted == nullptr) return {};
+    CheckResult result = CheckConversion(original, *converted, drafts_, options_, tries_updates);
     if (result.difference) {
-      absent_field = result.absent_field;
       if (result.difference->path.empty()) result.difference->path = drafts_[0].rules[0].path;
-      return Decline(*result.difference, policy_);
+      Decline(*result.difference, policy_);
+    } else {
+      out_.objects = result.objects;
+      out_.unchecked = result.unchecked;
     }
-    out_.objects = result.objects;
-    out_.unchecked = result.unchecked;
-    return true;
+    return result;
   }
 
   const input::Document& policy_;

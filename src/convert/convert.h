@@ -23,6 +23,8 @@ struct Options {
   bool is_native = false;
   // Keeps admitting updates of objects that already violate an enforcing rule.
   bool keeps_tolerance = true;
+  // Converts a merge after which Kyverno runs the init containers in another order.
+  bool keeps_init_order = false;
   std::size_t max_objects = 1500;  // of the search
   std::uint64_t seed = 1;
   std::span<const input::Document> crds;

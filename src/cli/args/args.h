@@ -204,6 +204,7 @@ struct ConvertArgs {
   std::string directory;           // empty: standard output
   bool replaces = false;
   bool denies_existing_violations = false;
+  bool keeps_init_order = false;
 };
 
 struct WebhooksArgs {

@@ -47,6 +47,8 @@ void AddConvert(CLI::App& root, Args& args) {
       ->needs(directory);
   app->add_flag("--deny-existing-violations", args.convert.denies_existing_violations,
                 "also deny updates of objects that already violate a rule");
+  app->add_flag("--keep-init-order", args.convert.keeps_init_order,
+                "also convert merges after which Kyverno reorders init containers");
   app->add_option("--crd", args.crds, "CustomResourceDefinitions")->delimiter(',');
   CLI::Option* cluster =
       app->add_flag("-c,--cluster", args.scan.enabled, "convert the policies of a cluster");

@@ -29,6 +29,7 @@ class ConvertRun {
       : args_(args), sink_(nullptr, UseColor(args, STDERR_FILENO)), inputs_(args, sink_) {
     options_.is_native = args.convert.target == "native";
     options_.keeps_tolerance = !args.convert.denies_existing_violations;
+    options_.keeps_init_order = args.convert.keeps_init_order;
     options_.seed = args.diff.seed;
     if (args.diff.max_objects != 0) options_.max_objects = args.diff.max_objects;
     options_.crds = inputs_.crds();
@@ -231,7 +232,10 @@ class ConvertRun {
       out += "converted  " + name + ": " +
              base::Join(result.policies, ", ",
                         [](const convert::NewPolicy& p) { return p.kind + " " + p.name; }) +
-             "; no difference on " + report::CountText(result.objects, "object", "objects") + "\n";
+             (result.objects == 0 ? ""
+                                  : "; no difference on " +
+                                        report::CountText(result.objects, "object", "objects")) +
+             "\n";
       if (!result.unchecked.empty())
         out += "           The search did not try " + result.unchecked +
                ". Test that part yourself.\n";

@@ -42,6 +42,7 @@ struct Shape {
   // The same where it depends on the value, as for the items of a list.
   std::function<Cases(const Expr& value, const Expr& key)> member_of;
   std::function<Cases()> values;  // likewise, the list of all its values
+  Expr is_absent;  // null, or when a map that CEL always has is missing for a classic rule
 
   static Shape Of(Type type);
   static Shape OfName();

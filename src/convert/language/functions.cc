@@ -181,14 +181,15 @@ Cases ToBooleanFunction(const Arguments& a) {
 
 // Classic policies hold a time as a string.
 Expr TimeOf(const Expr& text) {
-  return Is(text, Op::kCall, "string") && Is(text->args[0], Op::kCall, "time.now")
-             ? text->args[0]
+  return Is(text, Op::kCall, "string") && Is(text->args[0], Op::kCall, "time.truncate")
+             ? text->args[0]->args[0]
              : Call("timestamp", {text});
 }
 
+// As text, the time has no fraction of a second.
 Cases Now(const Arguments& /*a*/) {
-  Shape shape = Shape::OfName();
-  return Always(ToText(Call("time.now", {})), shape);
+  const Expr second = Call("duration", {Text("1s")});
+  return Always(ToText(Call("time.truncate", {Call("time.now", {}), second})), Shape::OfName());
 }
 
 Cases Between(const Expr& start, const Expr& end) {

@@ -248,7 +248,14 @@ class PatternTranslator {
     rest = rest.substr(is_open_before ? 1 : 0);
     rest.remove_suffix(is_open_behind ? 1 : 0);
     const Cases filled = scope_.FillText(rest);
-    if (!ShapeOf(filled).is_plain) return DeclineComputed();
+    // `{{ low }}-{{ high }}` is a range.
+    std::string with_numbers;
+    for (const variables::Piece& piece : variables::ScanText(text).pieces)
+      with_numbers += piece.hole.empty() ? piece.text : "1";
+    const pattern::Relation relation = pattern::Term::Of(with_numbers).relation;
+    const bool is_range =
+        relation == pattern::Relation::kInside || relation == pattern::Relation::kOutside;
+    if (!ShapeOf(filled).is_plain || (is_range && !value.shape.is_name)) return DeclineComputed();
     const Expr bound = ValueOf(filled);
     const Expr found = TextOf(value);
     if (term.relation > pattern::Relation::kNotEqual) {

@@ -262,7 +262,8 @@ class QueryTranslator {
       if (is_pair) parts.push_back(WithHoles(child->name));
       parts.push_back(OrNull(Below(is_pair ? *child->children[0] : *child, Itself(current))));
     }
-    return Collected(parts, node.kind == Kind::kMultiSelectHash);
+    return Choose(current.shape.is_absent != nullptr ? current.shape.is_absent : Bool(false),
+                  Always(State::kNull), Collected(parts, node.kind == Kind::kMultiSelectHash));
   }
 
   Cases Translate(const JmesNode& node, const Case& current) {

@@ -58,6 +58,9 @@ Cases RequestField(const Expr& path, bool optional, Shape shape, std::string_vie
 Cases UserInfo() {
   const Expr user = Select(Name("request"), "userInfo");
   Shape shape = Shape::Of(Type::kMap);
+  // A test or a manifest may have no requester.
+  shape.is_absent =
+      Equal(OrValue(Select(user, "username", true, Type::kString), Text("")), Text(""));
   shape.member = [user](const Expr& key) -> std::optional<Cases> {
     const Shape text = Shape::Of(Type::kString);
     if (Is(key, Op::kString, "username")) return RequestField(user, true, text, "username");
@@ -172,7 +175,7 @@ Cases Scope::RequestMember(const Expr& key, bool in_braces) const {
   if (name == "name") {
     Shape shape = Shape::OfName();
     shape.is_plain = !ShapeOf(request_.object_in_braces).has_any_name;
-    return RequestField(request, true, shape, name);
+    return RequestField(request, !request_.is_named, shape, name);
   }
   if (name == "kind" || name == "resource" || name == "requestKind" || name == "requestResource") {
     const Expr value = Select(request, name);

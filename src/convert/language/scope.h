@@ -57,6 +57,7 @@ struct Request {
   Cases old_object;
   Expr operation;
   bool is_namespaced = false;  // every matched kind is
+  bool is_named = false;       // every request is for a subresource
   std::string policy_namespace;
   std::string variable_prefix;  // for the names of CEL variables
   int stage = 0;                // see Variable

@@ -10,11 +10,10 @@ namespace portcullis::convert {
 void ConvertCleanup(const Source& source, Job& job, Drafts& out) {
   const Job::Place place(job, "spec", false);
   base::Arena& arena = job.arena();
-  Rule rule{
-      source.spec, "spec", source.name, "", {ResourcesOf(MapAt(source.spec, "match"), job), {"*"}}};
+  Rule rule{source.spec, "spec", source.name, "",
+            ForListing(ResourcesOf(MapAt(source.spec, "match"), job), job)};
   for (const Resource& resource : rule.selection.resources) {
-    if (resource.kind == "*" || !resource.subresource.empty())
-      job.Decline("a DeletingPolicy must name whole kinds");
+    if (!resource.subresource.empty()) job.Decline("a DeletingPolicy must name whole kinds");
   }
   BlockReading reading;
   reading.object = Name("object");

@@ -1,15 +1,56 @@
 // A `generate` rule becomes a GeneratingPolicy. It mirrors src/policy/kyverno/classic/generate.cc.
 
+#include <algorithm>
+#include <cctype>
+
+#include "base/join.h"
 #include "convert/language/patterns.h"
 #include "convert/rules/documents.h"
 #include "convert/rules/loops.h"
 #include "convert/rules/spec_writer.h"
 #include "convert/tree/simplify.h"
+#include "json/json.h"
+#include "policy/kyverno/classic/match.h"
 
 namespace portcullis::convert {
 namespace {
 
 using doc::Value;
+
+bool IsClone(const Value& spec) {
+  return !MapAt(spec, "clone").StringAt("name").empty() ||
+         !doc::Items(MapAt(spec, "cloneList"), "kinds").empty();
+}
+
+// The rule's `generate`, or its loops.
+std::span<const Value> PartsOf(const Value& generate) {
+  const auto loops = doc::Items(generate, "foreach");
+  return loops.empty() ? std::span(&generate, 1) : loops;
+}
+
+// A label value or a kind in a command. One that is none must not become syntax of the shell.
+std::string WordOr(const std::string& text, const char* placeholder) {
+  const auto is_plain = [](char c) {
+    return std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '.' || c == '_' || c == '-';
+  };
+  return !text.starts_with('-') && std::ranges::all_of(text, is_plain) ? text : placeholder;
+}
+
+// As kubectl takes them: `Secret,Role.rbac.authorization.k8s.io`.
+std::string GeneratedResources(const Value& generate) {
+  std::set<std::string> names;
+  for (const Value& part : PartsOf(generate)) {
+    std::vector<std::string> kinds = TextsIn(MapAt(part, "cloneList"), "kinds");
+    if (kinds.empty())
+      kinds = {std::string(part.StringAt("apiVersion")) + "/" + std::string(part.StringAt("kind"))};
+    for (const std::string& text : kinds) {
+      if (HasVariables(Value::String(text))) return "KIND";
+      const auto kind = policy::kyverno::classic::KindPattern::Parse(text);
+      names.insert(WordOr(kind.group == "*" ? kind.kind : kind.kind + "." + kind.group, "KIND"));
+    }
+  }
+  return base::Join(names, ",");
+}
 
 class GenerationTranslator {
  public:
@@ -76,6 +117,7 @@ class GenerationTranslator {
   Exprs Where(const std::string& kind, const Value& from) const {
     if (HasVariables(Value::String(kind))) job_.Decline("the kind to clone is computed");
     const std::vector<Resource> resources = ResourcesOf(kind, job_);
+    RequireCrds(resources, job_);
     const std::size_t slash = kind.rfind('/');
     if (resources.empty() || slash == std::string::npos || slash == 0) {
       job_.Decline("the kind to clone has no apiVersion");
@@ -176,6 +218,7 @@ std::vector<Expr> GenerationsOf(const Value& generate, const Source& source, con
 
 void ConvertGenerate(const Rule& written, const Source& source, Job& job, Drafts& out) {
   const Rule rule = Narrowed(written, source, job);
+  RequireCrds(rule.selection.resources, job);
   if (job.refusal()) return;
   base::Arena& arena = job.arena();
   const Value generate = MapAt(rule.body, "generate");
@@ -200,14 +243,13 @@ void ConvertGenerate(const Rule& written, const Source& source, Job& job, Drafts
              BoolAt(source.spec, "generateExisting",
                     BoolAt(source.spec, "generateExistingOnPolicyUpdate", false)));
   // A classic rule never deletes its clones with the policy.
-  const bool has_data =
-      Contains(Literal(generate), [](const Expr& e) { return Is(e, Op::kString, "data"); });
+  const bool has_clones = std::ranges::any_of(PartsOf(generate), IsClone);
   const Value evaluation = Object(
       arena, {{"admission", Switch(arena, BoolAt(source.spec, "admission", true), true)},
               {"synchronize", Switch(arena, synchronizes, false)},
               {"generateExisting", Switch(arena, is_retroactive, false)},
               {"orphanDownstreamOnPolicyDelete",
-               Switch(arena, orphans || (synchronizes && !has_data), false)},
+               Switch(arena, orphans || (synchronizes && has_clones), false)},
               {"skipBackgroundRequests",
                BoolAt(rule.body, "skipBackgroundRequests", true) ? Value() : Value::Bool(false)}});
   const SpecWriter::Members head{
@@ -216,18 +258,34 @@ void ConvertGenerate(const Rule& written, const Source& source, Job& job, Drafts
   out.push_back(writer.MakeDraft("GeneratingPolicy", "", {rule},
                                  writer.Finish(MapAt(rule.body, "match"), head,
                                                {{"generate", doc::MakeList(arena, generations)}})));
-  if (!synchronizes) return;
-  if (has_data && !orphans) {
-    out.back().notes.push_back(
-        "Deleting the classic policy deletes what it generated. First set "
-        "generate.orphanDownstreamOnPolicyDelete: true in its rule " +
-        rule.name + ".");
-  }
-  if (!is_retroactive) {
-    out.back().notes.emplace_back(
-        "Objects that the classic rule generated are kept in step only after their "
-        "trigger is next written, or with evaluation.generateExisting.");
-  }
+}
+
+std::vector<std::string> HandOverNotes(const Draft& draft, const Source& source) {
+  const Rule& rule = draft.rules[0];
+  const Value generate = MapAt(rule.body, "generate");
+  if (!BoolAt(generate, "synchronize", false)) return {};
+  std::vector<std::string> steps;
+  if (!std::ranges::all_of(PartsOf(generate), IsClone) &&
+      !BoolAt(generate, "orphanDownstreamOnPolicyDelete", false))
+    steps.push_back("Set generate.orphanDownstreamOnPolicyDelete: true in the classic rule " +
+                    rule.name + ", or the next step deletes them.");
+  steps.emplace_back("Delete the classic policy.");
+  const std::string label = "generate.kyverno.io/";
+  steps.push_back("kubectl label " + GeneratedResources(generate) + " -A --overwrite -l " + label +
+                  "policy-name=" + WordOr(source.name, "POLICY") + "," + label +
+                  "rule-name=" + WordOr(rule.name, "RULE") + "," + label +
+                  "policy-namespace=" + WordOr(source.ns, "NAMESPACE") + " " + label +
+                  "policy-name=" + WordOr(draft.name, "NEW") + " " + label + "rule-name-");
+  steps.emplace_back("Apply this policy.");
+  if (!BoolAt(MapAt(MapAt(draft.spec, "evaluation"), "generateExisting"), "enabled", false))
+    steps.back() +=
+        " It follows an object from the next write of its trigger, or at once with "
+        "evaluation.generateExisting.enabled: true.";
+  if (json::ToString(draft.spec).find("random(") != std::string::npos)
+    steps.back() += " It may then draw new random values.";
+  for (std::size_t i = 0; i < steps.size(); ++i) steps[i].insert(0, std::to_string(i + 1) + ". ");
+  steps.insert(steps.begin(), "To hand the generated objects over to " + draft.name + ":");
+  return steps;
 }
 
 }  // namespace portcullis::convert

@@ -29,6 +29,15 @@ bool HasAnyAnchor(const Value& patch) {
   return HasAnchor(patch, {Anchor::kCondition, Anchor::kGlobal, Anchor::kAddIfMissing});
 }
 
+// Whether something is left of the patch when the anchors have nothing to add.
+bool HasPlainPart(const Value& patch) {
+  if (!HasAnyAnchor(patch)) return true;
+  if (patch.is_list()) return std::ranges::any_of(patch.as_list(), HasPlainPart);
+  return std::ranges::any_of(patch.as_map(), [](const doc::MapEntry& entry) {
+    return ReadAnchor(entry.key.as_string()).anchor == Anchor::kNone && HasPlainPart(entry.value);
+  });
+}
+
 // A part of the patch at its place in the object.
 struct Site {
   Cases value;  // a value, or null if there is none
@@ -36,6 +45,9 @@ struct Site {
   MergePlace place;
 
   Expr is_present() const { return When(value, State::kValue); }
+  bool EndsWith(std::string_view steps) const {
+    return (Is(path, Op::kBinary, "+") ? path->args[1] : path)->text.ends_with(steps);
+  }
 };
 
 // What a part of the patch does. Its steps only count where it applies.
@@ -68,6 +80,7 @@ class MergeTranslator {
   }
 
   const Exprs& errors() const { return errors_; }
+  Moved moved() const { return moved_; }
 
  private:
   Expr Scalar(const Value& patch, const Site& site) {
@@ -250,6 +263,18 @@ class MergeTranslator {
     return And(tests);
   }
 
+  // `if_all` is what moves if `item` changes every container to which it is applied.
+  void NoteMove(const Value& item, const Site& list, const Case& container, const Expr& changes,
+                Moved if_all) {
+    if (!list.EndsWith("/spec/initContainers")) return;
+    const auto is_set = [&](std::string_view field) {
+      return Not(Equal(Select(container.value, field), Text("")));
+    };
+    const bool changes_all =
+        HasPlainPart(item) && IsTrue(Simplify(changes, And(is_set("name"), is_set("image"))));
+    moved_ = std::max(moved_, changes_all ? if_all : Moved::kSome);
+  }
+
   // One item of the patch against the items of the object. Gives when it is new.
   Expr ResolveItem(const Value& item, const Site& site, const Case& list, Resolved& out) {
     static constexpr std::string_view kName[] = {"name"};
@@ -259,6 +284,7 @@ class MergeTranslator {
     const bool guards = HasAnchor(item, {Anchor::kGlobal});
     if (const Element* own = guards ? nullptr : ElementNamed(item, list.value)) {
       const Resolved one = ResolveInItem(item, SiteOf(*own, site), "name");
+      NoteMove(item, site, own->item, one.applies, Moved::kElement);
       for (const PatchStep& step : one.steps)
         out.steps.push_back(
             {.operations = OnlyIf(one.applies, step.operations), .depends_on_order = false});
@@ -282,7 +308,17 @@ class MergeTranslator {
     if (guards) return Bool(false);
     Expr operations = List({});
     for (const PatchStep& step : one.steps) operations = Plus(operations, step.operations);
-    const Expr is_changed = And(is_meant, one.applies);
+    Expr is_changed = And(is_meant, one.applies);
+    // A variable may be listed twice, and a merge changes the first.
+    if (is_named && site.EndsWith("/env") && !site.place.keys.empty()) {
+      const Expr other = NewLocal("e");
+      const Expr names = Loop("map", list.value, other, Select(other, "name"));
+      const Expr first =
+          Method(names, "indexOf", {ValueOf(scope_.Fill(*item.Find("name")))}, Type::kInt);
+      is_changed = And(Equal(each.index, first), one.applies);
+    }
+    if (!one.steps.empty() || is_named)
+      NoteMove(item, site, each.item, is_changed, Moved::kNoneOrAll);
     if (items_ == 0 && DependsOnElement(operations) && !DependsOnElement(is_changed))
       job_.Decline("several elements of the loop change one item of a list");
     out.steps.push_back(
@@ -329,6 +365,7 @@ class MergeTranslator {
   const Scope& scope_;
   Job& job_;
   Exprs errors_;
+  Moved moved_ = Moved::kNoneOrAll;
   int items_ = 0;  // of lists, around the current place
 };
 
@@ -340,7 +377,7 @@ Patch TranslateMerge(const Value& written, const PatchTarget& target, const Scop
   const Value patch = WithoutReferences(written, scope.job());
   MergeTranslator translator(target, scope);
   Resolved resolved = translator.Resolve(patch, {target.object, target.path, target.place});
-  Patch out{{}, Or(WhenUnfilled(patch, scope), Or(translator.errors()))};
+  Patch out{{}, Or(WhenUnfilled(patch, scope), Or(translator.errors())), translator.moved()};
   for (PatchStep& step : resolved.steps) {
     step.operations = OnlyIf(Simplify(resolved.applies), step.operations);
     out.steps.push_back(std::move(step));

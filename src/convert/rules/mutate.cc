@@ -56,6 +56,10 @@ Patch LoopPatch(const Value& loop, PatchTarget target, const Scope& outer) {
   const bool descends =
       order.empty() ? loop.Find("patchStrategicMerge") != nullptr : order == "Descending";
   Patch out{{}, Or(each.error, each.ForSome(inner.error))};
+  // Moving each to the front restores their order, if the last one goes first.
+  if (inner.moved == Moved::kSome ||
+      (inner.moved == Moved::kElement && !(descends && IsTrue(each.applies))))
+    out.moved = Moved::kSome;
   // What does not depend on the element is done once. The other steps keep their order.
   PatchSteps repeated;
   const auto flush = [&] {
@@ -122,7 +126,8 @@ class MutationWriter {
   // Gives the target and the variables as they are at this stage.
   using Setting = std::function<std::pair<PatchTarget, Scope>(int stage)>;
 
-  MutationWriter(SpecWriter& writer, Job& job) : writer_(writer), job_(job) {}
+  MutationWriter(SpecWriter& writer, const Source& source, Job& job)
+      : writer_(writer), source_(source), job_(job) {}
 
   int stage() const { return static_cast<int>(mutations_.size()); }
 
@@ -136,6 +141,10 @@ class MutationWriter {
       if (!loops.empty()) in_loop.emplace(job_, Indexed("foreach", i));
       const Patch patch =
           loops.empty() ? PatchOf(mutate, target, scope) : LoopPatch(loops[i], target, scope);
+      if (patch.moved == Moved::kSome && !source_.keeps_init_order)
+        job_.Decline(
+            "Kyverno moves the init containers that this merge changes to the front, and the new "
+            "policy would not; pass --keep-init-order if they are to run as they are written");
       const Value expression =
           writer_.Write(OnlyIf(guard, FailingIf(patch.error, Concatenation(patch.steps))));
       if (expression.as_string() == "[]") job_.Decline("the mutation never changes anything");
@@ -149,6 +158,7 @@ class MutationWriter {
 
  private:
   SpecWriter& writer_;
+  const Source& source_;
   Job& job_;
   std::vector<Value> mutations_;
 };
@@ -222,7 +232,7 @@ void ConvertMutate(const std::vector<Rule>& written, const Source& source, Job& 
                                               {"exclude", ValueIn(rules[0].body, "exclude")}})),
                  [](const Expr& e) { return e->text == "selector" || e->text == "annotations"; }));
   SpecWriter writer(joint, source, job);
-  MutationWriter mutations(writer, job);
+  MutationWriter mutations(writer, source, job);
   Expr shared = Bool(true);
   for (const Rule& own : rules) {
     const Job::Place place(job, own.path, false);
@@ -258,24 +268,21 @@ void ConvertMutate(const std::vector<Rule>& written, const Source& source, Job& 
   // Classic rules run again if something else changes the object after them. IfNeeded also repeats
   // a policy after its own change, which would append an item twice.
   SpecWriter::Members head = writer.Settings(false);
-  if (std::ranges::all_of(rules, IsIdempotent))
-    head.emplace_back("reinvocationPolicy", Value::String("IfNeeded"));
+  const bool repeats = source.needs_reinvocation || std::ranges::all_of(rules, IsIdempotent);
+  if (repeats) head.emplace_back("reinvocationPolicy", Value::String("IfNeeded"));
   const Value match = selects_once ? MapAt(rules[0].body, "match") : Value();
   out.push_back(writer.MakeDraft("MutatingPolicy", "", rules,
                                  writer.Finish(match, head, {{"mutations", mutations.Take()}})));
-  if (std::ranges::any_of(rules, [](const Rule& rule) {
-        const std::string text = json::ToString(MapAt(rule.body, "mutate"));
-        return text.find("patchStrategicMerge") != std::string::npos &&
-               text.find("\"initContainers\"") != std::string::npos;
-      })) {
+  if (!repeats) {
     out.back().notes.emplace_back(
-        "Kyverno's classic merge moves a changed init container to the front. This policy keeps "
-        "their order.");
+        "Unlike the classic rule, this policy does not run again after a later webhook, such as a "
+        "sidecar injector. Set reinvocationPolicy: IfNeeded if running it twice does no harm.");
   }
 }
 
 void ConvertMutateExisting(const Rule& written, const Source& source, Job& job, Drafts& out) {
   const Rule rule = Narrowed(written, source, job);
+  RequireCrds(rule.selection.resources, job);
   const Value mutate = MapAt(rule.body, "mutate");
   const auto targets = doc::Items(mutate, "targets");
   base::Arena& arena = job.arena();
@@ -292,7 +299,7 @@ void ConvertMutateExisting(const Rule& written, const Source& source, Job& job, 
     const std::string version(targets[i].StringAt("apiVersion", "*"));
     const std::string kind = version + "/" + std::string(targets[i].StringAt("kind"));
     if (HasVariables(Value::String(kind))) job.Decline("the kind of a target is computed");
-    const Selection changed{ResourcesOf(kind, job), {"*"}};
+    const Selection changed = ForListing(ResourcesOf(kind, job), job);
     if (job.refusal() || changed.resources.empty())
       return static_cast<void>(job.Decline("a target has no kind"));
     const Cases object = ObjectOf(Name("object"), changed.resources, job);
@@ -307,7 +314,7 @@ void ConvertMutateExisting(const Rule& written, const Source& source, Job& job, 
     std::vector<Value> conditions{writer.Named("has-a-trigger", Value::String(kHasTrigger))};
     if (const Expr test = AsGuard(is_target); !IsTrue(test))
       conditions.push_back(writer.Named("target", writer.Write(test, Type::kBool)));
-    MutationWriter mutations(writer, job);
+    MutationWriter mutations(writer, source, job);
     mutations.Add(mutate, Bool(true), [&](int /*stage*/) {
       return std::pair(PatchTarget{object, Text(""), PlaceOf(changed.resources[0], arena), {}},
                        scope);
@@ -315,9 +322,12 @@ void ConvertMutateExisting(const Rule& written, const Source& source, Job& job, 
     SpecWriter::Members head = writer.Settings(false);
     head.back().second =
         doc::WithEntry(arena, head.back().second, "mutateExisting", Switch(arena, true, false));
+    if (!BoolAt(rule.body, "skipBackgroundRequests", true)) {
+      head.back().second =
+          doc::WithEntry(arena, head.back().second, "skipBackgroundRequests", Value::Bool(false));
+    }
     const SpecWriter::Members body{
-        {"targetMatchConstraints",
-         Object(arena, {{"resourceRules", ResourceRules(changed, arena)}})},
+        {"targetMatchConstraints", Object(arena, {{"resourceRules", ResourceRules(changed, job)}})},
         {"targetMatchConditions", doc::MakeList(arena, conditions)},
         {"mutations", mutations.Take()}};
     out.push_back(writer.MakeDraft("MutatingPolicy",

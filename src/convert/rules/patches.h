@@ -21,9 +21,13 @@ struct PatchStep {
 };
 using PatchSteps = std::vector<PatchStep>;
 
+// Which init containers of the object a merge names. Kyverno moves those to the front.
+enum class Moved : std::uint8_t { kNoneOrAll, kElement, kSome };
+
 struct Patch {
   PatchSteps steps;
   Expr error = Bool(false);
+  Moved moved = Moved::kNoneOrAll;
 };
 
 // An element of an enclosing `foreach`.

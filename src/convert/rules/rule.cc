@@ -194,6 +194,9 @@ Scope ScopeOf(const Rule& rule, const Source& source, Job& job, View view, int s
       !source.ns.empty() || std::ranges::all_of(selection.resources, [](const Resource& r) {
         return r.known != nullptr && r.known->namespaced;
       });
+  request.is_named = std::ranges::none_of(selection.resources, [](const Resource& r) {
+    return r.subresource.empty() || r.subresource == "*";
+  });
   request.policy_namespace = source.ns;
   request.variable_prefix = is_old ? "old" : "";
   request.stage = stage;

@@ -28,6 +28,8 @@ struct Source {
   bool ignores_errors = false;          // failurePolicy: Ignore
   bool is_native = false;               // the target
   bool keeps_tolerance = true;          // for updates of objects that already violate a rule
+  bool keeps_init_order = false;        // also where Kyverno's merge changes it
+  bool needs_reinvocation = false;      // the search has found a difference without it
   std::set<std::string> absent_fields;  // that its own CEL reads without a guard
 };
 
@@ -97,6 +99,9 @@ void ConvertMutateExisting(const Rule& rule, const Source& source, Job& job, Dra
 void ConvertGenerate(const Rule& rule, const Source& source, Job& job, Drafts& out);
 void ConvertVerifyImages(const Rule& rule, const Source& source, Job& job, Drafts& out);
 void ConvertCleanup(const Source& source, Job& job, Drafts& out);
+
+// How the objects of a classic generate rule become those of its named GeneratingPolicy.
+std::vector<std::string> HandOverNotes(const Draft& draft, const Source& source);
 
 // The PolicyExceptions that give `exception`'s exemptions from these policies.
 std::vector<doc::Value> ConvertException(const doc::Value& exception, const Source& source,

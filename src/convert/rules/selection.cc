@@ -6,7 +6,6 @@
 #include "convert/language/text_tests.h"
 #include "convert/rules/documents.h"
 #include "convert/tree/simplify.h"
-#include "engine/manifest.h"
 #include "json/json.h"
 #include "policy/kyverno/classic/match.h"
 
@@ -53,6 +52,20 @@ Resource ResourceFor(const KindPattern& pattern, const schema::Kind& kind,
 
 Expr OptionalText(const Expr& map, std::string_view key, bool optional = true) {
   return OrValue(Select(map, key, optional, Type::kString), Text(""));
+}
+
+Expr RequestPart(std::string_view owner, std::string_view name) {
+  return Select(Select(Name("request"), owner), name, false, Type::kString);
+}
+
+std::vector<std::string> VersionsOf(const Resource& resource, const schema::TypeTable& types) {
+  if (resource.version != "*" || resource.known == nullptr) return {resource.version};
+  std::vector<std::string> out;
+  for (const schema::Kind* kind : types.All()) {
+    if (kind->served && kind->group == resource.group && kind->kind == resource.kind)
+      out.emplace_back(kind->version);
+  }
+  return out;
 }
 
 Expr HasPair(const Expr& map, std::string_view key, std::string_view value) {
@@ -169,7 +182,8 @@ class FilterTranslator {
       return !r.subresource.empty() && r.subresource != "ephemeralcontainers";
     });
     if (has_parts) {
-      return And(MatchesWildcard(Select(Select(request, "resource"), "resource"), plural),
+      return And(plural == "*" ? MatchesWildcard(RequestPart("kind", "kind"), pattern.kind)
+                               : Equal(RequestPart("resource", "resource"), Text(plural)),
                  MatchesWildcard(OptionalText(request, "subResource"), pattern.subresource));
     }
     Expr kind =
@@ -246,8 +260,8 @@ bool Selection::Has(std::string_view operation) const {
 void Selection::Add(const Selection& other) {
   for (const Resource& one : other.resources) {
     const auto is_same = [&](const Resource& r) {
-      return std::tie(r.group, r.version, r.plural, r.subresource) ==
-             std::tie(one.group, one.version, one.plural, one.subresource);
+      return std::tie(r.group, r.version, r.kind, r.subresource) ==
+             std::tie(one.group, one.version, one.kind, one.subresource);
     };
     if (std::ranges::none_of(resources, is_same)) resources.push_back(one);
   }
@@ -286,13 +300,51 @@ std::vector<Resource> ResourcesOf(std::string_view kind, Job& job) {
     out.push_back(ResourceFor(pattern, *known, job.types()));
   }
   if (!out.empty()) return out;
-  Resource& guess = out.emplace_back();
-  guess.group = pattern.group;
-  guess.version = pattern.version;
-  guess.kind = pattern.kind;
-  guess.plural = pattern.kind == "*" ? "*" : engine::GuessPlural(pattern.kind);
-  guess.subresource = pattern.subresource;
+  Resource& unknown = out.emplace_back();
+  unknown.group = pattern.group;
+  unknown.version = pattern.version;
+  unknown.kind = pattern.kind;
+  unknown.plural = "*";
+  unknown.subresource = pattern.subresource;
+  // The request for a subresource may be of another kind, such as Scale.
+  if (!pattern.subresource.empty() && pattern.subresource != "status") RequireCrds(out, job);
   return out;
+}
+
+void RequireCrds(const std::vector<Resource>& resources, Job& job) {
+  for (const Resource& resource : resources) {
+    if (resource.lacks_crd())
+      job.Decline("the new policy must name the resource of the kind " + resource.kind +
+                  "; pass its CRD with --crd, or use --cluster");
+  }
+}
+
+Expr IsSelectedKind(const Selection& selection) {
+  const std::vector<Resource>& resources = selection.resources;
+  if (std::ranges::none_of(resources, &Resource::lacks_crd)) return Bool(true);
+  const bool has_one_group = std::ranges::all_of(
+      resources, [&](const Resource& r) { return r.group == resources[0].group; });
+  Exprs tests;
+  for (const Resource& resource : resources) {
+    tests.push_back(And(
+        resource.known != nullptr
+            ? Equal(RequestPart("resource", "resource"), Text(resource.plural))
+            : MatchesWildcard(RequestPart("kind", "kind"), resource.kind),
+        MatchesWildcard(RequestPart("resource", "group"), has_one_group ? "*" : resource.group)));
+  }
+  return Or(tests);
+}
+
+Selection ForListing(std::vector<Resource> resources, Job& job) {
+  RequireCrds(resources, job);
+  for (Resource& resource : resources) {
+    if (resource.known == nullptr) {
+      job.Decline("Kyverno cannot list the objects of the kind *");
+    } else if (resource.version == "*") {
+      resource.version = resource.known->version;
+    }
+  }
+  return {std::move(resources), {"*"}};
 }
 
 std::vector<Resource> ResourcesOf(const Value& match, Job& job) {
@@ -378,10 +430,11 @@ Expr MatchesSelector(const Value& selector, const Expr& labels, Job& job) {
   return And(tests);
 }
 
-Value ResourceRules(const Selection& selection, base::Arena& arena) {
+Value ResourceRules(const Selection& selection, Job& job) {
+  base::Arena& arena = job.arena();
   struct Row {
-    std::string group, version;
-    std::vector<std::string> operations, names;
+    std::string group;
+    std::vector<std::string> versions, operations, names;
   };
   std::vector<Row> rows;
   const auto add = [&](const Resource& resource, const std::string& name) {
@@ -392,13 +445,12 @@ Value ResourceRules(const Selection& selection, base::Arena& arena) {
              (operation == "CONNECT") != IsStreaming(resource.subresource);
     });
     if (operations.empty()) return;
+    const std::vector<std::string> versions = VersionsOf(resource, job.types());
     auto row = std::ranges::find_if(rows, [&](const Row& r) {
-      return r.group == resource.group && r.version == resource.version &&
-             r.operations == operations && name.find('*') == std::string::npos &&
-             r.names[0].find('*') == std::string::npos;
+      return r.group == resource.group && r.versions == versions && r.operations == operations &&
+             (name == r.names[0] || !base::HasWildcard(name + r.names[0]));
     });
-    if (row == rows.end())
-      row = rows.insert(row, {resource.group, resource.version, operations, {}});
+    if (row == rows.end()) row = rows.insert(row, {resource.group, versions, operations, {}});
     if (std::ranges::count(row->names, name) == 0) row->names.push_back(name);
   };
   for (const Resource& resource : selection.resources) {
@@ -409,7 +461,7 @@ Value ResourceRules(const Selection& selection, base::Arena& arena) {
   out.reserve(rows.size());
   for (const Row& row : rows) {
     out.push_back(Object(arena, {{"apiGroups", TextList(arena, {row.group})},
-                                 {"apiVersions", TextList(arena, {row.version})},
+                                 {"apiVersions", TextList(arena, row.versions)},
                                  {"operations", TextList(arena, row.operations)},
                                  {"resources", TextList(arena, row.names)}}));
   }

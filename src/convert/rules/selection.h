@@ -17,6 +17,9 @@ struct Resource {
   const schema::Kind* known = nullptr;
   bool is_controller = false;  // matched for its Pod template
   std::string rule_name;       // of the classic rule for it, such as autogen-check-image
+
+  // Only its CRD could tell the name of its resource, so `plural` is `*`.
+  bool lacks_crd() const { return known == nullptr && kind != "*"; }
 };
 
 struct Selection {
@@ -34,6 +37,13 @@ struct Selection {
 std::vector<Resource> ResourcesOf(std::string_view kind, Job& job);
 // Those of a `match` block.
 std::vector<Resource> ResourcesOf(const doc::Value& match, Job& job);
+
+// Declines those that lack a CRD, for a policy that lists or watches its resources.
+void RequireCrds(const std::vector<Resource>& resources, Job& job);
+// Leaves out the other kinds that `*` selects for a resource that lacks its CRD.
+Expr IsSelectedKind(const Selection& selection);
+// Those of `kinds` or `targets` as Kyverno must have them to list objects: each in one version.
+Selection ForListing(std::vector<Resource> resources, Job& job);
 
 // The schemas of the objects in requests for them.
 Shape ShapeOf(const std::vector<Resource>& resources, const schema::TypeTable& types);
@@ -64,8 +74,8 @@ Expr InNamespaces(const doc::Value& filter, const Selection& selection, const Bl
 // Whether `labels` satisfy a selector whose matchLabels may have wildcards.
 Expr MatchesSelector(const doc::Value& selector, const Expr& labels, Job& job);
 
-// `resourceRules`.
-doc::Value ResourceRules(const Selection& selection, base::Arena& arena);
+// `resourceRules`. They name the versions, because Kyverno's background scans skip a rule with `*`.
+doc::Value ResourceRules(const Selection& selection, Job& job);
 
 }  // namespace portcullis::convert
 

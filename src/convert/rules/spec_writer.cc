@@ -14,6 +14,10 @@ using doc::Value;
 // Longer expressions are beyond what anybody would maintain.
 constexpr std::size_t kLongestExpression = 20'000;
 
+constexpr std::string_view kNotAnOwnedReplicaSet =
+    "object.kind != 'ReplicaSet' ||\n"
+    "object.metadata.?ownerReferences.orValue([]).all(r, !r.?controller.orValue(false))";
+
 // Drops the tests of the operation that give the same for all selected ones.
 Expr ForOperations(const Expr& e, const std::vector<std::string>& operations) {
   const Expr operation = Select(Name("request"), "operation");
@@ -159,6 +163,9 @@ void SpecWriter::SkipControllerRequests(const Rule& rule, autogen::GeneratedRule
     Expr condition = Verbatim(skip.expression);
     if (skip.name == "not-an-owned-replicaset") {
       if (!has("ReplicaSet")) continue;
+      // The old object matters only when it is released, which never blocks.
+      if (generated.sees_every_pod && !selection_.Has("DELETE") && effect != Effect::kTriggers)
+        condition = Verbatim(kNotAnOwnedReplicaSet);
     } else if (!can_block || !selection_.Has("UPDATE") ||
                (skip.name.ends_with("-job") && !has("Job"))) {
       continue;
@@ -206,12 +213,14 @@ Value SpecWriter::Finish(const Value& match, const Members& first, const Members
   base::Arena& arena = job_.arena();
   const auto given = doc::Items(MapAt(source_.spec, "webhookConfiguration"), "matchConditions");
   conditions_.insert(conditions_.begin(), given.begin(), given.end());
+  if (const Expr kind = IsSelectedKind(selection_); !IsTrue(kind))
+    conditions_.insert(conditions_.begin(), Named("kind", WriteInline(kind, Type::kBool)));
   Members all = first;
   all.emplace_back(
       "matchConstraints",
       Object(arena, {{"namespaceSelector",
                       match.is_null() ? match : SharedNamespaceSelector(match, selection_)},
-                     {"resourceRules", ResourceRules(selection_, arena)}}));
+                     {"resourceRules", ResourceRules(selection_, job_)}}));
   // A CEL policy for Pods alone would get rules for their controllers.
   if (selection_.resources.size() == 1 && selection_.resources[0].kind == "Pod" &&
       selection_.resources[0].subresource.empty() &&
@@ -230,9 +239,11 @@ Draft SpecWriter::MakeDraft(std::string kind, std::string suffix, std::vector<Ru
                             const Value& spec) const {
   Draft out{std::move(kind), std::move(suffix), std::move(rules), spec, {}, looks_up_, {}};
   for (const Resource& resource : selection_.resources) {
-    if (resource.known != nullptr || resource.kind == "*") continue;
-    out.notes.push_back("The resource name " + resource.plural + " is a guess for the kind " +
-                        resource.kind + ". Check it, or convert with --crd or --cluster.");
+    if (!resource.lacks_crd()) continue;
+    out.notes.push_back(
+        "Without the CRD of " + resource.kind + ", the policy matches all resources" +
+        (resource.group == "*" ? "" : " of its group") +
+        " and tests the kind, and Kyverno does not scan with it. Convert with --crd or --cluster.");
   }
   return out;
 }

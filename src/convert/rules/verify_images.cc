@@ -9,7 +9,9 @@
 #include "convert/rules/spec_writer.h"
 #include "convert/tree/print.h"
 #include "convert/tree/simplify.h"
+#include "json/json.h"
 #include "policy/kyverno/classic/attestors.h"
+#include "policy/kyverno/common/images.h"
 
 namespace portcullis::convert {
 namespace {
@@ -28,6 +30,38 @@ bool IsSameAsGlob(const std::string& pattern) {
           pattern.find_first_of(":@[]{}\\?", slash) == std::string::npos);
 }
 
+Expr IsImageAmong(const Expr& image, const std::vector<std::string>& patterns, bool also_by_tag) {
+  if (std::ranges::all_of(patterns, IsSameAsGlob)) return MatchesAnyWildcard(image, patterns);
+  Exprs names{ImagePart(image, "reference")};
+  if (also_by_tag) names.push_back(ImagePart(image, "referenceWithTag"));
+  return Exists(List(names), "name",
+                [&](const Expr& name) { return MatchesAnyWildcard(name, patterns); });
+}
+
+// All entries of a rule have the strictest action that one of them declares.
+Value DecidingEntry(std::span<const Value> entries, const Source& source) {
+  Value out = Value::EmptyMap();
+  for (const Value& entry : entries) {
+    if (!entry.StringAt("failureAction").empty() &&
+        (out.size() == 0 || DeclaresEnforce(entry, source)))
+      out = entry;
+  }
+  return out;
+}
+
+// An ImageValidatingPolicy finds no images in a ReplicationController. Its Pods are verified.
+void KeepWorkloads(Rule& rule, Job& job) {
+  std::vector<Resource>& resources = rule.selection.resources;
+  if (!rule.suffix.empty() || std::ranges::count(resources, "Pod", &Resource::kind) != 0)
+    std::erase_if(resources, [](const Resource& r) { return r.kind == "ReplicationController"; });
+  for (const Resource& resource : resources) {
+    if (resource.known == nullptr || resource.known->custom ||
+        resource.kind == "ReplicationController" ||
+        policy::kyverno::PodSpecPath(resource.kind).empty())
+      job.Decline("an ImageValidatingPolicy finds no images in the kind " + resource.kind);
+  }
+}
+
 class ImageEntryConverter {
  public:
   ImageEntryConverter(const Value& entry, const Scope& scope, SpecWriter& writer)
@@ -39,15 +73,22 @@ class ImageEntryConverter {
       if (doc::Member(entry_, field) != nullptr)
         job_.Decline("the field " + std::string(field) + " is not converted");
     }
+    if (BoolAt(entry_, "cosignOCI11", false))
+      job_.Decline("an ImageValidatingPolicy does not look for cosignOCI11 signatures");
     std::vector<Value> validations;
     const Expr image = NewLocal("image");
+    const Expr is_skipped =
+        ChecksSkippedImages() ? IsImageAmong(image, Skipped(), false) : Bool(false);
     const auto require = [&](const Expr& test, const std::string& message) {
       Expr images = List({});
       for (const std::string_view group : {"containers", "initContainers", "ephemeralContainers"})
         images = Plus(images, Select(Name("images"), group, false, Type::kList));
-      validations.push_back(
-          Object(arena_, {{"expression", writer_.Write(Loop("all", images, image, test))},
-                          {"message", doc::MakeString(arena_, message)}}));
+      // Kyverno has no such group.
+      images = Plus(images,
+                    OrValue(Select(Name("images"), "imageVolumes", true, Type::kList), List({})));
+      validations.push_back(Object(
+          arena_, {{"expression", writer_.Write(Loop("all", images, image, Or(is_skipped, test)))},
+                   {"message", doc::MakeString(arena_, message)}}));
     };
     if (!doc::Items(entry_, "attestors").empty())
       require(IsSigned(entry_, "verifyImageSignatures", {image}),
@@ -73,9 +114,11 @@ class ImageEntryConverter {
     };
     return {{"matchImageReferences", References()},
             {"credentials", ValueIn(entry_, "imageRegistryCredentials")},
-            {"validationConfigurations", Object(arena_, {{"mutateDigest", flag("mutateDigest")},
-                                                         {"verifyDigest", flag("verifyDigest")},
-                                                         {"required", flag("required")}})},
+            {"validationConfigurations",
+             Object(arena_,
+                    {{"mutateDigest", flag("mutateDigest")},
+                     {"verifyDigest", flag("verifyDigest")},
+                     {"required", IsFalse(is_skipped) ? flag("required") : Value::Bool(false)}})},
             {"attestors", doc::MakeList(arena_, attestors_)},
             {"attestations", doc::MakeList(arena_, attestations)},
             {"validations", doc::MakeList(arena_, validations)}};
@@ -84,12 +127,20 @@ class ImageEntryConverter {
  private:
   bool IsNotary() const { return entry_.StringAt("type") == "Notary"; }
 
+  std::vector<std::string> Skipped() const { return TextsIn(entry_, "skipImageReferences"); }
+
+  // A classic rule skips only the signatures: it still asks such an image for its digest.
+  bool ChecksSkippedImages() const {
+    return !BoolAt(entry_, "mutateDigest", true) && BoolAt(entry_, "verifyDigest", true);
+  }
+
   Value References() {
     std::vector<std::string> patterns = TextsIn(entry_, "imageReferences");
     if (!entry_.StringAt("image").empty()) patterns.emplace_back(entry_.StringAt("image"));
-    const std::vector<std::string> skipped = TextsIn(entry_, "skipImageReferences");
+    std::vector<std::string> skipped = Skipped();
     if (HasVariables(TextList(arena_, patterns)) || HasVariables(TextList(arena_, skipped)))
       job_.Decline("variables in image references are not converted");
+    if (ChecksSkippedImages()) skipped.clear();
     std::vector<Value> out;
     if (skipped.empty() && std::ranges::all_of(patterns, IsSameAsGlob)) {
       for (const std::string& pattern : patterns)
@@ -97,21 +148,15 @@ class ImageEntryConverter {
       return doc::MakeList(arena_, out);
     }
     // Pinning a tag must not take the image out of the patterns.
-    const auto is_among = [](const std::vector<std::string>& wanted, bool also_by_tag) {
-      const Expr ref = Name("ref");
-      if (std::ranges::all_of(wanted, IsSameAsGlob)) return MatchesAnyWildcard(ref, wanted);
-      Exprs names{ImagePart(ref, "reference")};
-      if (also_by_tag) names.push_back(ImagePart(ref, "referenceWithTag"));
-      return Exists(List(names), "name",
-                    [&](const Expr& name) { return MatchesAnyWildcard(name, wanted); });
-    };
-    out.push_back(
-        Object(arena_, {{"expression", writer_.WriteInline(And(is_among(patterns, true),
-                                                               Not(is_among(skipped, false))))}}));
+    const Expr ref = Name("ref");
+    const Expr test =
+        And(IsImageAmong(ref, patterns, true), Not(IsImageAmong(ref, skipped, false)));
+    out.push_back(Object(arena_, {{"expression", writer_.WriteInline(test)}}));
     return doc::MakeList(arena_, out);
   }
 
-  // Kyverno's CEL policies take an identity literally, so wildcards become regular expressions.
+  // Kyverno's CEL policies take an identity literally and need both its parts, so wildcards and
+  // missing parts become regular expressions.
   Value WithRegexps(const Value& attestor) const {
     const doc::Path path{"cosign", "keyless", "identities", std::int64_t{0}};
     const Value* identity = doc::Lookup(attestor, path);
@@ -119,6 +164,8 @@ class ImageEntryConverter {
     doc::MapBuilder out(*identity);
     for (const auto& [field, regexp] :
          {std::pair{"subject", "subjectRegExp"}, std::pair{"issuer", "issuerRegExp"}}) {
+      if (identity->StringAt(field).empty() && identity->StringAt(regexp).empty())
+        out.Set(regexp, Value::String(".*"));
       if (!base::HasWildcard(identity->StringAt(field))) continue;
       if (identity->Find(regexp) != nullptr)
         job_.Decline("an identity has a wildcard and a regular expression");
@@ -138,6 +185,10 @@ class ImageEntryConverter {
           doc::WithEntry(arena_, doc::WithoutEntry(arena_, key, "kms"), "expression", expression);
       attestor = doc::SetAt(arena_, attestor, doc::Path{"cosign", "key"}, computed).value();
     }
+    const Value extensions =
+        MapAt(MapAt(MapAt(attestor, "cosign"), "keyless"), "additionalExtensions");
+    if (base::HasWildcard(json::ToString(extensions)))
+      job_.Decline("additionalExtensions of a CEL policy have no wildcards");
     if (HasVariables(attestor))
       job_.Decline("of an attestor, only the public key may be a variable");
     const Value name = doc::MakeString(arena_, "attestor" + std::to_string(attestors_.size() + 1));
@@ -159,7 +210,11 @@ class ImageEntryConverter {
       Exprs names;
       // The classic engine hands each attestor to its verifier in the form of the CEL policies.
       const auto collect = [&](const Value& attestor) {
-        attestors_.push_back(Finished(attestor));
+        // A classic rule does not ask an attestation in a bundle for its annotations.
+        const bool is_exempt = subject.size() > 1 && entry_.StringAt("type") == "SigstoreBundle";
+        const doc::Path path{"cosign", "annotations"};
+        attestors_.push_back(Finished(
+            is_exempt ? doc::RemoveAt(arena_, attestor, path).value_or(attestor) : attestor));
         names.push_back(Select(Name("attestors"), attestors_.back().StringAt("name")));
         return provider::ImageCheck{provider::ImageCheck::State::kRefused, {}};
       };
@@ -189,15 +244,14 @@ void ConvertVerifyImages(const Rule& written, const Source& source, Job& job, Dr
     const Job::Place place(job, "imageExtractors");
     job.Decline("image extractors are not converted; write spec.images in the new policy");
   }
-  // An ImageValidatingPolicy finds no images in a ReplicationController. Its Pods are verified.
-  std::erase_if(rule.selection.resources,
-                [](const Resource& r) { return r.is_controller && r.group.empty(); });
+  KeepWorkloads(rule, job);
   const auto entries = doc::Items(rule.body, "verifyImages");
   const Scope scope = ScopeOf(rule, source, job);
   const Applicability when = ApplicabilityOf(rule, source, scope);
   for (std::size_t i = 0; i < entries.size() && !job.refusal(); ++i) {
     const Job::Place place(job, Indexed("verifyImages", i));
-    const std::vector<ActionChoice> actions = ActionsOf(entries[i], rule, source, scope);
+    const std::vector<ActionChoice> actions =
+        ActionsOf(DecidingEntry(entries, source), rule, source, scope);
     for (const ActionChoice& action : actions) {
       SpecWriter writer(rule.selection, source, job);
       Expr rest = writer.RequireSelection(when);
@@ -214,6 +268,12 @@ void ConvertVerifyImages(const Rule& written, const Source& source, Job& job, Dr
                                  (actions.size() > 1 && !action.enforces ? "-audit" : "");
       out.push_back(writer.MakeDraft("ImageValidatingPolicy", suffix, {rule},
                                      writer.Finish(MapAt(rule.body, "match"), head, body)));
+      if (BoolAt(entries[i], "mutateDigest", true) &&
+          !TextsIn(entries[i], "skipImageReferences").empty())
+        out.back().notes.emplace_back(
+            "Unlike the classic rule, this policy does not pin skipped images.");
+      if (!BoolAt(entries[i], "useCache", true))
+        out.back().notes.emplace_back("Unlike the classic rule, this policy uses cached results.");
     }
   }
 }

@@ -1,7 +1,12 @@
 """The controllers continue Kyverno's work: its pending UpdateRequests, and the objects that it has generated."""
 
+import re
+import shlex
+import subprocess
 import uuid
 
+import stage
+import yaml
 from background.common import ALL, LABEL, account, becomes, data_of, generates, generating, pause, rule_policy, settle, start, stored, uid_of
 from safety.installation import eventually
 from safety.objects import grant, thing
@@ -103,6 +108,44 @@ def test_downstreams_in_our_own_namespace(site, ns):
     site.put(account("new", "portcullis"))
     settle(replica)
     check("new triggers there generate nothing", not data_of(site, "own-new", "portcullis"))
+
+
+def test_a_converted_policy(site, ns):
+    """Follows the steps that `convert` prints."""
+    start(site)
+    source = thing("ConfigMap", "source", ns, data={"v": "1"})
+    several = generates("several", ns, {"v": "1"}, name="data")
+    several["spec"]["rules"].append(generates("several", ns, name="source", clone={"namespace": ns, "name": "source"})["spec"]["rules"][0] | {"name": "copy"})
+    several["spec"]["rules"][1]["generate"]["namespace"] = "default"
+    classics = [generates("alone", ns, {"password": "{{ random('[a-z]{16}') }}"}), several]
+    made = [thing("ConfigMap", name, place) for name, place in (("alone-a", ns), ("data", ns), ("source", "default"))]
+    site.put(source)
+    site.enact(*classics)
+    site.put(account("a", ns))
+    becomes("the classic rules generate", lambda: all(stored(site, o) for o in made), True)
+
+    def identities():
+        return [(uid_of(site, o), (stored(site, o) or {}).get("data")) for o in made]
+
+    before = identities()
+    text = subprocess.run([stage.BINARY, "convert", "-", "--max-objects=20"], input=yaml.safe_dump_all(classics), capture_output=True, text=True, check=True).stdout
+    for policy in classics:
+        policy["spec"]["rules"][0]["generate"]["orphanDownstreamOnPolicyDelete"] = True
+        site.patch(policy, {"spec": policy["spec"]})
+        site.remove(policy)
+    for command in re.findall(r"^# \d\. kubectl (.*)", text, re.MULTILINE):
+        site.kubectl(*shlex.split(command))
+    converted = list(yaml.safe_load_all(text))
+    for policy in converted:
+        policy["spec"]["evaluation"]["generateExisting"] = {"enabled": True}
+    site.enact(*converted)
+    settle(site.webhooks[-1], quiet=2)
+    check("the objects and their random values stay", identities() == before, (identities(), before))
+    site.patch(made[1], {"data": {"v": "edited"}})
+    site.patch(source, {"data": {"v": "2"}})
+    becomes("the new policies keep them in step", lambda: [data for _, data in identities()[1:]], [{"v": "1"}, {"v": "2"}])
+    site.remove(account("a", ns))
+    becomes("and delete them with their trigger", identities, [(None, None)] * 3)
 
 
 def test_the_journal_of_a_helm_release(site, ns):
