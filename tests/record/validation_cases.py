@@ -181,10 +181,10 @@ def ask(api: Any, objects: list[Object], cases: list[Case]) -> list[Case]:
     return answered
 
 
-def validate(binary: str, manifests: list[Object], crds: list[Object], old: list[Object]) -> list[list[str]]:
+def validate(binary: str, manifests: list[Object], crds: list[Object], old: list[Object], *flags: str) -> list[list[str]]:
     """The messages about each manifest, from one run of the command."""
     with tempfile.TemporaryDirectory() as work:
-        command = [binary, "validate", "--no-config", "--show-secrets", "-o", "json"]
+        command = [binary, "validate", "--no-config", "--show-secrets", "-o", "json", *flags]
         for option, documents in ("--resource", manifests), ("--crd", crds), ("--old", old):
             if documents:
                 path = pathlib.Path(work, option[2:] + ".json")

@@ -17,6 +17,7 @@ namespace portcullis::cel {
 
 const Library& StandardLibrary();            // operators, size, conversions, strings, time getters
 const Library& OptionalLibrary();            // optional types, latest version
+const Library& EarlyOptionalLibrary();       // without first, last and unwrap
 const Library& StringsLibrary(int version);  // 0..5; higher is 5
 const Library& ListsLibrary();               // version 3
 const Library& SetsLibrary();

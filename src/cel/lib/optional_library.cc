@@ -127,11 +127,18 @@ constexpr Overload kCompatOverloads[] = {
 };
 
 constexpr Library kOptionalLibrary{"cel.lib.optional", kOptionalOverloads, {}, kTypeNames};
+constexpr std::size_t kListOverloads = 4;  // the last ones, from `first` on
+constexpr Library kEarlyOptionalLibrary{
+    "cel.lib.optional",
+    std::span(kOptionalOverloads).first(std::size(kOptionalOverloads) - kListOverloads),
+    {},
+    kTypeNames};
 constexpr Library kCompatLibrary{"kyverno.orvalue.compat", kCompatOverloads};
 
 }  // namespace
 
 const Library& OptionalLibrary() { return kOptionalLibrary; }
+const Library& EarlyOptionalLibrary() { return kEarlyOptionalLibrary; }
 const Library& OrValueCompatLibrary() { return kCompatLibrary; }
 
 namespace {

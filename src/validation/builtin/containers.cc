@@ -197,7 +197,13 @@ constexpr Rule kContainerRows[] = {
     {"Container", "ports", kIfSet, UniqueNames},
     {"Container", MountsAndDevices},
     {"Container", RestartRules},
-    {"ContainerRestartRule", "action", kAlways, "Restart RestartAllContainers"},
+    {"ContainerRestartRule", "action", kAlways,
+     [](const Node& action) {
+       const std::string_view actions = schema::TargetLacks("RestartAllContainersOnContainerExits")
+                                            ? "Restart"
+                                            : "Restart RestartAllContainers";
+       if (!IsOneOf(action.Text(), actions)) action.NotSupported(actions);
+     }},
     {"ContainerRestartRule", "exitCodes", kAlways,
      [](const Node& codes) {
        if (!codes) codes.Required("must be specified");

@@ -117,7 +117,8 @@ void MustBeSet(const Node& node) {
 }
 
 void ClassResourceName(const Node& name) {
-  if (!IsExtendedResource(name.Text())) name.Invalid("must be a valid extended resource name");
+  if (!schema::TargetLacks("DRAExtendedResource") && !IsExtendedResource(name.Text()))
+    name.Invalid("must be a valid extended resource name");
 }
 
 void ClaimMetadata(const Node& metadata) {

@@ -66,9 +66,11 @@ void ForEachNewerField(const Node& node, const schema::Schema& schema,
     const auto row = std::ranges::find(rows, name, &schema::FieldHistory::field);
     if (row != rows.end() && schema::TargetKubernetes() < row->kept_since) {
       visit(node.Field(name, entry.value), *row);
-    } else if (entry.value.is_map() || entry.value.is_list()) {
-      ForEachNewerField(node.Field(name, entry.value), *field->schema, visit);
+      // A field that is only dropped is decoded first, so what it holds must be known.
+      if (schema::TargetKubernetes() < row->known_since) continue;
     }
+    if (entry.value.is_map() || entry.value.is_list())
+      ForEachNewerField(node.Field(name, entry.value), *field->schema, visit);
   }
 }
 

@@ -136,6 +136,7 @@ void InitContainer(const Node& container) {
   if (container["restartPolicy"] == "Always") return;
   ForbidFields(container, "lifecycle livenessProbe readinessProbe startupProbe",
                "may not be set for init containers without restartPolicy=Always");
+  if (schema::TargetKubernetes() < 36) return;
   for (const Node& resize : container["resizePolicy"].Each()) {
     if (resize["restartPolicy"] == "RestartContainer")
       resize["restartPolicy"].Invalid(

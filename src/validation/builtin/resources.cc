@@ -149,7 +149,8 @@ constexpr std::string_view kValuelessScopes =
     "Terminating NotTerminating BestEffort NotBestEffort CrossNamespacePodAffinity";
 
 bool IsScope(std::string_view scope) {
-  return IsOneOf(scope, kValuelessScopes) || IsOneOf(scope, "PriorityClass VolumeAttributesClass");
+  return IsOneOf(scope, kValuelessScopes) || scope == "PriorityClass" ||
+         (scope == "VolumeAttributesClass" && schema::TargetKubernetes() >= 33);
 }
 
 bool ScopeTracks(std::string_view scope, std::string_view resource) {

@@ -31,6 +31,7 @@ void NodeFieldRequirement(const Node& requirement) {
 
 // Preferred terms may have any values.
 void RequiredTerms(const Node& terms) {
+  if (schema::TargetKubernetes() < 33) return;
   for (const Node& term : terms.Each()) {
     for (const Node& requirement : term["matchExpressions"].Each()) {
       for (const Node& value : requirement["values"].Each()) LabelValue(value);
@@ -52,7 +53,9 @@ void LabelKeys(const Node& term) {
     int uses = selector["matchLabels"][key.Text()] ? 1 : 0;
     for (const doc::Value& requirement : doc::Items(selector.value(), "matchExpressions"))
       uses += key == requirement.StringAt("key") ? 1 : 0;
-    if (uses > 1)
+    const bool is_merged =
+        !term["maxSkew"] || !schema::TargetLacks("MatchLabelKeysInPodTopologySpreadSelectorMerge");
+    if (uses > (is_merged ? 1 : 0))
       term["matchLabelKeys"]
           .Unnamed()
           .Item(key.index())

@@ -20,6 +20,13 @@ void Escalation(const Node& context) {
     context.Invalid(Cat(kConflict, "`capabilities.Add` CAP_SYS_ADMIN"));
 }
 
+// A server without the feature resets the field.
+void ProcMount(const Node& mount) {
+  constexpr std::string_view kTypes = "Default Unmasked";
+  if (!schema::TargetLacks("ProcMountType") && !IsOneOf(mount.Text(), kTypes))
+    mount.NotSupported(kTypes);
+}
+
 void LocalhostProfile(const Node& profile) {
   const bool seccomp = profile.name() == "seccompProfile";
   const std::string_view when =
@@ -220,7 +227,7 @@ void ProfileAnnotations(const Node& pod) {
 
 constexpr Rule kSecurityRows[] = {
     {"SecurityContext PodSecurityContext", "runAsUser runAsGroup", kIfSet, Between<0, INT32_MAX>},
-    {"SecurityContext", "procMount", kIfSet, "Default Unmasked"},
+    {"SecurityContext", "procMount", kIfSet, ProcMount},
     {"SecurityContext", Escalation},
     {"PodSecurityContext", "fsGroup", kIfSet, Between<0, INT32_MAX>},
     {"PodSecurityContext", "supplementalGroups", kEach, Between<0, INT32_MAX>},

@@ -119,7 +119,11 @@ constexpr std::string_view kVolumeAndClaim = "PersistentVolumeSpec PersistentVol
 constexpr Rule kStorageRows[] = {
     {kVolumeAndClaim, "accessModes", kEach,
      "ReadOnlyMany ReadWriteMany ReadWriteOnce ReadWriteOncePod"},
-    {kVolumeAndClaim, "storageClassName volumeAttributesClassName", kIfFilled, Subdomain},
+    {kVolumeAndClaim, "storageClassName", kIfFilled, Subdomain},
+    {kVolumeAndClaim, "volumeAttributesClassName", kIfFilled,
+     [](const Node& name) {
+       if (!schema::TargetLacks("VolumeAttributesClass")) Subdomain(name);
+     }},
     {kVolumeAndClaim, "volumeMode", kIfSet, "Block Filesystem"},
     {"PersistentVolumeSpec", "accessModes", kRequired, ExclusiveAccess},
     {"PersistentVolumeSpec", "capacity", kAlways, Capacity},

@@ -9,6 +9,7 @@
 #include "go/regex.h"
 #include "go/text.h"
 #include "json/json.h"
+#include "schema/kubernetes_version.h"
 #include "validation/custom/formats.h"
 
 namespace portcullis::validation {
@@ -44,6 +45,10 @@ void WrongType(const Node& node, std::string_view wanted, std::string_view found
 
 // The format, if it means something for the type.
 std::string_view EffectiveFormat(std::string_view type, std::string_view format) {
+  const int target = schema::TargetKubernetes();
+  if ((target < 36 && (type == "integer" || type == "number")) ||
+      (target < 34 && format.starts_with("k8s")))
+    return "";
   if (type == "integer") return IsOneOf(format, "int32 int64") ? format : "";
   if (type == "number") return IsOneOf(format, "float double") ? format : "";
   return (type.empty() || type.ends_with("string")) && IsKnownFormat(format) ? format : "";

@@ -1,0 +1,164 @@
+# Fields, values, expressions and APIs that changed from Kubernetes 1.30 on. tests/record/version_cases.py makes objects of them.
+container:
+- {env: [{name: "Logging:Level"}]}
+- {env: [{name: 1a}]}
+- {env: [{name: "a=b"}]}
+- {envFrom: [{prefix: "a b", configMapRef: {name: a}}]}
+- {env: [{name: a, valueFrom: {fileKeyRef: {volumeName: a, path: a, key: a}}}]}
+- {env: [{name: a, valueFrom: {fieldRef: {fieldPath: status.hostIPs}}}]}
+- {restartPolicy: Never}
+- {restartPolicy: Never, restartPolicyRules: [{action: Restart, exitCodes: {operator: In, values: [1]}}]}
+- {restartPolicy: Never, restartPolicyRules: [{action: RestartAllContainers, exitCodes: {operator: In, values: [1]}}]}
+- {lifecycle: {preStop: {sleep: {seconds: 0}}}}
+- {lifecycle: {preStop: {sleep: {seconds: 5}}}}
+- {lifecycle: {preStop: {sleep: {seconds: 31}}}}
+- {lifecycle: {stopSignal: SIGUSR1}}
+- {resizePolicy: [{resourceName: cpu, restartPolicy: NotRequired}]}
+- {resizePolicy: [{resourceName: disk, restartPolicy: NotRequired}]}
+- {resources: {claims: [{name: a}]}}
+- {resources: {claims: [{name: a, request: b}]}}
+- {securityContext: {procMount: Unmasked}}
+- {securityContext: {procMount: Other}}
+- {securityContext: {appArmorProfile: {type: RuntimeDefault}}}
+- {securityContext: {appArmorProfile: {type: Localhost}}}
+- {livenessProbe: {grpc: {port: 80}}}
+- {livenessProbe: {httpGet: {port: 80, host: a}}}
+pod:
+- {hostUsers: false}
+- {hostUsers: false, hostNetwork: true}
+- {hostUsers: false, hostPID: true}
+- {hostUsers: false, containers: [{name: a, image: a, securityContext: {procMount: Unmasked}}]}
+- {hostUsers: false, volumes: [{name: a, persistentVolumeClaim: {claimName: a}}], containers: [{name: a, image: a, volumeDevices: [{name: a, devicePath: /a}]}]}
+- {hostnameOverride: a.example.com}
+- {hostnameOverride: A_}
+- {resources: {limits: {cpu: 1}}}
+- {resources: {limits: {ephemeral-storage: 1Gi}}}
+- {resources: {limits: {cpu: 1}}, containers: [{name: a, image: a, resources: {limits: {cpu: 2}}}]}
+- {resourceClaims: [{name: a, resourceClaimName: a}]}
+- {resourceClaims: [{name: a}]}
+- {dnsConfig: {searches: [_a.local]}}
+- {dnsConfig: {searches: [.]}}
+- {dnsConfig: {nameservers: [010.0.0.1]}}
+- {hostAliases: [{ip: "::ffff:1.2.3.4", hostnames: [a]}]}
+- {hostAliases: [{hostnames: [a]}]}
+- {imagePullSecrets: [{}]}
+- {securityContext: {supplementalGroupsPolicy: Strict}}
+- {securityContext: {supplementalGroupsPolicy: Other}}
+- {securityContext: {seLinuxChangePolicy: Recursive}}
+- {securityContext: {seLinuxChangePolicy: MountOption}}
+- {initContainers: [{name: b, image: a, restartPolicy: Always}]}
+- {initContainers: [{name: b, image: a, restartPolicy: OnFailure}]}
+- {initContainers: [{name: b, image: a, resizePolicy: [{resourceName: cpu, restartPolicy: RestartContainer}]}]}
+- {restartPolicy: Never, containers: [{name: a, image: a, resizePolicy: [{resourceName: cpu, restartPolicy: RestartContainer}]}]}
+- {tolerations: [{key: a, operator: Gt, value: "1"}]}
+- {volumes: [{name: a, image: {reference: a}}]}
+- {volumes: [{name: a, image: {}}]}
+- {volumes: [{name: a, image: {reference: a}}], containers: [{name: a, image: a, volumeMounts: [{name: a, mountPath: /a, subPath: b}]}]}
+- {volumes: [{name: a, emptyDir: {}}], containers: [{name: a, image: a, volumeMounts: [{name: a, mountPath: /a, recursiveReadOnly: Enabled}]}]}
+- {volumes: [{name: a, emptyDir: {}}], containers: [{name: a, image: a, volumeMounts: [{name: a, mountPath: /a, readOnly: true, recursiveReadOnly: Enabled}]}]}
+- {volumes: [{name: a, projected: {sources: [{clusterTrustBundle: {name: a, path: a}}]}}]}
+- {volumes: [{name: a, projected: {sources: [{clusterTrustBundle: {path: a}}]}}]}
+- {volumes: [{name: a, projected: {sources: [{podCertificate: {signerName: a.example.com/b, keyType: ED25519, credentialBundlePath: a}}]}}]}
+- {volumes: [{name: a, gitRepo: {repository: a}}]}
+- {affinity: {podAffinity: {requiredDuringSchedulingIgnoredDuringExecution: [{topologyKey: a, matchLabelKeys: [a]}]}}}
+- {affinity: {podAffinity: {requiredDuringSchedulingIgnoredDuringExecution: [{topologyKey: a, labelSelector: {}, matchLabelKeys: [a], mismatchLabelKeys: [a]}]}}}
+- {affinity: {nodeAffinity: {requiredDuringSchedulingIgnoredDuringExecution: {nodeSelectorTerms: [{matchExpressions: [{key: a, operator: In, values: ["a b"]}]}]}}}}
+- {affinity: {nodeAffinity: {preferredDuringSchedulingIgnoredDuringExecution: [{weight: 1, preference: {matchExpressions: [{key: a, operator: In, values: ["a b"]}]}}]}}}
+- {topologySpreadConstraints: [{maxSkew: 1, topologyKey: a, whenUnsatisfiable: DoNotSchedule, labelSelector: {matchLabels: {a: b}}, matchLabelKeys: [a]}]}
+- {topologySpreadConstraints: [{maxSkew: 1, topologyKey: a, whenUnsatisfiable: DoNotSchedule, matchLabelKeys: [a]}]}
+service:
+- {trafficDistribution: PreferClose}
+- {trafficDistribution: PreferSameZone}
+- {trafficDistribution: Other}
+- {externalIPs: [010.0.0.1]}
+- {type: LoadBalancer, ports: [{port: 10250}]}
+- {type: LoadBalancer, loadBalancerSourceRanges: [10.0.0.1/8]}
+- {type: LoadBalancer, loadBalancerSourceRanges: [" 10.0.0.0/8"]}
+job:
+- {managedBy: example.com/a}
+- {managedBy: a}
+- {podReplacementPolicy: Failed}
+- {podReplacementPolicy: Other}
+- {backoffLimitPerIndex: 1}
+- {completionMode: Indexed, completions: 2, successPolicy: {rules: [{succeededCount: 1}]}}
+- {completions: 2, successPolicy: {rules: [{succeededCount: 1}]}}
+- {podFailurePolicy: {rules: [{action: Ignore, onPodConditions: [{type: DisruptionTarget}]}]}}
+- {podFailurePolicy: {rules: [{action: FailIndex, onExitCodes: {operator: In, values: [1]}}]}}
+cronJob:
+- {schedule: "TZ=UTC * * * * *"}
+- {timeZone: Local}
+statefulSet:
+- {serviceName: A_}
+- {ordinals: {start: -1}}
+- {persistentVolumeClaimRetentionPolicy: {whenDeleted: Other}}
+- {updateStrategy: {rollingUpdate: {maxUnavailable: 0}}}
+- {updateStrategy: {rollingUpdate: {maxUnavailable: 2}}}
+- {updateStrategy: {type: Recreate}}
+- {volumeClaimTemplates: [{metadata: {name: a}, spec: {}}]}
+- {template: {metadata: {labels: {a: b}}, spec: {containers: [{name: A_}]}}}
+autoscaler:
+- {scaleTargetRef: {kind: Deployment, name: a}}
+- {scaleTargetRef: {apiVersion: a/b/c, kind: Deployment, name: a}}
+- {minReplicas: 0, metrics: [{type: External, external: {metric: {name: a}, target: {type: Value, value: 1}}}]}
+- {minReplicas: 0}
+- {behavior: {scaleUp: {tolerance: 50m}}}
+- {behavior: {scaleUp: {tolerance: -1}}}
+- {metrics: [{type: Object, object: {describedObject: {apiVersion: a/b/c, kind: A, name: a}, metric: {name: a}, target: {type: Value, value: 1}}}]}
+claim:
+- {volumeAttributesClassName: a}
+- {volumeAttributesClassName: A_}
+- {dataSourceRef: {apiGroup: example.com, kind: A, name: a, namespace: b}}
+- {dataSource: {apiGroup: A_, kind: A, name: a}}
+schema:
+- {type: string, format: k8s-short-name, default: A_}
+- {type: string, format: k8s-long-name, default: A_}
+- {type: integer, format: int32, default: 5000000000}
+- {type: string, x-kubernetes-validations: [{rule: "oldSelf.hasValue()", optionalOldSelf: true}]}
+- {type: object, properties: {namespace: {type: string}}, x-kubernetes-validations: [{rule: "self.namespace == 'a'"}]}
+crdVersion:
+- {selectableFields: [{jsonPath: .spec}]}
+- {selectableFields: [{jsonPath: .other}]}
+expression:
+- "[2, 1].sort() == [1, 2]"
+- "[1, 1].distinct().size() == 1"
+- "lists.range(2).size() == 2"
+- "[[1]].flatten() == [1]"
+- "[1].first().hasValue()"
+- "[optional.of(1)].unwrapOpt() == [1]"
+- "[1].all(i, v, i < v)"
+- "{'a': 1}.transformMap(k, v, v + 1).size() == 1"
+- "isIP('10.0.0.1')"
+- "cidr('10.0.0.0/8').containsIP('10.0.0.1')"
+- "format.dns1123Label().validate('a').hasValue()"
+- "isSemver('1.0.0')"
+- "isSemver('v1.0', true)"
+- "quantity('1').isInteger()"
+- "sets.contains([1], [1])"
+- "'a'.reverse() == 'a'"
+- "[1].includes(1)"
+object:
+- {apiVersion: v1, kind: Service, metadata: {name: 1web}, spec: {ports: [{port: 80}]}}
+- {apiVersion: v1, kind: Endpoints, subsets: [{addresses: [{ip: 010.0.0.1}], ports: [{port: 80}]}]}
+- {apiVersion: v1, kind: ResourceQuota, spec: {hard: {requests.storage: 1Gi}, scopes: [VolumeAttributesClass]}}
+- {apiVersion: discovery.k8s.io/v1, kind: EndpointSlice, addressType: IPv4, endpoints: [{addresses: [010.0.0.1]}]}
+- {apiVersion: discovery.k8s.io/v1, kind: EndpointSlice, addressType: IPv6, endpoints: [{addresses: ["FD00:0::1"]}]}
+- {apiVersion: discovery.k8s.io/v1, kind: EndpointSlice, addressType: IPv4, endpoints: [{addresses: [10.0.0.1], hints: {forNodes: [{name: a}]}}]}
+- {apiVersion: networking.k8s.io/v1, kind: NetworkPolicy, spec: {ingress: [{from: [{ipBlock: {cidr: 192.168.1.10/24}}]}]}}
+- {apiVersion: networking.k8s.io/v1, kind: Ingress, spec: {defaultBackend: {service: {name: 1web, port: {number: 80}}}}}
+- {apiVersion: networking.k8s.io/v1, kind: ServiceCIDR, spec: {cidrs: [10.96.0.0/16]}}
+- {apiVersion: networking.k8s.io/v1beta1, kind: ServiceCIDR, spec: {cidrs: [10.96.0.0/16]}}
+- {apiVersion: policy/v1, kind: PodDisruptionBudget, spec: {unhealthyPodEvictionPolicy: Other}}
+- {apiVersion: coordination.k8s.io/v1, kind: Lease, spec: {strategy: OldestEmulationVersion}}
+- {apiVersion: storage.k8s.io/v1, kind: VolumeAttributesClass, driverName: a, parameters: {a: b}}
+- {apiVersion: storage.k8s.io/v1beta1, kind: VolumeAttributesClass, driverName: a, parameters: {a: b}}
+- {apiVersion: storage.k8s.io/v1, kind: CSIDriver, spec: {nodeAllocatableUpdatePeriodSeconds: 5}}
+- {apiVersion: storage.k8s.io/v1, kind: CSIDriver, spec: {serviceAccountTokenInSecrets: true}}
+- {apiVersion: resource.k8s.io/v1, kind: DeviceClass, spec: {}}
+- {apiVersion: resource.k8s.io/v1, kind: DeviceClass, spec: {extendedResourceName: a}}
+- {apiVersion: resource.k8s.io/v1beta1, kind: DeviceClass, spec: {}}
+- {apiVersion: resource.k8s.io/v1, kind: ResourceClaim, spec: {devices: {requests: [{name: a, exactly: {deviceClassName: a}}]}}}
+- {apiVersion: flowcontrol.apiserver.k8s.io/v1beta3, kind: FlowSchema, spec: {priorityLevelConfiguration: {name: a}}}
+- {apiVersion: admissionregistration.k8s.io/v1, kind: MutatingAdmissionPolicyBinding, spec: {policyName: a}}
+- {apiVersion: admissionregistration.k8s.io/v1beta1, kind: MutatingAdmissionPolicyBinding, spec: {policyName: a}}
+- {apiVersion: admissionregistration.k8s.io/v1beta1, kind: ValidatingAdmissionPolicyBinding, spec: {policyName: a, validationActions: [Deny]}}
+- {apiVersion: admissionregistration.k8s.io/v1, kind: ValidatingWebhookConfiguration, metadata: {name: a.static.k8s.io}}
