@@ -16,6 +16,7 @@
 #include <unordered_set>
 #include "base/text.h"
 #include "input/helmfile.h"
+#include "input/template_names.h"
 
 namespace portcullis::input {
 namespace {
@@ -70,10 +71,10 @@ class Expander {
   std::vector<InputFile> Take() { return std::move(files_); }
 
  private:
-  // Only the search of a repository, which has a filter, accounts for Helmfiles.
+  // Only the search of a repository, which has a filter, accounts for Helmfiles and templates.
   bool IsSearchedFor(std::string_view path) const {
     return HasManifestExtension(path) || path.substr(path.rfind('/') + 1) == "Kustomization" ||
-           (filter_ != nullptr && HasHelmfileName(path));
+           (filter_ != nullptr && (HasHelmfileName(path) || HasTemplateName(path)));
   }
 
   void Fail(const std::string& path, base::ErrorCode code, std::string message,

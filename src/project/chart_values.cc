@@ -39,11 +39,25 @@ std::vector<std::string> ChartFilesIn(const std::string& chart, const std::strin
   return files;
 }
 
-// Helm gives objects from a file of any name. Other files than these usually hold only helpers.
-bool MayGiveObjects(const std::string& file) {
+// The kinds that stand at the outermost level of the documents, unless an action gives them.
+std::multiset<std::string_view> KindsIn(std::string_view text) {
+  constexpr std::string_view kKey = "kind:";
+  std::multiset<std::string_view> kinds;
+  while (!text.empty()) {
+    std::string_view line = text.substr(0, text.find('\n'));
+    text.remove_prefix(std::min(line.size() + 1, text.size()));
+    if (!line.starts_with(kKey) || line.find("{{") != std::string_view::npos) continue;
+    line.remove_prefix(std::min(line.find_first_not_of(" \"'", kKey.size()), line.size()));
+    kinds.insert(line.substr(0, line.find_first_of(" \"'\r")));
+  }
+  return kinds;
+}
+
+// Helm gives objects from a file of any name. Other files than manifests usually hold only helpers.
+bool HasIdleObjects(const std::string& file, std::string_view output) {
   const std::string text = input::ReadWhole({.path = file}).value_or("");
-  return input::HasManifestExtension(file) ? !HoldsNothing(text)
-                                           : text.find("\nkind:") != std::string::npos;
+  if (output.empty() && input::HasManifestExtension(file)) return !HoldsNothing(text);
+  return !std::ranges::includes(KindsIn(output), KindsIn(text));
 }
 
 doc::Value ChartFile(const std::string& chart, const char* name, base::Arena& arena) {
@@ -54,12 +68,13 @@ doc::Value ChartFile(const std::string& chart, const char* name, base::Arena& ar
 // `output` is the directory after which the chart's output is named: Helm names that of a subchart
 // by its name or alias. `shown` is the same, relative to the top chart.
 void FindIdleTemplates(const std::string& chart, const std::string& output,
-                       const std::string& shown, const std::set<std::string>& rendered,
+                       const std::string& shown, const RenderedSources& rendered,
                        std::vector<std::string>& idle) {
   for (const std::string& file : ChartFilesIn(chart, "templates", /*recurses=*/true)) {
-    if (!file.ends_with("NOTES.txt") && !rendered.contains(AbsolutePath(output + "/" + file)) &&
-        MayGiveObjects(chart + "/" + file))
-      idle.push_back(shown + file);
+    const auto text = rendered.find(AbsolutePath(output + "/" + file));
+    const std::string_view given = text == rendered.end() ? "" : text->second;
+    if (!file.ends_with("NOTES.txt") && HasIdleObjects(chart + "/" + file, given))
+      idle.push_back((given.empty() ? "" : "a part of ") + shown + file);
   }
   base::Arena arena;
   std::map<std::string, std::string, std::less<>> directories;  // by the name of the subchart
@@ -82,7 +97,7 @@ void FindIdleTemplates(const std::string& chart, const std::string& output,
         subcharts.erase(name);
         subcharts[alias] = local->second;
       } else if (!dependency.StringAt("condition").empty() &&
-                 (first == rendered.end() || !first->starts_with(prefix))) {
+                 (first == rendered.end() || !first->first.starts_with(prefix))) {
         idle.push_back(shown + "charts/" + alias);
       }
     }
@@ -94,7 +109,7 @@ void FindIdleTemplates(const std::string& chart, const std::string& output,
 
 }  // namespace
 
-std::string UnusedPartsOf(const std::string& chart, const std::set<std::string>& rendered,
+std::string UnusedPartsOf(const std::string& chart, const RenderedSources& rendered,
                           bool names_values) {
   constexpr std::size_t kMostNames = 3;
   std::vector<std::string> templates;

@@ -3,15 +3,18 @@
 
 // What of a chart a run has not seen, because it rendered the chart with only one set of values.
 
-#include <set>
+#include <map>
 #include <string>
+#include <string_view>
 
 namespace portcullis::project {
 
-// A phrase about the templates of `chart` and its subcharts that are not among the absolute paths
-// in `rendered`, and, with `names_values`, about its other values files. Empty if there are
-// neither.
-std::string UnusedPartsOf(const std::string& chart, const std::set<std::string>& rendered,
+// Rendered texts by the absolute path of their template, chart or kustomization.
+using RenderedSources = std::map<std::string, std::string_view>;
+
+// A phrase about the templates of `chart` and its subcharts that did not give all their objects,
+// and, with `names_values`, about its other values files. Empty if there are neither.
+std::string UnusedPartsOf(const std::string& chart, const RenderedSources& rendered,
                           bool names_values);
 
 }  // namespace portcullis::project

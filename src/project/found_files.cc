@@ -14,6 +14,7 @@
 
 #include "base/join.h"
 #include "input/helmfile.h"
+#include "input/template_names.h"
 #include "project/downloads.h"
 #include "project/file_kind.h"
 #include "project/search.h"
@@ -77,6 +78,14 @@ bool HasOtherTemplates(const std::string& chart) {
       return true;
   }
   return false;
+}
+
+// Such files also configure much else, such as dashboards and hosts.
+bool MayGiveManifests(const input::InputFile& file) {
+  const std::string text = input::ReadWhole(file).value_or("");
+  const auto has = [&text](const char* word) { return text.find(word) != std::string::npos; };
+  return (has("apiVersion") && has("kind")) ||
+         (input::HasProgramName(file.path) && has("k.libsonnet"));
 }
 
 }  // namespace
@@ -238,8 +247,9 @@ bool FoundFiles::TakeChartFile(const input::InputFile& file, InputUse use, Sorte
   if (chart.empty()) return false;
   const std::string text = input::ReadWhole(file).value_or("");
   // An umbrella chart deploys its dependencies and may have no template of its own.
-  if (is_metadata && text.find("\ndependencies:") == std::string::npos &&
-      !HasOtherTemplates(folder))
+  if (std::error_code error;
+      is_metadata && ("\n" + text).find("\ndependencies:") == std::string::npos &&
+      !fs::exists(folder + "/requirements.yaml", error) && !HasOtherTemplates(folder))
     return false;
   // A template without any action is applied as it is written.
   if (!is_metadata && !options_.render && text.find("{{") == std::string::npos) return false;
@@ -280,6 +290,18 @@ bool FoundFiles::TakeHelmfile(const input::InputFile& file, InputUse use) {
   return true;
 }
 
+bool FoundFiles::TakeFleetFile(const input::InputFile& file, InputUse use) {
+  const std::string_view name = std::string_view(file.path).substr(file.path.rfind('/') + 1);
+  if (use == InputUse::kLookups || (name != "fleet.yaml" && name != "fleet.yml")) return false;
+  const auto changes_objects = [](const std::string& key) {
+    return key == "helm" || key == "kustomize" || key == "targetCustomizations";
+  };
+  if (std::ranges::none_of(OuterKeys(input::ReadWhole(file).value_or("")), changes_objects))
+    return false;
+  AddUncheckedRelease(file.path, file.path, use, "a Fleet bundle is not rendered");
+  return true;
+}
+
 void FoundFiles::SkipNamed(const input::InputFile& file, const std::string& description,
                            InputUse use, Sorted& sorted) {
   Skip(file.path, description, use);
@@ -316,7 +338,11 @@ FoundFiles::Sorted FoundFiles::Sort(std::vector<input::InputFile>& files, InputU
         SkipNamed(file, *description, use, sorted);
         continue;
       }
-      if (TakeChartFile(file, use, sorted)) continue;
+      if (TakeChartFile(file, use, sorted) || TakeFleetFile(file, use)) continue;
+      if (input::HasTemplateName(path)) {
+        if (use != InputUse::kLookups && MayGiveManifests(file)) AddTemplate(file.path, use);
+        continue;
+      }
       found_[static_cast<std::size_t>(use)].insert(file.path);
     } else if (IsKustomization(path)) {
       // It needs no apiVersion or kind, and hooks name every changed file.

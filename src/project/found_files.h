@@ -100,6 +100,7 @@ class FoundFiles {
   bool IsKustomization(const std::string& path) const;
   bool TakeChartFile(const input::InputFile& file, InputUse use, Sorted& sorted);
   bool TakeHelmfile(const input::InputFile& file, InputUse use);
+  bool TakeFleetFile(const input::InputFile& file, InputUse use);
   void SkipNamed(const input::InputFile& file, const std::string& description, InputUse use,
                  Sorted& sorted);
   void AddTemplate(const std::string& path, InputUse use);

@@ -9,6 +9,8 @@
 #include <system_error>
 #include <vector>
 
+#include "input/template_names.h"
+
 namespace portcullis::project {
 namespace {
 
@@ -67,8 +69,9 @@ const RepositoryFiles::Listing& RepositoryFiles::Outside(const std::string& repo
   if (!is_new || repository.empty() || inputs_.Contains(repository)) return listing;
   input::Diagnostics ignored;  // these files are not inputs of the run
   listing.all = input::ExpandPaths({&repository, 1}, &ignored, this);
-  std::erase_if(listing.all,
-                [](const input::InputFile& file) { return file.size > kLargestIndexedFile; });
+  std::erase_if(listing.all, [](const input::InputFile& file) {
+    return file.size > kLargestIndexedFile || input::HasTemplateName(file.path);
+  });
   for (const input::InputFile& file : listing.all) {
     if (NamesGitOpsVersion(file)) listing.gitops.push_back(file);
   }

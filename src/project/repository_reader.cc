@@ -40,10 +40,10 @@ bool MayRedirectChildren(const input::Document& release, std::span<const Outside
                              });
 }
 
-std::set<std::string> RenderedSources(const std::vector<input::InputFile>& files) {
-  std::set<std::string> sources;
+RenderedSources SourcesAmong(const std::vector<input::InputFile>& files) {
+  RenderedSources sources;
   for (const input::InputFile& file : files) {
-    if (IsRendered(file.path)) sources.insert(SourcePath(file.path));
+    if (IsRendered(file.path)) sources.emplace(SourcePath(file.path), file.text.value_or(""));
   }
   return sources;
 }
@@ -170,7 +170,7 @@ void RepositoryReader::ReportObstacles(input::Diagnostics& problems) {
 void RepositoryReader::RecordChangedBases(const FoundFiles::Sorted& sorted,
                                           const std::vector<input::InputFile>& files) {
   if (sorted.bases.empty()) return;
-  const std::set<std::string> rendered = RenderedSources(files);
+  const RenderedSources rendered = SourcesAmong(files);
   for (const std::string& base : sorted.bases) {
     if (!found_.IsAccountedFor(base) && !rendered.contains(base) && !repairs_.Map().Deploys(base))
       found_.AddChangedBase(ShownPath(base));
@@ -179,7 +179,7 @@ void RepositoryReader::RecordChangedBases(const FoundFiles::Sorted& sorted,
 
 void RepositoryReader::RecordPartlyRenderedCharts(const ReleaseRenderer::Output& output) {
   if (output.charts_without_release.empty()) return;
-  const std::set<std::string> rendered = RenderedSources(output.files);
+  const RenderedSources rendered = SourcesAmong(output.files);
   for (const std::string& chart : output.charts_without_release) {
     const std::string unused = UnusedPartsOf(chart, rendered, options_.helm_values.empty());
     if (!unused.empty()) found_.AddPartlyRenderedChart(chart, unused);
@@ -200,7 +200,8 @@ void RepositoryReader::Render(const FoundFiles::Sorted& sorted, const std::set<s
   for (base::Error& error : output.errors)
     problems.push_back({input::Severity::kError, std::move(error)});
   for (const auto& [errors, gap] : {std::pair{&output.unfetched, Gap::kRemoteChart},
-                                    std::pair{&output.uncertain, Gap::kVariable}}) {
+                                    std::pair{&output.uncertain, Gap::kVariable},
+                                    std::pair{&output.without_values, Gap::kChartValues}}) {
     for (const base::Error& error : *errors) {
       // Policies that are not loaded would let everything pass.
       if (use == InputUse::kPolicies) {

@@ -277,6 +277,7 @@ void Session::EvaluateAll(const Take& take, policy::ExpressionObserver* observer
     if (!visit.variables.unresolved.empty()) AccountForVariables(visit);
     AccountForRepairs(visit);
     WarnOfMissingNamespace(visit);
+    NoteForeignWorkload(visit);
     NoteDistantNamespace(visit);
     NoteCatalogErrors(visit);
     CountResource(visit);

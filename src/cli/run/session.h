@@ -165,6 +165,7 @@ class Session {
   void AccountForRepairs(Visit& visit);
   void ReportRepairable();
   void WarnOfMissingNamespace(const Visit& visit);
+  void NoteForeignWorkload(const Visit& visit);
   void NoteDistantNamespace(const Visit& visit);
   void NoteCatalogErrors(const Visit& visit);
   static void AddError(base::Error error, Visit& visit);

@@ -143,6 +143,18 @@ void Session::WarnOfMissingNamespace(const Visit& visit) {
   sink_.Warning(warning);
 }
 
+// The standards match only built-in kinds, but a cluster applies them to every Pod.
+void Session::NoteForeignWorkload(const Visit& visit) {
+  const input::Document& document = visit.document;
+  if (!PodSecurityOf(args_) || !visit.result->answer.rows.empty() ||
+      doc::LookupKeys(document.root, {"spec", "template", "spec", "containers"}) == nullptr ||
+      schema::TypeTable::Builtin().FindKindOf(document.root) != nullptr)
+    return;
+  inputs_.reader().found().AddUncheckedRelease(
+      document, project::InputUse::kResources,
+      "the Pod Security Standards are not checked for the Pod template of this kind");
+}
+
 void Session::NoteDistantNamespace(const Visit& visit) {
   if (!visit.has_distant_namespace) return;
   base::Error note(

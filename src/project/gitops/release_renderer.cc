@@ -132,6 +132,12 @@ base::Result<std::vector<RenderedText>> RenderReleasePath(const std::string& edi
   return std::vector<RenderedText>{{shown, std::move(text)}};
 }
 
+// Whether Helm stopped at `required` or `fail`, or at the chart's values schema.
+bool AsksForValues(std::string_view error) {
+  return error.find("execution error at (") != std::string_view::npos ||
+         error.find("values don't meet the specifications") != std::string_view::npos;
+}
+
 }  // namespace
 
 // Replaces the empty sources of those that are not built yet. False if there are none.
@@ -369,12 +375,17 @@ ReleaseRenderer::Output ReleaseRenderer::Assemble(const Round& round) {
     if (!texts.ok()) {
       const base::ErrorCode code = texts.error().code;
       const bool is_uncertain = code == base::ErrorCode::kRefused && !build.unknown.empty();
+      const bool lacks_values = code == base::ErrorCode::kRefused && build.release.empty() &&
+                                options_.helm_values.empty() && options_.helm_set.empty() &&
+                                AsksForValues(texts.error().message);
       base::Error& error =
-          (is_uncertain                                              ? output.uncertain
+          (lacks_values                                              ? output.without_values
+           : is_uncertain                                            ? output.uncertain
            : build.is_chart && code == base::ErrorCode::kUnsupported ? output.unfetched
                                                                      : output.errors)
               .emplace_back(texts.error());
       error.span = {build.source, 0, 0};
+      if (lacks_values) error.message.insert(0, "it needs values; use --helm-values: ");
       if (!build.release.empty()) error.message.insert(0, "as deployed by " + build.release + ": ");
       continue;
     }

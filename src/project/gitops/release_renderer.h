@@ -47,7 +47,8 @@ class ReleaseRenderer {
     std::vector<std::string> empty_charts;
     std::vector<std::string> charts_without_release;
     base::ErrorList errors;
-    base::ErrorList unfetched;  // charts with a remote dependency
+    base::ErrorList unfetched;       // charts with a remote dependency
+    base::ErrorList without_values;  // charts that ask for values, and were given none
     base::ErrorList uncertain;  // charts that failed, perhaps only for lack of a variable's value
   };
   // Builds the kustomizations of `sorted`. Its charts get their default values, unless a release

@@ -76,9 +76,23 @@ bool IsOpenShiftTemplate(std::string_view api_version, std::string_view kind) {
 
 // Kinds that deploy other objects and are only counted.
 bool IsUnsupportedRelease(std::string_view api_version, std::string_view kind) {
-  return (kind == "ResourceSet" && api_version.starts_with("fluxcd.controlplane.io/")) ||
-         (kind == "HelmRelease" && api_version.starts_with("helm.fluxcd.io/")) ||
-         (kind == "HelmChart" && api_version.starts_with("helm.cattle.io/"));
+  constexpr std::pair<std::string_view, std::string_view> kKinds[] = {
+      {"ResourceSet", "fluxcd.controlplane.io/"},
+      {"HelmRelease", "helm.fluxcd.io/"},
+      {"HelmChart", "helm.cattle.io/"},
+      {"Chart", "helm.k0sproject.io/"},
+      {"GitRepo", "fleet.cattle.io/"},
+      {"HelmOp", "fleet.cattle.io/"},
+      {"Bundle", "fleet.cattle.io/"},
+      {"Release", "helm.crossplane.io/"},
+      {"Release", "helm.m.crossplane.io/"},
+      {"HelmChartProxy", "addons.cluster.x-k8s.io/"},
+      {"App", "kappctrl.k14s.io/"},
+      {"ClusterProfile", "config.projectsveltos.io/"},
+      {"Profile", "config.projectsveltos.io/"}};
+  return std::ranges::any_of(kKinds, [&](const auto& one) {
+    return kind == one.first && api_version.starts_with(one.second);
+  });
 }
 
 class ReleasePlanner {
