@@ -263,13 +263,14 @@ Term Term::Of(std::string_view text) {
     for (const auto& known : kOperators) {
       if (!text.starts_with(known.prefix)) continue;
       term.relation = known.relation;
-      text = TrimBlanks(text.substr(known.prefix.size()));
+      text.remove_prefix(known.prefix.size());
       break;
     }
     if (term.relation == Relation::kEqual && ReadRange(text, term)) return term;
   }
-  term.text = text;
-  term.low = Measures::Of(text);
+  // Behind the operator, line breaks and tabs count as blanks too.
+  term.text = go::TrimSpace(text);
+  term.low = Measures::Of(term.text);
   return term;
 }
 

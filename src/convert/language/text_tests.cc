@@ -146,11 +146,8 @@ Expr FitsTerm(const Case& scalar, std::string_view text) {
   }
   if (term.relation > Relation::kNotEqual) return compare(OperatorOf(term.relation), term.text);
   Expr equal = MatchesWildcard(TextOf(scalar), term.text);
-  // Numbers, quantities and required names are never empty.
-  const bool is_required_name = scalar.shape.is_name && scalar.value->op == Op::kSelect &&
-                                !scalar.value->optional && scalar.value->args[1]->text == "name";
-  if ((scalar.is(Type::kInt) || scalar.shape.is_quantity || is_required_name) && term.text == "?*")
-    equal = Bool(true);
+  // Numbers and quantities are never empty.
+  if ((scalar.is(Type::kInt) || scalar.shape.is_quantity) && term.text == "?*") equal = Bool(true);
   if (term.low.is_quantity || term.low.is_duration) equal = compare("==", term.text);
   return term.relation == Relation::kEqual ? equal : Not(equal);
 }
