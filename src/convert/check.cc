@@ -9,6 +9,7 @@
 #include "engine/manifest.h"
 #include "json/json.h"
 #include "search/search.h"
+#include "search/values.h"
 
 namespace portcullis::convert {
 namespace {
@@ -21,12 +22,6 @@ world::Options WorldOptions() {
   // A real clock is not at a whole second either.
   options.clock = std::make_shared<provider::FixedClock>(1'767'225'600'250'000'000);
   return options;
-}
-
-bool HasNull(const Value& value) {
-  const auto is_or_has = [](const Value& part) { return part.is_null() || HasNull(part); };
-  if (value.is_list()) return std::ranges::any_of(value.as_list(), is_or_has);
-  return value.is_map() && std::ranges::any_of(value.as_map(), is_or_has, &doc::MapEntry::value);
 }
 
 // The differences that docs/convert.md lists, none of which admits a new object that was denied.
@@ -60,11 +55,12 @@ class KnownDifferences {
     if (has_error(before) && has_same_effects &&
         (was_denied == is_denied || example.operation == match::Operation::kDelete))
       return true;
-    // The search has no registry, and no objects to look up.
+    // The search has no registry, and CEL leaves out a lookup that cannot change the result.
     if ((verifies_images_ || looks_up_) && has_error(before)) return true;
     // An API server removes null from a custom resource before any policy sees it.
     const bool is_guess = snapshot_.types->FindKindOf(example.object) == nullptr;
-    if (is_guess && (HasNull(example.object) || HasNull(example.old_object))) return true;
+    if (is_guess && (search::HasNull(example.object) || search::HasNull(example.old_object)))
+      return true;
     if (is_guess && base::HasWildcard(MapAt(example.object, "metadata").StringAt("name")))
       return true;
     base::Arena arena;
@@ -103,6 +99,8 @@ base::Error Describe(const search::Counterexample& example) {
   base::Error out(base::ErrorCode::kUnsupported, text);
   out.hint = json::ToString(example.object);
   if (example.old_object.is_map()) out.hint += ", which was " + json::ToString(example.old_object);
+  if (!example.cluster.empty())
+    out.hint += ", beside " + json::ToString(Value::List(example.cluster));
   for (const auto& [side, decision] :
        {std::pair{"original", &example.before}, std::pair{"conversion", &example.after}}) {
     out.hint.append("; ").append(side).append(": ").append(decision->ToString());
@@ -122,9 +120,8 @@ std::string WhatIsUnchecked(const Drafts& drafts, const search::Result& result) 
     if (holds && std::ranges::count(parts, part) == 0) parts.emplace_back(part);
   };
   for (const Draft& draft : drafts) {
-    note(draft.looks_up, "lookups");
+    note(result.has_unanswered_lookups && draft.kind != "ImageValidatingPolicy", "all lookups");
     note(draft.kind == "ImageValidatingPolicy", "signatures");
-    note(draft.spec.Find("targetMatchConstraints") != nullptr, "targets");
     for (const Rule& rule : draft.rules) {
       for (const Resource& resource : rule.selection.resources)
         note(!resource.subresource.empty() && resource.subresource != "ephemeralcontainers",

@@ -1,6 +1,7 @@
 #include "convert/test_files.h"
 
 #include <algorithm>
+#include <set>
 
 #include "convert/check.h"
 #include "convert/rules/documents.h"
@@ -40,7 +41,7 @@ class TestConverter {
                   Object(arena_, {{kOperationValue, ValueIn(MapAt(test_.values, "globalValues"),
                                                             kOperationValue)}})},
                  {"namespaceSelector", ValueIn(test_.values, "namespaceSelector")},
-                 {"namespaces", ValueIn(test_.values, "namespaces")},
+                 {"namespaces", Namespaces()},
                  {"subresources", ValueIn(test_.values, "subresources")}});
     if (values.size() != 0) out.Set("values", values);
     return out.Build(arena_);
@@ -51,6 +52,28 @@ class TestConverter {
     std::string text = test.exceptions;
     for (const auto& [name, conversion] : test.policies) text += conversion->text;
     return text;
+  }
+
+  // Kyverno's CLI makes up the Namespace of a resource for classic rules only.
+  Value Namespaces() const {
+    const bool gives_some = !ValueIn(test_.values, "namespaces").is_null() ||
+                            !ValueIn(test_.values, "namespaceSelector").is_null() ||
+                            test_.test.Find("clusterResources") != nullptr ||
+                            test_.test.Find("context") != nullptr;
+    if (gives_some || TextOf(test_).find("namespaceObject") == std::string::npos)
+      return ValueIn(test_.values, "namespaces");
+    std::set<std::string_view> names;
+    for (const Value& resource : test_.resources) {
+      if (resource.StringAt("kind") == "Namespace") return {};
+      names.insert(MapAt(resource, "metadata").StringAt("namespace", "default"));
+    }
+    doc::ListBuilder out;
+    for (const std::string_view name : names) {
+      out.Add(Object(arena_, {{"apiVersion", Value::String("v1")},
+                              {"kind", Value::String("Namespace")},
+                              {"metadata", Object(arena_, {{"name", Value::String(name)}})}}));
+    }
+    return out.Build(arena_);
   }
 
   // A CEL policy has no variables that a test could set.

@@ -1,1 +1,1 @@
-pc_library(search DEPS pc_engine pc_jmespath pc_podsecurity pc_yaml)
+pc_library(search DEPS pc_world pc_jmespath pc_podsecurity pc_yaml)

@@ -163,7 +163,9 @@ Effect EffectOf(const policy::ProducedObject& produced) {
     if (part != nullptr && part->is_string()) out.object.append("/").append(part->as_string());
   }
   base::Arena arena;
-  const Value object = WithoutOwnerLabels(produced.object, arena);
+  Value object = WithoutOwnerLabels(produced.object, arena);
+  // The API server sets it, whatever a clone says.
+  object = doc::RemoveAt(arena, object, doc::Path{"metadata", "generation"}).value_or(object);
   FieldChanges(out.fields).Add(nullptr, &object);
   return out;
 }

@@ -38,7 +38,7 @@ Flow Reads::At(std::initializer_list<std::string_view> names) {
 Flow Reads::Select(const Flow& from, std::string_view name) {
   Flow out{{}, from.constants};
   for (Read* read : from.reads) {
-    if (read->is_image) {
+    if (read->is_image || (read == &lookups_ && name == "items")) {
       out.reads.push_back(read);
     } else if (read == namespace_metadata_ && name == "name") {
       out.Add(At({"object", "metadata", "namespace"}));
@@ -58,7 +58,7 @@ Flow Reads::Select(const Flow& from, std::string_view name) {
 
 Flow Reads::Variable(std::string_view name, const Scope& scope) {
   if (const auto known = scope.find(name); known != scope.end()) return known->second;
-  if (name == "object" || name == "oldObject") return At({"object"});
+  if (name == "object" || name == "oldObject" || name == "target") return At({"object"});
   if (name == "namespaceObject") return At({"namespace"});
   if (name == "request") return {{&request_}, {}};
   if (name.starts_with("serviceAccountName")) return At({"userInfo", "username"});
@@ -107,9 +107,16 @@ void Reads::Walk(const doc::Value& value, const Flow& subject, int depth) {
         Cel(variable.StringAt("expression"));
   }
   for (const doc::Value& entry : doc::Items(value, "context")) {
+    source_ = SourceHash(entry);
+    if (const doc::Value* call = entry.Find("apiCall");
+        call != nullptr || entry.Find("configMap") != nullptr) {
+      Walk(call != nullptr ? *call : *entry.Find("configMap"), subject, depth + 1);
+      const Flow found = LookedUp();
+      const std::string_view query = call != nullptr ? call->StringAt("jmesPath") : "";
+      scope_[std::string(entry.StringAt("name"))] = query.empty() ? found : Jmespath(query, &found);
+    }
     const doc::Value* variable = entry.Find("variable");
     if (variable == nullptr) continue;
-    source_ = SourceHash(entry);
     const doc::Value* given = variable->Find("value");
     Flow flow = given == nullptr ? Flow() : Template(*given);
     if (const std::string_view path = variable->StringAt("jmesPath"); !path.empty())

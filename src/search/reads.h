@@ -20,7 +20,8 @@ struct Read {
   std::map<std::string, Read> members;
   std::set<std::string> constants;  // numbers and booleans as their text
   bool is_list = false;
-  bool is_image = false;  // read through `images`, whose members are parts of this text
+  bool is_indexed = false;  // by a key that is computed
+  bool is_image = false;    // read through `images`, whose members are parts of this text
   // For each side, a sum over the expressions that lead here. They differ where a policy changed.
   std::size_t fingerprints[2] = {0, 0};
 };
@@ -39,11 +40,14 @@ class Reads {
   void Add(const doc::Value& document, std::size_t side);
   // Has the members `object`, `namespace` and `userInfo`.
   const Read& root() const { return root_; }
+  // Of all objects that are looked up, whatever their kinds.
+  const Read& lookups() const { return lookups_; }
 
   // For the readers of expressions.
   using Scope = std::map<std::string, Flow, std::less<>>;
   Flow Select(const Flow& from, std::string_view name);
   Flow Variable(std::string_view name, const Scope& scope);
+  Flow LookedUp() { return {{&lookups_}, {}}; }
   // The parts are compared with each other, or are the arguments of one function.
   static void Relate(const Flow& parts);
 
@@ -60,6 +64,7 @@ class Reads {
   void AddPodSecurity();
 
   Read root_;
+  Read lookups_;
   Read request_;  // stands for the variable; its members lead into root_
   const Read* namespace_metadata_ = &root_.members["namespace"].members["metadata"];
   Scope scope_;

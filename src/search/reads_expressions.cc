@@ -86,12 +86,16 @@ class CelReader {
     if (expr.target != cel::kNoExpr) args.push_back(Visit(expr.target));
     for (const cel::Child& child : ast_.children(expr)) args.push_back(Visit(child.expr));
     if (name == "_&&_" || name == "_||_" || name == "!_" || name == "hasValue") return {};
+    if (expr.target != cel::kNoExpr && ast_.node(expr.target).name == "resource")
+      return reads_.LookedUp();
     Flow out;
     if ((name == "_?._" || name == "_[_]" || name == "_[?_]") && args.size() == 2) {
       for (const std::string& key : args[1].constants) {
         if (key.find_first_not_of("0123456789") != std::string::npos)
           out.Add(reads_.Select(args[0], key));
       }
+      for (Read* read : args[0].reads)
+        read->is_indexed = read->is_indexed || !args[1].reads.empty();
       return out.reads.empty() ? args[0] : out;
     }
     for (std::size_t i = name == "_?_:_" ? 1 : 0; i < args.size(); ++i) out.Add(args[i]);

@@ -6,6 +6,7 @@
 #include <optional>
 #include <unordered_set>
 
+#include "doc/edit.h"
 #include "json/json.h"
 #include "search/generator.h"
 #include "search/targets.h"
@@ -22,10 +23,14 @@ using match::Operation;
 class Search {
  public:
   Search(const Side& before, const Side& after, const Options& options, base::Arena& arena)
-      : options_(options), random_(options.seed), trial_(before, after, options, arena) {
+      : options_(options),
+        arena_(arena),
+        random_(options.seed),
+        trial_(before, after, options, arena) {
     for (const Value& document : before.documents) reads_.Add(document, 0);
     for (const Value& document : after.documents) reads_.Add(document, 1);
     targets_ = TargetsOf(before, after, reads_.root(), options, arena);
+    cluster_.emplace(reads_, random_, arena);
     for (const schema::Kind& kind : targets_.kinds)
       pools_.push_back({Generator(kind, reads_.root(), random_, arena), {}, 0});
   }
@@ -44,6 +49,7 @@ class Search {
   struct Kept {
     Value parts;
     std::size_t distance = 0;  // from being admitted
+    std::vector<Question> questions;
   };
   struct Pool {
     Generator generator;
@@ -97,9 +103,34 @@ class Search {
     next.parts = parent->parts;
     if (next.operation == Operation::kUpdate) next.old_object = next.object();
     do {
-      next.parts = pool.generator.Vary(next.parts);
+      next.parts = !parent->questions.empty() && Chance(50)
+                       ? VaryCluster(next.parts, parent->questions)
+                       : pool.generator.Vary(next.parts);
     } while (Chance(35));
     Try(pool, next);
+  }
+
+  // Adds, changes or removes an object that answers one of the questions.
+  Value VaryCluster(const Value& parts, const std::vector<Question>& questions) {
+    constexpr std::size_t kMostObjects = 12;
+    const Question& question = questions[Below(random_, questions.size())];
+    const auto old = doc::Items(parts, "cluster");
+    std::vector<Value> objects(old.begin(), old.end());
+    if (!objects.empty()) std::swap(objects[0], objects[Below(random_, objects.size())]);
+    const auto at =
+        std::ranges::find_if(objects, [&](const Value& o) { return Answers(o, question); });
+    Value from;
+    if (at != objects.end() &&
+        (!question.name.empty() || objects.size() >= kMostObjects || Chance(70))) {
+      from = *at;
+      objects.erase(at);
+    }
+    if (from.is_null() || Chance(95)) {
+      Case other{Operation::kCreate, cluster_->Answer(question, from), {}};
+      if (!Repair(cluster_->Of(*question.kind), other)) return parts;
+      objects.push_back(other.object());
+    }
+    return doc::WithEntry(arena_, parts, "cluster", doc::MakeList(arena_, objects));
   }
 
   bool IsNew(const Case& one) {
@@ -110,15 +141,22 @@ class Search {
         .second;
   }
 
-  bool MakeValid(Pool& pool, Case& one) {
+  bool Repair(Generator& generator, Case& one) {
     constexpr int kRepairs = 4;
     for (int round = 0;; ++round) {
-      if (!IsNew(one)) return false;
       const auto errors = trial_.ErrorsOf(one);
-      if (errors.empty()) break;
-      if (round == kRepairs) return false;
-      one.parts = pool.generator.Repair(one.parts, errors);
+      if (errors.empty()) return true;
+      const Value before = one.parts;
+      if (round != kRepairs) one.parts = generator.Repair(one.parts, errors);
+      if (doc::DataEqual(one.parts, before)) return false;
     }
+  }
+
+  bool MakeValid(Pool& pool, Case& one) {
+    const Value drawn = one.parts;
+    if (!IsNew(one) || !Repair(pool.generator, one) ||
+        (one.parts.bits() != drawn.bits() && !IsNew(one)))
+      return false;
     if (one.operation != Operation::kUpdate || trial_.IsValidUpdate(one)) return true;
     one.old_object = {};
     return trial_.IsValidUpdate(one);
@@ -129,6 +167,7 @@ class Search {
     ++out_.objects;
     ++pool.objects;
     bool is_matched = false;
+    trial_.TakeQuestions();
     const Decision before = trial_.Decide(one, 0, &logs_[0], is_matched);
     const Decision after = trial_.Decide(one, 1, &logs_[1], is_matched);
     if (is_matched) ++out_.matched;
@@ -158,11 +197,17 @@ class Search {
       }
     }
     is_new = features_.insert(base - 1 - unmet).second || is_new;
+    Questions questions = trial_.TakeQuestions();
+    out_.has_unanswered_lookups = out_.has_unanswered_lookups || questions.has_unanswered;
+    // A count of objects may be far from its limit.
+    const std::size_t cluster =
+        (100 * doc::Items(one.parts, "cluster").size()) + questions.open.size();
+    is_new = features_.insert(~base + cluster).second || is_new;
     if (!is_new) return;
     const std::size_t distance = !is_matched       ? kPerObjection
                                  : objections == 0 ? 0
                                                    : (objections * kPerObjection) + unmet;
-    pool.cases.push_back({one.parts, distance});
+    pool.cases.push_back({one.parts, distance, std::move(questions.open)});
   }
 
   // Keeps one case for each way of differing, in the order of importance.
@@ -198,6 +243,9 @@ class Search {
         out_.gaps.push_back("no valid " + std::string(pool.generator.kind().kind) +
                             " could be built; pass one with -r");
     }
+    if (out_.has_unanswered_lookups)
+      out_.gaps.emplace_back(
+          "some lookups had no answer; the search makes up only objects of known kinds");
     if (errors_ != 0)
       out_.gaps.push_back("errors decided on both sides for " + std::to_string(errors_) +
                           " of the objects, such as: " + first_error_);
@@ -205,10 +253,12 @@ class Search {
   }
 
   const Options& options_;
+  base::Arena& arena_;
   Random random_;
   Trial trial_;
   Targets targets_;
   Reads reads_;
+  std::optional<ClusterGenerator> cluster_;
   std::deque<Pool> pools_;
   ConditionLog logs_[2];
   std::unordered_set<std::size_t> tried_;

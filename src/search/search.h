@@ -11,6 +11,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -42,9 +43,10 @@ struct Options {
 struct Counterexample {
   match::Operation operation = match::Operation::kCreate;
   doc::Value object;
-  doc::Value old_object;        // of an UPDATE
-  doc::Value namespace_object;  // null unless policies look at it
-  doc::Value user_info;         // what differs from the usual requester; null: nothing
+  doc::Value old_object;                // of an UPDATE
+  doc::Value namespace_object;          // null unless policies look at it
+  doc::Value user_info;                 // what differs from the usual requester; null: nothing
+  std::span<const doc::Value> cluster;  // the other objects that policies find
   Decision before;
   Decision after;
 };
@@ -53,6 +55,7 @@ struct Result {
   std::vector<Counterexample> counterexamples;  // changes of admission first
   std::size_t objects = 0;                      // valid ones that were evaluated
   std::size_t matched = 0;                      // those of them to which some policy applied
+  bool has_unanswered_lookups = false;          // such as images, which the search cannot make up
   std::vector<Condition> one_sided[2];          // before, after
   std::vector<std::string> gaps;                // what was not searched, in sentences
 };

@@ -1,6 +1,7 @@
 #include "search/trial.h"
 
 #include <algorithm>
+#include <array>
 
 #include "apiserver/complete.h"
 #include "apiserver/decode.h"
@@ -37,6 +38,16 @@ bool HasWholeEphemeralContainers(const Value& object) {
          std::ranges::all_of(doc::Items(*spec, "ephemeralContainers"), [](const Value& c) {
            return !c.StringAt("name").empty() && !c.StringAt("image").empty();
          });
+}
+
+bool IsSameObject(const Value& a, const Value& b) {
+  const auto identity = [](const Value& object) {
+    const Value* found = object.Find("metadata");
+    const Value metadata = found != nullptr ? *found : Value();
+    return std::array{object.StringAt("kind"), metadata.StringAt("namespace"),
+                      metadata.StringAt("name")};
+  };
+  return identity(a) == identity(b);
 }
 
 bool HasToken(const Value& pod) {
@@ -139,6 +150,9 @@ Decision Trial::Decide(const Case& one, std::size_t side, ConditionLog* log, boo
   provider::Providers providers = snapshot.providers;
   given_namespaces_ =
       std::exchange(providers.namespaces, static_cast<const provider::Namespaces*>(this));
+  const CaseCluster cluster(*snapshot.types, providers.kyverno, doc::Items(one.parts, "cluster"),
+                            questions_);
+  providers.kyverno = &cluster;
   namespace_parts_ = PartOf(one, "namespace");
   namespace_name_ = request.ns;
   namespace_ = {};
@@ -161,6 +175,15 @@ Decision Trial::Decide(const Case& one, std::size_t side, ConditionLog* log, boo
             changed, {providers.params, snapshot.complete, server.service_accounts}, scratch_)
             .object;
   }
+  // Offline, only classic rules leave out a generated object that exists.
+  std::vector<policy::ProducedObject> produced(answer.produced.begin(), answer.produced.end());
+  std::erase_if(produced, [&](const policy::ProducedObject& made) {
+    return made.kind == policy::ProducedObject::Kind::kGenerated &&
+           std::ranges::any_of(doc::Items(one.parts, "cluster"), [&](const Value& other) {
+             return IsSameObject(made.object, other);
+           });
+  });
+  answer.produced = produced;
   is_matched = is_matched || std::ranges::any_of(answer.rows, [](const policy::ResultRow& row) {
                  return row.outcome != policy::Outcome::kSkip;
                });
@@ -175,17 +198,30 @@ Decision Trial::Decide(const Case& one, std::size_t side, ConditionLog* log, boo
   return DecisionOf(answer, request.object, answer.object);
 }
 
+bool Trial::IsValidObject(const Case& one) {
+  const Value object = one.object();
+  const Value* name = doc::LookupKeys(object, {"metadata", "name"});
+  const schema::Kind* kind = sides_[1]->snapshot->types->FindKindOf(object);
+  return HasWholeEphemeralContainers(object) && name != nullptr && name->is_string() &&
+         ErrorsOf(one).empty() &&
+         (kind == nullptr || kind->custom || kind->schema == nullptr ||
+          apiserver::StrictDecodeError(*kind->schema, object).empty());
+}
+
 std::vector<Change> Trial::Confirm(const Case& one, Counterexample* out) {
   const Value object = one.object();
-  if (!HasWholeEphemeralContainers(object) || !HasWholeEphemeralContainers(one.old_object))
-    return {};
-  const Value* name = doc::LookupKeys(object, {"metadata", "name"});
-  if (name == nullptr || !name->is_string() || !ErrorsOf(one).empty()) return {};
+  if (!IsValidObject(one) || !HasWholeEphemeralContainers(one.old_object)) return {};
   const schema::TypeTable& types = *sides_[1]->snapshot->types;
-  const schema::Kind* kind = types.FindKindOf(object);
-  if (kind != nullptr && !kind->custom && kind->schema != nullptr &&
-      !apiserver::StrictDecodeError(*kind->schema, object).empty())
-    return {};
+  const auto cluster = doc::Items(one.parts, "cluster");
+  for (const Value& other : cluster) {
+    const schema::Kind* kind = types.FindKindOf(other);
+    const Value* ns = doc::LookupKeys(other, {"metadata", "namespace"});
+    if (kind == nullptr || HasNull(other) ||
+        kind->namespaced != (ns != nullptr && ns->size() != 0) ||
+        !IsValidObject(
+            {Operation::kCreate, doc::WithEntry(arena_, Value::EmptyMap(), "object", other), {}}))
+      return {};
+  }
   if (one.operation == Operation::kUpdate) {
     Case old = one;
     if (one.old_object.is_map())
@@ -209,6 +245,7 @@ std::vector<Change> Trial::Confirm(const Case& one, Counterexample* out) {
   if (one.operation == Operation::kUpdate)
     found.old_object = one.old_object.is_null() ? object : one.old_object;
   found.user_info = PartOf(one, "userInfo");
+  found.cluster = cluster;
   std::vector<Change> changes = Compare(found.before, found.after);
   if (!changes.empty() && options_.is_expected && options_.is_expected(found)) return {};
   if (out != nullptr) *out = std::move(found);

@@ -5,15 +5,17 @@
 // One thread.
 
 #include <span>
+#include <utility>
 #include <vector>
 
+#include "search/cluster.h"
 #include "search/search.h"
 
 namespace portcullis::search {
 
 struct Case {
   match::Operation operation = match::Operation::kCreate;
-  doc::Value parts;       // see Generator
+  doc::Value parts;       // see Generator; `cluster` lists the objects that policies can look up
   doc::Value old_object;  // of an UPDATE; null: the same as the object
 
   doc::Value object() const { return *parts.Find("object"); }
@@ -31,6 +33,8 @@ class Trial final : private provider::Namespaces {
   bool IsValidUpdate(const Case& one);
   // `log` may be null. `is_matched` is set if some policy applied.
   Decision Decide(const Case& one, std::size_t side, ConditionLog* log, bool& is_matched);
+  // What policies have looked up since the last call.
+  Questions TakeQuestions() { return std::exchange(questions_, {}); }
   // Empty unless the case is valid and the sides differ on it, also apart from random values.
   std::vector<Change> Confirm(const Case& one, Counterexample* out = nullptr);
   // Removes all that the difference does not need, and gives the object a name of its own.
@@ -40,6 +44,7 @@ class Trial final : private provider::Namespaces {
   provider::Lookup Find(std::string_view name) const override;
   match::AdmissionRequest RequestOf(const Case& one, match::Operation operation);
   std::span<const validation::FieldError> Validate(match::AdmissionRequest request);
+  bool IsValidObject(const Case& one);
   void ShrinkAt(Case& one, bool in_old, doc::Path& path,
                 const std::function<bool(const Case&)>& keeps);
 
@@ -47,6 +52,7 @@ class Trial final : private provider::Namespaces {
   const Options& options_;
   base::Arena& arena_;
   mutable base::Arena scratch_;
+  Questions questions_;
   // Of the current evaluation.
   const provider::Namespaces* given_namespaces_ = nullptr;
   doc::Value namespace_parts_;

@@ -44,7 +44,8 @@ types:
   PolicyRule: [{apiGroups: [""], resources: [pods], verbs: [get]}, {nonResourceURLs: [/a], verbs: [get]}]
   RoleRef: [{apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: a}]
   Subject: [{kind: User, name: a}, {kind: Group, name: a}, {kind: ServiceAccount, name: a, namespace: a}]
-  PersistentVolumeClaimSpec: [{accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}]
+  PersistentVolumeClaimSpec: [&claim {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}]
+  PersistentVolumeClaim: [{metadata: {name: claim}, spec: *claim}]
   PersistentVolumeSpec: [{accessModes: [ReadWriteOnce], capacity: {storage: 1Gi}, hostPath: {path: /a}}]
   HorizontalPodAutoscalerSpec: [{maxReplicas: 3, scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: a}}]
   OwnerReference: [{apiVersion: apps/v1, kind: ReplicaSet, name: a, uid: a}]
@@ -193,6 +194,12 @@ std::vector<Value> ValuesFor(const schema::Schema* schema, std::string_view name
   if (schema != nullptr || kind == NodeKind::kString)
     out.insert(out.end(), 1 + (out.size() / 8), Sample(schema, name, arena));
   return out;
+}
+
+bool HasNull(const Value& value) {
+  const auto is_or_has = [](const Value& part) { return part.is_null() || HasNull(part); };
+  if (value.is_list()) return std::ranges::any_of(value.as_list(), is_or_has);
+  return value.is_map() && std::ranges::any_of(value.as_map(), is_or_has, &doc::MapEntry::value);
 }
 
 std::span<const Value> ExamplesOf(const schema::Schema& schema) {

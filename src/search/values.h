@@ -28,6 +28,9 @@ std::vector<doc::Value> ValuesFor(const schema::Schema* schema, std::string_view
                                   const std::set<std::string>& constants, Random& random,
                                   base::Arena& arena);
 
+// At any depth. A stored object has none.
+bool HasNull(const doc::Value& value);
+
 // Valid values of a built-in type, the plainest first; empty if the required fields are enough.
 std::span<const doc::Value> ExamplesOf(const schema::Schema& schema);
 // Members of which the type needs one, such as a probe's handler; null if there are none.

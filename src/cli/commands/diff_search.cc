@@ -44,6 +44,8 @@ std::string CounterexampleYaml(const search::Counterexample& example) {
     out += "# requester: " + report::JsonText(example.user_info) + "\n";
   out += yaml::ToString(example.object);
   if (example.namespace_object.is_map()) out += "---\n" + yaml::ToString(example.namespace_object);
+  for (const Value& other : example.cluster)
+    out += "---\n# exists already\n" + yaml::ToString(other);
   return out;
 }
 
@@ -104,6 +106,7 @@ class SearchReport {
       item.Set("oldObject", example.old_object);
       item.Set("namespace", example.namespace_object);
       item.Set("userInfo", example.user_info);
+      item.Set("cluster", Value::List(example.cluster));
       SetDecisionMembers(search::Compare(example.before, example.after), &example.before,
                          &example.after, item, arena);
       examples.Add(item.Build(arena));

@@ -219,8 +219,9 @@ class Membership {
     if (!value.is_constant()) {
       Shape shape = Shape::OfList(value.shape);
       if (value.shape.is_plain) return IsStrict() ? nullptr : among(Always(itself, shape)[0]);
-      const Expr list = If(Test(value.value, "matches", Text(R"(^\s*\[\s*["\]])")),
-                           Call("json.unmarshal", {value.value}), itself);
+      const Expr list =
+          If(Test(value.value, "matches", Text(R"re(^\s*\[(\s*"([^"\\]|\\.)*"\s*,?)*\s*\]\s*$)re")),
+             Call("json.unmarshal", {value.value}), itself);
       return among(Always(list, shape)[0]);
     }
     const std::string text = value.value->text;

@@ -209,6 +209,12 @@ class PatternTranslator {
       }
       any.push_back(And(all));
     }
+    // A value fits a pattern that is its own text, such as a URL with `&` or a file with its last
+    // line break.
+    const bool is_data = wanted.find('&') != wanted.npos || go::TrimSpace(wanted) != wanted;
+    if (is_data && any.size() == 1 && wanted.find_first_of("!<>") != 0 &&
+        !HasVariables(Value::String(wanted)))
+      any.push_back(Equal(TextOf(value), Text(wanted)));
     return Or(any);
   }
 

@@ -430,7 +430,7 @@ Expr MatchesSelector(const Value& selector, const Expr& labels, Job& job) {
   return And(tests);
 }
 
-Value ResourceRules(const Selection& selection, Job& job) {
+Value ResourceRules(const Selection& selection, Job& job, bool keeps_any_version) {
   base::Arena& arena = job.arena();
   struct Row {
     std::string group;
@@ -445,7 +445,8 @@ Value ResourceRules(const Selection& selection, Job& job) {
              (operation == "CONNECT") != IsStreaming(resource.subresource);
     });
     if (operations.empty()) return;
-    const std::vector<std::string> versions = VersionsOf(resource, job.types());
+    const std::vector<std::string> versions =
+        keeps_any_version ? std::vector{resource.version} : VersionsOf(resource, job.types());
     auto row = std::ranges::find_if(rows, [&](const Row& r) {
       return r.group == resource.group && r.versions == versions && r.operations == operations &&
              (name == r.names[0] || !base::HasWildcard(name + r.names[0]));

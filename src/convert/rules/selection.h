@@ -75,7 +75,8 @@ Expr InNamespaces(const doc::Value& filter, const Selection& selection, const Bl
 Expr MatchesSelector(const doc::Value& selector, const Expr& labels, Job& job);
 
 // `resourceRules`. They name the versions, because Kyverno's background scans skip a rule with `*`.
-doc::Value ResourceRules(const Selection& selection, Job& job);
+// With `keeps_any_version` they do not, for an object of another version would arrive converted.
+doc::Value ResourceRules(const Selection& selection, Job& job, bool keeps_any_version = false);
 
 }  // namespace portcullis::convert
 

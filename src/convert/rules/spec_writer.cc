@@ -46,6 +46,18 @@ bool NeedsEngine(const Expr& e) {
          });
 }
 
+bool ReadsVersion(const Expr& e) {
+  if (e->op == Op::kVerbatim) {
+    return e->text.find("bject.apiVersion") != std::string::npos ||
+           (e->text.find("request.") != std::string::npos &&
+            e->text.find(".version") != std::string::npos);
+  }
+  return e->op == Op::kSelect &&
+         (Is(e->args[1], Op::kString, "apiVersion")
+              ? e->args[0]->op != Op::kLocal
+              : Is(e->args[1], Op::kString, "version") && Names(e, "request"));
+}
+
 // Names the concatenation of a Pod's lists of containers.
 Expr WithContainersNamed(const Expr& e) {
   if (!Is(e, Op::kBinary, "+") || e->type != Type::kList || !IsClosed(e))
@@ -95,6 +107,7 @@ Value SpecWriter::Printed(const Expr& e, Type type) {
                        (x->text.starts_with("resource.") || x->text.starts_with("image.") ||
                         x->text.starts_with("globalContext."));
               });
+  reads_version_ = reads_version_ || Contains(e, ReadsVersion);
   // The type checker knows nothing about fields of the object.
   const bool is_untyped = e->op == Op::kSelect || e->op == Op::kOrValue || e->op == Op::kIndex ||
                           e->op == Op::kVariable || e->op == Op::kIf;
@@ -220,7 +233,7 @@ Value SpecWriter::Finish(const Value& match, const Members& first, const Members
       "matchConstraints",
       Object(arena, {{"namespaceSelector",
                       match.is_null() ? match : SharedNamespaceSelector(match, selection_)},
-                     {"resourceRules", ResourceRules(selection_, job_)}}));
+                     {"resourceRules", ResourceRules(selection_, job_, reads_version_)}}));
   // A CEL policy for Pods alone would get rules for their controllers.
   if (selection_.resources.size() == 1 && selection_.resources[0].kind == "Pod" &&
       selection_.resources[0].subresource.empty() &&
@@ -239,6 +252,9 @@ Draft SpecWriter::MakeDraft(std::string kind, std::string suffix, std::vector<Ru
                             const Value& spec) const {
   Draft out{std::move(kind), std::move(suffix), std::move(rules), spec, {}, looks_up_, {}};
   for (const Resource& resource : selection_.resources) {
+    if (reads_version_ && resource.known != nullptr && resource.version == "*")
+      out.notes.push_back("Kyverno does not scan " + resource.plural +
+                          " with a policy for all their versions.");
     if (!resource.lacks_crd()) continue;
     out.notes.push_back(
         "Without the CRD of " + resource.kind + ", the policy matches all resources" +

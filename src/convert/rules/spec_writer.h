@@ -61,6 +61,7 @@ class SpecWriter {
   const Source& source_;
   Job& job_;
   bool looks_up_ = false;
+  bool reads_version_ = false;
   std::vector<doc::Value> conditions_;
   std::vector<doc::Value> variables_;
   std::map<std::string, Expr> declared_;  // by the key of the variable as it was translated
