@@ -126,8 +126,9 @@ class Translation {
   void CheckKind() {
     const std::string_view kind = policy_.StringAt("kind");
     if (kind != "ValidatingPolicy" && kind != "MutatingPolicy") {
-      Refuse(kind.substr(0, 10) == "Namespaced" ? "native policies are not namespaced"
-                                                : "policies of this kind have no native form");
+      Refuse(kind.substr(0, 10) == "Namespaced"
+                 ? "native policies are not namespaced"
+                 : "Kubernetes' own policies can only validate and mutate requests");
       return;
     }
     const doc::Value* metadata = policy_.Find("metadata");

@@ -264,8 +264,11 @@ bool ParseWords(CLI::App& app, std::vector<std::string> words, Parsed& parsed) {
             ? UnknownWord(app, first)
             : std::string();
     if (unknown.empty()) {
-      std::fprintf(stderr, "error: %s\nRun `portcullis --help` for the commands and options.\n",
-                   error.what());
+      std::string path = "portcullis";
+      for (const CLI::App* at = &app; !at->get_subcommands().empty(); path += " " + at->get_name())
+        at = at->get_subcommands().front();
+      std::fprintf(stderr, "error: %s\nRun `%s --help` for the commands and options.\n",
+                   error.what(), path.c_str());
     } else {
       std::fprintf(stderr, "error: %s\n", unknown.c_str());
     }

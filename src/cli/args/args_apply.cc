@@ -68,9 +68,11 @@ std::string IsPodSecurity(const std::string& word) {
 }
 
 void AddPodSecurity(CLI::App* app, Parsed& parsed) {
-  app->add_option("--pss", parsed.args.pss,
-                  "check the Pod Security Standards: baseline or restricted, optionally with a "
-                  "version, as in restricted:v1.30 (default without policies: baseline)")
+  app->add_option(
+         "--pss", parsed.args.pss,
+         "check the Pod Security Standards: baseline or restricted, optionally with a "
+         "version, as in restricted:v1.30" +
+             std::string(app->get_name() == "diff" ? "" : " (default without policies: baseline)"))
       ->check(IsPodSecurity);
 }
 
@@ -107,7 +109,8 @@ void AddResultOptions(CLI::App* app, Parsed& parsed) {
                   "explain these policies' verdicts, or why they did not match, on standard error")
       ->delimiter(',');
   app->add_flag("--strict", args.strict,
-                "exit 3 on warnings, such as a policy that matched nothing");
+                "exit 3 on unchecked input and on warnings, such as a policy that matched nothing; "
+                "skipped files that are no manifests do not count");
   app->add_flag("--allow-empty", args.allow_empty, "succeed when there is nothing to evaluate");
   app->add_flag("--audit-warn", args.apply.audit_warn,
                 "report Audit and Warn violations as warnings");

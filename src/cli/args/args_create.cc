@@ -18,8 +18,6 @@ struct CreateOption {
 
 constexpr const char* kExpectedResult =
     "expected result: POLICY,RULE,RESOURCE,NAMESPACE,KIND[,PATCHED_FILE]";
-constexpr const char* kResourceFilter =
-    "resource filter: kind=...,name=...,namespace=...,operation=...";
 
 constexpr CreateOption kCreateOptions[] = {
     {"test", "-n,--name", "name of the test"},
@@ -44,8 +42,11 @@ constexpr CreateOption kCreateOptions[] = {
      "CEL policies to exempt from: [KIND/]NAME (default kind: ValidatingPolicy)"},
     {"exception", "--condition", "with --policy: CEL expression that exempt resources must meet"},
     {"exception", "--expires", "with --policy: RFC 3339 time, duration or never (default: 720h)"},
-    {"exception", "--any", kResourceFilter},
-    {"exception", "--all", kResourceFilter},
+    {"exception", "--any",
+     "exempt resources that match one of these filters: "
+     "kind=...,name=...,namespace=...,operation=..."},
+    {"exception", "--all",
+     "exempt resources that match all of these filters, written as for --any"},
     {"cluster-role", "name", "name of the permission", true},
     {"cluster-role", "-g,--api-groups", "API groups (default: the core group)"},
     {"cluster-role", "--resources", "resources", true},
@@ -81,7 +82,9 @@ void AddCreate(CLI::App& root, Args& args) {
       if (option.command != kind) continue;
       const std::string names = option.names;
       const std::string key = names.substr(names.find_first_not_of('-', names.find(',') + 1));
-      app->add_option(names, args.create.options[key], option.help)->required(option.required);
+      CLI::Option* added =
+          app->add_option(names, args.create.options[key], option.help)->required(option.required);
+      if (added->get_positional()) added->expected(1)->allow_extra_args(false);
     }
     if (kind == "exception") {
       app->add_flag("-b,--background", args.create.background,

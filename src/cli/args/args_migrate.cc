@@ -33,8 +33,11 @@ void AddMigratePlan(CLI::App& migrate, Parsed& parsed) {
   Args& args = parsed.args;
   CLI::App* app = AddMigrateCommand(
       migrate, "plan", "List what would behave differently, and write values and scripts", args);
-  AddOutput(app, parsed, "text, json or yaml; or the directory for values and scripts");
-  app->add_option("--image", args.migrate.image, "image of Portcullis (default: the installed one)")
+  AddOutput(app, parsed,
+            "the directory for Helm values and scripts, without which none are written; or text, "
+            "json or yaml");
+  app->add_option("--image", args.migrate.image,
+                  "image of Portcullis; needed until it is installed")
       ->type_name("NAME");
   app->add_option("--chart", args.migrate.chart, "the Helm chart that the scripts install")
       ->type_name("PATH")
@@ -64,7 +67,9 @@ void AddMigrateStatus(CLI::App& migrate, Parsed& parsed) {
   CLI::App* app = AddMigrateCommand(
       migrate, "status", "Show which engine does what, and whether the next step is safe", args);
   AddOutput(app, parsed);
-  app->add_option("--before", args.migrate.step, "check this step instead of the next one")
+  app->add_option("--before", args.migrate.step,
+                  "check this step instead of the next one; enforce, stop-kyverno and "
+                  "start-controllers are the parts of cut-over.sh")
       ->check(CLI::IsMember({"observe", "enforce", "stop-kyverno", "start-controllers", "uninstall",
                              "start-kyverno-controllers"}));
   app->add_option("--plan", args.migrate.directory,
@@ -85,6 +90,9 @@ void AddMigrate(CLI::App& root, Parsed& parsed) {
   CLI::App* migrate =
       root.add_subcommand("migrate", "Plan and check a migration from Kyverno, read-only");
   migrate->require_subcommand(1);
+  migrate->footer(
+      "`migrate plan -o DIR` writes the scripts that change the cluster. Run observe.sh, "
+      "cut-over.sh and uninstall.sh in that order. Until the last, rollback.sh goes back.");
   AddMigratePlan(*migrate, parsed);
   AddMigrateStatus(*migrate, parsed);
 }

@@ -34,11 +34,13 @@ void AddTest(CLI::App& root, Parsed& parsed) {
 }
 
 void AddConvert(CLI::App& root, Args& args) {
-  CLI::App* app = root.add_subcommand("convert", "Convert classic Kyverno policies to CEL");
+  CLI::App* app =
+      root.add_subcommand("convert", "Convert ClusterPolicy, Policy and cleanup policies to CEL");
   app->add_option("policies", args.policies,
                   "files, directories, globs or -, with exceptions and tests");
   app->add_option("--to", args.convert.target,
-                  "kyverno (default), or native for admission policies")
+                  "kyverno (default) gives ValidatingPolicy and its relatives; native gives "
+                  "Kubernetes' own admission policies")
       ->check(CLI::IsMember({"kyverno", "native"}));
   CLI::Option* directory = app->add_option("-o,--output", args.convert.directory,
                                            "write to this directory, with the tests")
@@ -65,7 +67,8 @@ void AddConvert(CLI::App& root, Args& args) {
       ->type_name("N")
       ->check(CLI::Range(1, 200'000));
   app->footer(
-      "Exit status: 0 everything was converted; 1 something was declined; 2 invalid input.");
+      "Exit status: 0 everything was converted; 1 a policy, exception or test could not be "
+      "converted; 2 invalid input.");
   app->callback([&args] { args.command = Command::kConvert; });
 }
 

@@ -39,7 +39,7 @@ void AddSearch(CLI::App* app, Parsed& parsed) {
     return word.find('=') == std::string::npos || word.starts_with('=') ? "expected KEY=VALUE" : "";
   };
   app->add_option("--helm-values", args.search.helm_values,
-                  "with --render: values files for charts that no release installs")
+                  "with --render: values files for charts that Flux or Argo CD does not install")
       ->delimiter(',');
   app->add_option("--helm-set", args.search.helm_set,
                   "with --render: a value for those charts, as KEY=VALUE")

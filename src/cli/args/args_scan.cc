@@ -36,7 +36,7 @@ void AddClusterSelection(CLI::App* app, Args& args) {
                 "evaluate the cluster's policies in addition to local ones or --pss");
   app->add_option("--exception-namespace", args.serve.exception_namespaces,
                   "namespaces whose PolicyExceptions apply (default: all with the cluster's "
-                  "policies, otherwise none); --generate-exceptions writes the first one")
+                  "policies, otherwise none); generated exceptions are put in the first one")
       ->delimiter(',');
   app->add_option("--page-size,--batch-size", args.scan.page_size,
                   "objects per list request (default: 100)")

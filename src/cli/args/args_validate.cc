@@ -43,7 +43,9 @@ void AddValidate(CLI::App& root, Parsed& parsed) {
   app->add_option("--limit", args.limit, "list at most this many errors");
   app->add_flag("--show-passes", args.apply.show_passes, "list valid objects too");
   app->add_flag("--show-secrets", args.show_secrets, "do not mask the values of Secrets");
-  app->add_flag("--strict", args.strict, "exit 3 on a warning, such as a kind without a schema");
+  app->add_flag("--strict", args.strict,
+                "exit 3 on unchecked input and on warnings, such as a kind without a schema; "
+                "skipped files that are no manifests do not count");
   app->add_flag("--allow-empty", args.allow_empty, "exit 0 when nothing could be validated");
   AddServerSide(app, args);
   AddSearch(app, parsed);

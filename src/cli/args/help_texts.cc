@@ -22,7 +22,7 @@ constexpr HelpText kCommandStatuses[] = {
      "cannot be read; 3 no policy matched an object, or --strict met a warning"},
     {"validate",
      "0 no object is invalid; 1 an object is invalid; 2 invalid usage, or an input cannot be read; "
-     "3 nothing could be validated, or --strict met a warning"},
+     "3 nothing could be validated, or --strict or --fail-on met a warning"},
     {"diff",
      "0 no decision changes; 1 a decision changes, for better or worse; 2 invalid usage or input; "
      "3 no policy matched a resource"},

@@ -116,6 +116,7 @@ class CheckCheckRun {
  private:
   world::Options OptionsOfCheck() {
     world::Options out;
+    out.unread_hint = "leave it out with --exclude";
     out.unbound_deny = true;
     if (args_.static_manifests)
       out.more_policies = [this] { return webhooks::NewHookLoader(hooks_); };

@@ -39,7 +39,9 @@ class ConvertRun {
   int Run() {
     if (inputs_.policies().empty() && sink_.errors() == 0)
       sink_.Error({base::ErrorCode::kNotFound,
-                   "the inputs contain no ClusterPolicy, Policy or cleanup policy"});
+                   args_.policies.empty() && !args_.scan.enabled
+                       ? "no policies given: pass files or directories, or use --cluster"
+                       : "the inputs contain no ClusterPolicy, Policy or cleanup policy"});
     conversions_.reserve(inputs_.policies().size());
     for (const input::Document& policy : inputs_.policies()) {
       ConvertPolicy(policy);

@@ -212,6 +212,7 @@ void ConvertOutput::Write(const fs::path& directory, const ConvertInputs& inputs
                   file.string() + " exists with other contents; pass --force to replace it"});
     }
   }
+  if (sink.errors() != errors) return sink.Error({base::ErrorCode::kIo, "no file was written"});
   for (auto entry = files_.begin(); entry != files_.end() && sink.errors() == errors; ++entry) {
     const fs::path file = directory / entry->first;
     const std::string temporary = file.string() + ".tmp";

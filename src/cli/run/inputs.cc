@@ -122,10 +122,12 @@ void Inputs::RecordResource(const input::Document& document, InputState state,
 void Inputs::ReportFound(bool lists, bool enforces_policies) {
   for (const base::Error& note : reader_.found().Notes(lists)) sink_.Advice(note);
   if (!unloaded_policies_.empty() && enforces_policies) {
-    base::Error note(base::ErrorCode::kUnsupported,
-                     report::CountText(unloaded_policies_.size(), "policy among the resources was",
-                                       "policies among the resources were") +
-                         " not enforced; pass policies as arguments, without -r");
+    base::Error note(
+        base::ErrorCode::kUnsupported,
+        report::CountText(unloaded_policies_.size(),
+                          "policy, binding or exception among the resources was",
+                          "policies, bindings or exceptions among the resources were") +
+            " not enforced; pass policies as arguments, without -r");
     note.hint = lists ? base::Join(unloaded_policies_, "\n    ") : unloaded_policies_.front();
     sink_.Advice(note);
   }

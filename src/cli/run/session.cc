@@ -562,7 +562,9 @@ bool CheckInputs(const Args& args) {
     return fail("no policies given: pass files, directories, or - for standard input");
   }
   if (!has_resources) {
-    return fail("no resources given: pass them with -r, such as -r . for this directory");
+    return fail(args.command == Command::kDiff
+                    ? "no resources given: pass them with -r, or use --search or --cluster"
+                    : "no resources given: pass them with -r, such as -r . for this directory");
   }
   if (args.apply.update_baseline && args.apply.baseline.empty()) {
     return fail("--update-baseline needs --baseline FILE");

@@ -97,8 +97,11 @@ std::shared_ptr<LiveCluster> LiveCluster::Connect(const Args& args, DiagnosticSi
   const auto remote = lookup::NewCommandService(args.registry);
   if (!remote.ok()) return fail(remote.error());
   cluster->client_.access().remote = *remote;
-  if (const auto found = cluster->client_.Discover(); !found.ok())
-    return fail({found.error().code, address + ": " + found.error().message});
+  if (const auto found = cluster->client_.Discover(); !found.ok()) {
+    base::Error error(found.error().code, address + ": " + found.error().message);
+    error.hint = "check the cluster with `kubectl cluster-info`, or choose another with --context";
+    return fail(error);
+  }
   const kube::ApiAnswer groups =
       cluster->client_.Call({.target = "/apis", .accept = kube::kDiscoveryForm}, cluster->arena_);
   if (!groups.ok()) return fail(background::ErrorOf("discover resources", groups));
