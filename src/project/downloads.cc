@@ -13,7 +13,6 @@
 #include "input/files.h"
 #include "project/gitops/gitops_index.h"
 #include "project/gitops/overlay.h"
-#include "project/process.h"
 #include "yaml/yaml.h"
 
 namespace portcullis::project {
@@ -176,31 +175,7 @@ class DownloadSearch {
   std::string reason_;
 };
 
-bool HasRemoteReference(std::string_view schema) {
-  constexpr std::string_view kKey = "\"$ref\"";
-  for (std::size_t at = schema.find(kKey); at != std::string_view::npos; at = schema.find(kKey)) {
-    schema.remove_prefix(at + kKey.size());
-    schema.remove_prefix(std::min(schema.find_first_not_of(": \t\r\n\""), schema.size()));
-    if (schema.starts_with("http")) return true;
-  }
-  return false;
-}
-
 }  // namespace
-
-bool HasRemoteValuesSchema(const std::string& chart) {
-  std::error_code error;
-  for (fs::recursive_directory_iterator at(chart + "/charts", error), end; !error && at != end;
-       at.increment(error)) {
-    const std::string path = AbsolutePath(at->path().string());
-    if (at->path().extension() == ".tgz"
-            ? HasRemoteReference(RunProgram({"gzip", "-dc", path}).value_or(""))
-            : at->path().filename() == "values.schema.json" &&
-                  HasRemoteReference(input::ReadWhole({.path = path}).value_or("")))
-      return true;
-  }
-  return HasRemoteReference(input::ReadWhole({.path = chart + "/values.schema.json"}).value_or(""));
-}
 
 std::string ForbiddenDownload(const std::string& directory, const std::string& edits,
                               const SearchOptions& options) {

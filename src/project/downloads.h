@@ -16,9 +16,6 @@ namespace portcullis::project {
 std::string ForbiddenDownload(const std::string& directory, const std::string& edits,
                               const SearchOptions& options);
 
-// Whether Helm would download a part of a values schema of the chart or its subcharts.
-bool HasRemoteValuesSchema(const std::string& chart);
-
 }  // namespace portcullis::project
 
 #endif  // PORTCULLIS_PROJECT_DOWNLOADS_H_

@@ -5,6 +5,7 @@
 #include <span>
 
 #include "base/text.h"
+#include "yaml/yaml.h"
 
 namespace portcullis::project {
 namespace {
@@ -143,6 +144,15 @@ bool HasObjectMembers(std::span<const std::string> keys, bool is_broken) {
   return has("kind") && has("metadata");
 }
 
+// Such as a search index, which has a list for any word, also for `kind`.
+bool IsIndexOfWords(std::string_view text) {
+  base::Arena arena;
+  const doc::Value root = yaml::Parse(text, arena).value_or(doc::Value::Null());
+  return root.Find("kind") != nullptr &&
+         std::ranges::all_of(root.as_map(),
+                             [](const doc::MapEntry& one) { return one.value.is_list(); });
+}
+
 // Prometheus expands these itself. Without quotes they are a mistake in a manifest.
 bool IsAlertTemplate(std::string_view action) {
   action.remove_prefix(std::min(action.find_first_not_of(' '), action.size()));
@@ -272,6 +282,8 @@ FileKind KindOfFile(std::string_view path, std::string_view text, bool is_broken
   if (HasTemplateActions(text)) {
     return {is_manifest ? Role::kTemplate : Role::kOther, "template that was not rendered"};
   }
+  if (is_manifest && std::ranges::count(keys, "apiVersion") == 0 && IsIndexOfWords(text))
+    return {Role::kOther, "index of words"};
   if (is_manifest) return {Role::kManifest, {}};
   return {Role::kOther, Describe(path, keys)};
 }

@@ -187,8 +187,8 @@ void FoundFiles::RecordUnbuilt(std::span<const input::InputFile> files,
     for (const std::string& part : neighbours_.ListedIn(directory)) {
       // A remote resource has a colon, or no directory here.
       std::error_code error;
-      if (input::HasManifestExtension(part) && part.find(':') == std::string::npos &&
-          !fs::exists(part, error) && fs::exists(ParentOf(part), error))
+      if (part.find(':') == std::string::npos && !fs::exists(part, error) &&
+          fs::exists(ParentOf(part), error))
         sorted.missing.emplace_back(shown, part);
     }
     accounted_.insert(directory);
@@ -294,10 +294,11 @@ bool FoundFiles::TakeFleetFile(const input::InputFile& file, InputUse use) {
   const std::string_view name = std::string_view(file.path).substr(file.path.rfind('/') + 1);
   if (use == InputUse::kLookups || (name != "fleet.yaml" && name != "fleet.yml")) return false;
   const auto changes_objects = [](const std::string& key) {
-    return key == "helm" || key == "kustomize" || key == "targetCustomizations";
+    return key == "helm" || key == "kustomize" || key == "yaml" || key == "targetCustomizations";
   };
   if (std::ranges::none_of(OuterKeys(input::ReadWhole(file).value_or("")), changes_objects))
     return false;
+  fleet_bundles_.push_back(FolderOf(file.path) + "/");
   AddUncheckedRelease(file.path, file.path, use, "a Fleet bundle is not rendered");
   return true;
 }
@@ -357,6 +358,12 @@ FoundFiles::Sorted FoundFiles::Sort(std::vector<input::InputFile>& files, InputU
 bool FoundFiles::IsInChart(std::string_view path) const {
   return std::ranges::any_of(charts_, [path](const std::string& chart) {
     return chart == "." || path.starts_with(chart + "/");
+  });
+}
+
+bool FoundFiles::IsInFleetBundle(const std::string& path) const {
+  return !path.empty() && std::ranges::any_of(fleet_bundles_, [&path](const std::string& bundle) {
+    return (AbsolutePath(path) + "/").starts_with(bundle);
   });
 }
 

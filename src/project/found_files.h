@@ -82,6 +82,8 @@ class FoundFiles {
   bool IsReplaced(const std::string& path) const { return replaced_.contains(path); }
   // Whether the file lies anywhere in the directory of a chart that Sort has seen.
   bool IsInChart(std::string_view path) const;
+  // The same for the directory of a fleet.yaml.
+  bool IsInFleetBundle(const std::string& path) const;
 
   // Summaries of what was skipped or left unchecked. With `lists` each file is named.
   base::ErrorList Notes(bool lists) const;
@@ -122,6 +124,7 @@ class FoundFiles {
   std::vector<std::string> releases_;               // unchecked ones, with location and reason
   std::map<Gap, std::string> examples_;             // the first of those in each class
   std::vector<std::string> unselected_;
+  std::vector<std::string> fleet_bundles_;  // absolute, with a trailing slash
   std::vector<std::string> changed_bases_;
   std::vector<std::string> partly_rendered_;
 };

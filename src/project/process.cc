@@ -86,12 +86,14 @@ std::string LastLine(std::string text) {
     std::ranges::replace(text, '\n', ' ');
     return text.substr(0, text.find_last_not_of(' ') + 1);
   }
-  // Helm and git follow the error with general advice. Helm indents the lines that continue it.
+  // Helm and git follow the error with general advice. Helm continues it in indented lines and
+  // lists.
   for (const std::string_view mark : {"Error: ", "fatal: "}) {
     const std::size_t at = text.find(mark);
     if (at == std::string::npos) continue;
     std::size_t end = text.find('\n', at);
-    while (end != std::string::npos && text[end + 1] == ' ') {
+    while (end != std::string::npos && end + 1 < text.size() &&
+           (text[end + 1] == ' ' || text[end + 1] == '-' || text[end - 1] == ':')) {
       text.replace(end, text.find_first_not_of(' ', end + 1) - end, " ");
       end = text.find('\n', end);
     }

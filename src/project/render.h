@@ -22,6 +22,13 @@ struct RenderedText {
   std::string text;
 };
 
+// What a chart or a path deploys.
+struct Rendering {
+  std::vector<RenderedText> texts;
+  std::vector<RenderedText> upgraded = {};  // the objects that an upgrade adds or changes
+  std::string unchecked = {};               // why it may deploy more
+};
+
 // Later values override earlier ones, in the order of these fields.
 struct HelmOptions {
   std::string release;  // empty: the name of the chart's directory

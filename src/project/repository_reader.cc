@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/join.h"
 #include "input/document_stream.h"
 #include "project/chart_values.h"
 #include "project/file_kind.h"
@@ -197,18 +198,21 @@ void RepositoryReader::Render(const FoundFiles::Sorted& sorted, const std::set<s
   for (const std::string& path : output.replaced)
     found_.record().Add(use, path, InputState::kSkipped,
                         "replaced by what Flux or Argo CD deploys");
-  for (base::Error& error : output.errors)
-    problems.push_back({input::Severity::kError, std::move(error)});
-  for (const auto& [errors, gap] : {std::pair{&output.unfetched, Gap::kRemoteChart},
-                                    std::pair{&output.uncertain, Gap::kVariable},
-                                    std::pair{&output.without_values, Gap::kChartValues}}) {
-    for (const base::Error& error : *errors) {
-      // Policies that are not loaded would let everything pass.
-      if (use == InputUse::kPolicies) {
-        problems.push_back({input::Severity::kError, error});
-      } else {
-        found_.AddUncheckedRelease(error.span.file, error.span.file, use, error.message, gap);
-      }
+  for (base::Error& error : output.errors) {
+    // Fleet adds a chart's output and other values to what it builds.
+    if (found_.IsInFleetBundle(error.span.file)) {
+      output.unchecked.emplace_back(std::move(error), Gap::kRelease);
+    } else {
+      problems.push_back({input::Severity::kError, std::move(error)});
+    }
+  }
+  for (const auto& [error, gap] : output.unchecked) {
+    // Policies that are not loaded would let everything pass.
+    const bool is_failure = gap != Gap::kRelease || error.code != base::ErrorCode::kUnsupported;
+    if (use == InputUse::kPolicies && is_failure) {
+      problems.push_back({input::Severity::kError, error});
+    } else {
+      found_.AddUncheckedRelease(error.span.file, error.span.file, use, error.message, gap);
     }
   }
   if (use != InputUse::kPolicies) return;
@@ -217,6 +221,19 @@ void RepositoryReader::Render(const FoundFiles::Sorted& sorted, const std::set<s
     empty.span.file = chart;
     problems.push_back({input::Severity::kWarning, std::move(empty)});
   }
+}
+
+base::ErrorList RepositoryReader::Notes(bool lists) const {
+  constexpr std::size_t kMostNames = 3;
+  base::ErrorList notes = found_.Notes(lists);
+  const std::vector<std::string> forks(index_.forks().begin(), index_.forks().end());
+  if (!forks.empty()) {
+    notes.emplace_back(
+        base::ErrorCode::kUnsupported,
+        "this checkout stands in for a repository of the same name and another owner: " +
+            base::JoinSome(forks, kMostNames));
+  }
+  return notes;
 }
 
 std::vector<Substituted> RepositoryReader::Variants(const input::Document& document,

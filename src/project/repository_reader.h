@@ -55,6 +55,11 @@ class RepositoryReader {
     AddApiVersion(group, version, kind, context_.api_versions);
   }
 
+  // No other kinds than those are served.
+  void CompleteServedKinds() { context_.knows_all_apis = true; }
+
+  // Summaries of what was skipped, assumed or left unchecked. With `lists` each file is named.
+  base::ErrorList Notes(bool lists) const;
   bool renders() const { return options_.render; }
   FoundFiles& found() { return found_; }
 

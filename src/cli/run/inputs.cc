@@ -120,7 +120,7 @@ void Inputs::RecordResource(const input::Document& document, InputState state,
 }
 
 void Inputs::ReportFound(bool lists, bool enforces_policies) {
-  for (const base::Error& note : reader_.found().Notes(lists)) sink_.Advice(note);
+  for (const base::Error& note : reader_.Notes(lists)) sink_.Advice(note);
   if (!unloaded_policies_.empty() && enforces_policies) {
     base::Error note(
         base::ErrorCode::kUnsupported,

@@ -24,6 +24,7 @@ void Session::LoadResources(const std::vector<std::string>& paths,
     for (const std::string& version : crd.versions)
       inputs_.reader().AddServedKind(crd.group, version, crd.kind);
   }
+  if (args_.apply.from_cluster) inputs_.reader().CompleteServedKinds();
   stream_ = &inputs_.AddResources(paths, ThreadCount(args_));
   for (const ClusterCrd& crd : crds) {
     if (inputs_.builder().types().PreferredKind(crd.group, crd.kind) == nullptr)

@@ -286,8 +286,15 @@ bool GitOpsIndex::IsRemoteOf(const std::string& repository, std::string_view url
   if (url.ends_with('/')) url.remove_suffix(1);
   if (url.ends_with(".git")) url.remove_suffix(4);
   const std::string name = "/" + go::ToLower(url.substr(url.find_last_of("/:") + 1));
-  return remotes.empty() || remotes.find(name + " ") != std::string::npos ||
-         remotes.find(name + ".git ") != std::string::npos;
+  const auto has = [&remotes](const std::string& end) {
+    return remotes.find(end + " ") != std::string::npos ||
+           remotes.find(end + ".git ") != std::string::npos;
+  };
+  if (!has(name)) return remotes.empty();
+  url.remove_suffix(std::min(name.size(), url.size()));
+  const std::string owned = go::ToLower(url.substr(url.find_last_of("/:@") + 1)) + name;
+  if (!has("/" + owned) && !has(":" + owned)) forks_.insert(owned);
+  return true;
 }
 
 std::string GitOpsIndex::LocalDirectory(const input::Document& from, std::string_view url,

@@ -84,6 +84,8 @@ class GitOpsIndex {
   bool IsInChart(const std::string& file);
 
   const SearchOptions& options() const { return options_; }
+  // `OWNER/NAME` of sources that were taken for this repository, although no remote has that owner.
+  const std::set<std::string>& forks() const { return forks_; }
   RepositoryFiles& files() { return files_; }
   Neighbours& neighbours() { return neighbours_; }
 
@@ -111,6 +113,7 @@ class GitOpsIndex {
   std::set<std::string> directories_;  // of the inputs, absolute, with a trailing slash
   std::set<std::string> repositories_;
   std::set<std::string> with_errors_;
+  std::set<std::string> forks_;
   std::map<std::string, bool> mentions_gitops_;       // by input
   std::map<std::string, Place, std::less<>> places_;  // by input
   std::map<std::string, std::string> remotes_;        // by repository

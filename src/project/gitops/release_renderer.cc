@@ -14,102 +14,19 @@
 #include "base/processors.h"
 #include "input/document_stream.h"
 #include "input/source_names.h"
-#include "json/json.h"
-#include "project/downloads.h"
 #include "project/file_kind.h"
+#include "project/gitops/chart_render.h"
 #include "project/gitops/load_restrictions.h"
 #include "project/gitops/overlay.h"
 #include "project/gitops/release_fields.h"
 #include "project/parallel.h"
 #include "schema/kubernetes_version.h"
-#include "yaml/yaml.h"
 
 namespace portcullis::project {
 namespace {
 
 // Each build is a process that may take a few hundred megabytes.
 std::size_t BuildThreads() { return std::clamp<std::size_t>(base::Processors(), 2, 8); }
-
-// Makes the names of files in a remote chart absolute.
-base::Result<void> LocateValuesFiles(const ReleasePlan::Chart& chart,
-                                     std::vector<std::string>& files) {
-  for (std::string& file : std::exchange(files, {})) {
-    const std::string path = file.starts_with('/') ? file : chart.directory + "/" + file;
-    if (std::error_code error; std::filesystem::is_regular_file(path, error)) {
-      files.push_back(path);
-    } else if (!chart.may_lack_files) {
-      return base::Error(base::ErrorCode::kNotFound, "the chart has no values file " + file);
-    }
-  }
-  return {};
-}
-
-base::Result<std::string> MergeValuesFiles(const std::vector<std::string>& files) {
-  base::Arena arena;
-  doc::Value merged = doc::Value::EmptyMap();
-  for (const std::string& file : files) {
-    PC_ASSIGN(const std::string text, input::ReadWhole({.path = file}));
-    const auto values = yaml::Parse(text, arena);
-    if (!values.ok() || !(values->is_map() || values->is_null())) {
-      return base::Error(base::ErrorCode::kSyntax,
-                         ShownPath(file) + ": " +
-                             (values.ok() ? "expected a map of values" : values.error().message));
-    }
-    if (values->is_map()) merged = MergeValues(merged, *values, arena);
-  }
-  return json::ToString(merged);
-}
-
-base::Result<std::vector<RenderedText>> RenderWithDependencies(
-    const ReleasePlan::Chart& chart, const std::optional<std::string>& defaults,
-    const std::string& shown, ChartStore& store) {
-  const auto render = [&](const std::string& directory) {
-    HelmOptions options = chart.options;
-    if (!store.fetches() && HasRemoteValuesSchema(directory))
-      options.flags.emplace_back("--skip-schema-validation");
-    return RenderChart(directory, options, shown);
-  };
-  TemporaryDirectory scratch;
-  auto directory = store.Prepare(chart.directory, defaults, scratch);
-  if (directory.ok()) {
-    auto texts = render(*directory);
-    if (texts.ok() || texts.error().code != base::ErrorCode::kIo) return texts;
-    return base::Error(base::ErrorCode::kRefused, texts.error().message);
-  }
-  if (directory.error().code != base::ErrorCode::kUnsupported) return directory.TakeError();
-  // A dependency that the values turn off need not be fetched.
-  TemporaryDirectory other;
-  PC_ASSIGN(const std::string copy,
-            store.Prepare(chart.directory, defaults, other, /*stands_in=*/true));
-  auto texts = render(copy);
-  const auto is_stand_in = [](const RenderedText& part) {
-    return part.text.find(ChartStore::kStandInMark) != std::string::npos;
-  };
-  if (!texts.ok() || std::ranges::any_of(*texts, is_stand_in)) return directory.TakeError();
-  return texts;
-}
-
-base::Result<std::vector<RenderedText>> RenderReleaseChart(ReleasePlan::Chart chart,
-                                                           const std::string& shown,
-                                                           ChartStore& store) {
-  if (chart.directory.empty()) {
-    PC_ASSIGN(chart.directory, store.Fetch(chart.remote));
-    PC_TRY(LocateValuesFiles(chart, chart.options.values_files));
-    if (chart.default_values) PC_TRY(LocateValuesFiles(chart, *chart.default_values));
-  }
-  std::optional<std::string> defaults;
-  if (chart.default_values) {
-    PC_ASSIGN(defaults, MergeValuesFiles(*chart.default_values));
-  }
-  auto texts = RenderWithDependencies(chart, defaults, shown, store);
-  if (!texts.ok() || chart.post_renderers.empty() || texts->empty()) return texts;
-  std::string all;
-  for (const RenderedText& text : *texts) all += text.text;
-  for (const std::string& edits : chart.post_renderers) {
-    PC_ASSIGN(all, PostRender(all, edits, chart.post_renders_hooks));
-  }
-  return std::vector<RenderedText>{{shown, std::move(all)}};
-}
 
 base::Result<std::string> BuildDirectory(const std::string& directory, const std::string& edits,
                                          const SearchOptions& options, BuildCache& cache) {
@@ -121,21 +38,19 @@ base::Result<std::string> BuildDirectory(const std::string& directory, const std
   return BuildCache(lifted).Build(directory, edits);
 }
 
-base::Result<std::vector<RenderedText>> RenderReleasePath(const std::string& edits,
-                                                          const std::string& shown,
-                                                          const SearchOptions& options,
-                                                          BuildCache& cache) {
+base::Result<Rendering> RenderReleasePath(const std::string& edits, const std::string& shown,
+                                          const SearchOptions& options, BuildCache& cache) {
   std::error_code error;
   PC_ASSIGN(std::string text, std::filesystem::is_directory(shown, error)
                                   ? BuildDirectory(shown, edits, options, cache)
                                   : input::ReadWhole({.path = shown}));
-  return std::vector<RenderedText>{{shown, std::move(text)}};
+  return Rendering{{{shown, std::move(text)}}};
 }
 
-// Whether Helm stopped at `required` or `fail`, or at the chart's values schema.
+// Whether Helm stopped at `required` or `fail`, or at a value that the chart's schema requires.
 bool AsksForValues(std::string_view error) {
   return error.find("execution error at (") != std::string_view::npos ||
-         error.find("values don't meet the specifications") != std::string_view::npos;
+         error.find(": missing propert") != std::string_view::npos;
 }
 
 }  // namespace
@@ -296,6 +211,7 @@ ReleaseRenderer::Build& ReleaseRenderer::AddChart(ReleasePlan::Chart chart,
                                            chart.ns,
                                            chart.remote.ToString(),
                                            chart.post_renders_hooks ? "hooks" : "",
+                                           chart.is_upgraded ? "upgraded" : "",
                                            chart.default_values ? "defaults" : ""};
   for (const auto& list : {fields, helm.values_files, helm.values, helm.flags, helm.api_versions,
                            chart.post_renderers, chart.default_values.value_or(fields)}) {
@@ -304,12 +220,16 @@ ReleaseRenderer::Build& ReleaseRenderer::AddChart(ReleasePlan::Chart chart,
   }
   if (helm.kube_version.empty()) helm.kube_version = "v" + schema::KubernetesName() + ".0";
   Build build{{}, shown, helm.release, chart.ns, true, chart.directory.empty()};
+  build.has_other_values = chart.has_other_values;
   build.run = [this, shown, planned = std::move(chart)] {
     ReleasePlan::Chart complete = planned;
+    // For a chart without a release, the templates that gave nothing are counted anyway.
+    const bool may_lack_apis = complete.options.api_versions.empty() &&
+                               !complete.options.release.empty() && !context_.knows_all_apis;
     if (complete.options.api_versions.empty())
       complete.options.api_versions.assign(context_.api_versions.begin(),
                                            context_.api_versions.end());
-    return RenderReleaseChart(std::move(complete), shown, context_.charts);
+    return RenderPlannedChart(std::move(complete), shown, may_lack_apis, context_.charts);
   };
   return round.builds.try_emplace(shown + '\0' + key, std::move(build)).first->second;
 }
@@ -343,7 +263,7 @@ void ReleaseRenderer::PostponeChildren(Round& round) const {
 void ReleaseRenderer::RunBuilds(const Round& round) {
   std::vector<std::pair<const Build*, Texts*>> pending;
   for (const auto& [key, build] : round.builds) {
-    const auto [texts, is_new] = built_.try_emplace(key, std::vector<RenderedText>());
+    const auto [texts, is_new] = built_.try_emplace(key, Rendering());
     if (is_new) pending.emplace_back(&build, &texts->second);
   }
   RunInParallel(pending.size(), BuildThreads(),
@@ -371,46 +291,67 @@ ReleaseRenderer::Output ReleaseRenderer::Assemble(const Round& round) {
     std::string label = is_alone ? "" : build.release;
     if (const int count = ++labels[{build.source, label}]; count > 1)
       label += " " + std::to_string(count);
-    const Texts& texts = built_.at(key);
-    if (!texts.ok()) {
-      const base::ErrorCode code = texts.error().code;
-      const bool is_uncertain = code == base::ErrorCode::kRefused && !build.unknown.empty();
-      const bool lacks_values = code == base::ErrorCode::kRefused && build.release.empty() &&
-                                options_.helm_values.empty() && options_.helm_set.empty() &&
-                                AsksForValues(texts.error().message);
-      base::Error& error =
-          (lacks_values                                              ? output.without_values
-           : is_uncertain                                            ? output.uncertain
-           : build.is_chart && code == base::ErrorCode::kUnsupported ? output.unfetched
-                                                                     : output.errors)
-              .emplace_back(texts.error());
-      error.span = {build.source, 0, 0};
-      if (lacks_values) error.message.insert(0, "it needs values; use --helm-values: ");
-      if (!build.release.empty()) error.message.insert(0, "as deployed by " + build.release + ": ");
+    const Texts& rendering = built_.at(key);
+    if (!rendering.ok()) {
+      AddFailure(build, rendering.error(), output);
       continue;
     }
+    if (!rendering->unchecked.empty())
+      output.unchecked.emplace_back(
+          Located(build, {base::ErrorCode::kUnsupported, rendering->unchecked}), Gap::kRelease);
     if (build.is_chart && build.release.empty())
       output.charts_without_release.push_back(build.source);
-    if (texts->empty()) output.empty_charts.push_back(build.source);
-    for (const RenderedText& text : *texts) {
-      if (HoldsNothing(text.text)) continue;
-      // The templates of a remote chart are no files here, so findings point to its release.
-      const std::string file(input::RenderedSource(text.name));
-      const std::string name =
-          build.is_remote
-              ? input::RenderedName(build.source, label + file.substr(build.source.size()))
-              : input::RenderedName(file, label);
-      output.files.push_back(input::TextInput(name, context_.arena.CopyString(text.text)));
-      output.files.back().release_namespace = context_.arena.CopyString(build.ns);
-      output.files.back().may_repeat_keys = build.is_chart;
-      if (build.is_chart) {
-        variables_.AddHelmOutput(name, build.unknown);
-      } else {
-        variables_.SetOwners(name, build.owners);
-      }
-    }
+    if (rendering->texts.empty()) output.empty_charts.push_back(build.source);
+    AddTexts(build, rendering->texts, label, output);
+    AddTexts(build, rendering->upgraded, label.empty() ? "upgrade" : label + " upgrade", output);
   }
   return output;
+}
+
+base::Error ReleaseRenderer::Located(const Build& build, base::Error error) {
+  error.span = {build.source, 0, 0};
+  if (!build.release.empty()) error.message.insert(0, "as deployed by " + build.release + ": ");
+  return error;
+}
+
+// A failure is no error if it may come from something that only this run lacks.
+void ReleaseRenderer::AddFailure(const Build& build, const base::Error& failure,
+                                 Output& output) const {
+  base::Error error = Located(build, failure);
+  const bool is_refused = error.code == base::ErrorCode::kRefused;
+  if (is_refused && build.release.empty() && options_.helm_values.empty() &&
+      options_.helm_set.empty() && AsksForValues(error.message)) {
+    error.message.insert(0, "it needs values; use --helm-values: ");
+    output.unchecked.emplace_back(std::move(error), Gap::kChartValues);
+  } else if (is_refused && (!build.unknown.empty() || build.has_other_values)) {
+    output.unchecked.emplace_back(std::move(error),
+                                  build.has_other_values ? Gap::kRelease : Gap::kVariable);
+  } else if (build.is_chart && error.code == base::ErrorCode::kUnsupported) {
+    output.unchecked.emplace_back(std::move(error), Gap::kRemoteChart);
+  } else {
+    output.errors.push_back(std::move(error));
+  }
+}
+
+void ReleaseRenderer::AddTexts(const Build& build, const std::vector<RenderedText>& texts,
+                               const std::string& label, Output& output) {
+  for (const RenderedText& text : texts) {
+    if (HoldsNothing(text.text)) continue;
+    // The templates of a remote chart are no files here, so findings point to its release.
+    const std::string file(input::RenderedSource(text.name));
+    const std::string name =
+        build.is_remote
+            ? input::RenderedName(build.source, label + file.substr(build.source.size()))
+            : input::RenderedName(file, label);
+    output.files.push_back(input::TextInput(name, context_.arena.CopyString(text.text)));
+    output.files.back().release_namespace = context_.arena.CopyString(build.ns);
+    output.files.back().may_repeat_keys = build.is_chart;
+    if (build.is_chart) {
+      variables_.AddHelmOutput(name, build.unknown);
+    } else {
+      variables_.SetOwners(name, build.owners);
+    }
+  }
 }
 
 }  // namespace portcullis::project

@@ -31,7 +31,8 @@ struct RenderContext {
   ChartStore charts;
   // What the cluster serves, as `.Capabilities.APIVersions` lists it. Rendered CRDs add to it.
   std::set<std::string> api_versions;
-  base::Arena arena;  // of the rendered texts
+  bool knows_all_apis = false;  // because the cluster was asked
+  base::Arena arena;            // of the rendered texts
 };
 
 class ReleaseRenderer {
@@ -47,9 +48,7 @@ class ReleaseRenderer {
     std::vector<std::string> empty_charts;
     std::vector<std::string> charts_without_release;
     base::ErrorList errors;
-    base::ErrorList unfetched;       // charts with a remote dependency
-    base::ErrorList without_values;  // charts that ask for values, and were given none
-    base::ErrorList uncertain;  // charts that failed, perhaps only for lack of a variable's value
+    std::vector<std::pair<base::Error, Gap>> unchecked;  // charts that may deploy more than `files`
   };
   // Builds the kustomizations of `sorted`. Its charts get their default values, unless a release
   // installs them. Adds the output to the index. `edited` are the absolute directories that a
@@ -58,7 +57,7 @@ class ReleaseRenderer {
              const std::set<std::string>& edited);
 
  private:
-  using Texts = base::Result<std::vector<RenderedText>>;
+  using Texts = base::Result<Rendering>;
   struct Build {
     std::function<Texts()> run;  // on any thread
     std::string source;          // as shown to the user
@@ -70,6 +69,7 @@ class ReleaseRenderer {
     std::vector<UnknownField> unknown = {};
     std::string declared_in = {};      // the absolute path that holds the release of a path
     std::set<std::string> parts = {};  // that such a build replaces
+    bool has_other_values = false;     // see ReleasePlan::Chart
   };
   // What the releases among the current files ask for.
   struct Round {
@@ -89,6 +89,10 @@ class ReleaseRenderer {
   void PostponeChildren(Round& round) const;
   void RunBuilds(const Round& round);
   Output Assemble(const Round& round);
+  static base::Error Located(const Build& build, base::Error error);
+  void AddFailure(const Build& build, const base::Error& failure, Output& output) const;
+  void AddTexts(const Build& build, const std::vector<RenderedText>& texts,
+                const std::string& label, Output& output);
 
   const SearchOptions& options_;
   GitOpsIndex& index_;

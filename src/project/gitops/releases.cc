@@ -80,6 +80,7 @@ bool IsUnsupportedRelease(std::string_view api_version, std::string_view kind) {
       {"ResourceSet", "fluxcd.controlplane.io/"},
       {"HelmRelease", "helm.fluxcd.io/"},
       {"HelmChart", "helm.cattle.io/"},
+      {"HelmChartConfig", "helm.cattle.io/"},
       {"Chart", "helm.k0sproject.io/"},
       {"GitRepo", "fleet.cattle.io/"},
       {"HelmOp", "fleet.cattle.io/"},
@@ -371,6 +372,8 @@ class ReleasePlanner {
     };
     chart.ns = FieldAt(spec_, {"destination"}).StringAt("namespace");
     chart.may_lack_files = IsTrue(FieldAt(helm, {"ignoreMissingValueFiles"}));
+    chart.is_upgraded = false;
+    chart.has_other_values = !plan_.unchecked.empty();
     options.release = text_or("releaseName", release_.name());
     options.ns = text_or("namespace", chart.ns);
     options.kube_version = helm.StringAt("kubeVersion");

@@ -130,6 +130,8 @@ std::string Repairs::FindForUnused(const input::Document& object, const InvalidF
   const bool lacks_selector = FieldPattern(field.path) == "/spec/template/metadata/labels/" &&
                               FieldAt(object.root, {"spec", "selector"}).is_null();
   if (!field.is_missing && !lacks_selector) return {};
+  if (object.input.substr(object.input.rfind('/') + 1).find("patch.") != std::string_view::npos)
+    return "the object that it seems to patch";
   const auto completes = [&](const PatchFields& patch) {
     return patch.target.StringAt("kind") == object.kind &&
            ((!patch.file.empty() && patch.target.StringAt("name") == object.name()) ||

@@ -1,0 +1,22 @@
+#ifndef PORTCULLIS_PROJECT_CHART_FEATURES_H_
+#define PORTCULLIS_PROJECT_CHART_FEATURES_H_
+
+// What a chart and its subcharts depend on besides their values, as far as their text tells.
+// Thread-safe.
+
+#include <set>
+#include <string>
+
+namespace portcullis::project {
+
+struct ChartFeatures {
+  bool has_remote_schema = false;  // Helm would download a part of a values schema
+  bool tells_upgrades = false;     // from installations
+  std::set<std::string> apis;      // outside Kubernetes, for which it asks `.Capabilities`
+};
+
+ChartFeatures FeaturesOf(const std::string& chart);
+
+}  // namespace portcullis::project
+
+#endif  // PORTCULLIS_PROJECT_CHART_FEATURES_H_

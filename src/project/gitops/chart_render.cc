@@ -1,0 +1,187 @@
+#include "project/gitops/chart_render.h"
+
+#include <algorithm>
+#include <cstddef>
+#include <filesystem>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <system_error>
+#include <utility>
+#include <vector>
+
+#include "base/join.h"
+#include "json/json.h"
+#include "project/chart_features.h"
+#include "project/file_kind.h"
+#include "project/gitops/overlay.h"
+#include "yaml/yaml.h"
+
+namespace portcullis::project {
+namespace {
+
+// Makes the names of files in a remote chart absolute.
+base::Result<void> LocateValuesFiles(const ReleasePlan::Chart& chart,
+                                     std::vector<std::string>& files) {
+  for (std::string& file : std::exchange(files, {})) {
+    const std::string path = file.starts_with('/') ? file : chart.directory + "/" + file;
+    if (std::error_code error; std::filesystem::is_regular_file(path, error)) {
+      files.push_back(path);
+    } else if (!chart.may_lack_files) {
+      return base::Error(base::ErrorCode::kNotFound, "the chart has no values file " + file);
+    }
+  }
+  return {};
+}
+
+base::Result<std::string> MergeValuesFiles(const std::vector<std::string>& files) {
+  base::Arena arena;
+  doc::Value merged = doc::Value::EmptyMap();
+  for (const std::string& file : files) {
+    PC_ASSIGN(const std::string text, input::ReadWhole({.path = file}));
+    const auto values = yaml::Parse(text, arena);
+    if (!values.ok() || !(values->is_map() || values->is_null())) {
+      return base::Error(base::ErrorCode::kSyntax,
+                         ShownPath(file) + ": " +
+                             (values.ok() ? "expected a map of values" : values.error().message));
+    }
+    if (values->is_map()) merged = MergeValues(merged, *values, arena);
+  }
+  return json::ToString(merged);
+}
+
+// Without the separators, and without documents that hold nothing.
+std::vector<std::string_view> DocumentsIn(std::string_view text) {
+  std::vector<std::string_view> documents;
+  yaml::Splitter splitter(text);
+  for (yaml::Chunk chunk; splitter.Next(&chunk).value_or(false);) {
+    const std::string_view document = chunk.text.substr(0, chunk.text.find_last_not_of(" \n") + 1);
+    if (!HoldsNothing(document)) documents.push_back(document);
+  }
+  // Whoever reads the text reports what is wrong with the rest.
+  if (!HoldsNothing(splitter.rest())) documents.push_back(splitter.rest());
+  return documents;
+}
+
+std::vector<std::string_view> DocumentsIn(const std::vector<RenderedText>& texts) {
+  std::vector<std::string_view> documents;
+  for (const RenderedText& text : texts) {
+    for (const std::string_view document : DocumentsIn(text.text)) documents.push_back(document);
+  }
+  return documents;
+}
+
+// The documents of `texts` that `known` lacks.
+std::vector<RenderedText> NewDocuments(const std::vector<RenderedText>& texts,
+                                       const std::vector<RenderedText>& known) {
+  const std::vector<std::string_view> documents = DocumentsIn(known);
+  const std::set<std::string_view> old(documents.begin(), documents.end());
+  std::vector<RenderedText> added;
+  for (const RenderedText& text : texts) {
+    std::string kept;
+    for (const std::string_view document : DocumentsIn(text.text)) {
+      if (!old.contains(document)) kept.append(document).append("\n---\n");
+    }
+    if (!kept.empty()) added.push_back({text.name, std::move(kept)});
+  }
+  return added;
+}
+
+// A chart with all its dependencies in `directory`.
+class PreparedChart {
+ public:
+  PreparedChart(const ReleasePlan::Chart& chart, std::string directory, const std::string& shown,
+                bool may_download)
+      : chart_(chart),
+        directory_(std::move(directory)),
+        shown_(shown),
+        features_(FeaturesOf(directory_)),
+        options_(chart.options) {
+    if (!may_download && features_.has_remote_schema)
+      options_.flags.emplace_back("--skip-schema-validation");
+  }
+
+  base::Result<Rendering> Render(bool may_lack_apis) const {
+    Rendering out;
+    PC_ASSIGN(out.texts, RenderWith(options_));
+    if (may_lack_apis) out.unchecked = WhatOtherApisAdd(out.texts);
+    if (!features_.tells_upgrades || !chart_.is_upgraded) return out;
+    HelmOptions upgrade = options_;
+    upgrade.flags.emplace_back("--is-upgrade");
+    if (const auto texts = RenderWith(upgrade); texts.ok()) {
+      out.upgraded = NewDocuments(*texts, out.texts);
+    } else {
+      out.unchecked = "an upgrade cannot be rendered: " + texts.error().message;
+    }
+    return out;
+  }
+
+ private:
+  base::Result<std::vector<RenderedText>> RenderWith(const HelmOptions& options) const {
+    auto texts = RenderChart(directory_, options, shown_);
+    if (!texts.ok() && texts.error().code == base::ErrorCode::kIo)
+      return base::Error(base::ErrorCode::kRefused, texts.error().message);
+    if (!texts.ok()) return texts;
+    std::string all;
+    for (const RenderedText& text : *texts) all += text.text;
+    if (all.find(ChartStore::kStandInMark) != std::string::npos)
+      return base::Error(base::ErrorCode::kRefused, "it needs a dependency");
+    if (chart_.post_renderers.empty() || texts->empty()) return texts;
+    for (const std::string& edits : chart_.post_renderers) {
+      PC_ASSIGN(all, PostRender(all, edits, chart_.post_renders_hooks));
+    }
+    return std::vector<RenderedText>{{shown_, std::move(all)}};
+  }
+
+  // Those objects are not checked, because the cluster may well lack the APIs.
+  std::string WhatOtherApisAdd(const std::vector<RenderedText>& texts) const {
+    constexpr std::size_t kMostNames = 3;
+    std::vector<std::string> unknown;
+    for (const std::string& api : features_.apis) {
+      if (std::ranges::count(options_.api_versions, api) == 0) unknown.push_back(api);
+    }
+    if (unknown.empty()) return {};
+    HelmOptions options = options_;
+    options.api_versions.insert(options.api_versions.end(), unknown.begin(), unknown.end());
+    const auto more = RenderWith(options);
+    if (more.ok() && DocumentsIn(*more).size() <= DocumentsIn(texts).size()) return {};
+    return "it may deploy more if the cluster serves " + base::JoinSome(unknown, kMostNames) +
+           "; use --crd or --from-cluster";
+  }
+
+  const ReleasePlan::Chart& chart_;
+  std::string directory_;
+  const std::string& shown_;
+  ChartFeatures features_;
+  HelmOptions options_;
+};
+
+}  // namespace
+
+base::Result<Rendering> RenderPlannedChart(ReleasePlan::Chart chart, const std::string& shown,
+                                           bool may_lack_apis, ChartStore& store) {
+  if (chart.directory.empty()) {
+    PC_ASSIGN(chart.directory, store.Fetch(chart.remote));
+    PC_TRY(LocateValuesFiles(chart, chart.options.values_files));
+    if (chart.default_values) PC_TRY(LocateValuesFiles(chart, *chart.default_values));
+  }
+  std::optional<std::string> defaults;
+  if (chart.default_values) {
+    PC_ASSIGN(defaults, MergeValuesFiles(*chart.default_values));
+  }
+  TemporaryDirectory scratch;
+  auto directory = store.Prepare(chart.directory, defaults, scratch);
+  if (directory.ok())
+    return PreparedChart(chart, *directory, shown, store.fetches()).Render(may_lack_apis);
+  if (directory.error().code != base::ErrorCode::kUnsupported) return directory.TakeError();
+  // A dependency that the values turn off need not be fetched.
+  TemporaryDirectory other;
+  PC_ASSIGN(const std::string copy,
+            store.Prepare(chart.directory, defaults, other, /*stands_in=*/true));
+  auto rendering = PreparedChart(chart, copy, shown, store.fetches()).Render(may_lack_apis);
+  if (!rendering.ok()) return directory.TakeError();
+  return rendering;
+}
+
+}  // namespace portcullis::project
