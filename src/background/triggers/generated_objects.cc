@@ -61,8 +61,13 @@ void GeneratedObjects::Watch(const ResourcePtr& resource) {
   watched.resource = resource;
   const auto store = [this](const doc::Value& object, const Seen*) {
     const Owner owner = Owner::Of(object, *env_.view->catalog);
-    return Seen{owner, std::string(MetadataField(object, "uid")), ContentHash(object),
-                CreationOf(object), SourceKey(owner.rule, GenerateLabel(object, "source-uid"))};
+    const LastWrite last = LastWriteOf(object);
+    return Seen{owner,
+                std::string(MetadataField(object, "uid")),
+                ContentHash(object),
+                CreationOf(object),
+                SourceKey(owner.rule, GenerateLabel(object, "source-uid")),
+                last.of_controllers > last.by_others};
   };
   watched.informer.emplace(env_.client.api(), env_.complaints,
                            kube::WatchTarget{.path = resource->Path(),
@@ -240,7 +245,9 @@ void GeneratedObjects::OnDownstream(const ObjectRef& ref, const Seen* before, co
   if (is_same && before->owner == after->owner) {
     if (before->content == after->content) return;
     const std::optional<bool> is_own = env_.own_writes.Contains(ref.Key(), after->created.version);
-    if (is_own != true) notify_(after->owner, is_own ? kDrifted : kResync, nullptr);
+    // During a cut-over Kyverno still synchronizes. That is no edit, so its random values stay.
+    const bool is_edit = is_own == false && !(env_.paused && after->is_by_controller);
+    if (is_own != true) notify_(after->owner, is_edit ? kDrifted : kResync, nullptr);
     return;
   }
   has_pairing_changed_ = true;

@@ -73,8 +73,9 @@ class GeneratedObjects {
     Owner owner;
     std::string uid;
     std::uint64_t content = 0;
-    Moment created;          // with its current resourceVersion
-    std::size_t source = 0;  // SourceKey; 0: it is no clone
+    Moment created;                 // with its current resourceVersion
+    std::size_t source = 0;         // SourceKey; 0: it is no clone
+    bool is_by_controller = false;  // its last write, which may be Kyverno's
   };
   struct Downstreams {
     ResourcePtr resource;

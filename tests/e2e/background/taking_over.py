@@ -76,6 +76,8 @@ def test_triggers_of_the_cut_over(site, ns):
     flag = prepare(site, ns)
     site.put(account("old", ns), generates("secret", ns, {"v": "{{ random('[a-z]{12}') }}"}), generates("owner", ns, REQUESTER))
     as_kyverno(site, "secret", site.get(account("old", ns)), "secret-old", ns, v="kyverno")
+    site.put(account("redrawn", ns), account("edited", ns))
+    redrawn, edited = (as_kyverno(site, "secret", site.get(account(name, ns)), f"secret-{name}", ns, v="kyverno") for name in ("redrawn", "edited"))
     site.must_create(thing("Lease", "portcullis", "portcullis", "coordination.k8s.io/v1"), also=[409])
     pause(site)
     replica = site.replica(ALL, flag)
@@ -87,6 +89,9 @@ def test_triggers_of_the_cut_over(site, ns):
     site.put(update_request("again", ns, "generate", "secret", both))
     assert eventually(lambda: any(verb == "GET" and path.endswith("/serviceaccounts/old") for verb, path in replica.proxy.calls))
     site.remove(account("old", ns))
+    for o, manager in ((redrawn, "background-controller"), (edited, "kubectl-edit")):
+        assert site.api.req("PATCH", f"{site.api.obj_path(o)}?fieldManager={manager}", {"data": {"v": "second"}}, ctype="application/merge-patch+json")[0] == 200
+    stage.time.sleep(1)  # for the watch to show that while the pause lasts
     check("nothing is written during the pause", left(site) == ["again"] and not data_of(site, "secret-late", ns))
     pause(site, replica, position="on")
     becomes("triggers that Kyverno has missed generate", lambda: [bool(data_of(site, f"{name}-late", ns)) for name in ("secret", "owner")], [True, True])
@@ -95,6 +100,8 @@ def test_triggers_of_the_cut_over(site, ns):
     settle(replica)
     check("what Kyverno has generated keeps its random values", data_of(site, "secret-both", ns) == {"v": "kyverno"} and uid_of(site, kept) == uid,
           stored(site, kept))
+    check("and so does what it has written again", data_of(site, "secret-redrawn", ns) == {"v": "second"}, stored(site, redrawn))
+    check("but a user's edit is undone", data_of(site, "secret-edited", ns) != {"v": "second"}, stored(site, edited))
 
 
 def test_downstreams_in_our_own_namespace(site, ns):

@@ -5,6 +5,7 @@ It repeats what Kyverno 1.19 was seen to do around a migration:
 - It is ready some time before it registers its webhooks, recreates them when they are deleted, and deletes them when it is scaled to 0.
 - It restores its own status of policies, and does not enforce a classic policy that is not ready.
 - Its webhook writes an UpdateRequest for each trigger. The background controller runs and deletes those, and labels what it generates.
+- It draws new values for synchronized passwords, although nothing has changed.
 """
 
 import base64
@@ -204,6 +205,8 @@ def run_requests() -> None:
     for o in sorted(call("GET", REQUESTS).get("items", []), key=lambda o: int(o["metadata"]["resourceVersion"])):
         if not stopped.is_set() and o.get("status", {}).get("state") == "Pending" and run_request(o["spec"]):
             call("DELETE", f"{REQUESTS}/{o['metadata']['name']}")
+    if not stopped.is_set():
+        call("PATCH", "/api/v1/namespaces/team-0/secrets/password", {"stringData": {"value": secrets.token_hex(8)}})
     source = call("GET", "/api/v1/namespaces/sources/configmaps/shared")
     for o in call("GET", f"/api/v1/configmaps?labelSelector={LABEL}source-uid").get("items", []):
         if o["data"] != source["data"] and not stopped.is_set():
