@@ -88,10 +88,10 @@ def test_triggers_of_the_cut_over(site, ns):
     uid = uid_of(site, kept)
     site.put(update_request("again", ns, "generate", "secret", both))
     assert eventually(lambda: any(verb == "GET" and path.endswith("/serviceaccounts/old") for verb, path in replica.proxy.calls))
-    site.remove(account("old", ns))
     for o, manager in ((redrawn, "background-controller"), (edited, "kubectl-edit")):
         assert site.api.req("PATCH", f"{site.api.obj_path(o)}?fieldManager={manager}", {"data": {"v": "second"}}, ctype="application/merge-patch+json")[0] == 200
-    stage.time.sleep(1)  # for the watch to show that while the pause lasts
+    stage.time.sleep(stage.SLOWDOWN)  # for that read to end, and for the watch to show the writes while the pause lasts
+    site.remove(account("old", ns))
     check("nothing is written during the pause", left(site) == ["again"] and not data_of(site, "secret-late", ns))
     pause(site, replica, position="on")
     becomes("triggers that Kyverno has missed generate", lambda: [bool(data_of(site, f"{name}-late", ns)) for name in ("secret", "owner")], [True, True])
