@@ -50,8 +50,8 @@ class Samples:
         return found
 
     def compare(self, before: dict[tuple[str, str], Object], plan: Object) -> None:
-        """Each difference from `before` must belong to a policy that a finding of the plan names."""
-        named, after = json.dumps(plan["findings"]), self.answers()
+        """Each difference from `before` must belong to a policy that needs attention. Notes do not count, because some name most policies."""
+        named, after = json.dumps([one for one in plan["findings"] if one["level"] == "attention"]), self.answers()
         different = [key for key in before if before[key] | {"message": ""} != after[key] | {"message": ""}]
         for namespace, request in different:
             policy = self.policies[namespace]

@@ -35,6 +35,9 @@ class Stream(threading.Thread):
         self.deleted: list[str] = []
         self.faults: dict[str, list[str]] = {}
         self.objects: dict[str, Object] = {}  # generated ones, by path
+        # Kyverno sometimes deletes an object with its trigger, takes that for drift, and creates it again. No engine then knows its trigger.
+        self.removed: set[str] = set()  # names in the inventory
+        self.revived: set[str] = set()
         self.running, self.in_round = threading.Event(), threading.Lock()
         for collection in WATCHED:
             cluster.follow(collection, lambda event, o, collection=collection: self.on_object(path_of(collection, o), event, o))
@@ -45,10 +48,15 @@ class Stream(threading.Thread):
     def on_object(self, path: str, event: str, o: Object) -> None:
         if "generate.kyverno.io/policy-name" not in o["metadata"].get("labels", {}) and not path.endswith("/seen"):
             return
-        before = self.objects.get(path)
+        before, name = self.objects.get(path), o["metadata"]["name"]
+        if o["metadata"]["namespace"] == "inventory" and name in self.deleted:
+            if event == "DELETED":
+                self.removed.add(name)
+            elif event == "ADDED" and name in self.removed and [entry["manager"] for entry in o["metadata"]["managedFields"]] == ["background-controller"]:
+                self.revived.add(name)
         if event == "DELETED":
             self.objects.pop(path, None)
-            if not {o["metadata"]["namespace"], o["metadata"]["name"]} & set(self.deleted):
+            if not {o["metadata"]["namespace"], name} & set(self.deleted):
                 self.fault("deleted", path)
             return
         self.objects[path] = o
@@ -102,7 +110,7 @@ class Stream(threading.Thread):
         self.cluster.require("the stream", lambda: self.rounds >= target)
 
     def defects(self, teams: list[str], deleted: list[str], level: int) -> list[str]:
-        found = [f"{name} is still in the inventory" for name in deleted if f"/api/v1/namespaces/inventory/configmaps/{name}" in self.objects]
+        found = [f"{name} is still in the inventory" for name in set(deleted) - self.revived if f"/api/v1/namespaces/inventory/configmaps/{name}" in self.objects]
         for name in set(teams) - set(self.deleted):
             for one in self.generated:
                 wanted = json.loads(json.dumps(one.has).replace('"{}"', json.dumps(name)))
