@@ -93,11 +93,11 @@ void FindControllerChanges(const Survey& survey, Findings& findings,
   const std::vector<TriggerRule>& rules = survey.catalog().rules();
   if (!writers.generate || std::ranges::none_of(rules, &TriggerRule::synchronizes)) return;
   for (const TriggerRule& rule : rules) {
-    if (rule.synchronizes && rule.on_existing && rule.is_volatile)
+    if (rule.synchronizes && rule.is_volatile)
       findings.Note(
           "rollback-regenerates", rule.policy->Describe(),
           "it uses random values or the time. Whenever Kyverno starts, also in a rollback, "
-          "it gives the generated objects new values");
+          "it can give the generated objects new values");
   }
   for (const background::ResourcePtr& resource : survey.client.resources()->all()) {
     if (!background::IsSearchedForLabels(*resource)) continue;

@@ -31,6 +31,8 @@ struct Finding {
 
 class Findings {
  public:
+  static constexpr std::size_t kShownObjects = 10;
+
   struct Objects {
     std::size_t count = 0;
     std::vector<std::string> first;
@@ -38,11 +40,12 @@ class Findings {
 
   // Equal findings become one, with all their objects.
   void Add(Finding finding, std::string object = {}) {
-    constexpr std::size_t kMaxObjects = 10;
+    // Notes are few, and some are inventories, such as that of the objects which must be kept.
+    const std::size_t most = finding.level == Level::kNote ? 1000 : kShownObjects;
     Objects& objects = all_[std::move(finding)];
     if (object.empty() || std::ranges::count(objects.first, object) != 0) return;
     ++objects.count;
-    if (objects.first.size() < kMaxObjects) objects.first.push_back(std::move(object));
+    if (objects.first.size() < most) objects.first.push_back(std::move(object));
   }
   void Attention(std::string_view code, std::string subject, std::string message,
                  std::string object = {}) {

@@ -67,6 +67,16 @@ bool AddsToEachItem(const Value& item) {
   return adds;
 }
 
+// One below a conditional anchor, as in `<(emptyDir): {}`, is only tested.
+bool WritesEmptyMap(const Value& patch) {
+  if (patch.is_list()) return std::ranges::any_of(patch.as_list(), WritesEmptyMap);
+  if (!patch.is_map()) return false;
+  return patch.size() == 0 || std::ranges::any_of(patch.as_map(), [](const doc::MapEntry& entry) {
+           const std::string_view key = entry.key.is_string() ? entry.key.as_string() : "";
+           return !key.starts_with("(") && !key.starts_with("<(") && WritesEmptyMap(entry.value);
+         });
+}
+
 bool HasAnchoredListWithoutMergeKey(const Value& map) {
   constexpr std::string_view kUnmerged[] = {
       "tolerations",      "envFrom",          "rules", "subjects", "tls", "paths",
@@ -98,7 +108,7 @@ constexpr MemberDifference kMemberDifferences[] = {
      "that"},
     {"",
      [](std::string_view key, const Value& value) {
-       return PatchHas(key, value, [](const Value& map) { return map.size() == 0; });
+       return key == "patchStrategicMerge" && WritesEmptyMap(value);
      },
      "the empty maps of its patch, such as emptyDir: {}, are now kept; Kyverno drops them"},
     {"",

@@ -2,6 +2,7 @@
 // migration (docs/migrate.md).
 
 #include <unistd.h>
+#include <algorithm>
 #include <cstddef>
 #include <cstdio>
 #include <filesystem>
@@ -170,9 +171,10 @@ class MigrationPlanner {
         if (finding.level != level) continue;
         line("  " + finding.subject + ": " + finding.message + " [" + std::string(finding.code) +
              "]");
-        for (const std::string& object : objects.first) line("      " + object);
-        if (objects.count > objects.first.size())
-          line("      and " + std::to_string(objects.count - objects.first.size()) + " more");
+        const std::size_t shown = std::min(objects.count, migrate::Findings::kShownObjects);
+        for (std::size_t i = 0; i < shown; ++i) line("      " + objects.first[i]);
+        if (objects.count > shown)
+          line("      and " + std::to_string(objects.count - shown) + " more");
       }
     }
     std::puts("");
