@@ -46,7 +46,7 @@ class Resolver {
  public:
   explicit Resolver(base::Arena& arena) : arena_(arena) {}
 
-  // To be called once, for the whole patch.
+  // To be called for the whole patch first.
   AnchorsInside Survey(const Value& patch) {
     AnchorsInside found;
     const auto join = [&](const AnchorsInside& below) {
@@ -131,11 +131,13 @@ class Resolver {
   // Items with anchors say which items of the resource they change; the others stay what they are.
   Verdict ResolveList(const MergePlace& place, const Value& patch, const Value& value, Plain& out) {
     ItemEdits edits{place, value.is_list() ? value.as_list() : std::span<const Value>(), {}, {}};
-    for (const Value& item : patch.as_list()) {
-      if (!Inside(item).any) {
-        edits.plain.push_back(item);
+    for (const Value& written : patch.as_list()) {
+      if (!Inside(written).any) {
+        edits.plain.push_back(written);
         continue;
       }
+      const Value item = WithNameAsCondition(written, arena_);
+      if (item.bits() != written.bits()) Survey(item);
       const Verdict verdict = ResolveItem(item, edits);
       if (verdict != Verdict::kApplies) return verdict;
     }
@@ -237,6 +239,13 @@ class Resolver {
 };
 
 }  // namespace
+
+Value WithNameAsCondition(const Value& item, base::Arena& arena) {
+  const std::string_view name = item.StringAt("name");
+  if (!HasWildcard(name) || name.find("{{") != std::string_view::npos) return item;
+  return doc::WithEntry(arena, doc::WithoutEntry(arena, item, "name"), "(name)",
+                        Value::String(name));
+}
 
 Overlaid ApplyOverlay(const Value& patch, const Value& resource, base::Arena& arena) {
   const auto fail = [&](std::string_view text) -> Overlaid {

@@ -23,6 +23,10 @@ struct Overlaid {
   bool ok() const { return error.empty(); }
 };
 
+// For a list item with anchors: a `name` with wildcards selects items, as `(name)` does. Kyverno
+// applies such an item to all, so it must not become a new one.
+doc::Value WithNameAsCondition(const doc::Value& item, base::Arena& arena);
+
 // `patch` must have no variables left.
 Overlaid ApplyOverlay(const doc::Value& patch, const doc::Value& resource, base::Arena& arena);
 
