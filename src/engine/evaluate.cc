@@ -8,6 +8,8 @@
 #include "apiserver/complete.h"
 #include "apiserver/plugins.h"
 #include "apiserver/warnings/warnings.h"
+#include "doc/edit.h"
+#include "doc/path.h"
 #include "doc/value.h"
 #include "engine/cluster_before.h"
 #include "engine/validate_object.h"
@@ -131,6 +133,14 @@ class Run {
   void VerifyImages() { RunPhase(policy::Phase::kVerifyImages); }
   void Validate() { RunPhase(policy::Phase::kValidate); }
   void FollowUp() {
+    // Cleanup is about the stored object, whose age a manifest may give.
+    const doc::Value* created = doc::LookupKeys(original_, {"metadata", "creationTimestamp"});
+    if (options_.server != nullptr && created != nullptr && created->is_string()) {
+      request_.object = doc::SetAt(context_.arena, request_.object,
+                                   doc::Path{"metadata", "creationTimestamp"}, *created)
+                            .value_or(request_.object);
+      context_.ForgetRequestValue();
+    }
     before_.Store();
     RunPhase(policy::Phase::kFollowUp);
   }
