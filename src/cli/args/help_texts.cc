@@ -25,7 +25,7 @@ constexpr HelpText kCommandStatuses[] = {
      "3 nothing could be validated, or --strict or --fail-on met a warning"},
     {"diff",
      "0 no decision changes; 1 a decision changes, for better or worse; 2 invalid usage or input; "
-     "3 no policy matched a resource"},
+     "3 no policy matched a resource, or a resource could not be compared"},
     {"test",
      "0 all test cases pass; 1 a test case fails; 2 invalid usage, or an invalid test or input; 3 "
      "there are no test cases"},

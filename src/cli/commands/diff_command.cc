@@ -140,6 +140,17 @@ class DiffRun {
       after.EvaluateManifests();
       diff = DiffSide::Compare(before, after);
     }
+    for (const DecisionChange& pair : diff.undecided) {
+      const search::Objection& error =
+          *std::ranges::find(pair.after->decision.objections, true, &search::Objection::is_error);
+      base::Error problem(base::ErrorCode::kUnsupported,
+                          pair.resource + " was not compared, because both sides have an error");
+      problem.span = pair.after->place;
+      problem.hint = error.policy + ": " + error.message;
+      after.sink().Advice(problem);
+    }
+    if (diff.rows == 0 && diff.resources != 0)
+      after.sink().Advice({base::ErrorCode::kNotFound, "no policy applied to any object"});
     before.sink().Finish();
     after.sink().Finish();
     if (args_.format == "text") {
@@ -152,7 +163,7 @@ class DiffRun {
     }
     RunOutcome outcome;
     outcome.failures = diff.decisions.size() + diff.workloads.size();
-    outcome.nothing_evaluated = diff.rows == 0;
+    outcome.nothing_evaluated = diff.rows == 0 || !diff.undecided.empty();
     return outcome;
   }
 

@@ -151,8 +151,11 @@ std::string DiffSummary(const DiffReport& diff) {
                     std::string(change == Change::kDeleted ? "now deleted" : ChangeText(change)));
   }
   if (removed != 0) parts.push_back(std::to_string(removed) + " removed");
-  std::string out = report::CountText(diff.resources, "resource", "resources") + ": " +
-                    (parts.empty() ? "no decision changes" : base::Join(parts)) + "\n";
+  if (parts.empty()) parts.emplace_back("no decision changes");
+  if (!diff.undecided.empty())
+    parts.push_back(std::to_string(diff.undecided.size()) + " not compared");
+  std::string out =
+      report::CountText(diff.resources, "resource", "resources") + ": " + base::Join(parts) + "\n";
   std::set<std::string_view> worse;
   for (const project::VerdictChange& verdict : diff.verdicts) {
     if (verdict.is_worse() && !changed.contains(verdict.id.resource))
@@ -304,6 +307,9 @@ doc::MapBuilder DiffDocument(const DiffReport& diff, base::Arena& arena) {
   out.Set("schema", Value::String("portcullis/diff/v1"));
   out.Set("resources", CountValue(diff.resources));
   out.Set("decisions", decisions.Build(arena));
+  doc::ListBuilder undecided;
+  for (const DecisionChange& pair : diff.undecided) undecided.Add(Value::String(pair.resource));
+  out.Set("notCompared", undecided.Build(arena));
   out.Set("workloads", workloads.Build(arena));
   out.Set("changes", verdicts.Build(arena));
   out.Set("worse", CountValue(worse));

@@ -46,6 +46,7 @@ struct DiffReport {
   std::size_t resources = 0;
   std::size_t rows = 0;  // results of policies, on both sides
   std::vector<DecisionChange> decisions;
+  std::vector<DecisionChange> undecided;  // the same on both sides, but errors may hide a change
   std::vector<project::VerdictChange> verdicts;
   std::vector<BlockedWorkload> workloads;
 };

@@ -21,6 +21,16 @@ std::set<std::pair<std::string, std::string>> PoliciesByBinding(const engine::Po
   return out;
 }
 
+// Whether a policy could not be evaluated, and no other denies the object anyway.
+bool IsUndecided(const std::optional<PlacedDecision>& side) {
+  if (!side) return false;
+  const search::Decision& decision = side->decision;
+  return (decision.admission != search::Admission::kDenied || decision.by_error) &&
+         std::ranges::any_of(decision.objections, [](const search::Objection& objection) {
+           return objection.is_error && !objection.policy.empty();
+         });
+}
+
 project::Verdict VerdictOfRow(const policy::ResultRow& row) {
   using policy::Outcome;
   using project::Weight;
@@ -134,8 +144,12 @@ DiffReport DiffSide::Compare(DiffSide& before, DiffSide& after) {
       pairs[i].after = std::move(new_ones[i].placed);
     for (Recorded& old : old_ones) pairs.emplace_back().before = std::move(old.placed);
     for (DecisionChange& pair : pairs) {
-      if (pair.changes().empty()) continue;
       pair.resource = resource;
+      if (pair.changes().empty()) {
+        if (IsUndecided(pair.before) && IsUndecided(pair.after))
+          out.undecided.push_back(std::move(pair));
+        continue;
+      }
       changed.insert(resource);
       out.decisions.push_back(std::move(pair));
     }
