@@ -3,6 +3,7 @@
 
   length    the expressions of each conversion, without the tolerance, against those of the library's own rewrite
   changes   how many seeded changes to converted policies the search finds, of those that the library's manifests show
+  manifests both versions of each policy on the objects of its own tests, which also answer its lookups
   tests     the converted test files in Portcullis, or in Kyverno's CLI
 
 The exit status is 1 if the figure misses its target.
@@ -100,13 +101,13 @@ def write_manifests(args: argparse.Namespace, policy: pathlib.Path, path: pathli
 
 def changes(args: argparse.Namespace, work: pathlib.Path) -> bool:
     draw = random.Random(args.seed)
-    old, new, manifests = (work / name for name in ("old.yaml", "new.yaml", "manifests.yaml"))
+    old, new, objects = (work / name for name in ("old.yaml", "new.yaml", "manifests.yaml"))
     policies = classic_policies(args.library)
     draw.shuffle(policies)
     shown = found = 0
     for policy in policies:
         made = run(args.portcullis, "convert", policy, "--max-objects=1")
-        if made.returncode != 0 or not write_manifests(args, policy, manifests):
+        if made.returncode != 0 or not write_manifests(args, policy, objects):
             continue
         old.write_text(made.stdout)
         for _ in range(args.count):
@@ -117,7 +118,7 @@ def changes(args: argparse.Namespace, work: pathlib.Path) -> bool:
             holder, slip, hit = draw.choice(places)
             holder["expression"] = hit.string[: hit.start()] + hit.expand(slip) + hit.string[hit.end() :]
             new.write_text("\n---\n".join(map(json.dumps, changed)))
-            if run(args.portcullis, "diff", old, new, "-r", manifests, *STEADY).returncode != 1:
+            if run(args.portcullis, "diff", old, new, "-r", objects, *STEADY).returncode != 1:
                 continue
             shown += 1
             if run(args.portcullis, "diff", old, new, "--search", *STEADY).returncode == 1:
@@ -126,6 +127,28 @@ def changes(args: argparse.Namespace, work: pathlib.Path) -> bool:
                 print(f"missed {policy.stem}: {hit[0]!r} in {' '.join(hit.string[max(hit.start() - 70, 0) : hit.end() + 50].split())}", flush=True)
     print(json.dumps({"changes": shown, "found": found}))
     return found >= 0.95 * shown > 0
+
+
+def manifests(args: argparse.Namespace, work: pathlib.Path) -> bool:
+    """An evaluation error of the original may become a failure."""
+    new, objects = work / "new.yaml", work / "objects.yaml"
+    counts = {"agree": 0, "differ": 0, "not exercised": 0}
+    for policy in classic_policies(args.library):
+        made = run(args.portcullis, "convert", policy, "--max-objects=100")
+        if made.returncode != 0:
+            continue
+        new.write_text(made.stdout)
+        write_manifests(args, policy, objects)
+        report = json.loads(run(args.portcullis, "apply", policy, "-r", objects, "-o", "json", *STEADY).stdout or "{}")
+        acts = report.get("patched") or report.get("generated") or any(row["result"] in ("fail", "warn") for row in report.get("results", []))
+        decisions = json.loads(run(args.portcullis, "diff", policy, new, "-r", objects, "-o", "json", *STEADY).stdout or "{}").get("decisions", [])
+        differing = [change["resource"] for change in decisions if not any(objection["error"] for objection in change["before"]["objections"])]
+        outcome = "differ" if differing else "agree" if acts else "not exercised"
+        counts[outcome] += 1
+        if outcome != "agree":
+            print(outcome, policy.relative_to(args.library).parent, *differing[:3], flush=True)
+    print(json.dumps(counts))
+    return counts["agree"] > 0 == counts["differ"]
 
 
 def tests(args: argparse.Namespace, work: pathlib.Path) -> bool:
@@ -139,7 +162,7 @@ def tests(args: argparse.Namespace, work: pathlib.Path) -> bool:
 
 
 def main() -> None:
-    modes = {"length": length, "changes": changes, "tests": tests}
+    modes = {"length": length, "changes": changes, "manifests": manifests, "tests": tests}
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("mode", choices=modes)
     parser.add_argument("library", type=pathlib.Path)

@@ -183,6 +183,8 @@ CheckResult CheckConversion(const LoadedPolicies& original, const LoadedPolicies
   if (result.counterexamples.empty()) return out;
   const search::Counterexample& example = result.counterexamples[0];
   out.difference = Describe(example);
+  if (original.snapshot().types->FindKindOf(example.object) == nullptr)
+    out.difference->message += "; its CRD (--crd) may rule that object out";
   out.mutates_differently = !example.before.effects.empty() || !example.after.effects.empty();
   if (example.after.by_error) {
     // CEL has no other way to name the field.

@@ -5,6 +5,7 @@
 
 #include "convert/check.h"
 #include "convert/rules/documents.h"
+#include "convert/yaml_text.h"
 #include "engine/manifest.h"
 
 namespace portcullis::convert {
@@ -21,10 +22,19 @@ base::Error Unconvertible(std::string reason, std::string path) {
 
 std::string_view LastSegment(std::string_view name) { return name.substr(name.rfind('/') + 1); }
 
+Value NamespaceNamed(std::string_view name, const Value& labels, base::Arena& arena) {
+  return Object(arena,
+                {{"apiVersion", Value::String("v1")},
+                 {"kind", Value::String("Namespace")},
+                 {"metadata", Object(arena, {{"name", Value::String(name)}, {"labels", labels}})}});
+}
+
 class TestConverter {
  public:
   TestConverter(const TestToConvert& test, const Options& options, base::Arena& arena)
-      : test_(test), arena_(arena), loaded_(TextOf(test), options.crds) {}
+      : test_(test),
+        arena_(arena),
+        loaded_(TextOf(test) + NamespacesText(test, arena), options.crds) {}
 
   base::Result<Value> Run() {
     if (!doc::Items(test_.test, "checks").empty())
@@ -33,6 +43,14 @@ class TestConverter {
     const auto results = doc::Items(test_.test, "results");
     for (std::size_t i = 0; i < results.size(); ++i) PC_TRY(Add(results[i], Indexed("results", i)));
     doc::MapBuilder out(test_.test);
+    // Kyverno 1.19 refuses the old form.
+    if (out.Find("kind") == nullptr) {
+      out.Set("apiVersion", Value::String("cli.kyverno.io/v1alpha1"));
+      out.Set("kind", Value::String("Test"));
+    }
+    if (out.Find("metadata") == nullptr && out.Find("name") != nullptr)
+      out.Set("metadata", Object(arena_, {{"name", ValueIn(test_.test, "name")}}));
+    out.Remove("name");
     out.Remove("variables");
     out.Remove("values");
     out.Set("results", doc::MakeList(arena_, results_));
@@ -54,6 +72,22 @@ class TestConverter {
     return text;
   }
 
+  // The Namespaces of the test's resources, with the labels that its values give them.
+  static std::string NamespacesText(const TestToConvert& test, base::Arena& arena) {
+    std::map<std::string_view, Value> labels;
+    for (const Value& resource : test.resources)
+      labels.try_emplace(MapAt(resource, "metadata").StringAt("namespace", "default"));
+    for (const Value& entry : doc::Items(test.values, "namespaceSelector"))
+      labels[entry.StringAt("name")] = ValueIn(entry, "labels");
+    for (const Value& entry : doc::Items(test.values, "namespaces"))
+      labels[MapAt(entry, "metadata").StringAt("name")] =
+          ValueIn(MapAt(entry, "metadata"), "labels");
+    std::string text;
+    for (const auto& [name, own] : labels)
+      text += "---\n" + PolicyYaml(NamespaceNamed(name, own, arena));
+    return text;
+  }
+
   // Kyverno's CLI makes up the Namespace of a resource for classic rules only.
   Value Namespaces() const {
     const bool gives_some = !ValueIn(test_.values, "namespaces").is_null() ||
@@ -68,11 +102,7 @@ class TestConverter {
       names.insert(MapAt(resource, "metadata").StringAt("namespace", "default"));
     }
     doc::ListBuilder out;
-    for (const std::string_view name : names) {
-      out.Add(Object(arena_, {{"apiVersion", Value::String("v1")},
-                              {"kind", Value::String("Namespace")},
-                              {"metadata", Object(arena_, {{"name", Value::String(name)}})}}));
-    }
+    for (const std::string_view name : names) out.Add(NamespaceNamed(name, {}, arena_));
     return out.Build(arena_);
   }
 

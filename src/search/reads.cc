@@ -3,8 +3,10 @@
 #include <algorithm>
 
 #include "doc/path.h"
+#include "go/time.h"
 #include "json/json.h"
 #include "pattern/anchor.h"
+#include "pattern/scalar.h"
 #include "podsecurity/policies.h"
 #include "yaml/yaml.h"
 
@@ -15,6 +17,17 @@ constexpr int kMaxPolicyDepth = 64;
 
 std::size_t SourceHash(const doc::Value& value) {
   return std::hash<std::string>()(json::ToString(value));
+}
+
+void AddTimesTo(Read& read, std::int64_t now) {
+  for (const std::string& text : std::set(read.constants)) {
+    const pattern::Measures measures = pattern::Measures::Of(text);
+    if (!measures.is_duration) continue;
+    const std::int64_t span = measures.duration / 1'000'000'000;
+    for (const std::int64_t offset : {-span - 1, -span, 1 - span, span - 1, span + 1})
+      read.constants.insert(go::FormatRfc3339({now + offset, 0}));
+  }
+  for (auto& [name, member] : read.members) AddTimesTo(member, now);
 }
 
 }  // namespace
@@ -78,12 +91,21 @@ void Reads::Relate(const Flow& parts) {
 void Reads::Add(const doc::Value& document, std::size_t side) {
   side_ = side;
   scope_.clear();
+  const std::string text = json::ToString(document);
+  reads_clock_ =
+      reads_clock_ || text.find("time_") != text.npos || text.find("time.now") != text.npos;
   if (const std::string_view ns = doc::LookupKeys(document, {"metadata"}) == nullptr
                                       ? std::string_view()
                                       : document.Find("metadata")->StringAt("namespace");
       !ns.empty())
     Relate({At({"object", "metadata", "namespace"}).reads, {std::string(ns)}});
   if (const doc::Value* spec = document.Find("spec")) Walk(*spec, At({"object"}), 0);
+}
+
+void Reads::AddTimes(std::int64_t now_seconds) {
+  if (!reads_clock_) return;
+  AddTimesTo(root_, now_seconds);
+  AddTimesTo(lookups_, now_seconds);
 }
 
 void Reads::Walk(const doc::Value& value, const Flow& subject, int depth) {

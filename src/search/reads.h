@@ -5,6 +5,7 @@
 // search, so it may name too much. A list and its items are one node. One thread.
 
 #include <cstddef>
+#include <cstdint>
 #include <functional>
 #include <map>
 #include <set>
@@ -38,6 +39,8 @@ class Reads {
  public:
   // Policies, bindings and exceptions. `side` is 0 or 1.
   void Add(const doc::Value& document, std::size_t side);
+  // If the policies read the clock: adds the times that lie their durations before and after `now`.
+  void AddTimes(std::int64_t now_seconds);
   // Has the members `object`, `namespace` and `userInfo`.
   const Read& root() const { return root_; }
   // Of all objects that are looked up, whatever their kinds.
@@ -68,6 +71,7 @@ class Reads {
   Read request_;  // stands for the variable; its members lead into root_
   const Read* namespace_metadata_ = &root_.members["namespace"].members["metadata"];
   Scope scope_;
+  bool reads_clock_ = false;
   std::size_t side_ = 0;
   std::size_t source_ = 0;  // hash of what is being read
 };

@@ -168,11 +168,16 @@ Flow Reads::Template(const doc::Value& value) {
   const std::function<Flow(const variables::ScannedHole&)> read_hole =
       [&](const variables::ScannedHole& hole) {
         std::string text;
+        Flow arguments;
         for (const variables::Piece& piece : hole.pieces) {
           text += piece.hole.empty() ? piece.text : "a";
-          if (!piece.hole.empty()) read_hole(piece.hole.front());
+          if (piece.hole.empty()) continue;
+          // In quotes it is an argument, and not a key.
+          const Flow inner = read_hole(piece.hole.front());
+          if (text.ends_with("'a")) arguments.Add(inner);
         }
-        return Jmespath(text, nullptr);
+        arguments.Add(Jmespath(text, nullptr));
+        return arguments;
       };
   for (const std::string& text : ConstantsOf(value).constants) {
     if (text.empty()) out.constants.emplace_back();

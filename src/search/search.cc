@@ -29,6 +29,8 @@ class Search {
         trial_(before, after, options, arena) {
     for (const Value& document : before.documents) reads_.Add(document, 0);
     for (const Value& document : after.documents) reads_.Add(document, 1);
+    if (const provider::Clock* clock = after.snapshot->providers.clock)
+      reads_.AddTimes(clock->NowNanoseconds() / 1'000'000'000);
     targets_ = TargetsOf(before, after, reads_.root(), options, arena);
     cluster_.emplace(reads_, random_, arena);
     for (const schema::Kind& kind : targets_.kinds)

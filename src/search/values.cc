@@ -7,6 +7,7 @@
 #include "doc/edit.h"
 #include "functions/random_text.h"
 #include "go/encoding.h"
+#include "go/time.h"
 #include "schema/quantity.h"
 #include "yaml/yaml.h"
 
@@ -187,6 +188,7 @@ std::vector<Value> ValuesFor(const schema::Schema* schema, std::string_view name
     } else if (kind == NodeKind::kBytes) {
       out.push_back(doc::MakeString(arena, go::Base64Encode(text)));
     } else if (kind == NodeKind::kString || kind == NodeKind::kIntOrString ||
+               (kind == NodeKind::kTime && go::ParseRfc3339(text, go::TimeRules::kStrict)) ||
                (kind == NodeKind::kQuantity && schema::Quantity::IsValid(text))) {
       out.push_back(doc::MakeString(arena, text));
     }

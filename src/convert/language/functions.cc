@@ -59,9 +59,13 @@ Cases JoinFunction(const Arguments& a) {
   if (list->op != Op::kList || a[1].shape.Item().type != Type::kString)
     return Always(Method(list, "join", {a.text(0)}, Type::kString));
   Expr out = Text("");
-  for (const Expr& item : list->args)
-    out = Plus(&item == list->args.data() ? out : Plus(out, a.text(0)), item);
-  return Always(out, Shape::Of(Type::kString));
+  Expr has_null = Bool(false);
+  for (std::size_t i = 0; i < list->args.size(); ++i) {
+    const Cases item = a[1].shape.items != nullptr ? (*a[1].shape.items)[i] : Always(list->args[i]);
+    has_null = Or(has_null, When(item, State::kNull));
+    out = Plus(i == 0 ? out : Plus(out, a.text(0)), ValueOf(item));
+  }
+  return Choose(has_null, Always(State::kError), Always(out, Shape::Of(Type::kString)));
 }
 
 Cases LookupFunction(const Arguments& a) {

@@ -6,6 +6,7 @@
 #include "doc/edit.h"
 #include "json/json.h"
 #include "pattern/anchor.h"
+#include "pattern/overlay.h"
 
 namespace portcullis::convert {
 namespace {
@@ -27,6 +28,26 @@ bool HasAnchor(const Value& patch, std::initializer_list<Anchor> anchors) {
 
 bool HasAnyAnchor(const Value& patch) {
   return HasAnchor(patch, {Anchor::kCondition, Anchor::kGlobal, Anchor::kAddIfMissing});
+}
+
+Value WithNamesAsConditions(const Value& patch, base::Arena& arena) {
+  if (!HasAnyAnchor(patch)) return patch;
+  if (patch.is_list()) {
+    doc::ListBuilder items;
+    for (const Value& item : patch.as_list()) {
+      const Value inner = WithNamesAsConditions(item, arena);
+      items.Add(HasAnyAnchor(item) ? pattern::WithNameAsCondition(inner, arena) : inner);
+    }
+    return items.Build(arena);
+  }
+  doc::MapBuilder members;
+  for (const doc::MapEntry& entry : patch.as_map()) {
+    // Below a condition is a pattern, or what is to be added.
+    const bool is_pattern = ReadAnchor(entry.key.as_string()).anchor != Anchor::kNone &&
+                            !HasAnchor(entry.value, {Anchor::kAddIfMissing});
+    members.Set(entry.key, is_pattern ? entry.value : WithNamesAsConditions(entry.value, arena));
+  }
+  return members.Build(arena);
 }
 
 // Whether something is left of the patch when the anchors have nothing to add.
@@ -81,6 +102,7 @@ class MergeTranslator {
 
   const Exprs& errors() const { return errors_; }
   Moved moved() const { return moved_; }
+  bool adds_in_list() const { return adds_in_list_; }
 
  private:
   Expr Scalar(const Value& patch, const Site& site) {
@@ -342,6 +364,7 @@ class MergeTranslator {
     PatchSteps insertions;
     Exprs additions;
     for (const Value& item : patch.as_list()) {
+      if (HasAnchor(item, {Anchor::kAddIfMissing})) adds_in_list_ = true;
       if (!item.is_map() ||
           (!HasAnyAnchor(item) && (!is_keyed || item.Find(site.place.keys[0]) == nullptr))) {
         job_.Decline("an item of the patch has neither an anchor nor the key of its list");
@@ -366,6 +389,7 @@ class MergeTranslator {
   Job& job_;
   Exprs errors_;
   Moved moved_ = Moved::kNoneOrAll;
+  bool adds_in_list_ = false;
   int items_ = 0;  // of lists, around the current place
 };
 
@@ -374,10 +398,14 @@ class MergeTranslator {
 Patch TranslateMerge(const Value& written, const PatchTarget& target, const Scope& scope) {
   const Job::Place place(scope.job(), "patchStrategicMerge");
   if (!written.is_map()) scope.job().Decline("the patch is computed");
-  const Value patch = WithoutReferences(written, scope.job());
+  const Value patch =
+      WithNamesAsConditions(WithoutReferences(written, scope.job()), scope.job().arena());
   MergeTranslator translator(target, scope);
   Resolved resolved = translator.Resolve(patch, {target.object, target.path, target.place});
-  Patch out{{}, Or(WhenUnfilled(patch, scope), Or(translator.errors())), translator.moved()};
+  Patch out{{},
+            Or(WhenUnfilled(patch, scope), Or(translator.errors())),
+            translator.moved(),
+            translator.adds_in_list()};
   for (PatchStep& step : resolved.steps) {
     step.operations = OnlyIf(Simplify(resolved.applies), step.operations);
     out.steps.push_back(std::move(step));

@@ -56,6 +56,7 @@ Patch LoopPatch(const Value& loop, PatchTarget target, const Scope& outer) {
   const bool descends =
       order.empty() ? loop.Find("patchStrategicMerge") != nullptr : order == "Descending";
   Patch out{{}, Or(each.error, each.ForSome(inner.error))};
+  out.adds_in_list = inner.adds_in_list;
   // Moving each to the front restores their order, if the last one goes first.
   if (inner.moved == Moved::kSome ||
       (inner.moved == Moved::kElement && !(descends && IsTrue(each.applies))))
@@ -141,6 +142,10 @@ class MutationWriter {
       if (!loops.empty()) in_loop.emplace(job_, Indexed("foreach", i));
       const Patch patch =
           loops.empty() ? PatchOf(mutate, target, scope) : LoopPatch(loops[i], target, scope);
+      if (patch.adds_in_list)
+        writer_.Note(
+            "In a list, Kyverno's classic merge decides +( ) by the first item, and applies it to "
+            "items of any name. This policy decides for each item that the patch names.");
       if (patch.moved == Moved::kSome && !source_.keeps_init_order)
         job_.Decline(
             "Kyverno moves the init containers that this merge changes to the front, and the new "

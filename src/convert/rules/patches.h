@@ -28,6 +28,7 @@ struct Patch {
   PatchSteps steps;
   Expr error = Bool(false);
   Moved moved = Moved::kNoneOrAll;
+  bool adds_in_list = false;  // an item of a list has `+( )`
 };
 
 // An element of an enclosing `foreach`.

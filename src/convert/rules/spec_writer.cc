@@ -248,9 +248,13 @@ Value SpecWriter::Finish(const Value& match, const Members& first, const Members
   return Object(arena, all);
 }
 
+void SpecWriter::Note(std::string text) {
+  if (std::ranges::count(notes_, text) == 0) notes_.push_back(std::move(text));
+}
+
 Draft SpecWriter::MakeDraft(std::string kind, std::string suffix, std::vector<Rule> rules,
                             const Value& spec) const {
-  Draft out{std::move(kind), std::move(suffix), std::move(rules), spec, {}, looks_up_, {}};
+  Draft out{std::move(kind), std::move(suffix), std::move(rules), spec, notes_, looks_up_, {}};
   for (const Resource& resource : selection_.resources) {
     if (reads_version_ && resource.known != nullptr && resource.version == "*")
       out.notes.push_back("Kyverno does not scan " + resource.plural +

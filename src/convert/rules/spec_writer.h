@@ -48,6 +48,8 @@ class SpecWriter {
   // `failurePolicy`, `webhookConfiguration` and `evaluation` of a policy that validates or mutates.
   Members Settings(bool has_background) const;
 
+  // Something that the reader of the policy must know.
+  void Note(std::string text);
   // With the notes that every policy may need.
   Draft MakeDraft(std::string kind, std::string suffix, std::vector<Rule> rules,
                   const doc::Value& spec) const;
@@ -62,6 +64,7 @@ class SpecWriter {
   Job& job_;
   bool looks_up_ = false;
   bool reads_version_ = false;
+  std::vector<std::string> notes_;
   std::vector<doc::Value> conditions_;
   std::vector<doc::Value> variables_;
   std::map<std::string, Expr> declared_;  // by the key of the variable as it was translated
