@@ -71,7 +71,7 @@ class KindRules {
   void Add(const IndexEntry::KindUse& use, std::vector<Rule>& out,
            std::vector<std::string>& unknown) const {
     if (use.kind.empty()) {
-      AddPatterns(use.operations, out);
+      AddPatterns(use.operations, out, unknown);
       return;
     }
     bool found = false;
@@ -127,16 +127,20 @@ class KindRules {
   }
 
   // Kinds with wildcards, and parts of objects.
-  void AddPatterns(std::uint8_t operations, std::vector<Rule>& out) const {
+  void AddPatterns(std::uint8_t operations, std::vector<Rule>& out,
+                   std::vector<std::string>& unknown) const {
     bool any = false;
     for (const KindPattern& pattern : patterns_) {
       if (!IsWild(pattern.kind) && pattern.subresource.empty()) continue;
       any = true;
+      // The API server knows no partial wildcards. The engine checks the pattern anyway.
+      const auto widened = [](const std::string& part) { return IsWild(part) ? "*" : part; };
+      const std::string subresource = widened(pattern.subresource);
       if (pattern.kind == "*" && pattern.group == "*") {
-        out.push_back(
-            {{"*"}, {"*"}, {{"*", pattern.subresource}}, {}, operations, match::Scope::kAny});
+        out.push_back({{"*"}, {"*"}, {{"*", subresource}}, {}, operations, match::Scope::kAny});
         continue;
       }
+      const std::size_t known = out.size();
       for (const schema::Kind* kind : types_.All()) {
         if (kind->plural.empty() || !Matches(pattern, *kind)) continue;
         if (pattern.subresource.empty()) {
@@ -145,11 +149,21 @@ class KindRules {
         }
         out.push_back({{std::string(kind->group)},
                        {std::string(kind->version)},
-                       {{std::string(kind->plural), pattern.subresource}},
+                       {{std::string(kind->plural), subresource}},
                        {},
                        operations,
                        kind->namespaced ? match::Scope::kNamespaced : match::Scope::kCluster});
       }
+      if (out.size() != known) continue;
+      unknown.push_back(pattern.kind);
+      if (IsWild(pattern.kind) && IsWild(pattern.group)) continue;  // a guess would be everything
+      out.push_back(
+          {{widened(pattern.group)},
+           {widened(pattern.version)},
+           {{IsWild(pattern.kind) ? "*" : engine::GuessPlural(pattern.kind), subresource}},
+           {},
+           operations,
+           match::Scope::kAny});
     }
     // A rule without kinds is about everything.
     if (!any) out.push_back({{"*"}, {"*"}, {{"*", "*"}}, {}, operations, match::Scope::kAny});
