@@ -119,15 +119,20 @@ base::Result<void> RequestInbox::Read(Environment& env, const PolicyView& view,
       return id.is_string() &&
              std::ranges::count(view.catalog->rules(), id.as_string(), &TriggerRule::id) != 0;
     });
-    ObjectRef ref{env.client.resources()->Find(request.resource.group, request.resource.version,
-                                               request.resource.resource),
-                  {},
-                  std::string(request.name)};
+    const auto named = std::make_shared<ApiResource>(
+        ApiResource{std::string(request.resource.group), std::string(request.resource.version),
+                    std::string(request.resource.resource), std::string(request.kind.kind)});
+    const ResourcePtr served = env.client.resources()->Served(*named);
+    ObjectRef ref{served == nullptr ? named : served, {}, std::string(request.name)};
+    if (served == nullptr || served->namespaced) ref.ns = request.ns;
+    const bool is_recent = MayBeUnderWay(time, NowSeconds());
     base::Result<Fate> fate = Fate::kUndecided;
-    if (ref.resource != nullptr && (is_loaded || !MayBeUnderWay(time, NowSeconds()))) {
-      if (ref.resource->namespaced) ref.ns = request.ns;
+    if (served != nullptr && (is_loaded || !is_recent)) {
       fate = fate_of(request, time, ref);
       if (!fate.ok() && IsTransient(fate.error())) return fate.error();
+    } else if (!is_recent) {
+      // An aggregated API is missing from discovery while its server is down.
+      fate = base::Error(base::ErrorCode::kNotFound, "its resource is not served");
     }
     const Disposal disposal =
         DisposalOf(fate.ok() ? std::optional(*fate) : std::nullopt, time, NowSeconds());
@@ -141,7 +146,7 @@ base::Result<void> RequestInbox::Read(Environment& env, const PolicyView& view,
       ++env.counters(Controller::kGenerate).dropped;
     }
     if (disposal == Disposal::kDiscard && *fate == Fate::kUndecided && !rules.empty() &&
-        request.operation == match::Operation::kCreate && ref.resource != nullptr) {
+        request.operation == match::Operation::kCreate) {
       env.log.Write(telemetry::Level::kInfo,
                     "a recorded request does not run: it was rejected, or its object is gone again",
                     {{"object", ref.Describe()}});

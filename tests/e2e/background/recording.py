@@ -1,9 +1,12 @@
 """The journal: a request that was stored triggers its rules, and one that was rejected does not."""
 
 import base64
+import gzip
+import json
 import random
+import time
 
-from background.common import ALL, account, becomes, data_of, generates, on_delete, settle, stop, stored, writes
+from background.common import ALL, account, becomes, data_of, generates, on_delete, settle, start, stop, stored, writes
 from background.generating import V1, V2
 from safety.installation import eventually
 from safety.objects import rules, thing, validating
@@ -49,6 +52,18 @@ def test_recorded_requests(site, ns):
     becomes("the requester outlives a restart", lambda: data_of(site, "owner-a", ns), {"by": "first"})
     for name in ("owner-dry", "owner-never", "owner-lost", "deleted-c"):
         check(f"{name} is not generated", data_of(site, name, ns) is None)
+
+
+def test_a_request_waits_for_its_resource(site, ns):
+    """Discovery lacks an aggregated API while its server is down."""
+    replica = start(site)
+    request = {"uid": "1", "kind": {"group": "down.example.com", "version": "v1", "kind": "Thing"}, "name": "a", "namespace": ns, "operation": "CREATE",
+               "resource": {"group": "down.example.com", "version": "v1", "resource": "things"}, "userInfo": {"username": "ann"}}
+    entry = json.dumps({"version": 1, "time": int(time.time()) - 60, "rules": ["ClusterPolicy//p/r"], "request": request})
+    secret = thing("Secret", "portcullis-journal-4", "portcullis", data={"0123456789abcdef.1.1": base64.b64encode(gzip.compress(entry.encode())).decode()})
+    site.put(secret)
+    check("the log says why", eventually(lambda: "its resource is not served" in replica.log()), replica.log()[-1000:])
+    check("and the request is kept", stored(site, secret).get("data") == secret["data"])
 
 
 def test_journal_is_neither_filled_nor_misled(site, ns):
