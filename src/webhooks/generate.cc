@@ -63,10 +63,10 @@ struct HookPart {
   bool fails_open = false;
   bool reinvoke = false;
   std::map<std::string_view, std::string> conditions;  // by name
-  bool again = false;                                  // see Route
+  Route::Call call = Route::Call::kOnly;
 };
 
-// Parts that exclude each other, except that one with `again` follows the one that it repeats.
+// Parts that exclude each other, except for the two calls of classic rules.
 std::vector<HookPart> PartsOf(const HookPlan& plan) {
   std::vector<HookPart> out = {{plan.fails_open, plan.reinvoke, {}}};
   unsigned named = 0;
@@ -86,8 +86,10 @@ std::vector<HookPart> PartsOf(const HookPlan& plan) {
     out[1].conditions["portcullis/tenant-namespaces"] = inside;
     out[1].reinvoke = false;
   }
-  if (plan.again || (!plan.again_in.empty() && plan.is_classic()))
-    out.push_back({plan.fails_open, true, out.back().conditions, true});
+  if (plan.again || (!plan.again_in.empty() && plan.is_classic())) {
+    out.back().call = Route::Call::kFirst;
+    out.push_back({plan.fails_open, true, out.back().conditions, Route::Call::kAgain});
+  }
   if (guards_policies)
     out.push_back(
         {true, false, {{"portcullis/policy-changes", ProtectedCondition(kPolicyChanges)}}});
@@ -100,12 +102,12 @@ std::string PathOf(const HookPlan& plan, const HookPart& own,
   const bool fails_open = own.fails_open;
   const std::string kind = go::ToLower(plan.policies.front()->policy->kind);
   // By the revision, a release that knows no second run would find the policies, and repeat them.
-  const Route route{own.again ? std::string_view("0") : plan.revision,
+  const Route route{own.call == Route::Call::kAgain ? std::string_view("0") : plan.revision,
                     plan.mutating    ? std::string_view(kind)
                     : plan.records() ? kRecordingKind
                                      : "any",
-                    plan.once, own.again};
-  bool needs_route = route.is_pinned() || route.once || route.again;
+                    plan.once, own.call};
+  bool needs_route = route.is_pinned() || route.once || route.call != Route::Call::kOnly;
   std::set<std::string> names;
   for (const PolicyNeed* need : plan.policies) {
     const std::string& name = need->policy->name;
@@ -189,7 +191,7 @@ class Generator {
     if (!plan.key.empty()) name += "-" + ShortHash(plan.key);
     if (target_.kyverno_names)
       name = plan.records() ? "record." + KyvernoName(plan) : KyvernoName(plan);
-    if (part.again) name = "again." + name;
+    if (part.call == Route::Call::kAgain) name = "again." + name;
     const std::string plain = name;
     for (int number = 2; !names_.insert(name).second; ++number)
       name = plain + "-" + std::to_string(number);

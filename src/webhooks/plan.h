@@ -36,7 +36,7 @@ struct HookPlan {
 
   bool reinvoke = false;  // reinvocationPolicy: IfNeeded
   // Where one of our own webhooks would trigger that, a second webhook is reinvoked in its place
-  // (Route::again): everywhere, or in these namespaces.
+  // (second_call.h): everywhere, or in these namespaces.
   bool again = false;
   std::set<std::string> again_in;
   bool once = false;           // see Route

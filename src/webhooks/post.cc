@@ -7,6 +7,7 @@
 #include "go/text.h"
 #include "json/json.h"
 #include "patch/json_patch.h"
+#include "webhooks/second_call.h"
 #include "webhooks/write_checks.h"
 
 namespace portcullis::webhooks {
@@ -158,6 +159,10 @@ Reply NoRequest(const Endpoint& endpoint, const Value& review, std::string_view 
   return reply;
 }
 
+Route::Call CallOf(const Endpoint& endpoint) {
+  return endpoint.route() ? endpoint.route()->call : Route::Call::kOnly;
+}
+
 base::Result<engine::Answer> Ask(const engine::Snapshot& snapshot, const Endpoint& endpoint,
                                  const Value& review, const PostOptions& posted,
                                  match::AdmissionRequest* request, base::Arena& arena) {
@@ -175,12 +180,14 @@ base::Result<engine::Answer> Ask(const engine::Snapshot& snapshot, const Endpoin
   options.rows = true;
   options.limits = posted.limits;
   options.reinvoke = !endpoint.route() || !endpoint.route()->once;
-  options.is_reinvoked = endpoint.route() && endpoint.route()->again;
+  options.is_reinvoked = CallOf(endpoint) == Route::Call::kAgain;
   options.only = [&endpoint](const policy::PolicyInfo& policy) {
     return endpoint.Concerns(policy);
   };
   const bool asks_policies = kyverno == nullptr || kyverno->asks_policies();
   if (asks_policies && posted.setup != nullptr && !posted.setup->Prepare(*request, options))
+    return engine::Answer();
+  if (options.is_reinvoked && (posted.observes || HasFirstCallMark(request->object)))
     return engine::Answer();
   if (kyverno != nullptr) {
     base::Result<engine::Answer> answer = kyverno->Answer(snapshot, *request, options, arena);
@@ -251,9 +258,13 @@ Reply AnswerPost(const engine::Snapshot& snapshot, const Endpoint& endpoint, std
     reply.problem = arena.CopyString(answer.error().message);
     reply.answer = Refusal(reply.problem);
   }
-  const Value* posted = request->Find("object");
-  reply.body = ReviewText(*review, reply.request.uid, posted == nullptr ? Value() : *posted,
-                          options.observes ? engine::Answer() : reply.answer, arena);
+  const Value* object = request->Find("object");
+  const Value posted = object == nullptr ? Value() : *object;
+  reply.body =
+      ReviewText(*review, reply.request.uid, posted,
+                 options.observes ? engine::Answer()
+                                  : WithCallMark(CallOf(endpoint), posted, reply.answer, arena),
+                 arena);
   return reply;
 }
 

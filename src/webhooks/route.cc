@@ -9,7 +9,7 @@
 
 namespace portcullis::webhooks {
 
-constexpr std::string_view kAgainPrefix = "again-";
+constexpr std::string_view kCallPrefixes[] = {"", "first-", "again-"};  // by Route::Call
 
 std::optional<Route> Route::Parse(std::string_view segment) {
   if (!segment.starts_with("route.") || std::ranges::count(segment, '.') != 3) return std::nullopt;
@@ -20,8 +20,12 @@ std::optional<Route> Route::Parse(std::string_view segment) {
   Route out;
   out.revision = next();
   out.kind = next();
-  out.again = out.kind.starts_with(kAgainPrefix);
-  if (out.again) out.kind.remove_prefix(kAgainPrefix.size());
+  for (const Call one : {Call::kFirst, Call::kAgain}) {
+    const std::string_view prefix = kCallPrefixes[static_cast<std::size_t>(one)];
+    if (!out.kind.starts_with(prefix)) continue;
+    out.call = one;
+    out.kind.remove_prefix(prefix.size());
+  }
   const std::string_view mode = next();
   out.once = mode == "once";
   constexpr std::size_t kMaxRevision = 63;
@@ -32,7 +36,9 @@ std::optional<Route> Route::Parse(std::string_view segment) {
 
 std::string Route::Segment() const {
   std::string out = std::string("route.").append(revision).append(".");
-  return out.append(again ? kAgainPrefix : "").append(kind).append(once ? ".once" : ".full");
+  return out.append(kCallPrefixes[static_cast<std::size_t>(call)])
+      .append(kind)
+      .append(once ? ".once" : ".full");
 }
 
 bool Route::Selects(const policy::PolicyInfo& policy, std::string_view names) const {

@@ -5,6 +5,7 @@
 // expects of it. Pure functions.
 
 #include <cstddef>
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -22,7 +23,10 @@ struct Route {
   std::string_view revision = "0";
   std::string_view kind = "any";  // of the policies, in lower case
   bool once = false;              // the API server reinvokes this webhook, so the engine does not
-  bool again = false;  // only the second run of classic rules; KIND then starts with `again-`
+  // Classic rules may have two webhooks in a row (second_call.h). KIND then starts with `first-` or
+  // `again-`.
+  enum class Call : std::uint8_t { kOnly, kFirst, kAgain };
+  Call call = Call::kOnly;
 
   // Borrows from `segment`. Nullopt: it is the name of a policy.
   static std::optional<Route> Parse(std::string_view segment);

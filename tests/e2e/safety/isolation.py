@@ -95,6 +95,16 @@ def test_classic_rules_see_later_mutations(site):
         site.remove(late)
 
 
+def test_classic_rules_run_once_without_a_later_change(site):
+    site.replica()
+    site.enact(classic("a", mutate={"patchStrategicMerge": {"data": {"seen": "{{ request.object.data.late || 'nothing' }}"}}}),
+               classic("b", mutate={"patchStrategicMerge": {"data": {"late": "this"}}}),
+               mutating("idle", '[JSONPatch{op: "replace", path: "/data/v", value: "x"}]'))
+    stored = site.create(config_map("c", v="x")).document
+    check("a rule does not see the rule after it", stored.get("data") == {"v": "x", "late": "this", "seen": "nothing"}, stored)
+    check("and no mark is left", "annotations" not in stored["metadata"], stored)
+
+
 def test_mutations_run_as_in_apply(site):
     site.replica()
     site.namespace("tenant")

@@ -6,9 +6,10 @@
 #include "policy/kyverno/classic/run.h"
 
 namespace portcullis::policy::kyverno::classic {
+namespace {
 
-void MutateAgain(const Policy& policy, Context& variables, RequestContext& context,
-                 Verdict& verdict) {
+void ApplyRepeatableRules(const Policy& policy, Context& variables, RequestContext& context,
+                          Verdict& verdict) {
   for (const auto& rule : policy.rules) {
     if (rule->kind != RuleKind::kMutate) continue;
     // With applyRules: One, the rules stand in for each other, so they run together.
@@ -35,6 +36,28 @@ void MutateAgain(const Policy& policy, Context& variables, RequestContext& conte
     }
     if (policy.apply_one) return;
   }
+}
+
+}  // namespace
+
+void MutateAgain(std::span<const std::unique_ptr<Policy>> policies,
+                 std::span<const std::uint32_t> candidates, Context& variables,
+                 RequestContext& context, Verdict& verdict) {
+  const auto apply_all = [&] {
+    const doc::Value given = context.request.object;
+    for (const std::uint32_t number : candidates) {
+      const Policy& policy = *policies[number];
+      if (!policy.admission && context.purpose == Purpose::kAdmission) continue;
+      context.StartPolicy(policy.info);
+      ApplyRepeatableRules(policy, variables, context, verdict);
+    }
+    return !doc::DataEqual(given, context.request.object);
+  };
+  const doc::Value before = context.request.object;
+  const auto rows = verdict.rows;
+  if (!apply_all() || !apply_all()) return;
+  variables.ReplaceObject(before);
+  verdict.rows.assign(rows.begin(), rows.end());
 }
 
 }  // namespace portcullis::policy::kyverno::classic

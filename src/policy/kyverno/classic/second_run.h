@@ -4,15 +4,20 @@
 // The second run of mutate rules, after a later mutation may have changed the object
 // (docs/server-guarantees.md, "Reinvocation"). Used by the thread of the request.
 
+#include <cstdint>
+#include <memory>
+#include <span>
+
 #include "policy/common/family.h"
 #include "policy/kyverno/classic/policy.h"
 
 namespace portcullis::policy::kyverno::classic {
 
-// Applies each mutate rule of the policy, unless it would change its own result again. Never
-// denies.
-void MutateAgain(const Policy& policy, Context& variables, RequestContext& context,
-                 Verdict& verdict);
+// Applies the mutate rules of the candidates, except each that would change its own result again.
+// If the others would do that together, nothing changes. Never denies.
+void MutateAgain(std::span<const std::unique_ptr<Policy>> policies,
+                 std::span<const std::uint32_t> candidates, Context& variables,
+                 RequestContext& context, Verdict& verdict);
 
 // Keeps a second run out of traces and explanations, which already show the first.
 class Unobserved {

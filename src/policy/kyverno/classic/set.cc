@@ -80,23 +80,11 @@ bool ClassicSet::Mutate(std::span<const std::uint32_t> candidates, int pass,
   if (pass == 0 && LacksNamespace(candidates, context, verdict)) return false;
   const doc::Value before = context.request.object;
   const Unobserved unobserved(context, pass > 0);
-  const bool only_releases_pod = OnlyReleasesPod(before, context);
   Context variables(context);
-  for (const std::uint32_t number : candidates) {
-    const Policy& policy = *policies_[number];
-    if (!policy.admission && context.purpose == Purpose::kAdmission) continue;
-    context.StartPolicy(policy.info);
-    if (pass > 0) {
-      MutateAgain(policy, variables, context, verdict);
-      continue;
-    }
-    RuleAnswers answers{base::ArenaAllocator<RuleAnswer>(context.arena)};
-    PolicyRun(policy, variables, context).Evaluate(RuleKind::kMutate, answers);
-    for (const RuleAnswer& answer : answers) {
-      AddRow(policy, answer, policy.action, context.arena, verdict);
-    }
-    if (!only_releases_pod) AnswerMutation(policy, answers, context.arena, verdict);
-    if (verdict.refuses() && context.purpose == Purpose::kAdmission) return false;
+  if (pass > 0) {
+    MutateAgain(policies_, candidates, variables, context, verdict);
+  } else if (!MutateFirst(candidates, variables, context, verdict)) {
+    return false;
   }
   if (const doc::Value kept = WithoutBlockingChange(before, context);
       kept.bits() != context.request.object.bits())
@@ -108,6 +96,24 @@ bool ClassicSet::Mutate(std::span<const std::uint32_t> candidates, int pass,
                                                        context.types, context.arena));
   }
   return false;
+}
+
+bool ClassicSet::MutateFirst(std::span<const std::uint32_t> candidates, Context& variables,
+                             RequestContext& context, Verdict& verdict) const {
+  const bool only_releases_pod = OnlyReleasesPod(context.request.object, context);
+  for (const std::uint32_t number : candidates) {
+    const Policy& policy = *policies_[number];
+    if (!policy.admission && context.purpose == Purpose::kAdmission) continue;
+    context.StartPolicy(policy.info);
+    RuleAnswers answers{base::ArenaAllocator<RuleAnswer>(context.arena)};
+    PolicyRun(policy, variables, context).Evaluate(RuleKind::kMutate, answers);
+    for (const RuleAnswer& answer : answers) {
+      AddRow(policy, answer, policy.action, context.arena, verdict);
+    }
+    if (!only_releases_pod) AnswerMutation(policy, answers, context.arena, verdict);
+    if (verdict.refuses() && context.purpose == Purpose::kAdmission) return false;
+  }
+  return true;
 }
 
 void ClassicSet::VerifyImages(std::span<const std::uint32_t> candidates, int pass,

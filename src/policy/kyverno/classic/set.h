@@ -32,6 +32,9 @@ class ClassicSet final : public FamilySet {
                 Verdict& verdict) const override;
 
  private:
+  // The first run of the mutate rules. False: the request is refused.
+  bool MutateFirst(std::span<const std::uint32_t> candidates, Context& variables,
+                   RequestContext& context, Verdict& verdict) const;
   // Verifies the images of the object as all mutations left it, and writes their digests.
   void VerifyImages(std::span<const std::uint32_t> candidates, int pass, Context& variables,
                     RequestContext& context, Verdict& verdict) const;
