@@ -6,8 +6,11 @@
 #include <functional>
 #include <map>
 #include <set>
+#include <span>
 #include <string>
+#include <string_view>
 #include <system_error>
+#include <utility>
 #include <vector>
 
 #include "base/join.h"
@@ -107,21 +110,77 @@ void FindIdleTemplates(const std::string& chart, const std::string& output,
                       rendered, idle);
 }
 
+void AddValuesFile(const std::string& path, ValuesFiles& files) {
+  const std::string name = fs::path(path).filename().string();
+  if (!input::HasManifestExtension(name) || name.ends_with(".json") ||
+      name.starts_with("kustomization."))
+    return;
+  std::vector<std::string> keys = OuterKeys(input::ReadWhole({.path = path}).value_or(""));
+  if (!keys.empty() && std::ranges::count(keys, "apiVersion") == 0)
+    files.emplace(AbsolutePath(path), std::move(keys));
+}
+
+bool LiesInChart(const std::string& file) {
+  std::error_code error;
+  for (fs::path at = fs::path(file).parent_path(); at.has_relative_path(); at = at.parent_path()) {
+    if (fs::exists(at / "Chart.yaml", error)) return true;
+  }
+  return false;
+}
+
+// A file is for the chart if the chart reads all its keys, or one if it is named as values.
+std::vector<std::string> UnusedValuesOf(const std::string& chart, ValuesFiles files,
+                                        std::span<const std::string> used) {
+  const std::string root = AbsolutePath(chart);
+  const std::string parent = fs::path(root).parent_path().string();
+  std::string templates;
+  for (const std::string& file : ChartFilesIn(root, "", /*recurses=*/true)) {
+    if (file.starts_with("templates/")) {
+      templates += input::ReadWhole({.path = root + "/" + file}).value_or("");
+    } else if (!file.starts_with("charts/") && !file.starts_with("crds/") &&
+               !file.starts_with('.') && file != "values.yaml") {
+      AddValuesFile(root + "/" + file, files);
+    }
+  }
+  for (const std::string& file : ChartFilesIn(parent, "", /*recurses=*/false)) {
+    if (file.find("values") != std::string::npos && !LiesInChart(parent + "/" + file))
+      AddValuesFile(parent + "/" + file, files);
+  }
+  for (const std::string& file : used) files.erase(AbsolutePath(file));
+  const std::vector<std::string> defaults =
+      OuterKeys(input::ReadWhole({.path = root + "/values.yaml"}).value_or(""));
+  const auto is_read = [&](const std::string& key) {
+    return std::ranges::count(defaults, key) != 0 ||
+           templates.find(".Values." + key) != std::string::npos;
+  };
+  std::vector<std::string> unused;
+  for (const auto& [path, keys] : files) {
+    std::string shown = fs::path(path).lexically_relative(root).string();
+    const bool is_named = shown.find("values") != std::string::npos;
+    if (is_named ? !shown.starts_with("..") || std::ranges::any_of(keys, is_read)
+                 : std::ranges::all_of(keys, is_read))
+      unused.push_back(std::move(shown));
+  }
+  return unused;
+}
+
 }  // namespace
 
+ValuesFiles LooseValuesFiles(std::span<const input::InputFile> files) {
+  ValuesFiles found;
+  for (const input::InputFile& file : files) {
+    if (!file.text && file.spool == nullptr) AddValuesFile(file.path, found);
+  }
+  std::erase_if(found, [](const auto& file) { return LiesInChart(file.first); });
+  return found;
+}
+
 std::string UnusedPartsOf(const std::string& chart, const RenderedSources& rendered,
-                          bool names_values) {
+                          const ValuesFiles& loose, std::span<const std::string> used) {
   constexpr std::size_t kMostNames = 3;
   std::vector<std::string> templates;
   FindIdleTemplates(chart, chart, "", rendered, templates);
-  std::vector<std::string> values;
-  for (const char* part : {"", "ci", "values"}) {
-    for (const std::string& file : ChartFilesIn(chart, part, /*recurses=*/false)) {
-      if (names_values && file.find("values") != std::string::npos && file != "values.yaml" &&
-          input::HasManifestExtension(file) && !file.ends_with(".json"))
-        values.push_back(file);
-    }
-  }
+  const std::vector<std::string> values = UnusedValuesOf(chart, loose, used);
   std::vector<std::string> phrases;
   if (!templates.empty())
     phrases.push_back("no object from " + base::JoinSome(templates, kMostNames));

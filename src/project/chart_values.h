@@ -4,18 +4,28 @@
 // What of a chart a run has not seen, because it rendered the chart with only one set of values.
 
 #include <map>
+#include <span>
 #include <string>
 #include <string_view>
+#include <vector>
+
+#include "input/files.h"
 
 namespace portcullis::project {
 
 // Rendered texts by the absolute path of their template, chart or kustomization.
 using RenderedSources = std::map<std::string, std::string_view>;
 
+// The outermost keys of YAML files that hold no object, by absolute path.
+using ValuesFiles = std::map<std::string, std::vector<std::string>>;
+// Those among `files` that belong to no chart.
+ValuesFiles LooseValuesFiles(std::span<const input::InputFile> files);
+
 // A phrase about the templates of `chart` and its subcharts that did not give all their objects,
-// and, with `names_values`, about its other values files. Empty if there are neither.
+// and about files that seem to hold values for it and are not among `used`. Those are looked for in
+// the chart, beside it and in `loose`. Empty if there are neither.
 std::string UnusedPartsOf(const std::string& chart, const RenderedSources& rendered,
-                          bool names_values);
+                          const ValuesFiles& loose, std::span<const std::string> used);
 
 }  // namespace portcullis::project
 

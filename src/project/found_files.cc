@@ -377,6 +377,10 @@ bool FoundFiles::Explains(const base::Error& problem, InputUse use) {
   if (!is_new) return known->second;
   const auto text = input::ReadWhole({.path = path});
   if (!text.ok() || (use == InputUse::kPolicies && LooksLikePolicy(*text))) return false;
+  if (text->starts_with("version https://git-lfs.")) {
+    AddUncheckedRelease(path, path, use, "this is a pointer of Git LFS; use: git lfs pull");
+    return known->second = true;
+  }
   // What a kustomization lists as a resource must be a manifest.
   if (neighbours_.IsPart(AbsolutePath(path)) && !HoldsNothing(*text)) return false;
   const FileKind kind = KindOfFile(path, *text, problem.code == base::ErrorCode::kSyntax);
@@ -479,11 +483,12 @@ base::ErrorList FoundFiles::Notes(bool lists) const {
         lists ? base::Join(changed_bases_, kNextLine) : changed_bases_.front()));
   }
   if (!partly_rendered_.empty()) {
-    notes.push_back(Note(
-        Count(partly_rendered_.size(), "chart", "charts") +
-            " without a release may deploy more with other values; pass them with --helm-values" +
-            more,
-        lists ? base::Join(partly_rendered_, kNextLine) : partly_rendered_.front()));
+    notes.push_back(
+        Note(Count(partly_rendered_.size(), "chart", "charts") +
+                 " without a release may deploy more with other values; run once for each "
+                 "environment, with --helm-values" +
+                 more,
+             lists ? base::Join(partly_rendered_, kNextLine) : partly_rendered_.front()));
   }
   for (base::Error& note : notes) note.hint = ForCommand(std::move(note.hint));
   return notes;

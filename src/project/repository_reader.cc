@@ -1,14 +1,17 @@
 #include "project/repository_reader.h"
 
 #include <algorithm>
+#include <filesystem>
 #include <set>
 #include <span>
 #include <string>
 #include <string_view>
+#include <system_error>
 #include <utility>
 #include <vector>
 
 #include "base/join.h"
+#include "go/text.h"
 #include "input/document_stream.h"
 #include "project/chart_values.h"
 #include "project/file_kind.h"
@@ -39,6 +42,27 @@ bool MayRedirectChildren(const input::Document& release, std::span<const Outside
                              [&](const PatchFields& patch) {
                                return std::ranges::any_of(patch.fields, redirects);
                              });
+}
+
+// Absolute paths.
+std::vector<std::string> EmptySubmodulesOf(const std::string& repository) {
+  std::vector<std::string> empty;
+  if (repository.empty()) return empty;
+  const std::string text = input::ReadWhole({.path = repository + "/.gitmodules"}).value_or("");
+  for (std::string_view rest = text; !rest.empty();) {
+    const std::string_view line = rest.substr(0, rest.find('\n'));
+    rest.remove_prefix(std::min(line.size() + 1, rest.size()));
+    const std::size_t equals = line.find('=');
+    if (equals == std::string_view::npos || go::TrimSpace(line.substr(0, equals)) != "path")
+      continue;
+    std::string name(go::TrimSpace(line.substr(equals + 1)));
+    std::erase(name, '"');
+    std::string path = AbsolutePath(std::filesystem::path(repository) / name);
+    // Git makes the directory even then, so an entry without one is left over.
+    if (std::error_code error; std::filesystem::is_empty(path, error))
+      empty.push_back(std::move(path));
+  }
+  return empty;
 }
 
 RenderedSources SourcesAmong(const std::vector<input::InputFile>& files) {
@@ -80,6 +104,7 @@ std::vector<input::InputFile> RepositoryReader::Expand(std::span<const std::stri
     for (const std::string& directory : found_.Kustomizations())
       repairs_.AddKustomization(directory, found_.IsReplaced(directory));
     RecordHidden(paths, files);
+    RecordEmptySubmodules(paths);
     RecordChangedBases(sorted, files);
     if (options_.validates) ReportObstacles(problems);
   }
@@ -156,6 +181,24 @@ void RepositoryReader::RecordHidden(std::span<const std::string> paths,
   }
 }
 
+// A clone leaves submodules empty, but Flux and Argo CD may fetch them.
+void RepositoryReader::RecordEmptySubmodules(std::span<const std::string> paths) {
+  InputPaths inputs;
+  inputs.Add(paths);
+  std::set<std::string> repositories;
+  for (const std::string& path : inputs.paths()) repositories.insert(RepositoryOf(path));
+  for (const std::string& repository : repositories) {
+    for (const std::string& path : EmptySubmodulesOf(repository)) {
+      if (index_.files().IsOmitted(path) ||
+          !(inputs.Contains(path) || repairs_.Map().Deploys(path)))
+        continue;
+      found_.AddUncheckedRelease(
+          ShownPath(path), ShownPath(path), InputUse::kResources,
+          "this submodule is not checked out; use --exclude, or: git submodule update --init");
+    }
+  }
+}
+
 void RepositoryReader::ReportObstacles(input::Diagnostics& problems) {
   const std::vector<GitOpsIndex::Object> releases = index_.OfKind("Kustomization");
   for (const GitOpsIndex::Object& release : releases) {
@@ -181,8 +224,9 @@ void RepositoryReader::RecordChangedBases(const FoundFiles::Sorted& sorted,
 void RepositoryReader::RecordPartlyRenderedCharts(const ReleaseRenderer::Output& output) {
   if (output.charts_without_release.empty()) return;
   const RenderedSources rendered = SourcesAmong(output.files);
+  const ValuesFiles loose = LooseValuesFiles(output.files);
   for (const std::string& chart : output.charts_without_release) {
-    const std::string unused = UnusedPartsOf(chart, rendered, options_.helm_values.empty());
+    const std::string unused = UnusedPartsOf(chart, rendered, loose, options_.helm_values);
     if (!unused.empty()) found_.AddPartlyRenderedChart(chart, unused);
   }
 }

@@ -70,6 +70,7 @@ class RepositoryReader {
               std::vector<input::InputFile>& files, input::Diagnostics& problems);
   void ReportMissing(const FoundFiles::Sorted& sorted, input::Diagnostics& problems);
   void RecordHidden(std::span<const std::string> paths, const std::vector<input::InputFile>& files);
+  void RecordEmptySubmodules(std::span<const std::string> paths);
   void ReportObstacles(input::Diagnostics& problems);
   void RecordChangedBases(const FoundFiles::Sorted& sorted,
                           const std::vector<input::InputFile>& files);

@@ -16,6 +16,19 @@
 #include "report/validation_errors.h"
 
 namespace portcullis::cli {
+namespace {
+
+bool DescribesPods(const doc::Value& value) {
+  if (value.is_list()) return std::ranges::any_of(value.as_list(), DescribesPods);
+  return value.is_map() && std::ranges::any_of(value.as_map(), [](const doc::MapEntry& member) {
+           const std::string_view key = member.key.as_string();
+           return (key == "containers" && member.value.is_list()) ||
+                  (key == "securityContext" && member.value.is_map()) ||
+                  DescribesPods(member.value);
+         });
+}
+
+}  // namespace
 
 // A CRD among the inputs will replace that of the cluster, so it wins.
 void Session::LoadResources(const std::vector<std::string>& paths,
@@ -148,12 +161,14 @@ void Session::WarnOfMissingNamespace(const Visit& visit) {
 void Session::NoteForeignWorkload(const Visit& visit) {
   const input::Document& document = visit.document;
   if (!PodSecurityOf(args_) || !visit.result->answer.rows.empty() ||
-      doc::LookupKeys(document.root, {"spec", "template", "spec", "containers"}) == nullptr ||
-      schema::TypeTable::Builtin().FindKindOf(document.root) != nullptr)
+      document.role != input::DocumentRole::kResource ||
+      project::IsRelease(document.api_version, document.kind) ||
+      schema::TypeTable::Builtin().FindKindOf(document.root) != nullptr ||
+      !DescribesPods(project::FieldAt(document.root, {"spec"})))
     return;
   inputs_.reader().found().AddUncheckedRelease(
       document, project::InputUse::kResources,
-      "the Pod Security Standards are not checked for the Pod template of this kind");
+      "the Pod Security Standards are not checked for the Pods of this kind");
 }
 
 void Session::NoteDistantNamespace(const Visit& visit) {

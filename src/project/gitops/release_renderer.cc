@@ -48,8 +48,12 @@ base::Result<Rendering> RenderReleasePath(const std::string& edits, const std::s
 }
 
 // Whether Helm stopped at `required` or `fail`, or at a value that the chart's schema requires.
-bool AsksForValues(std::string_view error) {
-  return error.find("execution error at (") != std::string_view::npos ||
+// A chart without default values may stop anywhere.
+bool AsksForValues(std::string_view error, const std::string& chart) {
+  std::error_code ignored;
+  return (error.find("nil pointer") != std::string_view::npos &&
+          !std::filesystem::exists(chart + "/values.yaml", ignored)) ||
+         error.find("execution error at (") != std::string_view::npos ||
          error.find(": missing propert") != std::string_view::npos;
 }
 
@@ -320,7 +324,7 @@ void ReleaseRenderer::AddFailure(const Build& build, const base::Error& failure,
   base::Error error = Located(build, failure);
   const bool is_refused = error.code == base::ErrorCode::kRefused;
   if (is_refused && build.release.empty() && options_.helm_values.empty() &&
-      options_.helm_set.empty() && AsksForValues(error.message)) {
+      options_.helm_set.empty() && AsksForValues(error.message, build.source)) {
     error.message.insert(0, "it needs values; use --helm-values: ");
     output.unchecked.emplace_back(std::move(error), Gap::kChartValues);
   } else if (is_refused && (!build.unknown.empty() || build.has_other_values)) {

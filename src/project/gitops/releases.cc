@@ -89,6 +89,7 @@ bool IsUnsupportedRelease(std::string_view api_version, std::string_view kind) {
       {"Release", "helm.m.crossplane.io/"},
       {"HelmChartProxy", "addons.cluster.x-k8s.io/"},
       {"App", "kappctrl.k14s.io/"},
+      {"App", "application.giantswarm.io/"},
       {"ClusterProfile", "config.projectsveltos.io/"},
       {"Profile", "config.projectsveltos.io/"}};
   return std::ranges::any_of(kKinds, [&](const auto& one) {
