@@ -1,12 +1,18 @@
 #include "migrate/controller_changes.h"
 
 #include <algorithm>
+#include <array>
 #include <cstddef>
+#include <set>
 #include <string>
+#include <vector>
 
 #include "background/plan.h"
 #include "background/reports/results.h"
 #include "background/triggers/downstream.h"
+#include "json/json.h"
+#include "migrate/policy_uses.h"
+#include "schema/quantity.h"
 
 namespace portcullis::migrate {
 namespace {
@@ -29,7 +35,60 @@ std::string_view WhyUnsynchronized(const TriggerRule& rule, const Value& object)
   return {};
 }
 
+constexpr std::string_view kNowDeleted =
+    "Portcullis deletes its objects at once when their trigger is deleted. Kyverno can keep them, "
+    "because the rule does not match DELETE. If they must stay, turn synchronize off";
+
+// Whether Kyverno may overlook the deletion of a trigger of this synchronized rule.
+bool KyvernoOverlooksDeletion(const Survey& survey, const TriggerRule& rule) {
+  if (rule.MatchesEvents()) return false;  // neither engine deletes then
+  const Value spec = MapAt(survey.DocumentOf(*rule.policy), "spec");
+  if (rule.name.empty())
+    return !rule.policy->info->ns.empty() || !Mentions(MapAt(spec, "matchConstraints"), "UPDATE");
+  bool overlooks = false;
+  for (const Value& written : doc::Items(spec, "rules")) {
+    if (written.StringAt("name") != rule.name) continue;
+    const std::string_view target = MapAt(written, "generate").StringAt("namespace");
+    const bool is_in_trigger = std::ranges::any_of(
+        std::array{"{{request.object.metadata.name}}", "{{ request.object.metadata.name }}"},
+        [target](std::string_view text) { return target == text; });
+    ForEachMember(MapAt(written, "match"), [&](std::string_view key, const Value& filter) {
+      // What is in a Namespace goes with it anyway.
+      overlooks =
+          overlooks ||
+          (key == "resources" && !doc::Items(filter, "operations").empty() &&
+           !(is_in_trigger && StringsAt(filter, "kinds") == std::vector<std::string>{"Namespace"}));
+    });
+  }
+  return overlooks;
+}
+
+// Whether only the API server's spelling of quantities differs, as between 4000m and 4.
+bool IsSameAsStored(const Value& a, const Value& b, bool is_quantity = false) {
+  if (a.is_map() && b.is_map())
+    return a.size() == b.size() && std::ranges::all_of(a.as_map(), [&](const doc::MapEntry& entry) {
+             const std::string_view key = entry.key.is_string() ? entry.key.as_string() : "";
+             const Value* other = b.Find(key);
+             return other != nullptr && IsSameAsStored(entry.value, *other,
+                                                       is_quantity || key == "hard" ||
+                                                           key == "limits" || key == "requests");
+           });
+  if (a.is_list() && b.is_list())
+    return std::ranges::equal(a.as_list(), b.as_list(), [&](const Value& x, const Value& y) {
+      return IsSameAsStored(x, y, is_quantity);
+    });
+  const auto read = [](const Value& value, schema::Quantity& out) {
+    return schema::Quantity::Parse(
+        value.is_string() ? std::string(value.as_string()) : json::ToString(value), out);
+  };
+  schema::Quantity first;
+  schema::Quantity second;
+  return doc::DataEqual(a, b) ||
+         (is_quantity && read(a, first) && read(b, second) && first == second);
+}
+
 base::Result<void> FindUnsynchronized(const Survey& survey, const background::ApiResource& resource,
+                                      const std::set<std::string>& overlooking,
                                       Findings& findings) {
   const std::vector<TriggerRule>& rules = survey.catalog().rules();
   return survey.client.List(
@@ -42,6 +101,9 @@ base::Result<void> FindUnsynchronized(const Survey& survey, const background::Ap
             {}, resource.kind, std::string(MetadataField(object, "namespace")), NameOf(object), {}};
         if (const std::string_view why = WhyUnsynchronized(*rule, object); !why.empty())
           findings.Attention("not-synchronized", rule->policy->Describe(), std::string(why),
+                             subject.Describe());
+        if (overlooking.contains(rule->id))
+          findings.Attention("difference", rule->policy->Describe(), std::string(kNowDeleted),
                              subject.Describe());
         return true;
       });
@@ -69,6 +131,12 @@ void FindControllerChanges(const Survey& survey, Findings& findings,
   controllers::Selection writers = survey.controllers;
   writers.cleanup = writers.ttl = false;
   sink.change = [&](const std::string& cause, const background::Change& change) {
+    base::Arena arena;
+    if (change.verb == background::Change::Verb::kUpdate &&
+        IsSameAsStored(background::ContentOf(change.before, arena),
+                       background::ContentOf(change.after, arena)) &&
+        !doc::DataEqual(MapAt(change.before, "spec"), MapAt(change.after, "spec")))
+      return;
     constexpr std::string_view kVerbs[] = {"create", "update", "delete"};
     findings.Attention("controller-change", cause,
                        "the controllers would " +
@@ -92,7 +160,12 @@ void FindControllerChanges(const Survey& survey, Findings& findings,
 
   const std::vector<TriggerRule>& rules = survey.catalog().rules();
   if (!writers.generate || std::ranges::none_of(rules, &TriggerRule::synchronizes)) return;
+  std::set<std::string> overlooking;  // rules
   for (const TriggerRule& rule : rules) {
+    if (rule.synchronizes && KyvernoOverlooksDeletion(survey, rule)) {
+      overlooking.insert(rule.id);
+      findings.Attention("difference", rule.policy->Describe(), std::string(kNowDeleted));
+    }
     if (rule.synchronizes && rule.is_volatile)
       findings.Note(
           "rollback-regenerates", rule.policy->Describe(),
@@ -101,7 +174,8 @@ void FindControllerChanges(const Survey& survey, Findings& findings,
   }
   for (const background::ResourcePtr& resource : survey.client.resources()->all()) {
     if (!background::IsSearchedForLabels(*resource)) continue;
-    if (const auto found = FindUnsynchronized(survey, *resource, findings); !found.ok())
+    if (const auto found = FindUnsynchronized(survey, *resource, overlooking, findings);
+        !found.ok())
       unreadable(found.error());
   }
 }

@@ -257,8 +257,8 @@ class PolicyChecker {
     if (policy.type == policy::RuleType::kMutate && std::ranges::any_of(generated.variants, is_new))
       Tell(policy.Describe(),
            "it may also mutate the Pod templates of controllers when they are created or changed. "
-           "Under Kyverno only Pods are mutated; set spec.autogen.podControllers.controllers to [] "
-           "to keep that");
+           "Kyverno leaves controllers unchanged, or denies them with an error; set "
+           "spec.autogen.podControllers.controllers to [] to mutate only Pods");
   }
 
   // One controller of Portcullis generates both kinds.
