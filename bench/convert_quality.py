@@ -77,19 +77,19 @@ def length(args: argparse.Namespace, _: pathlib.Path) -> bool:
     return whole <= 1.5
 
 
-def objects_of_tests(policy: pathlib.Path) -> list[Any]:
+def objects_of_tests(policy: pathlib.Path, with_results: bool = True) -> list[Any]:
     """Of several with one kind and name, the first."""
     objects: dict[tuple[str, str], Any] = {}
     for file in sorted(policy.parent.glob(".*-test/*.yaml")):
-        for found in documents(file.read_text()):
+        for found in documents(file.read_text()) if with_results or not re.search("generated|patched", file.name, re.IGNORECASE) else []:
             if "name" in (found.get("metadata") or {}) and "kyverno" not in found.get("apiVersion", "kyverno"):
                 objects.setdefault((found["kind"], found["metadata"]["name"]), json.loads(json.dumps(found, default=str)))
     return list(objects.values())
 
 
-def write_manifests(args: argparse.Namespace, policy: pathlib.Path, path: pathlib.Path) -> bool:
+def write_manifests(args: argparse.Namespace, policy: pathlib.Path, path: pathlib.Path, with_results: bool = True) -> bool:
     """The valid objects of the policy's tests."""
-    objects = {(found["kind"], found["metadata"]["name"]): found for found in objects_of_tests(policy)}
+    objects = {(found["kind"], found["metadata"]["name"]): found for found in objects_of_tests(policy, with_results)}
     path.write_text("\n---\n".join(map(json.dumps, objects.values())))
     rows = json.loads(run(args.portcullis, "validate", path, "-o", "json", "--no-config").stdout or "{}").get("results", [])
     for row in rows:
@@ -138,7 +138,7 @@ def manifests(args: argparse.Namespace, work: pathlib.Path) -> bool:
         if made.returncode != 0:
             continue
         new.write_text(made.stdout)
-        write_manifests(args, policy, objects)
+        write_manifests(args, policy, objects, with_results=False)
         report = json.loads(run(args.portcullis, "apply", policy, "-r", objects, "-o", "json", *STEADY).stdout or "{}")
         acts = report.get("patched") or report.get("generated") or any(row["result"] in ("fail", "warn") for row in report.get("results", []))
         decisions = json.loads(run(args.portcullis, "diff", policy, new, "-r", objects, "-o", "json", *STEADY).stdout or "{}").get("decisions", [])
