@@ -96,7 +96,11 @@ class Trial:
     def refuses_the_same_for_pods(self, what: str, kind: str) -> bool:
         """Then a generated rule only says earlier what the policy's own rule would."""
         if what == "deletion":
-            return any((r.verb, r.resource) == ("delete", "pods") and self.is_own(r) for r in self.activity.refusals)
+            # Nobody may have tried to delete a Pod yet.
+            names = [pod["metadata"]["name"] for pod in self.pods(kind)[:1]] if kind else []
+            answers = [self.cluster.request("DELETE", f"{collection('Pod', self.namespace)}/{name}?dryRun=All", None) for name in names]
+            tried = [Refusal(USER, "delete", "pods", "", answer.status, answer.message) for answer in answers if "denied the request" in answer.message]
+            return any((r.verb, r.resource) == ("delete", "pods") and self.is_own(r) for r in self.activity.refusals + tried)
         return what in ("creation", "repair") and bool(self.refusal_of_pod(kind))
 
     def must_happen(self, guarantee: str, what: str, kind: str, condition: Callable[[], object], since: int) -> None:
