@@ -91,8 +91,9 @@ void AddMigrate(CLI::App& root, Parsed& parsed) {
       root.add_subcommand("migrate", "Plan and check a migration from Kyverno, read-only");
   migrate->require_subcommand(1);
   migrate->footer(
-      "`migrate plan -o DIR` writes the scripts that change the cluster. Run observe.sh, "
-      "cut-over.sh and uninstall.sh in that order. Until the last, rollback.sh goes back.");
+      "`migrate plan -o DIR` writes the scripts that change the\n"
+      "cluster. Run observe.sh, cut-over.sh and uninstall.sh in\n"
+      "that order. Until the last, rollback.sh goes back.");
   AddMigratePlan(*migrate, parsed);
   AddMigrateStatus(*migrate, parsed);
 }
