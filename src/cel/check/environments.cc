@@ -11,6 +11,7 @@
 #include "cel/k8s/libraries.h"
 #include "cel/kyverno/libraries.h"
 #include "cel/lib/libraries.h"
+#include "schema/kubernetes_version.h"
 
 namespace portcullis::cel {
 
@@ -26,13 +27,19 @@ struct Gate {
   int removed;
 };
 
+// Kubernetes does not gate `first`, `last` and `unwrap`: they came with a newer cel-go.
+const Library& OptionalLibraryOfTarget() {
+  constexpr int kFirstWithThem = 33;
+  return schema::PolicyKubernetes() < kFirstWithThem ? EarlyOptionalLibrary() : OptionalLibrary();
+}
+
 constexpr std::array kKubernetesLibraries = {
     Gate{[]() -> const Library& { return StandardLibrary(); }, 0, kNever},
     Gate{[]() -> const Library& { return KubernetesUrlsLibrary(); }, 0, kNever},
     Gate{[]() -> const Library& { return KubernetesRegexLibrary(); }, 0, kNever},
     Gate{[]() -> const Library& { return KubernetesListsLibrary(0); }, 0, 37},
     Gate{[]() -> const Library& { return KubernetesAuthzLibrary(); }, 27, kNever},
-    Gate{[]() -> const Library& { return EarlyOptionalLibrary(); }, 28, 32},
+    Gate{&OptionalLibraryOfTarget, 28, 32},
     Gate{[]() -> const Library& { return OptionalLibrary(); }, 32, kNever},
     Gate{[]() -> const Library& { return KubernetesQuantityLibrary(); }, 28, kNever},
     Gate{[]() -> const Library& { return StringsLibrary(0); }, 0, 29},
