@@ -8,3 +8,8 @@ apiVersion: node.k8s.io/v1
 kind: RuntimeClass
 metadata: {name: prodclass}
 handler: unused
+---
+apiVersion: scheduling.k8s.io/v1
+kind: PriorityClass
+metadata: {name: high}
+value: 0

@@ -53,7 +53,8 @@ class Policy:
     @property
     def reads_cluster(self) -> bool:
         """Then `apply` on files may not give the cluster's verdict."""
-        return bool(re.search(r'"(apiCall|configMap|globalReference)": \{"(urlPath|name|jmesPath|method|service)|resource\.(Get|List|Post)', json.dumps(self.document["spec"])))
+        return bool(re.search(r'"(apiCall|configMap|globalReference)": \{"(urlPath|name|jmesPath|method|service)|resource\.(Get|List|Post)', json.dumps(self.document["spec"]))
+                    or any(one.keys() & {"subjects", "roles", "clusterRoles"} for one in filters(self.document)))
 
     def names(self, resource: str) -> bool:
         """Whether its own rules match the resource, as opposed to generated ones."""
