@@ -55,7 +55,8 @@ void MutateAgain(std::span<const std::unique_ptr<Policy>> policies,
   };
   const doc::Value before = context.request.object;
   const auto rows = verdict.rows;
-  if (!apply_all() || !apply_all()) return;
+  if (!apply_all()) return;
+  if (const bool is_unstable = apply_all(); !is_unstable) return;
   variables.ReplaceObject(before);
   verdict.rows.assign(rows.begin(), rows.end());
 }
