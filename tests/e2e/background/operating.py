@@ -73,6 +73,8 @@ def test_a_forced_upgrade_loses_nothing(site, ns):
     site.patch(account("a", ns), account("a", ns, n="1"))
     becomes("the request waits", lambda: (len(keys(site, 8)), keys(site, 4, 5), "checkpoint" in keys(site, 0)), (1, [], True))
     waiting, lease = keys(site, 8), thing("Lease", "portcullis", "portcullis", "coordination.k8s.io/v1")
+    renewed = stored(site, lease)["spec"]["renewTime"]
+    assert eventually(lambda: stored(site, lease)["spec"]["renewTime"] != renewed)  # so its holder has seen the pause
     for empty in journal(0), journal(8), lease:
         site.kubectl("replace", "-f", "-", text=json.dumps(empty))
     becomes("the journal is written back", lambda: (keys(site, 8), "checkpoint" in keys(site, 0)), (waiting, True))
