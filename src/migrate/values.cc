@@ -190,10 +190,6 @@ class ValueChooser {
         has_tuf ? go::Base64Decode(admission_.Flag("tufRootRaw")).value_or("") : "";
     if (has_tuf && !admission_.Flag("tufRoot").empty())
       findings_.Attention("setting", "--tufRoot", "put that file into the value registry.tufRoot");
-    if (has_tuf && !admission_.Flag("tufMirror").empty())
-      findings_.Attention("setting", "--tufMirror",
-                          "Portcullis reads only the target trusted_root.json. If the repository "
-                          "lacks it, put such a file into the value registry.trustedRoot");
     std::string ttl = admission_.Flag("imageVerifyCacheTTLDuration");
     if (!IsDuration(ttl)) ttl.clear();
     if (!admission_.Switch("imageVerifyCacheEnabled", true)) ttl = "0s";

@@ -119,7 +119,9 @@ base::Result<TrustedRoots::Root> TrustedRoots::Update(Mirror& mirror, net::TaskB
     lock.unlock();
     auto target = signature::FetchTufTarget(mirror.url, mirror.state, signature::kTrustedRootTarget,
                                             UnixTime(), client_.Fetcher(mirror.guard, budget));
-    const base::Result<Root> root = target.ok() ? FromText(target->content) : target.error();
+    const base::Result<Root> root = !target.ok()  ? target.error()
+                                    : target->pem ? signature::TrustedRootFromPem(*target->pem)
+                                                  : FromText(target->content);
     lock.lock();
     if (root.ok()) {
       mirror.root = *root;

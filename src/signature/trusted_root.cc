@@ -81,6 +81,27 @@ base::Result<std::shared_ptr<const TrustedRoot>> ParseTrustedRoot(std::string_vi
   return std::make_shared<const TrustedRoot>(std::move(root));
 }
 
+base::Result<std::shared_ptr<const TrustedRoot>> TrustedRootFromPem(const PemTargets& targets) {
+  const ErrorQueueGuard guard;
+  TrustedRoot root;
+  if (!targets.certificate_authorities.empty()) {
+    PC_ASSIGN(const Certificates certificates,
+              Within("Fulcio targets", CertificatesFromPem(targets.certificate_authorities)));
+    Authority& authority = root.certificate_authorities.emplace_back();
+    for (const Certificate& certificate : certificates) {
+      (IsSelfSigned(certificate) ? authority.anchors : authority.intermediates)
+          .push_back(certificate);
+    }
+  }
+  if (!targets.rekor_logs.empty()) {
+    PC_ASSIGN(root.rekor_logs, Within("Rekor targets", LogsFromPem(targets.rekor_logs)));
+  }
+  if (!targets.ct_logs.empty()) {
+    PC_ASSIGN(root.ct_logs, Within("CT log targets", LogsFromPem(targets.ct_logs)));
+  }
+  return std::make_shared<const TrustedRoot>(std::move(root));
+}
+
 base::Result<std::vector<Log>> LogsFromPem(std::string_view pem) {
   PC_ASSIGN(const auto keys, KeysFromPem(pem));
   std::vector<Log> logs;

@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "base/error.h"
+#include "signature/tuf.h"
 
 namespace portcullis::signature {
 
@@ -14,6 +15,8 @@ struct TrustedRoot;  // immutable, so threads may share it
 
 // Reads a trusted_root.json. Errors name the field.
 base::Result<std::shared_ptr<const TrustedRoot>> ParseTrustedRoot(std::string_view json);
+// The same from single targets. What is missing from them is not trusted.
+base::Result<std::shared_ptr<const TrustedRoot>> TrustedRootFromPem(const PemTargets& targets);
 
 }  // namespace portcullis::signature
 

@@ -3,7 +3,10 @@
 #include "signature/tuf.h"
 
 #include <algorithm>
+#include <initializer_list>
+#include <vector>
 
+#include "go/text.h"
 #include "go/url.h"
 #include "signature/decode.h"
 #include "signature/keys.h"
@@ -62,11 +65,21 @@ class TufUpdate {
       PC_TRY(CheckNoRollback(*old_snapshot, snapshot));
     }
     PC_ASSIGN(const TufMetadata targets, LoadListed("targets", snapshot));
-    PC_ASSIGN(std::string content, DownloadTarget(targets, name));
-    return TufTarget{
-        std::move(content),
+    TufTarget out{
+        {},
         std::min({root_.expires, timestamp.expires, snapshot.expires, targets.expires}),
         {std::string(root_.text), std::string(timestamp.text), std::string(snapshot.text)}};
+    if (name != kTrustedRootTarget || ListedFile(targets, "targets", name).ok()) {
+      PC_ASSIGN(out.content, DownloadTarget(targets, name));
+      return out;
+    }
+    PemTargets& pem = out.pem.emplace();
+    PC_ASSIGN(pem.certificate_authorities, DownloadPem(targets, "fulcio",
+                                                       {"fulcio.crt.pem", "fulcio_v1.crt.pem",
+                                                        "fulcio_intermediate_v1.crt.pem"}));
+    PC_ASSIGN(pem.rekor_logs, DownloadPem(targets, "rekor", {"rekor.pub"}));
+    PC_ASSIGN(pem.ct_logs, DownloadPem(targets, "ctfe", {"ctfe.pub"}));
+    return out;
   }
 
  private:
@@ -154,6 +167,26 @@ class TufUpdate {
     }
     std::string path = "targets/" + go::UrlEscape(name, go::UrlPart::kPath);
     return Download(path.insert(path.rfind('/') + 1, Prefix(std::string(hash))), listing);
+  }
+
+  // The targets that have this usage; if there is none, those with one of the usual names.
+  base::Result<std::string> DownloadPem(const TufMetadata& targets, std::string_view usage,
+                                        std::initializer_list<std::string_view> usual) const {
+    const doc::Value listed = At(targets.fields, "targets");
+    if (!listed.is_map()) return std::string();
+    std::vector<std::string_view> marked;
+    std::vector<std::string_view> named;
+    for (const auto& [name, listing] : listed.as_map()) {
+      if (go::ToLower(TextAt(listing, "custom.sigstore.usage")) == usage)
+        marked.push_back(name.as_string());
+      if (std::ranges::count(usual, name.as_string()) != 0) named.push_back(name.as_string());
+    }
+    std::string out;
+    for (const std::string_view name : marked.empty() ? named : marked) {
+      PC_ASSIGN(const std::string content, DownloadTarget(targets, name));
+      out.append(content).append("\n");
+    }
+    return out;
   }
 
   std::string mirror_;

@@ -4,6 +4,7 @@
 // A client for The Update Framework, through which Sigstore publishes trusted_root.json.
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -26,13 +27,22 @@ struct TufState {
   std::string snapshot = {};
 };
 
+// The PEM targets of a repository that has no trusted_root.json, joined by their use.
+struct PemTargets {
+  std::string certificate_authorities = {};
+  std::string rekor_logs = {};
+  std::string ct_logs = {};
+};
+
 struct TufTarget {
   std::string content;
   std::int64_t expires = 0;  // when the first of the metadata expires, in seconds since 1970
   TufState state;
+  std::optional<PemTargets> pem = {};  // instead of `content`
 };
 
-// Updates the metadata and downloads one target of the top-level targets role.
+// Updates the metadata and downloads one target of the top-level targets role. If that is
+// kTrustedRootTarget and the repository lacks it, the result has the PEM targets.
 base::Result<TufTarget> FetchTufTarget(std::string_view mirror, const TufState& trusted,
                                        std::string_view name, std::int64_t now, const Fetch& fetch);
 

@@ -5,6 +5,8 @@
 #include <set>
 
 #include "signature/signing_fixture.h"
+#include "signature/trust.h"
+#include "signature/trusted_root.h"
 
 namespace portcullis::signature {
 namespace {
@@ -15,6 +17,8 @@ struct Tuf : testing::Test {
   Key online = NewKey("ED25519");
   std::string expired;  // a role
   StringMap files;
+  StringMap contents = {{"trusted_root.json", "content"}};  // of the targets
+  StringMap usages;
   TufState state = {.root = SignTuf(Root(1), {{"a", a}, {"b", b}})};
   Fetch fetch = [this](const FetchRequest& request) {
     const auto file = files.find(request.url.substr(1));
@@ -40,10 +44,15 @@ struct Tuf : testing::Test {
       files[(role == "timestamp" ? "" : std::to_string(version) + ".") + role + ".json"] =
           SignTuf(Fields(role, version, rest), {{"online", online}});
     };
-    const std::string hash = ToHex(Digest("content"));
-    files["targets/" + hash + ".trusted_root.json"] = "content";
-    add("targets", targets,
-        Fill("'targets':{'trusted_root.json':{'length':7,'hashes':{'sha256':'$'}}}", {hash}));
+    std::string listed;
+    for (const auto& [name, content] : contents) {
+      const std::string hash = ToHex(Digest(content));
+      files[Fill("targets/$.$", {hash, name})] = content;
+      listed += Fill(
+          "$'$':{'length':$,'hashes':{'sha256':'$'},'custom':{'sigstore':{'usage':'$'}}}",
+          {listed.empty() ? "" : ",", name, std::to_string(content.size()), hash, usages[name]});
+    }
+    add("targets", targets, Fill("'targets':{$}", {listed}));
     add("snapshot", snapshot,
         Fill("'meta':{'targets.json':{'version':$}}", {std::to_string(targets)}));
     add("timestamp", timestamp,
@@ -68,6 +77,34 @@ TEST_F(Tuf, AnyDamageToSignedBytesIsRejected) {
       text = original;
     }
   }
+}
+
+TEST_F(Tuf, PemTargetsStandInForAMissingTrustedRoot) {
+  const Party root = IssueCa("root");
+  const Party intermediate = IssueCa("intermediate", &root);
+  contents.insert({{"fulcio_v1.crt.pem", root.pem()},
+                   {"fulcio_intermediate_v1.crt.pem", intermediate.pem()},
+                   {"rekor.pub", PemOf(b)},
+                   {"rekor-2.pub", PemOf(a)},
+                   {"artifact.pub", PemOf(b)}});
+  usages["rekor-2.pub"] = "Rekor";
+  Publish(5, 5, 5);
+  EXPECT_FALSE(Update()->pem.has_value());
+
+  contents.erase("trusted_root.json");
+  Publish(5, 5, 5);
+  const auto trusted = *TrustedRootFromPem(Update()->pem.value_or(PemTargets()));
+  ASSERT_EQ(trusted->certificate_authorities.size(), 1U);
+  const Party leaf = Issue("leaf", &intermediate, {});
+  EXPECT_OUTCOME(
+      VerifyChain(leaf.certificate, {}, trusted->certificate_authorities[0], kSignedAt, 0),
+      "accepted");
+  ASSERT_EQ(trusted->rekor_logs.size(), 1U);
+  EXPECT_EQ(trusted->rekor_logs[0].id, Digest(DerOf(a)));
+  EXPECT_TRUE(trusted->ct_logs.empty());
+
+  files["targets/" + ToHex(Digest(root.pem())) + ".fulcio_v1.crt.pem"] = IssueCa("other").pem();
+  EXPECT_OUTCOME(Update(), "rejected");
 }
 
 TEST_F(Tuf, ANewRootNeedsBothThresholds) {
