@@ -4,11 +4,9 @@
 #include <string>
 #include <vector>
 
-#include "go/netip.h"
 #include "go/text.h"
 #include "migrate/differences.h"
 #include "migrate/policy_uses.h"
-#include "schema/names.h"
 
 namespace portcullis::migrate {
 namespace {
@@ -60,30 +58,14 @@ bool IsTrustVariable(std::string_view name) {
                              [name](std::string_view start) { return name.starts_with(start); });
 }
 
-// Values that Kyverno ignores or never matches, and that Portcullis applies.
+// Older versions of Kyverno read a list there, so Portcullis does too.
 void CheckIgnoredValues(const Survey& survey, Findings& findings) {
-  const Value data = MapAt(survey.config, "data");
-  const auto tell = [&](std::string key, std::string_view value) {
-    findings.Attention(
-        "setting", std::move(key),
-        "Kyverno ignores this value of its ConfigMap. Portcullis applies it, and can then "
-        "admit what Kyverno denies; correct or remove it",
-        std::string(value));
-  };
-  const std::string_view registry = data.StringAt("defaultRegistry");
-  const std::string host = go::ToLower(registry.substr(0, registry.find('/')));
-  if (!registry.empty() && (!schema::IsDns1123Subdomain(host) || go::ParseIpAddress(host).ok()))
-    tell("defaultRegistry", registry);
-  if (const std::string_view hooks = go::TrimSpace(data.StringAt("webhooks"));
-      hooks.starts_with('['))
-    tell("webhooks", hooks);
-  const std::string_view filters = data.StringAt("resourceFilters");
-  for (std::size_t open = filters.find('['); open != filters.npos;
-       open = filters.find('[', open + 1)) {
-    const std::string_view filter = filters.substr(open, filters.find(']', open) - open + 1);
-    if (filter.find_first_of(" \t\n") != filter.npos || std::ranges::count(filter, ',') != 2)
-      tell("resourceFilters", filter);
-  }
+  const std::string_view hooks = go::TrimSpace(MapAt(survey.config, "data").StringAt("webhooks"));
+  if (!hooks.starts_with('[')) return;
+  findings.Attention("setting", "webhooks",
+                     "Kyverno ignores a list in this key of its ConfigMap. Portcullis applies the "
+                     "first item, and can then admit what Kyverno denies; correct or remove it",
+                     std::string(hooks));
 }
 
 void CheckFlags(const Survey& survey, Findings& findings) {

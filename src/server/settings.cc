@@ -2,10 +2,13 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <optional>
 #include <string>
 #include <utility>
 
 #include "doc/path.h"
+#include "go/netip.h"
+#include "go/parse_bool.h"
 #include "go/text.h"
 #include "json/json.h"
 #include "schema/names.h"
@@ -18,7 +21,7 @@ Settings::Settings(webhooks::RequestFilter flags, std::string_view config,
     : filter_(std::move(flags)) {
   const base::Result<doc::Value> data = json::Parse(config, arena_);
   if (!data.ok() || !data->is_map()) return;
-  filter_.Add(*data);
+  filter_.AddConfig(*data);
   for (const auto& [key, value] : data->as_map()) {
     if (!value.is_string() || value.size() == 0 || Read(key.as_string(), value.as_string()))
       continue;
@@ -33,14 +36,16 @@ bool Settings::Read(std::string_view key, std::string_view text) {
   const base::Result<doc::Value> parsed = json::Parse(text, arena_);
   doc::Value value = parsed.ok() ? *parsed : doc::Value();
   if (key == "defaultRegistry") {
+    const std::string host = go::ToLower(text.substr(0, text.find('/')));
+    if (!schema::IsDns1123Subdomain(host) || go::ParseIpAddress(host).ok()) return false;
     kyverno_.default_registry = text;
   } else if (key == "successEventActions") {
     success_actions_ = text;
   } else if (key == "enableDefaultRegistryMutation" || key == "generateSuccessEvents") {
-    const std::string word = go::ToLower(text);
-    if (word != "true" && word != "false") return false;
+    const std::optional<bool> is_on = go::ParseBool(text);
+    if (!is_on) return false;
     (key == "generateSuccessEvents" ? success_events_ : kyverno_.default_registry_mutation) =
-        word == "true";
+        *is_on;
   } else if (key == "maxContextSize") {
     schema::Quantity size;
     if (!schema::Quantity::Parse(text, size) || size.Value() < 0) return false;

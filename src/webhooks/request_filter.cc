@@ -26,6 +26,17 @@ std::vector<std::string_view> SplitTrimmed(std::string_view text) {
   return out;
 }
 
+// The parts of each `[kind,namespace,name]`. An empty part stays in its position.
+std::vector<std::vector<std::string>> FilterParts(std::string_view text) {
+  std::vector<std::vector<std::string>> out;
+  for (std::size_t close = text.find(']'); close != text.npos; close = text.find(']')) {
+    if (const std::size_t open = text.rfind('[', close); open != text.npos)
+      out.push_back(absl::StrSplit(std::string(text.substr(open + 1, close - open - 1)), ','));
+    text.remove_prefix(close + 1);
+  }
+  return out;
+}
+
 }  // namespace
 
 bool RequestFilter::Resource::Matches(const match::AdmissionRequest& request,
@@ -59,7 +70,7 @@ bool RequestFilter::IsWellFormed(std::string_view resource_filters) {
   return true;
 }
 
-void RequestFilter::Add(const Value& settings) {
+void RequestFilter::AddRequesters(const Value& settings) {
   for (const auto& [key, list] :
        {std::pair{"excludeUsernames", &usernames_}, std::pair{"excludeGroups", &groups_},
         std::pair{"excludeRoles", &roles_}, std::pair{"excludeClusterRoles", &cluster_roles_}}) {
@@ -70,19 +81,28 @@ void RequestFilter::Add(const Value& settings) {
   const base::Result<Value> conditions = json::Parse(settings.StringAt("matchConditions"), arena);
   has_conditions_ =
       has_conditions_ || (conditions.ok() && conditions->is_list() && conditions->size() != 0);
-  for (std::string_view text = settings.StringAt("resourceFilters");;) {
-    const std::size_t open = text.find('[');
-    const std::size_t close = text.find(']', open);
-    if (close == std::string_view::npos) return;
-    // An empty part stays in its position: `[Node,,a]` has no namespace.
-    const std::vector<std::string> parts =
-        absl::StrSplit(std::string(text.substr(open + 1, close - open - 1)), ',');
-    text.remove_prefix(close + 1);
-    if (go::TrimSpace(parts[0]).empty()) continue;
-    Resource& filter = resources_.emplace_back();
-    filter.kind = policy::kyverno::classic::KindPattern::Parse(go::TrimSpace(parts[0]));
-    if (parts.size() > 1) filter.ns = go::TrimSpace(parts[1]);
-    if (parts.size() > 2) filter.name = go::TrimSpace(parts[2]);
+}
+
+void RequestFilter::AddResource(std::string_view kind, std::string_view ns, std::string_view name) {
+  if (kind.empty()) return;
+  resources_.push_back(
+      {policy::kyverno::classic::KindPattern::Parse(kind), std::string(ns), std::string(name)});
+}
+
+void RequestFilter::Add(const Value& settings) {
+  AddRequesters(settings);
+  for (std::vector<std::string>& parts : FilterParts(settings.StringAt("resourceFilters"))) {
+    parts.resize(3, "*");
+    AddResource(go::TrimSpace(parts[0]), go::TrimSpace(parts[1]), go::TrimSpace(parts[2]));
+  }
+}
+
+void RequestFilter::AddConfig(const Value& data) {
+  AddRequesters(data);
+  for (std::vector<std::string>& parts : FilterParts(data.StringAt("resourceFilters"))) {
+    if (parts.size() > 3) continue;
+    parts.resize(3);
+    AddResource(parts[0], parts[1], parts[2]);
   }
 }
 
@@ -147,7 +167,7 @@ RequestFilter FilterOfFiles(const engine::Snapshot& snapshot) {
   const provider::Lookup found =
       snapshot.providers.params->Find("v1", "ConfigMap", "kyverno", "kyverno");
   if (const Value* config = found.found() ? doc::Member(found.object, "data") : nullptr)
-    out.Add(*config);
+    out.AddConfig(*config);
   return out;
 }
 

@@ -23,7 +23,11 @@ namespace portcullis::webhooks {
 class RequestFilter {
  public:
   // Adds the settings in a map of strings with these keys; other keys are ignored.
+  // A part of a resource filter that is left out matches anything, and spaces do not count.
   void Add(const doc::Value& settings);
+  // The same for the data of Kyverno's ConfigMap, whose resource filters are read as Kyverno reads
+  // them: a part that is left out matches only an empty text, and spaces count.
+  void AddConfig(const doc::Value& data);
   // `roles` may be null.
   bool Exempts(const match::AdmissionRequest& request, const provider::Authorizer* roles) const;
   // The same, whoever sends it.
@@ -36,14 +40,15 @@ class RequestFilter {
   static bool IsWellFormed(std::string_view resource_filters);
 
  private:
-  // What is left out is anything.
   struct Resource {
     policy::kyverno::classic::KindPattern kind;
-    std::string ns = "*";
-    std::string name = "*";
+    std::string ns;
+    std::string name;
     bool Matches(const match::AdmissionRequest& request, const doc::Value& object) const;
   };
 
+  void AddRequesters(const doc::Value& settings);
+  void AddResource(std::string_view kind, std::string_view ns, std::string_view name);
   bool ExemptsUser(const doc::Value& user, const provider::Authorizer* roles) const;
 
   std::vector<Resource> resources_;

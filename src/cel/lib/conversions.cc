@@ -13,6 +13,7 @@
 #include "cel/lib/format.h"
 #include "cel/lib/libraries.h"
 #include "go/encoding.h"
+#include "go/parse_bool.h"
 #include "go/text.h"
 #include "go/time.h"
 
@@ -118,13 +119,7 @@ Value ToBool(CallContext& context, Args args) noexcept {
   const Value& value = args[0];
   if (value.is_bool()) return value;
   if (!value.is_string()) return context.NoSuchOverload();
-  const std::string_view text = value.as_string();
-  for (const std::string_view yes : {"1", "t", "T", "TRUE", "true", "True"}) {
-    if (text == yes) return Value::Bool(true);
-  }
-  for (const std::string_view no : {"0", "f", "F", "FALSE", "false", "False"}) {
-    if (text == no) return Value::Bool(false);
-  }
+  if (const auto parsed = go::ParseBool(value.as_string())) return Value::Bool(*parsed);
   return Failure(context, value, "bool");
 }
 

@@ -87,5 +87,10 @@ def test_filters_and_kyverno_config(site):
     site.expect("defaultRegistry", thing("Secret", "s", "default"), "mirror.example.com/web:latest")
     check("webhookLabels", site.api.req("GET", CONFIGURATIONS % "validating")[2]["metadata"]["labels"].get("team") == "platform")
     check("an invalid setting is reported", "data.matchConditions" in replica.log(), replica.log()[-1000:])
-    site.patch(config, {"data": {"resourceFilters": ""}})
-    check("a change needs no restart", eventually(lambda: not site.create(config_map("free-1")).allowed))
+    idle = "[ConfigMap] [ConfigMap,default] [ConfigMap, *, *] [ConfigMap,*,*,*] [[ConfigMap,*,kept]"
+    site.patch(config, {"data": {"resourceFilters": idle, "defaultRegistry": "mirror.example.com:5000"}})
+    check("a change needs no restart, and a filter that matches nothing in Kyverno exempts nothing",
+          eventually(lambda: not site.create(config_map("free-1")).allowed))
+    site.expect("the filter beside those", config_map("kept"))
+    site.expect("a defaultRegistry that Kyverno ignores", thing("Secret", "s", "default"), "docker.io/web:latest")
+    check("... is reported", "data.defaultRegistry" in replica.log(), replica.log()[-1000:])
