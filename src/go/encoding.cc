@@ -208,7 +208,7 @@ base::Result<std::string> GzipDecompress(std::string_view data, std::size_t max_
     out.append(buffer.data(), buffer.size() - stream.avail_out);
     if (out.size() > max_size) {
       inflateEnd(&stream);
-      return Failure("gzip: result is too large");
+      return base::Error(base::ErrorCode::kResourceLimit, "gzip: result is too large");
     }
     if (status == Z_STREAM_END && !rest.empty()) {
       inflateReset(&stream);

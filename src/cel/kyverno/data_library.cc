@@ -116,7 +116,7 @@ Value Compress(CallContext& context, Args args) noexcept {
 
 Value Decompress(CallContext& context, Args args) noexcept {
   const auto text = go::GzipDecompress(args[0].as_string(), context.arena.Room(kMaxResultBytes));
-  if (!text.ok() && text.error().message.ends_with("too large")) {
+  if (!text.ok() && text.error().code == base::ErrorCode::kResourceLimit) {
     context.arena.Outgrow(kMaxResultBytes);
   }
   return text.ok() ? context.String(*text) : context.Error(text.error().message);
