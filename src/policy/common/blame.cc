@@ -1,5 +1,6 @@
 #include "policy/common/blame.h"
 
+#include <algorithm>
 #include <optional>
 
 #include "cel/eval/blame.h"
@@ -18,25 +19,32 @@ bool SameStorage(const Value& a, const Value& b) {
   return a.tag() == b.tag() && a.size() != 0 && a.size() == b.size() && a.bits() == b.bits();
 }
 
-// Where in `root` the very value `wanted` is kept.
-bool FindStorage(const Value& root, const Value& wanted, doc::Path& path) {
+// Adds the steps from `root` to the very value `wanted`, the last one first.
+bool AddStepsTo(const Value& root, const Value& wanted, std::size_t depth, doc::Path& path) {
   constexpr std::size_t kMaxDepth = 64;
   if (SameStorage(root, wanted)) return true;
-  if (path.size() >= kMaxDepth) return false;
+  if (depth >= kMaxDepth) return false;
   if (root.is_map()) {
     for (const doc::MapEntry& entry : root.as_map()) {
+      if (!AddStepsTo(entry.value, wanted, depth + 1, path)) continue;
       path.emplace_back(std::string(entry.key.as_string()));
-      if (FindStorage(entry.value, wanted, path)) return true;
-      path.pop_back();
+      return true;
     }
   } else if (root.is_list()) {
     for (std::size_t i = 0; i < root.size(); ++i) {
+      if (!AddStepsTo(root.as_list()[i], wanted, depth + 1, path)) continue;
       path.emplace_back(static_cast<std::int64_t>(i));
-      if (FindStorage(root.as_list()[i], wanted, path)) return true;
-      path.pop_back();
+      return true;
     }
   }
   return false;
+}
+
+// Where in `root` the very value `wanted` is kept. `path` starts empty.
+bool FindStorage(const Value& root, const Value& wanted, doc::Path& path) {
+  if (!AddStepsTo(root, wanted, 0, path)) return false;
+  std::ranges::reverse(path);
+  return true;
 }
 
 std::string Shown(const Value& value) {
