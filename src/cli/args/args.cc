@@ -142,11 +142,6 @@ void AddOwnCommands(CLI::App& root, Parsed& parsed) {
 }
 
 // The command that was given, such as `eval` of `cel eval`.
-const CLI::App& InnermostCommand(const CLI::App& app) {
-  const std::vector<CLI::App*> given = app.get_subcommands();
-  return given.empty() ? app : InnermostCommand(*given.front());
-}
-
 bool ReadsConfig(const CLI::App& command, const Args& args) {
   // The configuration describes a repository, not a cluster.
   const CLI::Option* cluster = command.get_option_no_throw("--cluster");
@@ -264,11 +259,8 @@ bool ParseWords(CLI::App& app, std::vector<std::string> words, Parsed& parsed) {
             ? UnknownWord(app, first)
             : std::string();
     if (unknown.empty()) {
-      std::string path = "portcullis";
-      for (const CLI::App* at = &app; !at->get_subcommands().empty(); path += " " + at->get_name())
-        at = at->get_subcommands().front();
       std::fprintf(stderr, "error: %s\nRun `%s --help` for the commands and options.\n",
-                   error.what(), path.c_str());
+                   error.what(), TypedCommand(InnermostCommand(app)).c_str());
     } else {
       std::fprintf(stderr, "error: %s\n", unknown.c_str());
     }

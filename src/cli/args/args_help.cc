@@ -97,13 +97,23 @@ std::string UnknownCommand(const CLI::App& app, const std::vector<std::string>& 
   }
 }
 
+const CLI::App& InnermostCommand(const CLI::App& app) {
+  const std::vector<CLI::App*> given = app.get_subcommands();
+  return given.empty() ? app : InnermostCommand(*given.front());
+}
+
+std::string CommandPath(const CLI::App& command) {
+  if (command.get_parent() == nullptr) return {};
+  const std::string above = CommandPath(*command.get_parent());
+  return above.empty() ? command.get_name() : above + " " + command.get_name();
+}
+
+std::string TypedCommand(const CLI::App& command) {
+  return command.get_parent() == nullptr ? "portcullis" : "portcullis " + CommandPath(command);
+}
+
 std::string UnknownWord(const CLI::App& app, const std::string& first) {
-  const CLI::App* command = &app;
-  std::string path = "portcullis";
-  while (!command->get_subcommands().empty()) {
-    command = command->get_subcommands().front();
-    path += " " + command->get_name();
-  }
+  const CLI::App* command = &InnermostCommand(app);
   const std::vector<std::string> extras = app.remaining(true);
   const auto option =
       std::ranges::find_if(extras, [](const std::string& word) { return word.starts_with('-'); });
@@ -115,7 +125,7 @@ std::string UnknownWord(const CLI::App& app, const std::string& first) {
     for (const std::string& name : known->get_lnames()) names.push_back("--" + name);
   }
   return "unknown option " + word.substr(0, word.find('=')) +
-         Near(word.substr(0, word.find('=')), names) + "\nRun `" + path +
+         Near(word.substr(0, word.find('=')), names) + "\nRun `" + TypedCommand(*command) +
          " --help` for all options.";
 }
 

@@ -99,6 +99,13 @@ void UseOwnHelp(CLI::App& root);
 // The values that the option is restricted to; empty if it takes any.
 std::vector<std::string> ValuesOf(const CLI::Option& option);
 
+// The last command that the parsed words name; `app` itself if they name none.
+const CLI::App& InnermostCommand(const CLI::App& app);
+// "cel eval"; empty for the program itself.
+std::string CommandPath(const CLI::App& command);
+// "portcullis cel eval".
+std::string TypedCommand(const CLI::App& command);
+
 // What is wrong with the words that name a command, such as `cel evl`, and what was probably meant;
 // also when the command needs one more word. Empty when there is such a command. `words` are in the
 // order of CLI11, the first one last.

@@ -279,8 +279,8 @@ void AddTriggers(CLI::App& root, Parsed& parsed) {
     return app;
   };
   AddOutput(add("list",
-                "List pending and failed triggers, and generated objects that are unclaimed or "
-                "will be deleted",
+                "List the pending and failed work of generate and mutate-existing rules, and "
+                "generated objects whose trigger is unknown or that will be deleted",
                 Command::kTriggersList),
             parsed, kFormats);
   add("retry", "Have all failed triggers tried again now", Command::kTriggersRetry);

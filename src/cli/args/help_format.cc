@@ -29,13 +29,6 @@ std::size_t HelpWidth() {
   return width == 0 ? kUsual : std::max(width, kNarrowest);
 }
 
-// "cel eval"; empty for the program itself.
-std::string CommandPath(const CLI::App& app) {
-  if (app.get_parent() == nullptr) return {};
-  const std::string above = CommandPath(*app.get_parent());
-  return above.empty() ? app.get_name() : above + " " + app.get_name();
-}
-
 class HelpPage {
  public:
   explicit HelpPage(const CLI::App& app) : app_(app), path_(CommandPath(app)) {}
@@ -78,7 +71,7 @@ class HelpPage {
   }
 
   void AddUsage() {
-    std::string usage = "Usage: portcullis " + (path_.empty() ? "" : path_ + " ") + "[OPTIONS]";
+    std::string usage = "Usage: " + TypedCommand(app_) + " [OPTIONS]";
     for (const CLI::Option* option : app_.get_options()) {
       if (!option->get_positional() || option->get_group().empty()) continue;
       const std::string name =
