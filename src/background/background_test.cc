@@ -3,6 +3,7 @@
 #include <random>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "background/catalog.h"
 #include "background/reports/results.h"
@@ -43,6 +44,51 @@ class Background : public testing::Test {
 
   base::Arena arena_;
 };
+
+TEST_F(Background, DeletesOnlyWhereKyvernoAlwaysDoes) {
+  using enum Deletes;
+  const auto of = [&](const std::string& blocks, const std::string& spec = {}) {
+    const TriggerRule rule =
+        ReadTriggerRules(Json(R"({"kind":"Policy","metadata":{"name":"p"},"spec":{)" + spec +
+                              R"("rules":[{"name":"r","generate":{"synchronize":true},)" + blocks +
+                              "}]}}"))
+            .at(0);
+    return std::pair(rule.with_trigger, rule.after_update);
+  };
+  const auto pods = [](const std::string& operations) {
+    return R"({"resources":{"kinds":["Pod"],"operations":[)" + operations + "]}}";
+  };
+  const std::string all = R"("match":)" + pods("");
+  const std::string mixed = "[" + pods(R"("CREATE")") + "," + pods("") + "]}";
+  const std::string admins = R"({"resources":{"kinds":["Pod"]},"clusterRoles":["admin"]})";
+  EXPECT_EQ(of(all), std::pair(kAlways, kAlways));
+  EXPECT_EQ(of(R"("match":)" + pods(R"("CREATE")")), std::pair(kNever, kNever));
+  EXPECT_EQ(of(R"("match":)" + pods(R"("CREATE","UPDATE")")), std::pair(kNever, kAlways));
+  EXPECT_EQ(of(R"("match":{"all":)" + mixed), std::pair(kNever, kNever));
+  EXPECT_EQ(of(R"("match":{"any":)" + mixed), std::pair(kSometimes, kSometimes));
+  EXPECT_EQ(of(R"("match":)" + admins), std::pair(kSometimes, kSometimes));
+  EXPECT_EQ(of(all + R"(,"exclude":)" + admins), std::pair(kSometimes, kSometimes));
+  EXPECT_EQ(of(all + R"(,"exclude":)" + pods(R"("DELETE")")), std::pair(kSometimes, kAlways));
+  EXPECT_EQ(of(all + R"(,"exclude":{"resources":{"names":["a"]}})"), std::pair(kAlways, kAlways));
+  EXPECT_EQ(of(all, R"("webhookConfiguration":{"matchConditions":[{"expression":"true"}]},)"),
+            std::pair(kSometimes, kSometimes));
+}
+
+TEST_F(Background, NamespacedGeneratingPoliciesDeleteNothing) {
+  const auto of = [&](const std::string& kind, const std::string& more = {}) {
+    return ReadTriggerRules(Json(R"({"kind":")" + kind +
+                                 R"(","metadata":{"name":"p"},"spec":{"evaluation":{)" + more +
+                                 R"("synchronize":{"enabled":true}}}})"))
+        .at(0);
+  };
+  EXPECT_EQ(of("GeneratingPolicy").with_trigger, Deletes::kAlways);
+  EXPECT_FALSE(of("GeneratingPolicy").orphans);
+  EXPECT_EQ(of("GeneratingPolicy", R"("admission":{"enabled":false},)").with_trigger,
+            Deletes::kNever);
+  EXPECT_EQ(of("NamespacedGeneratingPolicy").with_trigger, Deletes::kNever);
+  EXPECT_EQ(of("NamespacedGeneratingPolicy").after_update, Deletes::kNever);
+  EXPECT_TRUE(of("NamespacedGeneratingPolicy").orphans);
+}
 
 TEST_F(Background, RecordsOnlyWhatNoWatchShows) {
   for (const std::string data :

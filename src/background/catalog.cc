@@ -7,6 +7,7 @@
 #include "background/cluster/objects.h"
 #include "policy/kyverno/cel/facts.h"
 #include "policy/kyverno/classic/facts.h"
+#include "policy/kyverno/classic/match.h"
 
 namespace portcullis::background {
 namespace {
@@ -18,6 +19,29 @@ constexpr std::uint8_t BitOf(Operation operation) {
   return static_cast<std::uint8_t>(1U << static_cast<unsigned>(operation));
 }
 
+// Kyverno matches the old object with the operation and the user of the request that removes it.
+Deletes DeletesOfClassicRule(const Value& rule, const Value& spec, Operation operation) {
+  using policy::kyverno::classic::Block;
+  using policy::kyverno::classic::Filter;
+  const auto has_operation = [operation](const Filter& filter) {
+    return filter.operations.empty() || std::ranges::count(filter.operations, operation) != 0;
+  };
+  const Block match = Block::Compile(MapAt(rule, "match"));
+  const Block exclude = Block::Compile(MapAt(rule, "exclude"));
+  const bool is_complete = std::ranges::all_of(match.filters(), has_operation);
+  if (!is_complete &&
+      (match.form() == Block::Form::kAll || std::ranges::none_of(match.filters(), has_operation)))
+    return Deletes::kNever;
+  const auto excludes_request = [&](const Filter& filter) {
+    return has_operation(filter) && (filter.names_users() || !filter.operations.empty());
+  };
+  return is_complete && std::ranges::none_of(match.filters(), &Filter::names_users) &&
+                 std::ranges::none_of(exclude.filters(), excludes_request) &&
+                 doc::Items(MapAt(spec, "webhookConfiguration"), "matchConditions").empty()
+             ? Deletes::kAlways
+             : Deletes::kSometimes;
+}
+
 TriggerRule TriggerRuleOf(const policy::FollowUp& follow_up, const Value& document) {
   const policy::PolicyKind& kind = *policy::FindPolicyKind(document.StringAt("kind"));
   const std::string_view ns =
@@ -27,6 +51,17 @@ TriggerRule TriggerRuleOf(const policy::FollowUp& follow_up, const Value& docume
   out.id = RuleId(kind.name, ns, MetadataField(document, "name"), out.name);
   out.digest = static_cast<std::int64_t>(HashOf(follow_up.definition));
   out.match_digest = static_cast<std::int64_t>(HashOf(follow_up.match));
+  // Kyverno looks for the downstreams of a NamespacedGeneratingPolicy under a name that their
+  // labels do not have, so it deletes none.
+  const bool finds_none = kind.namespaced && kind.verb == policy::Verb::kGenerate;
+  out.orphans = out.orphans || finds_none;
+  if (finds_none || !out.on_requests) {
+    out.with_trigger = out.after_update = Deletes::kNever;
+  } else if (kind.has_rules) {
+    const Value spec = MapAt(document, "spec");
+    out.with_trigger = DeletesOfClassicRule(follow_up.written, spec, Operation::kDelete);
+    out.after_update = DeletesOfClassicRule(follow_up.written, spec, Operation::kUpdate);
+  }
   return out;
 }
 
@@ -126,6 +161,12 @@ Catalog::Catalog(world::Builder& builder, std::shared_ptr<const engine::Snapshot
                                 .append(MetadataField(document, "name"));
     const Value written[] = {Value::String(key), spec};
     attached_digest_ += HashOf(Value::List(written));
+    for (const Value& excepted : doc::Items(spec, "exceptions")) {
+      for (TriggerRule& rule : rules_) {
+        if (!rule.name.empty() && rule.policy->Name() == excepted.StringAt("policyName"))
+          rule.exceptions_digest += HashOf(Value::List(written));
+      }
+    }
     exception_uids_[key] = MetadataField(document, "uid");
     if (const std::int64_t expiry = SecondsOf(spec.StringAt("expiresAt")))
       expiries_.push_back(expiry);

@@ -49,13 +49,20 @@ struct PolicyEntry {
   bool Scans(RuleType wanted) const;
 };
 
+// For which requests about a trigger Kyverno would delete the downstreams of a synchronized rule.
+// A watch shows neither the requester nor which filter has matched, so only kAlways deletes here.
+enum class Deletes : std::uint8_t { kNever, kSometimes, kAlways };
+
 // A generate or mutate-existing rule of a policy in the catalog.
 struct TriggerRule : policy::FollowUpRule {
   const PolicyEntry* policy = nullptr;
   std::string id;  // RuleId
   std::int64_t digest = 0;
   std::int64_t match_digest = 0;
+  std::uint64_t exceptions_digest = 0;  // of the classic exceptions that name its policy
   std::vector<match::Rule> resources;
+  Deletes with_trigger = Deletes::kAlways;
+  Deletes after_update = Deletes::kAlways;  // that makes the downstream obsolete
 
   // Whether a watch tells all that the rule needs to know about creations and updates.
   bool follows_watch() const {

@@ -51,6 +51,7 @@ void ApiResources::Add(const Value& discovery) {
   for (const Value& group : doc::Items(discovery, "items")) {
     std::set<std::string> seen;
     for (const Value& version : doc::Items(group, "versions")) {
+      if (version.StringAt("freshness") == "Stale") stale_.emplace(MetadataField(group, "name"));
       for (const Value& item : doc::Items(version, "resources")) {
         const auto allows = [&](std::string_view verb) {
           return std::ranges::any_of(doc::Items(item, "verbs"), [verb](const Value& one) {
@@ -126,7 +127,8 @@ std::vector<ResourcePtr> ApiResources::Matching(std::span<const match::Rule> rul
 }
 
 bool ApiResources::operator==(const ApiResources& other) const {
-  return std::ranges::equal(all_, other.all_,
+  return stale_ == other.stale_ &&
+         std::ranges::equal(all_, other.all_,
                             [](const ResourcePtr& a, const ResourcePtr& b) { return *a == *b; });
 }
 

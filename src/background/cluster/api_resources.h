@@ -4,6 +4,7 @@
 // The resources that an API server serves. Immutable once shared.
 
 #include <memory>
+#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -69,6 +70,8 @@ class ApiResources {
   ResourcePtr Find(std::string_view group, std::string_view version, std::string_view plural) const;
   // The resource in the same version, or else in the preferred one. Null: none is served.
   ResourcePtr Served(const ApiResource& resource) const;
+  // Whether the server of the group is down, so that its resources may be missing.
+  bool IsStale(const std::string& group) const { return stale_.contains(group); }
   // An empty `api_version` means any group.
   ResourcePtr FindKind(std::string_view api_version, std::string_view kind) const;
   // The stored resources that the rules name, whatever their operations, each in its best version.
@@ -82,6 +85,7 @@ class ApiResources {
 
  private:
   std::vector<ResourcePtr> all_;
+  std::set<std::string> stale_;
 };
 
 // Events, Leases and reports.

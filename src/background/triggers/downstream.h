@@ -19,6 +19,7 @@ struct Downstream {
   // The rule was seen to generate it. Labels alone do not tell it from somebody's copy.
   bool is_confirmed = false;
   bool is_paired = false;  // see Pairing
+  bool is_spared = false;  // it was unpaired on purpose
   bool is_clone = false;
   bool is_source = false;  // of the rule's other downstreams, whatever its labels say
   std::int64_t created = 0;

@@ -32,10 +32,14 @@ class GenerateRun final : public RuleEvaluation {
     bool is_by_name = false;
   };
 
-  base::Result<void> OnTriggerDeleted() override {
+  base::Result<void> OnTriggerDeleted(bool is_stored) override {
     is_trigger_gone_ = true;
-    return rule_.synchronizes && !rule_.MatchesEvents() ? Prune(Pruning::kAll)
-                                                        : base::Result<void>();
+    needs_pairing_ = !is_stored;
+    if (!rule_.synchronizes || rule_.MatchesEvents()) return {};
+    if (rule_.with_trigger == Deletes::kAlways) return Prune(Pruning::kAll);
+    PC_TRY(Prune(Pruning::kWithoutSource));  // the trigger may have been the source
+    out_.unpairs = out_.obsolete.empty();
+    return {};
   }
 
   base::Result<void> OnEvaluated() override {
@@ -56,7 +60,8 @@ class GenerateRun final : public RuleEvaluation {
     if (request_.operation == Operation::kDelete || !request_.sub_resource.empty()) return {};
     // A condition such as "no such object exists yet" turns false by generating.
     if (!out_.matched && HasReadDownstreams()) return Prune(Pruning::kWithoutSource);
-    if (IsFresh() || Has(kRedefined) || (!has_lookups_ && !rule_.is_volatile))
+    if (rule_.after_update == Deletes::kAlways &&
+        (IsFresh() || Has(kRedefined) || (!has_lookups_ && !rule_.is_volatile)))
       return Prune(Pruning::kAll);
     return out_.matched && (Has(kDrifted) || rule_.clones_list) ? Prune(Pruning::kClones)
                                                                 : Prune(Pruning::kWithoutSource);
@@ -275,7 +280,7 @@ class GenerateRun final : public RuleEvaluation {
   base::Result<void> Prune(Pruning wanted) {
     for (const Downstream& downstream : task_.downstreams) {
       if (wanted_.contains(downstream.ref.Key()) || downstream.is_source ||
-          (is_trigger_gone_ && !downstream.is_paired))
+          (needs_pairing_ && !downstream.is_paired))
         continue;
       // What started its grace period may have been a cause that this run does not have.
       const auto obsolete = task_.obsolete.find(downstream.uid);
@@ -350,6 +355,7 @@ class GenerateRun final : public RuleEvaluation {
   bool is_current_ = false;
   bool keeps_values_ = false;
   bool is_trigger_gone_ = false;
+  bool needs_pairing_ = false;  // nothing else shows that the trigger has ever existed
   bool has_lookups_ = false;
   bool misses_object_ = false;
 };

@@ -213,6 +213,19 @@ void GeneratedObjects::Pair(const Owner& owner, const std::vector<Downstream>& s
   }
 }
 
+void GeneratedObjects::Unpair(const Owner& owner) {
+  const auto found = by_owner_.find(owner);
+  if (found == by_owner_.end()) return;
+  for (Downstream& known : found->second) {
+    known.is_spared = true;
+    if (std::exchange(known.is_paired, false)) has_pairing_changed_ = true;
+    if (!contenders_.contains(known.ref.Key())) continue;
+    for (const Owner& other : contenders_[known.ref.Key()]) {
+      if (other != owner) notify_(other, kResync, nullptr);
+    }
+  }
+}
+
 void GeneratedObjects::NotePairing(const std::string& rule, RuleRecord& record) const {
   std::map<std::string, std::vector<Pairing::Object>> objects;  // by ApiResource::name
   for (auto item = by_owner_.lower_bound({rule, {}});

@@ -53,6 +53,7 @@ class GeneratedObjects {
 
   // The trigger existed after these downstreams had been seen.
   void Pair(const Owner& owner, const std::vector<Downstream>& seen);
+  void Unpair(const Owner& owner);
   void ForEachUnpaired(const std::string& rule,
                        const std::function<void(const Owner&, const ObjectRef&)>& visit) const;
   // Updates RuleRecord::paired, for the resources whose objects are known.

@@ -13,8 +13,8 @@ using policy::Outcome;
 
 base::Result<void> RuleEvaluation::Run(const ObjectRef& trigger, const Value& object) {
   if (task_.request.empty()) {
-    if (object.is_null()) return OnTriggerDeleted();
-    if (IsTerminating(object) && rule_.generates) return {};
+    if (object.is_null()) return OnTriggerDeleted(/*is_stored=*/false);
+    if (IsTerminating(object) && rule_.generates) return OnTerminating(trigger, object);
     const match::AdmissionRequest request = RequestFor(*trigger.resource, object);
     PC_ASSIGN(const bool is_exempt, evaluator_.IsExempt(request));
     // What Kyverno has generated for our own namespace, such as a pull secret, must not go stale.
@@ -23,7 +23,22 @@ base::Result<void> RuleEvaluation::Run(const ObjectRef& trigger, const Value& ob
     if (is_exempt && !is_inherited) return {};
   }
   PC_ASSIGN(const bool is_known, Evaluate(trigger, object));
+  out_.unpairs = is_excepted_ && rule_.exceptions_digest != 0;
   return is_known ? OnEvaluated() : base::Result<void>();
+}
+
+// Kyverno acts on the DELETE request, and does not notice when the object finally goes. After a
+// rollback, nothing would delete a downstream that had waited for that.
+base::Result<void> RuleEvaluation::OnTerminating(const ObjectRef& trigger, const Value& object) {
+  if (rule_.synchronizes && rule_.exceptions_digest != 0) {
+    request_ = RequestFor(*trigger.resource, object);
+    PC_TRY(RunEngine(request_, {.rule = rule_.name}));
+    out_.unpairs = std::ranges::any_of(answer_.rows, [this](const policy::ResultRow& row) {
+      return rule_.Owns(row.rule) && !row.exceptions.empty();
+    });
+  }
+  return view_.kyverno_compat && !out_.unpairs ? OnTriggerDeleted(/*is_stored=*/true)
+                                               : base::Result<void>();
 }
 
 // A transient failure wins, because it is retried for longer.

@@ -40,7 +40,8 @@ class RuleEvaluation {
  protected:
   // Acts on `answer_`.
   virtual base::Result<void> OnEvaluated() = 0;
-  virtual base::Result<void> OnTriggerDeleted() { return {}; }
+  // `is_stored`: finalizers or its grace period still hold it.
+  virtual base::Result<void> OnTriggerDeleted(bool /*is_stored*/) { return {}; }
   virtual base::Result<void> Write(const policy::ProducedObject& produced) = 0;
 
   bool Has(unsigned causes) const { return (task_.causes & causes) != 0; }
@@ -66,6 +67,7 @@ class RuleEvaluation {
   bool is_excepted_ = false;
 
  private:
+  base::Result<void> OnTerminating(const ObjectRef& trigger, const doc::Value& object);
   // False: the request that the rule depends on is not known.
   base::Result<bool> Evaluate(const ObjectRef& trigger, const doc::Value& object);
   // Whether `match` holds for the trigger as it is now, and not as the recorded request has it.

@@ -135,7 +135,11 @@ base::Result<bool> DeleteWithRule(const Writer& writer, const PolicyView& view,
   std::optional<base::Error> failure;
   for (const ResourcePtr& watched : generated) {
     const ResourcePtr resource = client.resources()->Served(*watched);
-    if (resource == nullptr) continue;
+    if (resource == nullptr) {
+      if (client.resources()->IsStale(watched->group))
+        failure = Transient("the API of " + watched->name() + " is down");
+      continue;
+    }
     const base::Result<void> listed = client.List(*resource, options, [&](const Value& object) {
       if (Owner::Of(object, *view.catalog).rule != id ||
           !GoesWithRule(record, !GenerateLabel(object, "source-uid").empty(), view.kyverno_compat))

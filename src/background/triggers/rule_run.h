@@ -7,6 +7,7 @@
 // - Nothing is deleted after a failed read or an evaluation error, except a clone whose source is
 //   gone.
 // - Only a change of the trigger deletes at once. Any other cause waits for the grace period.
+// - It deletes nothing where Kyverno may keep the downstream (see Deletes).
 
 #include <map>
 #include <memory>
@@ -57,6 +58,7 @@ struct RuleTask {
   bool is_origin_inherited = false;  // from a removed rule
   // By ObjectRef::Key: the UID of another trigger that generates the same downstream.
   std::map<std::string, std::string> heirs = {};
+  bool has_failed = false;  // see Failures
   bool knows_heirs = true;  // false: other triggers have not been evaluated yet
 };
 
@@ -67,6 +69,8 @@ struct RuleOutcome {
   bool has_listed = false;   // it got as far as listing targets
   bool has_trigger = false;  // it was read, and exists
   bool has_taken_over = false;
+  bool unpairs = false;       // the downstreams must outlive the trigger
+  bool is_pointless = false;  // a failed request is about an object that is gone
   bool owes_clones = false;   // a clone goes, or will go, with its source
   bool is_cut_short = false;  // `obsolete` may be incomplete
   // Downstreams whose deletion must wait, each with a literal that says why it is due.

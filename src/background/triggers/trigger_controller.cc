@@ -186,6 +186,14 @@ void TriggerController::Update() {
   generated_.FollowVersions();
   triggers_.Want(wanted);
   if (update_requests_) update_requests_->Reconsider();
+  // Once a trigger is deleted, it is too late to ask whether an exception covered it.
+  for (const auto& [id, state] : rules_) {
+    const std::uint64_t exceptions = state->rule->exceptions_digest;
+    if (std::exchange(state->exceptions_digest, exceptions) == exceptions ||
+        !state->rule->synchronizes)
+      continue;
+    for (const std::string& path : state->swept) Sweep(state, path, /*is_resync=*/true);
+  }
   SweepNew();
 }
 

@@ -46,6 +46,7 @@ class TriggerController {
   struct RuleState : ActiveRule {
     std::int64_t digest = 0;  // of the version that `written` belongs to; 0: not known yet
     Moment written;
+    std::uint64_t exceptions_digest = 0;
     bool is_new = false;             // existing triggers have not seen this version
     bool is_redefined = false;       // but they have seen another
     std::set<std::string> swept;     // paths whose existing objects this version has seen

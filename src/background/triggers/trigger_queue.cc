@@ -9,6 +9,7 @@
 
 #include "background/triggers/outcome_reports.h"
 #include "background/triggers/recorded_request.h"
+#include "json/json.h"
 
 namespace portcullis::background {
 namespace {
@@ -32,6 +33,15 @@ Controller ControllerOf(const TriggerRule& rule) {
 std::string SubjectOf(const std::string& rule, const ObjectRef& trigger, const std::string& uid) {
   return PolicyKey::OfRule(rule).Describe() + " for " +
          (trigger.resource != nullptr ? trigger.Describe() : uid);
+}
+
+// Running tasks share the set, so it is replaced.
+void NoteLostTrigger(const ActiveRule& rule, const std::string& uid) {
+  if (rule.lost_triggers != nullptr && rule.lost_triggers->contains(uid)) return;
+  auto lost = std::make_shared<std::set<std::string>>();
+  if (rule.lost_triggers != nullptr) *lost = *rule.lost_triggers;
+  lost->insert(uid);
+  rule.lost_triggers = std::move(lost);
 }
 
 }  // namespace
@@ -76,6 +86,10 @@ struct TriggerQueue::Run {
 
   base::Result<RuleOutcome> Execute(const Writer& writer, std::size_t number) {
     const RuleTask& task = tasks[number];
+    // Such a rule may leave many downstreams behind, and each search lists all triggers.
+    if (trigger.resource == nullptr && task.rule->with_trigger != Deletes::kAlways &&
+        std::ranges::none_of(task.downstreams, &Downstream::is_paired))
+      return RuleOutcome();
     for (std::size_t i = 0; trigger.resource == nullptr && i < task.downstreams.size(); ++i) {
       PC_ASSIGN(const std::optional<ObjectRef> found,
                 LocateTrigger(writer.client, task.downstreams[i], uid));
@@ -89,8 +103,25 @@ struct TriggerQueue::Run {
     if (task.request.empty() && !ref.name.empty()) {
       PC_ASSIGN(object, writer.client.Get(ref.Path(), arena));
     }
-    return RunRule(writer, *view, task, ref, uid,
-                   MetadataField(object, "uid") == uid ? object : doc::Value());
+    RuleOutcome out = RunRule(writer, *view, task, ref, uid,
+                              MetadataField(object, "uid") == uid ? object : doc::Value());
+    out.is_pointless = task.has_failed && out.error && !IsTransient(*out.error) &&
+                       HasLostItsObject(writer.client, task.request, ref);
+    return out;
+  }
+
+  // Whether the request has created or updated an object that is gone.
+  bool HasLostItsObject(ClusterClient& client, const std::string& text,
+                        const ObjectRef& ref) const {
+    if (text.empty() || uid.empty() || !ref.resource->is_stored || !ref.is_valid()) return false;
+    base::Arena arena;
+    const doc::Value request = json::Parse(text, arena).value_or(doc::Value());
+    const std::string_view operation = request.StringAt("operation");
+    if ((operation != "CREATE" && operation != "UPDATE") ||
+        !request.StringAt("subResource").empty())
+      return false;
+    const base::Result<doc::Value> live = client.Get(ref.Path(), arena);
+    return live.ok() && MetadataField(*live, "uid") != uid;
   }
 };
 
@@ -232,7 +263,8 @@ RuleTask TriggerQueue::TaskFor(const std::string& uid, const Item& item,
                 .request = item.request,
                 .lost_triggers = active.lost_triggers,
                 .removed_rules = parts_.removed_rules,
-                .has_grace_period = env_.grace() != 0};
+                .has_grace_period = env_.grace() != 0,
+                .has_failed = item.failures.has_failed};
   if (!active.rule->generates) task.mutated = item.objects;
   if (!active.rule->synchronizes) return task;
   task.downstreams = parts_.generated.Of(owner);
@@ -317,9 +349,20 @@ void TriggerQueue::OnRunEnded(const Run& run, const controllers::WorkQueue::Done
   bool retries = false;
   std::size_t number = 0;
   for (Item& item : std::exchange(work.running, {})) {
-    Learn(run, run.tasks[number], run.outcomes[number]);
-    if (!run.outcomes[number].error) {
+    const RuleOutcome& outcome = run.outcomes[number];
+    if (outcome.unpairs && !outcome.has_trigger && run.tasks[number].request.empty())
+      NoteLostTrigger(*item.rule, run.uid);
+    Learn(run, run.tasks[number], outcome);
+    // What it contests may have lost its trigger during the run.
+    if (!outcome.contested.empty() && run.tasks[number].lost_triggers != item.rule->lost_triggers)
+      Add(run.uid, run.trigger, {item.rule, kResync});
+    if (!outcome.error) {
       OnSuccess(run, number, item, work);
+    } else if (outcome.is_pointless) {
+      env_.log.Write(telemetry::Level::kWarning,
+                     "a failed trigger is discarded, because its object is gone",
+                     {{"subject", SubjectOf(item.rule->id, run.trigger, run.uid)}});
+      Release(item);
     } else if (OnFailure(run, number, item, work)) {
       retries = true;
       Merge(work.waiting, std::move(item));
@@ -337,7 +380,11 @@ void TriggerQueue::Learn(const Run& run, const RuleTask& task, const RuleOutcome
   const Owner owner{rule.id, run.uid};
   if (outcome.has_written) ++writes_[run.uid];
   if (!rule.synchronizes) return;
-  if (outcome.has_trigger) parts_.generated.Pair(owner, task.downstreams);
+  if (outcome.unpairs) {
+    parts_.generated.Unpair(owner);
+  } else if (outcome.has_trigger) {
+    parts_.generated.Pair(owner, task.downstreams);
+  }
   parts_.generated.Learn(owner, outcome);
   for (const ObjectRef& source : outcome.sources)
     parts_.generated.Depend(owner, source, run.source_clock);

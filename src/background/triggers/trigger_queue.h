@@ -31,7 +31,7 @@ struct ActiveRule {
   const TriggerRule* rule = nullptr;  // of the environment's view; null: it is gone
   Moment since;
   std::map<std::string, ResourcePtr> resources;  // of its triggers, by path
-  std::shared_ptr<const std::set<std::string>> lost_triggers;
+  mutable std::shared_ptr<const std::set<std::string>> lost_triggers;
   // One trigger of the current sweep has done what all others would do.
   mutable bool is_sweep_done = false;
 };

@@ -38,9 +38,12 @@ void TriggerWatches::Want(const std::map<std::string, ResourcePtr>& resources) {
 
 Trigger TriggerOf(const ApiResource& resource, const doc::Value& object) {
   base::Arena arena;
-  return {std::string(MetadataField(object, "uid")), HashOf(resource.Updatable(object, arena)),
-          CreationOf(object), LastWriteOf(object),
-          LabelsOf(object).Find(kPolicyNameLabel) != nullptr};
+  return {std::string(MetadataField(object, "uid")),
+          HashOf(resource.Updatable(object, arena)),
+          CreationOf(object),
+          LastWriteOf(object),
+          LabelsOf(object).Find(kPolicyNameLabel) != nullptr,
+          IsTerminating(object)};
 }
 
 void TriggerWatches::OnEvent(Watched& watched, const Informer::Key& key, const Trigger* before,
@@ -52,6 +55,8 @@ void TriggerWatches::OnEvent(Watched& watched, const Informer::Key& key, const T
     changed_({Change::Type::kDeleted, ref, *before});
   }
   if (after == nullptr) return;
+  if (is_same && after->is_terminating && !before->is_terminating && env_.view->kyverno_compat)
+    changed_({Change::Type::kDeleted, ref, *after});
   watched.by_uid.emplace(after->uid, key);
   // Clients can write any time into managedFields.
   watched.latest = {

@@ -26,6 +26,7 @@ struct Trigger {
   LastWrite written;
   // Whether the controllers created it. Before the watch began, only its labels can tell.
   mutable bool is_own = false;
+  bool is_terminating = false;
 };
 
 Trigger TriggerOf(const ApiResource& resource, const doc::Value& object);

@@ -98,7 +98,7 @@ base::Result<std::vector<RequestedWork>> WorkOfRequest(ClusterClient& client,
   Fate fate = Fate::kStored;
   if (request.operation == Operation::kCreate && request.sub_resource.empty() && lacks_uid) {
     if (stored.is_null()) fate = Fate::kUndecided;
-  } else if (needs_request || request.operation == Operation::kCreate) {
+  } else if (needs_request || request.operation != Operation::kUpdate) {
     PC_ASSIGN(fate, FateOf(client, view, request, admitted, ref, stored));
   }
   const Disposal disposal = DisposalOf(fate, admitted, NowSeconds());

@@ -3,7 +3,8 @@
 import itertools
 import time
 
-from background.common import GRACE, LABEL, account, backlog, becomes, data_of, generates, generating, restore, settle, start, stop, stored, uid_of, writes
+from background.common import (GRACE, LABEL, TRIGGER_NAME, account, backlog, becomes, data_of, generates, generating, restore, settle, start, stop, stored,
+                               uid_of, writes)
 from safety.installation import eventually
 from safety.objects import CEL, thing
 from stage import check
@@ -291,3 +292,64 @@ def test_edited_rule_waits(site, ns):
     site.patch(policy, policy)
     becomes("undoing the edit ends it", lambda: backlog(site, "deleting"), [])
     check("an update of the trigger has not cut it short", not deletions(replica), deletions(replica))
+
+
+def test_what_kyverno_keeps_is_kept(site, ns):
+    replica = start(site, "--exception-namespace=*")
+    selected = {"selector": {"matchLabels": {"on": "yes"}}}
+    namespaced = generating("namespaced", ns, "{'v': '1'}") | {"kind": "NamespacedGeneratingPolicy"}
+    namespaced["metadata"]["namespace"] = ns
+    namespaced["spec"]["generate"][0]["expression"] = namespaced["spec"]["generate"][0]["expression"].replace(f"Apply('{ns}', ", "Apply(")
+    namespaced["spec"]["matchConstraints"]["objectSelector"] = selected["selector"]
+    site.enact(generates("plain", ns, V1, selected), generates("excepted", ns, V1, selected), namespaced,
+               generates("creates", ns, V1, selected | {"operations": ["CREATE"]}),
+               generates("updates", ns, V1, selected | {"operations": ["CREATE", "UPDATE"]}))
+    rules = ("creates", "excepted", "namespaced", "plain", "updates")
+
+    def left(trigger):
+        return [name for name in rules if data_of(site, f"{name}-{trigger}", ns)]
+
+    site.put(account("deleted", ns, on="yes"), account("changed", ns, on="yes"))
+    becomes("all generate", lambda: left("deleted") + left("changed"), [*rules, *rules])
+    loaded = replica.generation()
+    site.put(thing("PolicyException", "later", ns, "kyverno.io/v2", spec={"exceptions": [{"policyName": "excepted", "ruleNames": ["r"]}],
+                                                                          "match": {"any": [{"resources": {"kinds": ["ServiceAccount"], "names": ["deleted"]}}]}}))
+    assert eventually(lambda: replica.generation() > loaded)
+    settle(replica, quiet=1.5)
+    site.remove(account("deleted", ns))
+    site.patch(account("changed", ns), account("changed", ns, on="no"))
+    kept = ["creates", "excepted", "namespaced", "updates"]
+    becomes("what outlives its trigger is listed", lambda: backlog(site, "unclaimed"), [f"ConfigMap {ns}/{name}-deleted" for name in kept])
+    becomes("rules that match the requests delete", lambda: [left("deleted"), left("changed")], [kept, ["creates", "namespaced"]])
+    stop(replica)
+    replica.start()
+    settle(replica, quiet=2.5)
+    check("the next leader keeps the others too", [left("deleted"), left("changed")] == [kept, ["creates", "namespaced"]], deletions(replica))
+    site.put(account("deleted", ns, on="yes"))
+    becomes("a new trigger takes them over", lambda: backlog(site, "unclaimed"), [f"ConfigMap {ns}/excepted-deleted"])
+
+
+def test_a_kept_object_passes_to_another_trigger(site, ns):
+    replica = start(site)
+    site.enact(generates("p", ns, {"of": TRIGGER_NAME}, {"operations": ["CREATE"]}, name="shared"))
+    for name in ("first", "second"):
+        site.put(account(name, ns))
+        becomes("the newest trigger has it", lambda: data_of(site, "shared", ns), {"of": name})
+    settle(replica)
+    site.remove(account("second", ns))
+    becomes("it follows the trigger that is left", lambda: data_of(site, "shared", ns), {"of": "first"})
+    check("and was never deleted", not deletions(replica), deletions(replica))
+
+
+def test_a_terminating_trigger(site, ns):
+    for name, flags in (("own", []), ("compat", ["--kyverno-compat"])):
+        replica, policy, trigger = start(site, *flags), generates(name, ns, V1, {"names": [name]}, name=name), account(name, ns)
+        site.enact(policy)
+        site.put(trigger | {"metadata": trigger["metadata"] | {"finalizers": ["example.com/held"]}})
+        becomes("it generates", lambda name=name: data_of(site, name, ns), V1)
+        site.remove(trigger)
+        settle(replica)
+        becomes(f"{name}: while a finalizer holds the trigger", lambda name=name: data_of(site, name, ns), None if flags else V1)
+        site.patch(trigger, {"metadata": {"finalizers": None}})
+        becomes(f"{name}: afterwards", lambda name=name: data_of(site, name, ns), None)
+        stop(replica)

@@ -260,3 +260,14 @@ def test_journal_of_the_first_format(site, ns):
     assert uid_of(site, thing("ConfigMap", "cel-handled", ns))
     site.remove(account("handled", ns))
     becomes("an older downstream goes with its trigger", lambda: data_of(site, "cel-handled", ns), None)
+
+
+def test_a_failed_request_ends_with_its_object(site, ns):
+    replica = start(site)
+    site.enact(generates("p", ns, {"by": "{{request.userInfo.username}}"}, synchronize=False))
+    replica.proxy.fail("configmaps", 403)
+    site.put(account("stays", ns), account("goes", ns))
+    assert eventually(lambda: len(backlog(site, "failed")) == 2, 90), backlog(site, "failed")
+    site.remove(account("goes", ns))
+    becomes("only the other one is still tried", lambda: backlog(site, "failed"), [f"ServiceAccount {ns}/stays"])
+    check("the log names it", any("its object is gone" in line and f"{ns}/goes" in line for line in replica.log().splitlines()), replica.log()[-1000:])
