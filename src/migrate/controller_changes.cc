@@ -1,17 +1,15 @@
 #include "migrate/controller_changes.h"
 
 #include <algorithm>
-#include <array>
 #include <cstddef>
-#include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "background/plan.h"
 #include "background/reports/results.h"
 #include "background/triggers/downstream.h"
 #include "json/json.h"
-#include "migrate/policy_uses.h"
 #include "schema/quantity.h"
 
 namespace portcullis::migrate {
@@ -35,32 +33,11 @@ std::string_view WhyUnsynchronized(const TriggerRule& rule, const Value& object)
   return {};
 }
 
-constexpr std::string_view kNowDeleted =
-    "Portcullis deletes its objects at once when their trigger is deleted. Kyverno can keep them, "
-    "because the rule does not match DELETE. If they must stay, turn synchronize off";
-
-// Whether Kyverno may overlook the deletion of a trigger of this synchronized rule.
-bool KyvernoOverlooksDeletion(const Survey& survey, const TriggerRule& rule) {
-  if (rule.MatchesEvents()) return false;  // neither engine deletes then
-  const Value spec = MapAt(survey.DocumentOf(*rule.policy), "spec");
-  if (rule.name.empty())
-    return !rule.policy->info->ns.empty() || !Mentions(MapAt(spec, "matchConstraints"), "UPDATE");
-  bool overlooks = false;
-  for (const Value& written : doc::Items(spec, "rules")) {
-    if (written.StringAt("name") != rule.name) continue;
-    const std::string_view target = MapAt(written, "generate").StringAt("namespace");
-    const bool is_in_trigger = std::ranges::any_of(
-        std::array{"{{request.object.metadata.name}}", "{{ request.object.metadata.name }}"},
-        [target](std::string_view text) { return target == text; });
-    ForEachMember(MapAt(written, "match"), [&](std::string_view key, const Value& filter) {
-      // What is in a Namespace goes with it anyway.
-      overlooks =
-          overlooks ||
-          (key == "resources" && !doc::Items(filter, "operations").empty() &&
-           !(is_in_trigger && StringsAt(filter, "kinds") == std::vector<std::string>{"Namespace"}));
-    });
-  }
-  return overlooks;
+// At each start and each hour, Kyverno runs synchronized rules again for all their triggers. With
+// generateExisting, a GeneratingPolicy rewrites its objects also if it does not synchronize.
+bool KyvernoRegenerates(const TriggerRule& rule) {
+  return rule.generates && rule.is_volatile &&
+         (rule.synchronizes || (rule.name.empty() && rule.on_existing));
 }
 
 // Whether only the API server's spelling of quantities differs, as between 4000m and 4.
@@ -87,26 +64,49 @@ bool IsSameAsStored(const Value& a, const Value& b, bool is_quantity = false) {
          (is_quantity && read(a, first) && read(b, second) && first == second);
 }
 
-base::Result<void> FindUnsynchronized(const Survey& survey, const background::ApiResource& resource,
-                                      const std::set<std::string>& overlooking,
-                                      Findings& findings) {
+using GeneratedVisitor =
+    std::function<void(const TriggerRule& rule, const Value& object, std::string description)>;
+
+// The generated objects of all loaded rules.
+void ForEachGenerated(const Survey& survey, const GeneratedVisitor& visit,
+                      const std::function<void(const base::Error&)>& unreadable) {
   const std::vector<TriggerRule>& rules = survey.catalog().rules();
-  return survey.client.List(
-      resource, {.label_selector = background::kPolicyNameLabel, .metadata_only = true},
-      [&](const Value& object) {
-        const auto rule = std::ranges::find(
-            rules, background::Owner::Of(object, survey.catalog()).rule, &TriggerRule::id);
-        if (rule == rules.end() || !rule->synchronizes) return true;
-        const background::Subject subject{
-            {}, resource.kind, std::string(MetadataField(object, "namespace")), NameOf(object), {}};
-        if (const std::string_view why = WhyUnsynchronized(*rule, object); !why.empty())
-          findings.Attention("not-synchronized", rule->policy->Describe(), std::string(why),
-                             subject.Describe());
-        if (overlooking.contains(rule->id))
-          findings.Attention("difference", rule->policy->Describe(), std::string(kNowDeleted),
-                             subject.Describe());
-        return true;
-      });
+  for (const background::ResourcePtr& resource : survey.client.resources()->all()) {
+    if (!background::IsSearchedForLabels(*resource)) continue;
+    const base::Result<void> listed = survey.client.List(
+        *resource, {.label_selector = background::kPolicyNameLabel, .metadata_only = true},
+        [&](const Value& object) {
+          const auto rule = std::ranges::find(
+              rules, background::Owner::Of(object, survey.catalog()).rule, &TriggerRule::id);
+          const background::Subject subject{{},
+                                            resource->kind,
+                                            std::string(MetadataField(object, "namespace")),
+                                            NameOf(object),
+                                            {}};
+          if (rule != rules.end()) visit(*rule, object, subject.Describe());
+          return true;
+        });
+    if (!listed.ok()) unreadable(listed.error());
+  }
+}
+
+// `object` is one of the rule's, or empty.
+void NoteRuleDifferences(const TriggerRule& rule, const std::string& object, Findings& findings) {
+  using background::Deletes;
+  if (KyvernoRegenerates(rule))
+    findings.Attention(
+        "rollback-regenerates", rule.policy->Describe(),
+        "it uses random values or the time. Kyverno can overwrite its objects with new values "
+        "whenever its background controller starts, and every hour. Portcullis keeps the values, "
+        "but a rollback starts that controller, so rollback.sh asks first",
+        object);
+  if (rule.synchronizes && !rule.MatchesEvents() &&
+      (rule.with_trigger == Deletes::kSometimes || rule.after_update == Deletes::kSometimes))
+    findings.Attention(
+        "difference", rule.policy->Describe(),
+        "when a trigger is deleted or stops matching, it depends on the request whether Kyverno "
+        "deletes the generated objects. Portcullis keeps them in that case",
+        object);
 }
 
 }  // namespace
@@ -159,25 +159,35 @@ void FindControllerChanges(const Survey& survey, Findings& findings,
   PlanChanges(survey.client, *survey.view, deleters, sink);
 
   const std::vector<TriggerRule>& rules = survey.catalog().rules();
-  if (!writers.generate || std::ranges::none_of(rules, &TriggerRule::synchronizes)) return;
-  std::set<std::string> overlooking;  // rules
-  for (const TriggerRule& rule : rules) {
-    if (rule.synchronizes && KyvernoOverlooksDeletion(survey, rule)) {
-      overlooking.insert(rule.id);
-      findings.Attention("difference", rule.policy->Describe(), std::string(kNowDeleted));
-    }
-    if (rule.synchronizes && rule.is_volatile)
-      findings.Note(
-          "rollback-regenerates", rule.policy->Describe(),
-          "it uses random values or the time. Whenever Kyverno starts, also in a rollback, "
-          "it can give the generated objects new values");
-  }
-  for (const background::ResourcePtr& resource : survey.client.resources()->all()) {
-    if (!background::IsSearchedForLabels(*resource)) continue;
-    if (const auto found = FindUnsynchronized(survey, *resource, overlooking, findings);
-        !found.ok())
-      unreadable(found.error());
-  }
+  const auto is_followed = [](const TriggerRule& rule) {
+    return rule.synchronizes || KyvernoRegenerates(rule);
+  };
+  if (!writers.generate || std::ranges::none_of(rules, is_followed)) return;
+  for (const TriggerRule& rule : rules) NoteRuleDifferences(rule, {}, findings);
+  const auto check = [&](const TriggerRule& rule, const Value& object, std::string description) {
+    NoteRuleDifferences(rule, description, findings);
+    if (const std::string_view why = WhyUnsynchronized(rule, object);
+        rule.synchronizes && !why.empty())
+      findings.Attention("not-synchronized", rule.policy->Describe(), std::string(why),
+                         std::move(description));
+  };
+  ForEachGenerated(survey, check, unreadable);
+}
+
+std::vector<std::string> RollbackObstacles(const Survey& survey) {
+  std::vector<std::string> out;
+  if (std::ranges::none_of(survey.catalog().rules(), KyvernoRegenerates)) return out;
+  ForEachGenerated(
+      survey,
+      [&](const TriggerRule& rule, const Value&, const std::string& description) {
+        if (KyvernoRegenerates(rule))
+          out.push_back("Kyverno can overwrite the random values or times in " + description +
+                        " (" + rule.policy->Describe() + ")");
+      },
+      [&](const base::Error& error) {
+        out.push_back("objects with random values may be missing here: " + error.message);
+      });
+  return out;
 }
 
 }  // namespace portcullis::migrate

@@ -5,6 +5,8 @@
 // they would not keep synchronized. Blocks.
 
 #include <functional>
+#include <string>
+#include <vector>
 
 #include "migrate/findings.h"
 #include "migrate/survey.h"
@@ -15,6 +17,9 @@ namespace portcullis::migrate {
 void FindControllerChanges(const Survey& survey, Findings& findings,
                            const std::function<void(const Value&)>& progress,
                            const std::function<void(const base::Error&)>& unreadable);
+
+// Names each generated object that Kyverno's background controller may overwrite when it starts.
+std::vector<std::string> RollbackObstacles(const Survey& survey);
 
 }  // namespace portcullis::migrate
 

@@ -139,6 +139,13 @@ status || true
 )sh";
 
 constexpr std::string_view kRollbackScript = R"sh(
+# Kyverno draws random values again whenever its background controller starts.
+if [[ ${MIGRATE_ACCEPT_NEW_VALUES:-} != yes ]]; then
+  status --before roll-back ||
+    fail "nothing was changed. To keep the values of these objects, turn synchronize off in their rules, and generateExisting in" \
+      "GeneratingPolicies. Or save the objects, and set MIGRATE_ACCEPT_NEW_VALUES=yes, which skips this check"
+fi
+
 # Kyverno's admission controller generates native policies, so Portcullis stops that first. A failure must not hold up the rollback.
 if [[ $has_native_policies == yes ]] && has_controllers; then
   helm upgrade portcullis "$chart" --namespace "$namespace" --reuse-values --set controllers.nativePolicies.enabled=false &&

@@ -13,6 +13,14 @@ using Reasons = std::vector<std::string>;
 
 constexpr std::string_view kAdmissionGroup = "admissionregistration.k8s.io";
 
+// Such an UpdateRequest lists the objects before it has run.
+bool DeletesWithRule(const Value& request) {
+  return !doc::Items(MapAt(request, "status"), "generatedResources").empty() &&
+         std::ranges::any_of(
+             doc::Items(MapAt(request, "spec"), "ruleContext"),
+             [](const Value& entry) { return background::FlagAt(entry, {"deleteDownstream"}); });
+}
+
 class StatusReader {
  public:
   StatusReader(background::ClusterClient& client, const Installation& found)
@@ -153,12 +161,17 @@ class StatusReader {
   // Those whose policy is gone can never run, so they do not count.
   base::Result<void> CountPendingRequests() {
     std::multiset<std::string> policies;  // as NAME or NAMESPACE/NAME
-    PC_TRY(ListAll(client_, "kyverno.io", "updaterequests", {.ns = kyverno_.ns},
-                   [&](const Value& request) {
-                     const std::string_view state = MapAt(request, "status").StringAt("state");
-                     if (state != "Completed" && state != "Skip")
-                       policies.emplace(MapAt(request, "spec").StringAt("policy"));
-                   }));
+    const Deployment& background = *kyverno_[Component::kBackground];
+    const bool is_working = background.replicas() != 0 && background.IsAvailable();
+    PC_TRY(ListAll(
+        client_, "kyverno.io", "updaterequests", {.ns = kyverno_.ns}, [&](const Value& request) {
+          const std::string_view state = MapAt(request, "status").StringAt("state");
+          if (state == "Completed" || state == "Skip") return;
+          policies.emplace(MapAt(request, "spec").StringAt("policy"));
+          if (is_working && DeletesWithRule(request))
+            out_.kyverno_may_stop.push_back(
+                "Kyverno is still deleting the objects of a removed rule: " + Describe(request));
+        }));
     if (policies.empty()) return {};
     const auto count = [&](const Value& policy) {
       const std::string ns(MetadataField(policy, "namespace"));
@@ -191,7 +204,8 @@ Reasons Engines(bool kyverno, bool portcullis) {
 
 std::string_view ScriptOf(Step step) {
   constexpr std::string_view kScripts[] = {
-      "observe.sh", "cut-over.sh", "cut-over.sh", "cut-over.sh", "uninstall.sh", "rollback.sh", ""};
+      "observe.sh",   "cut-over.sh", "cut-over.sh", "cut-over.sh",
+      "uninstall.sh", "rollback.sh", "rollback.sh", ""};
   return kScripts[static_cast<std::size_t>(step)];
 }
 
@@ -235,6 +249,7 @@ Reasons Status::Obstacles(Step step) const {
   };
   switch (step) {
     case Step::kNone:
+    case Step::kRollBack:
       return {};
     case Step::kObserve:
       return kyverno_enforces;
@@ -253,6 +268,7 @@ Reasons Status::Obstacles(Step step) const {
       add(kyverno_is_stopped);
       [[fallthrough]];
     case Step::kStopKyverno:
+      add(kyverno_may_stop);
       add(portcullis_enforces);
       add(portcullis_is_ready);
       if (has_portcullis && !observes && (!has_controllers || !has_leader))

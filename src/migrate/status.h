@@ -23,13 +23,13 @@ enum class Step : std::uint8_t {
   kStartControllers,
   kUninstall,
   kStartKyvernoControllers,
+  kRollBack,  // start Kyverno again; see RollbackObstacles
   kNone,
 };
-inline constexpr std::array<std::string_view, 7> kStepNames = {
-    "observe",      "enforce",
-    "stop-kyverno", "start-controllers",
-    "uninstall",    "start-kyverno-controllers",
-    "none"};
+inline constexpr std::array<std::string_view, 8> kStepNames = {
+    "observe",           "enforce",   "stop-kyverno",
+    "start-controllers", "uninstall", "start-kyverno-controllers",
+    "roll-back",         "none"};
 // The generated script that takes the step.
 std::string_view ScriptOf(Step step);
 
@@ -42,6 +42,8 @@ struct Status {
   bool kyverno_lacks_controllers = false;  // a cut-over has stopped one
   bool kyverno_has_dead_webhooks = false;
   std::size_t pending_requests = 0;
+  // It is deleting the objects of a removed rule, which Portcullis does not know.
+  std::vector<std::string> kyverno_may_stop;
 
   bool has_portcullis = false;
   bool observes = false;

@@ -71,7 +71,7 @@ void AddMigrateStatus(CLI::App& migrate, Parsed& parsed) {
                   "check this step instead of the next one; enforce, stop-kyverno and "
                   "start-controllers are the parts of cut-over.sh")
       ->check(CLI::IsMember({"observe", "enforce", "stop-kyverno", "start-controllers", "uninstall",
-                             "start-kyverno-controllers"}));
+                             "roll-back", "start-kyverno-controllers"}));
   app->add_option("--plan", args.migrate.directory,
                   "before enforce, also check my-values.yaml in the directory of this plan")
       ->type_name("DIR");

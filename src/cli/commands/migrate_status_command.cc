@@ -13,6 +13,7 @@
 #include "cli/commands/commands.h"
 #include "cli/scan/migration_site.h"
 #include "go/time.h"
+#include "migrate/controller_changes.h"
 #include "migrate/own_values.h"
 #include "migrate/status.h"
 #include "migrate/values.h"
@@ -124,6 +125,13 @@ int RunMigrateStatus(const Args& args) {
       return kExitInput;
     }
     verdict->obstacles.insert(verdict->obstacles.end(), replaced->begin(), replaced->end());
+  }
+  if (verdict->step == migrate::Step::kRollBack && found.kyverno[migrate::Component::kAdmission] &&
+      found.kyverno.Uses(migrate::Component::kBackground) &&
+      found.kyverno[migrate::Component::kBackground]->replicas() == 0) {
+    const migrate::Survey* survey = site.Survey(found);
+    if (survey == nullptr) return kExitInput;
+    verdict->obstacles = migrate::RollbackObstacles(*survey);
   }
   PrintMigrationStatus(args, *verdict);
   const bool has_problems = args.migrate.step.empty() && !verdict->status.Problems().empty();
