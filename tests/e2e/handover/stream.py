@@ -13,6 +13,7 @@ from handover.material import SOURCE, Generated, secret_value
 
 MAPS, ACCOUNTS = (f"/api/v1/namespaces/stream/{resource}" for resource in ("configmaps", "serviceaccounts"))
 BAD = {"bad": "yes"}
+SLOW_TEAM = "team-slow"
 KEPT_TEAMS = 6  # every second older one is deleted
 WATCHED = ("/api/v1/configmaps", "/api/v1/secrets", "/apis/rbac.authorization.k8s.io/v1/rolebindings", "/apis/networking.k8s.io/v1/networkpolicies")
 
@@ -89,6 +90,18 @@ class Stream(threading.Thread):
             self.send("DELETE", f"/api/v1/namespaces/{self.deleted[-1]}")
         if self.rounds % 48 == 22 and self.send("PATCH", path_of("/api/v1/configmaps", SOURCE), {"data": {"level": str(self.level + 1)}}):
             self.level += 1
+
+    def create_slow_team(self) -> None:
+        held = thing("Namespace", SLOW_TEAM)
+        held["metadata"]["finalizers"] = ["example.com/held"]
+        self.send("POST", "/api/v1/namespaces", held)
+        self.cluster.require("its inventory", lambda: f"/api/v1/namespaces/inventory/configmaps/{SLOW_TEAM}" in self.objects)
+
+    def delete_slow_team(self) -> None:
+        """It stays terminating, so the engine that comes next sees neither the request nor its end."""
+        with self.in_round:
+            self.deleted.append(SLOW_TEAM)
+            self.send("DELETE", f"/api/v1/namespaces/{SLOW_TEAM}")
 
     def run(self) -> None:
         while self.running.wait():
