@@ -183,7 +183,7 @@ class ApplyRun {
     registry_.Finish(sink_);
     ReportNothing(std::move(reason));
     TellLeftOut();
-    fails_as_unchecked_ = FailsAsUnchecked(args_, session_.record(), sink_);
+    fails_as_unchecked_ = FailsAsUnchecked(args_, session_.record(), EvaluatedNothing(), sink_);
     sink_.Finish();
     writer_->Finish(summary_);
     outputs_.Commit();
@@ -524,12 +524,15 @@ class ApplyRun {
     }
   }
 
+  bool EvaluatedNothing() {
+    return (OnlyValidates() ? !validation_.checked_any() : uses_.empty()) && !IsPartial();
+  }
+
   int Status() {
     RunOutcome outcome;
     outcome.input_errors = sink_.errors() + session_.record().Count(project::InputState::kError);
     outcome.failures = summary_.fail + summary_.error;
-    outcome.nothing_evaluated =
-        (OnlyValidates() ? !validation_.checked_any() : uses_.empty()) && !IsPartial();
+    outcome.nothing_evaluated = EvaluatedNothing();
     outcome.warnings = sink_.warnings();
     outcome.warned = summary_.warn;
     outcome.passed = summary_.pass;

@@ -57,7 +57,13 @@ std::string JoinedLine(std::string_view text) {
       out += ' ';
     }
   }
-  return report::Shortened(out, kMostColumns);
+  std::string shown = report::Shortened(out, kMostColumns);
+  // A long word, such as a path, is cut rather than lost.
+  constexpr std::size_t kLongestWord = 20;
+  const std::size_t blank = shown.rfind(' ');
+  if (shown != out && blank != std::string::npos && shown.size() - blank <= kLongestWord)
+    shown.replace(blank + 1, std::string::npos, "...");
+  return shown;
 }
 
 std::string More(std::size_t count, const char* one, const char* many) {

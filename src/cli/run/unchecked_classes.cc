@@ -21,7 +21,8 @@ bool CountsWhenStrict(Gap gap, ValidateMode mode) {
 
 }  // namespace
 
-bool FailsAsUnchecked(const Args& args, const project::InputRecord& record, DiagnosticSink& sink) {
+bool FailsAsUnchecked(const Args& args, const project::InputRecord& record, bool is_empty,
+                      DiagnosticSink& sink) {
   std::vector<std::string_view> fatal;
   bool is_named = false;
   for (std::size_t i = 0; i < project::kGapNames.size(); ++i) {
@@ -34,11 +35,11 @@ bool FailsAsUnchecked(const Args& args, const project::InputRecord& record, Diag
   }
   if (fatal.empty()) return false;
   const std::string names = base::Join(fatal, ",");
-  sink.Advice(
-      {base::ErrorCode::kUnsupported,
-       is_named
-           ? "the run fails on input that was not checked: " + names
-           : "--strict fails on input that was not checked; to allow it, add --accept " + names});
+  sink.Advice({base::ErrorCode::kUnsupported,
+               is_named
+                   ? "the run fails on input that was not checked: " + names
+                   : "--strict fails on input that was not checked; to allow it, add --accept " +
+                         names + (is_empty && !args.allow_empty ? " --allow-empty" : "")});
   return true;
 }
 

@@ -9,8 +9,9 @@
 
 namespace portcullis::cli {
 
-// If it does, this also names the classes on the sink.
-bool FailsAsUnchecked(const Args& args, const project::InputRecord& record, DiagnosticSink& sink);
+// If it does, this also names the classes on the sink. `is_empty`: nothing was evaluated.
+bool FailsAsUnchecked(const Args& args, const project::InputRecord& record, bool is_empty,
+                      DiagnosticSink& sink);
 
 }  // namespace portcullis::cli
 
