@@ -13,10 +13,11 @@
 #include <utility>
 #include <vector>
 
-#include "base/join.h"
 #include "doc/edit.h"
 #include "input/files.h"
+#include "input/source_names.h"
 #include "project/file_kind.h"
+#include "project/render.h"
 #include "project/search.h"
 #include "yaml/yaml.h"
 
@@ -128,9 +129,11 @@ bool LiesInChart(const std::string& file) {
   return false;
 }
 
+}  // namespace
+
 // A file is for the chart if the chart reads all its keys, or one if it is named as values.
-std::vector<std::string> UnusedValuesOf(const std::string& chart, ValuesFiles files,
-                                        std::span<const std::string> used) {
+std::vector<std::string> ValuesFilesOf(const std::string& chart, ValuesFiles loose,
+                                       const std::function<bool(const std::string&)>& counts) {
   const std::string root = AbsolutePath(chart);
   const std::string parent = fs::path(root).parent_path().string();
   std::string templates;
@@ -139,14 +142,13 @@ std::vector<std::string> UnusedValuesOf(const std::string& chart, ValuesFiles fi
       templates += input::ReadWhole({.path = root + "/" + file}).value_or("");
     } else if (!file.starts_with("charts/") && !file.starts_with("crds/") &&
                !file.starts_with('.') && file != "values.yaml") {
-      AddValuesFile(root + "/" + file, files);
+      AddValuesFile(root + "/" + file, loose);
     }
   }
   for (const std::string& file : ChartFilesIn(parent, "", /*recurses=*/false)) {
     if (file.find("values") != std::string::npos && !LiesInChart(parent + "/" + file))
-      AddValuesFile(parent + "/" + file, files);
+      AddValuesFile(parent + "/" + file, loose);
   }
-  for (const std::string& file : used) files.erase(AbsolutePath(file));
   const std::vector<std::string> defaults =
       OuterKeys(input::ReadWhole({.path = root + "/values.yaml"}).value_or(""));
   const auto is_read = [&](const std::string& key) {
@@ -154,17 +156,25 @@ std::vector<std::string> UnusedValuesOf(const std::string& chart, ValuesFiles fi
            templates.find(".Values." + key) != std::string::npos;
   };
   std::vector<std::string> unused;
-  for (const auto& [path, keys] : files) {
+  for (const auto& [path, keys] : loose) {
     std::string shown = fs::path(path).lexically_relative(root).string();
     const bool is_named = shown.find("values") != std::string::npos;
-    if (is_named ? !shown.starts_with("..") || std::ranges::any_of(keys, is_read)
-                 : std::ranges::all_of(keys, is_read))
-      unused.push_back(std::move(shown));
+    const bool fits = is_named ? !shown.starts_with("..") || std::ranges::any_of(keys, is_read)
+                               : std::ranges::all_of(keys, is_read);
+    if (fits && counts(path)) unused.push_back(std::move(shown));
   }
   return unused;
 }
 
-}  // namespace
+RenderedSources SourcesAmong(std::span<const input::InputFile> files) {
+  RenderedSources sources;
+  for (const input::InputFile& file : files) {
+    if (IsRendered(file.path))
+      sources.emplace(AbsolutePath(std::string(input::RenderedSource(file.path))),
+                      file.text.value_or(""));
+  }
+  return sources;
+}
 
 ValuesFiles LooseValuesFiles(std::span<const input::InputFile> files) {
   ValuesFiles found;
@@ -175,17 +185,11 @@ ValuesFiles LooseValuesFiles(std::span<const input::InputFile> files) {
   return found;
 }
 
-std::string UnusedPartsOf(const std::string& chart, const RenderedSources& rendered,
-                          const ValuesFiles& loose, std::span<const std::string> used) {
-  constexpr std::size_t kMostNames = 3;
+std::vector<std::string> IdleTemplatesOf(const std::string& chart,
+                                         const RenderedSources& rendered) {
   std::vector<std::string> templates;
   FindIdleTemplates(chart, chart, "", rendered, templates);
-  const std::vector<std::string> values = UnusedValuesOf(chart, loose, used);
-  std::vector<std::string> phrases;
-  if (!templates.empty())
-    phrases.push_back("no object from " + base::JoinSome(templates, kMostNames));
-  if (!values.empty()) phrases.push_back("not used: " + base::JoinSome(values, kMostNames));
-  return base::Join(phrases, "; ");
+  return templates;
 }
 
 }  // namespace portcullis::project

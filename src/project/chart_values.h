@@ -3,6 +3,7 @@
 
 // What of a chart a run has not seen, because it rendered the chart with only one set of values.
 
+#include <functional>
 #include <map>
 #include <span>
 #include <string>
@@ -15,17 +16,20 @@ namespace portcullis::project {
 
 // Rendered texts by the absolute path of their template, chart or kustomization.
 using RenderedSources = std::map<std::string, std::string_view>;
+RenderedSources SourcesAmong(std::span<const input::InputFile> files);
 
 // The outermost keys of YAML files that hold no object, by absolute path.
 using ValuesFiles = std::map<std::string, std::vector<std::string>>;
 // Those among `files` that belong to no chart.
 ValuesFiles LooseValuesFiles(std::span<const input::InputFile> files);
 
-// A phrase about the templates of `chart` and its subcharts that did not give all their objects,
-// and about files that seem to hold values for it and are not among `used`. Those are looked for in
-// the chart, beside it and in `loose`. Empty if there are neither.
-std::string UnusedPartsOf(const std::string& chart, const RenderedSources& rendered,
-                          const ValuesFiles& loose, std::span<const std::string> used);
+// The templates of `chart` and its subcharts that did not give all their objects.
+std::vector<std::string> IdleTemplatesOf(const std::string& chart, const RenderedSources& rendered);
+
+// The files that seem to hold values for `chart`, relative to it. They are looked for in the chart,
+// beside it and in `loose`. `counts` is asked with the absolute path of each.
+std::vector<std::string> ValuesFilesOf(const std::string& chart, ValuesFiles loose,
+                                       const std::function<bool(const std::string&)>& counts);
 
 }  // namespace portcullis::project
 

@@ -11,6 +11,10 @@ namespace portcullis::project {
 namespace {
 
 constexpr std::string_view kBlanks = " \t\r";
+constexpr const char* kNotAMapping = "not a mapping";
+constexpr const char* kNotAnObject = "neither apiVersion nor kind";
+constexpr const char* kNotRendered = "template that was not rendered";
+constexpr const char* kNotText = "binary file";
 
 bool IsKeyCharacter(char c) {
   return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || base::IsDigit(c) || c == '_' ||
@@ -198,10 +202,15 @@ std::string Describe(std::string_view path, std::span<const std::string> keys) {
       return std::string(file.description);
     }
   }
-  return keys.empty() ? "not a mapping" : "neither apiVersion nor kind";
+  return keys.empty() ? kNotAMapping : kNotAnObject;
 }
 
 }  // namespace
+
+bool IsVagueDescription(std::string_view description) {
+  return description == kNotAMapping || description == kNotAnObject ||
+         description == kNotRendered || description == kNotText;
+}
 
 std::vector<std::string> OuterKeys(std::string_view text) {
   std::vector<std::string> keys;
@@ -275,12 +284,12 @@ bool HasTemplateActions(std::string_view text) {
 
 FileKind KindOfFile(std::string_view path, std::string_view text, bool is_broken) {
   using Role = FileKind::Role;
-  if (text.find('\0') != std::string_view::npos) return {Role::kOther, "binary file"};
+  if (text.find('\0') != std::string_view::npos) return {Role::kOther, kNotText};
   if (HoldsNothing(text)) return {Role::kOther, "only comments"};
   const std::vector<std::string> keys = OuterKeys(text);
   const bool is_manifest = HasObjectMembers(keys, is_broken);
   if (HasTemplateActions(text)) {
-    return {is_manifest ? Role::kTemplate : Role::kOther, "template that was not rendered"};
+    return {is_manifest ? Role::kTemplate : Role::kOther, kNotRendered};
   }
   if (is_manifest && std::ranges::count(keys, "apiVersion") == 0 && IsIndexOfWords(text))
     return {Role::kOther, "index of words"};

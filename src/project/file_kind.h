@@ -27,6 +27,9 @@ struct FileKind {
 // be missing (`is_broken`): one that an object has is enough.
 FileKind KindOfFile(std::string_view path, std::string_view text, bool is_broken = false);
 
+// Whether a description says only what a file is not.
+bool IsVagueDescription(std::string_view description);
+
 // The keys of the outermost maps: of all documents, and of the items when the text is a list.
 std::vector<std::string> OuterKeys(std::string_view text);
 

@@ -432,12 +432,6 @@ base::ErrorList FoundFiles::Notes(bool lists) const {
   constexpr std::string_view kNextLine = "\n    ";
   const std::string more = lists ? "" : " (-v lists them)";
   base::ErrorList notes;
-  if (!skipped_.empty()) {
-    const auto line = [](const auto& file) { return file.first + ": " + file.second; };
-    notes.push_back(Note(
-        "skipped " + Count(skipped_.size(), "non-Kubernetes file", "non-Kubernetes files") + more,
-        lists ? base::Join(skipped_, kNextLine, line) : ""));
-  }
   if (!templates_.empty()) {
     notes.push_back(Note(Count(templates_.size(), "template was", "templates were") +
                              " not rendered, and not checked" + more,
@@ -485,10 +479,18 @@ base::ErrorList FoundFiles::Notes(bool lists) const {
   if (!partly_rendered_.empty()) {
     notes.push_back(
         Note(Count(partly_rendered_.size(), "chart", "charts") +
-                 " without a release may deploy more with other values; run once for each "
+                 " may deploy more with other values; check a chart alone, once for each "
                  "environment, with --helm-values" +
                  more,
              lists ? base::Join(partly_rendered_, kNextLine) : partly_rendered_.front()));
+  }
+  // A file that is known for what it is cannot be a manifest with a mistake.
+  const auto is_unknown = [](const auto& file) { return IsVagueDescription(file.second); };
+  if (lists ? !skipped_.empty() : std::ranges::any_of(skipped_, is_unknown)) {
+    const auto line = [](const auto& file) { return file.first + ": " + file.second; };
+    notes.push_back(Note(
+        "skipped " + Count(skipped_.size(), "non-Kubernetes file", "non-Kubernetes files") + more,
+        lists ? base::Join(skipped_, kNextLine, line) : ""));
   }
   for (base::Error& note : notes) note.hint = ForCommand(std::move(note.hint));
   return notes;

@@ -73,13 +73,15 @@ class FoundFiles {
   void AddUnselectedRelease(const input::Document& release);
   // A kustomization that was built only as part of others that change it.
   void AddChangedBase(const std::string& directory);
-  // A chart without a release. `unused` says what its values left out.
+  // A rendered chart. `unused` says what its values left out.
   void AddPartlyRenderedChart(const std::string& chart, const std::string& unused);
   // Whether a kustomization is built or counted as unchecked, or whether a built one includes the
   // path without changing it. `path` is absolute, as for the next.
   bool IsAccountedFor(const std::string& path) const { return accounted_.contains(path); }
   // Whether a built kustomization includes the path.
   bool IsReplaced(const std::string& path) const { return replaced_.contains(path); }
+  // Whether a kustomization or a test names the absolute path as something other than a manifest.
+  bool IsNamedAsData(const std::string& path) const { return DescriptionOf(path) != nullptr; }
   // Whether the file lies anywhere in the directory of a chart that Sort has seen.
   bool IsInChart(std::string_view path) const;
   // The same for the directory of a fleet.yaml.

@@ -42,10 +42,11 @@ enum class Gap : std::uint8_t {
   kRelease,  // for any other reason
   kBase,
   kChartValues,
+  kRevision,
 };
-inline constexpr std::array<std::string_view, 10> kGapNames = {
-    "missing-schemas", "missing-rules", "encrypted", "variables", "kustomizations",
-    "templates",       "remote-charts", "releases",  "bases",     "chart-values"};
+inline constexpr std::array<std::string_view, 11> kGapNames = {
+    "missing-schemas", "missing-rules", "encrypted", "variables",    "kustomizations", "templates",
+    "remote-charts",   "releases",      "bases",     "chart-values", "revisions"};
 
 class InputRecord {
  public:

@@ -23,6 +23,28 @@ constexpr std::string_view kInertMembers[] = {
     "apiVersion", "kind",           "metadata",    "resources",  "bases",       "crds",
     "openapi",    "configurations", "sortOptions", "validators", "helmGlobals", "generatorOptions"};
 
+// These do nothing while they are empty. Kustomize refuses an unknown member even then.
+constexpr std::string_view kChangingMembers[] = {"namespace",
+                                                 "namePrefix",
+                                                 "nameSuffix",
+                                                 "labels",
+                                                 "commonLabels",
+                                                 "commonAnnotations",
+                                                 "images",
+                                                 "replicas",
+                                                 "patches",
+                                                 "patchesJson6902",
+                                                 "patchesStrategicMerge",
+                                                 "replacements",
+                                                 "vars",
+                                                 "components",
+                                                 "configMapGenerator",
+                                                 "secretGenerator",
+                                                 "generators",
+                                                 "transformers",
+                                                 "helmCharts",
+                                                 "buildMetadata"};
+
 bool IsFile(const fs::path& path) {
   std::error_code error;
   return fs::is_regular_file(path, error);
@@ -100,7 +122,8 @@ void Neighbours::ReadKustomization(const std::string& folder, const Value& root)
   });
   for (const auto& [key, value] : root.as_map()) {
     const bool is_empty = value.is_null() || (value.is_list() && value.size() == 0);
-    if (!is_empty && std::ranges::count(kInertMembers, key.as_string()) == 0)
+    if (std::ranges::count(kInertMembers, key.as_string()) == 0 &&
+        (!is_empty || std::ranges::count(kChangingMembers, key.as_string()) == 0))
       folders_[folder] = true;
   }
 }

@@ -191,8 +191,7 @@ TEST(FoundFilesTest, NeighboursSayWhatAFileIs) {
   for (const base::Error& note : found.Notes(false))
     notes.push_back(note.message + "|" + note.hint);
   const std::string render = " | portcullis apply ... -r -";
-  EXPECT_EQ(notes, (Lines{"skipped 4 non-Kubernetes files (-v lists them)|",
-                          "2 templates were not rendered, and not checked (-v lists them)|use "
+  EXPECT_EQ(notes, (Lines{"2 templates were not rendered, and not checked (-v lists them)|use "
                           "--render, or: helm template " +
                               folder.path() + "/chart" + render,
                           "1 kustomization was not built; the resources were checked as "

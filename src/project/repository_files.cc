@@ -3,6 +3,7 @@
 #include <cstddef>
 #include <cstring>
 #include <filesystem>
+#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -50,6 +51,13 @@ bool InputPaths::Contains(std::string_view path) const {
 bool InputPaths::Overlaps(const std::string& directory) const {
   const auto first = paths_.lower_bound(directory + "/");
   return (first != paths_.end() && first->starts_with(directory + "/")) || Contains(directory);
+}
+
+std::set<std::string> InputPaths::Repositories() const {
+  std::set<std::string> repositories;
+  for (const std::string& path : paths_) repositories.insert(RepositoryOf(path));
+  repositories.erase("");
+  return repositories;
 }
 
 void RepositoryFiles::AddInputs(std::span<const std::string> arguments) {

@@ -30,6 +30,8 @@ class InputPaths {
   bool Contains(std::string_view path) const;
   // The same, or one of them lies below the directory.
   bool Overlaps(const std::string& directory) const;
+  // The git repositories that they lie in.
+  std::set<std::string> Repositories() const;
   const std::set<std::string, std::less<>>& paths() const { return paths_; }
 
  private:

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <map>
 #include <set>
 #include <span>
 #include <string>
@@ -15,13 +16,16 @@
 #include "input/document_stream.h"
 #include "project/chart_values.h"
 #include "project/file_kind.h"
+#include "project/gitops/chart_coverage.h"
 #include "project/gitops/flux_paths.h"
 #include "project/gitops/kustomize_edits.h"
 #include "project/gitops/outside_releases.h"
 #include "project/gitops/overlay.h"
 #include "project/gitops/release_renderer.h"
+#include "project/gitops/release_revisions.h"
 #include "project/gitops/release_sources.h"
 #include "project/gitops/source_coverage.h"
+#include "project/repeated_objects.h"
 
 namespace portcullis::project {
 namespace {
@@ -47,7 +51,6 @@ bool MayRedirectChildren(const input::Document& release, std::span<const Outside
 // Absolute paths.
 std::vector<std::string> EmptySubmodulesOf(const std::string& repository) {
   std::vector<std::string> empty;
-  if (repository.empty()) return empty;
   const std::string text = input::ReadWhole({.path = repository + "/.gitmodules"}).value_or("");
   for (std::string_view rest = text; !rest.empty();) {
     const std::string_view line = rest.substr(0, rest.find('\n'));
@@ -65,12 +68,9 @@ std::vector<std::string> EmptySubmodulesOf(const std::string& repository) {
   return empty;
 }
 
-RenderedSources SourcesAmong(const std::vector<input::InputFile>& files) {
-  RenderedSources sources;
-  for (const input::InputFile& file : files) {
-    if (IsRendered(file.path)) sources.emplace(SourcePath(file.path), file.text.value_or(""));
-  }
-  return sources;
+void AddAsWarnings(base::ErrorList errors, input::Diagnostics& problems) {
+  for (base::Error& error : errors)
+    problems.push_back({input::Severity::kWarning, std::move(error)});
 }
 
 }  // namespace
@@ -88,24 +88,28 @@ std::vector<input::InputFile> RepositoryReader::Expand(std::span<const std::stri
                                                        InputUse use, input::Diagnostics& problems) {
   std::vector<input::InputFile> files = input::ExpandPaths(paths, &problems, &filter_);
   if (use != InputUse::kLookups && (options_.gitops || options_.render)) index_.AddArguments(paths);
-  if (options_.gitops && use == InputUse::kResources) ReadOutsideKustomizations(paths);
+  InputPaths inputs;
+  if (use == InputUse::kResources && (options_.gitops || options_.render)) inputs.Add(paths);
+  if (options_.gitops) ReadOutsideKustomizations(inputs);
   const std::set<std::string> edited = EditedDirectories(files);
   const FoundFiles::Sorted sorted = found_.Sort(files, use);
   bases_.insert(sorted.bases.begin(), sorted.bases.end());
   ReportMissing(sorted, problems);
   if (options_.render) {
-    Render(sorted, edited, use, files, problems);
+    Render(sorted, edited, use, inputs, files, problems);
   } else if (options_.gitops) {
     index_.AddInputs(files);
   }
   variables_.Invalidate();
   if (options_.gitops && use == InputUse::kResources) {
-    RecordOutsideReleases(paths, index_, found_);
+    RecordOutsideReleases(inputs, index_, found_);
     for (const std::string& directory : found_.Kustomizations())
       repairs_.AddKustomization(directory, found_.IsReplaced(directory));
     RecordHidden(paths, files);
-    RecordEmptySubmodules(paths);
+    RecordEmptySubmodules(inputs);
+    RecordRemoteInstallers(inputs, index_, found_);
     RecordChangedBases(sorted, files);
+    ReportRepeats(inputs, files, problems);
     if (options_.validates) ReportObstacles(problems);
   }
   for (const input::InputFile& file : files) found_.record().Expect(use, file.path);
@@ -117,12 +121,8 @@ std::vector<input::InputFile> RepositoryReader::Expand(std::span<const std::stri
   return files;
 }
 
-void RepositoryReader::ReadOutsideKustomizations(std::span<const std::string> paths) {
-  InputPaths inputs;
-  inputs.Add(paths);
-  std::set<std::string> repositories;
-  for (const std::string& path : inputs.paths()) repositories.insert(RepositoryOf(path));
-  for (const std::string& repository : repositories) {
+void RepositoryReader::ReadOutsideKustomizations(const InputPaths& inputs) {
+  for (const std::string& repository : inputs.Repositories()) {
     for (const input::InputFile& file : index_.files().Outside(repository).all) {
       const std::size_t slash = file.path.rfind('/');
       if (std::ranges::count(kKustomizationNames, std::string_view(file.path).substr(slash + 1)) !=
@@ -182,12 +182,8 @@ void RepositoryReader::RecordHidden(std::span<const std::string> paths,
 }
 
 // A clone leaves submodules empty, but Flux and Argo CD may fetch them.
-void RepositoryReader::RecordEmptySubmodules(std::span<const std::string> paths) {
-  InputPaths inputs;
-  inputs.Add(paths);
-  std::set<std::string> repositories;
-  for (const std::string& path : inputs.paths()) repositories.insert(RepositoryOf(path));
-  for (const std::string& repository : repositories) {
+void RepositoryReader::RecordEmptySubmodules(const InputPaths& inputs) {
+  for (const std::string& repository : inputs.Repositories()) {
     for (const std::string& path : EmptySubmodulesOf(repository)) {
       if (index_.files().IsOmitted(path) ||
           !(inputs.Contains(path) || repairs_.Map().Deploys(path)))
@@ -199,12 +195,44 @@ void RepositoryReader::RecordEmptySubmodules(std::span<const std::string> paths)
   }
 }
 
+// In what this run did not build or render itself.
+void RepositoryReader::ReportRepeats(const InputPaths& inputs,
+                                     const std::vector<input::InputFile>& files,
+                                     input::Diagnostics& problems) {
+  std::vector<std::string> directories = found_.UnbuiltKustomizations();
+  std::erase_if(directories, [&inputs](const std::string& directory) {
+    return std::ranges::none_of(kKustomizationNames, [&](std::string_view name) {
+      return inputs.Contains(directory + "/" + std::string(name));
+    });
+  });
+  for (base::Error& error :
+       RepeatsInKustomizations(directories, index_.neighbours(), index_.files()))
+    problems.push_back({options_.validates ? input::Severity::kError : input::Severity::kWarning,
+                        std::move(error)});
+  std::map<std::string, std::vector<input::InputFile>> charts;  // templates without an action
+  for (const input::InputFile& file : files) {
+    if (file.spool != nullptr) {
+      AddAsWarnings(RepeatsInPipedCharts(file), problems);
+    } else if (file.from_folder && file.path.find("templates/") != std::string::npos) {
+      const std::string path = AbsolutePath(file.path);
+      const std::size_t templates = path.rfind("/templates/");
+      if (index_.IsInChart(path)) charts[path.substr(0, templates)].push_back(file);
+    }
+  }
+  for (auto& [chart, templates] : charts)
+    AddAsWarnings(RepeatsInChart(std::move(templates)), problems);
+}
+
 void RepositoryReader::ReportObstacles(input::Diagnostics& problems) {
   const std::vector<GitOpsIndex::Object> releases = index_.OfKind("Kustomization");
   for (const GitOpsIndex::Object& release : releases) {
     if (!IsRelease(release.document.api_version, release.document.kind)) continue;
     for (base::Error& obstacle : ObstaclesOf(release.document, index_)) {
-      if (index_.files().inputs().Contains(SourcePath(obstacle.span.file)))
+      const auto is_same = [&obstacle](const input::Diagnostic& known) {
+        return known.error.span.ToString() == obstacle.span.ToString();
+      };
+      if (index_.files().inputs().Contains(SourcePath(obstacle.span.file)) &&
+          std::ranges::none_of(problems, is_same))
         problems.push_back({input::Severity::kWarning, std::move(obstacle)});
     }
   }
@@ -221,23 +249,17 @@ void RepositoryReader::RecordChangedBases(const FoundFiles::Sorted& sorted,
   }
 }
 
-void RepositoryReader::RecordPartlyRenderedCharts(const ReleaseRenderer::Output& output) {
-  if (output.charts_without_release.empty()) return;
-  const RenderedSources rendered = SourcesAmong(output.files);
-  const ValuesFiles loose = LooseValuesFiles(output.files);
-  for (const std::string& chart : output.charts_without_release) {
-    const std::string unused = UnusedPartsOf(chart, rendered, loose, options_.helm_values);
-    if (!unused.empty()) found_.AddPartlyRenderedChart(chart, unused);
-  }
-}
-
 void RepositoryReader::Render(const FoundFiles::Sorted& sorted, const std::set<std::string>& edited,
-                              InputUse use, std::vector<input::InputFile>& files,
-                              input::Diagnostics& problems) {
+                              InputUse use, const InputPaths& inputs,
+                              std::vector<input::InputFile>& files, input::Diagnostics& problems) {
   if (files.empty() && sorted.kustomizations.empty() && sorted.charts.empty()) return;
   ReleaseRenderer::Output output =
       ReleaseRenderer(options_, index_, variables_, context_).Run(std::move(files), sorted, edited);
-  if (use == InputUse::kResources) RecordPartlyRenderedCharts(output);
+  if (use == InputUse::kResources) {
+    RecordOtherValues(output, inputs, index_, found_);
+    for (std::vector<input::InputFile>& installation : output.installations)
+      AddAsWarnings(RepeatsInChart(std::move(installation)), problems);
+  }
   files = std::move(output.files);
   for (const std::string& path : output.replaced)
     found_.record().Add(use, path, InputState::kSkipped,
@@ -344,8 +366,14 @@ bool RepositoryReader::NoteUncheckedRelease(const input::Document& document, Inp
   }
   const ReleasePlan plan = PlanRelease(document, index_);
   if (plan.has_remote_chart) found_.record().AddGap(Gap::kRemoteChart);
+  const std::string revision = WhyOtherRevision(document, index_);
+  if (!revision.empty()) found_.record().AddGap(Gap::kRevision);
   if (const std::string reason = WhyUnchecked(document, plan); !reason.empty()) {
     found_.AddUncheckedRelease(document, use, reason);
+    return true;
+  }
+  if (!revision.empty()) {
+    found_.AddUncheckedRelease(document, use, revision, Gap::kRevision);
     return true;
   }
   if (!plan.has_remote_chart) return false;

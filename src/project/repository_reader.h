@@ -64,17 +64,19 @@ class RepositoryReader {
   FoundFiles& found() { return found_; }
 
  private:
-  void ReadOutsideKustomizations(std::span<const std::string> paths);
+  void ReadOutsideKustomizations(const InputPaths& inputs);
   std::set<std::string> EditedDirectories(const std::vector<input::InputFile>& files);
   void Render(const FoundFiles::Sorted& sorted, const std::set<std::string>& edited, InputUse use,
-              std::vector<input::InputFile>& files, input::Diagnostics& problems);
+              const InputPaths& inputs, std::vector<input::InputFile>& files,
+              input::Diagnostics& problems);
   void ReportMissing(const FoundFiles::Sorted& sorted, input::Diagnostics& problems);
   void RecordHidden(std::span<const std::string> paths, const std::vector<input::InputFile>& files);
-  void RecordEmptySubmodules(std::span<const std::string> paths);
+  void RecordEmptySubmodules(const InputPaths& inputs);
+  void ReportRepeats(const InputPaths& inputs, const std::vector<input::InputFile>& files,
+                     input::Diagnostics& problems);
   void ReportObstacles(input::Diagnostics& problems);
   void RecordChangedBases(const FoundFiles::Sorted& sorted,
                           const std::vector<input::InputFile>& files);
-  void RecordPartlyRenderedCharts(const ReleaseRenderer::Output& output);
   std::string WhyUnchecked(const input::Document& release, const ReleasePlan& plan);
 
   SearchOptions options_;

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <cstddef>
 #include <filesystem>
-#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -16,6 +15,7 @@
 #include "input/document_stream.h"
 #include "project/file_kind.h"
 #include "project/gitops/overlay.h"
+#include "project/repeated_objects.h"
 
 namespace portcullis::project {
 namespace {
@@ -92,17 +92,7 @@ class PathReader {
     const input::InputFile file{.path = ShownPath(path)};
     input::DocumentStream stream({file}, {.keep_limit = 0});
     for (input::Document object; stream.Next(&object);) {
-      if (object.name().empty()) continue;
-      const std::string name = std::string(object.kind) + " " + std::string(object.name());
-      const std::string_view ns =
-          object.namespace_name().empty() ? "default" : object.namespace_name();
-      const auto [first, is_new] = places_.try_emplace(
-          std::string(object.api_version) + " " + std::string(ns) + " " + name, object.Locate({}));
-      if (is_new) continue;
-      base::Error error(base::ErrorCode::kInvalid,
-                        name + " is also defined at " + first->second.ToString());
-      error.span = object.Locate({});
-      return error;
+      if (auto repeat = places_.Add(object)) return repeat;
     }
     if (!is_generated || stream.diagnostics().empty() ||
         HoldsNothing(input::ReadWhole(file).value_or("")))
@@ -115,7 +105,7 @@ class PathReader {
 
   GitOpsIndex& index_;
   std::set<std::string> visited_;
-  std::map<std::string, base::SourceSpan> places_;  // by object
+  ObjectPlaces places_;
 };
 
 // The directory of a release; empty if it is not certain that Flux gets all files in it.

@@ -240,11 +240,11 @@ void GitOpsIndex::LoadPatches(const std::string& repository, OutsidePatches& pat
   }
 }
 
-std::vector<OutsideChange> GitOpsIndex::ChangesTo(const input::Document& object) {
+std::vector<OutsideChange> GitOpsIndex::ChangesTo(const input::Document& object, ChangeKind kind) {
   const auto& [path, repository] = PlaceOf(object.input);
   const auto [known, is_new] = patches_.try_emplace(repository, neighbours_);
   if (is_new) LoadPatches(repository, known->second);
-  return known->second.ChangesTo(object, path);
+  return known->second.ChangesTo(object, path, kind);
 }
 
 const GitOpsIndex::Object* GitOpsIndex::Find(std::string_view kind, std::string_view name,
@@ -295,6 +295,11 @@ bool GitOpsIndex::IsRemoteOf(const std::string& repository, std::string_view url
   const std::string owned = go::ToLower(url.substr(url.find_last_of("/:@") + 1)) + name;
   if (!has("/" + owned) && !has(":" + owned)) forks_.insert(owned);
   return true;
+}
+
+const WorkingTree& GitOpsIndex::WorkingTreeOf(const input::Document& object) {
+  const std::string& repository = PlaceOf(object.input).repository;
+  return working_trees_.try_emplace(repository, repository).first->second;
 }
 
 std::string GitOpsIndex::LocalDirectory(const input::Document& from, std::string_view url,

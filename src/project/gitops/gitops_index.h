@@ -21,6 +21,7 @@
 #include "project/neighbours.h"
 #include "project/repository_files.h"
 #include "project/search.h"
+#include "project/working_tree.h"
 
 namespace portcullis::project {
 
@@ -69,7 +70,8 @@ class GitOpsIndex {
   // Whether a file that those were read from could not be parsed completely.
   bool HasErrors(const std::string& file) const { return with_errors_.contains(file); }
   // How kustomizations and releases outside the inputs may change the object.
-  std::vector<OutsideChange> ChangesTo(const input::Document& object);
+  std::vector<OutsideChange> ChangesTo(const input::Document& object,
+                                       ChangeKind kind = ChangeKind::kDeployment);
 
   // Resolves a path relative to the root of the repository at `url`, if that is the repository of
   // `from` (an empty URL is assumed to be). Empty if there is no such directory.
@@ -78,6 +80,8 @@ class GitOpsIndex {
   // The same for a Flux `sourceRef`.
   std::string FluxDirectory(const input::Document& from, const doc::Value& source,
                             std::string_view path);
+  // That of the repository which holds the object.
+  const WorkingTree& WorkingTreeOf(const input::Document& object);
   // Whether any input lies in this absolute directory.
   bool HasInputIn(const std::string& directory);
   // Whether the file at an absolute path is a Helm template.
@@ -117,6 +121,7 @@ class GitOpsIndex {
   std::map<std::string, bool> mentions_gitops_;       // by input
   std::map<std::string, Place, std::less<>> places_;  // by input
   std::map<std::string, std::string> remotes_;        // by repository
+  std::map<std::string, WorkingTree> working_trees_;  // by repository
   std::map<std::string, std::vector<Object>, std::less<>> kinds_;
   std::map<std::string, std::vector<Object>> outside_;  // by repository
   std::map<std::string, OutsidePatches> patches_;       // by repository

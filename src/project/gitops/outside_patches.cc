@@ -51,6 +51,11 @@ bool AffectsDeployment(std::string_view kind, const std::string& pointer) {
   });
 }
 
+bool SetsRevision(const std::string& pointer) {
+  return pointer.ends_with("/targetRevision") || (pointer + "/").starts_with("/spec/ref/") ||
+         pointer == "/spec/sync/ref";
+}
+
 // Whether FluxVariables merges this part of a parent's patch into the child.
 bool IsMergedPostBuild(const PatchFields& patch, const PatchedField& field,
                        const input::Document& child) {
@@ -167,7 +172,8 @@ void OutsidePatches::Add(Overlay overlay) {
   overlay.patches = PatchFieldsOf(overlay.kustomization, overlay.directory, arena_);
   for (PatchFields& patch : overlay.patches) {
     std::erase_if(patch.fields, [&](const PatchedField& field) {
-      return !AffectsDeployment(patch.target.StringAt("kind"), field.pointer);
+      return !AffectsDeployment(patch.target.StringAt("kind"), field.pointer) &&
+             !SetsRevision(field.pointer);
     });
   }
   std::erase_if(overlay.patches, [](const PatchFields& patch) { return patch.fields.empty(); });
@@ -180,14 +186,17 @@ bool OutsidePatches::Includes(Overlay& overlay, const std::string& path) {
 }
 
 std::vector<OutsideChange> OutsidePatches::ChangesTo(const input::Document& object,
-                                                     const std::string& path) {
+                                                     const std::string& path, ChangeKind kind) {
   std::vector<OutsideChange> changes;
   for (Overlay& overlay : overlays_) {
     for (const PatchFields& patch : overlay.patches) {
       // A patch file looks like the object, but holds only a part of it.
       if (patch.file != path && (!patch.MaySelect(object) || !Includes(overlay, path))) continue;
       for (const PatchedField& field : patch.fields) {
-        if (!overlay.is_release || !IsMergedPostBuild(patch, field, object))
+        const bool counts = kind == ChangeKind::kRevision
+                                ? SetsRevision(field.pointer)
+                                : AffectsDeployment(patch.target.StringAt("kind"), field.pointer);
+        if (counts && (!overlay.is_release || !IsMergedPostBuild(patch, field, object)))
           changes.push_back({field, overlay.file, overlay.is_release});
       }
     }

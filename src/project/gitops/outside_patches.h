@@ -4,6 +4,7 @@
 // The patches that a run does not apply, because their kustomization or release is outside the
 // inputs. They tell whether a release, or the data that it reads, deploys as written. One thread.
 
+#include <cstdint>
 #include <optional>
 #include <set>
 #include <span>
@@ -23,6 +24,11 @@ struct OutsideChange {
   bool is_by_release;
 };
 
+enum class ChangeKind : std::uint8_t {
+  kDeployment,  // to what an object deploys or provides
+  kRevision,    // to the revision of a git source
+};
+
 class OutsidePatches {
  public:
   // `neighbours` is borrowed.
@@ -36,8 +42,9 @@ class OutsidePatches {
   bool AddNested(const input::Document& parent, const std::string& directory,
                  std::span<const OutsideChange> changes);
 
-  // The changes to an object in the file at `path` that affect what it deploys or provides.
-  std::vector<OutsideChange> ChangesTo(const input::Document& object, const std::string& path);
+  // The changes to an object in the file at `path`.
+  std::vector<OutsideChange> ChangesTo(const input::Document& object, const std::string& path,
+                                       ChangeKind kind = ChangeKind::kDeployment);
 
  private:
   struct Overlay {

@@ -3,13 +3,13 @@
 #include <algorithm>
 #include <optional>
 #include <set>
-#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
 #include "project/file_kind.h"
+#include "project/gitops/release_revisions.h"
 #include "project/gitops/release_sources.h"
 #include "project/gitops/releases.h"
 #include "project/gitops/source_coverage.h"
@@ -49,6 +49,7 @@ class OutsideSearch {
     for (const Release& release : releases_) {
       const input::Document& document = release.object.document;
       const auto sources = SourcesOf(document, release.changes, release.inherited, index_);
+      RecordRevision(document, sources);
       if (!AnyIn(changed_, sources)) continue;
       if (AnyIn(missed_, sources)) {
         found_.AddUncheckedRelease(document, InputUse::kResources, Reason(release));
@@ -105,6 +106,15 @@ class OutsideSearch {
     });
   }
 
+  // Whatever it deploys from another revision may differ from the resources.
+  void RecordRevision(const input::Document& release, std::vector<ReleaseSource> sources) {
+    const std::string reason = WhyOtherRevision(release, index_);
+    if (reason.empty()) return;
+    for (ReleaseSource& source : sources) source.effects.changes_objects = true;
+    if (AnyIn(missed_, sources))
+      found_.AddUncheckedRelease(release, InputUse::kResources, reason, Gap::kRevision);
+  }
+
   // A patch can give a release variables for the releases that it deploys.
   void PassOnChanges(const Release& parent) {
     if (parent.changes.empty()) return;
@@ -154,10 +164,7 @@ class OutsideSearch {
 
 }  // namespace
 
-void RecordOutsideReleases(std::span<const std::string> paths, GitOpsIndex& index,
-                           FoundFiles& found) {
-  InputPaths resources;
-  resources.Add(paths);
+void RecordOutsideReleases(const InputPaths& resources, GitOpsIndex& index, FoundFiles& found) {
   for (const std::string& repository : RepositoriesOf(resources, index.files())) {
     OutsideSearch search(resources, repository, index, found);
     search.RecordReleases();

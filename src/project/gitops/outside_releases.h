@@ -4,18 +4,14 @@
 // Finds the Flux and Argo CD objects in the rest of the git repository that deploy the resources
 // in a form that the run does not check (docs/gitops.md, "What a run guarantees"). One thread.
 
-#include <span>
-#include <string>
-
 #include "project/found_files.h"
 #include "project/gitops/gitops_index.h"
 
 namespace portcullis::project {
 
-// Records each such release as unchecked. `paths` are the command-line arguments, whose files
-// `index` and `found` must already have.
-void RecordOutsideReleases(std::span<const std::string> paths, GitOpsIndex& index,
-                           FoundFiles& found);
+// Records each such release as unchecked. `index` and `found` must already have the files of
+// `resources`.
+void RecordOutsideReleases(const InputPaths& resources, GitOpsIndex& index, FoundFiles& found);
 
 }  // namespace portcullis::project
 

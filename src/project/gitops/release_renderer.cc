@@ -225,6 +225,8 @@ ReleaseRenderer::Build& ReleaseRenderer::AddChart(ReleasePlan::Chart chart,
   if (helm.kube_version.empty()) helm.kube_version = "v" + schema::KubernetesName() + ".0";
   Build build{{}, shown, helm.release, chart.ns, true, chart.directory.empty()};
   build.has_other_values = chart.has_other_values;
+  build.values_files = chart.default_values.value_or(std::vector<std::string>());
+  std::ranges::copy(helm.values_files, std::back_inserter(build.values_files));
   build.run = [this, shown, planned = std::move(chart)] {
     ReleasePlan::Chart complete = planned;
     // For a chart without a release, the templates that gave nothing are counted anyway.
@@ -303,8 +305,12 @@ ReleaseRenderer::Output ReleaseRenderer::Assemble(const Round& round) {
     if (!rendering->unchecked.empty())
       output.unchecked.emplace_back(
           Located(build, {base::ErrorCode::kUnsupported, rendering->unchecked}), Gap::kRelease);
-    if (build.is_chart && build.release.empty())
-      output.charts_without_release.push_back(build.source);
+    if (build.is_chart && !build.is_remote) {
+      ChartUse& use = output.local_charts[build.source];
+      use.has_release = !build.release.empty();
+      for (const std::string& file : build.values_files)
+        use.values_files.insert(AbsolutePath(file));
+    }
     if (rendering->texts.empty()) output.empty_charts.push_back(build.source);
     AddTexts(build, rendering->texts, label, output);
     AddTexts(build, rendering->upgraded, label.empty() ? "upgrade" : label + " upgrade", output);
@@ -339,6 +345,7 @@ void ReleaseRenderer::AddFailure(const Build& build, const base::Error& failure,
 
 void ReleaseRenderer::AddTexts(const Build& build, const std::vector<RenderedText>& texts,
                                const std::string& label, Output& output) {
+  if (build.is_chart) output.installations.emplace_back();
   for (const RenderedText& text : texts) {
     if (HoldsNothing(text.text)) continue;
     // The templates of a remote chart are no files here, so findings point to its release.
@@ -351,6 +358,7 @@ void ReleaseRenderer::AddTexts(const Build& build, const std::vector<RenderedTex
     output.files.back().release_namespace = context_.arena.CopyString(build.ns);
     output.files.back().may_repeat_keys = build.is_chart;
     if (build.is_chart) {
+      output.installations.back().push_back(output.files.back());
       variables_.AddHelmOutput(name, build.unknown);
     } else {
       variables_.SetOwners(name, build.owners);

@@ -42,11 +42,17 @@ class ReleaseRenderer {
                   RenderContext& context)
       : options_(options), index_(index), variables_(variables), context_(context) {}
 
+  // How a chart of the repository was rendered.
+  struct ChartUse {
+    bool has_release = false;
+    std::set<std::string> values_files;  // absolute
+  };
   struct Output {
     std::vector<input::InputFile> files;
     std::vector<std::string> replaced;  // sources that are not deployed as written
     std::vector<std::string> empty_charts;
-    std::vector<std::string> charts_without_release;
+    std::map<std::string, ChartUse> local_charts;              // by directory, as shown to the user
+    std::vector<std::vector<input::InputFile>> installations;  // what each run of Helm gave
     base::ErrorList errors;
     std::vector<std::pair<base::Error, Gap>> unchecked;  // charts that may deploy more than `files`
   };
@@ -70,6 +76,7 @@ class ReleaseRenderer {
     std::string declared_in = {};      // the absolute path that holds the release of a path
     std::set<std::string> parts = {};  // that such a build replaces
     bool has_other_values = false;     // see ReleasePlan::Chart
+    std::vector<std::string> values_files = {};
   };
   // What the releases among the current files ask for.
   struct Round {

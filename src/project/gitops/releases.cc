@@ -173,7 +173,11 @@ class ReleasePlanner {
 
   bool RequireInputs(const std::string& directory) {
     if (directory.empty()) return Unchecked("its path is not in this repository");
-    return index_.HasInputIn(directory) || Unchecked("its path is not among the inputs");
+    if (index_.HasInputIn(directory)) return true;
+    return Unchecked(index_.files().inputs().Contains(directory)
+                         ? "no manifest was read from its path, which is empty, hidden or "
+                           "excluded, or holds only patches"
+                         : "its path is not among the inputs");
   }
 
   void AddFluxKustomization() {

@@ -1,6 +1,7 @@
 #include "project/gitops/repairs.h"
 
 #include <algorithm>
+#include <array>
 #include <cstddef>
 #include <set>
 #include <string>
@@ -78,15 +79,24 @@ bool AnyFieldMayRepair(const PatchFields& patch, const InvalidField& invalid,
 }
 
 bool HoldsFluxVariable(const InvalidField& invalid, const input::Document& object) {
-  // The server copies the name of a Namespace to a label.
-  const bool is_copy =
-      object.kind == "Namespace" &&
-      FieldPattern(invalid.path).starts_with("/metadata/labels/kubernetes.io/metadata.name/");
+  // The server copies the name of a Namespace, and that of a Job, to labels.
+  const std::string field = FieldPattern(invalid.path);
+  const bool is_copy = (object.kind == "Namespace" &&
+                        field.starts_with("/metadata/labels/kubernetes.io/metadata.name/")) ||
+                       (object.kind == "Job" && field.find("/labels/") != std::string::npos &&
+                        field.ends_with("/job-name/"));
   const Value* value = doc::Lookup(object.root, invalid.path);
   const std::string_view text = is_copy                                  ? object.name()
                                 : value != nullptr && value->is_string() ? value->as_string()
                                                                          : "";
   return text.find("${") != std::string_view::npos;
+}
+
+// A name like `job.tmpl.yaml`, as for envsubst.
+bool IsNamedAsTemplate(std::string_view path) {
+  const std::string_view name = path.substr(path.rfind('/') + 1);
+  return std::ranges::any_of(std::array{".tmpl.", ".tpl.", ".template.", ".envsubst."},
+                             [name](const char* part) { return name.find(part) != name.npos; });
 }
 
 // `members` are those of a kustomization, such as `namespace`.
@@ -144,6 +154,9 @@ std::string Repairs::FindForUnused(const input::Document& object, const InvalidF
 }
 
 std::string Repairs::Find(const input::Document& object, const InvalidField& field) {
+  if (IsNamedAsTemplate(object.input) && !IsRendered(object.input) &&
+      HoldsFluxVariable(field, object) && !Map().Deploys(SourcePath(object.input)))
+    return "the program that fills in this template";
   if (object.input == "-" || (Map().overlays().empty() && Map().substituter().empty())) return {};
   const std::string path = SourcePath(object.input);
   // What a release or Helm has rendered is final, but a kustomization may be a base.
