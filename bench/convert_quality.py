@@ -99,6 +99,14 @@ def write_manifests(args: argparse.Namespace, policy: pathlib.Path, path: pathli
     return bool(objects)
 
 
+def add_namespaces(path: pathlib.Path) -> None:
+    """In a cluster every object's Namespace exists. Without it, a classic `validate.cel` rule sees an empty one, and a CEL policy has an error."""
+    objects = documents(path.read_text())
+    names = {found["metadata"].get("namespace") or "default" for found in objects} - {found["metadata"]["name"] for found in objects if found["kind"] == "Namespace"}
+    objects += [{"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": name}} for name in sorted(names)]
+    path.write_text("\n---\n".join(map(json.dumps, objects)))
+
+
 def changes(args: argparse.Namespace, work: pathlib.Path) -> bool:
     draw = random.Random(args.seed)
     old, new, objects = (work / name for name in ("old.yaml", "new.yaml", "manifests.yaml"))
@@ -138,7 +146,8 @@ def manifests(args: argparse.Namespace, work: pathlib.Path) -> bool:
         if made.returncode != 0:
             continue
         new.write_text(made.stdout)
-        write_manifests(args, policy, objects, with_results=False)
+        if write_manifests(args, policy, objects, with_results=False):
+            add_namespaces(objects)
         report = json.loads(run(args.portcullis, "apply", policy, "-r", objects, "-o", "json", *STEADY).stdout or "{}")
         acts = report.get("patched") or report.get("generated") or any(row["result"] in ("fail", "warn") for row in report.get("results", []))
         decisions = json.loads(run(args.portcullis, "diff", policy, new, "-r", objects, "-o", "json", *STEADY).stdout or "{}").get("decisions", [])
