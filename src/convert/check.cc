@@ -78,9 +78,13 @@ class KnownDifferences {
     if ((is_guess || example.operation == match::Operation::kDelete) && has_error(after) &&
         !before.objections.empty() && was_denied == is_denied)
       return true;
+    // An update that releases a ReplicaSet and changes its template is mutated.
+    const bool releases = request.kind.kind == "ReplicaSet" && before.effects.empty() &&
+                          !autogen::HasController(example.object) &&
+                          autogen::HasController(example.old_object);
     return has_controllers_ && example.operation == match::Operation::kUpdate && !was_denied &&
-           before.objections.empty() && after.effects.empty() && request.kind.kind != "Pod" &&
-           !autogen::WhySkipped({}, request).empty();
+           before.objections.empty() && (after.effects.empty() || releases) &&
+           request.kind.kind != "Pod" && !autogen::WhySkipped({}, request).empty();
   }
 
  private:
@@ -179,7 +183,9 @@ CheckResult CheckConversion(const LoadedPolicies& original, const LoadedPolicies
   const search::Result result =
       search::FindDifferences({&original.snapshot(), original.documents(), {}},
                               {&converted.snapshot(), converted.documents(), {}}, wanted, arena);
-  CheckResult out{std::nullopt, {}, false, result.objects, WhatIsUnchecked(drafts, result)};
+  CheckResult out;
+  out.objects = result.matched == 0 ? 0 : result.objects;
+  out.unchecked = WhatIsUnchecked(drafts, result);
   if (result.counterexamples.empty()) return out;
   const search::Counterexample& example = result.counterexamples[0];
   out.difference = Describe(example);

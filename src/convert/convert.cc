@@ -20,9 +20,21 @@ namespace {
 
 using doc::Value;
 
+bool LacksNamespace(const input::Document& policy) {
+  return !policy.kind.starts_with("Cluster") && policy.namespace_name().empty();
+}
+
+// A Policy is only valid in the namespace into which it generates.
 std::string NamespaceOf(const input::Document& policy) {
   if (policy.kind.starts_with("Cluster")) return {};
-  return policy.namespace_name().empty() ? "default" : std::string(policy.namespace_name());
+  if (!LacksNamespace(policy)) return std::string(policy.namespace_name());
+  for (const Value& rule : doc::Items(MapAt(policy.root, "spec"), "rules")) {
+    const Value generate = MapAt(rule, "generate");
+    const auto loops = doc::Items(generate, "foreach");
+    const std::string_view ns = (loops.empty() ? generate : loops[0]).StringAt("namespace");
+    if (!ns.empty() && !HasVariables(Value::String(ns))) return std::string(ns);
+  }
+  return "default";
 }
 
 // A rule's name as a part of a policy's: `Check Image` is `check-image`.
@@ -194,6 +206,7 @@ class PolicyConverter {
     const std::string checked = out_.text;
     if (!source.keeps_tolerance && Translate(source, job) && out_.text != checked)
       Check(original, false);
+    if (out_.state == Conversion::State::kConverted) NoteDifferences(source, job);
     return out_;
   }
 
@@ -216,6 +229,15 @@ class PolicyConverter {
       }
     }
     return source;
+  }
+
+  void NoteDifferences(const Source& source, Job& job) {
+    const auto rules = doc::Items(source.spec, "rules");
+    for (const Value& owner : rules.empty() ? std::span(&source.spec, 1) : rules) {
+      for (std::string& kind : KindsWithoutGroup(MapAt(owner, "match"), job))
+        out_.kinds_without_group.insert(std::move(kind));
+    }
+    out_.differences = job.differences();
   }
 
   bool Decline(base::Error reason, const input::Document& where) {
@@ -376,7 +398,24 @@ bool RefersTo(const input::Document& exception, const input::Document& policy) {
 
 Conversion Convert(const input::Document& policy, std::span<const input::Document> exceptions,
                    const Options& options) {
-  return PolicyConverter(policy, exceptions, options).Run();
+  const std::string ns = NamespaceOf(policy);
+  const bool is_implied = LacksNamespace(policy) && ns != "default";
+  base::Arena arena;
+  input::Document placed = policy;
+  if (is_implied) {
+    placed.root =
+        doc::SetAt(arena, policy.root, doc::Path{"metadata", "namespace"}, Value::String(ns))
+            .value_or(policy.root);
+  }
+  Conversion out = PolicyConverter(placed, exceptions, options).Run();
+  if (is_implied)
+    out.notes.push_back("metadata.namespace is set to " + OneLine(ns) + ", where it generates.");
+  for (base::Error& problem : out.problems) {
+    if (LacksNamespace(policy) && problem.hint.empty() &&
+        problem.message.find(" namespace") != std::string::npos)
+      problem.hint = "metadata.namespace is missing, so " + ns + " was assumed";
+  }
+  return out;
 }
 
 }  // namespace portcullis::convert

@@ -10,6 +10,7 @@
 //
 // One thread for each call. A result owns all that it holds.
 
+#include <set>
 #include <span>
 #include <string>
 #include <vector>
@@ -47,7 +48,9 @@ struct Conversion {
   std::vector<std::string> exceptions;  // the YAML for each exception that was given; may be empty
   std::vector<NewPolicy> policies;
   std::vector<std::string> notes;
-  std::size_t objects = 0;  // on which the search compared both
+  std::set<std::string> differences;          // from the original, in words that policies share
+  std::set<std::string> kinds_without_group;  // which no longer mean unknown kinds of these names
+  std::size_t objects = 0;  // on which the search compared both; 0 if neither applied to any
   std::string unchecked;    // what the search could not exercise; empty if nothing
 };
 

@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdio>
+#include <map>
+#include <set>
 
 #include "base/join.h"
 #include "cli/commands/commands.h"
@@ -103,8 +105,9 @@ class ConvertRun {
   // The rule `b` of the policy `a` must not replace the policy `a-b`.
   void CheckNames(const input::Document& policy, Conversion& result) {
     for (const convert::NewPolicy& made : result.policies) {
-      const std::string key =
-          made.kind + " " + std::string(policy.namespace_name()) + "/" + made.name;
+      const std::string_view ns =
+          made.kind.starts_with("Namespaced") ? policy.namespace_name() : "";
+      const std::string key = made.kind + " " + std::string(ns) + "/" + made.name;
       const std::string& owner = owners_.try_emplace(key, KeyOf(policy)).first->second;
       if (owner == KeyOf(policy)) continue;
       result.state = Conversion::State::kDeclined;
@@ -218,6 +221,33 @@ class ConvertRun {
                  inputs_.policies().size());
   }
 
+  // One line for each way in which the new policies differ from the classic ones.
+  std::string Differences() const {
+    constexpr std::size_t kMostNames = 8;
+    std::set<std::string> kinds;
+    std::map<std::string, std::vector<std::string>> affected;
+    for (std::size_t i = 0; i < conversions_.size(); ++i) {
+      const Conversion& result = conversions_[i];
+      if (result.state != Conversion::State::kConverted) continue;
+      kinds.insert(result.kinds_without_group.begin(), result.kinds_without_group.end());
+      for (const std::string& how : result.differences)
+        affected[how].push_back(KeyOf(inputs_.policies()[i]));
+    }
+    std::string out;
+    if (!kinds.empty()) {
+      out += "note       Kinds without a group no longer match custom kinds of the same name";
+      out += args_.scan.enabled ? " that are installed later: " : ", unless you pass their CRDs: ";
+      out += base::Join(kinds) + "\n";
+    }
+    for (auto& [how, names] : affected) {
+      const std::size_t more = names.size() - std::min(names.size(), kMostNames);
+      names.resize(names.size() - more);
+      out += "note       " + how + ": " + base::Join(names) +
+             (more == 0 ? "" : " and " + std::to_string(more) + " more") + "\n";
+    }
+    return out;
+  }
+
   // The inventory: what each policy has become, and what its reader must know.
   std::string Summary() const {
     std::string out = "\n";
@@ -243,7 +273,7 @@ class ConvertRun {
                ". Test that part yourself.\n";
       for (const std::string& note : result.notes) out += "           " + note + "\n";
     }
-    out += "converted " + std::to_string(converted) + " of " +
+    out += Differences() + "converted " + std::to_string(converted) + " of " +
            report::CountText(conversions_.size(), "policy", "policies");
     if (tests_ != 0) out += ", and " + report::CountText(tests_, "test file", "test files");
     if (args_.convert.directory.empty() && !inputs_.tests().empty())

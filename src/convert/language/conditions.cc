@@ -297,6 +297,13 @@ Expr Holds(Operator op, const Case& key, const Case& value, Job& job) {
     return If(Equal(key.value, Bool(true)), Holds(op, Always(Bool(true))[0], value, job),
               Holds(op, Always(Bool(false))[0], value, job));
   }
+  const auto is_any_text = [](const Case& one) {
+    return (one.is(Type::kString) || one.is(Type::kAny)) && !one.is_constant() &&
+           !one.shape.is_name && !one.shape.is_quantity && !one.shape.is_duration;
+  };
+  const bool equates = op == Operator::kEquals || op == Operator::kNotEquals;
+  if (op < Operator::kGreaterThan && is_any_text(value) && (!equates || is_any_text(key)))
+    job.Differs(difference::kComputedTexts);
   if (op == Operator::kEquals) return Equals(key, value);
   if (op == Operator::kNotEquals) return Not(Equals(key, value));
   if (op < Operator::kGreaterThan) return Membership(op, job).Translate(key, value);

@@ -86,7 +86,7 @@ Cases KeysFunction(const Arguments& a) {
 }
 
 Cases ToNumberFunction(const Arguments& a) {
-  return Each(ByType(a[0], {Type::kString}), [](const Case& one) {
+  return Each(ByType(a[0], {Type::kString, Type::kInt, Type::kDouble}), [](const Case& one) {
     if (one.state != State::kValue) return Always(State::kNull);
     if (one.is(Type::kString)) {
       const Expr is_number =
@@ -94,7 +94,7 @@ Cases ToNumberFunction(const Arguments& a) {
       return Choose(is_number, Always(Call("double", {one.value}, Type::kDouble)),
                     Always(State::kNull));
     }
-    const bool is_number = one.is(Type::kInt) || one.is(Type::kDouble) || one.is(Type::kAny);
+    const bool is_number = one.is(Type::kInt) || one.is(Type::kDouble);
     return is_number ? Always(one.value, one.shape) : Always(State::kNull);
   });
 }
@@ -327,6 +327,9 @@ Cases Apply(std::string_view name, const Cases& arguments, Job& job) {
     if (arguments[i].shape.is_duration)
       return job.Decline("a difference of times is only converted where it is compared");
   }
+  if ((name == "to_lower" || name == "to_upper" || name == "equal_fold") &&
+      !std::ranges::all_of(arguments, [](const Case& one) { return one.shape.is_plain; }))
+    job.Differs(difference::kLetterCase);
   return function->translate({arguments, job});
 }
 

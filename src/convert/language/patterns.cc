@@ -49,6 +49,7 @@ class PatternTranslator {
 
   // A missing value is matched as null.
   PatternOutcome Match(const PatternNode& node, const Cases& value) {
+    if (job_.refusal()) return {};
     Exprs fails;
     Exprs skips;
     for (const Case& one : OrNull(value, true)) {
@@ -100,6 +101,7 @@ class PatternTranslator {
       });
     }
     if (!entry.wildcard) return Member(map, Text(entry.key));
+    job_.Differs(difference::kWildcardKey);
     const Expr key = NewLocal("k", Type::kString);
     const Expr matches = MatchesWildcard(key, entry.key);
     const Expr keys = Method(Loop("filter", map.value, key, matches), "sort", {}, Type::kList);
@@ -158,6 +160,11 @@ class PatternTranslator {
     // Of the other entries, the first that does not pass decides.
     for (const Entry& entry : node.plain) {
       const PatternOutcome next = MatchEntry(entry, map);
+      // Where nothing is skipped, simplifying once at the end is enough, and much faster.
+      if (IsFalse(out.skips) && IsFalse(next.skips)) {
+        out.fails = Or(out.fails, next.fails);
+        continue;
+      }
       out = {Simplify(Or(out.fails, And(Not(out.skips), next.fails))),
              Simplify(Or(out.skips, And(Not(out.fails), next.skips)))};
     }
@@ -215,7 +222,19 @@ class PatternTranslator {
     if (is_data && any.size() == 1 && wanted.find_first_of("!<>") != 0 &&
         !HasVariables(Value::String(wanted)))
       any.push_back(Equal(TextOf(value), Text(wanted)));
-    return Or(any);
+    const Expr fits = Or(any);
+    if (MaySpell(wanted, value) && !IsTrue(Replace(fits, TextOf(value), Text(wanted))))
+      job_.Differs(difference::kSpelledPattern);
+    return fits;
+  }
+
+  // Whether the value can be the text of a pattern with operators. No image has such a name.
+  static bool MaySpell(std::string_view wanted, const Case& value) {
+    if (value.shape.is_quantity || (!value.is(Type::kString) && !value.is(Type::kAny)) ||
+        (value.value->op == Op::kSelect && Is(value.value->args[1], Op::kString, "image")))
+      return false;
+    return pattern::Term::Of(wanted).relation == pattern::Relation::kInside ||
+           (!value.shape.is_plain && wanted.find_first_of("|&!<>") != wanted.npos);
   }
 
   Expr FitsVariable(const Value& wanted, const Case& value) {
@@ -235,6 +254,7 @@ class PatternTranslator {
       if (value.state != State::kValue) return Bool(false);
       if (one.shape.is_quantity && value.shape.is_quantity)
         return CompareQuantities("==", TextOf(value), TextOf(one));
+      if (one.is(Type::kString) && !one.shape.is_name) job_.Differs(difference::kComputedTexts);
       return one.is(value.shape.type) ? Equal(value.value, one.value)
                                       : Equal(TextOf(value), TextOf(one));
     });

@@ -20,8 +20,17 @@ using variables::Piece;
 
 // Stands for an inner `{{ }}` while the outer expression is parsed: `__hole3__`.
 constexpr std::string_view kHoleMark = "__hole";
+// Follow the mark of a hole that is a whole literal or index. No text of a policy can end so.
+constexpr std::string_view kLiteralHole = "x__holeLiteral";
+constexpr std::string_view kIndexHole = "x__holeIndex";
 // More cases than this would give an expression that nobody can read.
 constexpr std::size_t kMaxCases = 24;
+
+// Also with an escape such as \u005f, which the parser resolves.
+bool MaySpellHoleMark(std::string_view text) {
+  return text.find(kHoleMark) != text.npos || text.find("\\u005") != text.npos ||
+         text.find("\\u006") != text.npos;
+}
 
 Cases Itself(const Case& one) {
   return one.state == State::kValue ? Always(one.value, one.shape) : Always(one.state);
@@ -149,8 +158,8 @@ class QueryTranslator {
     std::string text;
     for (const Piece& piece : pieces) {
       if (piece.hole.empty()) {
-        if (piece.text.find(kHoleMark) != std::string::npos)
-          return Decline("it has a reserved name");
+        if (MaySpellHoleMark(piece.text))
+          return Decline("it has a reserved name, or an escaped letter");
         text += piece.text;
       } else {
         text.append(kHoleMark).append(std::to_string(holes_.size())).append("__");
@@ -161,9 +170,9 @@ class QueryTranslator {
     for (std::size_t i = 0; i < holes_.size(); ++i) {
       const std::string mark = std::string(kHoleMark) + std::to_string(i) + "__";
       if (const std::size_t at = text.find('`' + mark + '`'); at != std::string::npos)
-        text.replace(at, mark.size() + 2, "value" + mark);
+        text.replace(at, mark.size() + 2, mark + std::string(kLiteralHole));
       if (const std::size_t at = text.find('[' + mark + ']'); at != std::string::npos)
-        text.replace(at, mark.size() + 2, ".index" + mark);
+        text.replace(at, mark.size() + 2, "." + mark + std::string(kIndexHole));
     }
     const auto tree = jmespath::syntax::Parse(text);
     if (!tree.ok()) return Decline("the expression is put together at run time, or is invalid");
@@ -205,12 +214,12 @@ class QueryTranslator {
   }
 
   Cases Field(const JmesNode& node, const Case& current) const {
-    if (node.name.starts_with("value" + std::string(kHoleMark))) {
+    if (node.name.ends_with(kLiteralHole)) {
       if (ShapeOf(HoleAt(node.name)).type == Type::kString)
         return Decline("a string is read as JSON at run time");
       return HoleAt(node.name);
     }
-    if (node.name.starts_with("index" + std::string(kHoleMark))) {
+    if (node.name.ends_with(kIndexHole)) {
       return Then(HoleAt(node.name), [&](const Case& index) {
         return index.is(Type::kInt) ? IndexOf(current, index.value)
                                     : Decline("an index is not known to be a number");

@@ -94,6 +94,11 @@ Cases Job::Decline(std::string reason) {
   return Always(State::kError);
 }
 
+std::optional<base::Error>& Job::refusal() {
+  if (WorkLimit::IsReached()) Decline("it is too large or too deeply nested; split it");
+  return refusal_;
+}
+
 std::string Indexed(std::string_view name, std::size_t index) {
   return std::string(name) + "[" + std::to_string(index) + "]";
 }

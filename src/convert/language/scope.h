@@ -7,10 +7,12 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 
 #include "base/error.h"
 #include "convert/language/cases.h"
+#include "convert/language/differences.h"
 #include "schema/schema.h"
 
 namespace portcullis::convert {
@@ -35,7 +37,10 @@ class Job {
   };
 
   Cases Decline(std::string reason);
-  std::optional<base::Error>& refusal() { return refusal_; }
+  std::optional<base::Error>& refusal();
+  // Notes something that the new policy does otherwise, for the summary.
+  void Differs(std::string_view how) { differences_.emplace(how); }
+  const std::set<std::string>& differences() const { return differences_; }
   const std::string& path() const { return path_; }
   base::Arena& arena() { return arena_; }
   const schema::TypeTable& types() const { return types_; }
@@ -45,6 +50,8 @@ class Job {
   const schema::TypeTable& types_;
   std::string path_;
   std::optional<base::Error> refusal_;
+  std::set<std::string> differences_;
+  WorkLimit limit_;
 };
 
 // `name[index]`, for a Job::Place.

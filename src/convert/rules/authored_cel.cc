@@ -1,5 +1,6 @@
 #include "convert/rules/authored_cel.h"
 
+#include <algorithm>
 #include <map>
 
 #include "cel/syntax/parser.h"
@@ -79,7 +80,32 @@ class GuardWriter {
   std::map<std::uint32_t, std::string> insertions_;  // by offset
 };
 
+// Where the string or comment that starts at `at` ends.
+std::size_t EndOfText(std::string_view source, std::size_t at) {
+  if (source[at] == '/') return std::min(source.find('\n', at), source.size());
+  const std::string three(3, source[at]);
+  const std::string quote = source.substr(at).starts_with(three) ? three : three.substr(2);
+  const bool is_raw = at != 0 && (source[at - 1] == 'r' || source[at - 1] == 'R');
+  at += quote.size();
+  while (at < source.size() && !source.substr(at).starts_with(quote))
+    at += !is_raw && source[at] == '\\' ? 2U : 1U;
+  return std::min(at + quote.size(), source.size());
+}
+
 }  // namespace
+
+std::string WithCodeChanged(std::string_view expression,
+                            const std::function<std::string(std::string)>& change) {
+  std::string out;
+  for (std::size_t at = 0; at < expression.size();) {
+    const std::size_t start = std::min(
+        {expression.find_first_of("'\"", at), expression.find("//", at), expression.size()});
+    out += change(std::string(expression.substr(at, start - at)));
+    at = start == expression.size() ? start : EndOfText(expression, start);
+    out += expression.substr(start, at - start);
+  }
+  return out;
+}
 
 std::string WithGuards(const std::string& expression, const std::set<std::string>& fields) {
   cel::Ast ast;

@@ -4,8 +4,10 @@
 // A classic rule fails if one of its CEL expressions reads an absent field. A CEL policy reports an
 // error instead, which an Audit policy does not count as a violation. Pure.
 
+#include <functional>
 #include <set>
 #include <string>
+#include <string_view>
 
 namespace portcullis::convert {
 
@@ -13,6 +15,10 @@ namespace portcullis::convert {
 //
 //   object.spec.rules.all(r, f(r))   becomes   has(object.spec.rules) && object.spec.rules.all(...)
 std::string WithGuards(const std::string& expression, const std::set<std::string>& fields);
+
+// Applies `change` to each stretch of an expression between its strings and comments.
+std::string WithCodeChanged(std::string_view expression,
+                            const std::function<std::string(std::string)>& change);
 
 }  // namespace portcullis::convert
 

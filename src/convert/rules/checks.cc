@@ -29,6 +29,10 @@ Expr MessageOf(std::string_view text, const Scope& scope) {
   }
   const bool is_usable = !refusal && FindPlaceholder(out) == nullptr;
   refusal.reset();
+  const auto is_template = [](const Expr& e) { return Is(e, Op::kVariable, "pod"); };
+  if (!is_usable ||
+      (text.find("request.object.metadata.name") != text.npos && Contains(out, is_template)))
+    scope.job().Differs(difference::kMessages);
   return is_usable ? out : nullptr;
 }
 
@@ -77,6 +81,21 @@ Check PatternCheck(const Value& owner, const Cases& subject, const Scope& scope)
 std::vector<Check> ChecksOn(const Value& owner, const Cases& subject, std::string_view text,
                             const Scope& scope);
 
+// Null if no element can have an error.
+Expr EndsAtFailure(const Case& list, const Case& item, const Expr& applies,
+                   const std::vector<Check>& checks) {
+  Expr fails = Bool(false);
+  Expr error = Bool(false);
+  for (const Check& check : checks) {
+    fails = Or(fails, check.fails);
+    error = Or(error, check.error);
+  }
+  if (IsFalse(Simplify(And(applies, error)))) return nullptr;
+  const Expr ends = Loop("filter", list.value, item.value, And(applies, Or(error, fails)));
+  return And({list.when, Loop("exists", list.value, item.value, And(applies, fails)),
+              Index(Loop("map", ends, item.value, FailsFirst(checks)), Int(0), Type::kBool)});
+}
+
 std::vector<Check> LoopChecks(const Value& loop, const Cases& subject, std::string_view text,
                               const Scope& outer) {
   const Cases value = outer.Query(loop.StringAt("list"));
@@ -90,7 +109,10 @@ std::vector<Check> LoopChecks(const Value& loop, const Cases& subject, std::stri
     const bool is_scoped = BoolAt(loop, "elementScope", item.is(Type::kMap) || item.is(Type::kAny));
     if (is_scoped && !item.is(Type::kMap) && !item.is(Type::kAny))
       outer.job().Decline("elementScope is set for elements that are not maps");
-    for (Check& check : ChecksOn(loop, is_scoped ? Cases{item} : subject, text, scope)) {
+    std::vector<Check> checks = ChecksOn(loop, is_scoped ? Cases{item} : subject, text, scope);
+    const Expr fails_first = EndsAtFailure(list, item, applies, checks);
+    for (Check& check : checks) {
+      check.fails_first = fails_first;
       const auto for_some = [&](const Expr& test) {
         return And(list.when, Loop("exists", list.value, item.value, And(applies, test)));
       };
@@ -143,6 +165,16 @@ std::vector<Check> ChecksOn(const Value& owner, const Cases& subject, std::strin
 
 }  // namespace
 
+Expr FailsFirst(const std::vector<Check>& checks) {
+  Expr out = Bool(false);
+  Expr has_error = Bool(false);
+  for (const Check& check : checks) {
+    out = Or(out, And(Not(has_error), check.fails_first ? check.fails_first : check.fails));
+    has_error = Or(has_error, check.error);
+  }
+  return out;
+}
+
 std::vector<Check> ChecksOf(const Value& validate, const Scope& scope) {
   const Job::Place place(scope.job(), "validate");
   std::vector<Check> out;
@@ -154,6 +186,8 @@ std::vector<Check> ChecksOf(const Value& validate, const Scope& scope) {
         (last->message == nullptr
              ? check.message == nullptr
              : check.message != nullptr && Same(last->message, check.message))) {
+      if (last->fails_first != nullptr || check.fails_first != nullptr || !IsFalse(last->error))
+        last->fails_first = FailsFirst({*last, check});
       last->fails = Or(last->fails, check.fails);
       last->error = Or(last->error, check.error);
     } else {

@@ -10,13 +10,18 @@
 
 namespace portcullis::convert {
 
-// Becomes one validation. `fails` is false where `error` is true.
+// Becomes one validation. `fails` is false where `error` is true, except in a loop: one element
+// may fail and another have an error, and the first of them decides.
 struct Check {
   Expr fails = Bool(false);
   Expr error = Bool(false);
   Expr message;  // null if the text has no variables, or none that can be converted
   std::string text;
+  Expr fails_first = nullptr;  // whether its loop ends at a failure; null: the same as `fails`
 };
+
+// Whether a failure comes before any error.
+Expr FailsFirst(const std::vector<Check>& checks);
 
 // `pattern`, `anyPattern`, `deny` and `foreach` (checks.cc).
 std::vector<Check> ChecksOf(const doc::Value& validate, const Scope& scope);

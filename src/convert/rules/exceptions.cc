@@ -55,8 +55,13 @@ Value ConditionsFor(const Value& spec, const Expr& is_named, Rule rule, const So
   reading.selects_namespaces = true;
   reading.has_own_labels = !writes;
   const Job::Place place(job, "spec", false);
-  const Expr matches =
-      Simplify(And(is_named, InBlock(MapAt(spec, "match"), rule.selection, reading, job)));
+  // `policyRefs` has no namespace, and would also mean the policies of that name in other ones.
+  const Expr is_own =
+      source.ns.empty() || source.is_native
+          ? Bool(true)
+          : Equal(Select(Name("request"), "namespace", false, Type::kString), Text(source.ns));
+  const Expr matches = Simplify(
+      And({is_own, is_named, InBlock(MapAt(spec, "match"), rule.selection, reading, job)}));
   const Verdict verdict = TranslateConditions(spec, "conditions", scope);
   if (IsFalse(Tidy(matches))) return {};
   if (MapAt(rule.body, "mutate").Find("targets") != nullptr)
@@ -108,6 +113,9 @@ std::vector<Value> ConvertException(const Value& exception, const Source& source
         Object(arena, {{"name", doc::MakeString(arena, draft.name)},
                        {"kind", doc::MakeString(arena, KindOf(draft, source))}}));
   }
+  if (!groups.empty() && !BoolAt(spec, "background", true) &&
+      BoolAt(source.spec, "background", true))
+    job.Differs(difference::kExceptionsInScans);
   const auto entries = doc::Items(spec, "exceptions");
   const bool is_alone = groups.size() == 1 && std::ranges::all_of(entries, [&](const Value& entry) {
                           return entry.StringAt("policyName") == entries[0].StringAt("policyName");
@@ -115,6 +123,7 @@ std::vector<Value> ConvertException(const Value& exception, const Source& source
   std::vector<Value> out;
   for (const Group& group : groups) {
     std::string name(MapAt(exception, "metadata").StringAt("name"));
+    if (!is_alone && !source.ns.empty()) name.append("-").append(source.ns);
     if (!is_alone) name.append("-").append(group.references[0].StringAt("name"));
     out.push_back(Object(
         arena, {{"apiVersion", Value::String(kCelPolicyVersion)},

@@ -102,6 +102,7 @@ class MergeTranslator {
 
   const Exprs& errors() const { return errors_; }
   Moved moved() const { return moved_; }
+  Moved moved_others() const { return moved_others_; }
   bool adds_in_list() const { return adds_in_list_; }
 
  private:
@@ -288,13 +289,15 @@ class MergeTranslator {
   // `if_all` is what moves if `item` changes every container to which it is applied.
   void NoteMove(const Value& item, const Site& list, const Case& container, const Expr& changes,
                 Moved if_all) {
-    if (!list.EndsWith("/spec/initContainers")) return;
+    const bool is_init = list.EndsWith("/spec/initContainers");
+    if (!is_init && !list.EndsWith("/spec/containers") && !list.EndsWith("/env")) return;
     const auto is_set = [&](std::string_view field) {
       return Not(Equal(Select(container.value, field), Text("")));
     };
     const bool changes_all =
         HasPlainPart(item) && IsTrue(Simplify(changes, And(is_set("name"), is_set("image"))));
-    moved_ = std::max(moved_, changes_all ? if_all : Moved::kSome);
+    Moved& moved = is_init ? moved_ : moved_others_;
+    moved = std::max(moved, changes_all ? if_all : Moved::kSome);
   }
 
   // One item of the patch against the items of the object. Gives when it is new.
@@ -389,6 +392,7 @@ class MergeTranslator {
   Job& job_;
   Exprs errors_;
   Moved moved_ = Moved::kNoneOrAll;
+  Moved moved_others_ = Moved::kNoneOrAll;
   bool adds_in_list_ = false;
   int items_ = 0;  // of lists, around the current place
 };
@@ -405,6 +409,7 @@ Patch TranslateMerge(const Value& written, const PatchTarget& target, const Scop
   Patch out{{},
             Or(WhenUnfilled(patch, scope), Or(translator.errors())),
             translator.moved(),
+            translator.moved_others(),
             translator.adds_in_list()};
   for (PatchStep& step : resolved.steps) {
     step.operations = OnlyIf(Simplify(resolved.applies), step.operations);

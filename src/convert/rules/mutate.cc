@@ -58,9 +58,11 @@ Patch LoopPatch(const Value& loop, PatchTarget target, const Scope& outer) {
   Patch out{{}, Or(each.error, each.ForSome(inner.error))};
   out.adds_in_list = inner.adds_in_list;
   // Moving each to the front restores their order, if the last one goes first.
-  if (inner.moved == Moved::kSome ||
-      (inner.moved == Moved::kElement && !(descends && IsTrue(each.applies))))
-    out.moved = Moved::kSome;
+  for (Moved Patch::* const list : {&Patch::moved, &Patch::moved_others}) {
+    if (inner.*list == Moved::kSome ||
+        (inner.*list == Moved::kElement && !(descends && IsTrue(each.applies))))
+      out.*list = Moved::kSome;
+  }
   // What does not depend on the element is done once. The other steps keep their order.
   PatchSteps repeated;
   const auto flush = [&] {
@@ -146,6 +148,8 @@ class MutationWriter {
         writer_.Note(
             "In a list, Kyverno's classic merge decides +( ) by the first item, and applies it to "
             "items of any name. This policy decides for each item that the patch names.");
+      if (std::max(patch.moved, patch.moved_others) == Moved::kSome)
+        job_.Differs(difference::kOrder);
       if (patch.moved == Moved::kSome && !source_.keeps_init_order)
         job_.Decline(
             "Kyverno moves the init containers that this merge changes to the front, and the new "

@@ -21,14 +21,15 @@ struct PatchStep {
 };
 using PatchSteps = std::vector<PatchStep>;
 
-// Which init containers of the object a merge names. Kyverno moves those to the front.
+// Which items of a list in the object a merge names. Kyverno moves those to the front.
 enum class Moved : std::uint8_t { kNoneOrAll, kElement, kSome };
 
 struct Patch {
   PatchSteps steps;
   Expr error = Bool(false);
-  Moved moved = Moved::kNoneOrAll;
-  bool adds_in_list = false;  // an item of a list has `+( )`
+  Moved moved = Moved::kNoneOrAll;         // of the init containers
+  Moved moved_others = Moved::kNoneOrAll;  // of the containers, or of their `env`
+  bool adds_in_list = false;               // an item of a list has `+( )`
 };
 
 // An element of an enclosing `foreach`.

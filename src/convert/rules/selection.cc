@@ -311,6 +311,23 @@ std::vector<Resource> ResourcesOf(std::string_view kind, Job& job) {
   return out;
 }
 
+std::vector<std::string> KindsWithoutGroup(const Value& match, Job& job) {
+  std::vector<std::string> out;
+  for (const Value& filter : FiltersOf(match).all) {
+    for (const std::string& text : TextsIn(MapAt(filter, "resources"), "kinds")) {
+      if (KindPattern::Parse(text).group != "*") continue;
+      const std::vector<Resource> resources = ResourcesOf(text, job);
+      for (const Resource& resource : resources) {
+        if (resource.known == nullptr) continue;
+        out.push_back(resource.kind);
+        if (resource.known->custom && resources.size() > 1)
+          job.Differs("As before, " + resource.kind + " also means the kind of " + resource.group);
+      }
+    }
+  }
+  return out;
+}
+
 void RequireCrds(const std::vector<Resource>& resources, Job& job) {
   for (const Resource& resource : resources) {
     if (resource.lacks_crd())

@@ -38,6 +38,10 @@ std::vector<Resource> ResourcesOf(std::string_view kind, Job& job);
 // Those of a `match` block.
 std::vector<Resource> ResourcesOf(const doc::Value& match, Job& job);
 
+// The known kinds that `match` names without a group. In a classic policy such a name also means
+// every custom kind that has it. Those that are known are noted in `job`.
+std::vector<std::string> KindsWithoutGroup(const doc::Value& match, Job& job);
+
 // Declines those that lack a CRD, for a policy that lists or watches its resources.
 void RequireCrds(const std::vector<Resource>& resources, Job& job);
 // Leaves out the other kinds that `*` selects for a resource that lacks its CRD.

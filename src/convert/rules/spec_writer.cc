@@ -97,6 +97,7 @@ Expr SpecWriter::DeclareAll(const Expr& e) {
 }
 
 Value SpecWriter::Printed(const Expr& e, Type type) {
+  if (job_.refusal()) return Value::String("");
   if (const Node* whole = FindPlaceholder(e))
     job_.Decline(whole->text + " has no equivalent in CEL");
   if (!IsClosed(e))
@@ -194,6 +195,7 @@ void SpecWriter::SkipPodReleases() {
   if (!selection_.Has("UPDATE") ||
       std::ranges::count(selection_.resources, "Pod", &Resource::kind) == 0)
     return;
+  job_.Differs(difference::kPodReleases);
   const auto is_kept = [](std::string_view field) {
     const auto in = [&](const char* object) {
       return OrValue(Select(Select(Name(object), "metadata"), field, true), List({}));
@@ -255,11 +257,13 @@ void SpecWriter::Note(std::string text) {
 Draft SpecWriter::MakeDraft(std::string kind, std::string suffix, std::vector<Rule> rules,
                             const Value& spec) const {
   Draft out{std::move(kind), std::move(suffix), std::move(rules), spec, notes_, looks_up_, {}};
+  if (looks_up_) job_.Differs(difference::kLookups);
   for (const Resource& resource : selection_.resources) {
     if (reads_version_ && resource.known != nullptr && resource.version == "*")
       out.notes.push_back("Kyverno does not scan " + resource.plural +
                           " with a policy for all their versions.");
     if (!resource.lacks_crd()) continue;
+    job_.Differs(difference::kNulls);
     out.notes.push_back(
         "Without the CRD of " + resource.kind + ", the policy matches all resources" +
         (resource.group == "*" ? "" : " of its group") +

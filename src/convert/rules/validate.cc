@@ -1,6 +1,7 @@
 // A `validate` rule becomes a ValidatingPolicy, or two if its action depends on the namespace.
 
 #include <algorithm>
+#include <utility>
 
 #include "convert/rules/authored_cel.h"
 #include "convert/rules/checks.h"
@@ -50,6 +51,9 @@ class ValidateConverter {
                                            : Body(writer, guard, preconditions);
       writer.SkipControllerRequests(rule_, autogen::GeneratedRule::Effect::kChecks,
                                     action.enforces && !Tolerates());
+      if (!action.enforces && rule_.selection.Has("UPDATE") &&
+          (rule_.selection.has_controllers() || !rule_.suffix.empty()))
+        job_.Differs(difference::kScaleDown);
       SpecWriter::Members head = writer.Settings(true);
       head.insert(head.begin(),
                   {"validationActions", ValidationActions(action.enforces, source_, arena_)});
@@ -79,12 +83,10 @@ class ValidateConverter {
   Expr ViolatedBefore() const {
     if (!Tolerates()) return Bool(false);
     const Scope old = ScopeOf(rule_, source_, job_, View::kOldObject);
-    Exprs fails;
-    for (const Check& check : ChecksFor(validate_, old, View::kOldObject))
-      fails.push_back(check.fails);
-    const Expr violated = Simplify(
-        And({Equal(scope_.request().operation, Text("UPDATE")),
-             ApplicabilityOf(rule_, source_, old, View::kOldObject).selected(), Or(fails)}));
+    const Expr fails = FailsFirst(ChecksFor(validate_, old, View::kOldObject));
+    const Expr violated =
+        Simplify(And({Equal(scope_.request().operation, Text("UPDATE")),
+                      ApplicabilityOf(rule_, source_, old, View::kOldObject).selected(), fails}));
     return IsFalse(violated) ? violated : Variable("violatedBefore", violated);
   }
 
@@ -96,11 +98,23 @@ class ValidateConverter {
     const Expr tolerated = ViolatedBefore();
     const Expr is_reached = Or(preconditions.holds, preconditions.error);
     std::vector<Value> validations;
-    for (const Check& check : ChecksFor(validate_, scope_, View::kRequest)) {
+    const std::vector<Check> checks = ChecksFor(validate_, scope_, View::kRequest);
+    // Where a failure and an error can meet, the first decides.
+    const bool can_meet = std::ranges::any_of(checks, [&](const Check& check) {
+      return check.fails_first != nullptr || (checks.size() > 1 && !IsFalse(check.error));
+    });
+    const Expr fails_first = can_meet ? FailsFirst(checks) : nullptr;
+    for (const Check& check : checks) {
       const Expr error = Or(validations.empty() ? preconditions.error : Bool(false), check.error);
+      if (!IsFalse(Simplify(error))) job_.Differs(difference::kErrors);
       const Expr passes = Or(Not(check.fails), tolerated);
       // Where the classic rule cannot be evaluated, failurePolicy decides.
-      const Expr is_fine = source_.ignores_errors ? passes : And(Not(error), passes);
+      Expr is_fine = source_.ignores_errors ? passes : And(Not(error), passes);
+      if (can_meet) {
+        is_fine = source_.ignores_errors
+                      ? Or(passes, Not(fails_first))
+                      : Or(And(Not(error), Not(check.fails)), And(tolerated, fails_first));
+      }
       const Value expression =
           writer.Write(Or(Not(guard), Simplify(is_fine, is_reached)), Type::kBool);
       const bool is_computed = check.message != nullptr;
@@ -131,31 +145,45 @@ class ValidateConverter {
     if (source_.ns.empty())
       args.insert(args.end() - 1,
                   is_own ? Select(Name("request"), "namespace") : Text(ref.StringAt("namespace")));
-    return Variable("params", Call("dyn", {Call("resource.Get", std::move(args))}));
+    return Variable(FreeName("params"), Call("dyn", {Call("resource.Get", std::move(args))}));
+  }
+
+  // A name that none of the author's variables has.
+  std::string FreeName(std::string name) const {
+    const auto is_taken = [&](const Value& variable) { return variable.StringAt("name") == name; };
+    while (std::ranges::any_of(doc::Items(MapAt(validate_, "cel"), "variables"), is_taken))
+      name += '_';
+    return name;
   }
 
   // The author's CEL. For controllers, Kyverno replaces the paths into the Pod as text.
   Expr Authored(std::string_view written, bool may_use_variables) const {
     std::string text(written);
     Exprs used;
+    const auto replace = [&](const std::function<std::string(std::string)>& change) {
+      const std::string before = std::exchange(text, WithCodeChanged(text, change));
+      return text != before;
+    };
     for (const std::string object : {"object", "oldObject"}) {
-      const Expr pod = PodOf(Name(object), object == "object" ? "podTemplate" : "oldPodTemplate");
-      const std::string before = text;
+      if (!rule_.selection.has_controllers()) break;
+      const Expr pod =
+          PodOf(Name(object), FreeName(object == "object" ? "podTemplate" : "oldPodTemplate"));
       const std::string by = Print(may_use_variables ? pod : pod->args[0]);
-      for (const std::string field : {".spec", ".metadata"}) {
-        if (rule_.selection.has_controllers())
-          text = ReplacedAll(text, object + field, "\x01" + field);
-      }
-      text = ReplacedAll(text, "\x01", by);
-      if (text != before && may_use_variables) used.push_back(pod);
+      const bool is_used = replace([&](std::string code) {
+        for (const std::string field : {".spec", ".metadata"})
+          code = ReplacedAll(code, object + field, "\x01" + field);
+        return ReplacedAll(code, "\x01", by);
+      });
+      if (is_used && may_use_variables) used.push_back(pod);
     }
-    static const auto kParams = go::Regex::Compile(R"((^|[^\w.'"])params\b)").value();
-    if (parameters_ != nullptr && kParams->PartialMatch(text)) {
+    const auto with_variable = [&](const std::string& code) {
+      static const auto kParams = go::Regex::Compile(R"((^|[^\w.])params\b)").value();
+      const std::string by = "${1}" + Print(parameters_);
       std::string replaced;
-      kParams->ReplaceAll(text, "${1}variables.params", true, text.size() * 4, replaced);
-      text = replaced;
-      used.push_back(parameters_);
-    }
+      kParams->ReplaceAll(code, by, true, (code.size() + 1) * by.size(), replaced);
+      return replaced;
+    };
+    if (parameters_ != nullptr && replace(with_variable)) used.push_back(parameters_);
     while (text.ends_with('\n')) text.pop_back();
     return Verbatim(text, used);
   }
@@ -169,6 +197,7 @@ class ValidateConverter {
       job_.Decline(
           "an expression that cannot be evaluated denies here, but would not in a CEL policy with "
           "failurePolicy Ignore");
+    job_.Differs(difference::kErrors);
     std::size_t count = 0;
     for (const Value& condition : doc::Items(rule_.body, "celPreconditions")) {
       const std::string_view text = condition.StringAt("expression");

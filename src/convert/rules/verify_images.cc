@@ -52,8 +52,10 @@ Value DecidingEntry(std::span<const Value> entries, const Source& source) {
 // An ImageValidatingPolicy finds no images in a ReplicationController. Its Pods are verified.
 void KeepWorkloads(Rule& rule, Job& job) {
   std::vector<Resource>& resources = rule.selection.resources;
-  if (!rule.suffix.empty() || std::ranges::count(resources, "Pod", &Resource::kind) != 0)
-    std::erase_if(resources, [](const Resource& r) { return r.kind == "ReplicationController"; });
+  const auto is_left_out = [](const Resource& r) { return r.kind == "ReplicationController"; };
+  if ((!rule.suffix.empty() || std::ranges::count(resources, "Pod", &Resource::kind) != 0) &&
+      std::erase_if(resources, is_left_out) != 0)
+    job.Differs(difference::kReplicationControllers);
   for (const Resource& resource : resources) {
     if (resource.known == nullptr || resource.known->custom ||
         resource.kind == "ReplicationController" ||
@@ -75,6 +77,8 @@ class ImageEntryConverter {
     }
     if (BoolAt(entry_, "cosignOCI11", false))
       job_.Decline("an ImageValidatingPolicy does not look for cosignOCI11 signatures");
+    job_.Differs(difference::kImageAnnotation);
+    if (!IsNotary()) job_.Differs(difference::kSignatureFormats);
     std::vector<Value> validations;
     const Expr image = NewLocal("image");
     const Expr is_skipped =
@@ -185,6 +189,9 @@ class ImageEntryConverter {
           doc::WithEntry(arena_, doc::WithoutEntry(arena_, key, "kms"), "expression", expression);
       attestor = doc::SetAt(arena_, attestor, doc::Path{"cosign", "key"}, computed).value();
     }
+    if (entry_.StringAt("type") == "SigstoreBundle" &&
+        MapAt(attestor, "cosign").Find("keyless") != nullptr)
+      job_.Differs(difference::kCertificateTimestamps);
     const Value extensions =
         MapAt(MapAt(MapAt(attestor, "cosign"), "keyless"), "additionalExtensions");
     if (base::HasWildcard(json::ToString(extensions)))

@@ -12,6 +12,11 @@
 namespace portcullis::convert {
 namespace {
 
+constexpr std::size_t kMostSteps = 10'000'000;  // a few seconds
+constexpr std::size_t kKeyBytesPerStep = 256;
+constexpr std::size_t kLongestKey = 1 << 20;
+thread_local std::optional<std::size_t> steps_taken;  // none without a WorkLimit
+
 Expr Leaf(Op op, std::string_view text, std::int64_t number, Type type) {
   Node node;
   node.op = op;
@@ -40,6 +45,13 @@ bool HasOwnParts(const Expr& e) { return e->op != Op::kVariable && e->op != Op::
 
 }  // namespace
 
+WorkLimit::WorkLimit() { steps_taken = 0; }
+WorkLimit::~WorkLimit() { steps_taken.reset(); }
+void WorkLimit::Spend(std::size_t steps) {
+  if (steps_taken) *steps_taken += steps;
+}
+bool WorkLimit::IsReached() { return steps_taken.value_or(0) > kMostSteps; }
+
 Expr MakeNode(Node node) {
   // Texts of policies are escaped, so only a loop variable puts `$` into a key.
   std::string key(1, static_cast<char>('A' + static_cast<int>(node.op)));
@@ -63,6 +75,7 @@ Expr MakeNode(Node node) {
     Anonymize(key, node.args[1], "\\v" + depth);
     if (node.args.size() > 3) Anonymize(key, node.args[3], "\\i" + depth);
   }
+  WorkLimit::Spend(key.size() > kLongestKey ? kMostSteps : 1 + (key.size() / kKeyBytesPerStep));
   node.key = std::move(key);
   return std::make_shared<const Node>(std::move(node));
 }

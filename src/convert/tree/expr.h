@@ -156,6 +156,21 @@ bool Contains(const Expr& e, const std::function<bool(const Expr&)>& test);
 // Whether it uses no variable of an enclosing loop.
 bool IsClosed(const Expr& e);
 
+// Trees, and the work of simplifying them, can grow exponentially with a policy. While this lives,
+// it counts the work on its thread. Once that is too much, Simplify does nothing, and whoever
+// builds trees must give up. The count does not depend on the machine.
+class WorkLimit {
+ public:
+  WorkLimit();
+  ~WorkLimit();
+  WorkLimit(const WorkLimit&) = delete;
+  WorkLimit& operator=(const WorkLimit&) = delete;
+
+  // A step costs about as much as making one node.
+  static void Spend(std::size_t steps);
+  static bool IsReached();
+};
+
 // For the builders: a node as it is given, with its key.
 Expr MakeNode(Node node);
 

@@ -46,6 +46,7 @@ class Facts {
 
   // Null if the facts do not decide `e`.
   Expr Decide(const Expr& e) const {
+    WorkLimit::Spend(1 + (facts_.size() / 8));
     for (const auto& [fact, opposite] : facts_) {
       if (Same(fact, e)) return Bool(true);
       if (Same(opposite, e)) return Bool(false);
@@ -99,17 +100,19 @@ Expr ReduceJunction(const Expr& e, const Facts& facts, bool drops_guards) {
   const bool is_and = e->op == Op::kAnd;
   Exprs args = e->args;
   const auto others = [&](std::size_t skipped) {
+    // Joining compares each operand with each.
+    WorkLimit::Spend(args.size() * args.size() / 64);
     Exprs rest = args;
     rest[skipped] = Bool(is_and);
     return Joined(e->op, rest);
   };
   // From the end, so that of two operands that say the same the first one stays.
-  for (std::size_t i = args.size(); i-- > 0;) {
+  for (std::size_t i = args.size(); i-- > 0 && !WorkLimit::IsReached();) {
     const Expr rest = others(i);
     args[i] = Reduce(args[i], facts.With(is_and ? rest : Not(rest)), drops_guards);
   }
   // A guard is needless if the rest gives the same answer without it.
-  for (std::size_t i = 0; i < args.size() && drops_guards; ++i) {
+  for (std::size_t i = 0; i < args.size() && drops_guards && !WorkLimit::IsReached(); ++i) {
     const bool excludes_constant =
         Is(args[i], Op::kBinary, is_and ? "!=" : "==") && args[i]->args[1]->op == Op::kString;
     if (args[i]->op != Op::kHas && !IsAbsence(args[i]) && !excludes_constant) continue;
@@ -120,7 +123,7 @@ Expr ReduceJunction(const Expr& e, const Facts& facts, bool drops_guards) {
 }
 
 Expr Reduce(const Expr& e, const Facts& facts, bool drops_guards) {
-  if (e->op <= Op::kString) return e;
+  if (e->op <= Op::kString || WorkLimit::IsReached()) return e;
   if (e->type == Type::kBool) {
     if (Expr known = facts.Decide(e)) return known;
   }
@@ -279,7 +282,7 @@ bool AlwaysReads(const Expr& e, const Expr& path) {
 
 Expr UntilStable(Expr e, const Body& step) {
   constexpr int kRounds = 6;
-  for (int round = 0; round < kRounds; ++round) {
+  for (int round = 0; round < kRounds && !WorkLimit::IsReached(); ++round) {
     Expr next = step(e);
     if (Same(next, e)) break;
     e = std::move(next);
