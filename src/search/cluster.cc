@@ -16,6 +16,7 @@ void AddReads(const Read& from, Read& to) {
   to.constants.insert(from.constants.begin(), from.constants.end());
   if (from.is_indexed) to.constants.insert({"default", "example", R"(["a"])"});
   to.is_list = to.is_list || from.is_list;
+  to.is_counted = to.is_counted || from.is_counted;
   for (const std::size_t side : {0U, 1U}) to.fingerprints[side] += from.fingerprints[side];
   for (const auto& [name, member] : from.members) AddReads(member, to.members[name]);
 }

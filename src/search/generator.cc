@@ -61,6 +61,15 @@ Generator::Generator(const schema::Kind& kind, const Read& reads, Random& random
     }
     AddMembers(read, steps[0].schema, steps);
     if (name != "object") continue;
+    // The generation counts the changes to the spec.
+    if (const auto metadata = read.members.find("metadata");
+        metadata != read.members.end() && metadata->second.members.contains("generation")) {
+      steps.push_back(
+          {"spec", kind.schema == nullptr ? nullptr : Typed(kind.schema->Child("spec"))});
+      if (kind.schema == nullptr || kind.schema->Child("spec") != nullptr)
+        AddSomeMembers(steps.back().schema, steps);
+      steps.pop_back();
+    }
     // Rules about Pods also apply to the templates of their controllers.
     for (const char* part : {"spec", "jobTemplate", "spec", "template"}) {
       const schema::Schema* parent = steps.back().schema;
@@ -106,6 +115,16 @@ void Generator::AddMembers(const Read& read, const schema::Schema* schema,
   }
 }
 
+void Generator::AddSomeMembers(const schema::Schema* schema, std::vector<Step>& steps) {
+  constexpr std::size_t kMostMembers = 4;
+  if (schema == nullptr || schema->fields().empty()) return AddSlot("a", {}, nullptr, steps);
+  const std::size_t end = slots_.size() + kMostMembers;
+  for (const schema::Field& field : schema->fields()) {
+    if (slots_.size() < end && field.schema->kind != NodeKind::kObject)
+      AddSlot(std::string(field.name), {}, field.schema, steps);
+  }
+}
+
 void Generator::AddSlot(const std::string& name, const Read& read, const schema::Schema* schema,
                         std::vector<Step>& steps) {
   constexpr std::size_t kMaxSlots = 2000;
@@ -136,6 +155,8 @@ void Generator::AddSlot(const std::string& name, const Read& read, const schema:
                 slots_.size());
   slots_.push_back(std::move(slot));
   if (holds_map) AddMembers(read, schema, steps);
+  if (read.is_counted && !is_list && schema != nullptr && schema->kind == NodeKind::kObject)
+    AddSomeMembers(schema, steps);
   steps.pop_back();
 }
 

@@ -48,6 +48,8 @@ class Generator {
   void AddMembers(const Read& read, const schema::Schema* schema, std::vector<Step>& steps);
   void AddSlot(const std::string& name, const Read& read, const schema::Schema* schema,
                std::vector<Step>& steps);
+  // For a policy that depends on some field of an object, but on none in particular.
+  void AddSomeMembers(const schema::Schema* schema, std::vector<Step>& steps);
   doc::Value Edit(const doc::Value& parent, const Slot& slot, std::size_t depth, bool fills);
   doc::Value EditList(const doc::Value* list, const Slot& slot, bool fills);
   doc::Value NewItem(const Slot& slot, std::size_t depth);

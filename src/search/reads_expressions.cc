@@ -88,6 +88,15 @@ class CelReader {
     if (name == "_&&_" || name == "_||_" || name == "!_" || name == "hasValue") return {};
     if (expr.target != cel::kNoExpr && ast_.node(expr.target).name == "resource")
       return reads_.LookedUp();
+    // Without a schema, only the default tells that a field is a list.
+    const bool defaults_to_list =
+        name == "orValue" && args.size() == 2 &&
+        ast_.node(ast_.children(expr).back().expr).kind == cel::ExprKind::kList;
+    for (std::size_t i = 0; !args.empty() && i < args[0].reads.size(); ++i) {
+      Read& read = *args[0].reads[i];
+      read.is_list = read.is_list || defaults_to_list;
+      read.is_counted = read.is_counted || name == "size";
+    }
     Flow out;
     if ((name == "_?._" || name == "_[_]" || name == "_[?_]") && args.size() == 2) {
       for (const std::string& key : args[1].constants) {
@@ -142,6 +151,9 @@ Flow JmespathFlow(const jmespath::syntax::Node& node, const Flow* current, Reads
   if (node.children.empty()) return current == nullptr ? Flow() : *current;
   Flow out;
   for (std::size_t i = 0; i < node.children.size(); ++i) out.Add(child(i, current));
+  if (node.kind == Kind::kFunctionExpression && node.name == "length") {
+    for (Read* read : out.reads) read->is_counted = true;
+  }
   if (node.kind == Kind::kComparator || node.kind == Kind::kFunctionExpression) Reads::Relate(out);
   return node.kind == Kind::kComparator ? Flow() : out;
 }

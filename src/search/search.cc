@@ -49,7 +49,7 @@ class Search {
 
  private:
   struct Kept {
-    Value parts;
+    Case one;
     std::size_t distance = 0;  // from being admitted
     std::vector<Question> questions;
   };
@@ -78,6 +78,7 @@ class Search {
   void Begin(Pool& pool) {
     const schema::Kind& kind = pool.generator.kind();
     std::vector<Value> starts = {Value()};
+    for (const Value& start : StartsOf(kind)) starts.push_back(start);
     for (const Value& manifest : options_.manifests) {
       if (manifest.StringAt("kind") == kind.kind &&
           manifest.StringAt("apiVersion") == match::ApiVersionString(kind.group, kind.version))
@@ -102,14 +103,29 @@ class Search {
       const Kept& rival = pool.cases[Below(random_, pool.cases.size())];
       if (rival.distance < parent->distance) parent = &rival;
     }
-    next.parts = parent->parts;
-    if (next.operation == Operation::kUpdate) next.old_object = next.object();
+    next.parts = parent->one.parts;
+    // What only another operation has shown is followed up with that operation.
+    if (parent->one.operation != options_.operations[0] && Chance(50))
+      next.operation = parent->one.operation;
+    if (next.operation == Operation::kUpdate) {
+      const bool continues = parent->one.old_object.is_map() && Chance(50);
+      next.old_object = continues ? parent->one.old_object : next.object();
+      // A condition on the old object may lie behind one that only a change meets.
+      if (continues && Chance(50)) return VaryOldObject(pool, next);
+    }
     do {
       next.parts = !parent->questions.empty() && Chance(50)
                        ? VaryCluster(next.parts, parent->questions)
                        : pool.generator.Vary(next.parts);
     } while (Chance(35));
     Try(pool, next);
+  }
+
+  void VaryOldObject(Pool& pool, Case update) {
+    Case old{Operation::kUpdate, pool.generator.Vary(pool.generator.Start(update.old_object)), {}};
+    if (!Repair(pool.generator, old)) return;
+    update.old_object = old.object();
+    Try(pool, update);
   }
 
   // Adds, changes or removes an object that answers one of the questions.
@@ -209,7 +225,7 @@ class Search {
     const std::size_t distance = !is_matched       ? kPerObjection
                                  : objections == 0 ? 0
                                                    : (objections * kPerObjection) + unmet;
-    pool.cases.push_back({one.parts, distance, std::move(questions.open)});
+    pool.cases.push_back({one, distance, std::move(questions.open)});
   }
 
   // Keeps one case for each way of differing, in the order of importance.

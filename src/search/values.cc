@@ -17,7 +17,7 @@ namespace {
 using doc::Value;
 using schema::NodeKind;
 
-// `types` by the last part of their OpenAPI name; `fields` by their name.
+// `types` by the last part of their OpenAPI name; `starts` by their kind; `fields` by their name.
 constexpr std::string_view kExamples = R"(
 types:
   Container: [&container {name: a, image: "app:1"}]
@@ -62,6 +62,17 @@ choices:
   EnvVarSource: {fieldRef: {fieldPath: metadata.name}}
   EnvFromSource: {configMapRef: {name: a}}
   NetworkPolicyPeer: {podSelector: {}}
+starts:
+  Pod:
+  - apiVersion: v1
+    kind: Pod
+    metadata: {name: example}
+    spec:
+      securityContext: {runAsNonRoot: true, seccompProfile: {type: RuntimeDefault}}
+      containers:
+      - name: a
+        image: "app:1"
+        securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
 fields: {image: "app:1", path: /a, mountPath: /a, devicePath: /b, host: a.example.com, ip: 10.0.0.1,
   externalIPs: 192.0.2.1, cidr: 10.0.0.0/8, accessModes: ReadWriteOnce}
 )";
@@ -127,9 +138,9 @@ std::vector<std::string> InstancesOf(const std::string& constant, Random& random
   std::vector<std::string> out;
   if (constant.find_first_of("^$[(\\") != std::string::npos ||
       constant.find(".*") != std::string::npos) {
-    constexpr std::pair<const char*, const char*> kSimpler[] = {{"\\d", "[0-9]"}, {"\\w", "[a-z]"},
-                                                                {"\\s", " "},     {"\\b", ""},
-                                                                {".*", "a?"},     {"]+", "]{1,2}"}};
+    constexpr std::pair<const char*, const char*> kSimpler[] = {
+        {"(?s)", ""}, {"(?i)", ""}, {"\\d", "[0-9]"}, {"\\w", "[a-z]"},
+        {"\\s", " "}, {"\\b", ""},  {".*", "a?"},     {"]+", "]{1,2}"}};
     std::string plain = constant;
     for (const auto& [from, to] : kSimpler) plain = Replaced(plain, from, to);
     const auto pattern = functions::RandomPattern::Parse(plain);
@@ -206,6 +217,11 @@ bool HasNull(const Value& value) {
 
 std::span<const Value> ExamplesOf(const schema::Schema& schema) {
   const Value* found = FindExample("types", schema.type_name);
+  return found == nullptr ? std::span<const Value>() : found->as_list();
+}
+
+std::span<const Value> StartsOf(const schema::Kind& kind) {
+  const Value* found = kind.group.empty() ? FindExample("starts", kind.kind) : nullptr;
   return found == nullptr ? std::span<const Value>() : found->as_list();
 }
 

@@ -33,6 +33,9 @@ bool HasNull(const doc::Value& value);
 
 // Valid values of a built-in type, the plainest first; empty if the required fields are enough.
 std::span<const doc::Value> ExamplesOf(const schema::Schema& schema);
+// Objects that meet many common rules at once, such as the restricted Pod Security Standard. Single
+// changes to the smallest object rarely get there, and one violation hides all others.
+std::span<const doc::Value> StartsOf(const schema::Kind& kind);
 // Members of which the type needs one, such as a probe's handler; null if there are none.
 doc::Value ChoiceOf(const schema::Schema& schema);
 
