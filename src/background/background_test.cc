@@ -90,6 +90,16 @@ TEST_F(Background, NamespacedGeneratingPoliciesDeleteNothing) {
   EXPECT_TRUE(of("NamespacedGeneratingPolicy").orphans);
 }
 
+TEST_F(Background, AnApiThatIsDownDiffersFromOneThatIsGone) {
+  ApiResources down;
+  down.Add(Json(R"({"items":[
+      {"metadata":{"name":"down.example"},"versions":[{"version":"v1","freshness":"Stale"}]},
+      {"metadata":{"name":"up.example"},"versions":[{"version":"v1","freshness":"Current"}]}]})"));
+  EXPECT_TRUE(down.IsStale("down.example"));
+  EXPECT_FALSE(down.IsStale("up.example"));
+  EXPECT_FALSE(down == ApiResources());
+}
+
 TEST_F(Background, RecordsOnlyWhatNoWatchShows) {
   for (const std::string data :
        {R"({"serviceAccountName":"x"})", R"("{{request.object.spec.serviceAccountName}}")"}) {

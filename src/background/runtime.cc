@@ -13,7 +13,6 @@
 #include "background/reports/events.h"
 #include "background/reports/report_scanner.h"
 #include "background/switches.h"
-#include "background/triggers/journal_guard.h"
 #include "background/triggers/request_recorder.h"
 #include "background/triggers/trigger_controller.h"
 #include "base/platform.h"
@@ -37,7 +36,6 @@ struct Runtime::Parts {
   // What only the leader runs. The next one starts from the state of the cluster.
   struct Leader {
     std::optional<ReportScanner> scanner;
-    std::optional<JournalGuard> journal_guard;
     std::optional<TriggerController> triggers;
     std::optional<CleanupController> cleanup;
     std::optional<TtlController> ttl;
@@ -158,10 +156,7 @@ void Runtime::Tick() {
     parts.leader = std::make_unique<Parts::Leader>();
     parts.last_resync = now;
     if (env_.enabled.reports) parts.leader->scanner.emplace(env_, parts.reports);
-    if (env_.enabled.has_triggers()) {
-      parts.leader->journal_guard.emplace(env_);
-      parts.leader->triggers.emplace(env_, parts.reports);
-    }
+    if (env_.enabled.has_triggers()) parts.leader->triggers.emplace(env_, parts.reports);
     if (env_.enabled.cleanup) parts.leader->cleanup.emplace(env_);
     if (env_.enabled.ttl) parts.leader->ttl.emplace(env_);
   }

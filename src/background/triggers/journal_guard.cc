@@ -31,7 +31,16 @@ JournalGuard::Copy JournalGuard::See(std::size_t shard, const doc::Value& secret
     lost_[shard].insert(before->entries.begin(), before->entries.end());
     write_back_.Start(0);
   }
+  if (follower_) follower_(shard, now.entries, before == nullptr ? nullptr : &before->entries);
   return now;
+}
+
+void JournalGuard::Follow(Follower follower) {
+  follower_ = std::move(follower);
+  for (std::size_t shard = 0; shard < shards_.size(); ++shard) {
+    for (const auto& [key, entry] : shards_[shard].entries())
+      follower_(shard, entry.stored.entries, nullptr);
+  }
 }
 
 void JournalGuard::WriteBack() {

@@ -6,6 +6,7 @@
 
 #include <cstddef>
 #include <deque>
+#include <functional>
 #include <map>
 #include <string>
 
@@ -17,10 +18,17 @@ namespace portcullis::background {
 
 class JournalGuard {
  public:
+  using Entries = std::map<std::string, std::string>;  // packed, by key
+  // `before` is null for a Secret that the follower has not seen.
+  using Follower =
+      std::function<void(std::size_t shard, const Entries& now, const Entries* before)>;
+
   explicit JournalGuard(Environment& env);
 
+  // Shares the watches with one follower, which first gets what they have shown so far.
+  void Follow(Follower follower);
+
  private:
-  using Entries = std::map<std::string, std::string>;  // packed, by key
   struct Copy {
     std::string uid;
     Entries entries;
@@ -31,6 +39,7 @@ class JournalGuard {
 
   Environment& env_;
   JournalWriter journal_;
+  Follower follower_;
   std::map<std::size_t, Entries> lost_;  // by shard
   net::Timer write_back_;
   std::deque<kube::Informer<Copy>> shards_;

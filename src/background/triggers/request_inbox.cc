@@ -59,30 +59,23 @@ base::Result<bool> IsOwnRequest(ClusterClient& client, const match::AdmissionReq
 
 }  // namespace
 
-RequestInbox::RequestInbox(Environment& env, Handler handler)
+RequestInbox::RequestInbox(Environment& env, JournalGuard& guard, Handler handler)
     : env_(env),
       handler_(std::move(handler)),
       journal_(env),
       jobs_(env),
       queue_(env.loop(), 2, [] { return true; }, std::bind_front(&RequestInbox::Reconcile, this)) {
-  for (const std::size_t shard : kRequestShards) {
-    const auto store = [this, shard](const Value& secret, const std::set<std::string>* known) {
-      constexpr std::uint64_t kUntilStored = 20;
-      std::set<std::string> keys;
-      bytes_[shard] = 0;
-      for (const doc::MapEntry& entry : MapAt(secret, "data").as_map()) {
-        const std::string& key = *keys.emplace(entry.key.as_string()).first;
-        bytes_[shard] += entry.value.size() / 4 * 3;
-        if (known == nullptr || !known->contains(key))
-          queue_.Hurry(std::to_string(shard) + key.substr(0, key.find('.')), kUntilStored);
-      }
-      return keys;
-    };
-    shards_.emplace_back(env.client.api(), env.complaints,
-                         kube::WatchTarget{kube::CollectionPath("", "v1", "secrets", env.ns),
-                                           JournalName(env, shard)},
-                         store, [] {});
-  }
+  guard.Follow([this](std::size_t shard, const JournalGuard::Entries& now,
+                      const JournalGuard::Entries* before) {
+    constexpr std::uint64_t kUntilStored = 20;
+    if (std::ranges::count(kRequestShards, shard) == 0) return;
+    bytes_[shard] = 0;
+    for (const auto& [key, packed] : now) {
+      bytes_[shard] += packed.size() / 4 * 3;
+      if (before == nullptr || !before->contains(key))
+        queue_.Hurry(std::to_string(shard) + key.substr(0, key.find('.')), kUntilStored);
+    }
+  });
 }
 
 double RequestInbox::usage() const {

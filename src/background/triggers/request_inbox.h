@@ -9,12 +9,11 @@
 #include <functional>
 #include <map>
 #include <memory>
-#include <set>
 #include <string>
 #include <vector>
 
 #include "background/triggers/journal.h"
-#include "kube/informer.h"
+#include "background/triggers/journal_guard.h"
 
 namespace portcullis::background {
 
@@ -32,7 +31,8 @@ class RequestInbox {
   // Calls `done` once the request needs no further attempt, or is kept elsewhere.
   using Handler = std::function<void(const AcceptedRequest& request, std::function<void()> done)>;
 
-  RequestInbox(Environment& env, Handler handler);
+  // `guard` must be destroyed together with the inbox.
+  RequestInbox(Environment& env, JournalGuard& guard, Handler handler);
   std::size_t size() const { return queue_.size(); }
   // Of the fullest Secret, from 0 to 1.
   double usage() const;
@@ -55,9 +55,8 @@ class RequestInbox {
   Environment& env_;
   const Handler handler_;
   JournalWriter journal_;
-  std::map<std::size_t, std::size_t> bytes_;                  // by shard
-  std::deque<kube::Informer<std::set<std::string>>> shards_;  // their keys
-  std::map<std::string, std::shared_ptr<Batch>> open_;        // being handled or removed
+  std::map<std::size_t, std::size_t> bytes_;            // by shard
+  std::map<std::string, std::shared_ptr<Batch>> open_;  // being handled or removed
   Jobs jobs_;
   controllers::WorkQueue queue_;  // by shard and object
 };

@@ -130,7 +130,7 @@ void TriggerController::OnKeptLoaded(const std::vector<KeptTrigger>& all) {
     queue_->Add(kept.uid, kept.trigger, std::move(item));
   }
   if (inbox_) return;
-  inbox_.emplace(env_, std::bind_front(&TriggerController::OnRequest, this));
+  inbox_.emplace(env_, guard_, std::bind_front(&TriggerController::OnRequest, this));
   if (env_.tuning.update_requests_from.empty()) return;
   const auto has_room = [this] {
     constexpr std::size_t kMaxQueued = 100;

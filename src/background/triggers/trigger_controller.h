@@ -76,6 +76,7 @@ class TriggerController {
   Environment& env_;
   ReportQueue& reports_;
   JournalWriter journal_;
+  JournalGuard guard_{env_};
   Checkpoint checkpoint_;
   Checkpoint saved_;
   bool is_saving_ = false;
