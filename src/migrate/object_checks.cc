@@ -7,6 +7,7 @@
 
 #include "base/join.h"
 #include "migrate/policy_uses.h"
+#include "migrate/repeated_patches.h"
 
 namespace portcullis::migrate {
 namespace {
@@ -32,20 +33,6 @@ std::string OutcomesText(const std::set<std::string>& outcomes) {
 std::int64_t ChangedAt(const Value& object) {
   return std::max(background::CreationOf(object).seconds,
                   background::LastWriteOf(object).by_anyone);
-}
-
-// Whether a JSON Patch appends to a list, and nothing looks like a test for the item.
-bool AppendsBlindly(const Value& spec) {
-  bool appends = false;
-  bool is_guarded = false;
-  ForEachMember(spec, [&](std::string_view key, const Value& value) {
-    is_guarded = is_guarded || key == "preconditions" || key == "matchConditions";
-    if (!value.is_string() || (key != "patchesJson6902" && key != "expression")) return;
-    const std::string text = std::string(value.as_string()) + "\n";
-    appends = appends || Contains(text, "/-\"") || Contains(text, "/-'") || Contains(text, "/-\n");
-    is_guarded = is_guarded || Contains(text, ".exists(") || Contains(text, ".all(");
-  });
-  return appends && !is_guarded;
 }
 
 }  // namespace
@@ -254,9 +241,10 @@ void ObjectChecks::Finish(const ReportComparison& comparison) {
     const auto mutation = mutations_.find(&policy);
     const bool is_untried = mutation != mutations_.end() && mutation->second.tries == 0;
     if ((is_untried || policy.Has(policy::RuleType::kMutateExisting)) &&
-        AppendsBlindly(MapAt(survey_.DocumentOf(policy), "spec")))
-      findings_.Attention("not-idempotent", policy.Describe(),
-                          "it appends to a list without a condition. " + std::string(kRepeated));
+        ChangesListBlindly(survey_.DocumentOf(policy)))
+      findings_.Attention(
+          "not-idempotent", policy.Describe(),
+          "it changes a list, and no condition reads that list. " + std::string(kRepeated));
   }
 }
 

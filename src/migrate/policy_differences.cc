@@ -2,10 +2,12 @@
 
 #include <algorithm>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "autogen/generate.h"
 #include "autogen/skips.h"
+#include "base/text.h"
 #include "controllers/native/translate.h"
 #include "go/url.h"
 #include "migrate/differences.h"
@@ -87,7 +89,48 @@ bool HasAnchoredListWithoutMergeKey(const Value& map) {
   });
 }
 
+bool HasAnchorOnMap(const Value& map) {
+  return std::ranges::any_of(map.as_map(), [](const doc::MapEntry& entry) {
+    return entry.key.is_string() && entry.key.as_string().starts_with("(") && entry.value.is_map();
+  });
+}
+
+bool ComputesWithElementIndex(std::string_view key, const Value& value) {
+  return (key == "key" && TextHas(value, "elementIndex")) || TextHas(value, "(elementIndex") ||
+         TextHas(value, ", elementIndex");
+}
+
+bool NarrowsDeletingPolicy(std::string_view, const Value& spec) {
+  return (!doc::Items(spec, "images").empty() || !doc::Items(spec, "allowedValues").empty()) &&
+         std::ranges::any_of(doc::Items(spec, "policyRefs"), [](const Value& reference) {
+           return reference.StringAt("kind").ends_with("DeletingPolicy");
+         });
+}
+
+// As PolicyEntry::Describe names them.
+std::vector<std::string> PoliciesOf(const Value& exception) {
+  std::vector<std::string> out;
+  const Value spec = MapAt(exception, "spec");
+  for (const Value& one : doc::Items(spec, "policyRefs"))
+    out.push_back(std::string(one.StringAt("kind")).append(" ").append(one.StringAt("name")));
+  for (const Value& one : doc::Items(spec, "exceptions")) {
+    const std::string name(one.StringAt("policyName"));
+    out.push_back((Contains(name, "/") ? "Policy " : "ClusterPolicy ") + name);
+  }
+  return out;
+}
+
 constexpr MemberDifference kMemberDifferences[] = {
+    {"",
+     [](std::string_view key, const Value& value) { return PatchHas(key, value, HasAnchorOnMap); },
+     "a conditional anchor on a map is now only tested; Kyverno writes it into the object"},
+    {"", ComputesWithElementIndex,
+     "elementIndex is now an ordinary number; in Kyverno it equals no literal, and functions "
+     "reject it"},
+    {"PolicyException", NarrowsDeletingPolicy,
+     "its images and allowedValues no longer exempt the whole object from deletion. The policy "
+     "must "
+     "read them, or it stops with an error"},
     {"",
      [](std::string_view key, const Value& value) {
        return PatchHas(key, value, HasAnchoredListWithoutMergeKey);
@@ -189,8 +232,8 @@ bool IsKyvernoDocument(const world::PolicySource& source) {
 
 class PolicyChecker {
  public:
-  PolicyChecker(const Survey& survey, const Examples& examples, Findings& findings)
-      : survey_(survey), examples_(examples), findings_(findings) {}
+  PolicyChecker(const Survey& survey, Examples examples, Findings& findings)
+      : survey_(survey), examples_(std::move(examples)), findings_(findings) {}
 
   base::Result<void> Run() {
     for (auto& [policy, problem] : BrokenPolicies(survey_))
@@ -200,7 +243,9 @@ class PolicyChecker {
       if (!source.loaded && source.document.kind == "PolicyException")
         findings_.Attention("exception-broken", Describe(source.document.root),
                             "it is invalid, so it exempts nothing: " + FirstErrorOf(source));
-      if (source.loaded && IsKyvernoDocument(source)) CheckMembers(source.document.root);
+      if (!source.loaded || !IsKyvernoDocument(source)) continue;
+      if (source.document.kind == "PolicyException") CheckException(source.document.root);
+      CheckMembers(source.document.root);
     }
     for (const PolicyEntry& policy : survey_.catalog().policies()) CheckPolicy(policy);
     for (const std::string& policy : survey_.catalog().Idle(survey_.controllers))
@@ -214,6 +259,33 @@ class PolicyChecker {
     const auto example = examples_.find(subject);
     findings_.Attention("difference", subject, std::string(message),
                         example == examples_.end() ? std::string() : example->second);
+  }
+
+  // Its example is an object that one of its policies applies to.
+  void CheckException(const Value& exception) {
+    const std::vector<std::string> named = PoliciesOf(exception);
+    for (const std::string& policy : named) {
+      if (const auto example = examples_.find(policy); example != examples_.end())
+        examples_.try_emplace(Describe(exception), example->second);
+    }
+    const Value spec = MapAt(exception, "spec");
+    if (doc::Items(spec, "podSecurity").empty()) return;
+    for (const PolicyEntry& policy : survey_.catalog().policies()) {
+      const auto at =
+          static_cast<std::size_t>(std::ranges::find(named, policy.Describe()) - named.begin());
+      const auto entries = doc::Items(spec, "exceptions");
+      if (at >= entries.size()) continue;
+      for (const Value& rule : RulesOf(survey_.DocumentOf(policy))) {
+        const bool is_named =
+            std::ranges::any_of(StringsAt(entries[at], "ruleNames"), [&](const std::string& name) {
+              return base::WildcardMatch(name, rule.StringAt("name"));
+            });
+        if (is_named && !FieldAt(rule, {"validate", "podSecurity"}).is_map())
+          Tell(Describe(exception),
+               "it has podSecurity, so it no longer exempts from rules of another kind; Kyverno "
+               "exempts from those wholly");
+      }
+    }
   }
 
   void CheckMembers(const Value& document) {
@@ -239,7 +311,14 @@ class PolicyChecker {
                      "only scale down, suspend or release a workload. Pods are still checked",
                      policy.Describe());
     if (controllers::AsksForNativePolicy(document)) CheckNative(policy);
-    if (policy.info->type->family != policy::Family::kKyvernoCel) return;
+    if (policy.info->type->family != policy::Family::kKyvernoCel) {
+      if (policy.Has(policy::RuleType::kMutateExisting) && MatchesResource(policy, "pods") &&
+          MatchesResource(policy, "replicasets"))
+        Tell(policy.Describe(),
+             "its rules for Pod controllers now keep mutate.targets; Kyverno loses them, and "
+             "patches the controller itself");
+      return;
+    }
     base::Arena arena;
     const autogen::Generated generated = autogen::Generate(document, arena);
     if (!generated.refusals.empty())
@@ -298,7 +377,7 @@ class PolicyChecker {
   }
 
   const Survey& survey_;
-  const Examples& examples_;
+  Examples examples_;
   Findings& findings_;
 };
 

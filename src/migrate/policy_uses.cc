@@ -42,6 +42,32 @@ bool CallsHttp(std::string_view expression) {
          Contains(lower, "http.client(");
 }
 
+// Whether the first argument of each HTTP call starts with a literal URL, directly or in one of the
+// policy's variables.
+bool HasOnlyLiteralUrls(std::string_view expressions, const Value& spec) {
+  const auto is_url = [](std::string_view text) {
+    text = go::TrimSpace(text);
+    return (text.starts_with('\'') || text.starts_with('"')) && text.substr(1).starts_with("http");
+  };
+  const auto names_url = [&](std::string_view argument) {
+    argument = argument.substr(0, argument.find_first_of(",)+ \n"));
+    return std::ranges::any_of(doc::Items(spec, "variables"), [&](const Value& variable) {
+      return argument == "variables." + std::string(variable.StringAt("name")) &&
+             is_url(variable.StringAt("expression"));
+    });
+  };
+  for (const std::string_view call : {".Get(", ".get(", ".Post(", ".post("}) {
+    for (std::size_t at = expressions.find(call); at != expressions.npos;
+         at = expressions.find(call, at + 1)) {
+      const std::string_view receiver = go::TrimSpace(expressions.substr(0, at));
+      if (receiver.ends_with("resource") || receiver.ends_with("globalContext")) continue;
+      const std::string_view argument = go::TrimSpace(expressions.substr(at + call.size()));
+      if (!is_url(argument) && !names_url(argument)) return false;
+    }
+  }
+  return true;
+}
+
 }  // namespace
 
 PolicyUses UsesOf(const Value& policy) {
@@ -74,9 +100,17 @@ PolicyUses UsesOf(const Value& policy) {
   out.images = out.images || Contains(expressions, "etMetadata(");  // Get or get
   if (CallsHttp(expressions)) {
     out.http = true;
-    if (!AddHosts(expressions, out.hosts)) out.has_unknown_host = true;
+    if (!AddHosts(expressions, out.hosts) ||
+        !HasOnlyLiteralUrls(expressions, MapAt(policy, "spec")))
+      out.has_unknown_host = true;
   }
   return out;
+}
+
+std::vector<Value> RulesOf(const Value& policy) {
+  const Value spec = MapAt(policy, "spec");
+  const auto rules = doc::Items(spec, "rules");
+  return rules.empty() ? std::vector{spec} : std::vector<Value>(rules.begin(), rules.end());
 }
 
 bool Mentions(const Value& value, std::string_view text) {

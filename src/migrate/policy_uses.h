@@ -5,6 +5,7 @@
 
 #include <set>
 #include <string>
+#include <vector>
 
 #include "migrate/reading.h"
 
@@ -20,6 +21,9 @@ struct PolicyUses {
 
 // `policy` may be a GlobalContextEntry too.
 PolicyUses UsesOf(const Value& policy);
+
+// The rules of a classic policy; of any other document, its spec.
+std::vector<Value> RulesOf(const Value& policy);
 
 // Whether some string in the value has this text.
 bool Mentions(const Value& value, std::string_view text);

@@ -196,15 +196,33 @@ bool NamesAccount(const Value& spec, const std::string& ns, const std::vector<st
   return is_named;
 }
 
+// Whether a rule has the variable, and compares something with one of these texts.
+bool Compares(const Value& rule, std::string_view variable, const std::vector<std::string>& texts) {
+  bool has_text = false;
+  ForEachMember(rule, [&](std::string_view key, const Value& value) {
+    if (!value.is_string() || (key != "key" && key != "value")) return;
+    has_text = has_text || std::ranges::any_of(texts, [&](const std::string& text) {
+                 return value.as_string() == text || Contains(value.as_string(), "'" + text + "'");
+               });
+  });
+  return has_text && Mentions(rule, variable);
+}
+
+bool NamesEngine(const Value& rule, const std::string& ns, const std::vector<std::string>& names) {
+  // A name such as "kyverno" occurs in most policies, so it counts only in a comparison.
+  std::vector<std::string> distinct = names;
+  std::erase_if(distinct, [](const std::string& name) { return !Contains(name, "-controller"); });
+  return NamesAccount(rule, ns, distinct) || Compares(rule, "serviceAccountNamespace", {ns}) ||
+         Compares(rule, "serviceAccountName", names);
+}
+
 void CheckAccounts(const Survey& survey, Findings& findings) {
   std::vector<std::string> names = survey.grants.OwnRoleNames();
   for (const Value& account : survey.accounts) names.push_back(NameOf(account));
-  // A name such as "kyverno" occurs in most policies.
-  std::erase_if(names, [](const std::string& name) { return !Contains(name, "-controller"); });
   const std::string& own = survey.found.portcullis.ns;
   const auto check = [&](const Value& object, const Value& part) {
-    if (!NamesAccount(part, survey.kyverno.ns, names) ||
-        NamesAccount(part, own, {"portcullis-controllers"}))
+    if (!NamesEngine(part, survey.kyverno.ns, names) ||
+        NamesEngine(part, own, {"portcullis-controllers"}))
       return;
     std::string message = "it names an account or role of Kyverno. The controllers will run as ";
     message += "system:serviceaccount:" + own + ":portcullis-controllers; name that as well";
@@ -212,10 +230,11 @@ void CheckAccounts(const Survey& survey, Findings& findings) {
   };
   for (const Value& document : survey.documents) {
     // Generated native policies follow their source.
-    if (doc::Items(MapAt(document, "metadata"), "ownerReferences").empty() ||
-        LabelsOf(document).StringAt(background::kManagedByLabel) != "kyverno" ||
-        !Contains(document.StringAt("kind"), "Admission"))
-      check(document, MapAt(document, "spec"));
+    if (!doc::Items(MapAt(document, "metadata"), "ownerReferences").empty() &&
+        LabelsOf(document).StringAt(background::kManagedByLabel) == "kyverno" &&
+        Contains(document.StringAt("kind"), "Admission"))
+      continue;
+    for (const Value& rule : RulesOf(document)) check(document, rule);
   }
   if (!survey.config.is_null()) check(survey.config, MapAt(survey.config, "data"));
 }
