@@ -44,12 +44,20 @@ void AddSchemaFeatures(std::string_view text, ChartFeatures& features) {
 void AddTemplateFeatures(std::string_view text, ChartFeatures& features) {
   for (const char* name : {".IsUpgrade", ".IsInstall"})
     features.tells_upgrades = features.tells_upgrades || text.find(name) != std::string_view::npos;
-  for (const std::string_view api : QuotedAfter(text, ".APIVersions.Has")) {
-    if (IsCustomApi(api)) features.apis.emplace(api);
+  for (const std::string_view api : AskedApis(text)) {
+    if (IsCustomApi(api)) {
+      features.apis.emplace(api);
+    } else if (std::ranges::count(api, '/') == 1 && !api.starts_with("v1/")) {
+      features.builtin_versions.emplace(api);
+    }
   }
 }
 
 }  // namespace
+
+std::vector<std::string_view> AskedApis(std::string_view text) {
+  return QuotedAfter(text, ".APIVersions.Has");
+}
 
 ChartFeatures FeaturesOf(const std::string& chart) {
   namespace fs = std::filesystem;

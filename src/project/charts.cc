@@ -100,19 +100,6 @@ std::vector<Value> MissingDependencies(const std::string& chart, base::Arena& ar
   return missing;
 }
 
-// Links are followed, so nothing that is written to the copy reaches the original.
-base::Result<void> CopyChart(const std::string& chart, const std::string& copy) {
-  std::error_code error;
-  fs::create_directories(copy, error);
-  for (fs::directory_iterator at(chart, error); !error && at != fs::directory_iterator();) {
-    if (at->path().filename() != ".git")
-      fs::copy(at->path(), copy / at->path().filename(), fs::copy_options::recursive, error);
-    if (!error) at.increment(error);
-  }
-  if (error) return OutputError(chart, "cannot copy the chart: " + error.message());
-  return {};
-}
-
 // Helm gives a chart its alias only if its version fits the dependency's range.
 base::Result<void> WriteStandIn(const Value& dependency, const std::string& directory) {
   std::string_view range = dependency.StringAt("version");
@@ -130,6 +117,18 @@ base::Result<void> WriteStandIn(const Value& dependency, const std::string& dire
 }
 
 }  // namespace
+
+base::Result<void> CopyChart(const std::string& chart, const std::string& copy) {
+  std::error_code error;
+  fs::create_directories(copy, error);
+  for (fs::directory_iterator at(chart, error); !error && at != fs::directory_iterator();) {
+    if (at->path().filename() != ".git")
+      fs::copy(at->path(), copy / at->path().filename(), fs::copy_options::recursive, error);
+    if (!error) at.increment(error);
+  }
+  if (error) return OutputError(chart, "cannot copy the chart: " + error.message());
+  return {};
+}
 
 bool ChartReference::IsValid() const {
   const bool is_http = repository.starts_with("https://") || repository.starts_with("http://");

@@ -18,6 +18,9 @@
 
 namespace portcullis::project {
 
+// Links are followed, so nothing that is written to the copy reaches the original.
+base::Result<void> CopyChart(const std::string& chart, const std::string& copy);
+
 struct ChartReference {
   std::string repository;  // an http, https or oci URL
   std::string name;        // empty if an oci URL names the chart itself

@@ -13,6 +13,7 @@
 
 #include "base/join.h"
 #include "json/json.h"
+#include "project/chart_edits.h"
 #include "project/chart_features.h"
 #include "project/file_kind.h"
 #include "project/gitops/overlay.h"
@@ -102,7 +103,8 @@ class PreparedChart {
       options_.flags.emplace_back("--skip-schema-validation");
   }
 
-  base::Result<Rendering> Render(bool may_lack_apis) const {
+  base::Result<Rendering> Render(bool may_lack_apis) {
+    PC_ASSIGN(directory_, EditChart(directory_, Edits(), scratch_));
     Rendering out;
     PC_ASSIGN(out.texts, RenderWith(options_));
     if (may_lack_apis) out.unchecked = WhatOtherApisAdd(out.texts);
@@ -118,6 +120,16 @@ class PreparedChart {
   }
 
  private:
+  // An installation by Helm sees only the cluster's APIs. Argo CD runs `helm template`, as we do.
+  ChartEdits Edits() const {
+    ChartEdits edits{{}, chart_.build_metadata};
+    if (!chart_.is_upgraded) return edits;
+    for (const std::string& api : features_.builtin_versions) {
+      if (std::ranges::count(options_.api_versions, api) == 0) edits.unserved_apis.insert(api);
+    }
+    return edits;
+  }
+
   base::Result<std::vector<RenderedText>> RenderWith(const HelmOptions& options) const {
     auto texts = RenderChart(directory_, options, shown_);
     if (!texts.ok() && texts.error().code == base::ErrorCode::kIo)
@@ -155,6 +167,7 @@ class PreparedChart {
   const std::string& shown_;
   ChartFeatures features_;
   HelmOptions options_;
+  TemporaryDirectory scratch_;
 };
 
 }  // namespace

@@ -32,11 +32,12 @@ bool IsDataKind(std::string_view kind) { return kind == "ConfigMap" || kind == "
 
 bool ProvideSameData(const doc::Value& a, const doc::Value& b) {
   return DataOf(a) == DataOf(b) &&
-         std::ranges::all_of(
-             std::array{"url", "type", "ref", "chart", "version", "sourceRef", "valuesFiles"},
-             [&](const char* field) {
-               return doc::DataEqual(FieldAt(a, {"spec", field}), FieldAt(b, {"spec", field}));
-             });
+         std::ranges::all_of(std::array{"url", "type", "ref", "chart", "version", "sourceRef",
+                                        "valuesFiles", "reconcileStrategy"},
+                             [&](const char* field) {
+                               return doc::DataEqual(FieldAt(a, {"spec", field}),
+                                                     FieldAt(b, {"spec", field}));
+                             });
 }
 
 // It reads the file in pieces, because most files do not have the word.

@@ -214,6 +214,7 @@ ReleaseRenderer::Build& ReleaseRenderer::AddChart(ReleasePlan::Chart chart,
                                            helm.kube_version,
                                            chart.ns,
                                            chart.remote.ToString(),
+                                           chart.build_metadata,
                                            chart.post_renders_hooks ? "hooks" : "",
                                            chart.is_upgraded ? "upgraded" : "",
                                            chart.default_values ? "defaults" : ""};

@@ -97,6 +97,9 @@ bool IsUnsupportedRelease(std::string_view api_version, std::string_view kind) {
   });
 }
 
+// As long as the start of a commit or digest that Flux puts into a chart's version.
+constexpr std::string_view kSomeRevision = "0123456789ab";
+
 class ReleasePlanner {
  public:
   ReleasePlanner(const input::Document& release, GitOpsIndex& index)
@@ -278,6 +281,7 @@ class ReleasePlanner {
     if (source == nullptr) return false;
     const Value spec = FieldAt(source->root, {"spec"});
     CheckDownload(spec);
+    chart.build_metadata = kSomeRevision;
     const Value ref = FieldAt(spec, {"ref"});
     const std::string_view version =
         ref.StringAt("digest", ref.StringAt("semver", ref.StringAt("tag", "latest")));
@@ -307,6 +311,10 @@ class ReleasePlanner {
                      chart))
         return false;
     }
+    if (!chart.directory.empty() && spec.StringAt("reconcileStrategy") == "Revision")
+      chart.build_metadata = kSomeRevision;
+    if (!doc::Items(spec, "valuesFiles").empty())  // the generation of the HelmChart
+      chart.build_metadata += chart.build_metadata.empty() ? "1" : ".1";
     chart.may_lack_files = IsTrue(FieldAt(spec, {"ignoreMissingValuesFiles"}));
     return std::ranges::all_of(doc::Items(spec, "valuesFiles"), [&](const Value& file) {
       if (!file.is_string()) return Unchecked("its valuesFiles are not all names");

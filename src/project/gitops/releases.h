@@ -28,9 +28,10 @@ struct ReleasePlan {
     ChartReference remote = {};
     // Files that together replace the chart's values.yaml.
     std::optional<std::vector<std::string>> default_values = {};
-    bool may_lack_files = false;    // missing values files are left out
-    bool is_upgraded = true;        // Argo CD renders every sync as an installation
-    bool has_other_values = false;  // that are not applied here
+    bool may_lack_files = false;      // missing values files are left out
+    bool is_upgraded = true;          // Argo CD renders every sync as an installation
+    bool has_other_values = false;    // that are not applied here
+    std::string build_metadata = {};  // a placeholder for what Flux appends to the chart's version
   };
   // Manifests that the release deploys.
   struct Path {
