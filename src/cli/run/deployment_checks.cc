@@ -22,7 +22,8 @@ doc::Value NamespaceObjectOf(const Deployment& deployment, const doc::Value& obj
 }
 
 // Whether an unknown kind is a slip rather than a custom resource: its API version is built in, or
-// its group nearly is that of a built-in kind of the same name, as in `apps.k8s.io`.
+// its group nearly is that of a built-in kind of the same name, as in `apps.k8s.io` or
+// `rbac.k8s.io`.
 bool IsMisplacedBuiltIn(const input::Document& document) {
   constexpr std::size_t kMostTypos = 2;
   const schema::TypeTable& built_in = schema::TypeTable::Builtin();
@@ -30,7 +31,8 @@ bool IsMisplacedBuiltIn(const input::Document& document) {
   if (built_in.HasGroupVersion(group, version)) return true;
   for (const schema::Kind* kind : built_in.KindsNamed(document.kind)) {
     const std::string real(kind->group.empty() ? "core" : kind->group);
-    if (group == real + ".k8s.io") return true;
+    if (group.ends_with(".k8s.io") && real.starts_with(group.substr(0, group.find('.'))))
+      return true;
     // The `x-k8s.io` groups have kinds of their own under the same names.
     if (!group.ends_with("x-k8s.io") && base::EditDistance(group, real, kMostTypos) <= kMostTypos)
       return true;

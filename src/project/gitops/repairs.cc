@@ -27,6 +27,10 @@ constexpr std::pair<std::string_view, std::string_view> kRelatedFields[] = {
     {"/resources/limits/", "/resources/requests/"},
     {"/spec/maxReplicas/", "/spec/minReplicas/"},
     {"/ports/*/nodePort/", "/spec/type/"},
+    {"/spec/clusterIP", "/spec/type/"},
+    {"/strategy/rollingUpdate/", "/strategy/type/"},
+    {"/updateStrategy/rollingUpdate/", "/updateStrategy/type/"},
+    {"/env/*/valueFrom/", "/env/*/value/"},
     {"/spec/externalTrafficPolicy/", "/spec/type/"},
     {"/spec/loadBalancerSourceRanges/", "/spec/type/"}};
 
@@ -69,12 +73,33 @@ bool PatchMayRepair(const PatchedField& patched, const std::string& field, bool 
   });
 }
 
+// A merge patch finds the containers of a built-in kind by their names.
+bool IsForOtherContainer(const PatchFields& patch, const PatchedField& patched,
+                         const InvalidField& invalid, const input::Document& object) {
+  const auto list = std::ranges::find_if(invalid.path, [](const doc::PathStep& step) {
+    return step.key == "containers" || step.key == "initContainers";
+  });
+  if (invalid.path.end() - list < 2 || object.api_version.find('.') != std::string_view::npos)
+    return false;
+  const auto depth = static_cast<std::size_t>(list - invalid.path.begin()) + 1;
+  const doc::PathView path(invalid.path);
+  const Value* container = doc::Lookup(object.root, path.first(depth + 1));
+  const Value* items = patch.body.is_map() ? doc::Lookup(patch.body, path.first(depth)) : nullptr;
+  if (container == nullptr || items == nullptr || !items->is_list()) return false;
+  return patched.pointer.find("/" + list->key + "/") != std::string::npos &&
+         std::ranges::none_of(items->as_list(), [&](const Value& item) {
+           return item.StringAt("name").empty() ||
+                  item.StringAt("name") == container->StringAt("name");
+         });
+}
+
 bool AnyFieldMayRepair(const PatchFields& patch, const InvalidField& invalid,
                        const input::Document& object) {
   const std::string pattern = FieldPattern(invalid.path);
   return patch.MaySelect(object) &&
          std::ranges::any_of(patch.fields, [&](const PatchedField& patched) {
-           return PatchMayRepair(patched, pattern, invalid.is_missing, object);
+           return PatchMayRepair(patched, pattern, invalid.is_missing, object) &&
+                  !IsForOtherContainer(patch, patched, invalid, object);
          });
 }
 
