@@ -146,6 +146,8 @@ void Generator::AddSlot(const std::string& name, const Read& read, const schema:
   Slot slot;
   slot.steps = steps;
   if (!holds_map) slot.values = ValuesFor(schema, name, read.constants, random_, arena_);
+  if (read.is_folded) AddOtherCases(slot.values, arena_);
+  if (read.is_counted && !is_list) AddSizes(schema, read.constants, slot.values, arena_);
   for (const std::string& constant : read.constants) {
     const std::size_t size = std::strtoul(constant.c_str(), nullptr, 10);
     if (size < kMaxListSize) slot.max_size = std::max(slot.max_size, size + 1);

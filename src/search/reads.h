@@ -22,6 +22,7 @@ struct Read {
   std::set<std::string> constants;  // numbers and booleans as their text
   bool is_list = false;
   bool is_counted = false;  // its size is read
+  bool is_folded = false;   // to upper or lower case
   bool is_indexed = false;  // by a key that is computed
   bool is_image = false;    // read through `images`, whose members are parts of this text
   // For each side, a sum over the expressions that lead here. They differ where a policy changed.

@@ -96,6 +96,7 @@ class CelReader {
       Read& read = *args[0].reads[i];
       read.is_list = read.is_list || defaults_to_list;
       read.is_counted = read.is_counted || name == "size";
+      read.is_folded = read.is_folded || name == "lowerAscii" || name == "upperAscii";
     }
     Flow out;
     if ((name == "_?._" || name == "_[_]" || name == "_[?_]") && args.size() == 2) {
@@ -151,8 +152,12 @@ Flow JmespathFlow(const jmespath::syntax::Node& node, const Flow* current, Reads
   if (node.children.empty()) return current == nullptr ? Flow() : *current;
   Flow out;
   for (std::size_t i = 0; i < node.children.size(); ++i) out.Add(child(i, current));
-  if (node.kind == Kind::kFunctionExpression && node.name == "length") {
-    for (Read* read : out.reads) read->is_counted = true;
+  if (node.kind == Kind::kFunctionExpression) {
+    for (Read* read : out.reads) {
+      read->is_counted = read->is_counted || node.name == "length";
+      read->is_folded = read->is_folded || node.name == "to_lower" || node.name == "to_upper" ||
+                        node.name == "equal_fold";
+    }
   }
   if (node.kind == Kind::kComparator || node.kind == Kind::kFunctionExpression) Reads::Relate(out);
   return node.kind == Kind::kComparator ? Flow() : out;

@@ -118,6 +118,8 @@ class Search {
                        ? VaryCluster(next.parts, parent->questions)
                        : pool.generator.Vary(next.parts);
     } while (Chance(35));
+    // A limit on the size of a change needs other values on both sides.
+    if (next.operation == Operation::kUpdate && Chance(20)) return VaryOldObject(pool, next);
     Try(pool, next);
   }
 

@@ -3,10 +3,13 @@
 #include <algorithm>
 #include <charconv>
 #include <cstdint>
+#include <utility>
 
 #include "doc/edit.h"
 #include "functions/random_text.h"
 #include "go/encoding.h"
+#include "go/netip.h"
+#include "go/text.h"
 #include "go/time.h"
 #include "schema/quantity.h"
 #include "yaml/yaml.h"
@@ -96,9 +99,22 @@ bool SplitNumber(std::string_view text, std::int64_t& number, std::string_view& 
   return error == std::errc() && number > INT32_MIN && number < INT32_MAX;
 }
 
+// The first and the last address of a range. A wider range of the other side gives those outside.
+void AddAddresses(std::string_view text, std::vector<std::string>& out) {
+  const auto range = go::ParseIpPrefix(text);
+  if (!range.ok()) return;
+  go::IpAddress address = range->Masked().address;
+  out.push_back(address.ToString());
+  for (int bit = range->bits; bit < address.bit_length(); ++bit)
+    address.bytes[static_cast<std::size_t>(bit / 8)] |=
+        static_cast<std::uint8_t>(0x80U >> (bit % 8));
+  out.push_back(address.ToString());
+}
+
 std::vector<std::string> TextsNear(const std::set<std::string>& constants, Random& random) {
   std::vector<std::string> out;
   for (const std::string& constant : constants) {
+    AddAddresses(constant, out);
     for (const std::string& text : InstancesOf(constant, random)) {
       std::int64_t number = 0;
       std::string_view unit;
@@ -207,6 +223,36 @@ std::vector<Value> ValuesFor(const schema::Schema* schema, std::string_view name
   if (schema != nullptr || kind == NodeKind::kString)
     out.insert(out.end(), 1 + (out.size() / 8), Sample(schema, name, arena));
   return out;
+}
+
+void AddOtherCases(std::vector<Value>& values, base::Arena& arena) {
+  for (std::size_t i = 0, count = values.size(); i < count; i += 2) {
+    if (!values[i].is_string()) continue;
+    const std::string_view text = values[i].as_string();
+    const std::string upper = go::ToUpper(text);
+    values.push_back(doc::MakeString(arena, upper == text ? go::ToLower(text) : upper));
+  }
+}
+
+void AddSizes(const schema::Schema* schema, const std::set<std::string>& constants,
+              std::vector<Value>& values, base::Arena& arena) {
+  constexpr std::int64_t kLargest = 300;
+  const bool is_map = schema != nullptr && schema->kind == NodeKind::kMap;
+  if (!is_map && (schema == nullptr || schema->kind != NodeKind::kString)) return;
+  for (const std::string& constant : constants) {
+    std::int64_t limit = 0;
+    std::string_view rest;
+    if (!SplitNumber(constant, limit, rest) || !rest.empty() || limit < 1 || limit > kLargest)
+      continue;
+    for (auto size = static_cast<std::size_t>(limit) - 1; std::cmp_less_equal(size, limit + 1);
+         ++size) {
+      doc::MapBuilder map;
+      for (std::size_t i = 0; is_map && i < size; ++i)
+        map.Set(doc::MakeString(arena, "k" + std::to_string(i)),
+                Sample(schema->element, {}, arena));
+      values.push_back(is_map ? map.Build(arena) : doc::MakeString(arena, std::string(size, 'a')));
+    }
+  }
 }
 
 bool HasNull(const Value& value) {

@@ -28,6 +28,12 @@ std::vector<doc::Value> ValuesFor(const schema::Schema* schema, std::string_view
                                   const std::set<std::string>& constants, Random& random,
                                   base::Arena& arena);
 
+// Adds some of the strings in upper and in lower case.
+void AddOtherCases(std::vector<doc::Value>& values, base::Arena& arena);
+// Adds strings or maps whose sizes are at and beside each number among the constants.
+void AddSizes(const schema::Schema* schema, const std::set<std::string>& constants,
+              std::vector<doc::Value>& values, base::Arena& arena);
+
 // At any depth. A stored object has none.
 bool HasNull(const doc::Value& value);
 
