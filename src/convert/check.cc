@@ -33,6 +33,7 @@ class KnownDifferences {
       verifies_images_ = verifies_images_ || draft.kind == "ImageValidatingPolicy";
       has_overrides_ = has_overrides_ || draft.suffix.ends_with("-audit");
       looks_up_ = looks_up_ || draft.looks_up;
+      leaves_unpinned_ = leaves_unpinned_ || draft.leaves_unpinned;
       for (const Rule& rule : draft.rules)
         has_controllers_ =
             has_controllers_ || rule.selection.has_controllers() || !rule.suffix.empty();
@@ -57,6 +58,7 @@ class KnownDifferences {
       return true;
     // The search has no registry, and CEL leaves out a lookup that cannot change the result.
     if ((verifies_images_ || looks_up_) && has_error(before)) return true;
+    if (verifies_images_ && DiffersForSkippedImages(before, after)) return true;
     // An API server removes null from a custom resource before any policy sees it.
     const bool is_guess = snapshot_.types->FindKindOf(example.object) == nullptr;
     if (is_guess && (search::HasNull(example.object) || search::HasNull(example.old_object)))
@@ -88,10 +90,28 @@ class KnownDifferences {
   }
 
  private:
+  // A classic rule notes them in its annotations, and would pin them if the search had a registry.
+  bool DiffersForSkippedImages(const search::Decision& before,
+                               const search::Decision& after) const {
+    const auto only_annotates = [](const search::Effect& effect) {
+      return effect.kind == search::Effect::Kind::kMutation &&
+             std::ranges::all_of(effect.fields, [](const search::Effect::Field& field) {
+               return field.path.starts_with("metadata.annotations[\"kyverno.io/verify-images");
+             });
+    };
+    const auto lacks_digest = [this](const search::Objection& objection) {
+      return leaves_unpinned_ && objection.message.starts_with("missing digest for ");
+    };
+    return after.effects.empty() && after.objections.empty() &&
+           std::ranges::all_of(before.effects, only_annotates) &&
+           std::ranges::all_of(before.objections, lacks_digest);
+  }
+
   const engine::Snapshot& snapshot_;
   bool is_native_;
   bool has_overrides_ = false;
   bool looks_up_ = false;
+  bool leaves_unpinned_ = false;
   bool verifies_images_ = false;
   bool has_controllers_ = false;
 };

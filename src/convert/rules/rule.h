@@ -50,6 +50,7 @@ struct Draft {
   std::vector<std::string> notes;  // what its reader must know
   bool looks_up = false;           // it reads other objects, or a registry
   std::string name;
+  bool leaves_unpinned = false;  // the images that the classic rule skips, but pins
 };
 using Drafts = std::vector<Draft>;
 

@@ -275,8 +275,9 @@ void ConvertVerifyImages(const Rule& written, const Source& source, Job& job, Dr
                                  (actions.size() > 1 && !action.enforces ? "-audit" : "");
       out.push_back(writer.MakeDraft("ImageValidatingPolicy", suffix, {rule},
                                      writer.Finish(MapAt(rule.body, "match"), head, body)));
-      if (BoolAt(entries[i], "mutateDigest", true) &&
-          !TextsIn(entries[i], "skipImageReferences").empty())
+      out.back().leaves_unpinned = BoolAt(entries[i], "mutateDigest", true) &&
+                                   !TextsIn(entries[i], "skipImageReferences").empty();
+      if (out.back().leaves_unpinned)
         out.back().notes.emplace_back(
             "Unlike the classic rule, this policy does not pin skipped images.");
       if (!BoolAt(entries[i], "useCache", true))
