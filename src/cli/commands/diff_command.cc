@@ -19,6 +19,7 @@
 #include "project/revisions.h"
 #include "report/findings.h"
 #include "report/output.h"
+#include "search/controller_settings.h"
 
 namespace portcullis::cli {
 namespace {
@@ -124,6 +125,11 @@ class DiffRun {
     DiffSide new_side(std::move(after), problems_, shown);
     old_side.IgnorePoliciesBoundBy(new_side);
     new_side.IgnorePoliciesBoundBy(old_side);
+    for (const std::string& name :
+         search::ChangedControllerSettings(old_side.Documents(), new_side.Documents()))
+      new_side.sink().Advice(
+          {base::ErrorCode::kUnsupported,
+           "the sides differ in " + name + ", whose later effects are not compared"});
     RunOutcome outcome = args_.diff.search ? SearchDifferences(args_, old_side, new_side)
                                            : Compare(old_side, new_side);
     outcome.input_errors += old_side.sink().errors() + new_side.sink().errors();

@@ -22,9 +22,7 @@ search::Side SearchSideOf(DiffSide& side) {
   search::Side out;
   out.snapshot = &side.session().snapshot();
   out.only = side.only();
-  for (const world::PolicySource& source : side.session().policies().all()) {
-    if (source.loaded) out.documents.push_back(source.document.root);
-  }
+  out.documents = side.Documents();
   return out;
 }
 

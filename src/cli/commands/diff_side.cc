@@ -77,6 +77,14 @@ std::function<bool(const policy::PolicyInfo&)> DiffSide::only() const {
   };
 }
 
+std::vector<doc::Value> DiffSide::Documents() {
+  std::vector<doc::Value> out;
+  for (const world::PolicySource& source : session_.policies().all()) {
+    if (source.loaded) out.push_back(source.document.root);
+  }
+  return out;
+}
+
 void DiffSide::EvaluateManifests() {
   Session::Trial trial;
   trial.only = only();

@@ -30,6 +30,8 @@ class DiffSide {
   void IgnorePoliciesBoundBy(const DiffSide& other);
   // The filter for engine::Options::only; empty if all policies take part.
   std::function<bool(const policy::PolicyInfo&)> only() const;
+  // The policies, bindings and exceptions that loaded.
+  std::vector<doc::Value> Documents();
 
   // Evaluates all manifests and payloads.
   void EvaluateManifests();
