@@ -146,10 +146,12 @@ if [[ ${MIGRATE_ACCEPT_NEW_VALUES:-} != yes ]]; then
       "GeneratingPolicies. Or save the objects, and set MIGRATE_ACCEPT_NEW_VALUES=yes, which skips this check"
 fi
 
-# Kyverno's admission controller generates native policies, so Portcullis stops that first. A failure must not hold up the rollback.
+# Kyverno's admission controller generates native policies, so Portcullis stops that first.
+# A failure must not hold up the rollback, so all controllers of Portcullis are paused then.
 if [[ $has_native_policies == yes ]] && has_controllers; then
   helm upgrade portcullis "$chart" --namespace "$namespace" --reuse-values --set controllers.nativePolicies.enabled=false &&
-    kubectl --namespace "$namespace" rollout status deployment/portcullis --timeout 2m || true
+    kubectl --namespace "$namespace" rollout status deployment/portcullis --timeout 2m ||
+    kubectl --namespace "$namespace" annotate lease portcullis portcullis/controllers=off --overwrite
 fi
 
 # Kyverno enforces beside Portcullis, and collects triggers in UpdateRequests.
@@ -201,6 +203,16 @@ if [[ -n $synchronizer ]]; then
   echo "warning: remove Kyverno from $synchronizer while that is suspended, and without deleting its resources" >&2
 fi
 
+)sh";
+
+constexpr std::string_view kEndUpdateRequests = R"sh(
+# Whoever can create an UpdateRequest could run rules in any user's name, and Kyverno has none left.
+if grep --quiet '^ *updateRequestsFrom:' "$dir/controllers.yaml"; then
+  helm upgrade portcullis "$chart" --namespace "$namespace" --reuse-values --set-string controllers.updateRequestsFrom=
+  await uninstall
+  grep --invert-match '^ *updateRequestsFrom:' "$dir/controllers.yaml" > "$dir/controllers.new"
+  mv "$dir/controllers.new" "$dir/controllers.yaml"
+fi
 )sh";
 
 constexpr std::string_view kGuard = R"yaml(# While it exists, Kyverno cannot register webhooks.
@@ -287,7 +299,7 @@ std::string DeleteCommands(const Leftovers& leftovers) {
   }
   for (const std::string& resource : leftovers.work_items)
     out += "kubectl delete " + ShellWord(resource) + " --all --all-namespaces --wait=false\n";
-  return out +
+  return out + std::string(kEndUpdateRequests) +
          "# The Deployments go last, so that `migrate status` shows an unfinished uninstall.\n"
          "kubectl --namespace \"$kyverno_namespace\" delete --ignore-not-found "
          "\"${kyverno_deployments[@]}\"\nremove_guard\nstatus\n";
