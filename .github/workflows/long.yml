@@ -21,7 +21,7 @@ jobs:
           - {name: lifecycle of the library, command: ./dev e2e lifecycle && tests/e2e/lifecycle --policies 0}
           - {name: Kubernetes 1.30, command: PORTCULLIS_KUBERNETES=1.30 ./dev e2e}
           - {name: Kubernetes 1.34, command: PORTCULLIS_KUBERNETES=1.34 ./dev e2e}
-          - {name: clang and libc++, command: apt-get install -y libc++-19-dev libc++abi-19-dev && tools/check_libcxx}
+          - {name: clang and libc++, command: apt-get install -y libc++-19-dev libc++abi-19-dev make python3-six unicode-data && tools/check_libcxx}
           - {name: ASan and UBSan, command: ./dev sanitized}
           - {name: ThreadSanitizer, command: ./dev tsan}
           - {name: controllers under ASan, command: ./dev e2e asan}

@@ -114,7 +114,7 @@ void Compare(const Value* before, const Value* after, const std::string& path, i
       for (const auto& [old, now] : pairs) {
         const Value* first = now == nullptr ? before->as_list().data() : after->as_list().data();
         std::string place = path;
-        doc::AppendStep(&place, doc::PathStep((now == nullptr ? old : now) - first));
+        doc::AppendStep(&place, doc::PathStep(std::int64_t{(now == nullptr ? old : now) - first}));
         Compare(old, now, place, depth + 1, out);
       }
       if (!pairs.empty()) return;
