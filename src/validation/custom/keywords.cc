@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cfloat>
+#include <cfloat>
 #include <cmath>
 
 #include "base/join.h"
