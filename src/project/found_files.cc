@@ -471,10 +471,11 @@ base::ErrorList FoundFiles::Notes(bool lists) const {
              lists ? base::Join(unselected_, kNextLine) : unselected_.front()));
   }
   if (!changed_bases_.empty()) {
-    notes.push_back(Note(
-        Count(changed_bases_.size(), "kustomization was", "kustomizations were") +
-            " checked only as changed by an overlay; pass one alone to check it as it is" + more,
-        lists ? base::Join(changed_bases_, kNextLine) : changed_bases_.front()));
+    notes.push_back(Note(Count(changed_bases_.size(), "kustomization was", "kustomizations were") +
+                             " checked only as changed by an overlay; to check a base itself, name "
+                             "only its directory" +
+                             more,
+                         lists ? base::Join(changed_bases_, kNextLine) : changed_bases_.front()));
   }
   if (!partly_rendered_.empty()) {
     notes.push_back(

@@ -111,11 +111,18 @@ base::Result<std::string> Checkout::PathOf(const std::string& path) const {
 
 std::string Checkout::Shown(std::string text) const {
   if (folder_.empty()) return text;
-  const std::string files = folder_ + "/files/";
   const std::string name = revision_ + ":";
-  for (std::size_t at = text.find(files); at != std::string::npos;
-       at = text.find(files, at + name.size())) {
-    text.replace(at, files.size(), name);
+  std::error_code error;
+  const std::string relative = std::filesystem::path(folder_)
+                                   .lexically_proximate(std::filesystem::current_path(error))
+                                   .string();
+  // The longer one may end with the other.
+  for (const std::string& folder : {relative.size() > folder_.size() ? relative : folder_,
+                                    relative.size() > folder_.size() ? folder_ : relative}) {
+    const std::string files = folder + "/files/";
+    for (std::size_t at = text.find(files); at != std::string::npos;
+         at = text.find(files, at + name.size()))
+      text.replace(at, files.size(), name);
   }
   return text;
 }

@@ -157,6 +157,11 @@ class ConvertRun {
     doc::MapBuilder out(owner);
     for (const doc::MapEntry& entry : owner.as_map()) {
       const std::string_view key = entry.key.as_string();
+      // Native policies have their exceptions built in.
+      if (options_.is_native && key == "exceptions") {
+        out.Remove(key);
+        continue;
+      }
       if (key != "results" &&
           (std::ranges::count(kFields, key) == 0 || (is_result && key == "resources")))
         continue;
@@ -165,8 +170,6 @@ class ConvertRun {
         items.Add(item.is_map() ? WithFilesCarried(test, item) : Carried(test, item));
       out.Set(key, entry.value.is_list() ? items.Build(arena_) : Carried(test, entry.value));
     }
-    // Native policies have their exceptions built in.
-    if (options_.is_native) out.Remove("exceptions");
     return out.Build(arena_);
   }
 
@@ -186,8 +189,9 @@ class ConvertRun {
       const input::Document& policy = inputs_.policies()[i];
       if (!names_file_of("policies", policy)) continue;
       if (conversions_[i].state != Conversion::State::kConverted)
-        return decline(
-            {base::ErrorCode::kUnsupported, "its policy " + KeyOf(policy) + " is not", "policies"});
+        return decline({base::ErrorCode::kUnsupported,
+                        "its policy " + KeyOf(policy) + " was declined, so keep the classic test",
+                        "policies"});
       wanted.policies[KeyOf(policy)] = &conversions_[i];
       if (!doc::Items(test.root, "exceptions").empty())
         wanted.exceptions += base::Join(conversions_[i].exceptions, "");
@@ -239,6 +243,10 @@ class ConvertRun {
       out += args_.scan.enabled ? " that are installed later: " : ", unless you pass their CRDs: ";
       out += base::Join(kinds) + "\n";
     }
+    if (!options_.keeps_tolerance)
+      out +=
+          "note       As you asked, updates of objects that already violate a rule are now "
+          "denied\n";
     for (auto& [how, names] : affected) {
       const std::size_t more = names.size() - std::min(names.size(), kMostNames);
       names.resize(names.size() - more);

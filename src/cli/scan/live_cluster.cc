@@ -99,7 +99,10 @@ std::shared_ptr<LiveCluster> LiveCluster::Connect(const Args& args, DiagnosticSi
   cluster->client_.access().remote = *remote;
   if (const auto found = cluster->client_.Discover(); !found.ok()) {
     base::Error error(found.error().code, address + ": " + found.error().message);
-    error.hint = "check the cluster with `kubectl cluster-info`, or choose another with --context";
+    error.hint =
+        error.code == base::ErrorCode::kForbidden
+            ? "check your login with `kubectl auth whoami`; this command needs get and list"
+            : "check the cluster with `kubectl cluster-info`, or choose another with --context";
     return fail(error);
   }
   const kube::ApiAnswer groups =
