@@ -247,9 +247,11 @@ base::Result<ApiServer> ReadKubeconfigs(const std::vector<std::string>& paths,
   };
   if (chosen.empty()) return ConfigError(all + " has no current-context: name one with --context");
   const Entry context = find("context", chosen);
-  if (context.path.empty())
-    return ConfigError(all + ": the context " + context.name +
-                       " does not exist; `kubectl config get-contexts` lists those that do");
+  if (context.path.empty()) {
+    base::Error error = ConfigError(all + ": the context " + context.name + " does not exist");
+    error.hint = "`kubectl config get-contexts` lists those that do";
+    return error;
+  }
   const Entry cluster = find("cluster", context.fields.StringAt("cluster"));
   if (cluster.path.empty()) return ConfigError(all + ": the cluster of the context does not exist");
   return ReadContext(cluster, find("user", context.fields.StringAt("user")), attendance);
