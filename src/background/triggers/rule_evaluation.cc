@@ -12,18 +12,21 @@ using match::Operation;
 using policy::Outcome;
 
 base::Result<void> RuleEvaluation::Run(const ObjectRef& trigger, const Value& object) {
+  bool is_unseen = false;  // Kyverno's webhooks get no request about the trigger
   if (task_.request.empty()) {
     if (object.is_null()) return OnTriggerDeleted(/*is_stored=*/false);
     if (IsTerminating(object) && rule_.generates) return OnTerminating(trigger, object);
     const match::AdmissionRequest request = RequestFor(*trigger.resource, object);
     PC_ASSIGN(const bool is_exempt, evaluator_.IsExempt(request));
-    // What Kyverno has generated for our own namespace, such as a pull secret, must not go stale.
-    const bool is_inherited = !task_.downstreams.empty() && !view_.own_namespace.empty() &&
-                              request.ns == view_.own_namespace;
-    if (is_exempt && !is_inherited) return {};
+    // An exempt object generates nothing, but what Kyverno has generated for it must not go stale.
+    if (is_exempt && task_.downstreams.empty()) return {};
+    is_unseen = is_exempt && (view_.own_namespace.empty() || request.ns != view_.own_namespace);
+    out_.unpairs = is_unseen;
+    if (is_unseen && std::ranges::count(view_.excluded_namespaces, request.ns) != 0) return {};
   }
   PC_ASSIGN(const bool is_known, Evaluate(trigger, object));
-  out_.unpairs = is_excepted_ && rule_.exceptions_digest != 0;
+  out_.unpairs = is_unseen || (is_excepted_ && rule_.exceptions_digest != 0);
+  is_excepted_ = is_excepted_ || is_unseen;  // so that nothing is deleted
   return is_known ? OnEvaluated() : base::Result<void>();
 }
 

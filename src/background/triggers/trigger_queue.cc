@@ -380,12 +380,12 @@ void TriggerQueue::Learn(const Run& run, const RuleTask& task, const RuleOutcome
   const Owner owner{rule.id, run.uid};
   if (outcome.has_written) ++writes_[run.uid];
   if (!rule.synchronizes) return;
+  parts_.generated.Learn(owner, outcome);
   if (outcome.unpairs) {
     parts_.generated.Unpair(owner);
   } else if (outcome.has_trigger) {
     parts_.generated.Pair(owner, task.downstreams);
   }
-  parts_.generated.Learn(owner, outcome);
   for (const ObjectRef& source : outcome.sources)
     parts_.generated.Depend(owner, source, run.source_clock);
   parts_.grace_periods.Learn(*rule.policy, owner, outcome,

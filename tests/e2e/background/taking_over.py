@@ -117,6 +117,22 @@ def test_downstreams_in_our_own_namespace(site, ns):
     check("new triggers there generate nothing", not data_of(site, "own-new", "portcullis"))
 
 
+def test_downstreams_of_an_exempt_trigger(site, ns):
+    trigger = account("skip-old", ns)
+    site.put(trigger, generates("exempt", ns, {"v": "2"}))
+    inherited = as_kyverno(site, "exempt", site.get(trigger), "exempt-skip-old", ns, v="1")
+    replica = start(site, "--resource-filters=[ServiceAccount,*,skip-*]")
+    becomes("it stays synchronized", lambda: data_of(site, "exempt-skip-old", ns), {"v": "2"})
+    site.remove(inherited)
+    becomes("and is restored", lambda: data_of(site, "exempt-skip-old", ns), {"v": "2"})
+    site.put(account("skip-new", ns))
+    settle(replica)
+    check("new exempt triggers generate nothing", not data_of(site, "exempt-skip-new", ns))
+    site.remove(trigger)
+    settle(replica)
+    check("and it outlives its trigger, as in Kyverno", data_of(site, "exempt-skip-old", ns) == {"v": "2"}, replica.log()[-2000:])
+
+
 def test_a_converted_policy(site, ns):
     """Follows the steps that `convert` prints."""
     start(site)
