@@ -90,8 +90,7 @@ struct Options {
   // are compiled.
   engine::KnownDocuments* known = nullptr;
   // What to do with an object among the policies that none of them reads.
-  std::string_view unread_hint =
-      "pass manifests with -r and parameters with --params, or leave it out with --exclude";
+  std::string_view unread_hint = "pass manifests with -r and parameters with --params";
   // Reads the objects of a file that a Context or ClusterResource names; `path` begins with the
   // folder of that document. What it returns must live as long as the builder. Without it such a
   // name is an error.

@@ -51,6 +51,8 @@ class Progress {
 world::Options OptionsOf(const Args& args) {
   using Answer = provider::AuthorizationDecision::Answer;
   world::Options out;
+  if (args.command == Command::kDiff)
+    out.unread_hint = "pass manifests with -r, or leave it out of the policies with --exclude";
   // A webhook says what a cluster would: there a policy without a binding does nothing.
   out.unbound_deny = args.command != Command::kReview && !args.scan.cluster_policies;
   out.exceptions_within_resources = args.exceptions_within_resources;
