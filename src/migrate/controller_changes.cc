@@ -2,6 +2,9 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <map>
+#include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -187,6 +190,38 @@ std::vector<std::string> RollbackObstacles(const Survey& survey) {
       [&](const base::Error& error) {
         out.push_back("objects with random values may be missing here: " + error.message);
       });
+  return out;
+}
+
+base::Result<std::vector<background::ObjectRef>> UnlabeledSources(const Survey& survey) {
+  std::map<std::pair<background::ResourcePtr, std::string>, std::set<std::string, std::less<>>>
+      uids;  // by resource and namespace
+  std::optional<base::Error> failure;
+  const auto add = [&](const TriggerRule& rule, const Value& object, const std::string&) {
+    const std::string_view uid = GenerateLabel(object, "source-uid");
+    if (!rule.synchronizes || rule.name.empty() || uid.empty()) return;
+    const background::ResourcePtr resource = survey.client.resources()->FindKind(
+        match::ApiVersionString(GenerateLabel(object, "source-group"),
+                                GenerateLabel(object, "source-version")),
+        GenerateLabel(object, "source-kind"));
+    if (resource != nullptr)
+      uids[{resource, std::string(GenerateLabel(object, "source-namespace"))}].emplace(uid);
+  };
+  ForEachGenerated(survey, add, [&](const base::Error& error) { failure = error; });
+  if (failure) return *failure;
+  std::vector<background::ObjectRef> out;
+  for (const auto& entry : uids) {
+    const background::ResourcePtr& resource = entry.first.first;
+    const std::string& ns = entry.first.second;
+    PC_TRY(survey.client.List(
+        *resource,
+        {.ns = ns, .label_selector = "!generate.kyverno.io/clone-source", .metadata_only = true},
+        [&](const Value& source) {
+          if (entry.second.contains(MetadataField(source, "uid")))
+            out.push_back({resource, ns, NameOf(source)});
+          return true;
+        }));
+  }
   return out;
 }
 

@@ -21,6 +21,10 @@ void FindControllerChanges(const Survey& survey, Findings& findings,
 // Names each generated object that Kyverno's background controller may overwrite when it starts.
 std::vector<std::string> RollbackObstacles(const Survey& survey);
 
+// The sources of synchronized classic clones that lack the label by which Kyverno notices their
+// changes.
+base::Result<std::vector<background::ObjectRef>> UnlabeledSources(const Survey& survey);
+
 }  // namespace portcullis::migrate
 
 #endif  // PORTCULLIS_MIGRATE_CONTROLLER_CHANGES_H_

@@ -11,6 +11,7 @@
 #include "controllers/native/translate.h"
 #include "go/url.h"
 #include "migrate/differences.h"
+#include "migrate/mutation_order.h"
 #include "migrate/policy_uses.h"
 
 namespace portcullis::migrate {
@@ -251,6 +252,7 @@ class PolicyChecker {
     for (const std::string& policy : survey_.catalog().Idle(survey_.controllers))
       findings_.Note("controller-off", policy,
                      "Kyverno does not run its controller, so Portcullis will not either");
+    FindCompetingMutations(survey_, findings_);
     return CheckConfigMaps();
   }
 

@@ -166,11 +166,16 @@ for ((tries = 0; tries < 30; ++tries)); do
   grep --quiet '^pending ' <<< "$backlog" || break
   sleep 1
 done
-if grep -E '^(pending|failed) ' <<< "$backlog" >> "$dir/unfinished-triggers.txt"; then
+if grep -E '^(pending|failed|deleting) ' <<< "$backlog" >> "$dir/unfinished-triggers.txt"; then
   echo "warning: Kyverno may never see the triggers in $dir/unfinished-triggers.txt" >&2
 elif [[ ! -s $dir/unfinished-triggers.txt ]]; then
   rm "$dir/unfinished-triggers.txt"
 fi
+
+# Kyverno follows only the clone sources that have its label, which Portcullis does not need.
+status --unlabeled-sources | while read -r place source; do
+  kubectl --namespace "${place/#-/default}" label "$source" generate.kyverno.io/clone-source= --overwrite || echo "warning: Kyverno will not follow $source" >&2
+done || echo "warning: Kyverno may not follow some clone sources; see portcullis migrate status --unlabeled-sources" >&2
 
 observe
 start_kyverno ${kyverno_controllers[@]+"${kyverno_controllers[@]}"}

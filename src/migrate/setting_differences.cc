@@ -68,6 +68,34 @@ void CheckIgnoredValues(const Survey& survey, Findings& findings) {
                      std::string(hooks));
 }
 
+// Kyverno's controllers ignore the selectors of its webhooks, and ours do not.
+void CheckSelectors(const Survey& survey, Findings& findings) {
+  const std::string usual[] = {
+      "kubernetes.io/metadata.name", "NotIn", "kube-system", "kube-node-lease", survey.kyverno.ns,
+      survey.found.portcullis.ns};
+  bool is_own = false;
+  for (const Value& selector :
+       {survey.view->selectors.namespace_selector, survey.view->selectors.object_selector}) {
+    ForEachMember(selector, [&](std::string_view, const Value& value) {
+      is_own = is_own || (value.is_string() && std::ranges::count(usual, value.as_string()) == 0);
+    });
+  }
+  const auto tell = [&](const background::PolicyEntry& policy) {
+    findings.Attention(
+        "setting", "webhooks",
+        "these policies no longer act on existing objects that the selectors in this key of "
+        "Kyverno's ConfigMap exempt. Objects that are already generated stay synchronized",
+        policy.Describe());
+  };
+  if (!is_own) return;
+  for (const background::PolicyEntry& policy : survey.catalog().policies()) {
+    if (!policy.schedule.empty() || policy.Has(policy::RuleType::kMutateExisting)) tell(policy);
+  }
+  for (const background::TriggerRule& rule : survey.catalog().rules()) {
+    if (rule.on_existing) tell(*rule.policy);
+  }
+}
+
 void CheckFlags(const Survey& survey, Findings& findings) {
   const Kyverno& kyverno = survey.kyverno;
   if (!kyverno.Version().starts_with(kTestedKyverno))
@@ -244,6 +272,7 @@ void CheckAccounts(const Survey& survey, Findings& findings) {
 base::Result<void> FindSettingDifferences(const Survey& survey, Findings& findings) {
   CheckFlags(survey, findings);
   CheckIgnoredValues(survey, findings);
+  CheckSelectors(survey, findings);
   CheckExceptions(survey, findings);
   CheckAccounts(survey, findings);
   return CheckNamespaces(survey, findings);

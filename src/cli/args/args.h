@@ -149,6 +149,7 @@ struct MigrateArgs {
   std::string chart = "deploy/chart";
   std::string step;  // empty: the next one
   std::string wait = "0s";
+  bool lists_sources = false;
 };
 
 struct CreateArgs {

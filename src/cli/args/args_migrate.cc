@@ -75,6 +75,8 @@ void AddMigrateStatus(CLI::App& migrate, Parsed& parsed) {
   app->add_option("--plan", args.migrate.directory,
                   "before enforce, also check my-values.yaml in the directory of this plan")
       ->type_name("DIR");
+  app->add_flag("--unlabeled-sources", args.migrate.lists_sources,
+                "only list the clone sources that Kyverno would not follow after a rollback");
   app->add_option("--wait", args.migrate.wait, "how long to wait until the step is safe")
       ->type_name("DURATION");
   app->footer(

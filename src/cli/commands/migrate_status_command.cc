@@ -79,6 +79,27 @@ void PrintMigrationStatus(const Args& args, const MigrationVerdict& verdict) {
   for (const std::string& obstacle : verdict.obstacles) line("", "- " + obstacle);
 }
 
+// One line for each: the namespace or `-`, and RESOURCE/NAME as kubectl takes it.
+int ListUnlabeledSources(MigrationSite& site, const migrate::Installation& found,
+                         DiagnosticSink& sink) {
+  if (!found.kyverno[migrate::Component::kAdmission]) return kExitClean;
+  const migrate::Survey* survey = site.Survey(found);
+  if (survey == nullptr) return kExitInput;
+  const auto sources = migrate::UnlabeledSources(*survey);
+  if (!sources.ok()) {
+    sink.Error(sources.error());
+    return kExitInput;
+  }
+  for (const background::ObjectRef& source : *sources) {
+    const background::ApiResource& resource = *source.resource;
+    const std::string line = (source.ns.empty() ? "-" : source.ns) + " " + resource.plural +
+                             (resource.group.empty() ? "" : "." + resource.group) + "/" +
+                             source.name;
+    std::puts(report::PrintableLine(line).c_str());
+  }
+  return kExitClean;
+}
+
 }  // namespace
 
 int RunMigrateStatus(const Args& args) {
@@ -98,7 +119,8 @@ int RunMigrateStatus(const Args& args) {
        std::chrono::steady_clock::now() - start < std::chrono::nanoseconds(wait);) {
     if (verdict.ok() ? verdict->obstacles.empty() : !background::IsTransient(verdict.error()))
       break;
-    const std::string reason = verdict.ok() ? verdict->obstacles.front() : verdict.error().message;
+    const std::string reason =
+        verdict.ok() ? base::Join(verdict->obstacles, "; ") : verdict.error().message;
     if (reason != told)
       std::fprintf(stderr, "waiting: %s\n", report::PrintableLine(reason).c_str());
     told = reason;
@@ -111,6 +133,7 @@ int RunMigrateStatus(const Args& args) {
     return kExitInput;
   }
   const migrate::Installation& found = verdict->found;
+  if (args.migrate.lists_sources) return ListUnlabeledSources(site, found, sink);
   if (verdict->step == migrate::Step::kEnforce && verdict->status.observes &&
       found.kyverno[migrate::Component::kAdmission]) {
     const migrate::Survey* survey = site.Survey(found);
