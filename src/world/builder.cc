@@ -241,8 +241,7 @@ void Builder::Define(const Document& document, Given given) {
 void Builder::AddException(const Document& document, bool is_kept) {
   if (!options_.exceptions_within_resources) {
     const bool is_loaded = std::ranges::any_of(entries_, [&](const Entry& entry) {
-      return IsGivenAsPolicy(entry.given) && entry.document.name() == document.name() &&
-             doc::DataEqual(entry.document.root, document.root);
+      return IsGivenAsPolicy(entry.given) && doc::DataEqual(entry.document.root, document.root);
     });
     if (!is_loaded) useless_exceptions_.Add(KindAndName(document), document.Locate({}));
   } else if (is_kept) {

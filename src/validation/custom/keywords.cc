@@ -1,9 +1,8 @@
 #include "validation/custom/keywords.h"
 
 #include <algorithm>
-#include <cfloat>
-#include <cfloat>
 #include <cmath>
+#include <limits>
 
 #include "base/join.h"
 #include "base/text.h"
@@ -58,10 +57,11 @@ std::string_view EffectiveFormat(std::string_view type, std::string_view format)
 void NumberRange(const Node& node, std::string_view type, std::string_view format) {
   const double number = AsDouble(node.value());
   const double bound = format == "int32" ? 0x1p31 : 0x1p63;
-  const bool fits = type == "integer"
-                        ? (node.value().is_int() && format != "int32") ||
-                              (number == std::trunc(number) && number >= -bound && number < bound)
-                        : format != "float" || std::abs(number) <= FLT_MAX;
+  const bool fits =
+      type == "integer"
+          ? (node.value().is_int() && format != "int32") ||
+                (number == std::trunc(number) && number >= -bound && number < bound)
+          : format != "float" || std::abs(number) <= std::numeric_limits<float>::max();
   if (!fits)
     Unattributed(node, Cat("Checked value must be of type ", type,
                            format.empty() ? " (default format)" : " with format ", format, " in ",
