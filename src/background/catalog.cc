@@ -61,6 +61,12 @@ TriggerRule TriggerRuleOf(const policy::FollowUp& follow_up, const Value& docume
     const Value spec = MapAt(document, "spec");
     out.with_trigger = DeletesOfClassicRule(follow_up.written, spec, Operation::kDelete);
     out.after_update = DeletesOfClassicRule(follow_up.written, spec, Operation::kUpdate);
+    out.has_loops = !doc::Items(MapAt(follow_up.written, "generate"), "foreach").empty();
+  } else {
+    // Kyverno does not notice when a trigger leaves a selector.
+    const Value match = MapAt(MapAt(document, "spec"), "matchConstraints");
+    if (MapAt(match, "objectSelector").size() != 0 || MapAt(match, "namespaceSelector").size() != 0)
+      out.after_update = Deletes::kSometimes;
   }
   return out;
 }

@@ -63,6 +63,7 @@ struct TriggerRule : policy::FollowUpRule {
   std::vector<match::Rule> resources;
   Deletes with_trigger = Deletes::kAlways;
   Deletes after_update = Deletes::kAlways;  // that makes the downstream obsolete
+  bool has_loops = false;  // Kyverno keeps what an element of `foreach` has generated
 
   // Whether a watch tells all that the rule needs to know about creations and updates.
   bool follows_watch() const {

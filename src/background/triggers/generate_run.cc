@@ -59,7 +59,8 @@ class GenerateRun final : public RuleEvaluation {
       return {};
     if (request_.operation == Operation::kDelete || !request_.sub_resource.empty()) return {};
     // A condition such as "no such object exists yet" turns false by generating.
-    if (!out_.matched && HasReadDownstreams()) return Prune(Pruning::kWithoutSource);
+    if (out_.matched ? rule_.has_loops : HasReadDownstreams())
+      return Prune(Pruning::kWithoutSource);
     if (rule_.after_update == Deletes::kAlways &&
         (IsFresh() || Has(kRedefined) || (!has_lookups_ && !rule_.is_volatile)))
       return Prune(Pruning::kAll);

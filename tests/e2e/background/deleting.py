@@ -3,7 +3,7 @@
 import itertools
 import time
 
-from background.common import (GRACE, LABEL, TRIGGER_NAME, account, backlog, becomes, data_of, generates, generating, restore, settle, start, stop, stored,
+from background.common import (GRACE, LABEL, TRIGGER_NAME, account, backlog, becomes, data_of, generates, generating, restore, rule_policy, settle, start, stop, stored,
                                uid_of, writes)
 from safety.installation import eventually
 from safety.objects import CEL, thing
@@ -327,6 +327,27 @@ def test_what_kyverno_keeps_is_kept(site, ns):
     check("the next leader keeps the others too", [left("deleted"), left("changed")] == [kept, ["creates", "namespaced"]], deletions(replica))
     site.put(account("deleted", ns, on="yes"))
     becomes("a new trigger takes them over", lambda: backlog(site, "unclaimed"), [f"ConfigMap {ns}/excepted-deleted"])
+
+
+def test_elements_and_selectors_delete_nothing(site, ns):
+    replica = start(site)
+    each = {"list": "split(request.object.metadata.labels.envs, '.')", "apiVersion": "v1", "kind": "ConfigMap", "name": "env-{{element}}", "namespace": ns, "data": {"data": V1}}
+    selecting = generating("selecting", ns, "{'v': '1'}")
+    selecting["spec"]["matchConstraints"]["objectSelector"] = {"matchLabels": {"on": "yes"}}
+    site.enact(rule_policy("loop", ns, {"selector": {"matchLabels": {"has": "envs"}}}, generate={"synchronize": True, "foreach": [each]}), selecting)
+    names = ["env-dev", "env-qa", "selecting-a"]
+
+    def left():
+        return [name for name in [*names, "env-prod"] if data_of(site, name, ns)]
+
+    site.put(account("a", ns, has="envs", envs="dev.qa", on="yes"))
+    becomes("all are generated", left, names)
+    site.patch(account("a", ns), account("a", ns, envs="dev.prod", on="no"))
+    becomes("a new element generates", lambda: data_of(site, "env-prod", ns), V1)
+    settle(replica, quiet=2.5)
+    check("and nothing is deleted", left() == [*names, "env-prod"], deletions(replica))
+    site.remove(account("a", ns))
+    becomes("the loop's objects go with the trigger", lambda: [name for name in left() if name.startswith("env-")], [])
 
 
 def test_a_kept_object_passes_to_another_trigger(site, ns):
