@@ -12,101 +12,14 @@
 #include "go/url.h"
 #include "migrate/differences.h"
 #include "migrate/mutation_order.h"
+#include "migrate/object_checks.h"
 #include "migrate/policy_uses.h"
+#include "migrate/text_differences.h"
 
 namespace portcullis::migrate {
 namespace {
 
 using background::PolicyEntry;
-
-// A documented difference that shows in one member of a policy or exception.
-struct MemberDifference {
-  std::string_view kind;  // the end of its name; empty: any
-  bool (*is_shown_by)(std::string_view key, const Value& value);
-  std::string_view message;
-};
-
-bool TextHas(const Value& value, std::string_view part) {
-  return value.is_string() && Contains(value.as_string(), part);
-}
-
-bool SelectsNamespacesByLabel(std::string_view key, const Value& value) {
-  return key == "resources" && value.Find("namespaceSelector") != nullptr &&
-         std::ranges::count(StringsAt(value, "kinds"), "Namespace") != 0;
-}
-
-// Whether a strategic merge patch has a map for which `test` holds, at any depth.
-bool PatchHas(std::string_view key, const Value& patch, bool (*test)(const Value& map)) {
-  bool is_found = false;
-  if (key == "patchStrategicMerge")
-    ForEachMember(patch, [&](std::string_view, const Value& one) {
-      is_found = is_found || (one.is_map() && test(one));
-    });
-  return is_found;
-}
-
-bool HasKeyStartingWith(const Value& map, std::string_view start) {
-  return map.is_map() && std::ranges::any_of(map.as_map(), [start](const doc::MapEntry& entry) {
-           return entry.key.is_string() && entry.key.as_string().starts_with(start);
-         });
-}
-
-bool HasSeveralAnchoredItems(const Value& map) {
-  return std::ranges::any_of(map.as_map(), [](const doc::MapEntry& entry) {
-    return entry.value.is_list() &&
-           std::ranges::count_if(entry.value.as_list(), [](const Value& item) {
-             return HasKeyStartingWith(item, "(");
-           }) > 1;
-  });
-}
-
-// An item such as {(name): "*", +(imagePullPolicy): Always}, which stands for many.
-bool AddsToEachItem(const Value& item) {
-  const std::string_view name = item.StringAt("(name)", item.StringAt("(image)"));
-  bool adds = false;
-  if (Contains(name, "*"))
-    ForEachMember(
-        item, [&](std::string_view key, const Value&) { adds = adds || key.starts_with("+("); });
-  return adds;
-}
-
-// One below a conditional anchor, as in `<(emptyDir): {}`, is only tested.
-bool WritesEmptyMap(const Value& patch) {
-  if (patch.is_list()) return std::ranges::any_of(patch.as_list(), WritesEmptyMap);
-  if (!patch.is_map()) return false;
-  return patch.size() == 0 || std::ranges::any_of(patch.as_map(), [](const doc::MapEntry& entry) {
-           const std::string_view key = entry.key.is_string() ? entry.key.as_string() : "";
-           return !key.starts_with("(") && !key.starts_with("<(") && WritesEmptyMap(entry.value);
-         });
-}
-
-bool HasAnchoredListWithoutMergeKey(const Value& map) {
-  constexpr std::string_view kUnmerged[] = {
-      "tolerations",      "envFrom",          "rules", "subjects", "tls", "paths",
-      "matchExpressions", "nodeSelectorTerms"};
-  return std::ranges::any_of(kUnmerged, [&](std::string_view list) {
-    return std::ranges::any_of(doc::Items(map, list),
-                               [](const Value& item) { return HasKeyStartingWith(item, "("); });
-  });
-}
-
-bool HasAnchorOnMap(const Value& map) {
-  return std::ranges::any_of(map.as_map(), [](const doc::MapEntry& entry) {
-    return entry.key.is_string() && entry.key.as_string().starts_with("(") && entry.value.is_map();
-  });
-}
-
-bool ComputesWithElementIndex(std::string_view key, const Value& value) {
-  return (key == "key" && TextHas(value, "elementIndex")) || TextHas(value, "(elementIndex") ||
-         TextHas(value, ", elementIndex");
-}
-
-bool NarrowsDeletingPolicy(std::string_view, const Value& spec) {
-  return (!doc::Items(spec, "images").empty() || !doc::Items(spec, "allowedValues").empty()) &&
-         std::ranges::any_of(doc::Items(spec, "policyRefs"), [](const Value& reference) {
-           return reference.StringAt("kind").ends_with("DeletingPolicy");
-         });
-}
 
 // As PolicyEntry::Describe names them.
 std::vector<std::string> PoliciesOf(const Value& exception) {
@@ -121,92 +34,24 @@ std::vector<std::string> PoliciesOf(const Value& exception) {
   return out;
 }
 
-constexpr MemberDifference kMemberDifferences[] = {
-    {"",
-     [](std::string_view key, const Value& value) { return PatchHas(key, value, HasAnchorOnMap); },
-     "a conditional anchor on a map is now only tested; Kyverno writes it into the object"},
-    {"", ComputesWithElementIndex,
-     "elementIndex is now an ordinary number; in Kyverno it equals no literal, and functions "
-     "reject it"},
-    {"PolicyException", NarrowsDeletingPolicy,
-     "its images and allowedValues no longer exempt the whole object from deletion. The policy "
-     "must "
-     "read them, or it stops with an error"},
-    {"",
-     [](std::string_view key, const Value& value) {
-       return PatchHas(key, value, HasAnchoredListWithoutMergeKey);
-     },
-     "the items of a list without a merge key that no anchor selects are now kept; Kyverno drops "
-     "them"},
-    {"", [](std::string_view, const Value& value) { return TextHas(value, "semver_compare("); },
-     "semver_compare is now an error for a version such as latest or 1.2; Kyverno takes it for "
-     "0.0.0"},
-    {"",
-     [](std::string_view key, const Value& value) {
-       return PatchHas(key, value, HasSeveralAnchoredItems);
-     },
-     "all anchored items of a list are now patched; Kyverno loses all but the last"},
-    {"",
-     [](std::string_view key, const Value& value) { return PatchHas(key, value, AddsToEachItem); },
-     "+( ) in a list is now resolved for each item; Kyverno resolves it for the first and reuses "
-     "that"},
-    {"",
-     [](std::string_view key, const Value& value) {
-       return key == "patchStrategicMerge" && WritesEmptyMap(value);
-     },
-     "the empty maps of its patch, such as emptyDir: {}, are now kept; Kyverno drops them"},
-    {"",
-     [](std::string_view key, const Value& value) {
-       return PatchHas(key, value, [](const Value& map) {
-         return std::ranges::any_of(doc::Items(map, "initContainers"), [](const Value& item) {
-           return HasKeyStartingWith(item, "(") || Contains(item.StringAt("name"), "element");
-         });
-       });
-     },
-     "patched init containers now keep their order; Kyverno moves them to the front"},
-    {"PolicyException",
-     [](std::string_view key, const Value& value) {
-       return key == "expression" && TextHas(value, "object.spec") &&
-              !TextHas(value, "object.kind") && !TextHas(value, "spec.template");
-     },
-     "for a Pod controller, object.spec now means its Pod template; in Kyverno it is the "
-     "controller's"},
-    {"", [](std::string_view, const Value& value) { return TextHas(value, "is_external_url("); },
-     "is_external_url resolves no host names, so it fails for them"},
-    {"",
-     [](std::string_view key, const Value& value) {
-       return key == "apiCall" && value.StringAt("method") == "POST" &&
-              !value.StringAt("urlPath").empty() &&
-              !Contains(value.StringAt("urlPath"), "accessreviews");
-     },
-     "it sends a POST to the API server, which fails unless it is an access review"},
-    {"",
-     [](std::string_view key, const Value& value) {
-       return key == "expression" && TextHas(value, "resource.Post(") &&
-              !TextHas(value, "accessreviews");
-     },
-     "it sends a POST to the API server, which fails unless it is an access review"},
-    {"",
-     [](std::string_view key, const Value& value) {
-       return key == "kinds" && TextHas(value, "Pod/status");
-     },
-     "a rule for Pod/status no longer matches requests for ephemeral containers"},
-    {"",
-     [](std::string_view key, const Value& value) {
-       return key.ends_with("ailureActionOverrides") && value.Find("namespaceSelector") != nullptr;
-     },
-     "an action override with a selector now always sees the labels of the Namespace, and its "
-     "namespaces must match as well"},
-    {"CleanupPolicy", SelectsNamespacesByLabel,
-     "its namespaceSelector now tests a Namespace's own labels; in Kyverno it holds for all"},
-    {"PolicyException", SelectsNamespacesByLabel,
-     "its namespaceSelector now tests a Namespace's own labels; in Kyverno it holds for all"},
-    {"PolicyException",
-     [](std::string_view key, const Value& value) {
-       return key == "resources" && !doc::Items(value, "operations").empty();
-     },
-     "it now exempts only its operations, which Kyverno ignores"},
-};
+// Whether a rule that generates or has targets names the resource there.
+bool WritesResource(const Value& spec, const background::ApiResource& resource) {
+  bool is_named = false;
+  const auto look = [&](std::string_view, const Value& value) {
+    const std::string text = "'" + std::string(value.is_string() ? value.as_string() : "") + "'";
+    for (const std::string& name : {resource.kind, resource.plural}) {
+      for (std::size_t at = text.find(name); at != text.npos; at = text.find(name, at + 1))
+        is_named = is_named || (Contains("'\"/ ", text.substr(at - 1, 1)) &&
+                                Contains("'\"\n", text.substr(at + name.size(), 1)));
+    }
+  };
+  ForEachMember(spec, [&](std::string_view key, const Value& value) {
+    if (key == "generate" || key == "targets" || key == "targetMatchConstraints" ||
+        key == "variables")
+      ForEachMember(value, look);
+  });
+  return is_named;
+}
 
 bool MatchesResource(const PolicyEntry& policy, std::string_view plural) {
   return std::ranges::any_of(policy.resources, [plural](const match::Rule& rule) {
@@ -246,7 +91,8 @@ class PolicyChecker {
                             "it is invalid, so it exempts nothing: " + FirstErrorOf(source));
       if (!source.loaded || !IsKyvernoDocument(source)) continue;
       if (source.document.kind == "PolicyException") CheckException(source.document.root);
-      CheckMembers(source.document.root);
+      for (const std::string_view message : DifferencesInText(source.document.root))
+        Tell(Describe(source.document.root), message);
     }
     for (const PolicyEntry& policy : survey_.catalog().policies()) CheckPolicy(policy);
     for (const std::string& policy : survey_.catalog().Idle(survey_.controllers))
@@ -290,16 +136,6 @@ class PolicyChecker {
     }
   }
 
-  void CheckMembers(const Value& document) {
-    const std::string_view kind = document.StringAt("kind");
-    ForEachMember(MapAt(document, "spec"), [&](std::string_view key, const Value& value) {
-      for (const MemberDifference& one : kMemberDifferences) {
-        if (kind.ends_with(one.kind) && one.is_shown_by(key, value))
-          Tell(Describe(document), one.message);
-      }
-    });
-  }
-
   void CheckPolicy(const PolicyEntry& policy) {
     if (policy.info->type->family == policy::Family::kNative) return;
     const Value document = survey_.DocumentOf(policy);
@@ -321,6 +157,7 @@ class PolicyChecker {
              "patches the controller itself");
       return;
     }
+    if (ObjectChecks::Needs(policy)) CheckControllerWrites(policy, MapAt(document, "spec"));
     base::Arena arena;
     const autogen::Generated generated = autogen::Generate(document, arena);
     if (!generated.refusals.empty())
@@ -342,6 +179,26 @@ class PolicyChecker {
            "spec.autogen.podControllers.controllers to [] to mutate only Pods");
   }
 
+  void CheckControllerWrites(const PolicyEntry& policy, const Value& spec) {
+    if (const Value skips = FieldAt(spec, {"evaluation", "skipBackgroundRequests"});
+        skips.is_bool() && !skips.as_bool())
+      return;
+    const std::vector<background::ResourcePtr> matched =
+        survey_.client.resources()->Matching(policy.resources);
+    for (const background::TriggerRule& rule : survey_.catalog().rules()) {
+      if (rule.policy == &policy) continue;
+      const Value other = MapAt(survey_.DocumentOf(*rule.policy), "spec");
+      if (std::ranges::any_of(matched,
+                              [&](const auto& one) { return WritesResource(other, *one); }))
+        findings_.Attention("difference", policy.Describe(),
+                            "it now also mutates what these policies write, which Kyverno skips "
+                            "(skipBackgroundRequests). To keep that, add a match condition that "
+                            "leaves out the user system:serviceaccount:" +
+                                survey_.found.portcullis.ns + ":portcullis-controllers",
+                            rule.policy->Describe());
+    }
+  }
+
   // One controller of Portcullis generates both kinds.
   void CheckNative(const PolicyEntry& policy) {
     const Program admission = survey_.kyverno.admission().program();
@@ -354,6 +211,15 @@ class PolicyChecker {
       Tell(policy.Describe(),
            "it asks for a native policy, which Kyverno does not generate and Portcullis will. "
            "Filters and excluded namespaces do not apply to native policies");
+    const bool exists = std::ranges::any_of(survey_.documents, [&](const Value& document) {
+      const std::string name = NameOf(document);  // such as vpol-NAME
+      return document.StringAt("kind").ends_with("AdmissionPolicy") &&
+             name.substr(name.find('-') + 1) == policy.info->name;
+    });
+    if (is_generated && !exists)
+      Tell(policy.Describe(),
+           "it asks for a native policy that Kyverno has not generated, and Portcullis may. "
+           "Filters and excluded users do not apply to that, also after a rollback");
     if (is_generated && policy.info->fails_open && policy.type != policy::RuleType::kMutate)
       Tell(policy.Describe(),
            "its native policy now has failurePolicy: Ignore too, so an error admits the request. "
