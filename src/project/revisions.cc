@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "input/files.h"
+#include "project/gitops/gitops_index.h"
 #include "project/process.h"
 #include "project/search.h"
 
@@ -112,10 +113,7 @@ base::Result<std::string> Checkout::PathOf(const std::string& path) const {
 std::string Checkout::Shown(std::string text) const {
   if (folder_.empty()) return text;
   const std::string name = revision_ + ":";
-  std::error_code error;
-  const std::string relative = std::filesystem::path(folder_)
-                                   .lexically_proximate(std::filesystem::current_path(error))
-                                   .string();
+  const std::string relative = ShownPath(folder_);
   // The longer one may end with the other.
   for (const std::string& folder : {relative.size() > folder_.size() ? relative : folder_,
                                     relative.size() > folder_.size() ? folder_ : relative}) {
