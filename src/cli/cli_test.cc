@@ -9,7 +9,7 @@
 #include "cli/run/explain_tree.h"
 #include "cli/run/mutated_output.h"
 #include "json/json.h"
-#include "project/config.h"
+#include "project/config/config.h"
 
 namespace portcullis::cli {
 namespace {

@@ -11,7 +11,7 @@
 #include "editor/test_fields.h"
 #include "json/json.h"
 #include "policy/kyverno/crds/crds.h"
-#include "project/config.h"
+#include "project/config/config.h"
 
 namespace portcullis::editor {
 namespace {

@@ -16,7 +16,7 @@
 #include "kube/kubeconfig_file.h"
 #include "net/destinations.h"
 #include "net/http_proxy.h"
-#include "project/output_file.h"
+#include "project/system/output_file.h"
 #include "transport/trust_store.h"
 #include "yaml/yaml.h"
 

@@ -4,10 +4,10 @@
 #include <string>
 #include <vector>
 
-#include "project/file_kind.h"
-#include "project/found_files.h"
-#include "project/ignore_rules.h"
-#include "project/search.h"
+#include "project/discovery/found_files.h"
+#include "project/files/file_kind.h"
+#include "project/files/ignore_rules.h"
+#include "project/files/search.h"
 
 namespace portcullis::project {
 namespace {

@@ -11,14 +11,14 @@
 #include <string_view>
 #include <vector>
 
-#include "project/found_files.h"
+#include "project/coverage/repairs.h"
+#include "project/discovery/found_files.h"
+#include "project/files/search.h"
+#include "project/git/revisions.h"
 #include "project/gitops/flux_variables.h"
 #include "project/gitops/gitops_index.h"
 #include "project/gitops/release_renderer.h"
 #include "project/gitops/releases.h"
-#include "project/gitops/repairs.h"
-#include "project/revisions.h"
-#include "project/search.h"
 
 namespace portcullis::project {
 

@@ -8,7 +8,7 @@
 #include "base/small_file.h"
 #include "cloud/credentials.h"
 #include "json/json.h"
-#include "project/process.h"
+#include "project/system/process.h"
 
 namespace portcullis::registry {
 namespace {

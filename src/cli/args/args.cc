@@ -13,7 +13,7 @@
 #include "base/text.h"
 #include "cli/args/args_parts.h"
 #include "go/unix_time.h"
-#include "project/config.h"
+#include "project/config/config.h"
 #include "report/results.h"
 #include "schema/kubernetes_version.h"
 

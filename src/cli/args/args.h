@@ -11,8 +11,8 @@
 
 #include <map>
 #include "controllers/selection.h"
-#include "project/git_sources.h"
-#include "project/search.h"
+#include "project/files/search.h"
+#include "project/git/git_sources.h"
 #include "registry/options.h"
 
 namespace portcullis::cli {

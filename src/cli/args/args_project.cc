@@ -6,8 +6,8 @@
 
 #include "base/join.h"
 #include "cli/args/args_parts.h"
-#include "project/config.h"
-#include "project/input_record.h"
+#include "project/config/config.h"
+#include "project/files/input_record.h"
 #include "report/results.h"
 #include "schema/kubernetes_version.h"
 

@@ -34,7 +34,7 @@
 #include "engine/policy_set.h"
 #include "input/source_names.h"
 #include "policy/common/kinds.h"
-#include "project/excuses.h"
+#include "project/findings/excuses.h"
 #include "report/findings.h"
 #include "report/results.h"
 #include "report/validation_errors.h"

@@ -17,7 +17,7 @@
 #include "json/json.h"
 #include "policy/common/kinds.h"
 #include "policy/kyverno/cel/exceptions.h"
-#include "project/output_file.h"
+#include "project/system/output_file.h"
 #include "report/results.h"
 #include "yaml/yaml.h"
 

@@ -16,7 +16,7 @@
 #include "cli/commands/commands.h"
 #include "cli/commands/diff_side.h"
 #include "go/time.h"
-#include "project/revisions.h"
+#include "project/git/revisions.h"
 #include "report/findings.h"
 #include "report/output.h"
 #include "search/controller_settings.h"

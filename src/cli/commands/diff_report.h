@@ -13,7 +13,7 @@
 #include "base/error.h"
 #include "doc/edit.h"
 #include "input/secrets.h"
-#include "project/verdicts.h"
+#include "project/findings/verdicts.h"
 #include "report/output.h"
 #include "search/decision.h"
 

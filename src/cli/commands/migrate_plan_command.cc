@@ -18,7 +18,7 @@
 #include "migrate/object_checks.h"
 #include "migrate/own_values.h"
 #include "migrate/scripts.h"
-#include "project/output_file.h"
+#include "project/system/output_file.h"
 #include "report/output.h"
 
 namespace portcullis::cli {

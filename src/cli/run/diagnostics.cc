@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "input/syntax_error.h"
-#include "project/render.h"
+#include "project/render/render.h"
 #include "report/expression_error.h"
 
 namespace portcullis::cli {

@@ -9,7 +9,7 @@
 #include "doc/edit.h"
 #include "engine/manifest.h"
 #include "input/document_stream.h"
-#include "project/output_file.h"
+#include "project/system/output_file.h"
 
 namespace portcullis::cli {
 namespace {

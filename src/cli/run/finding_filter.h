@@ -2,15 +2,16 @@
 #define PORTCULLIS_CLI_RUN_FINDING_FILTER_H_
 
 // Applies the baseline and inline ignores to the results of one resource, including the violations
-// that a rule does not report because it stops at the first (project/violations.h). One thread.
+// that a rule does not report because it stops at the first (project/findings/violations.h). One
+// thread.
 
 #include <cstddef>
 #include <functional>
 #include <span>
 
 #include "cli/run/session.h"
-#include "project/excuses.h"
-#include "project/violations.h"
+#include "project/findings/excuses.h"
+#include "project/findings/violations.h"
 
 namespace portcullis::cli {
 

@@ -15,7 +15,7 @@
 #include "doc/value.h"
 #include "input/document_stream.h"
 #include "json/json.h"
-#include "project/output_file.h"
+#include "project/system/output_file.h"
 #include "world/object_checks.h"
 #include "yaml/text_edits.h"
 #include "yaml/yaml.h"

@@ -11,7 +11,7 @@
 #include "base/error.h"
 #include "cli/args/args.h"
 #include "input/secrets.h"
-#include "project/output_file.h"
+#include "project/system/output_file.h"
 #include "report/results.h"
 
 namespace portcullis::cli {

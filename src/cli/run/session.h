@@ -25,7 +25,7 @@
 #include "input/payloads.h"
 #include "input/secrets.h"
 #include "policy/common/context.h"
-#include "project/rule_terms.h"
+#include "project/findings/rule_terms.h"
 
 namespace portcullis::cli {
 

@@ -5,7 +5,7 @@
 
 #include "cli/args/args.h"
 #include "cli/run/diagnostics.h"
-#include "project/input_record.h"
+#include "project/files/input_record.h"
 
 namespace portcullis::cli {
 

@@ -10,7 +10,7 @@
 #include "engine/validate_object.h"
 #include "functions/crypto.h"
 #include "json/json.h"
-#include "project/schema_locations.h"
+#include "project/config/schema_locations.h"
 #include "report/findings.h"
 #include "report/validation_errors.h"
 #include "world/object_checks.h"

@@ -18,9 +18,9 @@
 #include "cli/run/diagnostics.h"
 #include "engine/manifest.h"
 #include "input/document.h"
-#include "project/gitops/repairs.h"
+#include "project/coverage/repairs.h"
+#include "project/files/input_record.h"
 #include "project/gitops/substitution.h"
-#include "project/input_record.h"
 
 namespace portcullis::cli {
 

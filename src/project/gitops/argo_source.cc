@@ -16,9 +16,9 @@
 #include "doc/edit.h"
 #include "input/files.h"
 #include "project/gitops/gitops_index.h"
-#include "project/gitops/overlay.h"
 #include "project/gitops/release_fields.h"
 #include "project/gitops/releases.h"
+#include "project/render/overlay.h"
 
 namespace portcullis::project {
 namespace {

@@ -13,10 +13,10 @@
 
 #include "base/join.h"
 #include "json/json.h"
-#include "project/chart_edits.h"
-#include "project/chart_features.h"
-#include "project/file_kind.h"
-#include "project/gitops/overlay.h"
+#include "project/files/file_kind.h"
+#include "project/render/chart_edits.h"
+#include "project/render/chart_features.h"
+#include "project/render/overlay.h"
 #include "yaml/yaml.h"
 
 namespace portcullis::project {

@@ -7,9 +7,9 @@
 #include <string>
 
 #include "base/error.h"
-#include "project/charts.h"
 #include "project/gitops/releases.h"
-#include "project/render.h"
+#include "project/render/charts.h"
+#include "project/render/render.h"
 
 namespace portcullis::project {
 

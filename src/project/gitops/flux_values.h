@@ -10,7 +10,7 @@
 #include "base/arena.h"
 #include "doc/path.h"
 #include "doc/value.h"
-#include "project/render.h"
+#include "project/render/render.h"
 
 namespace portcullis::project {
 

@@ -22,8 +22,8 @@
 #include "input/source_names.h"
 #include "project/gitops/kustomize_edits.h"
 #include "project/gitops/release_sources.h"
-#include "project/process.h"
-#include "project/render.h"
+#include "project/render/render.h"
+#include "project/system/process.h"
 
 namespace portcullis::project {
 namespace {

@@ -17,11 +17,11 @@
 #include "base/arena.h"
 #include "input/document.h"
 #include "input/files.h"
+#include "project/files/repository_files.h"
+#include "project/files/search.h"
+#include "project/git/working_tree.h"
 #include "project/gitops/outside_patches.h"
-#include "project/neighbours.h"
-#include "project/repository_files.h"
-#include "project/search.h"
-#include "project/working_tree.h"
+#include "project/graph/neighbours.h"
 
 namespace portcullis::project {
 

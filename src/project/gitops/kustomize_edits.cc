@@ -10,8 +10,8 @@
 #include "doc/edit.h"
 #include "json/json.h"
 #include "project/gitops/gitops_index.h"
-#include "project/gitops/overlay.h"
 #include "project/gitops/release_fields.h"
+#include "project/render/overlay.h"
 #include "yaml/yaml.h"
 
 namespace portcullis::project {

@@ -12,8 +12,8 @@
 #include "json/json.h"
 #include "project/gitops/gitops_index.h"
 #include "project/gitops/kustomize_edits.h"
-#include "project/gitops/overlay.h"
 #include "project/gitops/release_fields.h"
+#include "project/render/overlay.h"
 #include "yaml/yaml.h"
 
 namespace portcullis::project {

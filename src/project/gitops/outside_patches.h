@@ -12,8 +12,8 @@
 #include <vector>
 
 #include "base/arena.h"
-#include "project/gitops/patch_fields.h"
-#include "project/neighbours.h"
+#include "project/graph/neighbours.h"
+#include "project/graph/patch_fields.h"
 
 namespace portcullis::project {
 

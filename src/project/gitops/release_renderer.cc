@@ -14,12 +14,12 @@
 #include "base/processors.h"
 #include "input/document_stream.h"
 #include "input/source_names.h"
-#include "project/file_kind.h"
+#include "project/files/file_kind.h"
 #include "project/gitops/chart_render.h"
-#include "project/gitops/load_restrictions.h"
-#include "project/gitops/overlay.h"
 #include "project/gitops/release_fields.h"
-#include "project/parallel.h"
+#include "project/graph/load_restrictions.h"
+#include "project/render/overlay.h"
+#include "project/system/parallel.h"
 #include "schema/kubernetes_version.h"
 
 namespace portcullis::project {

@@ -14,12 +14,12 @@
 #include <utility>
 #include <vector>
 
-#include "project/build_cache.h"
-#include "project/charts.h"
-#include "project/found_files.h"
+#include "project/discovery/found_files.h"
+#include "project/files/search.h"
 #include "project/gitops/flux_variables.h"
 #include "project/gitops/releases.h"
-#include "project/search.h"
+#include "project/render/build_cache.h"
+#include "project/render/charts.h"
 
 namespace portcullis::project {
 

@@ -16,9 +16,9 @@
 #include "json/json.h"
 #include "project/gitops/argo_source.h"
 #include "project/gitops/kustomize_edits.h"
-#include "project/gitops/overlay.h"
 #include "project/gitops/release_fields.h"
 #include "project/gitops/releases.h"
+#include "project/render/overlay.h"
 
 namespace portcullis::project {
 namespace {

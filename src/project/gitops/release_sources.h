@@ -11,9 +11,9 @@
 #include <utility>
 #include <vector>
 
+#include "project/coverage/source_coverage.h"
 #include "project/gitops/gitops_index.h"
 #include "project/gitops/outside_patches.h"
-#include "project/gitops/source_coverage.h"
 
 namespace portcullis::project {
 

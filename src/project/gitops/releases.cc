@@ -12,14 +12,14 @@
 #include "functions/crypto.h"
 #include "input/document_stream.h"
 #include "json/json.h"
-#include "project/downloads.h"
-#include "project/found_files.h"
+#include "project/discovery/found_files.h"
 #include "project/gitops/argo_source.h"
 #include "project/gitops/flux_values.h"
 #include "project/gitops/kustomize_edits.h"
-#include "project/gitops/overlay.h"
 #include "project/gitops/release_fields.h"
-#include "project/neighbours.h"
+#include "project/graph/downloads.h"
+#include "project/graph/neighbours.h"
+#include "project/render/overlay.h"
 
 namespace portcullis::project {
 namespace {

@@ -10,9 +10,9 @@
 #include <string_view>
 #include <vector>
 
-#include "project/charts.h"
 #include "project/gitops/gitops_index.h"
-#include "project/render.h"
+#include "project/render/charts.h"
+#include "project/render/render.h"
 
 namespace portcullis::project {
 

@@ -1,0 +1,272 @@
+#include "project/config/config.h"
+
+#include <filesystem>
+#include <system_error>
+#include <utility>
+
+#include "doc/fields.h"
+#include "input/document_stream.h"
+#include "project/config/schema_locations.h"
+#include "project/files/search.h"
+#include "project/git/git_sources.h"
+#include "schema/kubernetes_version.h"
+
+namespace portcullis::project {
+namespace {
+
+namespace fs = std::filesystem;
+using doc::Value;
+
+constexpr std::string_view kOperations[] = {"CREATE", "UPDATE", "DELETE", "CONNECT"};
+constexpr std::string_view kSeverities[] = {"info", "low", "medium", "high", "critical"};
+constexpr std::string_view kValidateModes[] = {"warn", "strict", "off"};
+constexpr std::string_view kAuthorizers[] = {"allow", "deny", "no-opinion"};
+
+constexpr ConfigKey kKeys[] = {
+    {"policies", ConfigType::kPaths, "", "Policies and bindings: files, directories or globs."},
+    {"pss", ConfigType::kText, "--pss",
+     "Also check the Pod Security Standards: baseline or restricted, optionally with a version "
+     "(restricted:v1.30)."},
+    {"resources", ConfigType::kPaths, "--resource", "Manifests: files, directories or globs."},
+    {"exclude", ConfigType::kTexts, "--exclude", "Paths to skip, in gitignore syntax."},
+    {"gitignore", ConfigType::kOff, "--no-gitignore",
+     "Skip files that git ignores (default true)."},
+    {"render", ConfigType::kOn, "--render",
+     "Render charts and kustomizations with helm and kubectl (default false)."},
+    {"helmValues", ConfigType::kPaths, "--helm-values", "Values files for rendered charts."},
+    {"helmSet", ConfigType::kMap, "--helm-set", "Single values for rendered charts."},
+    {"fluxVariables", ConfigType::kMap, "--flux-var",
+     "Values of Flux variables; they override postBuild."},
+    {"exceptions", ConfigType::kPaths, "--exception", "Files and directories of PolicyExceptions."},
+    {"params", ConfigType::kPaths, "--params", "Parameter objects for a binding's paramRef."},
+    {"crds", ConfigType::kPaths, "--crd", "CustomResourceDefinitions."},
+    {"namespaces", ConfigType::kPaths, "--namespaces", "Namespace objects, used only for lookups."},
+    {"contextFiles", ConfigType::kPaths, "--context-file",
+     "Context and ClusterResource files for Kyverno lookups."},
+    {"targetResources", ConfigType::kPaths, "--target-resource",
+     "Targets of mutate-existing policies."},
+    {"values", ConfigType::kMap, "--set", "Global values, such as request.operation."},
+    {"valuesFile", ConfigType::kPath, "--values-file", "A Kyverno Values file."},
+    {"userInfo", ConfigType::kPath, "--userinfo",
+     "A UserInfo file that describes the requesting user."},
+    {"operation", ConfigType::kText, "--operation", "Request operation (default CREATE).",
+     kOperations},
+    {"authorizer", ConfigType::kText, "--authorizer",
+     "Fixed result for authorizer checks (default: evaluate the RBAC objects).", kAuthorizers},
+    {"defaulting", ConfigType::kOff, "--defaulting=off",
+     "Apply API server defaults to resources (default true)."},
+    {"validate", ConfigType::kText, "--validate",
+     "What to do about objects that the API server would reject (warn).", kValidateModes},
+    {"kubernetesVersion", ConfigType::kText, "--kubernetes-version",
+     "Version of the target cluster, in quotes, such as \"1.34\"."},
+    {"serverSide", ConfigType::kOn, "--server-side",
+     "Reject repeated list entries, as server-side apply does (default false)."},
+    {"baseline", ConfigType::kPath, "--baseline", "File of known findings to suppress."},
+    {"allowIgnores", ConfigType::kOn, "--allow-ignores",
+     "Honour ignore comments and annotations in manifests (default false)."},
+    {"output", ConfigType::kOutputs, "--output", "Output format."},
+    {"severity", ConfigType::kText, "--severity", "Minimum policy severity to report.",
+     kSeverities},
+    {"only", ConfigType::kTexts, "--only", "Report only these policies."},
+    {"strict", ConfigType::kOn, "--strict", "Exit 3 on warnings (default false)."},
+    {"failOn", ConfigType::kTexts, "--fail-on", "Classes of unchecked input that exit 3."},
+    {"accept", ConfigType::kTexts, "--accept", "Classes of unchecked input that strict allows."},
+    {"schemas", ConfigType::kPaths, "--schemas", "JSON Schemas for kinds without a CRD."},
+    {"allowEmpty", ConfigType::kOn, "--allow-empty",
+     "Succeed when nothing was checked (default false)."},
+    {"auditWarn", ConfigType::kOn, "--audit-warn",
+     "Report Warn and Audit violations as warnings (default false)."},
+    {"warnExitCode", ConfigType::kNumber, "--warn-exit-code",
+     "Exit status when there are warnings but no failures."},
+};
+
+}  // namespace
+
+doc::Field FieldOf(const ConfigKey& key) {
+  doc::Field field{key.name, doc::FieldType::kString};
+  field.values = key.values;
+  switch (key.type) {
+    case ConfigType::kText:
+    case ConfigType::kPath:
+      break;
+    case ConfigType::kPaths:
+    case ConfigType::kTexts:
+    case ConfigType::kOutputs:
+      field.type = doc::FieldType::kStrings;
+      break;
+    case ConfigType::kOn:
+    case ConfigType::kOff:
+      field.type = doc::FieldType::kBool;
+      break;
+    case ConfigType::kNumber:
+      field.type = doc::FieldType::kInteger;
+      break;
+    case ConfigType::kMap:
+      field.type = doc::FieldType::kStringMap;
+      break;
+  }
+  return field;
+}
+
+namespace {
+
+class ConfigReader {
+ public:
+  explicit ConfigReader(const std::string& path) : path_(path) {
+    out_.folder = fs::path(path).parent_path().string();
+  }
+
+  Config Read() {
+    input::DocumentStream stream({{.path = path_}},
+                                 {.keep_limit = input::kKeepAll, .shape = input::Shape::kValues});
+    input::Document document;
+    std::size_t count = 0;
+    while (stream.Next(&document)) {
+      if (document.root.is_null()) continue;
+      if (++count == 1) {
+        ReadDocument(document);
+      } else {
+        Fail(document, {base::ErrorCode::kTooMany, "the configuration must be a single document"});
+      }
+    }
+    out_.problems.insert(out_.problems.begin(), stream.diagnostics().begin(),
+                         stream.diagnostics().end());
+    return std::move(out_);
+  }
+
+ private:
+  void Fail(const input::Document& document, base::Error error) {
+    error.span = document.LocateField(error.path);
+    out_.problems.push_back({input::Severity::kError, std::move(error)});
+  }
+
+  void ReadDocument(const input::Document& document) {
+    std::vector<doc::Field> fields;
+    for (const ConfigKey& key : kKeys) fields.push_back(FieldOf(key));
+    doc::FieldFindings found =
+        doc::CheckMembers(document.root, {"", doc::FieldType::kObject, fields}, "");
+    for (std::size_t i = 0; i < found.unknown.size(); ++i) {
+      const std::string name = WithoutDot(found.unknown[i]);
+      base::Error error(base::ErrorCode::kUnknownField, "unknown key \"" + name + "\"", name);
+      if (!found.hints[i].empty()) error.hint = "did you mean \"" + found.hints[i] + "\"?";
+      Fail(document, std::move(error));
+    }
+    for (base::Error& error : found.errors) {
+      error.path = WithoutDot(error.path);
+      Fail(document, std::move(error));
+    }
+    if (const Value* version = document.root.Find("kubernetesVersion");
+        version != nullptr && version->is_string()) {
+      if (std::string why = KubernetesVersionProblem(std::string(version->as_string()));
+          !why.empty())
+        Fail(document, {base::ErrorCode::kUnsupported, std::move(why), "kubernetesVersion"});
+    }
+    if (!out_.problems.empty()) return;
+    for (const ConfigKey& key : kKeys) {
+      const Value* value = document.root.Find(key.name);
+      if (value != nullptr && !value->is_null()) Add(key, *value);
+    }
+  }
+
+  static std::string WithoutDot(const std::string& path) {
+    return path.starts_with('.') ? path.substr(1) : path;
+  }
+
+  void Add(const ConfigKey& key, const Value& value) {
+    Setting setting{&key, {}};
+    std::vector<std::string>& values = setting.values;
+    switch (key.type) {
+      case ConfigType::kText:
+        values.emplace_back(value.as_string());
+        break;
+      case ConfigType::kPath:
+        values.push_back(PathOf(value.as_string()));
+        break;
+      case ConfigType::kPaths:
+        for (const Value& item : value.as_list()) {
+          if (!item.is_string()) continue;
+          const bool is_name = key.name == "schemas" && IsCatalogName(item.as_string());
+          values.push_back(is_name ? std::string(item.as_string()) : PathOf(item.as_string()));
+        }
+        break;
+      case ConfigType::kTexts:
+        for (const Value& item : value.as_list()) {
+          if (item.is_string()) values.emplace_back(item.as_string());
+        }
+        break;
+      case ConfigType::kOutputs:
+        for (const Value& item : value.as_list()) {
+          if (item.is_string()) values.push_back(OutputOf(item.as_string()));
+        }
+        break;
+      case ConfigType::kOn:
+      case ConfigType::kOff:
+        if (value.as_bool() != (key.type == ConfigType::kOn)) return;
+        break;
+      case ConfigType::kNumber:
+        values.push_back(std::to_string(value.as_int()));
+        break;
+      case ConfigType::kMap:
+        for (const doc::MapEntry& entry : value.as_map()) {
+          values.push_back(std::string(entry.key.as_string())
+                               .append("=")
+                               .append(entry.value.is_string() ? entry.value.as_string() : ""));
+        }
+        break;
+    }
+    const bool is_switch = key.type == ConfigType::kOn || key.type == ConfigType::kOff;
+    if (is_switch || !values.empty()) out_.settings.push_back(std::move(setting));
+  }
+
+  std::string PathOf(std::string_view path) const {
+    if (IsGitUrl(path) || IsSchemaUrl(path)) return std::string(path);
+    const fs::path out = (fs::path(out_.folder) / path).lexically_normal();
+    // A name that begins with a dash would be an option, and `-` standard input.
+    return out.string().starts_with('-') ? "./" + out.string() : out.string();
+  }
+
+  std::string OutputOf(std::string_view output) const {
+    const std::size_t equals = output.find('=');
+    if (equals == std::string_view::npos) {
+      // A word is a format, and anything else the name of a file.
+      const bool is_word = output.find_first_of("./") == std::string_view::npos;
+      return is_word ? std::string(output) : PathOf(output);
+    }
+    return std::string(output.substr(0, equals + 1)) + PathOf(output.substr(equals + 1));
+  }
+
+  const std::string& path_;
+  Config out_;
+};
+
+}  // namespace
+
+std::span<const ConfigKey> ConfigKeys() { return kKeys; }
+
+std::string FindConfig() {
+  const std::string repository = RepositoryOf(".");
+  std::error_code error;
+  std::string up;
+  for (fs::path at = AbsolutePath(".");; at = at.parent_path()) {
+    for (const char* name : {"portcullis.yaml", "portcullis.yml"}) {
+      if (fs::is_regular_file(at / name, error)) return up + name;
+    }
+    // Outside of a repository nobody knows whose file stands further up.
+    if (repository.empty() || at == repository || !at.has_relative_path()) return {};
+    up += "../";
+  }
+}
+
+std::string KubernetesVersionProblem(const std::string& word) {
+  const int minor = schema::ParseKubernetesVersion(word).value_or(0);
+  if (minor >= schema::kOldestKubernetes && minor <= schema::kNewestKubernetes) return {};
+  std::string text = "unknown Kubernetes version " + word + "; the known ones are ";
+  for (int known = schema::kOldestKubernetes; known <= schema::kNewestKubernetes; ++known)
+    text.append(known == schema::kOldestKubernetes ? "" : ", ")
+        .append(schema::KubernetesName(known));
+  return text;
+}
+
+Config ReadConfig(const std::string& path) { return ConfigReader(path).Read(); }
+
+}  // namespace portcullis::project

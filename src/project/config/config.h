@@ -1,0 +1,68 @@
+#ifndef PORTCULLIS_PROJECT_CONFIG_CONFIG_H_
+#define PORTCULLIS_PROJECT_CONFIG_CONFIG_H_
+
+// portcullis.yaml: what `portcullis apply` is to do in a repository. Every key stands for an option
+// of the command line, and nothing else: the file is read into the words that a user could have
+// typed. docs/repository.md describes it, and docs/portcullis-config.schema.json is for editors; a
+// test holds both to the table here.
+//
+// Plain values and functions without state, thread-safe.
+
+#include <cstdint>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "doc/fields.h"
+#include "input/document.h"
+
+namespace portcullis::project {
+
+enum class ConfigType : std::uint8_t {
+  kText,
+  kPath,     // relative to the folder of the file
+  kPaths,    // a list of them
+  kTexts,    // a list of words that stay as they are
+  kOutputs,  // a list of formats, each with a path if it goes to a file: `sarif=out.sarif`
+  kOn,       // true gives the option
+  kOff,      // false gives it
+  kNumber,
+  kMap,  // texts by name, given as KEY=VALUE
+};
+
+struct ConfigKey {
+  std::string_view name;
+  ConfigType type;
+  std::string_view option;  // empty: the words that belong to no option
+  std::string_view description;
+  std::span<const std::string_view> values = {};  // all that there are; none: any
+};
+
+std::span<const ConfigKey> ConfigKeys();
+doc::Field FieldOf(const ConfigKey& key);
+
+// What the file says about one key, as values of its option. A switch has none.
+struct Setting {
+  const ConfigKey* key = nullptr;
+  std::vector<std::string> values;
+};
+
+struct Config {
+  std::string folder;  // to which the file's paths are relative, as seen from the working folder
+  std::vector<Setting> settings;
+  input::Diagnostics problems;  // with their places; any error makes the file useless
+};
+
+// The configuration that holds for the working folder: in it, or in the nearest folder above it up
+// to the root of the repository. Empty when there is none.
+std::string FindConfig();
+
+Config ReadConfig(const std::string& path);
+
+// What is wrong with a value of `kubernetesVersion` or its flag; empty if nothing is.
+std::string KubernetesVersionProblem(const std::string& word);
+
+}  // namespace portcullis::project
+
+#endif  // PORTCULLIS_PROJECT_CONFIG_CONFIG_H_

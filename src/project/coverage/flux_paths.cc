@@ -1,0 +1,161 @@
+#include "project/coverage/flux_paths.h"
+
+#include <algorithm>
+#include <cstddef>
+#include <filesystem>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <system_error>
+#include <utility>
+#include <vector>
+
+#include "base/text.h"
+#include "input/document_stream.h"
+#include "project/discovery/repeated_objects.h"
+#include "project/files/file_kind.h"
+#include "project/render/overlay.h"
+
+namespace portcullis::project {
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr std::string_view kNamesThatFluxOmits[] = {".git", ".github", ".circleci", ".sops.yaml",
+                                                    ".flux.yaml"};
+
+// `parent` is empty until the path has a hidden name.
+void FindHidden(const fs::path& directory, const std::string& parent, SearchFilter& filter,
+                std::vector<HiddenManifest>& found) {
+  std::error_code error;
+  for (fs::directory_iterator at(directory, error), end; !error && at != end; at.increment(error)) {
+    const std::string name = at->path().filename().string();
+    std::error_code ignored;
+    const bool is_directory = at->is_directory(ignored) && !at->is_symlink(ignored);
+    const bool is_hidden = !parent.empty() || name.starts_with('.');
+    if (!is_directory &&
+        !(is_hidden && input::HasManifestExtension(name) && at->is_regular_file(ignored)))
+      continue;
+    const std::string path = at->path().lexically_normal().string();
+    if (std::ranges::count(kNamesThatFluxOmits, name) != 0 || filter.LeavesOut(path, is_directory))
+      continue;
+    const std::string first =
+        is_hidden && parent.empty() ? AbsolutePath(directory.string()) : parent;
+    if (is_directory) {
+      FindHidden(path, first, filter, found);
+    } else if (KindOfFile(path, input::ReadWhole({.path = path}).value_or("")).role ==
+               FileKind::Role::kManifest) {
+      found.push_back({path, first});
+    }
+  }
+}
+
+bool IsFluxVariableName(std::string_view name) {
+  return !name.empty() && !base::IsDigit(name.front()) &&
+         name.find_first_not_of(
+             "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_") ==
+             std::string_view::npos;
+}
+
+// Reads the files that Kustomize would take in unchanged. Each function returns the first mistake.
+class PathReader {
+ public:
+  explicit PathReader(GitOpsIndex& index) : index_(index) {}
+
+  std::optional<base::Error> Directory(const std::string& directory) {
+    const std::vector<std::string> entries = index_.neighbours().EntriesOf(directory);
+    if (!visited_.insert(directory).second || index_.neighbours().HasPatches(directory) ||
+        HasIgnoreFile(directory))
+      return std::nullopt;
+    const bool is_generated = !HasKustomization(directory);
+    for (const std::string& entry : entries) {
+      std::error_code error;
+      const bool is_directory = fs::is_directory(entry, error);
+      const bool is_yaml = (entry.ends_with(".yaml") || entry.ends_with(".yml")) &&
+                           fs::is_regular_file(entry, error);
+      if ((!is_directory && !is_yaml) || index_.files().IsOmitted(entry)) continue;
+      if (auto mistake = is_directory ? Directory(entry) : File(entry, is_generated))
+        return mistake;
+    }
+    return std::nullopt;
+  }
+
+  // Its patterns are not read, so it may leave out any file.
+  static bool HasIgnoreFile(const std::string& directory) {
+    std::error_code error;
+    return fs::exists(directory + "/.sourceignore", error);
+  }
+
+ private:
+  std::optional<base::Error> File(const std::string& path, bool is_generated) {
+    const input::InputFile file{.path = ShownPath(path)};
+    input::DocumentStream stream({file}, {.keep_limit = 0});
+    for (input::Document object; stream.Next(&object);) {
+      if (auto repeat = places_.Add(object)) return repeat;
+    }
+    if (!is_generated || stream.diagnostics().empty() ||
+        HoldsNothing(input::ReadWhole(file).value_or("")))
+      return std::nullopt;
+    base::Error error(base::ErrorCode::kInvalid, "this file is not a manifest");
+    error.span.file = file.path;
+    error.hint = "without a kustomization.yaml, Flux reads every YAML file in the directory";
+    return error;
+  }
+
+  GitOpsIndex& index_;
+  std::set<std::string> visited_;
+  ObjectPlaces places_;
+};
+
+// The directory of a release; empty if it is not certain that Flux gets all files in it.
+std::string WholeDirectoryOf(const input::Document& release, GitOpsIndex& index) {
+  const doc::Value spec = FieldAt(release.root, {"spec"});
+  const doc::Value reference = FieldAt(spec, {"sourceRef"});
+  const std::string_view path = spec.StringAt("path");
+  // Every repository has a root, so that path says nothing about the source.
+  if (reference.StringAt("kind") != "GitRepository" ||
+      path.find_first_not_of("./") == std::string_view::npos)
+    return {};
+  const auto* source = index.Find("GitRepository", reference.StringAt("name"), release);
+  if (source != nullptr && !FieldAt(source->document.root, {"spec", "ignore"}).is_null()) return {};
+  std::string directory = index.FluxDirectory(release, reference, path);
+  for (fs::path at = directory; at.has_relative_path(); at = at.parent_path()) {
+    if (PathReader::HasIgnoreFile(at.string())) return {};
+  }
+  return directory;
+}
+
+}  // namespace
+
+std::vector<HiddenManifest> HiddenManifestsIn(const std::string& directory, SearchFilter& filter) {
+  std::vector<HiddenManifest> found;
+  FindHidden(directory, {}, filter, found);
+  std::ranges::sort(found, {}, &HiddenManifest::file);
+  return found;
+}
+
+base::ErrorList ObstaclesOf(const input::Document& release, GitOpsIndex& index) {
+  base::ErrorList obstacles;
+  const doc::Value variables = FieldAt(release.root, {"spec", "postBuild", "substitute"});
+  for (std::size_t i = 0; variables.is_map() && i < variables.size(); ++i) {
+    const std::string name(variables.as_map()[i].key.as_string());
+    if (IsFluxVariableName(name)) continue;
+    obstacles
+        .emplace_back(
+            base::ErrorCode::kInvalid,
+            "the variable name " + name + " may have only letters, digits and underscores")
+        .span = release.Locate(doc::Path{"spec", "postBuild", "substitute", name});
+  }
+  const std::string directory = WholeDirectoryOf(release, index);
+  if (!directory.empty() && index.HasInputIn(directory)) {
+    if (auto mistake = PathReader(index).Directory(directory))
+      obstacles.push_back(std::move(*mistake));
+  }
+  for (base::Error& obstacle : obstacles)
+    obstacle.message.insert(
+        0, "Flux cannot apply Kustomization " + std::string(release.name()) + ": ");
+  return obstacles;
+}
+
+}  // namespace portcullis::project

@@ -1,0 +1,500 @@
+#include "project/discovery/found_files.h"
+
+#include <algorithm>
+#include <cstddef>
+#include <filesystem>
+#include <iterator>
+#include <map>
+#include <set>
+#include <span>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "base/join.h"
+#include "input/helmfile.h"
+#include "input/template_names.h"
+#include "project/files/file_kind.h"
+#include "project/files/search.h"
+#include "project/graph/downloads.h"
+
+namespace portcullis::project {
+namespace {
+
+namespace fs = std::filesystem;
+
+std::string ParentOf(const std::string& path) {
+  const std::string parent = fs::path(path).parent_path().string();
+  return parent.empty() ? "." : parent;
+}
+
+std::string Count(std::size_t n, const std::string& singular, const std::string& plural) {
+  return std::to_string(n) + " " + (n == 1 ? singular : plural);
+}
+
+std::string Quoted(const std::string& path) {
+  const bool is_plain = path.find_first_of(" \t\n'\"\\$&|;<>()*?[]#~") == std::string::npos;
+  return is_plain ? path : "'" + path + "'";
+}
+
+// The command ends the line, so that it can be copied.
+std::string RenderHint(const std::string& command, const std::set<std::string>& folders) {
+  return (folders.size() > 1 ? "use --render, or for each: " : "use --render, or: ") + command +
+         Quoted(*folders.begin()) + " | " + std::string(kPipeToApply);
+}
+
+base::Error Note(std::string message, std::string hint, const std::string& file = {}) {
+  base::Error note(base::ErrorCode::kUnsupported, std::move(message));
+  note.hint = std::move(hint);
+  note.span.file = file;
+  return note;
+}
+
+// The absolute directory `chart` in the form in which the user wrote the path of its file.
+std::string ShownChart(const std::string& path, const std::string& chart) {
+  std::string shown = ParentOf(path);
+  while (AbsolutePath(shown) != chart) {
+    std::string parent = ParentOf(shown);
+    if (parent == shown) return chart;  // behind a link the chart is not above the file
+    shown = std::move(parent);
+  }
+  return shown;
+}
+
+// Helm renders packaged subcharts and templates with any extension, but a search finds only YAML
+// and JSON files.
+bool HasOtherTemplates(const std::string& chart) {
+  std::error_code error;
+  for (fs::directory_iterator at(chart + "/charts", error);
+       !error && at != fs::directory_iterator(); at.increment(error)) {
+    if (at->path().extension() == ".tgz") return true;
+  }
+  for (fs::recursive_directory_iterator at(chart + "/templates", error);
+       !error && at != fs::recursive_directory_iterator(); at.increment(error)) {
+    const std::string name = at->path().filename().string();
+    if (!name.starts_with('_') && !name.starts_with('.') && name != "NOTES.txt" &&
+        !input::HasManifestExtension(name) && at->is_regular_file(error))
+      return true;
+  }
+  return false;
+}
+
+// Such files also configure much else, such as dashboards and hosts.
+bool MayGiveManifests(const input::InputFile& file) {
+  const std::string text = input::ReadWhole(file).value_or("");
+  const auto has = [&text](const char* word) { return text.find(word) != std::string::npos; };
+  return (has("apiVersion") && has("kind")) ||
+         (input::HasProgramName(file.path) && has("k.libsonnet"));
+}
+
+}  // namespace
+
+const std::string& FoundFiles::FolderOf(const std::string& path) {
+  const std::string_view parent = std::string_view(path).substr(0, path.rfind('/') + 1);
+  const auto known = absolute_.find(parent);
+  if (known != absolute_.end()) return known->second;
+  return absolute_.emplace(parent, AbsolutePath(ParentOf(path))).first->second;
+}
+
+void FoundFiles::AddTemplate(const std::string& path, InputUse use) {
+  templates_.insert(path);
+  record_.Add(use, path, InputState::kUnchecked, "template that was not rendered", Gap::kTemplate);
+}
+
+// Returns the paths that the chosen kustomizations include. Only those may be removed.
+std::set<std::string> FoundFiles::ChooseKustomizations(std::span<const input::InputFile> files,
+                                                       Sorted& sorted) {
+  std::map<std::string, std::string> candidates;  // absolute directory, and as written
+  const std::string* last = nullptr;
+  for (const input::InputFile& file : files) {
+    if (file.spool != nullptr) continue;
+    const std::string& folder = FolderOf(file.path);
+    if (&folder == last) continue;
+    neighbours_.Read(folder);
+    if (!file.from_folder) continue;
+    last = &folder;
+    if (!options_.render || !neighbours_.IsBuildable(folder) || candidates.contains(folder))
+      continue;
+    if (std::string reason = ForbiddenDownload(folder, {}, options_); reason.empty()) {
+      candidates.emplace(folder, ParentOf(file.path));
+    } else {
+      downloading_.emplace(folder, std::move(reason));
+    }
+  }
+  std::set<std::string> bases;
+  for (const auto& [folder, shown] : candidates) {
+    std::set<std::string> parts;
+    neighbours_.CollectParts(folder, parts);
+    parts.erase(folder);
+    bases.merge(parts);
+  }
+  std::set<std::string> included;
+  // The second round finds only cycles, which kustomize then reports.
+  for (const std::set<std::string>* excluded : {&bases, &included}) {
+    for (const auto& [folder, shown] : candidates) {
+      if (excluded->contains(folder)) continue;
+      sorted.kustomizations.insert(shown);
+      neighbours_.CollectParts(folder, included);
+      AddBuilt(folder);
+    }
+  }
+  for (const auto& [folder, shown] : candidates) {
+    if (!sorted.kustomizations.contains(shown)) sorted.bases.insert(folder);
+  }
+  replaced_.insert(included.begin(), included.end());
+  return included;
+}
+
+void FoundFiles::AddBuilt(const std::string& path) {
+  if (!accounted_.insert(path).second || neighbours_.HasPatches(path)) return;
+  for (const std::string& part : neighbours_.ListedIn(path)) AddBuilt(part);
+}
+
+// Reading files as written misses what a kustomization patches, generates or takes from elsewhere.
+void FoundFiles::RecordUnbuilt(std::span<const input::InputFile> files,
+                               const std::set<std::string>& built, InputUse use, Sorted& sorted) {
+  if (!neighbours_.has_kustomizations()) return;
+  std::map<std::string, std::string> unbuilt;  // absolute directory, and as written
+  std::set<std::string> named;
+  std::set<std::string> searched;
+  for (const input::InputFile& file : files) {
+    if (file.spool != nullptr) continue;
+    const std::string& directory = FolderOf(file.path);
+    const std::string name = file.path.substr(file.path.rfind('/') + 1);
+    if (file.from_folder) {
+      searched.insert(directory);
+    } else {
+      named.insert((fs::path(directory) / name).string());
+    }
+    if (file.from_folder
+            ? !options_.render || downloading_.contains(directory)
+            : std::ranges::count(kKustomizationNames, name) != 0 && !built.contains(directory)) {
+      if (!unbuilt.contains(directory)) unbuilt.emplace(directory, ParentOf(file.path));
+    }
+  }
+  const auto is_input = [&](const std::string& part) {
+    std::error_code error;
+    return unbuilt.contains(part) || named.contains(part) ||
+           (input::HasManifestExtension(part) && searched.contains(ParentOf(part)) &&
+            !fs::path(part).filename().string().starts_with('.') && fs::exists(part, error));
+  };
+  for (const auto& [directory, shown] : unbuilt) {
+    const bool is_complete = std::ranges::all_of(neighbours_.ListedIn(directory), is_input);
+    const auto download = downloading_.find(directory);
+    if (is_complete && !neighbours_.HasPatches(directory) && download == downloading_.end())
+      continue;
+    for (const std::string& part : neighbours_.ListedIn(directory)) {
+      // A remote resource has a colon, or no directory here.
+      std::error_code error;
+      if (part.find(':') == std::string::npos && !fs::exists(part, error) &&
+          fs::exists(ParentOf(part), error))
+        sorted.missing.emplace_back(shown, part);
+    }
+    accounted_.insert(directory);
+    const std::string reason = "kustomization that was not built";
+    if (download == downloading_.end()) {
+      kustomizations_.insert(shown);
+      if (!is_complete || use == InputUse::kResources)
+        record_.Add(use, shown, InputState::kUnchecked, reason, Gap::kKustomization);
+    } else if (use == InputUse::kPolicies) {
+      // Policies that are not loaded would let everything pass.
+      sorted.problems.push_back({input::Severity::kError,
+                                 Note("these policies were not built", download->second, shown)});
+      record_.Add(use, shown, InputState::kError);
+    } else {
+      record_.Add(use, shown, InputState::kUnchecked, reason + ": " + download->second,
+                  Gap::kKustomization);
+    }
+  }
+}
+
+const std::string* FoundFiles::DescriptionOf(const std::string& path) const {
+  if (const std::string* description = neighbours_.DescriptionOf(path)) return description;
+  return neighbours_.IsPart(path) ? nullptr : outside_.DescriptionOf(path);
+}
+
+std::vector<std::string> FoundFiles::Kustomizations() const {
+  std::vector<std::string> directories = neighbours_.Kustomizations();
+  std::ranges::copy(outside_.Kustomizations(), std::back_inserter(directories));
+  return directories;
+}
+
+std::vector<std::string> FoundFiles::UnbuiltKustomizations() const {
+  std::vector<std::string> directories = Kustomizations();
+  std::erase_if(directories, [this](const std::string& one) { return IsReplaced(one); });
+  return directories;
+}
+
+// `apply` only warns of an invalid object, so `validate` must not suggest it.
+std::string FoundFiles::ForCommand(std::string hint) const {
+  if (options_.validates && hint.ends_with(kPipeToApply))
+    hint.replace(hint.size() - kPipeToApply.size(), kPipeToApply.size(), "portcullis validate -");
+  return hint;
+}
+
+bool FoundFiles::IsKustomization(const std::string& path) const {
+  const std::size_t slash = path.rfind('/');
+  return std::ranges::count(kKustomizationNames, std::string_view(path).substr(slash + 1)) != 0 &&
+         std::ranges::count(neighbours_.FilesNamedIn(path.substr(0, slash)), path) != 0;
+}
+
+bool FoundFiles::TakeChartFile(const input::InputFile& file, InputUse use, Sorted& sorted) {
+  const bool is_metadata = file.path == "Chart.yaml" || file.path.ends_with("/Chart.yaml");
+  const std::string& folder = FolderOf(file.path);
+  const std::string& chart =
+      is_metadata ? neighbours_.ChartOf(folder + "/templates") : neighbours_.ChartOf(folder);
+  if (chart.empty()) return false;
+  const std::string text = input::ReadWhole(file).value_or("");
+  // An umbrella chart deploys its dependencies and may have no template of its own.
+  if (std::error_code error;
+      is_metadata && ("\n" + text).find("\ndependencies:") == std::string::npos &&
+      !fs::exists(folder + "/requirements.yaml", error) && !HasOtherTemplates(folder))
+    return false;
+  // A template without any action is applied as it is written.
+  if (!is_metadata && !options_.render && text.find("{{") == std::string::npos) return false;
+  if (input::ReadWhole({.path = chart + "/Chart.yaml"}).value_or("").find("\ntype: library") !=
+      std::string::npos) {
+    Skip(file.path, "part of a Helm library chart", use);
+    return true;
+  }
+  const std::string& shown = *charts_.insert(ShownChart(file.path, chart)).first;
+  if (options_.render) {
+    sorted.charts.insert(shown);
+    record_.Add(use, file.path, InputState::kSkipped, "replaced by the rendered chart");
+  } else if (use == InputUse::kPolicies && LooksLikePolicy(text)) {
+    sorted.problems.push_back(
+        {input::Severity::kError,
+         Note("this policy is a Helm template and was not loaded", "use --render", file.path)});
+    record_.Add(use, file.path, InputState::kError);
+  } else {
+    AddTemplate(file.path, use);
+  }
+  return true;
+}
+
+bool FoundFiles::TakeHelmfile(const input::InputFile& file, InputUse use) {
+  if (!file.from_folder && use != InputUse::kResources) return false;
+  const auto text = input::ReadWhole(file);
+  if (!text.ok() || HoldsNothing(*text) ||
+      KindOfFile(file.path, *text).role != FileKind::Role::kOther)
+    return false;
+  if (use == InputUse::kLookups) {
+    Skip(file.path, "Helmfile", use);
+  } else {
+    AddUncheckedRelease(file.path, file.path, use,
+                        "a Helmfile is not rendered; use: helmfile template -f " +
+                            Quoted(file.path) + " | " + std::string(kPipeToApply),
+                        Gap::kTemplate);
+  }
+  return true;
+}
+
+bool FoundFiles::TakeFleetFile(const input::InputFile& file, InputUse use) {
+  const std::string_view name = std::string_view(file.path).substr(file.path.rfind('/') + 1);
+  if (use == InputUse::kLookups || (name != "fleet.yaml" && name != "fleet.yml")) return false;
+  const auto changes_objects = [](const std::string& key) {
+    return key == "helm" || key == "kustomize" || key == "yaml" || key == "targetCustomizations";
+  };
+  if (std::ranges::none_of(OuterKeys(input::ReadWhole(file).value_or("")), changes_objects))
+    return false;
+  fleet_bundles_.push_back(FolderOf(file.path) + "/");
+  AddUncheckedRelease(file.path, file.path, use, "a Fleet bundle is not rendered");
+  return true;
+}
+
+void FoundFiles::SkipNamed(const input::InputFile& file, const std::string& description,
+                           InputUse use, Sorted& sorted) {
+  Skip(file.path, description, use);
+  if (use != InputUse::kPolicies || (options_.render && description.ends_with("patch"))) return;
+  const std::string text = input::ReadWhole(file).value_or("");
+  // A test that asserts a policy's status contains no rules.
+  if (!LooksLikePolicy(text) ||
+      (description.starts_with("test assertion") && text.find("\nstatus:") != std::string::npos))
+    return;
+  sorted.problems.push_back(
+      {input::Severity::kWarning,
+       Note("this file looks like a policy but was skipped: " + description,
+            "name the file to load it, or use --render to apply patches", file.path)});
+}
+
+FoundFiles::Sorted FoundFiles::Sort(std::vector<input::InputFile>& files, InputUse use) {
+  Sorted sorted;
+  const std::set<std::string> included = ChooseKustomizations(files, sorted);
+  RecordUnbuilt(files, included, use, sorted);
+  std::vector<input::InputFile> kept;
+  kept.reserve(files.size());
+  std::string path;
+  for (input::InputFile& file : files) {
+    path.assign(FolderOf(file.path)).append("/").append(file.path, file.path.rfind('/') + 1);
+    file.kustomized = neighbours_.IsPart(path);
+    file.may_repeat_keys = options_.validates && use == InputUse::kResources && !file.kustomized;
+    if (input::HasHelmfileName(path) && TakeHelmfile(file, use)) continue;
+    if (file.from_folder) {
+      if (included.contains(path)) {
+        record_.Add(use, file.path, InputState::kSkipped, "replaced by the built kustomization");
+        continue;
+      }
+      if (const std::string* description = DescriptionOf(path)) {
+        SkipNamed(file, *description, use, sorted);
+        continue;
+      }
+      if (TakeChartFile(file, use, sorted) || TakeFleetFile(file, use)) continue;
+      if (input::HasTemplateName(path)) {
+        if (use != InputUse::kLookups && MayGiveManifests(file)) AddTemplate(file.path, use);
+        continue;
+      }
+      found_[static_cast<std::size_t>(use)].insert(file.path);
+    } else if (IsKustomization(path)) {
+      // It needs no apiVersion or kind, and hooks name every changed file.
+      found_[static_cast<std::size_t>(use)].insert(file.path);
+    }
+    kept.push_back(std::move(file));
+  }
+  files = std::move(kept);
+  return sorted;
+}
+
+bool FoundFiles::IsInChart(std::string_view path) const {
+  return std::ranges::any_of(charts_, [path](const std::string& chart) {
+    return chart == "." || path.starts_with(chart + "/");
+  });
+}
+
+bool FoundFiles::IsInFleetBundle(const std::string& path) const {
+  return !path.empty() && std::ranges::any_of(fleet_bundles_, [&path](const std::string& bundle) {
+    return (AbsolutePath(path) + "/").starts_with(bundle);
+  });
+}
+
+bool FoundFiles::Explains(const base::Error& problem, InputUse use) {
+  const std::string& path = problem.span.file;
+  if (problem.code == base::ErrorCode::kIo || problem.code == base::ErrorCode::kResourceLimit ||
+      !found_[static_cast<std::size_t>(use)].contains(path)) {
+    return false;
+  }
+  const auto [known, is_new] = judged_.try_emplace({use, path}, false);
+  if (!is_new) return known->second;
+  const auto text = input::ReadWhole({.path = path});
+  if (!text.ok() || (use == InputUse::kPolicies && LooksLikePolicy(*text))) return false;
+  if (text->starts_with("version https://git-lfs.")) {
+    AddUncheckedRelease(path, path, use, "this is a pointer of Git LFS; use: git lfs pull");
+    return known->second = true;
+  }
+  // What a kustomization lists as a resource must be a manifest.
+  if (neighbours_.IsPart(AbsolutePath(path)) && !HoldsNothing(*text)) return false;
+  const FileKind kind = KindOfFile(path, *text, problem.code == base::ErrorCode::kSyntax);
+  if (kind.role == FileKind::Role::kTemplate) AddTemplate(path, use);
+  if (kind.role == FileKind::Role::kOther) Skip(path, kind.description, use);
+  known->second = kind.role != FileKind::Role::kManifest;
+  return known->second;
+}
+
+void FoundFiles::Skip(const std::string& path, const std::string& description, InputUse use) {
+  skipped_.emplace(path, description);
+  record_.Add(use, path, InputState::kSkipped, description);
+}
+
+void FoundFiles::AddUncheckedRelease(const input::Document& release, InputUse use,
+                                     const std::string& reason, Gap gap) {
+  const std::string text =
+      std::string(release.kind) + " " + std::string(release.name()) + ": " + reason;
+  AddUncheckedRelease(release.input, release.Locate({}).ToString(), use, text, gap);
+}
+
+void FoundFiles::AddUncheckedRelease(std::string_view file, const std::string& location,
+                                     InputUse use, const std::string& reason, Gap gap) {
+  record_.Add(use, file, InputState::kUnchecked, ForCommand(reason), gap);
+  releases_.push_back(location + ": " + ForCommand(reason));
+  examples_.try_emplace(gap, releases_.back());
+}
+
+void FoundFiles::AddChangedBase(const std::string& directory) {
+  record_.Add(InputUse::kResources, directory, InputState::kUnchecked,
+              "base that was built only as changed by an overlay", Gap::kBase);
+  changed_bases_.push_back(directory);
+}
+
+void FoundFiles::AddPartlyRenderedChart(const std::string& chart, const std::string& unused) {
+  record_.Add(InputUse::kResources, chart, InputState::kUnchecked,
+              "chart that may deploy more with other values: " + unused, Gap::kChartValues);
+  partly_rendered_.push_back(chart + ": " + unused);
+}
+
+void FoundFiles::AddUnselectedRelease(const input::Document& release) {
+  const std::string name = std::string(release.kind) + " " + std::string(release.name());
+  record_.Add(InputUse::kResources, release.input, InputState::kSkipped,
+              name + ": a release among the inputs deploys the same files");
+  unselected_.push_back(release.Locate({}).ToString() + ": " + name);
+}
+
+base::ErrorList FoundFiles::Notes(bool lists) const {
+  constexpr std::string_view kNextLine = "\n    ";
+  const std::string more = lists ? "" : " (-v lists them)";
+  base::ErrorList notes;
+  if (!templates_.empty()) {
+    notes.push_back(Note(Count(templates_.size(), "template was", "templates were") +
+                             " not rendered, and not checked" + more,
+                         lists ? base::Join(templates_, kNextLine)
+                         : charts_.empty() || options_.render
+                             ? *templates_.begin()
+                             : RenderHint("helm template ", charts_)));
+  }
+  if (!kustomizations_.empty()) {
+    notes.push_back(Note(Count(kustomizations_.size(), "kustomization was", "kustomizations were") +
+                             " not built; the resources were checked as written",
+                         lists             ? base::Join(kustomizations_, kNextLine)
+                         : options_.render ? "pass the directory " +
+                                                 Quoted(*kustomizations_.begin()) + " to build it"
+                                           : RenderHint("kubectl kustomize ", kustomizations_)));
+  }
+  if (!downloading_.empty()) {
+    std::set<std::string> reasons;
+    for (const auto& [directory, reason] : downloading_) reasons.insert(reason);
+    notes.push_back(
+        Note(Count(downloading_.size(), "kustomization was", "kustomizations were") +
+                 " not built, to avoid a download; the resources were checked as written" + more,
+             lists ? base::Join(reasons, kNextLine) : *reasons.begin()));
+  }
+  if (!releases_.empty()) {
+    notes.push_back(
+        Note("the workloads of " +
+                 Count(releases_.size(), "release or template", "releases or templates") +
+                 " were not checked" + more,
+             lists ? base::Join(releases_, kNextLine)
+                   : base::Join(examples_, kNextLine, [](const auto& one) { return one.second; })));
+  }
+  if (!unselected_.empty()) {
+    notes.push_back(
+        Note("left out " + Count(unselected_.size(), "other release", "other releases") +
+                 " of the same files; the releases among the inputs select the cluster" + more,
+             lists ? base::Join(unselected_, kNextLine) : unselected_.front()));
+  }
+  if (!changed_bases_.empty()) {
+    notes.push_back(Note(Count(changed_bases_.size(), "kustomization was", "kustomizations were") +
+                             " checked only as changed by an overlay; to check a base itself, name "
+                             "only its directory" +
+                             more,
+                         lists ? base::Join(changed_bases_, kNextLine) : changed_bases_.front()));
+  }
+  if (!partly_rendered_.empty()) {
+    notes.push_back(
+        Note(Count(partly_rendered_.size(), "chart", "charts") +
+                 " may deploy more with other values; check a chart alone, once for each "
+                 "environment, with --helm-values" +
+                 more,
+             lists ? base::Join(partly_rendered_, kNextLine) : partly_rendered_.front()));
+  }
+  // A file that is known for what it is cannot be a manifest with a mistake.
+  const auto is_unknown = [](const auto& file) { return IsVagueDescription(file.second); };
+  if (lists ? !skipped_.empty() : std::ranges::any_of(skipped_, is_unknown)) {
+    const auto line = [](const auto& file) { return file.first + ": " + file.second; };
+    notes.push_back(Note(
+        "skipped " + Count(skipped_.size(), "non-Kubernetes file", "non-Kubernetes files") + more,
+        lists ? base::Join(skipped_, kNextLine, line) : ""));
+  }
+  for (base::Error& note : notes) note.hint = ForCommand(std::move(note.hint));
+  return notes;
+}
+
+}  // namespace portcullis::project

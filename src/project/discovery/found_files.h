@@ -1,0 +1,136 @@
+#ifndef PORTCULLIS_PROJECT_DISCOVERY_FOUND_FILES_H_
+#define PORTCULLIS_PROJECT_DISCOVERY_FOUND_FILES_H_
+
+// Classifies the files that a directory search found: manifests, sources of charts and
+// kustomizations, and unrelated YAML or JSON. Files that the user named are never skipped.
+//
+//   FoundFiles found;
+//   found.Sort(files);
+//   ... read the files; for each problem:
+//   if (!found.Explains(problem)) Report(problem);
+//   for (const base::Error& note : found.Notes(verbose)) Report(note);
+//
+// Only files with a problem are read a second time. One thread.
+
+#include <array>
+#include <functional>
+#include <map>
+#include <set>
+#include <span>
+#include <string>
+#include <string_view>
+#include <unordered_set>
+#include <utility>
+#include <vector>
+
+#include "base/error.h"
+#include "input/files.h"
+#include "project/files/input_record.h"
+#include "project/files/search.h"
+#include "project/graph/neighbours.h"
+
+namespace portcullis::project {
+
+// Ends a hint that shows how to check the output of another tool.
+inline constexpr std::string_view kPipeToApply = "portcullis apply ... -r -";
+
+class FoundFiles {
+ public:
+  // With `render`, the caller renders the charts and kustomizations that Sort returns.
+  explicit FoundFiles(SearchOptions options = {}) : options_(std::move(options)) {}
+
+  // The patches and data that this kustomization names are no manifests, although it is not among
+  // the inputs. Before Sort. `directory` is absolute.
+  void AddOutsideKustomization(const std::string& directory) { outside_.Read(directory); }
+  // The absolute directories of those, and of the inputs' kustomizations.
+  std::vector<std::string> Kustomizations() const;
+  // The same without those that are built.
+  std::vector<std::string> UnbuiltKustomizations() const;
+
+  struct Sorted {
+    std::set<std::string> charts;  // directories to render in place of the removed files
+    std::set<std::string> kustomizations;
+    std::set<std::string> bases;  // absolute; built only as part of other kustomizations
+    input::Diagnostics problems;  // about policies among the removed files
+    // Files that an unbuilt kustomization lists and that do not exist: its directory as written,
+    // and the absolute path.
+    std::vector<std::pair<std::string, std::string>> missing = {};
+  };
+  // Removes the files that are not applied as written, and records why.
+  Sorted Sort(std::vector<input::InputFile>& files, InputUse use = InputUse::kResources);
+
+  // Whether the problem is expected, because its file was found and is not a manifest.
+  bool Explains(const base::Error& problem, InputUse use = InputUse::kResources);
+
+  // Records a file that holds no Kubernetes object.
+  void Skip(const std::string& path, const std::string& description,
+            InputUse use = InputUse::kResources);
+  void AddUncheckedRelease(const input::Document& release, InputUse use, const std::string& reason,
+                           Gap gap = Gap::kRelease);
+  void AddUncheckedRelease(std::string_view file, const std::string& location, InputUse use,
+                           const std::string& reason, Gap gap = Gap::kRelease);
+  // A release outside the inputs that gives way to one among them.
+  void AddUnselectedRelease(const input::Document& release);
+  // A kustomization that was built only as part of others that change it.
+  void AddChangedBase(const std::string& directory);
+  // A rendered chart. `unused` says what its values left out.
+  void AddPartlyRenderedChart(const std::string& chart, const std::string& unused);
+  // Whether a kustomization is built or counted as unchecked, or whether a built one includes the
+  // path without changing it. `path` is absolute, as for the next.
+  bool IsAccountedFor(const std::string& path) const { return accounted_.contains(path); }
+  // Whether a built kustomization includes the path.
+  bool IsReplaced(const std::string& path) const { return replaced_.contains(path); }
+  // Whether a kustomization or a test names the absolute path as something other than a manifest.
+  bool IsNamedAsData(const std::string& path) const { return DescriptionOf(path) != nullptr; }
+  // Whether the file lies anywhere in the directory of a chart that Sort has seen.
+  bool IsInChart(std::string_view path) const;
+  // The same for the directory of a fleet.yaml.
+  bool IsInFleetBundle(const std::string& path) const;
+
+  // Summaries of what was skipped or left unchecked. With `lists` each file is named.
+  base::ErrorList Notes(bool lists) const;
+  InputRecord& record() { return record_; }
+
+ private:
+  const std::string& FolderOf(const std::string& path);
+  std::set<std::string> ChooseKustomizations(std::span<const input::InputFile> files,
+                                             Sorted& sorted);
+  void RecordUnbuilt(std::span<const input::InputFile> files, const std::set<std::string>& built,
+                     InputUse use, Sorted& sorted);
+  const std::string* DescriptionOf(const std::string& path) const;
+  std::string ForCommand(std::string hint) const;
+  void AddBuilt(const std::string& path);
+  // Whether the file is a kustomization that can be read.
+  bool IsKustomization(const std::string& path) const;
+  bool TakeChartFile(const input::InputFile& file, InputUse use, Sorted& sorted);
+  bool TakeHelmfile(const input::InputFile& file, InputUse use);
+  bool TakeFleetFile(const input::InputFile& file, InputUse use);
+  void SkipNamed(const input::InputFile& file, const std::string& description, InputUse use,
+                 Sorted& sorted);
+  void AddTemplate(const std::string& path, InputUse use);
+
+  SearchOptions options_;
+  Neighbours neighbours_;
+  Neighbours outside_;
+  InputRecord record_;
+  std::array<std::unordered_set<std::string>, 3> found_;      // by InputUse
+  std::map<std::string, std::string, std::less<>> absolute_;  // by directory as written
+  std::map<std::pair<InputUse, std::string>, bool> judged_;   // answers of Explains
+  std::map<std::string, std::string> skipped_;                // descriptions
+  std::set<std::string> accounted_;
+  std::set<std::string> replaced_;
+  std::set<std::string> templates_;
+  std::set<std::string> charts_;                    // as the user would write them
+  std::set<std::string> kustomizations_;            // unbuilt ones that change or add objects
+  std::map<std::string, std::string> downloading_;  // unbuilt for that: absolute directory, reason
+  std::vector<std::string> releases_;               // unchecked ones, with location and reason
+  std::map<Gap, std::string> examples_;             // the first of those in each class
+  std::vector<std::string> unselected_;
+  std::vector<std::string> fleet_bundles_;  // absolute, with a trailing slash
+  std::vector<std::string> changed_bases_;
+  std::vector<std::string> partly_rendered_;
+};
+
+}  // namespace portcullis::project
+
+#endif  // PORTCULLIS_PROJECT_DISCOVERY_FOUND_FILES_H_

@@ -1,0 +1,300 @@
+#include "project/files/file_kind.h"
+
+#include <algorithm>
+#include <array>
+#include <span>
+
+#include "base/text.h"
+#include "yaml/yaml.h"
+
+namespace portcullis::project {
+namespace {
+
+constexpr std::string_view kBlanks = " \t\r";
+constexpr const char* kNotAMapping = "not a mapping";
+constexpr const char* kNotAnObject = "neither apiVersion nor kind";
+constexpr const char* kNotRendered = "template that was not rendered";
+constexpr const char* kNotText = "binary file";
+
+bool IsKeyCharacter(char c) {
+  return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || base::IsDigit(c) || c == '_' ||
+         c == '-' || c == '.' || c == '$' || c == '/';
+}
+
+// Calls `use` for each line without its line feed.
+template <typename Use>
+void ForEachLine(std::string_view text, const Use& use) {
+  for (std::size_t at = 0; at < text.size();) {
+    const std::size_t end = std::min(text.find('\n', at), text.size());
+    use(text.substr(at, end - at));
+    at = end + 1;
+  }
+}
+
+// The key of `key: value`, of `"key": value` and of `'key': value` at the start of `text`; empty if
+// there is none.
+std::string_view KeyAt(std::string_view text) {
+  std::size_t end = 0;
+  std::string_view key;
+  if (text.starts_with('"') || text.starts_with('\'')) {
+    end = text.find(text.front(), 1);
+    if (end == std::string_view::npos) return {};
+    key = text.substr(1, end - 1);
+    ++end;
+  } else {
+    while (end < text.size() && IsKeyCharacter(text[end])) ++end;
+    key = text.substr(0, end);
+  }
+  while (end < text.size() && text[end] == ' ') ++end;
+  if (end == text.size() || text[end] != ':') return {};
+  const bool ends_well = end + 1 == text.size() || kBlanks.find(text[end + 1]) != kBlanks.npos;
+  return ends_well || text.starts_with('"') ? key : std::string_view();
+}
+
+// Keys of block-style YAML: those of the lines with the least indentation, and of the lines behind
+// the dash when they are items of a list.
+void AddBlockKeys(std::string_view text, std::vector<std::string>& keys) {
+  constexpr std::size_t kUnknown = ~std::size_t{0};
+  std::size_t margin = kUnknown;
+  std::size_t item_margin = kUnknown;
+  std::string_view parent;  // the last outermost key, whose list may be written without indentation
+  ForEachLine(text, [&](std::string_view line) {
+    if (line.starts_with("---")) parent = {};
+    std::size_t start = line.find_first_not_of(kBlanks);
+    if (start == std::string_view::npos || line[start] == '#' || line.starts_with("---") ||
+        line.substr(start).starts_with("{{")) {
+      return;
+    }
+    if (margin == kUnknown) margin = start;
+    if (start == margin && line.substr(start).starts_with("- ")) {
+      start = std::min(line.find_first_not_of(kBlanks, start + 1), line.size());
+      item_margin = start;
+    } else if (start == margin) {
+      parent = KeyAt(line.substr(start));
+    } else if (start != item_margin) {
+      return;
+    }
+    if (start != margin && !parent.empty() && parent != "items") return;
+    if (const std::string_view key = KeyAt(line.substr(start)); !key.empty()) {
+      keys.emplace_back(key);
+    }
+  });
+}
+
+// Keys of JSON and flow-style YAML, also with comments.
+void AddFlowKeys(std::string_view text, std::vector<std::string>& keys) {
+  const std::size_t wanted = text.front() == '[' ? 2 : 1;
+  std::size_t depth = 0;
+  bool may_be_key = false;
+  for (std::size_t i = 0; i < text.size(); ++i) {
+    const char c = text[i];
+    if (c == '{' || c == '[') {
+      ++depth;
+      may_be_key = c == '{';
+    } else if (c == '}' || c == ']') {
+      if (depth != 0) --depth;
+      may_be_key = false;
+    } else if (c == ',') {
+      may_be_key = true;
+    } else if (c == '#' || (c == '/' && text.substr(i).starts_with("//"))) {
+      i = std::min(text.find('\n', i), text.size());
+    } else if (c == '/' && text.substr(i).starts_with("/*")) {
+      i = std::min(text.find("*/", i + 2), text.size() - 1) + 1;
+    } else if (c == '"' || c == '\'' || IsKeyCharacter(c)) {
+      if (may_be_key && depth == wanted) {
+        if (const std::string_view key = KeyAt(text.substr(i)); !key.empty()) {
+          keys.emplace_back(key);
+        }
+      }
+      may_be_key = false;
+      if (c == '"' || c == '\'') {
+        for (++i; i < text.size() && text[i] != c; ++i) {
+          if (text[i] == '\\') ++i;
+        }
+      }
+    }
+  }
+}
+
+// The text from the first thing that is neither blank nor comment.
+std::string_view WithoutHead(std::string_view text) {
+  for (;;) {
+    const std::size_t start = text.find_first_not_of(" \t\r\n");
+    if (start == std::string_view::npos) return {};
+    text.remove_prefix(start);
+    std::size_t end = 0;
+    if (text.starts_with('#') || text.starts_with("//") || text.starts_with("---")) {
+      end = text.find('\n');
+    } else if (text.starts_with("/*")) {
+      end = text.find("*/");
+      if (end != std::string_view::npos) ++end;
+    } else {
+      return text;
+    }
+    if (end == std::string_view::npos) return {};
+    text.remove_prefix(end + 1);
+  }
+}
+
+// Whether there are members of a Kubernetes object, also misspelt. One alone says little: charts
+// have an apiVersion, pipelines a kind, and much has a kind and a spec.
+bool HasObjectMembers(std::span<const std::string> keys, bool is_broken) {
+  const auto has = [keys](std::string_view member) {
+    return std::ranges::any_of(
+        keys, [member](const std::string& key) { return base::EditDistance(key, member, 1) <= 1; });
+  };
+  if (is_broken) return has("apiVersion") || has("kind");
+  if (has("apiVersion")) return has("kind") || has("metadata") || has("spec");
+  return has("kind") && has("metadata");
+}
+
+// Such as a search index, which has a list for any word, also for `kind`.
+bool IsIndexOfWords(std::string_view text) {
+  base::Arena arena;
+  const doc::Value root = yaml::Parse(text, arena).value_or(doc::Value::Null());
+  return root.Find("kind") != nullptr &&
+         std::ranges::all_of(root.as_map(),
+                             [](const doc::MapEntry& one) { return one.value.is_list(); });
+}
+
+// Prometheus expands these itself. Without quotes they are a mistake in a manifest.
+bool IsAlertTemplate(std::string_view action) {
+  action.remove_prefix(std::min(action.find_first_not_of(' '), action.size()));
+  const std::string_view name = action.substr(0, action.find_first_of(" .|}"));
+  return name == "$labels" || name == "$value" || name == "$externalLabels";
+}
+
+struct KnownFile {
+  std::string_view key;   // that it has at the outermost level; empty: any
+  std::string_view name;  // with which the name of the file begins; empty: any
+  std::string_view description;
+};
+
+constexpr KnownFile kKnownFiles[] = {
+    {"", "Chart.", "Helm chart metadata"},
+    {"", "values", "Helm values"},
+    {"", "kustomization.", "kustomization"},
+    {"", "portcullis", "Portcullis file"},
+    {"", "package-lock.", "package lock file"},
+    {"openapi", "", "OpenAPI document"},
+    {"swagger", "", "OpenAPI document"},
+    {"$schema", "", "JSON schema, or data that has one"},
+    {"compilerOptions", "", "compiler configuration"},
+    {"dependencies", "", "package metadata"},
+    {"devDependencies", "", "package metadata"},
+    {"services", "", "compose file"},
+    {"jobs", "", "workflow"},
+    {"stages", "", "workflow"},
+    {"steps", "", "workflow"},
+    {"repos", "", "pre-commit configuration"},
+    {"annotations", "artifacthub", "package metadata"},
+    {"", "artifacthub", "package metadata"},
+    {"", "artifact-hub", "package metadata"},
+    {"entries", "", "chart repository index"},
+    {"op", "", "JSON patch"},
+};
+
+std::string Describe(std::string_view path, std::span<const std::string> keys) {
+  const std::string_view name = path.substr(path.rfind('/') + 1);
+  for (const KnownFile& file : kKnownFiles) {
+    if (!name.starts_with(file.name)) continue;
+    if (file.key.empty() || std::ranges::find(keys, file.key) != keys.end()) {
+      return std::string(file.description);
+    }
+  }
+  return keys.empty() ? kNotAMapping : kNotAnObject;
+}
+
+}  // namespace
+
+bool IsVagueDescription(std::string_view description) {
+  return description == kNotAMapping || description == kNotAnObject ||
+         description == kNotRendered || description == kNotText;
+}
+
+std::vector<std::string> OuterKeys(std::string_view text) {
+  std::vector<std::string> keys;
+  const std::string_view body = WithoutHead(text);
+  const bool is_flow =
+      (body.starts_with('{') && !body.starts_with("{{") && !body.starts_with("{%")) ||
+      body.starts_with('[');
+  if (is_flow) {
+    AddFlowKeys(body, keys);
+  } else {
+    AddBlockKeys(text, keys);
+  }
+  return keys;
+}
+
+bool LooksLikePolicy(std::string_view text) {
+  constexpr std::string_view kEndings[] = {
+      "ClusterPolicy",          "CleanupPolicy",    "AdmissionPolicy",
+      "AdmissionPolicyBinding", "ValidatingPolicy", "MutatingPolicy",
+      "GeneratingPolicy",       "DeletingPolicy",   "PolicyException"};
+  bool found = false;
+  // Block YAML names policies in references too, so only its outermost keys count.
+  const bool is_nested =
+      text.find("\nitems:") != std::string_view::npos ||
+      (!text.starts_with("apiVersion") && text.find("\napiVersion") == std::string_view::npos &&
+       HasObjectMembers(OuterKeys(text), true));
+  ForEachLine(text, [&](std::string_view line) {
+    line = line.substr(0, line.find('#'));
+    const auto value_of = [&](std::string_view key) {
+      const std::size_t at = line.find(key);
+      if (at == std::string_view::npos || (at != 0 && !is_nested)) return std::string_view();
+      const std::string_view value =
+          line.substr(std::min(line.find_first_not_of("\"': ", at + key.size()), line.size()));
+      return value.substr(0, value.find_first_of("\"', }\r"));
+    };
+    const std::string_view version = value_of("apiVersion");
+    const std::string_view kind = value_of("kind");
+    found = found || version.starts_with("kyverno.io/") ||
+            version.starts_with("policies.kyverno.io/") ||
+            std::ranges::any_of(kEndings,
+                                [kind](std::string_view ending) { return kind.ends_with(ending); });
+  });
+  return found;
+}
+
+bool HoldsNothing(std::string_view text) { return WithoutHead(text).empty(); }
+
+bool HasTemplateActions(std::string_view text) {
+  constexpr std::size_t kOutside = ~std::size_t{0};
+  std::size_t scalar = kOutside;  // indentation of the key whose literal text is going on
+  bool found = false;
+  ForEachLine(text, [&](std::string_view line) {
+    const std::size_t start = line.find_first_not_of(kBlanks);
+    if (found || start == std::string_view::npos) return;
+    if (scalar != kOutside && start > scalar) return;
+    scalar = kOutside;
+    if (line[start] == '#') return;
+    const std::size_t action = std::min(line.find("{{"), line.find("{%"));
+    if (action != std::string_view::npos && !IsAlertTemplate(line.substr(action + 2))) {
+      const std::size_t before =
+          action == 0 ? line.npos : line.find_last_not_of(kBlanks, action - 1);
+      found = before == std::string_view::npos || line[before] == ':' || line[before] == '-';
+    }
+    const std::size_t end = line.find_last_not_of(" \t\r+-0123456789");
+    if (end != 0 && end != std::string_view::npos && (line[end] == '|' || line[end] == '>')) {
+      scalar = start;
+    }
+  });
+  return found;
+}
+
+FileKind KindOfFile(std::string_view path, std::string_view text, bool is_broken) {
+  using Role = FileKind::Role;
+  if (text.find('\0') != std::string_view::npos) return {Role::kOther, kNotText};
+  if (HoldsNothing(text)) return {Role::kOther, "only comments"};
+  const std::vector<std::string> keys = OuterKeys(text);
+  const bool is_manifest = HasObjectMembers(keys, is_broken);
+  if (HasTemplateActions(text)) {
+    return {is_manifest ? Role::kTemplate : Role::kOther, kNotRendered};
+  }
+  if (is_manifest && std::ranges::count(keys, "apiVersion") == 0 && IsIndexOfWords(text))
+    return {Role::kOther, "index of words"};
+  if (is_manifest) return {Role::kManifest, {}};
+  return {Role::kOther, Describe(path, keys)};
+}
+
+}  // namespace portcullis::project

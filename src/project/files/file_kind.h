@@ -1,0 +1,47 @@
+#ifndef PORTCULLIS_PROJECT_FILES_FILE_KIND_H_
+#define PORTCULLIS_PROJECT_FILES_FILE_KIND_H_
+
+// What a YAML or JSON file is that no object could be read from: a manifest with a mistake, a
+// template, or a file of some other program. It is told by the keys of its outermost maps, which
+// are found also in texts that no reader accepts.
+// Pure functions, linear in the text, thread-safe.
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace portcullis::project {
+
+struct FileKind {
+  enum class Role : std::uint8_t {
+    kManifest,  // has members of a Kubernetes object: what is wrong with it is a mistake
+    kTemplate,  // becomes a manifest, or something else, when it is rendered
+    kOther,
+  };
+  Role role = Role::kOther;
+  std::string description;  // "values of a Helm chart"
+};
+
+// `path` helps to describe the file and decides nothing. Of a text that no reader accepts keys may
+// be missing (`is_broken`): one that an object has is enough.
+FileKind KindOfFile(std::string_view path, std::string_view text, bool is_broken = false);
+
+// Whether a description says only what a file is not.
+bool IsVagueDescription(std::string_view description);
+
+// The keys of the outermost maps: of all documents, and of the items when the text is a list.
+std::vector<std::string> OuterKeys(std::string_view text);
+
+// Whether the text, which need not parse, declares a policy, binding or exception.
+bool LooksLikePolicy(std::string_view text);
+
+// Whether there is nothing but comments, blank lines and separators.
+bool HoldsNothing(std::string_view text);
+
+// Whether actions of a template language stand where YAML has values or keys.
+bool HasTemplateActions(std::string_view text);
+
+}  // namespace portcullis::project
+
+#endif  // PORTCULLIS_PROJECT_FILES_FILE_KIND_H_

@@ -1,0 +1,84 @@
+#ifndef PORTCULLIS_PROJECT_FILES_INPUT_RECORD_H_
+#define PORTCULLIS_PROJECT_FILES_INPUT_RECORD_H_
+
+// What became of every input of a run. Each document, and each file that yields no document, has
+// one state for each purpose it was given for. A file without a state is an error, so no code path
+// can drop an input silently. One thread.
+
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <unordered_map>
+#include <vector>
+
+#include "base/arena.h"
+#include "base/error.h"
+#include "doc/value.h"
+
+namespace portcullis::project {
+
+enum class InputUse : std::uint8_t { kPolicies, kResources, kLookups };
+
+enum class InputState : std::uint8_t {
+  kPolicy,
+  kResource,
+  kLookup,
+  kSkipped,    // there is nothing to check in it
+  kUnchecked,  // it deploys something that this run could not check
+  kError,
+};
+
+// Why something was not checked. `--fail-on` and `--accept` name these classes.
+enum class Gap : std::uint8_t {
+  kSchema,
+  kRules,  // of a built-in kind
+  kEncrypted,
+  kVariable,
+  kKustomization,
+  kTemplate,
+  kRemoteChart,
+  kRelease,  // for any other reason
+  kBase,
+  kChartValues,
+  kRevision,
+};
+inline constexpr std::array<std::string_view, 11> kGapNames = {
+    "missing-schemas", "missing-rules", "encrypted", "variables",    "kustomizations", "templates",
+    "remote-charts",   "releases",      "bases",     "chart-values", "revisions"};
+
+class InputRecord {
+ public:
+  // The file must have a state by the end of the run.
+  void Expect(InputUse use, std::string_view file) { EntriesOf(use, file); }
+  // `gap` counts only for kUnchecked.
+  void Add(InputUse use, std::string_view file, InputState state, std::string_view reason = {},
+           Gap gap = Gap::kRelease);
+  // A gap in an input that has another state, or several gaps.
+  void AddGap(Gap gap) { gaps_[static_cast<std::size_t>(gap)] = true; }
+  bool Has(Gap gap) const { return gaps_[static_cast<std::size_t>(gap)]; }
+
+  std::size_t Count(InputState state) const;
+  // Turns every file without a state into an error.
+  base::ErrorList Close();
+  // A list of {file, givenAs, state, count, reason}, sorted by file. Borrows from this record.
+  doc::Value ToDocument(base::Arena& arena) const;
+
+ private:
+  struct Entry {
+    InputState state;
+    std::string reason;
+    std::size_t count;
+  };
+  std::vector<Entry>& EntriesOf(InputUse use, std::string_view file) {
+    return files_[static_cast<std::size_t>(use)][std::string(file)];
+  }
+
+  std::array<std::unordered_map<std::string, std::vector<Entry>>, 3> files_;  // by InputUse
+  std::array<bool, kGapNames.size()> gaps_ = {};
+};
+
+}  // namespace portcullis::project
+
+#endif  // PORTCULLIS_PROJECT_FILES_INPUT_RECORD_H_

@@ -1,0 +1,119 @@
+#include "project/files/search.h"
+
+#include <filesystem>
+#include <string_view>
+#include <system_error>
+#include <utility>
+
+#include "project/system/process.h"
+
+namespace portcullis::project {
+namespace {
+
+namespace fs = std::filesystem;
+
+bool IsThere(const fs::path& path) {
+  std::error_code error;
+  return fs::exists(path, error);
+}
+
+void ReadRules(const fs::path& path, IgnoreRules& rules) {
+  std::error_code error;
+  if (!fs::is_regular_file(path, error)) return;
+  const auto text = input::ReadWhole({.path = path.string()});
+  if (text.ok()) rules.AddText(*text);
+}
+
+}  // namespace
+
+std::string AbsolutePath(const std::string& path) {
+  std::error_code error;
+  const fs::path out = fs::weakly_canonical(path.empty() ? "." : path, error);
+  if (error) return fs::absolute(path, error).lexically_normal().string();
+  // Of a path that does not exist only the front is without links.
+  return out.is_absolute() ? out.string() : fs::absolute(out, error).lexically_normal().string();
+}
+
+std::string RepositoryOf(const std::string& folder) {
+  for (fs::path at = AbsolutePath(folder);; at = at.parent_path()) {
+    if (IsThere(at / ".git")) return at.string();
+    if (!at.has_relative_path()) return {};
+  }
+}
+
+SearchFilter::SearchFilter(const SearchOptions& options)
+    : exclude_folder_(AbsolutePath(options.exclude_folder)), gitignore_(options.gitignore) {
+  for (std::string_view pattern : options.excludes) {
+    // As a shell completes the names of files.
+    if (pattern.starts_with("./")) pattern.remove_prefix(1);
+    if (pattern.starts_with(exclude_folder_ + "/")) pattern.remove_prefix(exclude_folder_.size());
+    excludes_.AddLine(pattern);
+  }
+}
+
+const SearchFilter::Folder* SearchFilter::FolderAt(const std::string& path) {
+  const auto known = folders_.find(path);
+  if (known != folders_.end()) return known->second.get();
+  const fs::path at(path);
+  const bool is_root = IsThere(at / ".git");
+  const Folder* parent =
+      is_root || !at.has_relative_path() ? nullptr : FolderAt(at.parent_path().string());
+  std::unique_ptr<Folder> folder;
+  if (is_root || parent != nullptr) {
+    folder = std::make_unique<Folder>();
+    folder->name = at.filename().string();
+    folder->parent = parent;
+    ReadRules(at / ".gitignore", folder->rules);
+    if (is_root) ReadRules(at / ".git/info/exclude", folder->repository);
+  }
+  return folders_.emplace(path, std::move(folder)).first->second.get();
+}
+
+bool SearchFilter::IsIgnoredByGit(const std::string& parent, const std::string& name,
+                                  bool is_folder) {
+  using Verdict = IgnoreRules::Verdict;
+  std::string path = name;  // relative to `folder`
+  for (const Folder* folder = FolderAt(parent); folder != nullptr; folder = folder->parent) {
+    Verdict verdict = folder->rules.Judge(path, is_folder);
+    if (verdict == Verdict::kNone) verdict = folder->repository.Judge(path, is_folder);
+    if (verdict != Verdict::kNone) return verdict == Verdict::kIgnored;
+    path = folder->name + "/" + path;
+  }
+  return false;
+}
+
+bool SearchFilter::IsTracked(const std::string& path) {
+  const std::string root = RepositoryOf(fs::path(path).parent_path().string());
+  const auto [known, is_new] = tracked_.try_emplace(root);
+  if (is_new) {
+    const auto names = RunProgram(
+        {"git", "-C", root, "ls-files", "-z", "--cached", "--ignored", "--exclude-standard"});
+    if (names.ok()) known->second.Add(*names, root);
+  }
+  return known->second.Contains(path);
+}
+
+bool SearchFilter::LeavesOut(const std::string& path, bool is_folder) {
+  if (excludes_.empty() && !gitignore_) return false;
+  const std::string name = path.substr(path.rfind('/') + 1);
+  const std::string parent = path.substr(0, path.size() - name.size());
+  if (last_absolute_.empty() || parent != last_parent_) {
+    last_parent_ = parent;
+    last_absolute_ = AbsolutePath(parent);
+  }
+  if (!excludes_.empty()) {
+    const fs::path relative = (fs::path(last_absolute_) / name).lexically_relative(exclude_folder_);
+    if (excludes_.Judge(relative.string(), is_folder) == IgnoreRules::Verdict::kIgnored) {
+      return true;
+    }
+  }
+  if (!gitignore_) return false;
+  const bool is_in_ignored = partly_.contains(last_absolute_);
+  if (!is_in_ignored && !IsIgnoredByGit(last_absolute_, name, is_folder)) return false;
+  const std::string absolute = last_absolute_ + "/" + name;
+  if (!IsTracked(absolute)) return true;
+  if (is_folder) partly_.insert(absolute);
+  return false;
+}
+
+}  // namespace portcullis::project

@@ -1,0 +1,80 @@
+#ifndef PORTCULLIS_PROJECT_FILES_SEARCH_H_
+#define PORTCULLIS_PROJECT_FILES_SEARCH_H_
+
+// Which entries of a searched folder belong to the project: all but those that the user excludes,
+// and those that git ignores. As git does it, the .gitignore files of all folders up to the root of
+// the repository count, the nearest first, and .git/info/exclude after them. Outside of a
+// repository there is nothing that git ignores.
+//
+// Git ignores no file that it tracks, whatever patterns say; neither does this. `git` is asked for
+// these when a pattern fits for the first time.
+//
+// Each .gitignore file is read once. One thread.
+
+#include <map>
+#include <memory>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "input/files.h"
+#include "project/files/file_set.h"
+#include "project/files/ignore_rules.h"
+
+namespace portcullis::project {
+
+struct SearchOptions {
+  std::vector<std::string> excludes = {};  // patterns as in a .gitignore file
+  std::string exclude_folder = ".";        // to which patterns with a slash are relative
+  bool gitignore = true;
+  bool render = false;  // the charts, kustomizations and releases that are found
+  bool gitops = false;  // substitute Flux variables and account for releases
+  std::vector<std::string> helm_values = {};     // files, for charts without a release
+  std::vector<std::string> helm_set = {};        // KEY=VALUE, for the same charts
+  std::vector<std::string> flux_variables = {};  // NAME=VALUE
+  std::vector<std::string> kustomize_flags = {};
+  bool fetch_charts = false;  // with `render`: pull remote charts and dependencies
+  bool cache = true;          // see cache.h
+  bool validates = false;     // the command is `validate`
+};
+
+class SearchFilter final : public input::FolderFilter {
+ public:
+  explicit SearchFilter(const SearchOptions& options);
+
+  bool LeavesOut(const std::string& path, bool is_folder) override;
+
+ private:
+  // A folder of a repository with what its .gitignore file says.
+  struct Folder {
+    std::string name;
+    const Folder* parent = nullptr;  // null at the root of the repository
+    IgnoreRules rules;
+    IgnoreRules repository;  // .git/info/exclude, at the root
+  };
+
+  // Null outside of a repository. `path` is absolute.
+  const Folder* FolderAt(const std::string& path);
+  bool IsIgnoredByGit(const std::string& parent, const std::string& name, bool is_folder);
+  // Whether git tracks the file, or one below the folder, although patterns fit. `path` is
+  // absolute.
+  bool IsTracked(const std::string& path);
+
+  IgnoreRules excludes_;
+  std::string exclude_folder_;
+  bool gitignore_;
+  std::map<std::string, std::unique_ptr<Folder>> folders_;
+  std::map<std::string, FileSet> tracked_;  // in spite of patterns; by repository
+  std::set<std::string> partly_;            // ignored folders in which git tracks something
+  std::string last_parent_;                 // entries of one folder come one after the other
+  std::string last_absolute_;
+};
+
+// The path without links, `.` and `..`, as far as it exists.
+std::string AbsolutePath(const std::string& path);
+// The folder with `.git` at or above this one; empty outside of a repository.
+std::string RepositoryOf(const std::string& folder);
+
+}  // namespace portcullis::project
+
+#endif  // PORTCULLIS_PROJECT_FILES_SEARCH_H_

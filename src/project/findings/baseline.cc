@@ -1,0 +1,317 @@
+#include "project/findings/baseline.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "base/join.h"
+#include "doc/fields.h"
+#include "doc/path.h"
+#include "functions/crypto.h"
+#include "input/document_stream.h"
+#include "json/json.h"
+#include "yaml/yaml.h"
+
+namespace portcullis::project {
+namespace {
+
+using doc::Value;
+
+constexpr doc::Field kFinding[] = {
+    {"policy", doc::FieldType::kString, {}, true},
+    {"rule", doc::FieldType::kString},
+    {"resource", doc::FieldType::kString, {}, true},
+    {"path", doc::FieldType::kString},
+    {"count", doc::FieldType::kInteger},
+    {"digest", doc::FieldType::kString},
+    {"source", doc::FieldType::kString},
+    {"value", doc::FieldType::kString},
+    {"version", doc::FieldType::kInteger},
+};
+constexpr doc::Field kFile[] = {{"findings", doc::FieldType::kObjects, kFinding},
+                                {"version", doc::FieldType::kInteger}};
+constexpr std::int64_t kBaselineVersion = 2;
+
+std::int64_t VersionOf(const Value& object, std::int64_t fallback) {
+  const Value* version = object.Find("version");
+  return version != nullptr && version->is_int() ? version->as_int() : fallback;
+}
+
+FindingId PolicyAndResource(const FindingId& id) { return {id.policy, {}, id.resource, {}}; }
+
+FindingId WithSource(FindingId id, std::string source) {
+  id.source = std::move(source);
+  return id;
+}
+
+// List items without a name may change places.
+FindingId WithoutIndexes(FindingId id) {
+  for (std::size_t at = id.path.find('['); at != std::string::npos;
+       at = id.path.find('[', at + 1)) {
+    const std::size_t end = id.path.find_first_not_of("0123456789", at + 1);
+    if (end != std::string::npos && id.path[end] == ']') id.path.erase(at + 1, end - at - 1);
+  }
+  return id;
+}
+
+// In flow style, where brackets and commas have a meaning.
+void AppendText(std::string& out, std::string_view text) {
+  const bool is_plain = text.find_first_of("[]{},#&*!|>'\"%@`: \t") == std::string_view::npos &&
+                        yaml::ChooseStyle(text, false) == yaml::StringStyle::kPlain;
+  if (is_plain) {
+    out += text;
+  } else {
+    yaml::AppendDoubleQuoted(&out, text);
+  }
+}
+
+// Longer texts in lists are known by their places.
+constexpr std::size_t kMaxName = 100;
+
+}  // namespace
+
+std::string FindingId::ToString() const {
+  std::string out = policy;
+  if (!rule.empty()) out += "/" + rule;
+  out += " on " + resource;
+  if (!path.empty()) out += " at " + path;
+  if (!source.empty()) out += " in " + source;
+  return out;
+}
+
+std::string StablePath(const Value& object, std::string_view path) {
+  const auto steps = doc::ParsePath(path);
+  if (!steps.ok()) return std::string(path);
+  std::string out;
+  const Value* at = &object;
+  for (const doc::PathStep& step : *steps) {
+    const Value* next = nullptr;
+    if (at != nullptr && step.is_index() && at->is_list() &&
+        static_cast<std::uint64_t>(step.index) < at->size()) {
+      next = &at->as_list()[static_cast<std::size_t>(step.index)];
+    } else if (at != nullptr && !step.is_index() && at->is_map()) {
+      next = at->Find(step.key);
+    }
+    // An item that is a text is its own name: another one in its place is another finding.
+    std::string_view name;
+    if (step.is_index() && next != nullptr) {
+      if (next->is_map()) name = next->StringAt("name");
+      if (next->is_string() && next->size() <= kMaxName) name = next->as_string();
+    }
+    if (name.empty()) {
+      doc::AppendStep(&out, step);
+    } else {
+      out.append("[").append(name).append("]");
+    }
+    at = next;
+  }
+  return out;
+}
+
+std::string ValueDigest(const Value& object, std::string_view path) {
+  constexpr std::size_t kDigits = 12;
+  const doc::Path steps = doc::ParsePath(path).value_or({});
+  const Value* value = doc::Lookup(object, steps);
+  if (steps.empty() || value == nullptr || !(value->is_string() || value->is_number()) ||
+      object.StringAt("kind") == "Secret")
+    return {};
+  std::string text = value->is_string() ? std::string(value->as_string()) : json::ToString(*value);
+  if (steps.back().key == "image")
+    text = text.substr(0, text.find_first_of(":@", text.rfind('/') + 1));
+  return std::string(functions::Sha256(text).view().substr(0, kDigits));
+}
+
+input::Diagnostics Baseline::Read(const std::string& path) {
+  input::DocumentStream stream({{.path = path}},
+                               {.keep_limit = input::kKeepAll, .shape = input::Shape::kValues});
+  input::Diagnostics problems;
+  input::Document document;
+  const auto fail = [&](base::Error error) {
+    if (error.path.starts_with('.')) error.path.erase(0, 1);
+    error.span = document.LocateField(error.path);
+    problems.push_back({input::Severity::kError, std::move(error)});
+  };
+  while (stream.Next(&document)) {
+    if (document.root.is_null()) continue;
+    doc::FieldFindings found =
+        doc::CheckMembers(document.root, {"", doc::FieldType::kObject, kFile}, "");
+    for (const std::string& unknown : found.unknown) {
+      base::Error error(base::ErrorCode::kUnknownField, "unknown key");
+      error.path = unknown;
+      fail(std::move(error));
+    }
+    for (base::Error& error : found.errors) fail(std::move(error));
+    const std::int64_t version = VersionOf(document.root, 1);
+    if (version > kBaselineVersion)
+      fail({base::ErrorCode::kUnsupported, "the baseline was written by a newer release",
+            "version"});
+    const Value* list = doc::Member(document.root, "findings");
+    if (list == nullptr || !list->is_list()) continue;
+    for (const Value& item : list->as_list()) {
+      if (!item.is_map()) continue;
+      const Value* count = item.Find("count");
+      const auto text = [&item](std::string_view key) { return std::string(item.StringAt(key)); };
+      const FindingId id{text("policy"), text("rule"),   text("resource"),
+                         text("path"),   text("digest"), text("source")};
+      if (!id.source.empty()) sourced_.insert(WithSource(PolicyAndResource(id), id.source));
+      if (VersionOf(item, version) < kBaselineVersion) coarse_.insert(PolicyAndResource(id));
+      for (std::string_view rest = item.StringAt("value"); !rest.empty();) {
+        const std::string value(rest.substr(0, rest.find(' ')));
+        rest.remove_prefix(std::min(value.size() + 1, rest.size()));
+        counts_[id].known_values.insert(value);
+        values_[WithoutIndexes(id)].insert(value);
+      }
+      counts_[id].known +=
+          count != nullptr && count->is_int() ? std::max<std::int64_t>(count->as_int(), 0) : 1;
+    }
+  }
+  problems.insert(problems.begin(), stream.diagnostics().begin(), stream.diagnostics().end());
+  return problems;
+}
+
+bool Baseline::HasVersion1(const FindingId& id) const {
+  return coarse_.contains(PolicyAndResource(id)) &&
+         !sourced_.contains(WithSource(PolicyAndResource(id), id.source));
+}
+
+std::vector<FindingId> Baseline::Alike(FindingId id) const {
+  id.source.clear();
+  std::vector<FindingId> out;
+  for (auto at = counts_.lower_bound(id); at != counts_.end() && WithSource(at->first, {}) == id;
+       ++at) {
+    if (at->second.known != 0) out.push_back(at->first);
+  }
+  return out;
+}
+
+std::vector<std::string> Baseline::OtherSources(const FindingId& id) const {
+  std::vector<std::string> out;
+  for (const FindingId& entry : Alike(id)) {
+    if (!entry.source.empty() && entry.source != id.source) out.push_back(entry.source);
+  }
+  return out;
+}
+
+bool Baseline::AcceptsValue(const FindingId& entry, const std::string& value) const {
+  return value.empty() || counts_.at(entry).known_values.empty() ||
+         values_.at(WithoutIndexes(entry)).contains(value);
+}
+
+FindingId Baseline::EntryFor(const FindingId& id, const std::string& value) const {
+  if (HasVersion1(id)) return WithSource(id, {});
+  if (const Count& own = counts_.at(id); own.used < own.known) return id;
+  // A source with entries of its own was recorded as it is, and was not moved there.
+  if (sourced_.contains(WithSource(PolicyAndResource(id), id.source))) return id;
+  const bool is_file = id.source != kStdinSource && id.source != kClusterSource;
+  FindingId best = id;
+  for (const FindingId& entry : Alike(id)) {
+    const Count& count = counts_.at(entry);
+    if (count.used >= count.known) continue;
+    if (!entry.source.empty() && !(is_file && sources_.IsGone(entry.source, entry.resource)))
+      continue;
+    if (AcceptsValue(entry, value)) return entry;
+    best = entry;
+  }
+  return best;
+}
+
+Baseline::Match Baseline::Covers(const FindingId& id, const std::string& value, bool is_detail,
+                                 bool may_lack_digest) {
+  const std::string recorded = has_details_ ? value : std::string();
+  Count& own = counts_[id];
+  ++own.found;
+  if (!recorded.empty()) own.found_values.insert(recorded);
+  FindingId entry = EntryFor(id, recorded);
+  const auto is_used_up = [this](const FindingId& one) {
+    return counts_[one].used >= counts_[one].known;
+  };
+  if (may_lack_digest && is_used_up(entry)) {
+    FindingId coarse = id;
+    coarse.digest.clear();
+    counts_.try_emplace(coarse);
+    coarse = EntryFor(coarse, recorded);
+    if (!is_used_up(coarse)) {
+      entry = coarse;
+      ++without_digest_;
+    }
+  }
+  Count& count = counts_[entry];
+  ++count.used;
+  if (!is_detail) ++found_;
+  if (is_detail && HasVersion1(id)) {
+    ++count.details;
+    ++tolerated_;
+  } else if (count.used - count.details > count.known) {
+    return Match::kNew;
+  }
+  if (!AcceptsValue(entry, recorded)) return Match::kOtherValue;
+  if (!recorded.empty() && count.known != 0 && count.known_values.empty()) ++without_value_;
+  if (entry.source != id.source) ++(entry.source.empty() ? without_source_ : moved_);
+  return Match::kOld;
+}
+
+bool Baseline::CoversInVersion1(const FindingId& id) {
+  Count& count = counts_[WithSource(id, {})];
+  return ++count.found_in_version1 <= count.known;
+}
+
+bool Baseline::IsTouched(const FindingId& id) const {
+  return met_.contains(id.resource) && policies_.contains(id.policy) &&
+         (id.source.empty() || met_sources_.contains(id.source) ||
+          sources_.IsGone(id.source, id.resource));
+}
+
+std::int64_t Baseline::Kept(const FindingId& id, const Count& count) const {
+  if (!IsTouched(id)) return count.known;
+  // What is left of an entry without a source may belong to a file that took no part.
+  const std::int64_t left = count.known - count.used;
+  return id.source.empty() && left > 0 && sources_.IsDefinedOutsideInputs(id.resource) ? left : 0;
+}
+
+std::vector<FindingId> Baseline::Outdated() const {
+  std::vector<FindingId> out;
+  for (const auto& [id, count] : counts_) {
+    if (count.used < count.known && IsTouched(id)) out.push_back(id);
+  }
+  return out;
+}
+
+std::size_t Baseline::untouched() const {
+  std::size_t out = 0;
+  for (const auto& [id, count] : counts_) out += static_cast<std::size_t>(Kept(id, count));
+  return out;
+}
+
+std::string Baseline::Text() const {
+  std::string out = "# Suppressed findings. Written by `portcullis apply --update-baseline`.\n";
+  if (has_details_) out += "version: " + std::to_string(kBaselineVersion) + "\n";
+  std::string lines;
+  for (const auto& [id, count] : counts_) {
+    const std::int64_t kept = Kept(id, count);
+    const std::int64_t number = std::max(count.found, kept);
+    if (number == 0) continue;
+    lines += "- {policy: ";
+    AppendText(lines, id.policy);
+    for (const auto& [key, text] :
+         {std::pair{", rule: ", &id.rule}, std::pair{", resource: ", &id.resource},
+          std::pair{", path: ", &id.path}, std::pair{", digest: ", &id.digest}}) {
+      if (text->empty()) continue;
+      lines += key;
+      AppendText(lines, *text);
+    }
+    if (const auto& values = kept == 0 ? count.found_values : count.known_values; !values.empty()) {
+      lines += ", value: ";
+      AppendText(lines, base::Join(values, " "));
+    }
+    if (number > 1) lines += ", count: " + std::to_string(number);
+    if (!id.source.empty()) {
+      lines += ", source: ";
+      AppendText(lines, id.source);
+    }
+    if (has_details_ && id.source.empty() && coarse_.contains(PolicyAndResource(id)))
+      lines += ", version: 1";
+    lines += "}\n";
+  }
+  return out + (lines.empty() ? "findings: []\n" : "findings:\n" + lines);
+}
+
+}  // namespace portcullis::project

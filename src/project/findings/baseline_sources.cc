@@ -1,0 +1,127 @@
+#include "project/findings/baseline_sources.h"
+
+#include <algorithm>
+#include <cstddef>
+#include <filesystem>
+#include <string>
+#include <system_error>
+#include <utility>
+#include <vector>
+
+#include "doc/path.h"
+#include "input/document_stream.h"
+#include "input/files.h"
+#include "input/source_names.h"
+#include "project/files/search.h"
+
+namespace portcullis::project {
+namespace {
+
+std::filesystem::path ResolvedPath(const std::filesystem::path& path) {
+  std::error_code error;
+  const std::filesystem::path absolute = std::filesystem::absolute(path, error);
+  const std::filesystem::path resolved = std::filesystem::weakly_canonical(absolute, error);
+  const std::filesystem::path out = error ? absolute.lexically_normal() : resolved;
+  return out.has_filename() ? out : out.parent_path();
+}
+
+bool IsAtOrBelow(const std::filesystem::path& path, const std::filesystem::path& directory) {
+  return std::ranges::mismatch(directory, path).in1 == directory.end();
+}
+
+// Objects may move between the templates of a chart, so the chart is their source.
+std::filesystem::path RenderedDirectory(const std::filesystem::path& path) {
+  std::error_code error;
+  if (std::filesystem::is_directory(path, error)) return path;
+  for (auto at = path.parent_path(); at.has_relative_path(); at = at.parent_path()) {
+    if (std::filesystem::exists(at / "Chart.yaml", error)) return at;
+  }
+  return path;
+}
+
+}  // namespace
+
+BaselineSources::BaselineSources(const std::string& baseline, std::vector<std::string> inputs)
+    : inputs_(std::move(inputs)) {
+  if (!baseline.empty()) directory_ = ResolvedPath(baseline).parent_path();
+}
+
+const std::string& BaselineSources::Of(const input::Document& document) {
+  const std::string_view input = document.input.empty() ? document.file : document.input;
+  if (last_.first != input) last_ = {std::string(input), NameOf(std::string(input))};
+  return last_.second;
+}
+
+std::string BaselineSources::NameOf(const std::string& input) const {
+  const bool is_rendered = input.ends_with(input::kRenderedMark);
+  std::filesystem::path path = input::RenderedSource(input);
+  std::error_code error;
+  if (is_rendered) {
+    path = RenderedDirectory(path);
+  } else if (input == "-" || input == "/dev/stdin" ||
+             !std::filesystem::is_regular_file(path, error)) {
+    return std::string(kStdinSource);
+  }
+  std::string name = input::WithCloneUrls(path.string());
+  if (name == path.string()) name = ResolvedPath(path).lexically_relative(directory_).string();
+  return is_rendered ? input::RenderedName(name, {}) : name;
+}
+
+void BaselineSources::Contents::Read(const std::string& path) {
+  input::DocumentStream stream({{.path = path}}, {.keep_limit = input::kKeepAll});
+  for (input::Document document; stream.Next(&document);) {
+    std::string name(document.name());
+    const doc::Value* prefix = doc::LookupKeys(document.root, {"metadata", "generateName"});
+    if (name.empty() && prefix != nullptr && prefix->is_string())
+      name.append(prefix->as_string()).append("*");
+    namespaces[std::string(document.kind) + "/" + name].emplace(document.namespace_name());
+  }
+  is_complete = is_complete && stream.diagnostics().empty();
+}
+
+bool BaselineSources::Contents::MayDefine(const std::string& resource) const {
+  const std::size_t first = resource.find('/');
+  if (first == std::string::npos) return true;
+  const std::size_t last = resource.rfind('/');
+  const auto found = namespaces.find(resource.substr(0, first) + resource.substr(last));
+  return found != namespaces.end() &&
+         (last <= first + 1 || found->second.contains("") ||
+          found->second.contains(resource.substr(first + 1, last - first - 1)));
+}
+
+bool BaselineSources::IsGone(const std::string& source, const std::string& resource) {
+  if (source == kStdinSource || source == kClusterSource) return false;
+  const std::string local = input::LocalPathOf(std::string(input::RenderedSource(source)));
+  if (local.find("://") != std::string::npos) return false;  // not cloned in this run
+  const std::filesystem::path path = (directory_ / local).lexically_normal();
+  std::error_code error;
+  if (!std::filesystem::exists(path, error)) return !error;
+  if (source.ends_with(input::kRenderedMark)) return false;
+  const auto [file, is_new] = files_.try_emplace(source);
+  if (is_new) file->second.Read(path.string());
+  return file->second.is_complete && !file->second.MayDefine(resource);
+}
+
+bool BaselineSources::IsDefinedOutsideInputs(const std::string& resource) {
+  if (outside_) return outside_->MayDefine(resource);
+  Contents& outside = outside_.emplace(Contents{});
+  // A stream or a cluster may stand for any of the files.
+  if (inputs_.empty() || std::ranges::count(inputs_, "-") != 0) return false;
+  std::vector<std::filesystem::path> inputs;
+  inputs.reserve(inputs_.size());
+  for (const std::string& path : inputs_) inputs.push_back(ResolvedPath(path));
+  const std::filesystem::path current = ResolvedPath(".");
+  const std::vector<std::string> roots = {
+      (IsAtOrBelow(current, directory_) ? directory_ : current).string()};
+  const SearchOptions options;
+  SearchFilter filter(options);
+  input::Diagnostics unreadable;
+  for (const input::InputFile& file : input::ExpandPaths(roots, &unreadable, &filter)) {
+    const std::filesystem::path path = ResolvedPath(file.path);
+    if (std::ranges::none_of(inputs, [&](const auto& input) { return IsAtOrBelow(path, input); }))
+      outside.Read(file.path);
+  }
+  return outside.MayDefine(resource);
+}
+
+}  // namespace portcullis::project

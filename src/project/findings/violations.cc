@@ -1,0 +1,295 @@
+#include "project/findings/violations.h"
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "doc/edit.h"
+#include "functions/crypto.h"
+#include "json/json.h"
+
+namespace portcullis::project {
+namespace {
+
+using doc::Value;
+using CheckState = CheckResult::State;
+
+constexpr std::size_t kMaxEvaluations = 4000;  // for one check on one object
+constexpr std::size_t kMaxChildren = 300;      // of a node that is narrowed down
+
+bool IsContainer(const Value& value) { return value.is_map() || value.is_list(); }
+
+bool IsIdentity(std::string_view key) {
+  return key == "apiVersion" || key == "kind" || key == "name" || key == "namespace";
+}
+
+doc::Path InnermostItem(doc::Path path) {
+  while (!path.empty() && !path.back().is_index()) path.pop_back();
+  return path;
+}
+
+bool IsFieldAtOrBelow(std::string_view path, std::string_view parent) {
+  return path.starts_with(parent) && (parent.empty() || path.size() == parent.size() ||
+                                      path[parent.size()] == '.' || path[parent.size()] == '[');
+}
+
+// The mentioned fields as text that does not depend on the order of keys and items.
+std::string MentionedFields(const Value& node, const RuleTerms& terms) {
+  if (!IsContainer(node)) return json::ToString(node);
+  std::vector<std::string> parts;
+  if (node.is_list()) {
+    for (const Value& item : node.as_list()) parts.push_back(MentionedFields(item, terms));
+  } else {
+    for (const auto& [key, value] : node.as_map()) {
+      const std::string name(key.as_string());
+      // Autogen moves a rule below these fields.
+      const bool is_frame = name == "spec" || name == "template" || name == "jobTemplate";
+      if (is_frame || terms.Mentions(name))
+        parts.push_back(name + ":" + MentionedFields(value, terms));
+    }
+  }
+  std::ranges::sort(parts);
+  std::string out = "(";
+  for (const std::string& part : parts) out.append(part).append(",");
+  return out + ")";
+}
+
+}  // namespace
+
+std::string ViolationSearch::Digest(const Value& node) const {
+  constexpr std::size_t kDigits = 12;
+  return std::string(functions::Sha256(MentionedFields(node, terms_)).view().substr(0, kDigits));
+}
+
+CheckResult ViolationSearch::Evaluate(const Value& object) {
+  ++evaluations_;
+  return check_(object);
+}
+
+void ViolationSearch::AddDetail(doc::PathView path, std::string digest) {
+  violations_.push_back(
+      {rest_.Original(doc::RenderPath(path)), std::move(digest), true, rest_.root()});
+}
+
+void ViolationSearch::AddReported(const std::string& path) {
+  const std::string item = doc::RenderPath(InnermostItem(doc::ParsePath(path).value_or({})));
+  only_details_ = only_details_ || item.empty();
+  const bool is_detail =
+      !violations_.empty() &&
+      (only_details_ || std::ranges::any_of(items_, [&](const std::string& known) {
+         return IsFieldAtOrBelow(path, known);
+       }));
+  if (!is_detail) items_.push_back(item);
+  violations_.push_back({path, {}, is_detail, rest_.root()});
+}
+
+const std::vector<Violation>& ViolationSearch::Run(CheckResult first) {
+  current_ = std::move(first);
+  while (current_.is_finding() && reported_.insert(rest_.Original(current_.path)).second) {
+    AddReported(rest_.Original(current_.path));
+    const doc::Path path = doc::ParsePath(current_.path).value_or({});
+    if (path.empty() && current_.state == CheckState::kError) break;
+    if (evaluations_ > kMaxEvaluations) {
+      AddDetail(path, Digest(rest_.root()));
+      break;
+    }
+    const Value* node = doc::Lookup(rest_.root(), path);
+    if (node != nullptr && IsContainer(*node)) Narrow(rest_.root(), path, path);
+    if (path.empty()) break;
+    if (node == nullptr && InnermostItem(path).empty()) AddDependentItems(path);
+    if (!path.back().is_index()) {
+      bool was_skipped = false;
+      if (std::optional<CheckResult> next = Repair(path, was_skipped)) {
+        current_ = std::move(*next);
+        continue;
+      }
+      // The rule never gets past this field, so the fields around it are unverified.
+      const Value others = doc::RemoveAt(arena_, rest_.root(), path).value_or(rest_.root());
+      const Value* item = doc::Lookup(others, InnermostItem(path));
+      // Repairing the last item that a rule selects skips the rule. Which item is last must not
+      // matter.
+      if (!was_skipped || InnermostItem(path).empty())
+        AddDetail(path, Digest(item != nullptr ? *item : others));
+    }
+    if (!rest_.Remove(current_.path)) break;
+    const std::string removed = std::exchange(current_, Evaluate(rest_.root())).path;
+    // A complaint about an outermost list itself comes from the removal.
+    if (current_.is_finding() && current_.path.find('[') == std::string::npos &&
+        IsFieldAtOrBelow(removed, current_.path)) {
+      AddDetail(path, Digest(rest_.root()));
+      break;
+    }
+  }
+  return violations_;
+}
+
+// A rule may accept a setting on the Pod or on every container, and report the Pod's. Repairing
+// that covers all containers, so those that lack the setting are recorded first.
+void ViolationSearch::AddDependentItems(const doc::Path& path) {
+  doc::Path parent = path;
+  const Value* holder = nullptr;
+  while (!parent.empty() && (holder == nullptr || holder->Find("containers") == nullptr)) {
+    parent.pop_back();
+    holder = doc::Lookup(rest_.root(), parent);
+  }
+  if (holder == nullptr || holder->Find("containers") == nullptr) return;
+  constexpr std::string_view kLists[] = {"containers", "initContainers", "ephemeralContainers"};
+  Value bare = *holder;
+  for (const std::string_view list : kLists) {
+    if (bare.Find(list) != nullptr) bare = doc::WithEntry(arena_, bare, list, Value::List({}));
+  }
+  const auto fails = [&](const Value& spec) {
+    return Evaluate(doc::SetAt(arena_, rest_.root(), parent, spec).value()) == current_;
+  };
+  if (fails(bare)) return;
+  for (const std::string_view list : kLists) {
+    for (const Value& item : doc::Items(*holder, list)) {
+      if (fails(doc::WithEntry(arena_, bare, list, Value::List({&item, 1}))))
+        AddDetail(path, Digest(Value::String(item.StringAt("name"))));
+    }
+  }
+}
+
+// Changes the field until the rule passes or reports another one.
+std::optional<CheckResult> ViolationSearch::Repair(const doc::Path& path, bool& was_skipped) {
+  std::optional<CheckResult> next;
+  const auto helps = [&](const base::Result<Value>& changed) {
+    if (!changed.ok()) return false;
+    CheckResult result = Evaluate(*changed);
+    if (result.state == CheckState::kSkip) {
+      was_skipped = true;
+      return false;
+    }
+    if (result.is_finding()) {
+      if (IsFieldAtOrBelow(current_.path, result.path) && result.state == CheckState::kError)
+        return false;
+      if (reported_.contains(rest_.Original(result.path))) return false;
+      // An empty map may lack fields, but a complaint about a made-up item means a wrong guess.
+      if (result.path.starts_with(current_.path + "[0]")) return false;
+    }
+    rest_.Replace(*changed);
+    next = std::move(result);
+    return true;
+  };
+  const auto set = [&](const Value& value) {
+    return helps(doc::SetAt(arena_, rest_.root(), path, value, {.create_parents = true}));
+  };
+  const Value* old = doc::Lookup(rest_.root(), path);
+  const bool is_missing = old == nullptr || old->is_null();
+  if (is_missing ? set(Value::EmptyMap()) : helps(doc::RemoveAt(arena_, rest_.root(), path)))
+    return next;
+  if (!is_missing && old->is_list() && set(Value::List({}))) return next;
+  for (const Value& candidate : terms_.candidates()) {
+    if ((is_missing || old->tag() == candidate.tag()) && set(candidate)) return next;
+  }
+  // The API server drops empty maps and lists.
+  const Value named = doc::WithEntry(arena_, Value::EmptyMap(), "name", Value::String("1"));
+  if (is_missing && (set(named) || set(doc::MakeList(arena_, {&named, 1})))) return next;
+  if (!is_missing && !old->is_list()) return std::nullopt;
+  for (const Value& candidate : terms_.candidates()) {
+    if (candidate.is_string() && set(Value::List({&candidate, 1}))) return next;
+  }
+  return std::nullopt;
+}
+
+// The node with the chosen children, and with the fields that identify it.
+Value ViolationSearch::Subset(const Value& node, const std::vector<bool>& keep) {
+  doc::ListBuilder items;
+  doc::MapBuilder entries;
+  for (std::size_t i = 0; i < keep.size(); ++i) {
+    if (node.is_list()) {
+      if (keep[i]) items.Add(node.as_list()[i]);
+      continue;
+    }
+    const auto& [key, value] = node.as_map()[i];
+    if (keep[i] || IsIdentity(key.as_string())) {
+      entries.Set(key, value);
+    } else if (key.as_string() == "metadata" && value.is_map()) {
+      entries.Set(key, Subset(value, std::vector<bool>(value.size())));
+    } else if (key.as_string() == "containers") {
+      entries.Set(key, Value::List({}));  // rules take this field for granted
+    }
+  }
+  return node.is_list() ? items.Build(arena_) : entries.Build(arena_);
+}
+
+void ViolationSearch::NarrowScalar(const Value& object, const doc::Path& at,
+                                   const doc::Path& shown) {
+  const Value node = *doc::Lookup(object, at);
+  const auto cures = [&](const base::Result<Value>& changed) {
+    const CheckResult result = Evaluate(changed.value_or(object));
+    // Trading the failure for another one at this field is no cure.
+    return result != current_ && result.state != CheckState::kError &&
+           !IsFieldAtOrBelow(result.path, doc::RenderPath(at));
+  };
+  const bool is_cause =
+      cures(doc::RemoveAt(arena_, object, at)) ||
+      std::ranges::any_of(terms_.candidates(), [&](const Value& candidate) {
+        return candidate.tag() == node.tag() && cures(doc::SetAt(arena_, object, at, candidate));
+      });
+  // Otherwise the rule only needs the field to exist, and its value is unverified.
+  AddDetail(shown, is_cause ? "" : Digest(node));
+}
+
+void ViolationSearch::Narrow(const Value& object, const doc::Path& at, const doc::Path& shown) {
+  const Value node = *doc::Lookup(object, at);
+  if (!IsContainer(node)) {
+    NarrowScalar(object, at, shown);
+    return;
+  }
+  const auto with = [&](const std::vector<bool>& keep) {
+    return doc::SetAt(arena_, object, at, Subset(node, keep)).value_or(object);
+  };
+  const auto descend = [&](const std::vector<bool>& keep, std::size_t i) {
+    doc::Path child = at;
+    doc::Path child_shown = shown;
+    const auto index = static_cast<std::int64_t>(i);
+    if (node.is_map()) {
+      child_shown.push_back(child.emplace_back(std::string(node.as_map()[i].key.as_string())));
+    } else {
+      child.emplace_back(
+          static_cast<std::int64_t>(std::count(keep.begin(), keep.begin() + index, true)));
+      child_shown.emplace_back(index);
+    }
+    Narrow(with(keep), child, child_shown);
+  };
+  const std::vector<bool> none(node.size());
+  if (evaluations_ > kMaxEvaluations || node.size() > kMaxChildren ||
+      Evaluate(with(none)) == current_) {
+    AddDetail(shown, Digest(node));  // something is missing, which leaving out cannot locate
+    return;
+  }
+  // Children that cause the failure on their own.
+  std::vector<bool> others(node.size(), true);
+  for (std::size_t i = 0; i < node.size(); ++i) {
+    std::vector<bool> only = none;
+    only[i] = true;
+    if (Evaluate(with(only)) != current_) continue;
+    others[i] = false;
+    descend(only, i);
+  }
+  // Children that cause it together.
+  const CheckResult remaining = Evaluate(with(others));
+  const bool is_masked =
+      remaining.state == CheckState::kError ||
+      (remaining.is_finding() && IsFieldAtOrBelow(remaining.path, doc::RenderPath(at)));
+  if (remaining != current_ && !is_masked) return;
+  std::vector<bool> unexplained = others;
+  for (std::size_t i = 0; remaining == current_ && i < node.size(); ++i) {
+    std::vector<bool> without = others;
+    without[i] = false;
+    if (!others[i] || Evaluate(with(without)) == current_) continue;
+    unexplained[i] = false;
+    descend(others, i);
+  }
+  if (const std::string digest = Digest(Subset(node, unexplained));
+      digest != Digest(Subset(node, none)))
+    AddDetail(shown, digest);
+}
+
+}  // namespace portcullis::project

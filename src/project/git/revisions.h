@@ -1,0 +1,64 @@
+#ifndef PORTCULLIS_PROJECT_GIT_REVISIONS_H_
+#define PORTCULLIS_PROJECT_GIT_REVISIONS_H_
+
+// What git knows about the files of a repository: which have changed, and what they were. Asks the
+// `git` of the machine, and never changes the repository, its index or its working tree. Not
+// thread-safe.
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/error.h"
+#include "project/files/file_set.h"
+#include "project/system/temporary_directory.h"
+
+namespace portcullis::project {
+
+// The files that differ from a revision: committed since, changed or deleted in the working tree,
+// or new and not ignored.
+class ChangedFiles {
+ public:
+  // Compares with where the current branch left `revision`, so that what others did there since
+  // does not count. `folder` lies in the repository.
+  static base::Result<ChangedFiles> Since(const std::string& revision, const std::string& folder);
+
+  // Whether the file has changed, or any file below the folder.
+  bool Contains(const std::string& path) const;
+
+  // A changed or deleted file as it was.
+  struct OldFile {
+    std::string path;  // absolute
+    std::string text;
+  };
+  // Those with manifests that lie at or below one of the paths. What git does not give is left out.
+  std::vector<OldFile> Before(const std::vector<std::string>& paths) const;
+  bool empty() const { return files_.empty(); }
+
+ private:
+  FileSet files_;
+  std::string repository_;
+  std::string commit_;
+  std::vector<std::string> old_names_;  // in the repository, of files that were there before
+};
+
+// The files of one revision in a temporary folder, which is removed at the end.
+class Checkout {
+ public:
+  base::Result<void> Open(const std::string& revision, const std::string& folder);
+
+  // Where the file or folder lies in the checkout that is at `path` in the working tree.
+  base::Result<std::string> PathOf(const std::string& path) const;
+  // A text with the files of the checkout named for people: `main:deploy/web.yaml`.
+  std::string Shown(std::string text) const;
+
+ private:
+  std::string revision_;
+  std::string repository_;
+  std::string folder_;
+  TemporaryDirectory directory_;
+};
+
+}  // namespace portcullis::project
+
+#endif  // PORTCULLIS_PROJECT_GIT_REVISIONS_H_

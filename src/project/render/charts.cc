@@ -1,0 +1,255 @@
+#include "project/render/charts.h"
+
+#include <algorithm>
+#include <chrono>
+#include <cstdlib>
+#include <filesystem>
+#include <mutex>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <system_error>
+#include <utility>
+#include <vector>
+
+#include "go/semver.h"
+#include "input/files.h"
+#include "json/json.h"
+#include "project/system/output_file.h"
+#include "project/system/process.h"
+#include "yaml/yaml.h"
+
+namespace portcullis::project {
+namespace {
+
+namespace fs = std::filesystem;
+using doc::Value;
+
+bool IsExactVersion(std::string_view version) {
+  return go::ParseSemver(version.substr(version.starts_with('v') ? 1 : 0)).ok();
+}
+
+bool IsLoopbackRegistry(std::string_view url) {
+  return url.starts_with("oci://localhost:") || url.starts_with("oci://127.0.0.1:");
+}
+
+// The only entry of a directory, which is how `helm pull --untar` leaves a chart.
+std::string UnpackedChart(const std::string& directory) {
+  std::error_code error;
+  for (fs::directory_iterator at(directory, error); !error && at != fs::directory_iterator();
+       at.increment(error)) {
+    if (std::error_code ignored; fs::exists(at->path() / "Chart.yaml", ignored))
+      return at->path().string();
+  }
+  return {};
+}
+
+base::Result<std::string> RunHelmPull(const ChartReference& chart, const std::string& directory,
+                                      bool plain_http) {
+  std::vector<std::string> words = {"helm", "pull", "--untar", "--destination=" + directory};
+  const bool is_digest = chart.version.starts_with("sha256:");
+  if (!is_digest && !chart.version.empty()) words.push_back("--version=" + chart.version);
+  std::string name = chart.name;
+  if (chart.repository.starts_with("oci://")) {
+    name = chart.repository.substr(0, chart.repository.find_last_not_of('/') + 1) +
+           (name.empty() ? "" : "/" + name) + (is_digest ? "@" + chart.version : "");
+    if (plain_http) words.emplace_back("--plain-http");
+  } else {
+    words.push_back("--repo=" + chart.repository);
+  }
+  words.insert(words.end(), {"--", name});
+  return RunProgram(words, {},
+                    {.deadline = std::chrono::steady_clock::now() + std::chrono::minutes(5)});
+}
+
+Value ReadChartFile(const std::string& path, base::Arena& arena) {
+  return yaml::Parse(input::ReadWhole({.path = path}).value_or(""), arena).value_or(Value::Null());
+}
+
+// The dependencies that `charts/` lacks, with the versions of the lock file.
+std::vector<Value> MissingDependencies(const std::string& chart, base::Arena& arena) {
+  std::set<std::string, std::less<>> present;
+  std::error_code error;
+  for (fs::directory_iterator at(chart + "/charts", error);
+       !error && at != fs::directory_iterator(); at.increment(error)) {
+    present.emplace(ReadChartFile(at->path() / "Chart.yaml", arena).StringAt("name"));
+    if (at->path().extension() != ".tgz") continue;
+    // NAME-VERSION.tgz, where both may have dashes.
+    const std::string stem = at->path().stem().string();
+    present.insert(stem);
+    for (std::size_t dash = stem.find('-'); dash != std::string::npos;
+         dash = stem.find('-', dash + 1)) {
+      if (IsExactVersion(stem.substr(dash + 1))) present.insert(stem.substr(0, dash));
+    }
+  }
+  std::vector<Value> missing;
+  for (const char* stem : {"/Chart", "/requirements"}) {
+    const auto listed = doc::Items(ReadChartFile(chart + stem + ".yaml", arena), "dependencies");
+    const auto locked = doc::Items(ReadChartFile(chart + stem + ".lock", arena), "dependencies");
+    for (std::size_t i = 0; i < listed.size(); ++i) {
+      // Helm itself reports a dependency that has no repository.
+      if (present.contains(listed[i].StringAt("name")) || listed[i].StringAt("repository").empty())
+        continue;
+      const bool is_locked = i < locked.size() && !IsExactVersion(listed[i].StringAt("version")) &&
+                             locked[i].StringAt("name") == listed[i].StringAt("name") &&
+                             locked[i].StringAt("repository") == listed[i].StringAt("repository");
+      missing.push_back(is_locked ? locked[i] : listed[i]);
+    }
+  }
+  return missing;
+}
+
+// Helm gives a chart its alias only if its version fits the dependency's range.
+base::Result<void> WriteStandIn(const Value& dependency, const std::string& directory) {
+  std::string_view range = dependency.StringAt("version");
+  range.remove_prefix(std::min(range.find_first_not_of("^~>= "), range.size()));
+  std::string version(range.substr(0, range.find_first_of(" ,")));
+  std::ranges::replace_if(version, [](char c) { return c == 'x' || c == '*'; }, '0');
+  std::error_code error;
+  fs::create_directories(directory + "/templates", error);
+  PC_TRY(WriteWhole(
+      directory + "/Chart.yaml",
+      "apiVersion: v2\nname: " + json::ToString(Value::String(dependency.StringAt("name"))) +
+          "\nversion: " + (IsExactVersion(version) ? version : "0.0.0") + "\n"));
+  return WriteWhole(directory + "/templates/mark.yaml",
+                    "kind: " + std::string(ChartStore::kStandInMark) + "\n");
+}
+
+}  // namespace
+
+base::Result<void> CopyChart(const std::string& chart, const std::string& copy) {
+  std::error_code error;
+  fs::create_directories(copy, error);
+  for (fs::directory_iterator at(chart, error); !error && at != fs::directory_iterator();) {
+    if (at->path().filename() != ".git")
+      fs::copy(at->path(), copy / at->path().filename(), fs::copy_options::recursive, error);
+    if (!error) at.increment(error);
+  }
+  if (error) return OutputError(chart, "cannot copy the chart: " + error.message());
+  return {};
+}
+
+bool ChartReference::IsValid() const {
+  const bool is_http = repository.starts_with("https://") || repository.starts_with("http://");
+  return ToString().find("${") == std::string::npos &&
+         (repository.starts_with("oci://") ||
+          (is_http && !name.empty() && !version.starts_with("sha256:")));
+}
+
+std::string ChartReference::ToString() const {
+  return repository + (name.empty() ? "" : " " + name) + (version.empty() ? "" : " " + version);
+}
+
+base::Result<std::string> ChartStore::Pull(const ChartReference& chart,
+                                           TemporaryDirectory& scratch) {
+  const std::string key = chart.repository + '\0' + chart.name + '\0' + chart.version;
+  const bool is_pinned =
+      chart.version.starts_with("sha256:") || (!chart.may_move && IsExactVersion(chart.version));
+  const std::string cached = is_pinned ? cache_.PathOf(key) : "";
+  if (std::string found = cached.empty() ? "" : UnpackedChart(cached); !found.empty()) {
+    cache_.Touch(key);
+    return found;
+  }
+  PC_ASSIGN(const std::string directory, scratch.Path());
+  auto pulled = RunHelmPull(chart, directory, chart.plain_http);
+  if (!pulled.ok() && !chart.plain_http && IsLoopbackRegistry(chart.repository))
+    pulled = RunHelmPull(chart, directory, true);
+  std::string found = UnpackedChart(directory);
+  if (!pulled.ok() || found.empty()) {
+    return base::Error(base::ErrorCode::kIo,
+                       "cannot fetch the chart " + chart.ToString() + ": " +
+                           (pulled.ok() ? "it has no Chart.yaml" : pulled.error().message));
+  }
+  if (std::string partial = cached + ".XXXXXX";
+      !cached.empty() && ::mkdtemp(partial.data()) != nullptr) {
+    std::error_code error;
+    if (CopyChart(found, partial + "/chart").ok()) fs::rename(partial, cached, error);
+    fs::remove_all(partial, error);
+  }
+  return found;
+}
+
+base::Result<std::string> ChartStore::Fetch(const ChartReference& chart) {
+  Download* download = nullptr;
+  {
+    const std::scoped_lock lock(mutex_);
+    download = &downloads_[chart.ToString() + (chart.may_move ? "\ntag" : "") +
+                           (chart.plain_http ? "\nplain" : "")];
+  }
+  std::call_once(download->done,
+                 [&] { download->directory.emplace(Pull(chart, download->scratch)); });
+  if (!download->directory->ok()) return download->directory->error();
+  return download->directory->value();
+}
+
+base::Result<std::string> ChartStore::Locate(const Value& dependency, const std::string& chart) {
+  constexpr std::string_view kFile = "file://";
+  const std::string name(dependency.StringAt("name"));
+  const std::string repository(dependency.StringAt("repository"));
+  if (repository.starts_with(kFile)) {
+    std::string directory = AbsolutePath(fs::path(chart) / repository.substr(kFile.size()));
+    if (std::error_code error; fs::exists(directory + "/Chart.yaml", error) &&
+                               directory.starts_with(RepositoryOf(chart) + "/"))
+      return directory;
+    return base::Error(base::ErrorCode::kInvalid, "its dependency " + name + " at " + repository +
+                                                      " is not a chart in this repository");
+  }
+  const Value* version = doc::Member(dependency, "version");
+  const ChartReference remote{repository, name,
+                              version != nullptr && version->is_number()
+                                  ? json::ToString(*version)
+                                  : std::string(dependency.StringAt("version"))};
+  if (fetches_ && remote.IsValid()) return Fetch(remote);
+  return base::Error(base::ErrorCode::kUnsupported,
+                     "its dependency " + name + " is not in this repository" +
+                         (remote.IsValid() ? "; use --fetch-charts" : ", and has no URL"));
+}
+
+base::Result<void> ChartStore::CopyWithDependencies(const std::string& chart,
+                                                    const std::string& copy, int depth,
+                                                    bool stands_in) {
+  constexpr int kDeepest = 10;
+  if (depth > kDeepest)
+    return base::Error(base::ErrorCode::kResourceLimit, "its dependencies form a cycle");
+  PC_TRY(CopyChart(chart, copy));
+  base::Arena arena;
+  std::set<std::string> added;  // aliases share one copy
+  for (const Value& dependency : MissingDependencies(chart, arena)) {
+    auto located = Locate(dependency, chart);
+    if (stands_in && !located.ok() && located.error().code == base::ErrorCode::kUnsupported) {
+      PC_TRY(WriteStandIn(dependency, copy + "/charts/stand-in" + std::to_string(added.size())));
+      added.insert(std::to_string(added.size()));
+      continue;
+    }
+    PC_ASSIGN(const std::string source, std::move(located));
+    if (!added.insert(source).second) continue;
+    PC_TRY(CopyWithDependencies(source, copy + "/charts/dependency" + std::to_string(added.size()),
+                                depth + 1, stands_in));
+  }
+  // Flux and Argo CD add dependencies whatever this file says about `charts/`.
+  if (!added.empty()) {
+    std::string kept;
+    const std::string rules = input::ReadWhole({.path = copy + "/.helmignore"}).value_or("");
+    for (std::size_t at = 0; at < rules.size();) {
+      const std::string line = rules.substr(at, rules.find('\n', at) - at);
+      at += line.size() + 1;
+      if (!line.starts_with("charts") && !line.starts_with("/charts")) kept += line + "\n";
+    }
+    PC_TRY(WriteWhole(copy + "/.helmignore", kept));
+  }
+  return {};
+}
+
+base::Result<std::string> ChartStore::Prepare(const std::string& chart,
+                                              const std::optional<std::string>& values,
+                                              TemporaryDirectory& scratch, bool stands_in) {
+  if (base::Arena arena; !values && MissingDependencies(chart, arena).empty()) return chart;
+  PC_ASSIGN(std::string copy, scratch.Path());
+  copy += "/" + fs::path(chart).filename().string();
+  PC_TRY(CopyWithDependencies(chart, copy, 0, stands_in));
+  if (values) PC_TRY(WriteWhole(copy + "/values.yaml", *values));
+  return copy;
+}
+
+}  // namespace portcullis::project

@@ -1,0 +1,210 @@
+#include "project/render/overlay.h"
+
+#include <algorithm>
+#include <filesystem>
+#include <set>
+#include <string>
+#include <string_view>
+#include <system_error>
+#include <utility>
+#include <vector>
+
+#include "doc/edit.h"
+#include "input/files.h"
+#include "json/json.h"
+#include "project/files/search.h"
+#include "project/graph/merge_schemas.h"
+#include "project/graph/neighbours.h"
+#include "project/system/output_file.h"
+#include "project/system/temporary_directory.h"
+#include "yaml/yaml.h"
+
+namespace portcullis::project {
+namespace {
+
+namespace fs = std::filesystem;
+using doc::Value;
+
+fs::path KustomizationFile(const fs::path& directory) {
+  std::error_code error;
+  for (const std::string_view name : kKustomizationNames) {
+    if (fs::is_regular_file(directory / name, error)) return directory / name;
+  }
+  return {};
+}
+
+std::set<fs::path> DirectoryEntries(const fs::path& directory, std::error_code& error) {
+  std::set<fs::path> entries;
+  for (fs::directory_iterator at(directory, error); !error && at != fs::directory_iterator();
+       at.increment(error)) {
+    if (at->path().filename() != ".git") entries.insert(at->path());
+  }
+  return entries;
+}
+
+// Copies the directory below `scratch`, and links what surrounds it so that `../base` resolves.
+// Linking its own files would need Kustomize's load restrictions to be turned off.
+base::Result<fs::path> MirrorDirectory(const fs::path& directory, const fs::path& scratch) {
+  const auto mirrored = [&](const fs::path& path) { return scratch / path.relative_path(); };
+  std::error_code error;
+  fs::create_directories(mirrored(directory), error);
+  for (const fs::path& entry : DirectoryEntries(directory, error)) {
+    if (!error && entry != scratch)
+      fs::copy(entry, mirrored(entry),
+               fs::copy_options::recursive | fs::copy_options::copy_symlinks, error);
+  }
+  if (error)
+    return OutputError(directory.string(), "cannot copy the directory: " + error.message());
+  const fs::path repository = RepositoryOf(directory.string());
+  for (fs::path at = directory; at != repository && at.has_relative_path(); at = at.parent_path()) {
+    // Kustomize reports a missing link if it needs one.
+    for (const fs::path& sibling : DirectoryEntries(at.parent_path(), error))
+      fs::create_symlink(sibling, mirrored(sibling), error);
+  }
+  return mirrored(directory);
+}
+
+bool IsYamlManifest(const fs::path& file) {
+  if (file.extension() != ".yaml" && file.extension() != ".yml") return false;
+  const auto text = input::ReadWhole({.path = file.string()});
+  return !text.ok() || text->find("kind") != std::string::npos ||
+         text->find("apiVersion") != std::string::npos;
+}
+
+// The resources of a generated kustomization.
+void ListManifests(const fs::path& root, const fs::path& directory, doc::ListBuilder& list,
+                   base::Arena& arena) {
+  std::error_code error;
+  for (const fs::path& entry : DirectoryEntries(directory, error)) {
+    if (entry.filename().string().starts_with('.')) continue;
+    if (fs::is_directory(fs::symlink_status(entry, error)) && KustomizationFile(entry).empty()) {
+      ListManifests(root, entry, list, arena);
+    } else if (!KustomizationFile(entry).empty() || IsYamlManifest(entry)) {
+      list.Add(doc::MakeString(arena, entry.lexically_relative(root).string()));
+    }
+  }
+}
+
+// A tag and a digest replace each other.
+Value MergeImage(const Value& old, const Value& image, base::Arena& arena) {
+  doc::MapBuilder out(old);
+  if (!image.StringAt("newTag").empty() || !image.StringAt("digest").empty()) {
+    out.Remove("newTag");
+    out.Remove("digest");
+  }
+  for (const std::string_view field : {"newName", "newTag", "digest"}) {
+    if (!image.StringAt(field).empty()) out.Set(field, *image.Find(field));
+  }
+  return out.Build(arena);
+}
+
+Value WithoutMissingComponents(const Value& edits, const fs::path& directory, base::Arena& arena) {
+  doc::ListBuilder found;
+  for (const Value& component : doc::Items(edits, "components")) {
+    std::error_code error;
+    if (!component.is_string() || fs::exists(directory / component.as_string(), error))
+      found.Add(component);
+  }
+  return doc::WithEntry(arena, edits, "components", found.Build(arena));
+}
+
+// Lists are extended, and an item replaces one of the same name.
+Value EditKustomization(const Value& kustomization, const Value& edits, base::Arena& arena) {
+  doc::MapBuilder out(kustomization);
+  for (const auto& [key, value] : edits.as_map()) {
+    if (key.as_string() == kMergedImages || key.as_string() == kOptionalComponents) continue;
+    const bool merges = key.as_string() == "images" && edits.Find(kMergedImages) != nullptr;
+    const Value* old = out.Find(key.as_string());
+    if (old != nullptr && old->is_list() && value.is_list()) {
+      doc::ListBuilder list(*old);
+      for (const Value& item : value.as_list()) {
+        const auto same = std::ranges::find_if(list.items(), [&](const Value& other) {
+          return !item.StringAt("name").empty() && other.StringAt("name") == item.StringAt("name");
+        });
+        if (same == list.items().end()) {
+          list.Add(item);
+        } else {
+          *same = merges ? MergeImage(*same, item, arena) : item;
+        }
+      }
+      out.Set(key, list.Build(arena));
+    } else {
+      out.Set(key, old != nullptr && old->is_map() && value.is_map()
+                       ? EditKustomization(*old, value, arena)
+                       : value);
+    }
+  }
+  return out.Build(arena);
+}
+
+base::Result<std::string> BuildInPlace(const fs::path& directory, const std::string& edits,
+                                       std::span<const std::string> flags) {
+  base::Arena arena;
+  PC_ASSIGN(Value kustomization, ReadKustomizationIn(directory.string(), arena));
+  if (!kustomization.is_map()) {
+    doc::ListBuilder resources;
+    ListManifests(directory, directory, resources, arena);
+    kustomization = doc::WithEntry(arena, Value::EmptyMap(), "resources", resources.Build(arena));
+  }
+  PC_ASSIGN(Value changes, yaml::Parse(edits, arena));
+  if (changes.Find(kOptionalComponents) != nullptr)
+    changes = WithoutMissingComponents(changes, directory, arena);
+  std::error_code error;
+  // One of them may be a link into the checkout.
+  for (const std::string_view name : kKustomizationNames) fs::remove(directory / name, error);
+  kustomization = EditKustomization(kustomization, changes, arena);
+  if (MergesOnlyCustomResources(kustomization, directory.string(), arena)) {
+    constexpr std::string_view kNoSchemas = ".no-schemas.json";
+    fs::remove(directory / kNoSchemas, error);
+    PC_TRY(WriteWhole((directory / kNoSchemas).string(), R"({"definitions": {}})"));
+    kustomization =
+        doc::WithEntry(arena, kustomization, "openapi",
+                       doc::WithEntry(arena, Value::EmptyMap(), "path", Value::String(kNoSchemas)));
+  }
+  PC_TRY(WriteWhole((directory / kKustomizationNames[0]).string(), json::ToString(kustomization)));
+  PC_ASSIGN(std::vector<RenderedText> built, RenderKustomization(directory.string(), flags));
+  return std::move(built.front().text);
+}
+
+}  // namespace
+
+bool HasKustomization(const std::string& directory) {
+  return !KustomizationFile(directory).empty();
+}
+
+base::Result<Value> ReadKustomizationIn(const std::string& directory, base::Arena& arena) {
+  const fs::path file = KustomizationFile(directory);
+  if (file.empty()) return Value::Null();
+  PC_ASSIGN(const std::string text, input::ReadWhole({.path = file.string()}));
+  return yaml::Parse(arena.CopyString(text), arena);
+}
+
+base::Result<std::string> BuildWithEdits(const std::string& directory, const std::string& edits,
+                                         std::span<const std::string> flags) {
+  TemporaryDirectory scratch;
+  PC_ASSIGN(const std::string root, scratch.Path());
+  PC_ASSIGN(const fs::path copy, MirrorDirectory(directory, root));
+  return BuildInPlace(copy, edits, flags);
+}
+
+base::Result<std::string> PostRender(std::string_view manifests, const std::string& edits,
+                                     bool with_hooks) {
+  std::string hooks;
+  std::string others;
+  while (!manifests.empty()) {
+    const std::string_view document = manifests.substr(0, manifests.find("\n---\n", 1));
+    manifests.remove_prefix(document.size());
+    base::Arena arena;
+    const Value object = yaml::Parse(document, arena).value_or(Value::Null());
+    const bool is_hook =
+        doc::LookupKeys(object, {"metadata", "annotations", "helm.sh/hook"}) != nullptr;
+    (is_hook && !with_hooks ? hooks : others).append("---\n").append(document).append("\n");
+  }
+  TemporaryDirectory scratch;
+  PC_ASSIGN(const std::string root, scratch.Path());
+  PC_TRY(WriteWhole(root + "/chart.yaml", others));
+  PC_ASSIGN(const std::string built, BuildInPlace(root, edits, {}));
+  return built + hooks;
+}
+
+}  // namespace portcullis::project

@@ -1,0 +1,63 @@
+#ifndef PORTCULLIS_PROJECT_RENDER_RENDER_H_
+#define PORTCULLIS_PROJECT_RENDER_RENDER_H_
+
+// Manifests that come into being when a tool renders them: charts by `helm template`,
+// kustomizations by `kubectl kustomize`. The tools are those of the machine. Thread-safe.
+
+#include <set>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/error.h"
+
+namespace portcullis::project {
+
+// One text of a rendered folder.
+struct RenderedText {
+  // The template behind it, or the folder, with a word that its lines are not those of a file:
+  // `charts/web/templates/pod.yaml (rendered)`.
+  std::string name;
+  std::string text;
+};
+
+// What a chart or a path deploys.
+struct Rendering {
+  std::vector<RenderedText> texts;
+  std::vector<RenderedText> upgraded = {};  // the objects that an upgrade adds or changes
+  std::string unchecked = {};               // why it may deploy more
+};
+
+// Later values override earlier ones, in the order of these fields.
+struct HelmOptions {
+  std::string release;  // empty: the name of the chart's directory
+  std::string ns;
+  std::vector<std::string> values_files;
+  std::vector<std::string> values;  // YAML or JSON texts
+  std::vector<std::string> flags;   // --set=KEY=VALUE
+  // What `.Capabilities` holds. Empty: Helm's defaults.
+  std::string kube_version = {};
+  std::vector<std::string> api_versions = {};
+};
+
+// The texts are named after `shown`, if `folder` is only a copy of it.
+base::Result<std::vector<RenderedText>> RenderChart(const std::string& folder,
+                                                    const HelmOptions& options = {},
+                                                    const std::string& shown = {});
+base::Result<std::vector<RenderedText>> RenderKustomization(
+    const std::string& folder, std::span<const std::string> flags = {});
+
+// Adds a kind to a list for HelmOptions::api_versions: `apps/v1` and `apps/v1/Deployment`.
+void AddApiVersion(std::string_view group, std::string_view version, std::string_view kind,
+                   std::set<std::string>& api_versions);
+
+// Whether a text of this name was rendered.
+bool IsRendered(std::string_view name);
+
+// Parts the output of `helm template` by its `# Source: web/templates/pod.yaml` lines.
+std::vector<RenderedText> SplitBySource(std::string_view text, const std::string& folder);
+
+}  // namespace portcullis::project
+
+#endif  // PORTCULLIS_PROJECT_RENDER_RENDER_H_

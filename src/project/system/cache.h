@@ -1,0 +1,47 @@
+#ifndef PORTCULLIS_PROJECT_SYSTEM_CACHE_H_
+#define PORTCULLIS_PROJECT_SYSTEM_CACHE_H_
+
+// What runs keep for each other: downloaded schemas and charts, and built kustomizations
+// (docs/repository.md, "The cache"). A cache that cannot be used is an empty one. Entries appear
+// atomically, so threads and processes may share it.
+
+#include <chrono>
+#include <cstdint>
+#include <mutex>
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace portcullis::project {
+
+class Cache {
+ public:
+  // An encrypted entry can be read only by whoever knows its key, which is not stored.
+  enum class Storage : std::uint8_t { kPlain, kEncrypted };
+
+  // `part` is a directory in the user's cache. It is created when it is first used.
+  Cache(std::string_view part, bool is_on, Storage storage = Storage::kPlain);
+
+  struct Entry {
+    std::string text;
+    std::chrono::seconds age;
+  };
+  // Nothing if the entry is absent or damaged.
+  std::optional<Entry> Read(std::string_view key);
+  void Write(std::string_view key, std::string_view text);
+  // Where the entry lies, for callers that store a directory. Empty: there is no cache.
+  std::string PathOf(std::string_view key);
+  // Keeps the entry for another 30 days, and resets its age.
+  void Touch(std::string_view key);
+
+ private:
+  void Open();
+
+  std::string directory_;
+  bool is_encrypted_;
+  std::once_flag opened_;
+};
+
+}  // namespace portcullis::project
+
+#endif  // PORTCULLIS_PROJECT_SYSTEM_CACHE_H_

@@ -1,0 +1,30 @@
+#ifndef PORTCULLIS_PROJECT_SYSTEM_PROCESS_H_
+#define PORTCULLIS_PROJECT_SYSTEM_PROCESS_H_
+
+// Runs the tools of a repository: git, helm, kubectl. No shell is involved, so that names of files
+// need no quoting. Thread-safe.
+
+#include <chrono>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "base/error.h"
+
+namespace portcullis::project {
+
+struct ProgramOptions {
+  std::string input = {};  // standard input, at most 4 KiB
+  std::optional<std::chrono::steady_clock::time_point> deadline = {};  // then it is killed
+};
+
+// What the program prints on standard output. An error holds the last line that it wrote to
+// standard error, or says that there is no such program (kNotFound). `words` begins with the
+// program, which is looked up in PATH. `environment` holds additional NAME=VALUE entries.
+base::Result<std::string> RunProgram(const std::vector<std::string>& words,
+                                     std::vector<std::string> environment = {},
+                                     const ProgramOptions& options = {});
+
+}  // namespace portcullis::project
+
+#endif  // PORTCULLIS_PROJECT_SYSTEM_PROCESS_H_
