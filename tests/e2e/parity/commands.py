@@ -7,7 +7,7 @@ import sys
 from collections.abc import Callable, Generator, Iterator
 from typing import NamedTuple, cast
 
-from . import cases, judge, play, records, sequences, shrink
+from . import compare, judge, play, records, reports, sequences, shrink, themes
 from .cluster import PORTCULLIS, Cluster, Engine, kyverno_in, new_cluster
 from .compare import Mismatch
 from .dice import Json
@@ -16,10 +16,11 @@ from .dice import Json
 class Suite(NamedTuple):
     draw: Callable[[int], Json]  # from a seed
     play: Callable[[Cluster, Engine, list[Json]], Iterator[Json]]  # starts the engine, and gives one record for each input
-    judge: Callable[[Json, Json, Json], list[Mismatch]]  # an input, Kyverno's record and ours
+    mismatches: Callable[[Json, Json, Json], Iterator[Mismatch]]  # of an input, Kyverno's record and ours
 
 
-SUITES = {"cases": Suite(cases.draw, play.play, judge.judge), "sequences": Suite(sequences.draw, sequences.play, sequences.judge)}
+SUITES = {"cases": Suite(themes.draw, play.play, compare.mismatches), "reports": Suite(reports.draw, reports.play, compare.mismatches),
+          "sequences": Suite(sequences.draw, sequences.play, compare.mismatches)}
 
 
 def answers(suite: str, engine: Engine, inputs: list[Json], crds: pathlib.Path | None = None) -> Generator[Json, None, None]:
@@ -50,21 +51,17 @@ def replay(directory: pathlib.Path, suite: str, only: list[str], stop: bool, our
     """Prints each mismatch without a row, and counts inputs as "passed" or "failed". `ours`: a directory that keeps our answers between runs."""
     pairs = [pair for pair in records.load(directory, suite) if not only or pair[0]["id"] in only]
     kept = {answer["id"]: answer for answer in records.read(records.file_of(ours, suite, "portcullis"))} if ours else {}
-    stale = [item for item, _ in pairs if only or item["id"] not in kept]
-    counts, rows, asked = collections.Counter[str](), collections.Counter[str](), {item["id"] for item in stale}
+    stale = {item["id"]: item for item, _ in pairs if only or item["id"] not in kept}
+    counts, rows, step = collections.Counter[str](), collections.Counter[str](), themes.BLOCK if stop else 1000
     try:
-        with contextlib.closing(answers(suite, PORTCULLIS, stale)) as fresh:
-            for item, theirs in pairs:
-                if item["id"] in asked:
-                    kept[item["id"]] = next(fresh)
-                found = SUITES[suite].judge(item, theirs, kept[item["id"]])
-                rows.update({mismatch.row for mismatch in found if mismatch.row})
-                unannounced = {mismatch.kind: mismatch for mismatch in reversed(found) if not mismatch.row}
-                for mismatch in unannounced.values():
-                    where = "policies" if mismatch.request is None else f"request {mismatch.request}"
-                    print(f"FAIL {item['id']}, {where}: {mismatch.kind}: {' '.join(mismatch.detail.split())[:600]}", flush=True)
-                counts["failed" if unannounced else "passed"] += 1
-                if unannounced and stop:
+        with contextlib.closing(answers(suite, PORTCULLIS, list(stale.values()))) as fresh:
+            for part in (pairs[start:start + step] for start in range(0, len(pairs), step)):
+                kept.update((item["id"], next(fresh)) for item, _ in part if item["id"] in stale)
+                judged = judge.with_rows([list(SUITES[suite].mismatches(item, theirs, kept[item["id"]])) for item, theirs in part])
+                for (item, _), found in zip(part, judged):
+                    rows.update({mismatch.row for mismatch in found if mismatch.row})
+                    counts["failed" if tell_unannounced(item, found) else "passed"] += 1
+                if stop and counts["failed"]:
                     break
     finally:
         if ours and stale:
@@ -74,12 +71,22 @@ def replay(directory: pathlib.Path, suite: str, only: list[str], stop: bool, our
     return counts
 
 
+def tell_unannounced(item: Json, found: list[Mismatch]) -> bool:
+    """Prints the first mismatch of each kind that has no row."""
+    unannounced = {mismatch.kind: mismatch for mismatch in reversed(found) if not mismatch.row}
+    for mismatch in unannounced.values():
+        where = "policies" if mismatch.request is None else f"request {mismatch.request}"
+        print(f"FAIL {item['id']}, {where}: {mismatch.kind}: {' '.join(mismatch.detail.split())[:600]}", flush=True)
+    return bool(unannounced)
+
+
 def shrink_cases(directory: pathlib.Path, only: list[str], into: pathlib.Path, kyverno: pathlib.Path, crds: pathlib.Path, rounds: int = 2) -> None:
     """Records a smaller case, with one request, for the first mismatch without a row of each case."""
     with new_cluster(crds) as cluster:
         def first_mismatches(items: list[Json]) -> list[Mismatch | None]:
             theirs, ours = (list(play.play(cluster, engine, items)) if items else [] for engine in (kyverno_in(kyverno), PORTCULLIS))
-            return [next((found for found in judge.judge(*three) if not found.row), None) for three in zip(items, theirs, ours)]
+            judged = judge.with_rows([list(compare.mismatches(*three)) for three in zip(items, theirs, ours)])
+            return [next((mismatch for mismatch in found if not mismatch.row), None) for found in judged]
 
         def still_differ(items: list[Json]) -> list[bool]:
             return [found is not None and found.kind == item["mismatch"] for item, found in zip(items, first_mismatches(items))]
