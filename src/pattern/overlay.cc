@@ -128,7 +128,7 @@ class Resolver {
     return Matcher::Compile(pattern, arena_)->Match(*value, arena_).outcome == Outcome::kPass;
   }
 
-  // Items with anchors say which items of the resource they change; the others stay what they are.
+  // An item with anchors changes items of the resource, and never becomes a new one.
   Verdict ResolveList(const MergePlace& place, const Value& patch, const Value& value, Plain& out) {
     ItemEdits edits{place, value.is_list() ? value.as_list() : std::span<const Value>(), {}, {}};
     for (const Value& written : patch.as_list()) {
@@ -180,12 +180,8 @@ class Resolver {
       if (resolved) edits.changes.push_back({i, *resolved});
     }
     if (!found && (named || edits.items.empty())) {
-      Plain resolved;
-      const Verdict verdict = Resolve(edits.place.Item(), item, Value(), resolved);
-      failed = verdict == Verdict::kGlobalFails;
-      if (verdict == Verdict::kApplies && !guards && named && resolved) {
-        edits.plain.push_back(*resolved);
-      }
+      Plain unused;
+      failed = Resolve(edits.place.Item(), item, Value(), unused) == Verdict::kGlobalFails;
     }
     return failed && !passed ? Verdict::kGlobalFails : Verdict::kApplies;
   }

@@ -23,8 +23,7 @@ struct Overlaid {
   bool ok() const { return error.empty(); }
 };
 
-// For a list item with anchors: a `name` with wildcards selects items, as `(name)` does. Kyverno
-// applies such an item to all, so it must not become a new one.
+// For a list item with anchors: a `name` with wildcards selects items, as `(name)` does.
 doc::Value WithNameAsCondition(const doc::Value& item, base::Arena& arena);
 
 // `patch` must have no variables left.

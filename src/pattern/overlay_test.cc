@@ -152,15 +152,17 @@ INSTANTIATE_TEST_SUITE_P(
         OverlayCase{kPodHead, "{spec: {containers: [{(name): a, x: 1}, {(image): i, z: 2}]}}",
                     "{containers: [{name: a, image: i}, {name: b}]}",
                     "{containers: [{name: a, image: i, x: 1, z: 2}, {name: b}]}"},
-        // An element that names itself is about that container alone, or a new one.
+        // An element that names itself is about that container alone. With anchors it adds none.
         OverlayCase{kPodHead, "{spec: {containers: [{name: a, image: A, +(x): 1}]}}",
                     "{containers: [{name: b, image: B}, {name: a}]}",
                     "{containers: [{name: b, image: B}, {name: a, image: A, x: 1}]}"},
         OverlayCase{kPodHead, "{spec: {containers: [{name: c, image: A, +(x): 1}]}}",
-                    "{containers: [{name: b}]}",
-                    "{containers: [{name: c, image: A, x: 1}, {name: b}]}"},
-        OverlayCase{kPodHead, "{spec: {volumes: [{name: v, +(emptyDir): {}}]}}", "{a: 1}",
-                    "{a: 1, volumes: [{name: v, emptyDir: {}}]}"},
+                    "{containers: [{name: b}]}", "same"},
+        OverlayCase{kPodHead, "{spec: {containers: [{name: c, resources: {+(x): 1}}]}}",
+                    "{containers: [{name: b}]}", "same"},
+        OverlayCase{kPodHead, "{spec: {containers: [{name: b, env: [{name: TZ, +(value): UTC}]}]}}",
+                    "{containers: [{name: b}]}", "same"},
+        OverlayCase{kPodHead, "{spec: {volumes: [{name: v, +(emptyDir): {}}]}}", "{a: 1}", "same"},
         // Lists that are merged by another key than the name, and lists without keys.
         OverlayCase{
             kPodHead,

@@ -143,10 +143,7 @@ class MergeTranslator {
     Exprs parts;
     for (std::size_t i = 0; patch.is_list() && i < patch.size(); ++i) {
       const Value& item = patch.as_list()[i];
-      const bool is_added =
-          !HasAnyAnchor(item) ||
-          (item.Find("name") != nullptr && !HasAnchor(item, {Anchor::kCondition, Anchor::kGlobal}));
-      if (const Expr value = is_added ? Fresh(item) : nullptr) parts.push_back(value);
+      if (const Expr value = HasAnyAnchor(item) ? nullptr : Fresh(item)) parts.push_back(value);
     }
     for (std::size_t i = 0; patch.is_map() && i < patch.size(); ++i) {
       const doc::MapEntry& entry = patch.as_map()[i];
@@ -163,12 +160,7 @@ class MergeTranslator {
   bool Creates(const Value& patch) const {
     if (patch.is_null()) return false;
     if (!HasAnyAnchor(patch)) return true;
-    if (patch.is_list()) {
-      return std::ranges::any_of(patch.as_list(), [](const Value& item) {
-        return !HasAnyAnchor(item) || (item.Find("name") != nullptr &&
-                                       !HasAnchor(item, {Anchor::kCondition, Anchor::kGlobal}));
-      });
-    }
+    if (patch.is_list()) return !std::ranges::all_of(patch.as_list(), HasAnyAnchor);
     return std::ranges::any_of(patch.as_map(), [&](const doc::MapEntry& entry) {
       const Anchor anchor = ReadAnchor(entry.key.as_string()).anchor;
       return anchor != Anchor::kCondition && anchor != Anchor::kGlobal &&
@@ -348,7 +340,7 @@ class MergeTranslator {
       job_.Decline("several elements of the loop change one item of a list");
     out.steps.push_back(
         {.operations = ForEach(each, OnlyIf(is_changed, operations)), .depends_on_order = false});
-    return is_named ? And(is_new, alone.applies) : Bool(false);
+    return HasAnyAnchor(item) ? Bool(false) : is_new;
   }
 
   Resolved ResolveList(const Value& patch, const Site& site) {
