@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "doc/edit.h"
+#include "go/text.h"
 #include "policy/kyverno/classic/loop.h"
 #include "policy/kyverno/classic/mutate.h"
 #include "variables/scan.h"
@@ -71,12 +72,17 @@ class Restorer {
   base::Arena& arena_;
 };
 
-// A text without quotes is what YAML takes it for: `value: {{ n }}` with "5" is a number.
+// A text without quotes is the one value that YAML takes it for: `value: {{ x }}` with "5" is a
+// number, and with "[1, 2]" a list. A list or map needs its brackets, so "a: b" stays text.
 Value AsPlain(const Value& value, base::Arena& arena) {
   if (!value.is_string()) return value;
   const auto parsed = yaml::Parse(value.as_string(), arena);
-  const bool scalar = parsed.ok() && !parsed->is_map() && !parsed->is_list() && !parsed->is_null();
-  return scalar ? *parsed : value;
+  if (!parsed.ok() || parsed->is_null()) return value;
+  const std::string_view text = go::TrimSpace(value.as_string());
+  const bool fits = parsed->is_map()    ? text.starts_with('{') && text.ends_with('}')
+                    : parsed->is_list() ? text.starts_with('[') && text.ends_with(']')
+                                        : true;
+  return fits ? *parsed : value;
 }
 
 // What filled the holes of `written`, as the kind of text in which they stand.
