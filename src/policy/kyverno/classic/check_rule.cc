@@ -209,14 +209,15 @@ std::string OddLabel(const Value& metadata) {
 
 std::string OddLabelOf(const Value* pattern) {
   if (pattern == nullptr || !pattern->is_map()) return {};
-  // Kyverno looks at the first of both that it finds.
-  if (const Value* metadata = doc::Member(*pattern, "metadata")) {
-    const std::string odd = OddLabel(*metadata);
-    return odd.empty() ? odd : ".metadata" + odd;
-  }
-  const Value* metadata = doc::LookupKeys(*pattern, {"spec", "template", "metadata"});
-  const std::string odd = metadata == nullptr ? std::string() : OddLabel(*metadata);
-  return odd.empty() ? odd : ".spec.template.metadata" + odd;
+  // Kyverno checks either `metadata` or `spec`, at random. A policy that it can accept may be
+  // stored in a cluster, and must keep working.
+  const Value* own = doc::Member(*pattern, "metadata");
+  const Value* inner = doc::LookupKeys(*pattern, {"spec", "template", "metadata"});
+  const std::string in_spec = inner == nullptr ? std::string() : OddLabel(*inner);
+  if (in_spec.empty() && doc::Member(*pattern, "spec") != nullptr) return {};
+  if (own == nullptr) return in_spec.empty() ? in_spec : ".spec.template.metadata" + in_spec;
+  const std::string odd = OddLabel(*own);
+  return odd.empty() ? odd : ".metadata" + odd;
 }
 
 std::string FindOddLabel(const Value& rule) {

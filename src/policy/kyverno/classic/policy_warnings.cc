@@ -101,7 +101,7 @@ void WarnOfRule(const CheckedRule& rule, std::vector<std::string>& warnings) {
         "Policies that match Pods apply to all Pods including those created and managed by "
         "controllers excluded from autogen. Use preconditions to exclude the Pods managed by "
         "controllers which are excluded from autogen. Refer to "
-        "https://kyverno.io/docs/writing-policies/autogen/ for details.");
+        "https://kyverno.io/docs/policy-types/cluster-policy/autogen/ for details.");
   }
   const std::vector<std::string_view> excluded = AllKinds(BlockOf(rule.rule(), "exclude"));
   kinds.insert(kinds.end(), excluded.begin(), excluded.end());

@@ -205,6 +205,20 @@ TEST(ValidatePolicy, ChecksBodies) {
   ExpectAll(cases);
 }
 
+// Kyverno checks either `metadata` or `spec`, so it can have stored such a policy.
+TEST(ValidatePolicy, RejectsOddLabelsOnlyWhereKyvernoAlwaysDoes) {
+  const auto place = [](const std::string& pattern) {
+    const std::string body = "validate: {pattern: {" + pattern + "}}";
+    return Validate(PolicyOf(MatchRule("{any: [{resources: {kinds: [Deployment]}}]}", body))).path;
+  };
+  const std::string odd = "metadata: {labels: {a: 1}}";
+  const std::string inner = "spec: {template: {" + odd + "}}";
+  EXPECT_EQ(place(odd + ", spec: {replicas: 1}"), "");
+  EXPECT_EQ(place("metadata: {name: a}, " + inner), "");
+  EXPECT_EQ(place(odd + ", " + inner), "spec.rules[0].validate.pattern.metadata.labels.a");
+  EXPECT_EQ(place(inner), "spec.rules[0].validate.pattern.spec.template.metadata.labels.a");
+}
+
 TEST(ValidatePolicy, ChecksWhatOperationsAreComparedWith) {
   const auto compare = [](std::string_view value) {
     return Validate(PolicyOf(Rule(kPods,
