@@ -34,8 +34,8 @@ void ClusterLink::StartControllers(const ServerOptions& options, ServerState& st
                    [&state] { return state.StartCatchUp(); });
   if (!options.observe) {
     status_.emplace(*manager_, state.log, std::bind_front(&ClusterWatch::Find, &watch_),
-                    options.kyverno_compat || options.controllers.reports,
-                    options.tuning.controllers_account, &state.other_writers);
+                    options.controllers.reports, options.tuning.controllers_account,
+                    &state.other_writers);
   }
   state.permissions = {options.controllers, options.tuning, options.kyverno_compat,
                        options.exception_namespaces};
