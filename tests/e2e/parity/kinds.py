@@ -75,14 +75,14 @@ def versions(d: Dice) -> Json:
 def part_request(d: Dice, kind: str, part: str, number: int) -> Json:
     """The object is stored, and the request goes to its subresource with a `patch` or a `body`."""
     item = objects.draw(d, kind, number)
-    name = {"name": item["metadata"]["name"]}
+    name, first = {"name": item["metadata"]["name"]}, item["spec"].get("template", item)["spec"]["containers"][0]["name"]
     sent: Json = {
         "status": {"patch": {"status": d.maybe(0.8, message=d.one("ok", "late"), reason="Probe") if kind == "Pod" else {"replicas": d.one(1, 4)}}},
         "scale": {"patch": {"spec": {"replicas": d.one(0, 2, 12)}}},
         "ephemeralcontainers": {"patch": {"spec": {"ephemeralContainers": [debugger(d)]}}},
         "eviction": {"operation": "CREATE", "body": {"apiVersion": "policy/v1", "kind": "Eviction", "metadata": name}},
         "binding": {"operation": "CREATE", "body": {"apiVersion": "v1", "kind": "Binding", "metadata": name, "target": {"name": d.one("n1", "n2")}}},
-        "exec": {"operation": "CONNECT", "query": f"command={d.one('sh', 'ls')}&stdout=true"}}[part]
+        "exec": {"operation": "CONNECT", "query": f"command={d.one('sh', 'ls')}&stdout=true&container={first}"}}[part]
     return {"operation": "UPDATE", "user": d.choice(list(cases.USERS)), "object": item, "subresource": part} | sent
 
 

@@ -4,7 +4,7 @@ import time
 from collections.abc import Iterator
 
 from . import cases
-from .cluster import Cluster, Engine, path_of
+from .cluster import Cluster, Engine, path_of, thing
 from .dice import ID, Dice, Json
 from .play import NAMES, POOL, await_policy_webhook, furnish, install, renamed
 
@@ -49,7 +49,16 @@ def answer(reports: list[Json], item: Json) -> Json:
             "results": sorted(f"{result['policy']} {result.get('rule', '')} {result['result']}" for result in results)}
 
 
+def define_reports(cluster: Cluster) -> None:
+    """Unless Kyverno's CRDs are there."""
+    version = {"name": "v1alpha2", "served": True, "storage": True, "schema": {"openAPIV3Schema": {"type": "object", "x-kubernetes-preserve-unknown-fields": True}}}
+    for kind, scope in (("PolicyReport", "Namespaced"), ("ClusterPolicyReport", "Cluster")):
+        spec = {"group": "wgpolicyk8s.io", "scope": scope, "names": {"kind": kind, "plural": f"{kind.lower()}s"}, "versions": [version]}
+        cluster.create(thing("CustomResourceDefinition", f"{kind.lower()}s.wgpolicyk8s.io", api="apiextensions.k8s.io/v1", spec=spec))
+
+
 def play(cluster: Cluster, engine: Engine, inputs: list[Json]) -> Iterator[Json]:
+    define_reports(cluster)
     for batch in (inputs[start:start + BATCH] for start in range(0, len(inputs), BATCH)):
         names = [next(NAMES) for _ in range(len(batch) + 1)]
         rule = {"name": "r", "match": {"any": [{"resources": {"kinds": ["ConfigMap"], "namespaces": [f"{ID}-prod"]}}]}, "validate": {"deny": {}}}
