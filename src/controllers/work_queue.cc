@@ -29,6 +29,14 @@ void WorkQueue::Hurry(const std::string& key, std::uint64_t delay) {
   Schedule(key, delay);
 }
 
+void WorkQueue::Prefer(const std::string& key) {
+  Hurry(key);
+  const auto item = items_.find(key);
+  if (item->second.is_running || item->second.due->first == 0) return;
+  due_.erase(item->second.due);
+  item->second.due = due_.emplace(0, &item->first);
+}
+
 void WorkQueue::Schedule(const std::string& key, std::uint64_t delay) {
   const auto item = items_.find(key);
   item->second.due = due_.emplace(uv_now(loop_) + delay, &item->first);

@@ -33,6 +33,8 @@ class WorkQueue {
   void Add(const std::string& key, std::uint64_t delay = 0);
   // The same, but also ends a delay or a backoff early.
   void Hurry(const std::string& key, std::uint64_t delay = 0);
+  // The same, and the key goes ahead of all that were queued otherwise.
+  void Prefer(const std::string& key);
   // `may_run` may have changed.
   void Resume() { timer_.StartWithin(0); }
   std::size_t size() const { return items_.size(); }

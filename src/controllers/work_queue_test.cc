@@ -59,6 +59,27 @@ TEST(WorkQueue, ConvergesUnderRandomSchedules) {
   }
 }
 
+TEST(WorkQueue, PreferredKeysGoFirstInTheirOwnOrder) {
+  uv_loop_t loop;
+  uv_loop_init(&loop);
+  {
+    std::string order;
+    WorkQueue queue(
+        &loop, 1, [] { return true; },
+        [&](const std::string& key, const WorkQueue::Done& done) {
+          order += key;
+          done({});
+        });
+    for (const char* key : {"a", "b", "c"}) queue.Add(key);
+    for (const char* key : {"x", "c", "y", "x"}) queue.Prefer(key);
+    queue.Hurry("x");
+    uv_run(&loop, UV_RUN_DEFAULT);
+    EXPECT_EQ(order, "xcyab");
+  }
+  uv_run(&loop, UV_RUN_DEFAULT);
+  EXPECT_EQ(uv_loop_close(&loop), 0);
+}
+
 }  // namespace
 
 }  // namespace portcullis::controllers

@@ -205,9 +205,16 @@ void TriggerQueue::Add(const std::string& uid, const ObjectRef& trigger, Item it
 void TriggerQueue::Schedule(const std::string& uid, const Work& work) {
   const auto writes = writes_.find(uid);
   const bool is_throttled = writes != writes_.end() && writes->second > kWritesBeforeThrottling;
-  queue_.Hurry(uid, work.trigger.resource == nullptr ? kLostTriggerDelay
-                    : is_throttled                   ? kThrottle
-                                                     : 0);
+  if (work.trigger.resource == nullptr) return queue_.Hurry(uid, kLostTriggerDelay);
+  if (is_throttled) return queue_.Hurry(uid, kThrottle);
+  // A change of the trigger goes ahead of a resync. A retry relies on coming after what is queued.
+  const auto is_new = [](const Item& item) {
+    return item.event != Moment() || !item.request.empty();
+  };
+  const auto is_retry = [](const Item& item) { return item.failures.since.has_value(); };
+  if (std::ranges::any_of(work.waiting, is_new) && std::ranges::none_of(work.waiting, is_retry))
+    return queue_.Prefer(uid);
+  queue_.Hurry(uid);
 }
 
 void TriggerQueue::RetryFailed() {
