@@ -1,7 +1,4 @@
-add_executable(portcullis main.cc)
-if(APPLE)
-  target_sources(portcullis PRIVATE thread_stacks_macos.cc)
-endif()
+add_executable(portcullis main.cc thread_stacks.cc)
 target_link_libraries(portcullis PRIVATE pc_cli pc_warnings)
 pc_link_fastest_first(portcullis)
 if(PORTCULLIS_STATIC)

@@ -1,7 +1,8 @@
 #include "cli/main.h"
+#include "exe/thread_stacks.h"
 #include "functions/crypto.h"
 
 int main(int argc, char** argv) {
   portcullis::functions::IgnoreOpenSslConfig();
-  return portcullis::cli::Main(argc, argv);
+  return portcullis::exe::RunWithLargeStacks([&] { return portcullis::cli::Main(argc, argv); });
 }
