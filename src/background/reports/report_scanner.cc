@@ -1,6 +1,7 @@
 #include "background/reports/report_scanner.h"
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include "background/cluster/objects.h"
@@ -13,6 +14,21 @@ namespace {
 constexpr std::uint64_t kScanDelay = 750;
 constexpr std::uint64_t kPolicyQuiet = 1000;
 constexpr std::uint64_t kLongestUnsettled = 10'000;
+
+// The scopes whose digests differ.
+std::set<std::string> ChangedScopes(const std::map<std::string, std::uint64_t>& before,
+                                    const std::map<std::string, std::uint64_t>& after) {
+  std::vector<std::pair<std::string, std::uint64_t>> differing;
+  std::ranges::set_symmetric_difference(before, after, std::back_inserter(differing));
+  std::set<std::string> out;
+  for (const auto& [scope, digest] : differing) out.insert(scope);
+  return out;
+}
+
+// A request about a Namespace counts as one in that namespace.
+bool IsNamespaces(const ApiResource& resource) {
+  return resource.group.empty() && resource.plural == "namespaces";
+}
 
 }  // namespace
 
@@ -87,6 +103,7 @@ void ReportScanner::Update() {
   }
   if (digest == digest_ && resources_ == env_.client.resources()) return;
   digest_ = digest;
+  if (resources_ != env_.client.resources()) settled_.clear();
   resources_ = env_.client.resources();
   WatchReports();
   const std::uint64_t now = uv_now(env_.loop());
@@ -106,15 +123,20 @@ void ReportScanner::Settle() {
       !std::ranges::all_of(reports_, [](const auto& one) { return one && one->is_synced(); }))
     return settle_.Start(kPolicyQuiet / 4);
   std::map<std::string, ResourcePtr> wanted;
-  std::map<std::string, std::uint64_t> digests;
+  std::map<std::string, Digests> digests;  // by resource
+  std::uint64_t common = resyncs_;
+  for (const ViewPtr& view : views()) common += view->catalog->AttachedDigest(NowSeconds());
+  Digests all{{"", common}};
   admission_only_.clear();
   for (const ViewPtr& view : views()) {
-    const std::uint64_t attached = view->catalog->AttachedDigest(NowSeconds());
     for (const PolicyEntry& policy : view->catalog->policies()) {
       if (!policy.is_reported) continue;
+      const auto digest = static_cast<std::uint64_t>(policy.digest);
+      all[policy.info->ns] += digest;
       for (const ResourcePtr& resource : resources_->Matching(policy.resources)) {
-        digests[resource->name()] +=
-            static_cast<std::uint64_t>(policy.digest) + attached + resyncs_;
+        Digests& of_resource = digests[resource->name()];
+        of_resource.try_emplace("", common);
+        of_resource[policy.info->ns] += digest;
         if (IsBookkeeping(*resource)) continue;
         if (IsScanned(policy, env_.tuning)) {
           wanted.try_emplace(resource->name(), resource);
@@ -133,24 +155,37 @@ void ReportScanner::Settle() {
     }
   }
   std::erase_if(watched_, [&](const auto& item) {
-    return !wanted.contains(item.first) || *wanted[item.first] != *item.second.resource;
+    const auto& [name, watched] = item;
+    if (wanted.contains(name)) return *wanted[name] != *watched.resource;
+    // What its passes have not reached is left to RecheckUnwatched.
+    if (!watched.wanted.empty() || watched.scope) settled_.clear();
+    return true;
   });
   for (const auto& [name, resource] : wanted) {
     Watched& watched = watched_[name];
     if (!watched.objects) Watch(resource, watched);
-    if (std::exchange(watched.policies, digests[name]) != digests[name]) StartPass(watched);
+    for (const std::string& scope : ChangedScopes(watched.policies, digests[name]))
+      StartPass(watched, scope);
+    watched.policies = std::move(digests[name]);
   }
-  // Results disappear with their policy, also where nothing is scanned.
-  for (const auto& reports : reports_) {
-    for (const auto& [key, entry] : reports->entries()) {
-      const Report& report = entry.stored;
-      if (report.resource != nullptr && !watched_.contains(report.resource->name()))
-        queue_.Scan({report.resource, key.first, report.name}, key.second, 0);
-    }
-  }
+  RecheckUnwatched(ChangedScopes(settled_, all));
+  settled_ = std::move(all);
   is_settled_ = true;
   passes_.Resume();
   queue_.Resume();
+}
+
+// Results disappear with their policy, also where nothing is scanned.
+void ReportScanner::RecheckUnwatched(const std::set<std::string>& scopes) {
+  for (const auto& reports : reports_) {
+    for (const auto& [key, entry] : reports->entries()) {
+      const Report& report = entry.stored;
+      if (report.resource == nullptr || watched_.contains(report.resource->name())) continue;
+      if (scopes.contains("") ||
+          scopes.contains(IsNamespaces(*report.resource) ? report.name : key.first))
+        queue_.Scan({report.resource, key.first, report.name}, key.second, 0);
+    }
+  }
 }
 
 void ReportScanner::Watch(const ResourcePtr& resource, Watched& watched) {
@@ -162,7 +197,8 @@ void ReportScanner::Watch(const ResourcePtr& resource, Watched& watched) {
         return Object{std::string(MetadataField(object, "uid")), ContentHash(object)};
       },
       [this, &watched, was_synced = false]() mutable {
-        if (watched.objects->is_synced() && !std::exchange(was_synced, true)) StartPass(watched);
+        if (watched.objects->is_synced() && !std::exchange(was_synced, true))
+          StartPass(watched, "");
       });
   watched.objects->Observe(
       [this, &watched](const auto& key, const Object* before, const Object* after) {
@@ -173,8 +209,9 @@ void ReportScanner::Watch(const ResourcePtr& resource, Watched& watched) {
       });
 }
 
-void ReportScanner::StartPass(Watched& watched) {
-  watched.wants_pass = true;
+void ReportScanner::StartPass(Watched& watched, const std::string& scope) {
+  if (!scope.empty() && !watched.resource->namespaced && !IsNamespaces(*watched.resource)) return;
+  watched.wanted.insert(scope);
   passes_.Hurry(watched.resource->name());
 }
 
@@ -182,27 +219,37 @@ void ReportScanner::StartPass(Watched& watched) {
 void ReportScanner::ScanPage(const std::string& name, const controllers::WorkQueue::Done& done) {
   const auto found = watched_.find(name);
   if (found == watched_.end() || !found->second.objects->is_synced()) return done({});
-  if (found->second.next_page.empty()) found->second.wants_pass = false;
-  const ResourcePtr resource = found->second.resource;
-  jobs_.Run([resource, token = found->second.next_page,
-             all = views()](Environment& env) { return ReadPage(env, all, resource, token); },
+  Watched& next = found->second;
+  if (!next.scope) {
+    if (next.wanted.empty()) return done({});
+    next.scope = std::move(next.wanted.extract(next.wanted.begin()).value());
+    if (next.scope->empty()) next.wanted.clear();
+  }
+  const ResourcePtr resource = next.resource;
+  jobs_.Run([resource, scope = *next.scope, token = next.next_page, all = views()](
+                Environment& env) { return ReadPage(env, all, resource, scope, token); },
             [this, done, resource](const Page& page) {
               const auto watched = watched_.find(resource->name());
               if (watched == watched_.end() || watched->second.resource != resource)
                 return done({});
               for (const Scanned& one : page.scanned) Enqueue(watched->second, one, page.arena);
               watched->second.next_page = page.failed ? "" : page.next;
-              if (!page.next.empty() || watched->second.wants_pass) passes_.Add(watched->first);
+              if (page.next.empty() && !page.failed) watched->second.scope.reset();
+              if (watched->second.scope || !watched->second.wanted.empty())
+                passes_.Add(watched->first);
               done({page.failed});
             });
 }
 
 ReportScanner::Page ReportScanner::ReadPage(Environment& env, const std::vector<ViewPtr>& views,
-                                            const ResourcePtr& resource, const std::string& token) {
+                                            const ResourcePtr& resource, const std::string& scope,
+                                            const std::string& token) {
   const Writer unused{env.client};
   ReportSync sync(unused, views, env.tuning);
   Page page{std::make_shared<base::Arena>(), token};
-  const auto listed = env.client.ListPage(*resource, {}, page.next, *page.arena);
+  const ListOptions options =
+      resource->namespaced ? ListOptions{.ns = scope} : ListOptions{.name = scope};
+  const auto listed = env.client.ListPage(*resource, options, page.next, *page.arena);
   page.failed = !listed.ok();
   if (page.failed) env.Fail(Controller::kReports, resource->name(), listed.error());
   for (const doc::Value& object : listed.value_or({})) {

@@ -42,12 +42,15 @@ class ReportScanner final : private ReportQueue::Scanner {
     std::string name;
     ViolationCounts::Token violations;
   };
+  // A scope is a namespace, or "" for the whole cluster. These digests cover the policies of each.
+  using Digests = std::map<std::string, std::uint64_t>;
   struct Watched {
     ResourcePtr resource;
-    std::uint64_t policies = 0;  // a digest of those that it was last scanned with
+    Digests policies;  // that it was last scanned with
     std::optional<kube::Informer<Object>> objects;
-    std::string next_page;    // of the pass that is under way
-    bool wants_pass = false;  // another one
+    std::optional<std::string> scope;  // of the pass that is under way
+    std::string next_page;             // the same
+    std::set<std::string> wanted;      // the scopes of further passes
   };
   struct Scanned {
     ObjectRef object;
@@ -69,11 +72,13 @@ class ReportScanner final : private ReportQueue::Scanner {
   void WatchReports();
   void Watch(const ResourcePtr& resource, Watched& watched);
   void Settle();
-  void StartPass(Watched& watched);
+  void RecheckUnwatched(const std::set<std::string>& scopes);
+  void StartPass(Watched& watched, const std::string& scope);
   void ScanPage(const std::string& name, const controllers::WorkQueue::Done& done);
   // Blocks.
   static Page ReadPage(Environment& env, const std::vector<ViewPtr>& views,
-                       const ResourcePtr& resource, const std::string& token);
+                       const ResourcePtr& resource, const std::string& scope,
+                       const std::string& token);
   void Enqueue(const Watched& watched, const Scanned& one,
                const std::shared_ptr<base::Arena>& page);
 
@@ -87,6 +92,7 @@ class ReportScanner final : private ReportQueue::Scanner {
   std::set<std::string> admission_only_;
   std::shared_ptr<const ApiResources> resources_;
   std::uint64_t digest_ = 0;  // of all reported policies
+  Digests settled_;           // the same by scope, as of the last Settle()
   std::uint64_t resyncs_ = 1;
   bool is_settled_ = false;
   std::uint64_t unsettled_since_ = 0;

@@ -1,10 +1,14 @@
 """Reports, events and deletions."""
 
+import base64
 import datetime
 import json
+import os
 import random
+import time
 
 from background.common import ALL, becomes, data_of, settle, start, stop, stored, writes
+from safety.bounded import check_memory
 from safety.installation import eventually
 from safety.objects import CEL, NOT_BAD, classic, deny, rules, thing, validating
 from stage import check
@@ -183,3 +187,40 @@ def test_cleanup_with_failures_and_little_permission(site, ns):
     check("a run ends although one object cannot be deleted", eventually(lambda: site.get(cleanup(ns)).get("status")))
     becomes("a Lease expires", lambda: stored(site, lease), None)
     check("neither needs the verb get", not [call for call in replica.proxy.calls if call[0] == "GET" and call[1].endswith(("/stuck", "/expired"))])
+
+
+def test_a_tenants_edit_reads_only_its_namespace(site, ns):
+    other = ns + "-other"
+    site.namespace(other)
+    site.put(*(thing(kind, "one", space) for kind in ("ConfigMap", "ServiceAccount") for space in (ns, other)))
+    replica = start(site)
+    mine, theirs = (validating("tenant", "true", namespace=space, validationActions=["Audit"]) for space in (ns, other))
+    # Its reports are about a kind that no policy scans.
+    site.enact(mine, theirs, classic("mutates", match={"kinds": ["ServiceAccount"], "namespaces": [other]},
+                                     mutate={"patchStrategicMerge": {"metadata": {"labels": {"a": "b"}}}}))
+    site.put(thing("ServiceAccount", "mutated", other))
+    becomes("both are reported", lambda: (results(site, ns), results(site, other)), ({"one": ["pass"]}, {"one": ["pass"], "mutated": ["pass"]}))
+    settle(replica, 4)
+    for what, change, wanted in (("an edit", lambda: site.patch(mine, {"spec": {"validations": [{"expression": "false"}]}}), {"one": ["fail"]}),
+                                 ("a deletion", lambda: site.remove(mine), {})):
+        before = len(replica.proxy.calls)
+        change()
+        becomes(f"{what} changes the tenant's report", lambda: results(site, ns), wanted)
+        settle(replica)
+        reads = [target for _, target in replica.proxy.calls[before:] if "watch=1" not in target and
+                 any(resource in target for resource in ("/configmaps", "/serviceaccounts", "/policyreports"))]
+        check(f"{what} reads nothing elsewhere", reads and all(f"/namespaces/{ns}/" in target for target in reads), reads)
+
+
+def test_large_objects_are_scanned_in_bounded_memory(site, ns):
+    """PORTCULLIS_E2E_SECRETS=1000 is the long run."""
+    count = int(os.environ.get("PORTCULLIS_E2E_SECRETS", "40"))
+    data = {"release": base64.b64encode(b"release " * 125_000).decode()}
+    site.put(*(thing("Secret", f"{size}-{number}", ns, data=data if size == "large" else {})
+               for size in ("a-small", "large", "small") for number in range(count if size == "large" else 5)))
+    replica = start(site)
+    in_ns = {"namespaceSelector": {"matchLabels": {"kubernetes.io/metadata.name": ns}}}
+    site.enact(validating("secrets", "true", match=rules("secrets") | in_ns, validationActions=["Audit"]))
+    check("each Secret has a report", eventually(lambda: time.sleep(1) or len(items(site, ns)) == count + 10, 60 + count), len(items(site, ns)))
+    print(f"{count} Secrets of 1 MB: {replica.peak_mib():.0f} MiB")
+    check_memory(replica, 128)
