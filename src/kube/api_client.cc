@@ -28,6 +28,8 @@ std::string CollectionPath(std::string_view group, std::string_view version,
 
 ApiAnswer ReadAnswer(const net::HttpResponse& response, base::Arena& arena) {
   ApiAnswer out{response.status, response.error, doc::Value::EmptyMap(), response.retry_after};
+  out.bytes = response.body.size();
+  out.is_too_large = response.is_too_large;
   if (!out.problem.empty()) return out;
   const base::Result<doc::Value> object =
       json::Parse(response.body, arena, {.input_outlives = true});
@@ -56,10 +58,11 @@ struct ApiClient::Pending {
   net::HttpCallbacks callbacks;
   net::HttpClient::CallId sent = 0;
   std::optional<net::Timer> failure;  // reports missing credentials from the loop
+  std::optional<base::ByteBudget::Share> page;
 };
 
-ApiClient::ApiClient(uv_loop_t* loop, ApiServer server)
-    : loop_(loop), server_(std::move(server)), http_(loop) {}
+ApiClient::ApiClient(uv_loop_t* loop, ApiServer server, std::size_t list_bytes)
+    : loop_(loop), server_(std::move(server)), http_(loop), lists_(list_bytes) {}
 
 ApiClient::~ApiClient() {
   pending_.clear();
@@ -95,6 +98,11 @@ ApiClient::CallId ApiClient::Stream(const ApiRequest& request, net::HttpCallback
   http.idle_timeout = request.silence;
   http.new_connection = request.new_connection;
   http.is_bulk = request.is_bulk;
+  if (request.page_bytes != 0) {
+    http.max_buffered = request.page_bytes;
+    call.page.emplace(lists_);
+    call.callbacks.on_data = std::bind_front(&ApiClient::ChargePage, this, id);
+  }
   if (server_.plugin != nullptr) {
     server_.plugin->Get(loop_, [this, id](const base::Result<Credential>& credential) {
       Authenticate(id, credential);
@@ -127,7 +135,20 @@ void ApiClient::Authenticate(CallId id, const base::Result<Credential>& credenti
                            [this, id](net::HttpResponse& response) { End(id, response); }});
 }
 
+void ApiClient::ChargePage(CallId id, net::HttpResponse& response) {
+  Pending& call = *pending_.at(id);
+  if (call.page->Resize(response.body.size())) return;
+  net::HttpResponse failure;
+  failure.is_too_large = true;
+  http_.Cancel(call.sent);
+  End(id, failure);
+}
+
 void ApiClient::End(CallId id, net::HttpResponse& response) {
+  if (response.is_too_large && pending_.at(id)->page) {
+    response.error = "the response does not fit into the " + std::to_string(list_bytes() >> 20) +
+                     " MiB of memory for lists";
+  }
   if (response.status == 401 && server_.plugin != nullptr) server_.plugin->Forget();
   pending_.extract(id).mapped()->callbacks.on_end(response);
 }

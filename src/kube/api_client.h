@@ -20,6 +20,7 @@
 #include <set>
 #include <string>
 
+#include "base/byte_budget.h"
 #include "base/error.h"
 #include "doc/value.h"
 #include "kube/config.h"
@@ -46,6 +47,8 @@ struct ApiRequest {
   std::uint64_t silence = 10'000;  // the call fails after this many milliseconds without a byte
   bool new_connection = false;
   bool is_bulk = false;  // see net::HttpRequest
+  // Of a page of a list: it fails beyond this size, or when the pages under way fill the budget.
+  std::size_t page_bytes = 0;
 };
 
 // "/apis/apps/v1/namespaces/shop/deployments"; without `ns`, of all namespaces. Parts are escaped.
@@ -59,6 +62,8 @@ struct ApiAnswer {
   doc::Value object;    // a map, which is empty when the answer is none
 
   std::uint64_t retry_after = 0;  // milliseconds
+  std::size_t bytes = 0;          // of the response
+  bool is_too_large = false;      // see ApiRequest::page_bytes
 
   bool ok() const { return status >= 200 && status < 300 && problem.empty(); }
   bool is_absent() const { return status == 404; }    // the object, or the place for it
@@ -83,7 +88,10 @@ class Reflector;
 // The reflectors of one client that are watching; see reflector.h.
 struct OpenWatches {
   std::set<Reflector*> all;
-  Reflector* heartbeat = nullptr;  // one of `all`
+  Reflector* heartbeat = nullptr;  // one of `all`, or one that has left it to list again
+
+  // They all list again, on new connections.
+  void Distrust() const;
 };
 
 class ApiClient {
@@ -91,8 +99,10 @@ class ApiClient {
   using CallId = std::uint64_t;  // never 0
   using Done = std::function<void(const ApiAnswer& answer)>;
 
-  // `loop` is borrowed.
-  ApiClient(uv_loop_t* loop, ApiServer server);
+  static constexpr std::size_t kDefaultListBytes = std::size_t{256} << 20;
+
+  // `loop` is borrowed. `list_bytes` bounds all pages of lists that are under way.
+  ApiClient(uv_loop_t* loop, ApiServer server, std::size_t list_bytes = kDefaultListBytes);
   // Nobody is told how calls end that are under way.
   ~ApiClient();
   ApiClient(const ApiClient&) = delete;
@@ -107,17 +117,20 @@ class ApiClient {
 
   uv_loop_t* loop() const { return loop_; }
   OpenWatches& watches() { return watches_; }
+  std::size_t list_bytes() const { return lists_.limit(); }  // any thread
 
  private:
   struct Pending;
 
   void Authenticate(CallId id, const base::Result<Credential>& credential);
+  void ChargePage(CallId id, net::HttpResponse& response);
   void End(CallId id, net::HttpResponse& response);
 
   uv_loop_t* loop_;
   const ApiServer server_;
   net::HttpClient http_;
   OpenWatches watches_;
+  base::ByteBudget lists_;
   CallId last_id_ = 0;
   std::map<CallId, std::unique_ptr<Pending>> pending_;
 };

@@ -60,14 +60,6 @@ class Informer final : public Reflector {
     return Key(MetadataField(object, "namespace"), MetadataField(object, "name"));
   }
 
-  // Versions that are not numbers have no order.
-  static bool IsOlder(std::string_view a, std::string_view b) {
-    const auto is_number = [](std::string_view text) {
-      return !text.empty() && text.find_first_not_of("0123456789") == std::string_view::npos;
-    };
-    return is_number(a) && is_number(b) && std::pair(a.size(), a) < std::pair(b.size(), b);
-  }
-
   Entry EntryOf(const Key& key, const doc::Value& object) const {
     const auto known = entries_.find(key);
     return {std::string(MetadataField(object, "resourceVersion")),

@@ -16,6 +16,8 @@ constexpr std::uint64_t kHeartbeatSeconds = 24;  // plus jitter
 constexpr std::uint64_t kBookmarksMissedAfter = 150'000;
 constexpr std::uint64_t kDeadAfter = 40'000;
 constexpr std::uint64_t kStableWatch = 5'000;  // a watch this long resets the backoff
+// No etcd is restored, and no API server started on it, in less time.
+constexpr std::uint64_t kRestart = 5'000;
 constexpr int kGone = 410;
 
 std::int64_t IntegerOr(const doc::Value* value, std::int64_t otherwise) {
@@ -40,12 +42,20 @@ std::string_view MetadataField(const doc::Value& object, std::string_view name) 
   return metadata == nullptr ? std::string_view() : metadata->StringAt(name);
 }
 
+bool IsOlder(std::string_view a, std::string_view b) {
+  const auto is_number = [](std::string_view text) {
+    return !text.empty() && text.find_first_not_of("0123456789") == std::string_view::npos;
+  };
+  return is_number(a) && is_number(b) && std::pair(a.size(), a) < std::pair(b.size(), b);
+}
+
 Reflector::Reflector(ApiClient& client, telemetry::Complaints& complaints, WatchTarget target,
                      std::function<void()> changed)
     : client_(client),
       complaints_(complaints),
       target_(std::move(target)),
       changed_(std::move(changed)),
+      page_size_(client.list_bytes()),
       timer_(client.loop(), [this] { Next(); }),
       silence_(client.loop(), [this] { OnSilence(); }) {
   timer_.Start(0);
@@ -54,7 +64,20 @@ Reflector::Reflector(ApiClient& client, telemetry::Complaints& complaints, Watch
 Reflector::~Reflector() {
   client_.Cancel(call_);
   StopWatching();
+  HandOverHeartbeat();
   complaints_.Forget(target_.Describe());
+}
+
+void OpenWatches::Distrust() const {
+  for (Reflector* reflector : all) reflector->ListSoon();
+}
+
+void Reflector::ListSoon() {
+  client_.Cancel(call_);
+  silence_.Stop();
+  version_.clear();
+  new_connection_ = true;
+  timer_.Start(0);
 }
 
 void Reflector::Relist(std::uint64_t epoch) {
@@ -90,22 +113,26 @@ std::string Reflector::Query() const {
 }
 
 void Reflector::List(const std::string& page) {
-  std::string target = Query() + "limit=" + std::to_string(target_.page_size);
+  const int limit = page_size_.Limit(target_.page_size);
+  std::string target = Query() + "limit=" + std::to_string(limit);
   if (!page.empty()) target += "&continue=" + go::QueryEscape(page);
   call_ = client_.Send({.target = target,
                         .accept = target_.metadata_only ? kMetadataListOnly : "application/json",
                         .silence = kDeadAfter,
-                        .new_connection = std::exchange(new_connection_, false)},
-                       [this](const ApiAnswer& answer) { OnPage(answer); });
+                        .new_connection = std::exchange(new_connection_, false),
+                        .page_bytes = page_size_.MaxBytes(limit)},
+                       std::bind_front(&Reflector::OnPage, this, page, limit));
 }
 
-void Reflector::OnPage(const ApiAnswer& answer) {
+void Reflector::OnPage(const std::string& page, int limit, const ApiAnswer& answer) {
+  if (answer.is_too_large && page_size_.Shrink(limit)) return List(page);
   if (!answer.ok()) return Retry(answer);
   const std::string_view version = MetadataField(answer.object, "resourceVersion");
   if (version.empty()) return Retry({answer.status, "the list has no resourceVersion", {}});
   for (const doc::Value& item : doc::Items(answer.object, "items")) AddListed(item);
-  const std::string page(MetadataField(answer.object, "continue"));
-  if (!page.empty()) return List(page);
+  page_size_.Learn(doc::Items(answer.object, "items").size(), answer.bytes);
+  const std::string next(MetadataField(answer.object, "continue"));
+  if (!next.empty()) return List(next);
   EndList();
   version_ = version;
   epoch_ = listing_epoch_;
@@ -127,7 +154,9 @@ void Reflector::Watch() {
   has_bookmarks_ = false;
   silence_.Start(kDeadAfter);  // until the response begins
   scanned_ = 0;
+  is_answered_ = false;
   watch_began_ = uv_now(client_.loop());
+  watch_ends_ = watch_began_ + seconds * 1000;
   call_ = client_.Stream({.target = target,
                           .accept = target_.metadata_only ? kMetadataOnly : "application/json",
                           .silence = seconds * 1000 + kDeadAfter,
@@ -140,6 +169,9 @@ void Reflector::Watch() {
 // One event on each line; the last line may be incomplete.
 void Reflector::OnEvents(net::HttpResponse& response) {
   if (response.status != 200) return;
+  // A proxy may have held the request until a new API server was there.
+  if (!std::exchange(is_answered_, true) && uv_now(client_.loop()) - watch_began_ > kRestart)
+    return Retry({0, {}, {}});
   if (uv_now(client_.loop()) - watch_began_ >= kStableWatch) failures_ = 0;
   bool changed = SetProblem({}, 0);
   silence_.Stop();
@@ -153,7 +185,6 @@ void Reflector::OnEvents(net::HttpResponse& response) {
         json::Parse(body.substr(at, end - at), arena, {.input_outlives = true});
     const doc::Value* object = event.ok() ? doc::Member(*event, "object") : nullptr;
     if (object == nullptr || !object->is_map() || event->StringAt("type") == "ERROR") {
-      version_.clear();
       Retry(FailureOf(object == nullptr ? doc::Value::EmptyMap() : *object));
       break;
     }
@@ -174,34 +205,32 @@ void Reflector::OnEvents(net::HttpResponse& response) {
 }
 
 void Reflector::OnSilence() {
-  if (client_.watches().heartbeat == this) {
-    for (Reflector* other : client_.watches().all) {
-      other->new_connection_ = true;
-      other->timer_.Start(0);
-    }
-  }
+  if (client_.watches().heartbeat == this) client_.watches().Distrust();
   Retry({0, "timed out waiting for the server", {}});
 }
 
 void Reflector::StopWatching() {
   silence_.Stop();
   has_bookmarks_ = false;
+  client_.watches().all.erase(this);
+}
+
+// The successor lists, because its watch may have failed too, without a sign.
+void Reflector::HandOverHeartbeat() {
   OpenWatches& watches = client_.watches();
-  watches.all.erase(this);
-  if (watches.heartbeat == this) watches.heartbeat = nullptr;
-  // Whichever watch starts next becomes the heartbeat.
-  if (watches.heartbeat == nullptr && !watches.all.empty()) (*watches.all.begin())->timer_.Start(0);
+  if (watches.heartbeat != this) return;
+  watches.heartbeat = watches.all.empty() ? nullptr : *watches.all.begin();
+  if (watches.heartbeat != nullptr) watches.heartbeat->ListSoon();
 }
 
 void Reflector::OnWatchEnd(const net::HttpResponse& response) {
   if (response.status == 200) {
-    const bool was_stable = uv_now(client_.loop()) - watch_began_ >= kStableWatch;
-    if (was_stable) failures_ = 0;
-    if (was_stable && response.error.empty()) return Next();
+    const std::uint64_t now = uv_now(client_.loop());
+    if (now - watch_began_ >= kStableWatch) failures_ = 0;
+    const bool is_on_time = now + kRestart >= watch_ends_ && now <= watch_ends_ + kRestart;
+    if (is_on_time && response.error.empty()) return Next();
     return Retry({0, response.error, {}});
   }
-  // Any other rejection may be about the resourceVersion.
-  if (response.status != 0 && response.status != 429) version_.clear();
   base::Arena arena;
   Retry(ReadAnswer(response, arena));
 }
@@ -209,6 +238,8 @@ void Reflector::OnWatchEnd(const net::HttpResponse& response) {
 void Reflector::Retry(const ApiAnswer& failure) {
   client_.Cancel(call_);
   StopWatching();
+  HandOverHeartbeat();
+  version_.clear();
   new_connection_ = new_connection_ || failure.status == 0;
   timer_.Start(std::max(net::Backoff(failures_++), failure.retry_after));
   // An expired resourceVersion is routine, unless it keeps happening.

@@ -4,11 +4,15 @@
 // The list-and-watch protocol behind Informer (informer.h).
 //
 // - No error discards what is known: only a complete list or an event changes it.
+// - A watch is resumed only if the server has ended it on time. Any other end is followed by a
+// list:
+//   etcd may have been restored meanwhile, and a watch from a version of the lost history gets no
+//   error.
 // - Every failure is followed by backoff with jitter, and by Retry-After if that is longer.
 // - A watch lasts at least eight minutes, and TCP keep-alive notices a peer that is gone.
 // - A server or proxy that hangs still answers keep-alive probes. So one watch of each client, the
-//   heartbeat, asks to be ended within 36 s. If it is silent for 40 s, all watches start again.
-// - A watch that has had a bookmark gets one every minute, and starts again if they stop.
+//   heartbeat, asks to be ended within 36 s. If it is silent for 40 s, all reflectors list again.
+// - A watch that has had a bookmark gets one every minute, and fails if they stop.
 //
 // Thread of the loop only.
 
@@ -20,6 +24,7 @@
 
 #include "doc/value.h"
 #include "kube/api_client.h"
+#include "kube/page_size.h"
 #include "net/event_loop.h"
 #include "telemetry/complaints.h"
 
@@ -28,7 +33,7 @@ namespace portcullis::kube {
 struct WatchTarget {
   std::string path;       // of a collection
   std::string name = {};  // only this object, for which RBAC on its name is enough
-  int page_size = 500;
+  int page_size = 500;    // at most; see page_size.h
   std::string label_selector = {};
   bool is_bulk = false;  // events may arrive a moment later; see net::HttpRequest
   bool metadata_only = false;
@@ -72,13 +77,17 @@ class Reflector {
   virtual bool Apply(const doc::Value& object, bool deleted) = 0;
 
  private:
+  friend struct OpenWatches;
+
   void Next();
+  void ListSoon();
   void List(const std::string& page);
-  void OnPage(const ApiAnswer& answer);
+  void OnPage(const std::string& page, int limit, const ApiAnswer& answer);
   void Watch();
   void OnEvents(net::HttpResponse& response);
   void OnSilence();
   void StopWatching();
+  void HandOverHeartbeat();
   void OnWatchEnd(const net::HttpResponse& response);
   void Retry(const ApiAnswer& failure);
   bool SetProblem(const std::string& problem, int status);
@@ -88,6 +97,7 @@ class Reflector {
   telemetry::Complaints& complaints_;
   WatchTarget target_;
   const std::function<void()> changed_;
+  PageSize page_size_;
   net::Timer timer_;
   net::Timer silence_;
   ApiClient::CallId call_ = 0;
@@ -96,6 +106,8 @@ class Reflector {
   std::string version_;      // where the next watch starts; empty: list first
   std::size_t scanned_ = 0;  // bytes of an incomplete event
   std::uint64_t watch_began_ = 0;
+  std::uint64_t watch_ends_ = 0;  // as the server was asked to
+  bool is_answered_ = false;      // this watch
   unsigned failures_ = 0;
   std::uint64_t wanted_epoch_ = 0;
   std::uint64_t listing_epoch_ = 0;
@@ -107,6 +119,8 @@ class Reflector {
 
 // A string in the metadata of an object; empty if it is missing.
 std::string_view MetadataField(const doc::Value& object, std::string_view name);
+// Compares resourceVersions. Those that are not numbers have no order.
+bool IsOlder(std::string_view a, std::string_view b);
 
 }  // namespace portcullis::kube
 

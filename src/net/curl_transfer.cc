@@ -124,6 +124,7 @@ std::size_t CurlTransfer::OnBody(char* data, std::size_t /*one*/, std::size_t si
   auto& self = *static_cast<CurlTransfer*>(transfer);
   if (self.response_.body.size() + size > self.request_.max_buffered) {
     self.response_.error = "the response is too large";
+    self.response_.is_too_large = true;
     return 0;
   }
   self.response_.body.append(data, size);

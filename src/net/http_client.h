@@ -65,7 +65,8 @@ struct HttpResponse {
   std::string content_type = {};
   std::string content_digest = {};  // Docker-Content-Digest
   bool has_retry_after = false;
-  bool is_cut_off = false;  // the connection was closed or reset before the response was complete
+  bool is_cut_off = false;    // the connection was closed or reset before the response was complete
+  bool is_too_large = false;  // for HttpRequest::max_buffered
 };
 
 struct HttpCallbacks {

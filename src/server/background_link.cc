@@ -32,8 +32,8 @@ background::ViewPtr ViewOf(const ServerOptions& options, const ServerState& stat
 
 std::unique_ptr<background::ClusterClient> NewBackgroundClient(kube::ApiServer server,
                                                                const ServerState& state) {
-  auto client = std::make_unique<background::ClusterClient>(std::move(server), state.log,
-                                                            state.budgets.look_ups);
+  auto client = std::make_unique<background::ClusterClient>(
+      std::move(server), state.log, state.budgets.look_ups, state.budgets.lists);
   lookup::ClusterAccess& access = client->access();
   access.allowed = state.cluster->allowed;
   access.cached = state.cluster->cached;

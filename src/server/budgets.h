@@ -37,6 +37,7 @@ struct Budgets {
         heavy_workers(std::clamp<std::size_t>(limit / (1024 * kMiB), 1, threads)),
         bodies(std::max(limit / 8, 2 * max_body)),
         look_ups(limit / 8),
+        lists(std::max(limit / 8, 8 * kMiB)),
         cache(limit / 16 * 3),
         heavy_memory(std::min(limit / 8 * 3 / (heavy_workers + 1), 384 * kMiB)),
         policy_memory(heavy_memory / 3 * 2),
@@ -58,6 +59,7 @@ struct Budgets {
   std::size_t heavy_workers;
   std::size_t bodies;    // of requests that are incomplete or waiting
   std::size_t look_ups;  // responses of the API server
+  std::size_t lists;     // pages that an API client is receiving
   std::size_t cache;     // objects that are watched because policies read them
   std::size_t heavy_memory;
   std::size_t policy_memory;

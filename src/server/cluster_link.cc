@@ -10,7 +10,7 @@ namespace portcullis::server {
 ClusterLink::ClusterLink(uv_loop_t* loop, kube::ApiServer server, const ServerOptions& options,
                          ServerState& state, std::function<void()> changed,
                          std::function<void()> fetched)
-    : client_(loop, std::move(server)),
+    : client_(loop, std::move(server), state.budgets.lists),
       fetcher_(client_, std::move(fetched)),
       watch_(client_, state.log, state.sources,
              {options.native, options.kyverno_compat, std::move(changed),

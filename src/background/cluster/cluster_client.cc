@@ -39,10 +39,11 @@ bool IsMissing(const kube::ApiAnswer& answer) {
   return answer.is_absent() && !MapAt(answer.object, "details").StringAt("name").empty();
 }
 
-ClusterClient::ClusterClient(kube::ApiServer server, telemetry::Log& log, std::size_t lookup_bytes)
+ClusterClient::ClusterClient(kube::ApiServer server, telemetry::Log& log, std::size_t lookup_bytes,
+                             std::size_t list_bytes)
     : access_(log, lookup_bytes) {
   uv_loop_init(&loop_);
-  api_.emplace(&loop_, std::move(server));
+  api_.emplace(&loop_, std::move(server), list_bytes);
   fetcher_.emplace(*api_, [this] {
     const std::lock_guard lock(mutex_);
     progress_.notify_all();
@@ -157,19 +158,38 @@ base::Result<Value> ClusterClient::Get(const std::string& path, base::Arena& are
   return answer.object;
 }
 
+kube::ApiAnswer ClusterClient::CallForPage(const ApiResource& resource, const ListOptions& options,
+                                           const std::string& query, base::Arena& arena) {
+  std::unique_lock lock(mutex_);
+  kube::PageSize& size =
+      page_sizes_.try_emplace({resource.name(), options.metadata_only}, api_->list_bytes())
+          .first->second;
+  for (;;) {
+    const int limit = size.Limit(options.page_size);
+    const std::size_t bytes = size.MaxBytes(limit);
+    lock.unlock();
+    kube::ApiAnswer page =
+        Call({.target = resource.Path(options.ns) + "?limit=" + std::to_string(limit) + query,
+              .accept = options.metadata_only ? kube::kMetadataListOnly : "application/json",
+              .silence = 60'000,
+              .page_bytes = bytes},
+             arena);
+    lock.lock();
+    if (page.is_too_large && size.Shrink(limit)) continue;
+    size.Learn(doc::Items(page.object, "items").size(), page.bytes);
+    return page;
+  }
+}
+
 base::Result<std::vector<Value>> ClusterClient::ListPage(const ApiResource& resource,
                                                          const ListOptions& options,
                                                          std::string& token, base::Arena& arena) {
-  std::string target = resource.Path(options.ns) + "?limit=" + std::to_string(options.page_size);
+  std::string query;
   if (!options.label_selector.empty())
-    target += "&labelSelector=" + go::QueryEscape(options.label_selector);
-  if (!options.name.empty()) target += NameSelector(options.name);
-  if (!token.empty()) target += "&continue=" + go::QueryEscape(token);
-  const kube::ApiAnswer page =
-      Call({.target = target,
-            .accept = options.metadata_only ? kube::kMetadataListOnly : "application/json",
-            .silence = 60'000},
-           arena);
+    query += "&labelSelector=" + go::QueryEscape(options.label_selector);
+  if (!options.name.empty()) query += NameSelector(options.name);
+  if (!token.empty()) query += "&continue=" + go::QueryEscape(token);
+  const kube::ApiAnswer page = CallForPage(resource, options, query, arena);
   const std::string previous =
       std::exchange(token, std::string(MetadataField(page.object, "continue")));
   std::vector<Value> items;

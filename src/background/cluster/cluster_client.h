@@ -9,6 +9,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <mutex>
 #include <optional>
@@ -22,6 +23,7 @@
 #include "background/cluster/api_resources.h"
 #include "base/error.h"
 #include "kube/api_client.h"
+#include "kube/page_size.h"
 #include "lookup/fetcher.h"
 #include "lookup/session.h"
 
@@ -39,14 +41,16 @@ struct ListOptions {
   std::string_view ns = {};
   std::string_view label_selector = {};
   bool metadata_only = false;
-  int page_size = 100;
+  int page_size = 100;         // at most; see kube/page_size.h
   std::string_view name = {};  // only the object with this name
 };
 
 class ClusterClient {
  public:
-  // `log` is borrowed. `lookup_bytes` bounds the responses that evaluations hold.
-  ClusterClient(kube::ApiServer server, telemetry::Log& log, std::size_t lookup_bytes);
+  // `log` is borrowed. `lookup_bytes` bounds the responses that evaluations hold, and
+  // `list_bytes` the pages of lists.
+  ClusterClient(kube::ApiServer server, telemetry::Log& log, std::size_t lookup_bytes,
+                std::size_t list_bytes = kube::ApiClient::kDefaultListBytes);
   ~ClusterClient();
   ClusterClient(const ClusterClient&) = delete;
   ClusterClient& operator=(const ClusterClient&) = delete;
@@ -97,6 +101,9 @@ class ClusterClient {
 
  private:
   net::HttpResponse Exchange(const kube::ApiRequest& request);
+  // `query` has the parameters other than the limit.
+  kube::ApiAnswer CallForPage(const ApiResource& resource, const ListOptions& options,
+                              const std::string& query, base::Arena& arena);
   void RunPosted();
 
   lookup::ClusterAccess access_;
@@ -111,6 +118,7 @@ class ClusterClient {
   std::set<std::condition_variable*> callers_;
   std::vector<std::function<void()>> posted_;
   std::shared_ptr<const ApiResources> resources_;
+  std::map<std::pair<std::string, bool>, kube::PageSize> page_sizes_;  // by resource, metadata_only
   std::int64_t discovered_ = 0;
   std::thread thread_;
 };
