@@ -39,7 +39,7 @@ groups:
         annotations:
           summary: A policy reads a resource that RBAC or --look-up does not allow.
       - alert: PortcullisUnansweredRequests
-        expr: sum by (reason) (rate(portcullis_unanswered_requests_total{reason!~"tls|malformed"}[5m])) > 0
+        expr: sum by (reason) (rate(portcullis_unanswered_requests_total{reason!="malformed"}[5m])) > 0
         for: 10m
         labels: {severity: warning}
         annotations:

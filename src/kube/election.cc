@@ -6,7 +6,10 @@
 #include <chrono>
 #include <utility>
 
+#include "doc/path.h"
 #include "functions/random_text.h"
+#include "json/json.h"
+#include "kube/reflector.h"
 
 namespace portcullis::kube {
 namespace {
@@ -62,6 +65,30 @@ void Election::Hurry() {
   }
 }
 
+void Election::Share(std::string_view annotation, Update update) {
+  annotation_ = annotation;
+  update_ = std::move(update);
+}
+
+std::string Election::Annotated(const std::string& lease) const {
+  if (!update_) return lease;
+  base::Arena arena;
+  const doc::Value found = *json::Parse(lease, arena);
+  const doc::Value* annotations = doc::LookupKeys(found, {"metadata", "annotations"});
+  const std::string_view value = annotations == nullptr ? "" : annotations->StringAt(annotation_);
+  const std::string wanted = update_(value);
+  return wanted == value ? lease
+                         : json::ToString(WithAnnotation(found, annotation_, wanted, arena));
+}
+
+void Election::See(const doc::Value& lease) {
+  const std::string_view version = MetadataField(lease, "resourceVersion");
+  // etcd has been restored, even if no watch has noticed.
+  if (IsOlder(version, version_)) client_.watches().Distrust();
+  version_ = version;
+  lease_.See(lease, Now());
+}
+
 void Election::Read() {
   client_.Send({.target = path_, .silence = kLeaseSilence}, [this](const ApiAnswer& answer) {
     if (answer.is_absent()) {
@@ -69,30 +96,30 @@ void Election::Read() {
       lease_.SeeNone();
     } else if (answer.ok()) {
       is_gone_ = false;
-      lease_.See(answer.object, Now());
+      See(answer.object);
     }
     const bool is_known = answer.ok() || answer.is_absent();
-    if (is_known && !is_gone_ && !releasing_ && lease_.IsFree(Now())) {
-      Write();
-    } else {
-      Rest(answer);
-    }
+    if (!is_known || is_gone_ || releasing_) return Rest(answer);
+    if (lease_.IsFree(Now())) return Write();
+    const std::string annotated = Annotated(lease_.text());
+    annotated == lease_.text() ? Rest(answer) : Put(annotated);
   });
 }
 
-void Election::Write() {
+void Election::Write() { Put(Annotated(lease_.Claimed(MicrosNow()))); }
+
+void Election::Put(const std::string& lease) {
   const bool is_new = !lease_.exists();
-  const std::string body = lease_.Claimed(MicrosNow());
   const std::uint64_t begin = Now();
   client_.Send({.target = is_new ? folder_ : path_,
                 .method = is_new ? "POST" : "PUT",
-                .body = body,
+                .body = lease,
                 .silence = kLeaseSilence},
                [this, begin](const ApiAnswer& answer) {
                  const bool is_other = answer.is_conflict() || answer.is_absent();
                  if (answer.ok()) {
-                   renewed_ = begin;
-                   lease_.See(answer.object, Now());
+                   See(answer.object);
+                   if (lease_.is_mine()) renewed_ = begin;
                  } else if (is_other && !std::exchange(retried_, true)) {
                    Read();
                    return;

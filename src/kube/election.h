@@ -15,6 +15,7 @@
 #include <cstdint>
 #include <functional>
 #include <string>
+#include <string_view>
 
 #include "kube/api_client.h"
 #include "kube/lease.h"
@@ -42,6 +43,11 @@ class Election {
 
   void Hurry();
 
+  // Gives an annotation of the Lease to all replicas, whether they lead or not. `update` is called
+  // at each look at the Lease with the value that it has, and returns the one that it should have.
+  using Update = std::function<std::string(std::string_view value)>;
+  void Share(std::string_view annotation, Update update);
+
   // Lets others lead, and has no more beats.
   void Release();
   bool released() const { return released_; }
@@ -49,6 +55,10 @@ class Election {
  private:
   void Read();
   void Write();
+  void Put(const std::string& lease);
+  void See(const doc::Value& lease);
+  // `lease` with the shared annotation as it should be.
+  std::string Annotated(const std::string& lease) const;
   void GiveBack();
   void Rest(const ApiAnswer& answer);
   std::uint64_t Now() const { return uv_now(client_.loop()); }
@@ -59,6 +69,9 @@ class Election {
   const std::string path_;
   const std::function<void()> beat_;
   Lease lease_;
+  std::string annotation_;
+  Update update_;
+  std::string version_;  // of the Lease, as it was seen last
   net::Timer timer_;
   std::uint64_t renewed_ = 0;  // when the last renewal began that succeeded
   bool calling_ = false;

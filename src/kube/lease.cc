@@ -40,17 +40,18 @@ bool IsSwitchedOff(const Value& lease, std::string_view annotation) {
   return !position.empty() && position != "on";
 }
 
-Value WithSwitchOff(const Value& lease, std::string_view annotation, base::Arena& arena) {
-  const Value* metadata = doc::Member(lease, "metadata");
-  if (metadata == nullptr) return lease;
+}  // namespace
+
+Value WithAnnotation(const Value& object, std::string_view name, std::string_view value,
+                     base::Arena& arena) {
+  const Value* metadata = doc::Member(object, "metadata");
+  if (metadata == nullptr) return object;
   const Value* old = doc::Member(*metadata, "annotations");
-  const Value annotations = doc::WithEntry(arena, old == nullptr ? Value::EmptyMap() : *old,
-                                           annotation, Value::String("off"));
-  return doc::WithEntry(arena, lease, "metadata",
+  const Value annotations =
+      doc::WithEntry(arena, old == nullptr ? Value::EmptyMap() : *old, name, Value::String(value));
+  return doc::WithEntry(arena, object, "metadata",
                         doc::WithEntry(arena, *metadata, "annotations", annotations));
 }
-
-}  // namespace
 
 bool PausesControllers(const Value& lease) { return IsSwitchedOff(lease, kControllersSwitch); }
 
@@ -65,11 +66,14 @@ void Lease::See(const Value& lease, std::uint64_t now) {
   is_replaced_ = !is_used && !uid.empty() && uid == used_uid_;
   is_off_ = (is_replaced_ && is_off_) || IsSwitchedOff(lease, kSwitch);
   is_paused_ = (is_replaced_ && is_paused_) || PausesControllers(lease);
-  std::string text = json::ToString(lease);
-  if (text == text_) return;
-  has_changed_ = exists();
-  text_ = std::move(text);
+  const bool existed = exists();
+  text_ = json::ToString(lease);
+  // Only a change of the spec is a renewal: other replicas write annotations.
   const Value* spec = doc::Member(lease, "spec");
+  std::string spec_text = spec == nullptr ? std::string() : json::ToString(*spec);
+  if (existed && spec_text == spec_) return;
+  has_changed_ = existed;
+  spec_ = std::move(spec_text);
   holder_ = spec == nullptr ? std::string_view() : spec->StringAt("holderIdentity");
   const std::int64_t seconds = spec == nullptr ? 0 : IntegerOf(*spec, "leaseDurationSeconds");
   ends_ = now + static_cast<std::uint64_t>(seconds) * kMilli;
@@ -86,8 +90,8 @@ std::string Lease::Written(const std::string& holder, std::int64_t seconds,
                            std::int64_t micros) const {
   base::Arena arena;
   Value found = exists() ? *json::Parse(text_, arena) : Value::EmptyMap();
-  if (is_replaced_ && is_off_) found = WithSwitchOff(found, kSwitch, arena);
-  if (is_replaced_ && is_paused_) found = WithSwitchOff(found, kControllersSwitch, arena);
+  if (is_replaced_ && is_off_) found = WithAnnotation(found, kSwitch, "off", arena);
+  if (is_replaced_ && is_paused_) found = WithAnnotation(found, kControllersSwitch, "off", arena);
   const Value* old = doc::Member(found, "spec");
   doc::MapBuilder spec(old == nullptr ? Value::EmptyMap() : *old);
   const std::string time = MicroTime(micros);
@@ -122,7 +126,7 @@ std::string Lease::GivenBack(std::int64_t micros) const { return Written("", 1, 
 
 std::string Lease::SwitchedOff() const {
   base::Arena arena;
-  return json::ToString(WithSwitchOff(*json::Parse(text_, arena), kSwitch, arena));
+  return json::ToString(WithAnnotation(*json::Parse(text_, arena), kSwitch, "off", arena));
 }
 
 }  // namespace portcullis::kube

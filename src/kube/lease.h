@@ -11,6 +11,7 @@
 #include <cstdint>
 #include <string>
 
+#include "base/arena.h"
 #include "doc/value.h"
 
 namespace portcullis::kube {
@@ -23,6 +24,9 @@ inline constexpr std::string_view kSwitch = "portcullis/webhooks";
 inline constexpr std::string_view kControllersSwitch = "portcullis/controllers";
 bool PausesControllers(const doc::Value& lease);
 
+doc::Value WithAnnotation(const doc::Value& object, std::string_view name, std::string_view value,
+                          base::Arena& arena);
+
 class Lease {
  public:
   // `identity` is unique among the replicas.
@@ -33,6 +37,7 @@ class Lease {
   // It has none.
   void SeeNone();
 
+  const std::string& text() const { return text_; }
   bool exists() const { return !text_.empty(); }
   bool is_mine() const { return exists() && holder_ == identity_; }
   // Some replica has it, and may be alive.
@@ -61,6 +66,7 @@ class Lease {
   const std::string name_;
   const std::string identity_;
   std::string text_;  // JSON, as it was seen last; empty: there is none
+  std::string spec_;  // the same
   std::string holder_;
   bool has_changed_ = false;  // since it was seen first
   std::uint64_t ends_ = 0;    // when nobody will have it, unless it is renewed

@@ -26,6 +26,7 @@ class ObjectWatch {
 
   // Whether there is anything to say yet.
   bool is_known() const { return informer_.is_synced(); }
+  bool has_failed() const { return !informer_.problem().empty(); }
   // The object as JSON; empty: it does not exist.
   std::string text() const {
     for (const auto& [key, entry] : informer_.entries()) {

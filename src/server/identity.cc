@@ -28,7 +28,11 @@ base::Result<void> IdentityFiles::Load() {
   }
   const bool is_first = seen_.empty();
   seen_ = std::move(text);
-  state_.identity.Set(std::move(identity).value());
+  if (state_.registration.wanted) {
+    state_.identity.Offer(std::move(identity).value());
+  } else {
+    state_.identity.Set(std::move(identity).value());
+  }
   if (!is_first) state_.log.Write(telemetry::Level::kInfo, "loaded the new certificate");
   return {};
 }

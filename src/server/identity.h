@@ -25,6 +25,7 @@ class IdentityFiles {
         state_(state) {}
 
   // Reads the files if there are any, and shows what they hold from the next connection on.
+  // With --register, that waits until API servers trust it (controllers::CertificateGate).
   base::Result<void> Load();
 
  private:

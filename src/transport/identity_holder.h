@@ -16,6 +16,16 @@ class IdentityHolder {
   void Set(std::shared_ptr<const TlsIdentity> identity) {
     const std::lock_guard lock(mutex_);
     identity_ = std::move(identity);
+    offered_ = nullptr;
+  }
+  // The next certificate, which waits until whoever knows that clients trust it calls Set().
+  void Offer(std::shared_ptr<const TlsIdentity> identity) {
+    const std::lock_guard lock(mutex_);
+    offered_ = std::move(identity);
+  }
+  std::shared_ptr<const TlsIdentity> offered() const {
+    const std::lock_guard lock(mutex_);
+    return offered_;
   }
   std::shared_ptr<const TlsIdentity> Get() const {
     const std::lock_guard lock(mutex_);
@@ -25,6 +35,7 @@ class IdentityHolder {
  private:
   mutable std::mutex mutex_;
   std::shared_ptr<const TlsIdentity> identity_;
+  std::shared_ptr<const TlsIdentity> offered_;
 };
 
 }  // namespace portcullis::transport

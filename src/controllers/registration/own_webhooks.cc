@@ -84,6 +84,19 @@ bool IsOurs(const Value& object, std::string_view service) {
   });
 }
 
+std::set<std::string> BundlesIn(const std::string& found, std::string_view service) {
+  std::set<std::string> out;
+  base::Arena arena;
+  const Value configuration = json::Parse(found, arena).value_or(Value::EmptyMap());
+  if (!IsOurs(configuration, service)) return out;
+  for (const Value& hook : doc::Items(configuration, "webhooks")) {
+    const Value* client = doc::Member(hook, "clientConfig");
+    if (client != nullptr) out.insert(go::Base64Decode(client->StringAt("caBundle")).value_or(""));
+  }
+  out.erase("");
+  return out;
+}
+
 WebhookChange ChangeOf(const std::string& wanted, const std::string& found,
                        std::string_view service, std::string_view authorities) {
   using Deed = WebhookChange::Deed;

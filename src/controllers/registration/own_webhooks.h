@@ -9,6 +9,7 @@
 // the address that it asks. Nothing else is ever changed or deleted. Pure functions.
 
 #include <cstdint>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -33,6 +34,9 @@ inline constexpr WebhookKind kWebhookKinds[] = {
 
 // `service` is NAMESPACE/NAME.
 bool IsOurs(const doc::Value& object, std::string_view service);
+
+// The PEM texts that the webhooks of `found` (JSON) trust; none if it is empty or not ours.
+std::set<std::string> BundlesIn(const std::string& found, std::string_view service);
 
 struct WebhookChange {
   enum class Deed : std::uint8_t {

@@ -32,12 +32,7 @@ Value FailingOpen(const Value& configuration, base::Arena& arena) {
 
 // `migrate status` reads it. The failure policies do not tell, because policies may choose Ignore.
 Value WithMode(const Value& configuration, std::string_view mode, base::Arena& arena) {
-  const Value metadata = *configuration.Find("metadata");
-  const Value* old = doc::Member(metadata, "annotations");
-  const Value annotations = doc::WithEntry(arena, old == nullptr ? Value::EmptyMap() : *old,
-                                           "portcullis/mode", Value::String(mode));
-  return doc::WithEntry(arena, configuration, "metadata",
-                        doc::WithEntry(arena, metadata, "annotations", annotations));
+  return kube::WithAnnotation(configuration, "portcullis/mode", mode, arena);
 }
 
 }  // namespace
@@ -47,6 +42,7 @@ Registration::Registration(Manager& manager, RegistrationOptions options, teleme
                            transport::IdentityHolder& identity)
     : options_(std::move(options)),
       service_(options_.service_namespace + "/" + options_.service_name),
+      host_(options_.service_name + "." + options_.service_namespace + ".svc"),
       manager_(manager),
       log_(log),
       status_(status),
@@ -54,13 +50,22 @@ Registration::Registration(Manager& manager, RegistrationOptions options, teleme
       complaints_(complaints),
       client_(manager.client()),
       election_(manager.election()),
+      gate_(identity, host_),
+      started_(uv_now(client_.loop())),
       has_identity_(options_.has_certificate) {
   status_.wanted = true;
   manager.OnBeat([this] { OnBeat(); });
+  election_.Share(AuthorityClaims::kAnnotation, [this](std::string_view claims) {
+    FollowTrust();
+    return claims_.Update(claims, gate_.Needed(), std::time(nullptr));
+  });
   for (std::size_t i = 0; i < webhooks_.size(); ++i) {
-    webhooks_[i].watch = std::make_unique<kube::ObjectWatch>(
-        client_, complaints_, std::string(kWebhookKinds[i].folder), options_.service_name,
-        [this] { election_.Hurry(); });
+    webhooks_[i].watch = std::make_unique<kube::ObjectWatch>(client_, complaints_,
+                                                             std::string(kWebhookKinds[i].folder),
+                                                             options_.service_name, [this, i] {
+                                                               webhooks_[i].bundles.reset();
+                                                               election_.Hurry();
+                                                             });
   }
   if (options_.has_certificate) return;
   secret_.watch = std::make_unique<kube::ObjectWatch>(
@@ -91,8 +96,11 @@ void Registration::OnSecret() {
              made.ok()) {
     log_.Write(telemetry::Level::kInfo, "loaded the certificate from the Secret",
                {{"expires", (*made)->expires()}});
-    identity_.Set(std::move(made).value());
-    has_identity_ = true;
+    if (std::exchange(has_identity_, true)) {
+      identity_.Offer(std::move(made).value());
+    } else {
+      identity_.Set(std::move(made).value());
+    }
     certificates_ = found;
   } else if (has_identity_) {
     // Replicas go on with what they have, for API servers trust that.
@@ -108,6 +116,19 @@ void Registration::OnSecret() {
   election_.Hurry();
 }
 
+bool Registration::FollowTrust() {
+  if (!has_identity_) return false;
+  std::set<std::string> bundles;
+  for (Written& one : webhooks_) {
+    if (!one.watch->is_known() && !one.watch->has_failed()) return false;
+    if (!one.bundles) one.bundles = BundlesIn(one.watch->text(), service_);
+    bundles.insert(one.bundles->begin(), one.bundles->end());
+  }
+  gate_.Update(Authorities(), std::move(bundles), uv_now(client_.loop()));
+  complaints_.Tell("newest certificate", gate_.problem());
+  return gate_.is_open();
+}
+
 void Registration::OnBeat() {
   const bool leads = election_.leads();
   if (leads != std::exchange(led_, leads)) {
@@ -118,8 +139,13 @@ void Registration::OnBeat() {
   }
   const bool is_done = leads ? !writing_ && KeepCertificates() && KeepWebhooks()
                              : election_.is_decided() || HasWebhooks();
+  // A leader whose certificate is given issues none, and this replica is to replace it.
+  constexpr std::uint64_t kLeaderIssuesWithin = 5'000;
+  if (!leads && !status_.done && !writing_ && election_.is_decided() &&
+      uv_now(client_.loop()) - started_ >= kLeaderIssuesWithin)
+    KeepCertificates();
   // Once ready, always ready: what happens later does not make the answers worse.
-  if (is_done && has_identity_) status_.done = true;
+  if (FollowTrust() && is_done) status_.done = true;
   Report();
 }
 
@@ -202,22 +228,23 @@ std::string Registration::Authorities() {
   if (!options_.has_certificate) return certificates_.authorities;
   if (options_.authority_file.empty()) return {};
   base::Result<std::string> text = base::ReadSmallFile(options_.authority_file);
-  complaints_.Tell(
-      options_.authority_file,
-      text.ok() ? std::string() : "cannot set the webhook's caBundle: " + text.error().message);
+  complaints_.Tell(options_.authority_file,
+                   text.ok() || !led_
+                       ? std::string()
+                       : "cannot set the webhook's caBundle: " + text.error().message);
   return text.ok() ? std::move(text).value() : std::string();
 }
 
 bool Registration::IsTrusted(const std::string& authorities) {
   if (!options_.has_certificate || authorities.empty()) return true;
-  const std::string host = options_.service_name + "." + options_.service_namespace + ".svc";
-  const auto trust = transport::TlsTrust::FromPem(authorities, "", "");
-  const std::string problem =
-      trust.ok() ? transport::RefusalOf(*identity_.Get(), **trust, host) : trust.error().message;
+  std::string problem = RefusalBy(authorities, *identity_.Get(), host_);
+  // The one that is shown may have expired, or the files may have changed in two steps.
+  if (const auto offered = identity_.offered(); offered != nullptr && !problem.empty())
+    problem = RefusalBy(authorities, *offered, host_);
   complaints_.Tell("certificate", problem.empty() ? std::string()
                                                   : "no webhook is registered or changed: the API "
                                                     "server would reject the certificate for " +
-                                                        host + ": " + problem);
+                                                        host_ + ": " + problem);
   return problem.empty();
 }
 
@@ -249,9 +276,10 @@ bool Registration::KeepWebhooks() {
   if (target_ == nullptr) target_ = options_.loaded();
   if (target_ == nullptr || !is_known) return false;
   const std::string authorities = Authorities();
-  if (!election_.is_off() && (!IsTrusted(authorities) || !HasService())) return false;
+  const std::string bundle = authorities.empty() ? authorities : claims_.Bundle(authorities);
+  if (!election_.is_off() && (!IsTrusted(bundle) || !HasService())) return false;
   for (std::size_t i = 0; i < webhooks_.size(); ++i) {
-    if (!KeepWebhook(i, Wanted(*target_, i), authorities)) return false;
+    if (!KeepWebhook(i, Wanted(*target_, i), bundle)) return false;
   }
   const bool is_refused =
       std::any_of(webhooks_.begin(), webhooks_.end(),
@@ -350,6 +378,7 @@ void Registration::OnWritten(Written& to, const std::string& path, std::string_v
     options_.other_writers->Forget({WriteType::kWebhooks, path, 0, {}});
   }
   to.watch->Put(method == "DELETE" ? Value() : answer.object);
+  to.bundles.reset();
   if (&to == &secret_) {
     OnSecret();
   } else {

@@ -5,7 +5,8 @@
 // keeps the webhook configurations as the policies need them.
 //
 //   Secret SERVICE-certificate       shared_certificates.h; unless the certificate is given
-//   Lease SERVICE                    lease.h: who may write the rest, and the switch for all of it
+//   Lease SERVICE                    lease.h: who may write the rest, and the switch for all of it;
+//                                    authority_claims.h
 //   ...WebhookConfiguration SERVICE  own_webhooks.h
 //
 // The replica that leads looks at what there is after each beat of the Lease (election.h), and
@@ -21,12 +22,15 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
 #include "controllers/loaded_state.h"
 #include "controllers/manager.h"
 #include "controllers/other_writers.h"
+#include "controllers/registration/authority_claims.h"
+#include "controllers/registration/certificate_gate.h"
 #include "controllers/registration/own_webhooks.h"
 #include "controllers/registration/registration_status.h"
 #include "controllers/registration/rejected_conditions.h"
@@ -73,6 +77,7 @@ class Registration {
     std::unique_ptr<kube::ObjectWatch> watch;
     std::uint64_t try_again = 0;  // after a refusal: not before
     RejectedConditions rejected;
+    std::optional<std::set<std::string>> bundles;  // of a configuration; unset after a change
     bool is_foreign = false;
     bool is_contested = false;            // its repair waits because of another writer
     std::optional<IntendedWrite> intent;  // of the write under way
@@ -80,6 +85,8 @@ class Registration {
 
   void OnBeat();
   void OnSecret();
+  // Returns whether API servers accept the certificate that this replica shows.
+  bool FollowTrust();
   // The configuration of kWebhookKinds[number] that there should be; empty: none.
   std::string Wanted(const LoadedState& state, std::size_t number) const;
   // Whether there is one of each kind that there should be.
@@ -97,7 +104,7 @@ class Registration {
   // Whether there is the Service that API servers would ask. Webhooks without one would refuse
   // everything.
   bool HasService();
-  // Whom API servers are to trust.
+  // Those that came with the certificate of this replica.
   std::string Authorities();
   // Whether API servers with these authorities take the given certificate for that of the Service.
   // Webhooks that they cannot reach would refuse everything.
@@ -106,6 +113,7 @@ class Registration {
 
   const RegistrationOptions options_;
   const std::string service_;  // NAMESPACE/NAME
+  const std::string host_;     // as API servers name the Service
   Manager& manager_;
   telemetry::Log& log_;
   RegistrationStatus& status_;
@@ -113,6 +121,9 @@ class Registration {
   telemetry::Complaints& complaints_;
   kube::ApiClient& client_;
   kube::Election& election_;
+  CertificateGate gate_;
+  AuthorityClaims claims_;
+  const std::uint64_t started_;
   Written secret_;  // without a watch when the certificate is given
   std::array<Written, std::size(kWebhookKinds)> webhooks_;
 

@@ -1,9 +1,13 @@
 #include <gtest/gtest.h>
 
 #include <chrono>
+#include <random>
 #include <string>
+#include <vector>
 
 #include "base/arena.h"
+#include "controllers/registration/authority_claims.h"
+#include "controllers/registration/certificate_gate.h"
 #include "controllers/registration/own_webhooks.h"
 #include "controllers/registration/shared_certificates.h"
 #include "doc/path.h"
@@ -82,6 +86,109 @@ TEST(SharedCertificates, SurviveASecret) {
   base::Arena arena;
   const doc::MapEntry members[] = {{Value::String("data"), SecretData(first, arena)}};
   EXPECT_EQ(CertificatesIn(doc::MakeMap(arena, members)), first);
+}
+
+struct Issued {
+  Issued() {
+    const auto made = functions::MakeVouchedFor(kNames, 100 * kLife);
+    authority = made->authority;
+    identity = *transport::TlsIdentity::FromPem(made->pair.certificate, made->pair.key);
+  }
+  std::string authority;
+  std::shared_ptr<const transport::TlsIdentity> identity;
+};
+
+struct TestReplica {
+  explicit TestReplica(const Issued& issued) : files(&issued) { holder.Set(issued.identity); }
+
+  const Issued* files;
+  transport::IdentityHolder holder;
+  CertificateGate gate{holder, kNames[0]};
+  AuthorityClaims claims;
+  bool is_ready = false;
+};
+
+// Replicas are replaced and get new files in any order, and any of them leads.
+TEST(CertificateGate, NoReadyReplicaShowsWhatTheWebhooksDoNotTrust) {
+  const std::vector<Issued> issued(3);
+  for (unsigned seed = 0; seed < 4; ++seed) {
+    std::mt19937 random(seed);
+    std::vector<std::unique_ptr<TestReplica>> replicas;
+    for (int i = 0; i < 3; ++i) replicas.push_back(std::make_unique<TestReplica>(issued[0]));
+    std::string annotation;
+    std::string bundle = issued[0].authority;
+    std::uint64_t now = 0;
+    const std::int64_t begin = std::time(nullptr);
+    const auto beat = [&] {
+      now += 9'000;
+      for (const auto& replica : replicas) {
+        replica->gate.Update(replica->files->authority, {bundle}, now);
+        annotation = replica->claims.Update(annotation, replica->gate.Needed(),
+                                            begin + static_cast<std::int64_t>(now / 1000));
+        replica->is_ready = replica->is_ready || replica->gate.is_open();
+      }
+      const TestReplica& leader = *replicas[random() % 3];
+      bundle = leader.claims.Bundle(leader.files->authority);
+      for (const auto& replica : replicas) {
+        if (!replica->is_ready) continue;
+        ASSERT_EQ(RefusalBy(bundle, *replica->holder.Get(), kNames[0]), "") << seed << " " << now;
+      }
+    };
+    const auto change = [&](std::size_t number, const Issued& to) {
+      if (random() % 2 == 0) {
+        replicas[number] = std::make_unique<TestReplica>(to);
+      } else {
+        replicas[number]->files = &to;
+        replicas[number]->holder.Offer(to.identity);
+      }
+    };
+    for (int step = 0; step < 30; ++step, beat()) {
+      if (random() % 3 == 0) change(random() % 3, issued[random() % 3]);
+    }
+    for (std::size_t i = 0; i < 3; ++i) change(i, issued[2]);
+    for (int step = 0; step < 5; ++step) beat();
+    now += AuthorityClaims::kLife * 1000 / 3;
+    beat();
+    now += AuthorityClaims::kLife * 1000 * 2 / 3;
+    beat();
+    EXPECT_EQ(bundle, issued[2].authority) << seed;
+    for (const auto& replica : replicas)
+      EXPECT_TRUE(replica->is_ready && replica->holder.Get() == issued[2].identity) << seed;
+  }
+}
+
+TEST(CertificateGate, ACertificateThatNobodyVouchesForIsNeverShown) {
+  const Issued good;
+  const Issued bad;
+  TestReplica running(good);
+  TestReplica started(bad);
+  running.holder.Offer(bad.identity);
+  for (const std::uint64_t now : {0U, 60'000U}) {
+    running.gate.Update(good.authority, {good.authority}, now);
+    started.gate.Update(good.authority, {good.authority}, now);
+  }
+  EXPECT_EQ(running.holder.Get(), good.identity);
+  EXPECT_NE(running.gate.problem(), "");
+  EXPECT_FALSE(started.gate.is_open());
+}
+
+TEST(CertificateGate, ClaimsOnlyTheAuthorityThatVouches) {
+  const std::vector<Issued> issued(3);
+  TestReplica replica(issued[1]);
+  replica.gate.Update(issued[0].authority + issued[1].authority + issued[2].authority, {}, 0);
+  EXPECT_EQ(replica.gate.Needed(), std::vector{issued[1].authority});
+}
+
+TEST(AuthorityClaims, OutliveAReplacedLeaseAndIgnoreRubbish) {
+  const std::string needed[] = {Issued().authority};
+  const std::int64_t now = std::time(nullptr);
+  const std::string annotation = AuthorityClaims().Update("", needed, now);
+  AuthorityClaims leader;
+  EXPECT_EQ(leader.Update(annotation, {}, now), annotation);
+  for (const std::string& other :
+       {std::string(), std::string("[1"), R"({"no certificate":)" + std::to_string(now + 9) + "}"})
+    EXPECT_EQ(leader.Update(other, {}, now + 1), annotation);
+  EXPECT_EQ(leader.Update(annotation, {}, now + AuthorityClaims::kLife), "{}");
 }
 
 // ---- the Lease ----------------------------------------------------------------------------------

@@ -34,21 +34,26 @@ CertificateFacts FactsOf(const functions::KeyPair& pair) {
 
 // `authorities` without those that have ended.
 std::string Lasting(std::string_view authorities, std::int64_t now) {
-  constexpr std::string_view kBegin = "-----BEGIN CERTIFICATE-----";
   std::string out;
-  std::size_t at = authorities.find(kBegin);
-  while (at < authorities.size()) {
-    const std::size_t end =
-        std::min(authorities.find(kBegin, at + kBegin.size()), authorities.size());
-    const std::string_view one = authorities.substr(at, end - at);
+  for (const std::string_view one : SplitCertificates(authorities)) {
     const std::vector<CertificateFacts> facts = functions::CertificatesOf(one);
     if (!facts.empty() && facts.front().not_after > now) out += one;
-    at = end;
   }
   return out;
 }
 
 }  // namespace
+
+std::vector<std::string_view> SplitCertificates(std::string_view pem) {
+  constexpr std::string_view kBegin = "-----BEGIN CERTIFICATE-----";
+  std::vector<std::string_view> out;
+  for (std::size_t at = pem.find(kBegin); at < pem.size();) {
+    const std::size_t end = std::min(pem.find(kBegin, at + kBegin.size()), pem.size());
+    out.push_back(pem.substr(at, end - at));
+    at = end;
+  }
+  return out;
+}
 
 SharedCertificates CertificatesIn(const Value& secret) {
   SharedCertificates out;

@@ -17,6 +17,8 @@
 #include <cstdint>
 #include <span>
 #include <string>
+#include <string_view>
+#include <vector>
 
 #include "base/arena.h"
 #include "base/error.h"
@@ -32,6 +34,9 @@ struct SharedCertificates {
 
   bool operator==(const SharedCertificates&) const = default;
 };
+
+// The PEM text of each certificate in a bundle.
+std::vector<std::string_view> SplitCertificates(std::string_view pem);
 
 // What stands in a Secret; members that it does not have are empty.
 SharedCertificates CertificatesIn(const doc::Value& secret);
