@@ -71,6 +71,22 @@ TriggerRule TriggerRuleOf(const policy::FollowUp& follow_up, const Value& docume
   return out;
 }
 
+bool DeniesViolations(const policy::PolicyKind& kind, const Value& spec) {
+  if (!kind.has_rules) {
+    const std::span<const Value> actions = doc::Items(spec, "validationActions");
+    return actions.empty() || std::ranges::any_of(actions, [](const Value& action) {
+             return action.is_string() && action.as_string() == "Deny";
+           });
+  }
+  const auto enforces = [](std::string_view action) {
+    return action == "Enforce" || action == "enforce";
+  };
+  return enforces(spec.StringAt("validationFailureAction")) ||
+         std::ranges::any_of(doc::Items(spec, "rules"), [&](const Value& rule) {
+           return enforces(MapAt(rule, "validate").StringAt("failureAction"));
+         });
+}
+
 // The names that the rule may have had before it was rewritten for a Pod controller.
 std::array<std::string_view, 3> WrittenNames(std::string_view rule) {
   const auto without = [rule](std::string_view prefix) {
@@ -221,6 +237,7 @@ void Catalog::AddPolicy(const policy::FamilySet& set, std::size_t number,
                       (info.type->family != policy::Family::kNative ||
                        labels.StringAt("reports.kyverno.io/enabled") == "true");
   entry.allows_scans = facts.allows_scans;
+  entry.denies = DeniesViolations(*info.type, MapAt(document, "spec"));
   entry.schedule = facts.schedule;
   entry.propagation = facts.propagation;
   if (const Value* param = doc::LookupKeys(document, {"spec", "paramKind"}))

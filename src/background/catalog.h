@@ -36,6 +36,7 @@ struct PolicyEntry {
   RuleType type = RuleType::kValidate;                 // of any other
   bool is_reported = true;
   bool allows_scans = true;
+  bool denies = false;      // some violation is enforced, as Kyverno's metrics tell it
   std::string schedule;     // of a cleanup policy
   std::string propagation;  // the same
 

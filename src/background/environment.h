@@ -30,6 +30,7 @@
 namespace portcullis::background {
 
 class EventRecorder;
+class KyvernoMetrics;
 
 enum class Controller : std::uint8_t {
   kReports,
@@ -75,6 +76,7 @@ struct RuntimeOptions {
   std::string name;                                    // their prefix
   bool has_native_policies = false;                    // the views have those of the cluster
   controllers::OtherWriters* other_writers = nullptr;  // borrowed
+  KyvernoMetrics* kyverno_metrics = nullptr;           // the same; null without --kyverno-compat
 };
 
 // It outlives all controllers and their jobs.
@@ -103,6 +105,7 @@ struct Environment : RuntimeOptions {
   std::atomic<bool> paused{false};       // nothing may be written but the journal and the Lease
   std::atomic<bool> shows_pause{false};  // the same, once the annotation has been read
   std::atomic<double> journal_usage{0};  // of the fullest Secret for requests or kept triggers
+  std::atomic<std::size_t> scan_problems{0};  // ReportScanner::problems
   PolicyMetrics policy_metrics;
   ViolationCounts violations;
   const std::int64_t started = std::time(nullptr);

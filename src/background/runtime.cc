@@ -167,6 +167,7 @@ void Runtime::Tick() {
     resyncs ? parts.leader->scanner->Resync() : parts.leader->scanner->Update();
     queued += parts.leader->scanner->queued();
   }
+  env_.scan_problems = leads && parts.leader->scanner ? parts.leader->scanner->problems() : 0;
   if (leads && parts.leader->triggers) {
     if (resyncs) parts.leader->triggers->Resync();
     queued += parts.leader->triggers->queued();
@@ -303,6 +304,9 @@ void Runtime::AddMetrics(telemetry::MetricsText& out) const {
   env_.violations.AddTo(out);
   out.Single("portcullis_controller_queued", "gauge", "Queued reports and triggers.",
              static_cast<double>(queued_.load()));
+  out.Single("portcullis_controller_scan_problems", "gauge",
+             "Resources that cannot be scanned, and reports that cannot be read or written.",
+             static_cast<double>(env_.scan_problems.load()));
   out.Single("portcullis_controller_problems", "gauge",
              "Watches and calls of the controllers that keep failing.",
              static_cast<double>(env_.troubles.count()));

@@ -28,6 +28,7 @@ base::Result<void> CheckAllowed(const world::ApiName& name,
   const provider::ResourceName& resource = name.resource;
   const auto allows = [&](const AllowedLookUp& item) {
     if (item.resource == kEveryResource) return true;
+    if (item.is_from_role && !resource.subresource.empty()) return false;
     return item.group == resource.group && item.resource == resource.resource &&
            (item.ns.empty() || item.ns == name.ns);
   };

@@ -15,6 +15,8 @@
 
 namespace portcullis::lookup {
 
+struct AllowedLookUp;
+
 struct CachedObject {
   std::string ns;  // empty: cluster-scoped
   std::string name;
@@ -43,6 +45,8 @@ struct Cache {
   CachedKinds look_ups;  // the same, followed by Namespaces and RBAC objects
   std::shared_ptr<const provider::Authorizer> roles;  // null: the cluster has no RBAC
   std::string roles_problem;                          // why they are not known
+  // What cluster-wide policies may look up: --look-up, and what roles add. Null: only the former.
+  std::shared_ptr<const std::vector<AllowedLookUp>> allowed;
 
   // The synced objects of the resource in `ns`, or null.
   const CachedKind* Find(const provider::ResourceName& resource, std::string_view ns) const;

@@ -19,6 +19,7 @@ provider::Providers ClusterProviders::providers() const {
   out.kyverno = &context_;
   remote_.AddTo(out);
   session_.FreezeClock(out);
+  session_.AllowForCluster(cache_.allowed.get());
   return out;
 }
 

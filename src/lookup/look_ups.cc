@@ -1,6 +1,7 @@
 #include "lookup/look_ups.h"
 
 #include <algorithm>
+#include <iterator>
 #include <optional>
 #include <set>
 #include <utility>
@@ -37,6 +38,12 @@ void AddLookUp(const schema::Kind& kind, const std::string& ns,
       item.readers.push_back(reader);
     }
   }
+}
+
+// A reader is a kind and a name.
+bool IsTenant(std::string_view reader) {
+  const policy::PolicyKind* kind = policy::FindPolicyKind(reader.substr(0, reader.find(' ')));
+  return kind != nullptr && kind->namespaced;
 }
 
 void AddUnreadable(const std::string& what, const std::string& why,
@@ -120,7 +127,8 @@ WantedObjects ChooseObjects(const world::PolicyReads& reads, const engine::Snaps
     const schema::Kind* kind = types.FindKind(api_version, kind_name);
     if (kind != nullptr && !kind->plural.empty()) {
       const bool is_allowed = std::ranges::any_of(allowed, [kind](const AllowedLookUp& item) {
-        return item.group == kind->group && item.resource == kind->plural && item.ns.empty();
+        return item.group == kind->group && item.resource == kind->plural && item.ns.empty() &&
+               !item.is_from_role;
       });
       if (is_allowed || reads.IsParamOfCluster(name)) {
         out.params.push_back({ResourceOf(*kind, {}), readers});
@@ -138,7 +146,7 @@ WantedObjects ChooseObjects(const world::PolicyReads& reads, const engine::Snaps
     if (read.resource.empty()) {  // only requests tell: everything that is allowed
       for (const AllowedLookUp& item : allowed) {
         const schema::Kind* kind = types.PreferredResource(item.group, item.resource);
-        if (kind != nullptr) AddLookUp(*kind, item.ns, readers, out.look_ups);
+        if (kind != nullptr && !item.is_from_role) AddLookUp(*kind, item.ns, readers, out.look_ups);
       }
       continue;
     }
@@ -157,13 +165,18 @@ WantedObjects ChooseObjects(const world::PolicyReads& reads, const engine::Snaps
                     out.refused);
       continue;
     }
-    bool is_allowed = false;
+    std::vector<std::string> refused = readers;
     for (const AllowedLookUp& item : allowed) {
       if (item.group != read.group || item.resource != read.resource) continue;
-      AddLookUp(*kind, item.ns, readers, out.look_ups);
-      is_allowed = true;
+      const auto may_read = [&item](const std::string& reader) {
+        return !item.is_from_role || !IsTenant(reader);
+      };
+      std::vector<std::string> served;
+      std::ranges::copy_if(readers, std::back_inserter(served), may_read);
+      if (!served.empty()) AddLookUp(*kind, item.ns, served, out.look_ups);
+      std::erase_if(refused, may_read);
     }
-    if (!is_allowed && !in_files) AddUnreadable(name, kNotAllowed, readers, out.refused);
+    if (!in_files) AddUnreadable(name, kNotAllowed, refused, out.refused);
   }
   for (WantedObjects::Item& item : out.look_ups) {
     item.resource.is_probe =

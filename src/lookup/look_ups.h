@@ -48,6 +48,9 @@ struct AllowedLookUp {
   std::string group;
   std::string resource;
   std::string ns;  // empty: in all namespaces
+  // By role_look_ups.h: only for cluster-wide policies, and without subresources.
+  bool is_from_role = false;
+  bool operator==(const AllowedLookUp&) const = default;
 };
 // Error: a word that names no resource, or one that Kubernetes does not have.
 base::Result<std::vector<AllowedLookUp>> ParseLookUps(const std::vector<std::string>& words);

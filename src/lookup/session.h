@@ -76,8 +76,11 @@ class Session final : public TaskRunner, private provider::Clock {
   ClusterAccess& access() const { return access_; }
   const std::vector<AllowedLookUp>& allowed() const {
     static const std::vector<AllowedLookUp> every = {{"", std::string(kEveryResource), ""}};
-    return reads_everything_ ? every : access_.allowed;
+    if (reads_everything_) return every;
+    return cluster_allowed_ != nullptr && tenant().empty() ? *cluster_allowed_ : access_.allowed;
   }
+  // Cache::allowed, which is borrowed.
+  void AllowForCluster(const std::vector<AllowedLookUp>* allowed) { cluster_allowed_ = allowed; }
   // Lifts --look-up. A namespaced policy still reads only its namespace.
   void AllowEveryResource() { reads_everything_ = true; }
   Memo& memo() const { return memo_; }
@@ -124,6 +127,7 @@ class Session final : public TaskRunner, private provider::Clock {
   const std::chrono::steady_clock::time_point deadline_;
   const policy::PolicyInfo* policy_ = nullptr;
   const policy::PolicyInfo* policy_with_unreadable_image_ = nullptr;
+  const std::vector<AllowedLookUp>* cluster_allowed_ = nullptr;
   bool is_waiting_ = false;
   bool reads_everything_ = false;
   std::vector<Unanswered> unanswered_;

@@ -17,6 +17,7 @@ webhooks::Reply Attempt::Run(std::string_view body) {
   options.limits.interrupt = &in_.state.stopped;
   options.limits.timer = this;
   options.setup = this;
+  if (in_.times != nullptr) in_.times->clear();
   options.observes = in_.state.observation.has_value();
   webhooks::Reply reply =
       webhooks::AnswerPost(*in_.generation.snapshot, in_.endpoint, body, options, in_.arena);
@@ -41,6 +42,7 @@ bool Attempt::Prepare(const match::AdmissionRequest& request, engine::Options& o
   if (const auto& filter = generation.settings->filter();
       filter.Exempts(request, providers_.authorizer)) {
     // The journal must know who made a change, or it would credit a rejected request with it.
+    if (!in_.records()) ++in_.state.exempt_requests;
     if (!in_.records() || request.old_object.is_null() || filter.ExemptsResource(request))
       return false;
     in_.review.is_user_excluded = true;
@@ -79,6 +81,8 @@ bool Attempt::Prepare(const match::AdmissionRequest& request, engine::Options& o
 void Attempt::CheckPolicy(const doc::Value& policy, engine::Answer& answer) {
   if (!in_.state.permissions) return;
   session_.emplace(*in_.state.cluster, in_.review.memo, in_.arena, in_.review.deadline);
+  if (in_.generation.cache != nullptr)
+    session_->AllowForCluster(in_.generation.cache->allowed.get());
   CheckPermissions(policy, *in_.state.permissions, *in_.generation.snapshot->types, *session_,
                    PolicyWarnings(policy, in_.generation, session_->allowed(),
                                   in_.state.permissions->exception_namespaces),
@@ -121,7 +125,7 @@ void Attempt::Start(const policy::PolicyInfo& policy) {
     if (traits != nullptr && traits->uses_roles)
       session_->NoteUnanswered(problem, /*was_error=*/false);
   }
-  if (!in_.timed_by) return;
+  if (!in_.timed_by && in_.times == nullptr) return;
   timed_ = &policy;
   timed_since_ = std::chrono::steady_clock::now();
 }
@@ -130,10 +134,17 @@ void Attempt::Stop() {
   meter_.Stop();
   if (session_) session_->SetPolicy(nullptr);
   if (timed_ == nullptr) return;
-  const auto counters = in_.generation.counters_of.find(std::exchange(timed_, nullptr));
+  const background::PolicyTime time{std::exchange(timed_, nullptr), NanosecondsSince(timed_since_)};
+  if (in_.times != nullptr) {
+    if (in_.times->empty() || in_.times->back().policy != time.policy)
+      in_.times->push_back({time.policy});
+    in_.times->back().nanoseconds += time.nanoseconds;
+  }
+  if (!in_.timed_by) return;
+  const auto counters = in_.generation.counters_of.find(time.policy);
   if (counters == in_.generation.counters_of.end()) return;
   telemetry::PolicyCounters::Cell& cell = counters->second->cell(*in_.timed_by);
-  cell.nanoseconds.Add(NanosecondsSince(timed_since_));
+  cell.nanoseconds.Add(time.nanoseconds);
   cell.evaluations.Add();
 }
 

@@ -10,6 +10,7 @@
 #include <optional>
 #include <span>
 #include <string_view>
+#include <vector>
 
 #include "lookup/cluster_providers.h"
 #include "server/policy_meter.h"
@@ -31,7 +32,8 @@ class Attempt final : private webhooks::RequestSetup, private policy::PolicyTime
     base::Arena& arena;
     input::SecretMask& secrets;  // learns what policies see, if the review asks for it
     std::uint64_t cpu_start;
-    std::optional<std::size_t> timed_by;  // the thread whose counters get each policy's time
+    std::optional<std::size_t> timed_by;         // the thread whose counters get each policy's time
+    std::vector<background::PolicyTime>* times;  // null, or gets the time of each policy too
 
     // The request is only matched against the rules that it may trigger.
     bool records() const { return endpoint.route() && endpoint.route()->records(); }

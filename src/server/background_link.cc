@@ -50,7 +50,8 @@ BackgroundLink::BackgroundLink(uv_loop_t* loop, kube::ApiServer server,
     : recorded_(loop, std::move(recorded)),
       runtime_(
           {options.controllers, options.tuning, options.service->service_namespace,
-           options.service->service_name, options.native, &state.other_writers},
+           options.service->service_name, options.native, &state.other_writers,
+           state.kyverno_metrics.get()},
           NewBackgroundClient(std::move(server), state), state.log,
           [&state] { return state.StartCatchUp(); },
           [&options, &state] { return ViewOf(options, state); }, [this] { recorded_.Send(); }) {

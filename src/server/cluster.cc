@@ -5,6 +5,7 @@
 
 #include "doc/path.h"
 #include "json/json.h"
+#include "lookup/role_look_ups.h"
 #include "world/api_path.h"
 
 namespace portcullis::server {
@@ -48,7 +49,26 @@ ClusterWatch::ClusterWatch(kube::ApiClient& client, telemetry::Log& log,
                   kube::WatchTarget{kube::CollectionPath("", "v1", "configmaps",
                                                          options_.kyverno_config_namespace),
                                     options_.kyverno_config_name},
-                  data_of, [this] { Publish(); });
+                  data_of, [this] { OnConfig(); });
+}
+
+// Without its filters, requests would be denied and changed that were exempt a moment ago.
+void ClusterWatch::OnConfig() {
+  const bool exists = !config_->entries().empty();
+  if (exists) last_config_ = config_->entries().begin()->second.stored;
+  const std::string name = options_.kyverno_config_namespace + "/" + options_.kyverno_config_name;
+  const bool is_missing = config_->is_synced() && !exists;
+  if (std::exchange(lacks_config_, is_missing) != is_missing) {
+    const bool is_needed = last_config_ || name != "kyverno/kyverno";
+    log_.Write(is_missing && is_needed ? telemetry::Level::kWarning : telemetry::Level::kInfo,
+               exists ? "Kyverno's ConfigMap exists now"
+               : last_config_
+                   ? "Kyverno's ConfigMap is gone; its settings stay until this replica restarts"
+                   : "Kyverno's ConfigMap does not exist; none of its settings apply",
+               {{"configMap", name}});
+    if (options_.config_missing) options_.config_missing(is_missing && is_needed);
+  }
+  Publish();
 }
 
 std::optional<ClusterPolicies> ClusterWatch::Policies() {
@@ -186,11 +206,17 @@ void ClusterWatch::OnData(const std::string& key, const lookup::ClusterResource&
   const auto made = CachedKindOf(resource, is_too_large ? nullptr : data_[key].get());
   made->is_too_large = is_too_large;
   std::shared_ptr<const lookup::CachedKind> kind = made;
+  bool has_new_look_ups = false;
+  if (options_.kyverno_config && always_.contains(key) && resource.kind == "ClusterRole") {
+    std::vector<lookup::AllowedLookUp> named = lookup::LookUpsOfRoles(*kind);
+    has_new_look_ups = named != role_look_ups_;
+    role_look_ups_ = std::move(named);
+  }
   {
     const std::lock_guard lock(mutex_);
     cached_[key].swap(kind);
   }
-  policies_ ? options_.changed() : Publish();
+  policies_ && !has_new_look_ups ? options_.changed() : Publish();
 }
 
 void ClusterWatch::BeginEpoch() {
@@ -266,8 +292,8 @@ void ClusterWatch::Publish() {
   }
   AddServedKinds(out);
   if (policies_) out.epoch = std::max(out.epoch, policies_->epoch);
-  if (config_ && !config_->entries().empty())
-    out.kyverno_config = config_->entries().begin()->second.stored;
+  out.kyverno_config = last_config_.value_or("");
+  out.role_look_ups = role_look_ups_;
   {
     const std::lock_guard lock(mutex_);
     policies_ = std::move(out);

@@ -33,6 +33,8 @@ struct ClusterOptions {
   std::size_t cache_bytes = std::numeric_limits<std::size_t>::max();  // Budgets::cache
   std::string kyverno_config_namespace = "kyverno";
   std::string kyverno_config_name = "kyverno";
+  // Told whether that ConfigMap is missing: it was there, or has another name than the default.
+  std::function<void(bool)> config_missing = {};
 };
 
 class ClusterWatch final : public ClusterSource {
@@ -59,6 +61,7 @@ class ClusterWatch final : public ClusterSource {
   };
 
   void OnDiscovered();
+  void OnConfig();
   void OnWakeup();
   void WatchData();
   void OnData(const std::string& key, const lookup::ClusterResource& resource);
@@ -85,6 +88,9 @@ class ClusterWatch final : public ClusterSource {
   std::set<std::string>
       too_large_;  // keys of data_ that outgrew the budget and lose their informer
   std::optional<kube::Informer<std::string>> config_;
+  std::optional<std::string> last_config_;  // it outlives the ConfigMap
+  bool lacks_config_ = false;
+  std::vector<lookup::AllowedLookUp> role_look_ups_;
 
   std::mutex mutex_;  // for all below; the loop's thread reads what it alone writes without it
   std::optional<ClusterPolicies> policies_;

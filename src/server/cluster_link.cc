@@ -17,7 +17,8 @@ ClusterLink::ClusterLink(uv_loop_t* loop, kube::ApiServer server, const ServerOp
               [this](const std::string& path) {
                 if (status_) status_->OnPolicyChanged(path);
               },
-              state.budgets.cache, options.kyverno_config_namespace, options.kyverno_config_name}),
+              state.budgets.cache, options.kyverno_config_namespace, options.kyverno_config_name,
+              [&state](bool is_missing) { state.lacks_kyverno_config = is_missing; }}),
       complaints_(state.log, state.registration.troubles, "the webhooks cannot be registered",
                   "a problem with registering the webhooks is resolved"),
       publisher_(state.publisher),
@@ -39,6 +40,9 @@ void ClusterLink::StartControllers(const ServerOptions& options, ServerState& st
   }
   state.permissions = {options.controllers, options.tuning, options.kyverno_compat,
                        options.exception_namespaces};
+  if (options.kyverno_compat && !options.observe)
+    kyverno_.emplace(*manager_, state.log,
+                     [&state](bool runs) { state.is_kyverno_running = runs; });
   if (options.controllers.native_policies)
     native_.emplace(*manager_, state.log, [this] { registration_->Update(); });
 

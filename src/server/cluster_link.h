@@ -7,6 +7,7 @@
 #include <functional>
 #include <optional>
 
+#include "controllers/kyverno_watch.h"
 #include "controllers/native/native_controller.h"
 #include "controllers/registration/registration.h"
 #include "lookup/fetcher.h"
@@ -49,6 +50,7 @@ class ClusterLink {
   std::optional<controllers::Manager> manager_;
   std::optional<controllers::StatusController> status_;
   std::optional<controllers::NativeController> native_;
+  std::optional<controllers::KyvernoWatch> kyverno_;
   std::optional<controllers::Registration> registration_;
 };
 

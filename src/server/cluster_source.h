@@ -21,6 +21,7 @@ struct ClusterPolicies {
   ClusterObjects objects;           // policies and CRDs: the same pointers while nothing changes
   std::string kyverno_config = {};  // `data` of Kyverno's ConfigMap as JSON; empty: none
   std::uint64_t epoch = 0;          // the last catch-up that they include (ClusterWatch::CatchUp)
+  std::vector<lookup::AllowedLookUp> role_look_ups = {};  // lookup/role_look_ups.h
 };
 
 class ClusterSource {

@@ -91,6 +91,7 @@ bool Loader::Load() {
     const auto spent = std::chrono::steady_clock::now() - start;
     // Objects that policies read change all the time.
     if (!has_same_policies) {
+      if (state_.kyverno_metrics) state_.kyverno_metrics->Follow(generation->catalog);
       for (const auto& [revision, hook] : generation->routing->hooks())
         state_.reached.Add(revision);
       state_.load_nanoseconds.store(static_cast<std::uint64_t>(

@@ -370,8 +370,8 @@ bool PolicyFolder::Build(const std::vector<Document>& documents, const ClusterOb
   loaded.snapshot = builder.Build();
   loaded.files = &builder.context();
   if (cluster_ != nullptr) {
-    wanted_ = lookup::ChooseObjects(builder.reads(), *loaded.snapshot, *loaded.files,
-                                    options_.look_ups, options_.cached_look_ups);
+    wanted_ = lookup::ChooseObjects(builder.reads(), *loaded.snapshot, *loaded.files, *allowed_,
+                                    options_.cached_look_ups);
   } else {
     loaded.unreadable = lookup::MissingObjects(builder.reads(), builder.context());
   }
@@ -433,8 +433,13 @@ LoadedPolicies PolicyFolder::Load() {
   const std::optional<ClusterPolicies> cluster = cluster_->Policies();
   if (!cluster) return out;
   const bool is_new = compiled_.snapshot == nullptr || cluster->objects != policies_.objects ||
-                      cluster->kyverno_config != policies_.kyverno_config || HasChanged();
+                      cluster->kyverno_config != policies_.kyverno_config ||
+                      cluster->role_look_ups != policies_.role_look_ups || HasChanged();
   if (is_new) {
+    std::vector<lookup::AllowedLookUp> all = options_.look_ups;
+    all.insert(all.end(), cluster->role_look_ups.begin(), cluster->role_look_ups.end());
+    if (allowed_ == nullptr || *allowed_ != all)
+      allowed_ = std::make_shared<const std::vector<lookup::AllowedLookUp>>(std::move(all));
     LoadedPolicies read = Read(*cluster);
     if (read.snapshot == nullptr) return read;
     read.schemas = std::make_shared<CrdSchemas>(read.snapshot->types, cluster->objects);
@@ -451,7 +456,9 @@ LoadedPolicies PolicyFolder::Load() {
 
 // Lets the policies find what the cluster has, and tells what it does not give.
 void PolicyFolder::AddObjects(lookup::Cache cache, LoadedPolicies& loaded) {
-  if (cache_ == nullptr || cache.params != cache_->params || cache.look_ups != cache_->look_ups) {
+  cache.allowed = allowed_;
+  if (cache_ == nullptr || cache.params != cache_->params || cache.look_ups != cache_->look_ups ||
+      cache.allowed != cache_->allowed) {
     cache.IndexRoles(cache_.get());
     cache_ = std::make_shared<lookup::Cache>(std::move(cache));
     loaded.has_new_objects = true;

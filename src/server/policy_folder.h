@@ -147,6 +147,7 @@ class PolicyFolder {
   ClusterPolicies policies_;
   LoadedPolicies compiled_;  // without objects of the cluster
 
+  std::shared_ptr<const std::vector<lookup::AllowedLookUp>> allowed_;  // as Cache::allowed
   lookup::WantedObjects wanted_;
   std::shared_ptr<const lookup::Cache> cache_;
 };

@@ -181,9 +181,9 @@ Reviewer::Step Reviewer::Run(const webhooks::Endpoint& endpoint,
     constexpr std::uint64_t kTimedEvery = 8;
     const auto timed_by =
         tier != Tier::kLoop || ++runs_ % kTimedEvery == 0 ? std::optional(thread_) : std::nullopt;
-    step = Evaluate(
-        {state_, generation, endpoint, hook, review, arena_, secrets_, cpu_start, timed_by},
-        request, answer);
+    step = Evaluate({state_, generation, endpoint, hook, review, arena_, secrets_, cpu_start,
+                     timed_by, state_.kyverno_metrics ? &times_ : nullptr},
+                    request, answer);
   }
   const std::chrono::nanoseconds age(NanosecondsSince(review.begun));
   const auto blocking = 4 * state_.budgets.Of(Tier::kLoop).cpu;
@@ -299,6 +299,11 @@ transport::HttpAnswer Reviewer::Conclude(const Attempt::Inputs& inputs, const At
     return NoVerdict(Refusal::kLookUp, report(*cause->policy, cause->why));
   }
   Count(inputs.generation, reply, traceparent);
+  if (state_.kyverno_metrics && reply.problem.empty())
+    state_.kyverno_metrics->CountCall(*inputs.generation.catalog, reply.request,
+                                      inputs.endpoint.part() == engine::Part::kMutation,
+                                      reply.answer.allowed, NanosecondsSince(inputs.review.begun),
+                                      reply.answer.rows, times_);
   if (state_.background != nullptr)
     state_.background->OnAdmission(inputs.generation.catalog, reply.request, reply.answer,
                                    inputs.endpoint.part() == engine::Part::kMutation, secrets_);
@@ -356,7 +361,9 @@ void Reviewer::Count(const Generation& generation, const webhooks::Reply& reply,
   for (const policy::ResultRow& row : reply.answer.rows) {
     if (const auto known = generation.counters_of.find(row.policy);
         known != generation.counters_of.end()) {
-      known->second->cell(thread_).outcomes[static_cast<std::size_t>(row.outcome)].Add();
+      telemetry::PolicyCounters::Cell& cell = known->second->cell(thread_);
+      cell.outcomes[static_cast<std::size_t>(row.outcome)].Add();
+      if (!row.exceptions.empty()) cell.excepted.Add();
     }
     const bool is_quiet = reply.answer.allowed && generation.unreported.contains(row.policy);
     if (Failed(row) && !is_quiet) LogResult(reply, row, traceparent);

@@ -7,6 +7,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <string_view>
+#include <vector>
 
 #include "server/attempt.h"
 #include "transport/http.h"
@@ -59,6 +60,7 @@ class Reviewer {
   Subscription subscription_;
   base::Arena arena_;
   input::SecretMask secrets_;
+  std::vector<background::PolicyTime> times_;
   std::uint64_t runs_ = 0;
 };
 

@@ -236,6 +236,11 @@ base::Result<void> Server::Run() {
   limits.http.body = options_.max_body;
   limits.patience = options_.client_timeout;
   state_.ignores_failures = options_.ignore_failures;
+  state_.is_webhook = options_.controllers.role != controllers::Role::kWorker;
+  state_.kyverno_compat = options_.kyverno_compat;
+  // Beside Kyverno, its dashboards would count each request twice.
+  if (options_.kyverno_compat && !options_.observe)
+    state_.kyverno_metrics = std::make_unique<background::KyvernoMetrics>();
   if (options_.observe) {
     state_.observation.emplace();
     log_.Write(telemetry::Level::kWarning, "observing only: no request is denied or changed");

@@ -11,6 +11,7 @@
 #include <optional>
 #include <vector>
 
+#include "background/kyverno_metrics.h"
 #include "base/byte_budget.h"
 #include "controllers/other_writers.h"
 #include "controllers/registration/registration_status.h"
@@ -57,6 +58,9 @@ struct ServerState {
   std::function<std::uint64_t()> catch_up;          // ClusterWatch::CatchUp, if there is a cluster
   bool ignores_failures = false;
   std::optional<Observation> observation;  // with --observe
+  bool kyverno_compat = false;
+  std::unique_ptr<background::KyvernoMetrics> kyverno_metrics;  // with that, unless it observes
+  bool is_webhook = true;                                       // not only the controllers' Pod
 
   // Both are updated after the generation that they describe is published.
   ReachedRevisions reached;
@@ -67,7 +71,10 @@ struct ServerState {
   std::atomic<std::uint64_t> turned_away{0};       // connections over the limit
   std::atomic<std::uint64_t> load_nanoseconds{0};  // that the last load took
   std::atomic<std::uint64_t> mutated_replica_sets{0};
-  telemetry::Troubles sources;  // what keeps policies from being read
+  std::atomic<std::uint64_t> exempt_requests{0};
+  std::atomic<bool> lacks_kyverno_config{false};  // ClusterOptions::config_missing
+  std::atomic<bool> is_kyverno_running{false};    // KyvernoWatch
+  telemetry::Troubles sources;                    // what keeps policies from being read
   controllers::RegistrationStatus registration;
   controllers::OtherWriters other_writers{&log};
 };

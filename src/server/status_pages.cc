@@ -33,18 +33,34 @@ std::size_t UnreadableResources(const Generation& generation) {
   return names.size();
 }
 
+// Null: it is ready.
+const char* WhyNotReady(const ServerState& state, const Generation* generation) {
+  if (generation == nullptr) return "no policies are loaded yet\n";
+  if (state.draining.load(std::memory_order_relaxed)) return "stopping\n";
+  if (state.registration.wanted && !state.registration.done)
+    return "the webhooks are not registered yet\n";
+  return nullptr;
+}
+
+void AddKyvernoMetrics(const ServerState& state, telemetry::MetricsText& out) {
+  out.Single("portcullis_kyverno_config_missing", "gauge", "1 if Kyverno's ConfigMap is missing.",
+             state.lacks_kyverno_config ? 1 : 0);
+  out.Single("portcullis_kyverno_running", "gauge", "1 if Kyverno runs while Portcullis enforces.",
+             state.is_kyverno_running ? 1 : 0);
+  if (state.kyverno_metrics) state.kyverno_metrics->AddTo(out);
+}
+
 }  // namespace
 
 std::string ReadyText(const ServerState& state, const Generation* generation, bool verbose) {
   const controllers::RegistrationStatus& registration = state.registration;
-  std::string out = generation == nullptr ? "no policies are loaded yet\n"
-                    : state.draining.load(std::memory_order_relaxed) ? "stopping\n"
-                    : registration.wanted && !registration.done
-                        ? "the webhooks are not registered yet\n"
-                        : "ok\n";
+  const char* why_not = WhyNotReady(state, generation);
+  std::string out = why_not == nullptr ? "ok\n" : why_not;
   if (!verbose) return out;
   if (state.observation) out += "observing only: no request is denied or changed\n";
   if (registration.is_off) out += "the webhooks are switched off: the emergency stop is on\n";
+  if (state.lacks_kyverno_config) out += "the ConfigMap of --kyverno-config is missing\n";
+  if (state.is_kyverno_running) out += "Kyverno is running too\n";
   if (generation != nullptr) AppendPolicies(*generation, out);
   if (state.background != nullptr) out += state.background->Problems();
   return out + state.sources.Text() + registration.troubles.Text();
@@ -54,7 +70,14 @@ std::string MetricsPage(const ServerState& state, const Generation* generation) 
   telemetry::MetricsText out;
   out.Begin("portcullis_build_info", "gauge", "The version.");
   out.Sample({{"version", PORTCULLIS_VERSION}}, 1);
+  if (state.is_webhook) {
+    out.Single("portcullis_webhook_ready", "gauge", "1 if this replica is ready for requests.",
+               WhyNotReady(state, generation) == nullptr ? 1 : 0);
+  }
   out.AddLoops(state.loops);
+  out.Single("portcullis_exempt_requests_total", "counter",
+             "Requests that a filter or an excluded user has exempted from all policies.",
+             static_cast<double>(state.exempt_requests.load()));
   if (state.observation) state.observation->AddMetrics(out);
   out.Single("portcullis_mutated_replicasets_total", "counter",
              "New ReplicaSets with an owner whose Pod template a policy has changed.",
@@ -129,6 +152,7 @@ std::string MetricsPage(const ServerState& state, const Generation* generation) 
              "The memory limit from which the budgets are derived.",
              static_cast<double>(state.budgets.limit));
   out.AddProcess();
+  if (state.kyverno_compat) AddKyvernoMetrics(state, out);
   return std::move(out.text());
 }
 

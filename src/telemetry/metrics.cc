@@ -7,6 +7,7 @@
 #include <chrono>
 #include <cmath>
 #include <cstdio>
+#include <limits>
 #include <system_error>
 
 #include "base/platform.h"
@@ -90,6 +91,22 @@ void MetricsText::Line(std::string_view suffix, std::string_view labels, double 
   text_ += '\n';
 }
 
+void MetricsText::Bucket(std::string_view labels, double bound, double count) {
+  std::string all = std::string(labels).append(labels.empty() ? "" : ",").append("le=\"");
+  if (std::isinf(bound)) {
+    all += "+Inf";
+  } else {
+    AppendNumber(all, bound);
+  }
+  Line("_bucket", all + "\"", count);
+}
+
+void MetricsText::EndHistogram(std::string_view labels, double sum, double count) {
+  Bucket(labels, std::numeric_limits<double>::infinity(), count);
+  Line("_sum", labels, sum);
+  Line("_count", labels, count);
+}
+
 void MetricsText::Sample(Labels labels, double value) { Line("", LabelText(labels), value); }
 
 void MetricsText::AddLoops(const std::vector<std::unique_ptr<LoopCounters>>& loops) {
@@ -120,18 +137,12 @@ void MetricsText::AddLoops(const std::vector<std::unique_ptr<LoopCounters>>& loo
   for (std::size_t i = 0; i <= Histogram::kBounds.size(); ++i) {
     count +=
         sum([&](const LoopCounters& loop) -> const Counter& { return loop.duration.counts_[i]; });
-    std::string bound = "le=\"";
-    if (i == Histogram::kBounds.size()) {
-      bound += "+Inf";
-    } else {
-      AppendNumber(bound, static_cast<double>(Histogram::kBounds[i]) / 1e6);
-    }
-    Line("_bucket", bound + "\"", count);
+    if (i < Histogram::kBounds.size())
+      Bucket("", static_cast<double>(Histogram::kBounds[i]) / 1e6, count);
   }
-  Line("_sum", "", kNano * sum([](const LoopCounters& loop) -> const Counter& {
-                     return loop.duration.nanoseconds_;
-                   }));
-  Line("_count", "", count);
+  const double nanoseconds =
+      sum([](const LoopCounters& loop) -> const Counter& { return loop.duration.nanoseconds_; });
+  EndHistogram("", kNano * nanoseconds, count);
   Single("portcullis_connections", "gauge", "Open connections.",
          sum([](const LoopCounters& loop) -> const Counter& { return loop.connections; }));
   Single("portcullis_accepted_connections_total", "counter", "Connections that were opened.",
@@ -157,6 +168,12 @@ void MetricsText::AddPolicies(const std::vector<std::shared_ptr<PolicyCounters>>
       const std::string_view outcome = policy::OutcomeName(static_cast<policy::Outcome>(i));
       Line("", policy->labels_ + "," + LabelText({{"result", outcome}}), count);
     }
+  }
+  Begin("portcullis_policy_excepted_total", "counter", "Results that a PolicyException decided.");
+  for (const auto& policy : policies) {
+    const double count =
+        sum(*policy, [](const Cell& cell) -> const Counter& { return cell.excepted; });
+    if (count != 0) Line("", policy->labels_, count);
   }
   Begin("portcullis_policy_duration_seconds", "summary",
         "Policy evaluation time, sampled from one in eight requests.");

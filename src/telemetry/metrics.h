@@ -84,6 +84,7 @@ class PolicyCounters {
     std::array<Counter, kOutcomes> outcomes;
     Counter nanoseconds;  // spent on the policy
     Counter evaluations;  // that were timed
+    Counter excepted;     // results that an exception has decided
   };
 
   PolicyCounters(const policy::PolicyInfo& policy, std::size_t loops);
@@ -111,6 +112,12 @@ class MetricsText {
     Sample({}, value);
   }
 
+  // A sample with a suffix of the name, and `labels` as LabelText gives them.
+  void Line(std::string_view suffix, std::string_view labels, double value);
+  // A histogram is its buckets in ascending order, and its end.
+  void Bucket(std::string_view labels, double bound, double count);
+  void EndHistogram(std::string_view labels, double sum, double count);
+
   void AddLoops(const std::vector<std::unique_ptr<LoopCounters>>& loops);
   void AddPolicies(const std::vector<std::shared_ptr<PolicyCounters>>& policies);
   // CPU time, memory, open files and start time of this process.
@@ -119,8 +126,6 @@ class MetricsText {
   std::string& text() { return text_; }
 
  private:
-  void Line(std::string_view suffix, std::string_view labels, double value);
-
   std::string text_;
   std::string name_;
 };

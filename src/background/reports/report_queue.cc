@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "background/cluster/objects.h"
+#include "background/kyverno_metrics.h"
 #include "background/reports/events.h"
 
 namespace portcullis::background {
@@ -50,6 +51,12 @@ bool ReportQueue::Expects(const std::string& uid, std::uint64_t digest) {
 void ReportQueue::Observe(const ObjectRef& object, Observation observation) {
   constexpr std::size_t kMaxFindings = 10'000;
   constexpr std::uint64_t kUntilStored = 250;
+  for (const Finding& one : observation.findings) {
+    if (env_.kyverno_metrics != nullptr && object.is_valid() &&
+        (one.type == RuleType::kGenerate || one.type == RuleType::kMutateExisting))
+      env_.kyverno_metrics->CountResult(*one.policy, one.rule, one.outcome, {object.resource->kind},
+                                        0);
+  }
   if (!env_.enabled.reports || !object.is_valid() || !object.resource->is_stored ||
       IsBookkeeping(*object.resource))
     return;
@@ -116,6 +123,8 @@ void ReportQueue::Reconcile(const std::string& key, const controllers::WorkQueue
   jobs_.Run(
       [hints, writer, item, listed = TakeListed(key), views](Environment& env) {
         ReportSync sync(writer, views, env.tuning);
+        // A listed object was counted with its page.
+        if (listed.page == nullptr && !hints.only_observations) sync.CountIn(env.kyverno_metrics);
         return Write(item, listed, sync, env.client, hints);
       },
       [this, key, done, item, views](const Outcome& outcome) {
@@ -128,6 +137,7 @@ void ReportQueue::Reconcile(const std::string& key, const controllers::WorkQueue
 bool ReportQueue::Finish(const std::string& key, const Item& item, const Outcome& outcome) {
   constexpr unsigned kLoggedAttempt = 2;  // conflicts and deleted namespaces are routine
   for (const Observation& one : item.observations) findings_ -= one.findings.size();
+  failures_ = outcome.error ? failures_ + 1 : 0;
   if (outcome.error) {
     written_.erase(outcome.object.uid);
     if (item.attempts == kLoggedAttempt)

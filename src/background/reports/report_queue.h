@@ -57,9 +57,13 @@ class ReportQueue {
   bool Expects(const std::string& uid, std::uint64_t digest);
   bool IsWriting(const std::string& uid) const { return written_.contains(uid); }
   bool has_observations() const { return findings_ != 0; }
+  // Whether reports wait, and the latest writes have all failed.
+  bool is_failing() const { return size() != 0 && failures_ >= kRoutineFailures; }
   std::size_t size() const { return queue_.size(); }
 
  private:
+  static constexpr unsigned kRoutineFailures = 3;
+
   struct Item {
     ObjectRef object;
     std::string uid;  // as it was last seen
@@ -86,6 +90,7 @@ class ReportQueue {
   std::map<std::string, Listed> listed_;          // the same
   std::size_t findings_ = 0;                      // in all observations
   std::map<std::string, std::uint64_t> written_;  // by UID, until the watch shows it
+  unsigned failures_ = 0;                         // in a row
   Jobs jobs_;
   controllers::WorkQueue queue_;
 };

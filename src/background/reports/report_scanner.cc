@@ -111,6 +111,16 @@ void ReportScanner::Update() {
   if (now - unsettled_since_ < kLongestUnsettled) settle_.Start(kPolicyQuiet);
 }
 
+std::size_t ReportScanner::problems() const {
+  const auto fails = [](const auto& informer) { return !informer || !informer->problem().empty(); };
+  const auto is_stuck = [&](const auto& item) {
+    return item.second.has_failed || fails(item.second.objects);
+  };
+  return static_cast<std::size_t>(std::ranges::count_if(reports_, fails) +
+                                  std::ranges::count_if(watched_, is_stuck)) +
+         (native_.is_ready() ? 0U : 1U) + (queue_.is_failing() ? 1U : 0U);
+}
+
 void ReportScanner::Resync() {
   if (passes_.size() != 0 || !is_settled_) return;
   ++resyncs_;
@@ -233,6 +243,7 @@ void ReportScanner::ScanPage(const std::string& name, const controllers::WorkQue
               if (watched == watched_.end() || watched->second.resource != resource)
                 return done({});
               for (const Scanned& one : page.scanned) Enqueue(watched->second, one, page.arena);
+              watched->second.has_failed = page.failed;
               watched->second.next_page = page.failed ? "" : page.next;
               if (page.next.empty() && !page.failed) watched->second.scope.reset();
               if (watched->second.scope || !watched->second.wanted.empty())
@@ -246,6 +257,7 @@ ReportScanner::Page ReportScanner::ReadPage(Environment& env, const std::vector<
                                             const std::string& token) {
   const Writer unused{env.client};
   ReportSync sync(unused, views, env.tuning);
+  sync.CountIn(env.kyverno_metrics);
   Page page{std::make_shared<base::Arena>(), token};
   const ListOptions options =
       resource->namespaced ? ListOptions{.ns = scope} : ListOptions{.name = scope};

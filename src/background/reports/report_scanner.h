@@ -30,6 +30,8 @@ class ReportScanner final : private ReportQueue::Scanner {
   // Scans everything again.
   void Resync();
   std::size_t queued() const { return passes_.size() + (is_settled_ ? 0 : 1); }
+  // The resources that cannot be scanned now, and what else keeps reports from being written.
+  std::size_t problems() const;
 
  private:
   struct Object {
@@ -51,6 +53,7 @@ class ReportScanner final : private ReportQueue::Scanner {
     std::optional<std::string> scope;  // of the pass that is under way
     std::string next_page;             // the same
     std::set<std::string> wanted;      // the scopes of further passes
+    bool has_failed = false;           // the last page
   };
   struct Scanned {
     ObjectRef object;

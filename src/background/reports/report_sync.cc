@@ -1,6 +1,7 @@
 #include "background/reports/report_sync.h"
 
 #include <algorithm>
+#include <chrono>
 #include <cstddef>
 #include <map>
 #include <string_view>
@@ -8,6 +9,7 @@
 #include <utility>
 
 #include "background/cluster/objects.h"
+#include "background/kyverno_metrics.h"
 
 namespace portcullis::background {
 namespace {
@@ -81,8 +83,15 @@ ReportSync::ReportSync(const Writer& writer, std::vector<ViewPtr> views,
 base::Result<std::vector<Finding>> ReportSync::Scan(const ApiResource& resource,
                                                     const Value& object) {
   std::vector<Finding> out;
+  const auto begin = std::chrono::steady_clock::now();
   for (Evaluator& evaluator : evaluators_)
     PC_TRY(ScanObject(evaluator, tuning_, resource, object, out));
+  if (metrics_ != nullptr) {
+    const std::chrono::nanoseconds time = std::chrono::steady_clock::now() - begin;
+    for (const Finding& finding : out)
+      metrics_->CountResult(*finding.policy, finding.rule, finding.outcome, {resource.kind},
+                            static_cast<std::uint64_t>(time.count()) / out.size());
+  }
   std::erase_if(out, [&](const Finding& finding) {
     return !IsStored(policy::OutcomeName(finding.outcome), tuning_);
   });

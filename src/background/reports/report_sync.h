@@ -15,6 +15,8 @@
 
 namespace portcullis::background {
 
+class KyvernoMetrics;
+
 // Results that a scan cannot find: those of a request, or of a rule that it triggered.
 struct Observation {
   std::shared_ptr<const Catalog> catalog;  // owns the policies of `findings`
@@ -56,6 +58,8 @@ class ReportSync {
   base::Result<std::vector<Finding>> Sync(const ApiResource& resource, const doc::Value& object,
                                           std::span<const Observation> observations,
                                           const Hints& hints);
+  // Scans count their results there from now on. It is borrowed, and may be null.
+  void CountIn(KyvernoMetrics* metrics) { metrics_ = metrics; }
 
  private:
   // Whether a stored result stays although no scan has found it.
@@ -67,6 +71,7 @@ class ReportSync {
   const Writer& writer_;
   const std::vector<ViewPtr> views_;
   const controllers::Tuning& tuning_;
+  KyvernoMetrics* metrics_ = nullptr;
   std::deque<Evaluator> evaluators_;
 };
 

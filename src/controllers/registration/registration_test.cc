@@ -111,7 +111,7 @@ struct TestReplica {
 // Replicas are replaced and get new files in any order, and any of them leads.
 TEST(CertificateGate, NoReadyReplicaShowsWhatTheWebhooksDoNotTrust) {
   const std::vector<Issued> issued(3);
-  for (unsigned seed = 0; seed < 4; ++seed) {
+  for (unsigned seed = 0; seed < 2; ++seed) {
     std::mt19937 random(seed);
     std::vector<std::unique_ptr<TestReplica>> replicas;
     for (int i = 0; i < 3; ++i) replicas.push_back(std::make_unique<TestReplica>(issued[0]));

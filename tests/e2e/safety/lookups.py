@@ -112,3 +112,40 @@ def test_crd_schema_is_used(site):
     site.enact(mutating("adds", "Object{parts: [Object.parts{description: 'b'}]}", match=rules("widgets", "example.com")))
     answer = site.create(thing("Widget", "w", version="example.com/v1", parts=[{"description": "a"}]))
     check("lists merge by the CRD's keys", sorted(part["description"] for part in answer.document.get("parts", [])) == ["a", "b"], answer)
+
+
+def test_roles_with_kyvernos_label(site):
+    def looks_up(name, path, namespace=None):
+        return classic(name, deny("{{ found }}", "Equals", "never"), namespace, {"names": [name]},
+                       context=[{"name": "found", "apiCall": {"urlPath": path, "jmesPath": "kind"}}])
+
+    def is_refused(name):
+        return "--look-up does not allow it" in site.create(config_map(name)).message
+
+    role = thing("ClusterRole", "for-kyverno", version=RBAC + "/v1", labels={"rbac.kyverno.io/aggregate-to-admission-controller": "true"}, rules=[
+        {"apiGroups": [""], "resources": ["services", "secrets", "pods/status"], "verbs": ["get", "list"]},
+        {"apiGroups": [""], "resources": ["endpoints"], "verbs": ["create"]},
+        {"apiGroups": ["apps"], "resources": ["*"], "verbs": ["list"]}, {"apiGroups": ["*"], "resources": ["configmaps"], "verbs": ["list"]}])
+    core = "/api/v1/namespaces/default/"
+    named = looks_up("named", core + "services")
+    others = [looks_up("tenant", core + "services", "default"), looks_up("subresource", core + "services/kubernetes/status"),
+              looks_up("any-resource", "/apis/apps/v1/deployments"), *(looks_up(name, core + name) for name in ("secrets", "pods", "endpoints", "configmaps"))]
+    site.put(role)
+    site.replica()
+    site.enact(named)
+    check("without --kyverno-compat a role allows nothing", is_refused("named"))
+    site.reset()
+
+    replica = site.replica("--kyverno-compat")
+    site.enact(named, *others)
+    check("without a role the lookup is refused", is_refused("named"))
+    site.put(role)
+    check("a role allows it", eventually(lambda: site.create(config_map("named")).allowed), site.create(config_map("named")))
+    for policy in others:
+        check(f"... but not for {policy['metadata']['name']}", is_refused(policy["metadata"]["name"]))
+    problems = replica.get("/readyz?verbose")[1]
+    check("only those are reported", "ClusterPolicy named" not in problems and "services cannot be read for Policy" in problems, problems)
+    for policy, warns in ((looks_up("second", core + "services"), False), (looks_up("second", core + "services", "default"), True)):
+        check(f"a new {policy['kind']} is told", ("--look-up" in str(site.create(policy).warnings)) == warns, site.create(policy).warnings)
+    site.remove(role)
+    check("the permission goes with the role", eventually(lambda: is_refused("named")))

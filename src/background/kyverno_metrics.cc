@@ -1,0 +1,232 @@
+#include "background/kyverno_metrics.h"
+
+#include <algorithm>
+#include <array>
+#include <map>
+#include <set>
+#include <string>
+#include <unordered_set>
+#include <utility>
+
+#include "background/policy_metrics.h"
+
+namespace portcullis::background {
+namespace {
+
+using telemetry::SeriesTable;
+
+struct MetricNames {
+  policy::Verb verb;
+  std::string_view results;
+  std::string_view duration;
+};
+constexpr std::array<MetricNames, 5> kKyvernoMetricNames = {{
+    {policy::Verb::kRules, "kyverno_policy_results_total",
+     "kyverno_policy_execution_duration_seconds"},
+    {policy::Verb::kValidate, "kyverno_validating_policy_results_total",
+     "kyverno_validating_policy_execution_duration_seconds"},
+    {policy::Verb::kMutate, "kyverno_mutating_policy_results_total",
+     "kyverno_mutating_policy_execution_duration_seconds"},
+    {policy::Verb::kGenerate, "kyverno_generating_policy_results_total",
+     "kyverno_generating_policy_execution_duration_seconds"},
+    {policy::Verb::kVerifyImages, "kyverno_image_validating_policy_results_total",
+     "kyverno_image_validating_policy_execution_duration_seconds"},
+}};
+constexpr std::string_view kRequestsMetric = "kyverno_admission_requests_total";
+constexpr std::string_view kChangesMetric = "kyverno_policy_changes_total";
+
+std::string_view BoolLabel(bool value) { return value ? "true" : "false"; }
+
+std::string_view OperationLabel(match::Operation operation) {
+  constexpr std::array<std::string_view, match::kOperationCount> kNames = {"create", "update",
+                                                                           "delete", "connect"};
+  return kNames[static_cast<std::size_t>(operation)];
+}
+
+std::string_view RuleTypeLabel(const PolicyEntry& policy, std::string_view rule) {
+  constexpr std::array<std::string_view, 6> kNames = {"validate", "imageVerify", "mutate",
+                                                      "mutate",   "generate",    "-"};
+  return kNames[static_cast<std::size_t>(policy.TypeOf(rule).value_or(RuleType::kDelete))];
+}
+
+// Kyverno has each label only for some kinds. For the others it is empty here, and so left out.
+struct PolicyLabels {
+  explicit PolicyLabels(const PolicyEntry& policy) : ns(policy.info->ns) {
+    const policy::PolicyKind& kind = *policy.info->type;
+    if (kind.verb != policy::Verb::kGenerate) background = BoolLabel(policy.allows_scans);
+    if (kind.has_rules) {
+      mode = policy.denies ? "enforce" : "audit";
+      type = kind.namespaced ? "namespaced" : "cluster";
+      if (!kind.namespaced) ns = "-";
+    } else if (kind.validates()) {
+      mode = policy.denies ? "Deny" : "Audit";
+    }
+  }
+
+  std::string_view ns;
+  std::string_view background;
+  std::string_view mode;
+  std::string_view type;
+};
+
+std::map<PolicyKey, const PolicyEntry*> ClassicPolicies(const Catalog* catalog) {
+  std::map<PolicyKey, const PolicyEntry*> out;
+  if (catalog == nullptr) return out;
+  for (const PolicyEntry& policy : catalog->policies()) {
+    if (policy.info->type->has_rules) out[PolicyKey::Of(policy)] = &policy;
+  }
+  return out;
+}
+
+void AddRuleInfo(const Catalog& catalog, telemetry::MetricsText& out) {
+  std::set<std::string> written;  // without their namespace, the policies of tenants may look alike
+  for (const engine::PolicySet::Member& member : catalog.snapshot().policies->families()) {
+    for (std::size_t i = 0; i < member.set->size(); ++i) {
+      const PolicyEntry* policy = catalog.Find(member.set->info(i));
+      if (policy == nullptr || !policy->info->type->has_rules) continue;
+      const PolicyLabels of(*policy);
+      for (const std::string_view rule : member.set->rule_names(i)) {
+        const auto [labels, is_new] =
+            written.insert(telemetry::LabelText({{"policy_background_mode", of.background},
+                                                 {"policy_name", policy->info->name},
+                                                 {"policy_type", of.type},
+                                                 {"policy_validation_mode", of.mode},
+                                                 {"rule_name", rule},
+                                                 {"rule_type", RuleTypeLabel(*policy, rule)},
+                                                 {"status_ready", "true"}}));
+        if (is_new) out.Line("", *labels, 1);
+      }
+    }
+  }
+}
+
+}  // namespace
+
+void KyvernoMetrics::Follow(std::shared_ptr<const Catalog> catalog) {
+  std::unordered_set<std::uint64_t> owners;
+  for (const PolicyEntry& policy : catalog->policies()) {
+    for (const std::string_view ns : {std::string_view(), PolicyLabels(policy).ns})
+      owners.insert(
+          SeriesTable::HashOf({{"policy_name", policy.info->name}, {"policy_namespace", ns}}));
+  }
+  const auto after = ClassicPolicies(catalog.get());
+  auto before = ClassicPolicies(catalog_.get());
+  const std::lock_guard lock(mutex_);
+  results_.KeepOwners(owners);
+  durations_.KeepOwners(owners);
+  for (const auto& [key, policy] : after) {
+    const auto old = before.extract(key);
+    if (old.empty() || old.mapped()->digest != policy->digest)
+      CountChange(*policy, old.empty() ? "created" : "updated");
+  }
+  for (const auto& [key, policy] : before) CountChange(*policy, "deleted");
+  catalog_.swap(catalog);
+}
+
+void KyvernoMetrics::CountChange(const PolicyEntry& policy, std::string_view change) {
+  const PolicyLabels of(policy);
+  changes_.Count({kChangesMetric,
+                  {{"policy_background_mode", of.background},
+                   {"policy_change_type", change},
+                   {"policy_type", of.type},
+                   {"policy_validation_mode", of.mode}},
+                  {{"policy_name", policy.info->name}, {"policy_namespace", of.ns}},
+                  {},
+                  policy.info->type->namespaced});
+}
+
+void KyvernoMetrics::CountCall(const Catalog& catalog, const match::AdmissionRequest& request,
+                               bool is_mutation, bool is_allowed, std::uint64_t nanoseconds,
+                               std::span<const policy::ResultRow> rows,
+                               std::span<const PolicyTime> times) {
+  const Cause cause{request.kind.kind, request.operation, request.dry_run, false};
+  const std::lock_guard lock(mutex_);
+  requests_.Observe({kRequestsMetric,
+                     {{"request_allowed", BoolLabel(is_allowed)},
+                      {"request_webhook", is_mutation ? "MutatingWebhookConfiguration"
+                                                      : "ValidatingWebhookConfiguration"},
+                      {"resource_request_operation", OperationLabel(request.operation)}},
+                     {},
+                     {{"resource_kind", cause.kind}}},
+                    nanoseconds);
+  // Both are in the order of evaluation. The rules of a policy share its time equally.
+  while (!rows.empty()) {
+    const policy::PolicyInfo* info = rows.front().policy;
+    const auto is_own = [info](const auto& one) { return one.policy == info; };
+    std::span<const policy::ResultRow> own(rows.begin(), std::ranges::find_if_not(rows, is_own));
+    rows = rows.subspan(own.size());
+    std::uint64_t time = 0;
+    if (const auto timed = std::ranges::find_if(times, is_own); timed != times.end()) {
+      time = timed->nanoseconds;
+      times = {timed + 1, times.end()};
+    }
+    const PolicyEntry* policy = catalog.Find(*info);
+    if (policy == nullptr) continue;
+    if (!info->type->has_rules) own = own.first(1);
+    for (const policy::ResultRow& row : own)
+      Count(*policy, row.rule, row.outcome, cause, time / own.size());
+  }
+}
+
+void KyvernoMetrics::CountResult(const PolicyEntry& policy, std::string_view rule,
+                                 policy::Outcome outcome, const Cause& cause,
+                                 std::uint64_t nanoseconds) {
+  const std::lock_guard lock(mutex_);
+  Count(policy, rule, outcome, cause, nanoseconds);
+}
+
+void KyvernoMetrics::Count(const PolicyEntry& policy, std::string_view rule,
+                           policy::Outcome outcome, const Cause& cause, std::uint64_t nanoseconds) {
+  const policy::PolicyKind& kind = *policy.info->type;
+  const auto* names = std::ranges::find(kKyvernoMetricNames, kind.verb, &MetricNames::verb);
+  if (kind.family == policy::Family::kNative || names == kKyvernoMetricNames.end()) return;
+  const PolicyLabels of(policy);
+  const bool is_classic = kind.has_rules;
+  const telemetry::MetricsText::Labels fixed = {
+      {"dry_run", is_classic ? BoolLabel(cause.is_dry_run) : ""},
+      {"policy_background_mode", of.background},
+      {"policy_type", of.type},
+      {"policy_validation_mode", of.mode},
+      {is_classic ? "rule_execution_cause" : "execution_cause",
+       cause.is_background ? "background_scan" : "admission_request"},
+      {is_classic ? "rule_result" : "result", policy::OutcomeName(outcome)},
+      {"rule_type", is_classic ? RuleTypeLabel(policy, rule) : ""}};
+  if (!is_classic) rule = {};
+  results_.Count({names->results,
+                  fixed,
+                  {{"policy_name", policy.info->name}},
+                  {{"resource_kind", cause.kind},
+                   {"resource_request_operation", OperationLabel(cause.operation)},
+                   {"rule_name", rule}},
+                  kind.namespaced});
+  if (nanoseconds == 0) return;
+  durations_.Observe({names->duration,
+                      fixed,
+                      {{"policy_name", policy.info->name}, {"policy_namespace", of.ns}},
+                      {{"resource_kind", cause.kind}, {"rule_name", rule}},
+                      kind.namespaced},
+                     nanoseconds);
+}
+
+void KyvernoMetrics::AddTo(telemetry::MetricsText& out) const {
+  std::unique_lock lock(mutex_);
+  out.Begin(kRequestsMetric, "counter", "Calls of the webhooks.");
+  requests_.AddCounts(kRequestsMetric, out);
+  out.Begin("kyverno_admission_review_duration_seconds", "histogram", "Time to answer a call.");
+  requests_.AddHistograms(kRequestsMetric, out);
+  for (const MetricNames& names : kKyvernoMetricNames) {
+    out.Begin(names.results, "counter", "Results of policies and their rules.");
+    results_.AddCounts(names.results, out);
+    out.Begin(names.duration, "histogram", "Evaluation time for each result.");
+    durations_.AddHistograms(names.duration, out);
+  }
+  out.Begin(kChangesMetric, "counter", "Classic policies that were created, updated or deleted.");
+  changes_.AddCounts(kChangesMetric, out);
+  const std::shared_ptr<const Catalog> catalog = catalog_;
+  lock.unlock();
+  out.Begin("kyverno_policy_rule_info_total", "gauge",
+            "The rules of the classic policies in force.");
+  if (catalog != nullptr) AddRuleInfo(*catalog, out);
+}
+
+}  // namespace portcullis::background

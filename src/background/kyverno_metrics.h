@@ -1,0 +1,63 @@
+#ifndef PORTCULLIS_BACKGROUND_KYVERNO_METRICS_H_
+#define PORTCULLIS_BACKGROUND_KYVERNO_METRICS_H_
+
+// Kyverno's metrics about requests and policies, with the labels that its chart keeps by default
+// (docs/server-monitoring.md). Counting allocates only for a new series. Thread-safe.
+
+#include <cstdint>
+#include <memory>
+#include <mutex>
+#include <span>
+#include <string_view>
+
+#include "background/catalog.h"
+#include "telemetry/metrics.h"
+#include "telemetry/series_table.h"
+
+namespace portcullis::background {
+
+struct PolicyTime {
+  const policy::PolicyInfo* policy = nullptr;
+  std::uint64_t nanoseconds = 0;
+};
+
+class KyvernoMetrics {
+ public:
+  // Why policies were evaluated.
+  struct Cause {
+    std::string_view kind;  // of the object
+    match::Operation operation = match::Operation::kCreate;
+    bool is_dry_run = false;
+    bool is_background = true;
+  };
+
+  // These policies are in force from now on. The series of others end. One thread calls it.
+  void Follow(std::shared_ptr<const Catalog> catalog);
+  // A call of a webhook, with the result of each rule and the time of each policy.
+  void CountCall(const Catalog& catalog, const match::AdmissionRequest& request, bool is_mutation,
+                 bool is_allowed, std::uint64_t nanoseconds,
+                 std::span<const policy::ResultRow> rows, std::span<const PolicyTime> times);
+  // `nanoseconds` is 0 if nobody has measured it.
+  void CountResult(const PolicyEntry& policy, std::string_view rule, policy::Outcome outcome,
+                   const Cause& cause, std::uint64_t nanoseconds);
+
+  void AddTo(telemetry::MetricsText& out) const;
+
+ private:
+  // With the mutex held.
+  void Count(const PolicyEntry& policy, std::string_view rule, policy::Outcome outcome,
+             const Cause& cause, std::uint64_t nanoseconds);
+  void CountChange(const PolicyEntry& policy, std::string_view change);
+
+  mutable std::mutex mutex_;
+  std::shared_ptr<const Catalog> catalog_;
+  // A histogram takes 18 lines of the page.
+  telemetry::SeriesTable requests_{200};
+  telemetry::SeriesTable results_{4000};
+  telemetry::SeriesTable durations_{600};
+  telemetry::SeriesTable changes_{1000};
+};
+
+}  // namespace portcullis::background
+
+#endif  // PORTCULLIS_BACKGROUND_KYVERNO_METRICS_H_

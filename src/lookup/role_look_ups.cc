@@ -1,0 +1,59 @@
+#include "lookup/role_look_ups.h"
+
+#include <algorithm>
+#include <set>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "doc/path.h"
+
+namespace portcullis::lookup {
+namespace {
+
+// The selectors of Kyverno's own aggregated ClusterRole, and of the chart's.
+bool IsForKyvernoAdmission(const doc::Value& role) {
+  const doc::Value* labels = doc::LookupKeys(role, {"metadata", "labels"});
+  if (labels == nullptr) return false;
+  return labels->StringAt("rbac.kyverno.io/aggregate-to-admission-controller") == "true" ||
+         (labels->StringAt("app.kubernetes.io/component") == "admission-controller" &&
+          labels->StringAt("app.kubernetes.io/instance") == "kyverno" &&
+          labels->StringAt("app.kubernetes.io/part-of") == "kyverno");
+}
+
+std::vector<std::string_view> WordsOf(const doc::Value& rule, std::string_view field) {
+  std::vector<std::string_view> out;
+  for (const doc::Value& word : doc::Items(rule, field)) {
+    if (word.is_string()) out.push_back(word.as_string());
+  }
+  return out;
+}
+
+}  // namespace
+
+std::vector<AllowedLookUp> LookUpsOfRoles(const CachedKind& cluster_roles) {
+  const auto reads = [](std::string_view verb) {
+    return verb == "get" || verb == "list" || verb == "*";
+  };
+  std::set<std::pair<std::string_view, std::string_view>> named;
+  for (const auto& role : cluster_roles.objects) {
+    if (!IsForKyvernoAdmission(role->value)) continue;
+    for (const doc::Value& rule : doc::Items(role->value, "rules")) {
+      if (std::ranges::none_of(WordsOf(rule, "verbs"), reads)) continue;
+      for (const std::string_view group : WordsOf(rule, "apiGroups")) {
+        for (const std::string_view resource : WordsOf(rule, "resources"))
+          named.emplace(group, resource);
+      }
+    }
+  }
+  std::vector<AllowedLookUp> out;
+  for (const auto& [group, resource] : named) {
+    if (group == "*" || resource.find_first_of("*/") != std::string_view::npos ||
+        (group.empty() && resource == "secrets"))
+      continue;
+    out.push_back({std::string(group), std::string(resource), {}, /*is_from_role=*/true});
+  }
+  return out;
+}
+
+}  // namespace portcullis::lookup

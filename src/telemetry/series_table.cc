@@ -1,0 +1,83 @@
+#include "telemetry/series_table.h"
+
+#include "base/hash.h"
+
+namespace portcullis::telemetry {
+namespace {
+
+std::uint64_t Chained(std::uint64_t hash, std::uint64_t next) {
+  return base::HashMix(hash ^ next ^ base::kHashSeed, 0x9E3779B97F4A7C15ULL);
+}
+
+}  // namespace
+
+// Each label has its place, so only the values count. An empty one is no label.
+std::uint64_t SeriesTable::HashOf(MetricsText::Labels labels) {
+  std::uint64_t hash = 0;
+  std::uint64_t place = 0;
+  for (const auto& [name, value] : labels) {
+    ++place;
+    if (!value.empty())
+      hash =
+          Chained(hash, place << 56U | std::uint64_t{value.size()} << 32U | base::HashBytes(value));
+  }
+  return hash;
+}
+
+SeriesTable::Series& SeriesTable::Find(const Key& key) {
+  const std::size_t room = key.is_tenant ? capacity_ / 2 : capacity_;
+  const std::uint64_t bare = Chained(HashOf(key.fixed), base::HashBytes(key.metric));
+  std::uint64_t owner = HashOf(key.owner);
+  std::uint64_t optional = HashOf(key.optional);
+  const auto hash = [&] { return Chained(Chained(bare, owner), optional); };
+  if (const auto known = series_.find(hash()); known != series_.end()) return known->second;
+  if (series_.size() >= room / 2) optional = 0;
+  if (series_.size() >= room && !series_.contains(hash())) owner = 0;
+  const auto [place, is_new] = series_.try_emplace(hash());
+  Series& series = place->second;
+  if (!is_new) return series;
+  series.metric = key.metric;
+  series.owner = owner;
+  series.labels = LabelText(key.fixed);
+  if (owner != 0) series.labels += "," + LabelText(key.owner);
+  if (optional != 0) series.labels += "," + LabelText(key.optional);
+  series.labels.shrink_to_fit();
+  return series;
+}
+
+void SeriesTable::Observe(const Key& key, std::uint64_t nanoseconds) {
+  Series& series = Find(key);
+  ++series.count;
+  series.nanoseconds += nanoseconds;
+  for (std::size_t i = 0; i < kBounds.size() && nanoseconds > kBounds[i] * 1'000'000; ++i) {
+    if (series.slower == nullptr)
+      series.slower = std::make_unique<std::array<std::uint64_t, kBounds.size()>>();
+    ++(*series.slower)[i];
+  }
+}
+
+void SeriesTable::KeepOwners(const std::unordered_set<std::uint64_t>& owners) {
+  std::erase_if(series_, [&](const auto& item) {
+    return item.second.owner != 0 && !owners.contains(item.second.owner);
+  });
+}
+
+void SeriesTable::AddCounts(std::string_view metric, MetricsText& out) const {
+  for (const auto& [hash, series] : series_) {
+    if (series.metric == metric) out.Line("", series.labels, static_cast<double>(series.count));
+  }
+}
+
+void SeriesTable::AddHistograms(std::string_view metric, MetricsText& out) const {
+  for (const auto& [hash, series] : series_) {
+    if (series.metric != metric) continue;
+    const auto count = static_cast<double>(series.count);
+    for (std::size_t i = 0; i < kBounds.size(); ++i) {
+      out.Bucket(series.labels, static_cast<double>(kBounds[i]) / 1e3,
+                 count - (series.slower == nullptr ? 0 : static_cast<double>((*series.slower)[i])));
+    }
+    out.EndHistogram(series.labels, static_cast<double>(series.nanoseconds) / 1e9, count);
+  }
+}
+
+}  // namespace portcullis::telemetry

@@ -1,0 +1,61 @@
+"""With --kyverno-compat, dashboards and alerts on Kyverno's metrics keep working."""
+
+import re
+
+from safety.installation import eventually
+from safety.objects import NOT_BAD, classic, deny, mutating, thing, validating
+from stage import check, config_map
+
+CLASSIC = {"policy_background_mode": "false", "policy_name": "classic", "policy_type": "cluster", "policy_validation_mode": "enforce"}
+
+
+def samples(replica, name, **having):
+    lines = re.findall(rf"^{name}{{(.*)}} (\S+)$", replica.get("/metrics")[1], re.M)
+    found = [(dict(re.findall(r'(\w+)="([^"]*)"', labels)), float(value)) for labels, value in lines]
+    return [(labels, value) for labels, value in found if having.items() <= labels.items()]
+
+
+def total(replica, name, **having):
+    return sum(value for _, value in samples(replica, name, **having))
+
+
+def test_names_labels_and_counts(site):
+    replica = site.replica("--kyverno-compat")
+    policy = classic("classic", deny("{{ request.object.metadata.name }}", "Equals", "bad"))
+    site.enact(policy, validating("cel", NOT_BAD), mutating("label", 'Object{metadata: Object.metadata{labels: {"seen": "yes"}}}'))
+    for o in (config_map("good"), config_map("bad"), config_map("bad"), config_map("labelled", labels={"bad": ""})):
+        site.create(o)
+    request = {"resource_kind": "ConfigMap", "resource_request_operation": "create"}
+    denied = request | {"request_allowed": "false", "request_webhook": "ValidatingWebhookConfiguration"}
+    rule = CLASSIC | {"rule_name": "r", "rule_type": "validate"}
+    failed = rule | {"dry_run": "true", "rule_execution_cause": "admission_request", "rule_result": "fail", "resource_kind": "ConfigMap"}
+    cel = {"execution_cause": "admission_request", "policy_background_mode": "true"}
+    for name, labels, count in [
+        ("kyverno_admission_requests_total", denied, 3), ("kyverno_admission_review_duration_seconds_count", denied, 3),
+        ("kyverno_policy_results_total", failed | request, 2),
+        ("kyverno_policy_execution_duration_seconds_bucket", failed | {"policy_namespace": "-", "le": "30"}, 2),
+        ("kyverno_validating_policy_results_total", cel | request | {"policy_name": "cel", "policy_validation_mode": "Deny", "result": "fail"}, 1),
+        ("kyverno_policy_rule_info_total", rule | {"status_ready": "true"}, 1),
+        ("kyverno_policy_changes_total", CLASSIC | {"policy_namespace": "-", "policy_change_type": "created"}, 1),
+    ]:
+        check(f"{name} has Kyverno's labels", (labels, count) in samples(replica, name), samples(replica, name))
+    check("mutations are counted and timed", total(replica, "kyverno_mutating_policy_results_total", policy_name="label", result="pass") >= 4 and
+          total(replica, "kyverno_mutating_policy_execution_duration_seconds_sum") > 0)
+    site.remove(policy)
+    check("a deleted policy is counted", eventually(lambda: total(replica, "kyverno_policy_changes_total", policy_change_type="deleted") == 1))
+    check("... and its series end", not samples(replica, "kyverno_policy_results_total") + samples(replica, "kyverno_policy_rule_info_total"))
+
+
+def test_series_are_bounded(site):
+    replica = site.replica("--kyverno-compat")
+    site.enact(classic("classic"))
+    for number in range(300):
+        replica.review(thing(f"Kind{number}", "a", f"namespace-{number}", "example.com/v1"), f"kind{number}s")
+    found = samples(replica, "kyverno_admission_requests_total", request_allowed="true", resource_request_operation="create")
+    check("many kinds lose their label, and no count", len(found) <= 101 and sum(value for _, value in found) >= 300, len(found))
+
+
+def test_none_beside_kyverno(site):
+    replica = site.replica("--kyverno-compat", "--observe")
+    replica.review(config_map("a"), "configmaps")
+    check("an observer does not double Kyverno's counts", "\nkyverno_" not in replica.get("/metrics")[1])
