@@ -3,11 +3,11 @@ groups:
   - name: portcullis
     rules:
       - alert: PortcullisDown
-        expr: absent(portcullis_build_info)
+        expr: absent(portcullis_webhook_ready == 1)
         for: 5m
         labels: {severity: critical}
         annotations:
-          summary: No Portcullis replica can be scraped. Requests that match a policy with failurePolicy Fail may be denied.
+          summary: No replica of the webhook is ready, or none can be scraped. Requests that match a policy with failurePolicy Fail may be denied.
       - alert: PortcullisWebhooksOff
         expr: max(portcullis_webhooks_off) > 0
         for: 5m
@@ -20,6 +20,24 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: The webhook configurations or the certificate cannot be written. See /readyz?verbose.
+      - alert: PortcullisRegistrationStopped
+        expr: max(portcullis_registration_leader) == 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: No replica holds the Lease portcullis, so new policies get no webhook and the certificate is not renewed.
+      - alert: PortcullisKyvernoConfigMissing
+        expr: max(portcullis_kyverno_config_missing) > 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: Kyverno's ConfigMap is missing. Each replica that restarts loses its resource filters and other exemptions.
+      - alert: PortcullisKyvernoRunning
+        expr: max(portcullis_kyverno_running) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: Kyverno is running although Portcullis has taken over, so both may write the same objects. The log names its Lease.
       - alert: PortcullisBrokenPolicies
         expr: max(portcullis_broken_policies) > 0
         for: 5m
@@ -62,6 +80,18 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: The webhook certificate expires within seven days.
+      - alert: PortcullisControllersDown
+        expr: max(portcullis_controller_leader) == 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: No replica runs the controllers, so nothing is generated, cleaned up or scanned.
+      - alert: PortcullisScansFailing
+        expr: max(portcullis_controller_scan_problems) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: Background scans cannot read some resources or write their reports. The log names them.
       - alert: PortcullisControllersFailing
         expr: max(portcullis_controller_problems) > 0
         for: 10m

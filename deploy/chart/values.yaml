@@ -158,3 +158,9 @@ prometheusRule:
   labels: {}
   disabledAlerts: []
   extraRules: []
+# A ConfigMap with dashboard.json, for the sidecar of Grafana's chart.
+grafanaDashboard:
+  enabled: false
+  namespace: "" # if empty, the release namespace
+  labels: {} # if empty, grafana_dashboard: "1"
+  annotations: {}

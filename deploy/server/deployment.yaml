@@ -59,6 +59,11 @@ spec: # how many replicas there are says scaling.yaml
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
             capabilities: {drop: [ALL]}
+            privileged: false
+            runAsNonRoot: true
+            runAsUser: 65532
+            runAsGroup: 65532
+            seccompProfile: {type: RuntimeDefault}
           volumeMounts:
             - {name: policies, mountPath: /policies, readOnly: true}
       volumes:

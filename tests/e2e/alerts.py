@@ -1,9 +1,8 @@
 """The chart's alert rules use metrics that the server has, stay quiet on a healthy server, and fire on the fault that they name."""
 import json
 import re
-import shutil
-import tempfile
 
+import prometheus
 import stage
 import yaml
 from operators import run
@@ -12,13 +11,18 @@ from stage import check
 RULES = stage.ROOT / "deploy/chart/alerts.yaml"
 # The series that each fault changes, and their values for two hours in promtool's notation.
 FAULTS = {
-    "PortcullisDown": ("portcullis_build_info", "1"),
+    "PortcullisDown": ("portcullis_webhook_ready", "1"),
+    "PortcullisRegistrationStopped": ("portcullis_registration_leader", "0+0x120"),
+    "PortcullisKyvernoConfigMissing": ("portcullis_kyverno_config_missing", "1+0x120"),
+    "PortcullisKyvernoRunning": ("portcullis_kyverno_running", "1+0x120"),
+    "PortcullisControllersDown": ("portcullis_controller_leader", "0+0x120"),
+    "PortcullisScansFailing": ("portcullis_controller_scan_problems", "1+0x120"),
     "PortcullisWebhooksOff": ("portcullis_webhooks_off", "1+0x120"),
     "PortcullisRegistrationFailing": ("portcullis_registration_problems", "1+0x120"),
     "PortcullisBrokenPolicies": ("portcullis_broken_policies", "1+0x120"),
     "PortcullisPoliciesStale": ("portcullis_source_problems", "1+0x120"),
     "PortcullisUnreadableResources": ("portcullis_unreadable_resources", "1+0x120"),
-    "PortcullisUnansweredRequests": ('portcullis_unanswered_requests_total.*"overload"', "0+1x120"),
+    "PortcullisUnansweredRequests": ('portcullis_unanswered_requests_total.*"tls"', "0+1x120"),
     "PortcullisContestedObjects": ('portcullis_contested_objects.*"webhooks"', "1+0x120"),
     "PortcullisSlowAdmission": ("portcullis_admission_duration_seconds_bucket.*Inf", "0+1x120"),
     "PortcullisCertificateExpiring": ("portcullis_certificate_expiration", "86400+0x120"),
@@ -33,16 +37,6 @@ FAULTS = {
 }
 
 
-def find_promtool():
-    """Unpacks Debian's package if needed. Installing it would start a Prometheus server."""
-    root = stage.CACHE / "prometheus"
-    if not shutil.which("promtool") and not root.exists():
-        stage.CACHE.mkdir(parents=True, exist_ok=True)
-        with tempfile.TemporaryDirectory() as download:
-            run(["sh", "-c", '(apt-get download promtool || apt-get download prometheus) && dpkg-deb -x ./*.deb "$1"', "-", root], cwd=download)
-    return shutil.which("promtool") or shutil.which("promtool", path=root / "usr/bin")
-
-
 def fires_alone(healthy, alert):
     pattern, faulty = FAULTS.get(alert, ("$", ""))
     series = [{"series": name, "values": faulty if re.match(pattern, name) else f"{value}+0x120"} for name, value in healthy]
@@ -53,15 +47,17 @@ def fires_alone(healthy, alert):
 
 def check_rules(replica):
     """`replica` is healthy and runs with --register and a controller."""
-    promtool = find_promtool()
+    promtool = prometheus.find("promtool")
     if not promtool:
         print("---- alert rules: there is no promtool, and apt cannot download it")
         return
+    check("the replica runs the controllers", stage.wait_for(lambda: replica.metric("portcullis_controller_leader")))
     healthy = [line.rsplit(" ", 1) for line in replica.get("/metrics")[1].splitlines() if line.startswith("portcullis_")]
     # These have series only while there is a policy for the controllers.
     for name, states in (("portcullis_controller_backlog", ("failed", "deleting")), ("portcullis_controller_policy_writes_total", ("",))):
         check(f"the server has {name}", f"# TYPE {name} " in replica.get("/metrics")[1])
         healthy += [(f'{name}{{kind="ClusterPolicy",policy="example",state="{state}"}}', "0") for state in states]
+    healthy += [(f"portcullis_kyverno_{name}", "0") for name in ("config_missing", "running")]  # see the scenario `monitoring`
     test = replica.folder / "alerts.json"
     for alert in [None, *(rule["alert"] for rule in yaml.safe_load(RULES.read_text())["groups"][0]["rules"])]:
         test.write_text(json.dumps({"rule_files": [str(RULES)], "tests": [fires_alone(healthy, alert)]}))

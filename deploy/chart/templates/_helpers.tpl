@@ -47,6 +47,11 @@ securityContext:
   allowPrivilegeEscalation: false
   readOnlyRootFilesystem: true
   capabilities: {drop: [ALL]}
+  {{- /* Many policies look for these in each container, and do not accept them from the Pod. */}}
+  {{- with pick (include "portcullis.podSecurityContext" . | fromYaml) "runAsNonRoot" "runAsUser" "runAsGroup" "seccompProfile" }}
+  {{- toYaml . | nindent 2 }}
+  {{- end }}
+  privileged: false
   {{- end }}
 {{- end }}
 
@@ -57,16 +62,19 @@ securityContext:
 {{ $field }}: {{- toYaml . | nindent 2 }}
 {{- end }}
 {{- end }}
-securityContext:
-  {{- with .Values.podSecurityContext }}
-  {{- toYaml . | nindent 2 }}
-  {{- else }}
-  runAsNonRoot: true
-  runAsUser: 65532
-  runAsGroup: 65532
-  fsGroup: 65532
-  seccompProfile: {type: RuntimeDefault}
-  {{- end }}
+securityContext: {{- include "portcullis.podSecurityContext" . | nindent 2 }}
+{{- end }}
+
+{{- define "portcullis.podSecurityContext" -}}
+{{- with .Values.podSecurityContext }}
+{{- toYaml . }}
+{{- else -}}
+runAsNonRoot: true
+runAsUser: 65532
+runAsGroup: 65532
+fsGroup: 65532
+seccompProfile: {type: RuntimeDefault}
+{{- end }}
 {{- end }}
 
 {{- /* Pod metadata from (list ROOT NAME). */}}

@@ -1,5 +1,6 @@
 {{- /*
-Renders only the CRDs that the cluster lacks. A crds/ directory would not do: Argo CD applies it over Kyverno's CRDs.
+Renders only the CRDs of kinds that the cluster does not serve. Beside an aggregated API of the same kind, such as Kyverno's reports-server,
+a CRD breaks /openapi/v2. A crds/ directory would not do: Argo CD applies it over Kyverno's CRDs.
 
 - Helm with a cluster creates them as hooks. Hooks are not part of the release, so no upgrade, rollback or uninstall deletes them.
 - Argo CD cannot look objects up, but passes the served kinds. It deletes hooks, so there they are ordinary resources that are never pruned.
@@ -8,6 +9,13 @@ Renders only the CRDs that the cluster lacks. A crds/ directory would not do: Ar
 {{- $served := .Capabilities.APIVersions }}
 {{- if and (dig "crds" "install" true (merge dict .Values)) ($served.Has "apiextensions.k8s.io/v1/CustomResourceDefinition") }}
 {{- $connected := lookup "v1" "Namespace" "" "kube-system" }}
+{{- /* Discovery lacks the kinds of an aggregated API while it is down. */}}
+{{- $aggregated := list }}
+{{- range (lookup "apiregistration.k8s.io/v1" "APIService" "" "").items }}
+{{- if .spec.service }}
+{{- $aggregated = append $aggregated .spec.group }}
+{{- end }}
+{{- end }}
 {{- $crds := list }}
 {{- range .Files.Get "policy-crds/crds.yaml" | splitList "\n---\n" }}
 {{- $crds = append $crds (fromYaml .) }}
@@ -16,12 +24,10 @@ Renders only the CRDs that the cluster lacks. A crds/ directory would not do: Ar
 {{- $crds = concat $crds (.Files.Get "report-crds/crds.yaml" | fromYaml).items }}
 {{- end }}
 {{- range $crd := $crds }}
-{{- $present := false }}
+{{- $present := regexMatch (printf "(?m)^%s/[^/\n]+/%s$" (regexQuoteMeta $crd.spec.group) $crd.spec.names.kind) (join "\n" $served) }}
 {{- if $connected }}
-{{- $present = lookup $crd.apiVersion $crd.kind "" $crd.metadata.name }}
+{{- $present = or $present (has $crd.spec.group $aggregated) (lookup $crd.apiVersion $crd.kind "" $crd.metadata.name) }}
 {{- $_ := set $crd.metadata.annotations "helm.sh/hook" "pre-install,pre-upgrade" }}
-{{- else }}
-{{- $present = regexMatch (printf "(?m)^%s/[^/\n]+/%s$" (regexQuoteMeta $crd.spec.group) $crd.spec.names.kind) (join "\n" $served) }}
 {{- end }}
 {{- if not $present }}
 ---

@@ -10,6 +10,11 @@ rules:
     resources: [configmaps]
     resourceNames: [{{ .Values.kyvernoConfig | default "kyverno" | base | quote }}]
     verbs: [get, list, watch]
+  # They show whether Kyverno has started again.
+  - apiGroups: [coordination.k8s.io]
+    resources: [leases]
+    resourceNames: [kyverno, kyverno-background-controller, kyverno-cleanup-controller, kyverno-reports-controller]
+    verbs: [list]
 {{- include "portcullis.binding" (list . "portcullis-kyverno-compat" "portcullis-kyverno-compat" (include "portcullis.accounts" .)) }}
 {{- /* As in Kyverno, a CEL policy is ready only if the resources that it matches can be read. */}}
 {{- include "portcullis.binding" (list . "portcullis-view" "view" "portcullis") }}

@@ -1,5 +1,7 @@
 {{- $monitor := .Values.serviceMonitor | default dict }}
 {{- if $monitor.enabled }}
+{{- /* The Operator sets `namespace` to that of the Pod, so Prometheus renames ours. */}}
+{{- $policyNamespace := dict "action" "replace" "sourceLabels" (list "exported_namespace") "regex" "(.+)" "targetLabel" "policy_namespace" }}
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
 metadata:
@@ -20,11 +22,10 @@ spec:
         serverName: portcullis.{{ .Release.Namespace }}.svc
         ca: {secret: {name: {{ .Values.tlsSecret | default "portcullis-certificate" | quote }}, key: ca.crt}}
         {{- end }}
-      {{- range $field, $value := pick $monitor "relabelings" "metricRelabelings" }}
-      {{- with $value }}
-      {{ $field }}: {{- toYaml . | nindent 8 }}
+      {{- with $monitor.relabelings }}
+      relabelings: {{- toYaml . | nindent 8 }}
       {{- end }}
-      {{- end }}
+      metricRelabelings: {{- prepend ($monitor.metricRelabelings | default list) $policyNamespace | toYaml | nindent 8 }}
 {{- if eq (include "portcullis.worker" .) "portcullis-controllers" }}
 ---
 apiVersion: monitoring.coreos.com/v1
@@ -37,6 +38,11 @@ spec:
   selector: {matchLabels: {app.kubernetes.io/name: portcullis-controllers}}
   podMetricsEndpoints:
     # These Pods cannot read the webhook's certificate, and serve a self-signed one.
-    - {port: webhook, scheme: https, path: /metrics, interval: {{ $monitor.interval | default "30s" }}, tlsConfig: {insecureSkipVerify: true}}
+    - port: webhook
+      scheme: https
+      path: /metrics
+      interval: {{ $monitor.interval | default "30s" }}
+      tlsConfig: {insecureSkipVerify: true}
+      metricRelabelings: {{- list $policyNamespace | toYaml | nindent 8 }}
 {{- end }}
 {{- end }}
