@@ -1,7 +1,7 @@
 """A cache miss is not an answer."""
 
 from safety.installation import eventually
-from safety.objects import NOT_BAD, classic, deny, mutating, rules, thing, validating
+from safety.objects import NOT_BAD, RBAC, classic, deny, mutating, rules, thing, validating
 from stage import check, config_map, definition
 
 SECRETS = {"kinds": ["Secret"]}
