@@ -16,17 +16,19 @@ jobs:
       fail-fast: false
       matrix:
         include:
-          - {name: all live suites, command: ./dev e2e live}
-          - {name: all scenarios, command: ./dev e2e}
-          - {name: lifecycle of the library, command: ./dev e2e lifecycle && tests/e2e/lifecycle --policies 0}
-          - {name: Kubernetes 1.30, command: PORTCULLIS_KUBERNETES=1.30 ./dev e2e}
-          - {name: Kubernetes 1.34, command: PORTCULLIS_KUBERNETES=1.34 ./dev e2e}
-          - {name: clang and libc++, command: apt-get install -y libc++-19-dev libc++abi-19-dev make python3-six unicode-data && tools/check_libcxx}
-          - {name: ASan and UBSan, command: ./dev sanitized}
-          - {name: ThreadSanitizer, command: ./dev tsan}
-          - {name: controllers under ASan, command: ./dev e2e asan}
-          - {name: controllers under ThreadSanitizer, command: ./dev e2e tsan}
-    uses: ./.github/workflows/ci.yml
+          - {name: all live suites, cache: cluster, command: ./dev e2e live}
+          - {name: all scenarios, cache: cluster, command: ./dev e2e}
+          - {name: lifecycle of the library, cache: cluster, command: ./dev e2e lifecycle && tests/e2e/lifecycle --policies 0}
+          - {name: Kubernetes 1.30, cache: cluster, command: PORTCULLIS_KUBERNETES=1.30 ./dev e2e}
+          - {name: Kubernetes 1.34, cache: cluster, command: PORTCULLIS_KUBERNETES=1.34 ./dev e2e}
+          - {name: clang and libc++, cache: libcxx, command: apt-get install -y libc++-19-dev libc++abi-19-dev make python3-six unicode-data && tools/check_libcxx}
+          - {name: ASan and UBSan, cache: sanitized, command: ./dev sanitized}
+          - {name: ThreadSanitizer, cache: threads, command: ./dev tsan}
+          - {name: controllers under ASan, cache: sanitized, command: ./dev e2e asan}
+          - {name: controllers under ThreadSanitizer, cache: threads, command: ./dev e2e tsan}
+          - {name: fuzzers, cache: fuzz, command: ./dev fuzz all 300}
+    uses: ./.github/workflows/command.yml
     with:
       command: ./dev setup && ./dev suites && ${{ matrix.command }}
+      cache: ${{ matrix.cache }}
       minutes: 350

@@ -11,9 +11,10 @@ permissions:
 
 jobs:
   syntax:
-    uses: ./.github/workflows/ci.yml
+    uses: ./.github/workflows/command.yml
     with:
       command: ./dev setup && apt-get install -y libsimde-dev && tools/check_macos
+      cache: macos
   build:
     runs-on: macos-15
     timeout-minutes: 120
@@ -21,9 +22,9 @@ jobs:
       run:
         shell: bash -el {0} # activates the environment
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@d23441a48e516b6c34aea4fa41551a30e30af803 # v6.1.0
         with: {persist-credentials: false}
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@add3a49764cedee8ee24e82dfde87f5bc2914462 # v2.0.7
         with:
           environment-name: portcullis
           create-args: >-
@@ -40,5 +41,5 @@ jobs:
           ctest --test-dir build/macos --output-on-failure
           tests/run_all --build build/macos recorded cli/apply_test cli/test_test cli/validate_test cli/threads_test cli/help_test
       - run: package/make-macos build/macos build/packages
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2
         with: {name: macos, path: build/packages/*}

@@ -23,7 +23,7 @@ jobs:
     steps:
       - name: Install what the other steps need
         run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git gh
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@d23441a48e516b6c34aea4fa41551a30e30af803 # v6.1.0
         with: {persist-credentials: false}
       - name: Check that the tag is the version
         run: grep -qF "project(portcullis VERSION ${GITHUB_REF_NAME#v} " CMakeLists.txt
@@ -35,7 +35,7 @@ jobs:
           hooks=portcullis-pre-commit-${GITHUB_REF_NAME#v}.tar.gz
           tar -czf "$hooks" --remove-files pre-commit
           sha256sum "$hooks" >>SHA256SUMS
-      - uses: actions/attest-build-provenance@v4
+      - uses: actions/attest-build-provenance@a2bbfa25375fe432b6a289bc6b6cd05ecd0c4c32 # v4.1.0
         with:
           subject-path: build/packages/*
       - name: Publish
@@ -52,9 +52,9 @@ jobs:
       attestations: write
     runs-on: ubuntu-24.04
     steps:
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@d3f86a106a0bac45b974a628896c90dbdf5c8093 # v4.3.0
         with: {name: macos, path: packages}
-      - uses: actions/attest-build-provenance@v4
+      - uses: actions/attest-build-provenance@a2bbfa25375fe432b6a289bc6b6cd05ecd0c4c32 # v4.1.0
         with:
           subject-path: packages/*
       - name: Add it to the release

@@ -33,7 +33,7 @@ os.environ["PORTCULLIS_REGISTRY_HOSTS"] = "127.0.0.1,localhost"  # servers conta
 BINARY = os.environ.get("PORTCULLIS", str(ROOT / "build/release/bin/portcullis"))
 CACHE = programs.CACHE
 SLOWDOWN = int(os.environ.get("PORTCULLIS_E2E_SLOWDOWN", "1"))  # of a sanitized executable
-SAMPLE = int(os.environ.get("PORTCULLIS_E2E_SAMPLE", "1"))  # the long scenarios do one part in so many
+SAMPLE = int(os.environ.get("PORTCULLIS_E2E_SAMPLE", "1"))  # the long scenarios do one part in so many; see sampling.py
 PATIENCE = 30 * SLOWDOWN  # seconds for what takes milliseconds on an idle machine
 PORTS = range(*map(int, os.environ.get("PORTCULLIS_E2E_PORTS", "20000-32000").split("-")))  # ./run gives each scenario its own
 SERVICE = "e2e/webhook"
@@ -73,13 +73,13 @@ def free_port(neighbours=1):
 
 
 def wait_for(condition, patience=None):
-    """The first value of `condition` that is true, or None."""
-    end = time.monotonic() + (PATIENCE if patience is None else patience)
-    while time.monotonic() < end:
+    """The first value of `condition` that is true, or None. `patience` is in seconds of a release build."""
+    begin = time.monotonic()
+    while (waited := time.monotonic() - begin) < (PATIENCE if patience is None else patience * SLOWDOWN):
         value = condition()
         if value:
             return value
-        time.sleep(0.01)
+        time.sleep(min(max(0.01, waited / 20), 0.25))  # a long wait must leave the CPU to other scenarios
     return None
 
 
@@ -334,8 +334,12 @@ class Webhook:
 
     def metric(self, name):
         """The sum over all labels."""
-        lines = [line.split() for line in self.get("/metrics")[1].splitlines() if line.startswith(name)]
-        return sum(float(line[-1]) for line in lines if line[0].split("{")[0] == name)
+        return self.metrics(name)[0]
+
+    def metrics(self, *names):
+        """The same for several, at one moment."""
+        lines = [line.split() for line in self.get("/metrics")[1].splitlines() if line.startswith(names)]
+        return [sum(float(line[-1]) for line in lines if line[0].split("{")[0] == name) for name in names]
 
     def generation(self):
         return int(self.get("/readyz")[2]["Portcullis-Generation"])

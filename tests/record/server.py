@@ -125,6 +125,9 @@ def start_api(work, bindir, disabled, overrides=None):
         "audit-log-path": place("audit.log"),
         "audit-log-mode": "blocking",
     }
+    # conda-forge's etcd 3.4 does not report the progress of watches. With WatchList, one without a resourceVersion would then fail.
+    if b"etcd Version: 3.4." in subprocess.run([os.path.join(bindir, "etcd"), "--version"], capture_output=True).stdout:
+        options["feature-gates"] = "WatchList=false"
     launch(work, bindir, "kube-apiserver", "api.pid", options | (overrides or {}))
 
 

@@ -7,6 +7,7 @@ import sys
 import time
 import traceback
 
+import sampling
 import stage
 from safety import installation
 from safety.installation import eventually
@@ -42,7 +43,7 @@ def run_tests(*modules):
     tests = [(name, test) for module in modules for name, test in vars(module).items()
              if name.startswith("test_") and any(part in name for part in sys.argv[1:] or [""])]
     with installed() as site:
-        for name, test in tests[::stage.SAMPLE]:
+        for name, test in sampling.choose(tests, stage.SAMPLE):
             print(name, flush=True)
             namespace = name.removeprefix("test_").replace("_", "-")
             site.namespace(namespace)
@@ -63,11 +64,11 @@ def settle(replica, quiet=0.6, patience=180):
 
     def is_idle():
         nonlocal last, since
-        now = [replica.metric(f"portcullis_controller_{name}") for name in ("leader", "queued", "writes_total")]
+        now = replica.metrics(*(f"portcullis_controller_{name}" for name in ("leader", "queued", "writes_total")))
         if now != last:
             last, since = now, time.monotonic()
         time.sleep(0.1)
-        return now[:2] == [1, 0] and time.monotonic() - since > quiet + 0.1
+        return now[:2] == [1, 0] and time.monotonic() - since > quiet * stage.SLOWDOWN + 0.1
 
     assert eventually(is_idle, patience), f"the controllers stay busy: {last}"
 

@@ -7,7 +7,7 @@ from background.common import (GRACE, LABEL, TRIGGER_NAME, account, backlog, bec
                                uid_of, writes)
 from safety.installation import eventually
 from safety.objects import CEL, thing
-from stage import check
+from stage import SLOWDOWN, check
 
 V1, V2 = {"v": "1"}, {"v": "2"}
 RANDOM = {"password": "{{ random('[a-z]{16}') }}"}
@@ -167,7 +167,7 @@ def test_restores_in_any_order(site, ns):
 
 
 def test_renaming_in_either_order(site, ns):
-    replica = start(site, GRACE + "14s")
+    replica = start(site, GRACE + f"{14 * SLOWDOWN}s")
     site.put(thing("ConfigMap", "source", ns, data=V1))
     by = {"by": "{{request.userInfo.username}}"}
 
@@ -255,6 +255,7 @@ def test_terminating_namespace(site, ns):
     site.enact(generates("p", ns, V1))
     site.put(account("a", ns))
     becomes("it generates", lambda: data_of(site, "p-a", ns), V1)
+    settle(replica)  # a slow replica may not watch the new object yet
     site.remove(thing("Namespace", ns))
     site.remove(thing("ConfigMap", "p-a", ns))
     assert eventually(lambda: replica.proxy.calls.count(("GET", f"/api/v1/namespaces/{ns}")))

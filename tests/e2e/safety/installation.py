@@ -17,7 +17,7 @@ LEASE = "/apis/coordination.k8s.io/v1/namespaces/portcullis/leases/portcullis"
 PROBE_TRUST = stage.probe_trust()
 
 
-def eventually(condition, seconds=stage.PATIENCE):
+def eventually(condition, seconds=None):
     """As stage.wait_for, with pauses that leave the API server some CPU."""
     return stage.wait_for(lambda: condition() or stage.time.sleep(0.05), seconds)
 

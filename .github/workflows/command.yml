@@ -1,0 +1,57 @@
+# Runs one command on Debian 12, with the caches of earlier runs. The other workflows call it.
+name: command
+on:
+  workflow_call:
+    inputs:
+      command: {type: string, required: true}
+      cache: {type: string, required: true, description: Jobs with the same name here share a compiler cache}
+      minutes: {type: number, default: 90}
+
+permissions:
+  contents: read
+
+jobs:
+  run:
+    runs-on: ubuntu-24.04
+    container:
+      image: debian:12
+      # The live suites create network namespaces, and the sanitizers use ptrace and turn off address randomization.
+      options: --init --cap-add SYS_ADMIN --cap-add NET_ADMIN --cap-add SYS_PTRACE --security-opt seccomp=unconfined --shm-size 1g
+    timeout-minutes: ${{ inputs.minutes }}
+    env:
+      CCACHE_COMPILERCHECK: content
+      CCACHE_MAXSIZE: 1G
+      PORTCULLIS_NO_PCH: "yes"
+    steps:
+      - name: Install what the actions need
+        run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git unzip bzip2 zstd
+      - uses: actions/checkout@d23441a48e516b6c34aea4fa41551a30e30af803 # v6.1.0
+        with:
+          fetch-depth: 0 # the linters find new files in the history
+          persist-credentials: false
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/setup-go@924ae3a1cded613372ab5595356fb5720e22ba16 # v6.5.0
+        with: {go-version: '1.26', cache: false}
+      - uses: mamba-org/setup-micromamba@add3a49764cedee8ee24e82dfde87f5bc2914462 # v2.0.7; the tests install Helm with it
+        with: {init-shell: none}
+      # Only the part `cluster` builds all of these programs, so only it may save them.
+      - uses: actions/cache@0057852bfaa89a56745cba8c7296529d2fc39830 # v4.3.0
+        if: inputs.command == '.ci/run cluster'
+        with: {path: ~/.cache/portcullis/apiserver-*, key: "apiserver-${{ hashFiles('tests/record/build_server') }}"}
+      - uses: actions/cache/restore@0057852bfaa89a56745cba8c7296529d2fc39830 # v4.3.0
+        if: inputs.command != '.ci/run cluster'
+        with: {path: ~/.cache/portcullis/apiserver-*, key: "apiserver-${{ hashFiles('tests/record/build_server') }}"}
+      - uses: actions/cache@0057852bfaa89a56745cba8c7296529d2fc39830 # v4.3.0
+        with:
+          path: |
+            ~/.cache/ccache
+            ~/.cache/portcullis/curl-*
+            build/corpus
+          key: compiled-${{ inputs.cache }}-${{ github.run_id }}
+          restore-keys: compiled-${{ inputs.cache }}-
+      - run: bash -ec "$COMMAND"
+        env:
+          COMMAND: ${{ inputs.command }}
+      - uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2
+        if: failure() && inputs.cache == 'fuzz'
+        with: {name: fuzzer-findings, path: build/findings}

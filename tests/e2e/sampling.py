@@ -1,0 +1,45 @@
+"""Chooses the tests of a long scenario that CI runs.
+
+A test always runs unless it is listed here. Do not list one that is about what Portcullis deletes, overwrites or admits.
+"""
+import functools
+import os
+import pathlib
+import subprocess
+import zlib
+
+ROTATING = {
+    # Reports
+    "test_results_of_admission_go_with_their_scope", "test_reports_are_written_once", "test_scan_writes_current_results_from_pages",
+    "test_admission_results_of_any_replica", "test_shutdown_writes_admission_results", "test_report_keeps_a_mutation",
+    # Messages and status
+    "test_messages_name_a_remedy_that_works", "test_discarded_triggers_are_logged", "test_plan_knows_mutating_policies", "test_status",
+    "test_permissions_of_controllers", "test_policies_that_cannot_work_here", "test_controllers_that_are_off",
+    # Which objects start a rule, and its retries
+    "test_targets_with_kind_patterns", "test_subresource_triggers", "test_a_request_waits_for_its_resource",
+    "test_failed_triggers_are_kept", "test_a_failed_request_ends_with_its_object",
+    # Load on the API server, and memory
+    "test_large_crds", "test_entries_are_polled", "test_access_review_is_sent_once", "test_backoff", "test_dead_connection",
+}
+# Their outcome depends on the speed of the machine, so they run only in whole runs.
+UNSAMPLED = {"test_slow_request_blocks_nobody"}
+
+
+@functools.cache
+def turn():
+    """PORTCULLIS_E2E_TURN, or a number drawn from the last commit that changed code. So a change of the docs cannot fail on other tests."""
+    if given := os.environ.get("PORTCULLIS_E2E_TURN"):
+        return int(given)
+    commit = subprocess.run(["git", "log", "-1", "--format=%H", "--", "src", "tests", "deploy"], cwd=pathlib.Path(__file__).resolve().parents[2],
+                            capture_output=True, check=False).stdout
+    return zlib.crc32(commit) % 1000
+
+
+def is_due(name, parts):
+    """Whether this turn has the item. Each is due once in `parts` turns, whatever other items there are."""
+    return parts == 1 or (zlib.crc32(name.encode()) + turn()) % parts == 0
+
+
+def choose(tests, parts):
+    """Of pairs of a name and a test."""
+    return [(name, test) for name, test in tests if parts == 1 or (is_due(name, parts) if name in ROTATING else name not in UNSAMPLED)]
