@@ -31,6 +31,8 @@ exceptionNamespaces: []
 kyvernoCompat: false
 # That ConfigMap as NAMESPACE/NAME. If empty, kyverno/kyverno.
 kyvernoConfig: ""
+# The data of that ConfigMap. If not empty, the release has a ConfigMap of its own with it, and Kyverno's is not read.
+kyvernoSettings: {}
 # Log and count what would be denied or changed, but admit every request unchanged. No controller may be enabled.
 observe: false
 
@@ -67,6 +69,8 @@ controllers:
   deletionGracePeriod: ""
   # Kyverno's namespace. The UpdateRequests that it has left pending there are run and deleted.
   updateRequestsFrom: ""
+  # They only collect triggers, as during a cut-over from Kyverno.
+  paused: false
   # Run them in a Deployment and service account of their own, so that the webhook's Pods cannot change your resources.
   deployment:
     enabled: false
@@ -85,6 +89,8 @@ scan:
 
 # Let the ClusterRole `view` read reports and namespaced policies, and `admin` write those policies.
 userRoles: false
+# Bind your own roles to the release's accounts. With `namespace`, an entry is a RoleBinding.
+extraBindings: [] # [{name: admin, roleRef: {kind: ClusterRole, name: admin}, accounts: [portcullis-controllers]}]
 
 # Requests that are admitted without evaluation. kube-system and the release namespace are always excluded.
 excludeNamespaces: []

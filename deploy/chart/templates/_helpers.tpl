@@ -139,7 +139,7 @@ annotations: {{- toYaml . | nindent 2 }}
 {{- end }}
 {{- if .Values.kyvernoCompat }}
 - --kyverno-compat
-{{- with .Values.kyvernoConfig }}
+{{- with .Values.kyvernoSettings | empty | ternary .Values.kyvernoConfig (printf "%s/portcullis-settings" .Release.Namespace) }}
 - --kyverno-config={{ . }}
 {{- end }}
 {{- end }}

@@ -5,6 +5,9 @@ metadata:
   name: portcullis
   namespace: {{ .Release.Namespace }}
   labels: {{- include "portcullis.labels" . | nindent 4 }}
+  {{- if (.Values.controllers).paused }}
+  annotations: {portcullis/controllers: "off"}
+  {{- end }}
 ---
 apiVersion: v1
 kind: Secret
