@@ -1,4 +1,5 @@
-// The journal that release 36bc84c wrote in a real cluster means the same to today's controllers.
+// The journals that releases 36bc84c and 383f24eb wrote in a real cluster mean the same to
+// today's controllers.
 
 #include <gtest/gtest.h>
 
@@ -7,8 +8,10 @@
 #include <vector>
 
 #include "background/catalog.h"
+#include "background/triggers/backlog.h"
 #include "background/triggers/checkpoint.h"
 #include "background/triggers/journal.h"
+#include "background/triggers/kept_triggers.h"
 #include "background/triggers/recorded_request.h"
 #include "go/encoding.h"
 #include "input/files.h"
@@ -38,11 +41,13 @@ class ReleasedJournal : public testing::Test {
     return *Checkpoint::Parse(Entries(std::vector{kCheckpointShard}).at("checkpoint"));
   }
 
+  doc::Value Recording(const std::string& release) {
+    const std::string path = "tests/data/compatibility/journal-" + release + ".json";
+    return *json::Parse(arena_.CopyString(*input::ReadWhole({.path = path})), arena_);
+  }
+
   base::Arena arena_;
-  const doc::Value recording_ = *json::Parse(
-      arena_.CopyString(
-          *input::ReadWhole({.path = "tests/data/compatibility/journal-36bc84c.json"})),
-      arena_);
+  doc::Value recording_ = Recording("36bc84c");
 };
 
 TEST_F(ReleasedJournal, CheckpointIsReadWhole) {
@@ -101,6 +106,40 @@ TEST_F(ReleasedJournal, RequestersAreFoundByTheDigestOfTheirRule) {
                                   ".3e8c5a2b-146d-4337-a6dc-b2ff2025f410");
   ASSERT_NE(found, origins.end());
   EXPECT_EQ(MapAt(*json::Parse(found->second, arena_), "userInfo").StringAt("username"), "alice");
+}
+
+TEST_F(ReleasedJournal, PairingsAreRead) {
+  recording_ = Recording("383f24eb");
+  const Checkpoint checkpoint = StoredCheckpoint();
+  EXPECT_EQ(checkpoint.rules.size(), 4U);
+  EXPECT_TRUE(checkpoint.rules.at("GeneratingPolicy//cel/").paired.contains("configmaps"));
+  EXPECT_NE(checkpoint.ToJson().find("33a04a1f-6694-443d-875b-bad0fb22aee9"), std::string::npos);
+  EXPECT_EQ(*Checkpoint::Parse(checkpoint.ToJson()), checkpoint);
+}
+
+TEST_F(ReleasedJournal, KeptTriggersAreRead) {
+  recording_ = Recording("383f24eb");
+  const auto entries = Entries(kKeptShards);
+  ASSERT_EQ(entries.size(), 1U);
+  const auto kept = KeptTrigger::Parse(entries.begin()->second);
+  ASSERT_TRUE(kept.ok());
+  // With another key, the entry would never be removed.
+  EXPECT_EQ(kept->Key(), entries.begin()->first);
+  EXPECT_EQ(kept->rule, "ClusterPolicy//owner/r");
+  EXPECT_EQ(kept->policy_uid, "8d7edf9e-ca67-4541-900c-a9fe05deab3b");
+  EXPECT_EQ(kept->uid, "ef7fdf95-5031-4901-b12e-505081f514bb");
+  EXPECT_EQ(kept->trigger.Path(), "/api/v1/namespaces/shop/serviceaccounts/c");
+  EXPECT_EQ(MapAt(*json::Parse(kept->request, arena_), "userInfo").StringAt("username"), "alice");
+}
+
+TEST_F(ReleasedJournal, BacklogIsRead) {
+  recording_ = Recording("383f24eb");
+  const auto backlog = Backlog::Parse(Entries(std::vector{kCheckpointShard}).at("backlog"));
+  ASSERT_TRUE(backlog.ok());
+  ASSERT_EQ(backlog->items().size(), 2U);
+  EXPECT_EQ(backlog->items()[0].state, BacklogState::kPending);
+  EXPECT_EQ(backlog->items()[0].rule, "GeneratingPolicy//cel/");
+  EXPECT_EQ(backlog->items()[0].object, "ServiceAccount shop/c");
 }
 
 }  // namespace
