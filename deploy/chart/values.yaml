@@ -1,5 +1,5 @@
 # A reference (REPOSITORY, REPOSITORY:TAG or REPOSITORY@DIGEST), or a map with any of registry, repository, tag, digest and pullPolicy.
-# The repository defaults to `portcullis` and the tag to the chart's appVersion.
+# A released chart defaults to its own image. In a checkout, the repository defaults to `portcullis` and the tag to the chart's appVersion.
 image:
 imagePullSecrets: []
 

@@ -41,7 +41,9 @@ base::Result<std::string> ParseProxy(std::string_view text) {
   const bool has_scheme = text.find("://") != std::string_view::npos;
   PC_ASSIGN(go::Url url,
             go::ParseUrl(has_scheme ? std::string(text) : "http://" + std::string(text)));
-  if (url.scheme != "http" && url.scheme != "https" && url.scheme != "socks5") {
+  // Go has the proxy resolve names with either scheme, and libcurl only with this one.
+  if (url.scheme == "socks5") url.scheme = "socks5h";
+  if (url.scheme != "http" && url.scheme != "https" && url.scheme != "socks5h") {
     return base::Error(base::ErrorCode::kUnsupported,
                        "unsupported proxy scheme " + url.scheme + ": use http, https or socks5");
   }
@@ -49,9 +51,8 @@ base::Result<std::string> ParseProxy(std::string_view text) {
     return base::Error(base::ErrorCode::kInvalid, "the proxy has no host");
   }
   PC_TRY(ReadPort(url.Port(), 0));
-  // libcurl would use port 1080, and resolve names itself.
+  // libcurl would use port 1080.
   if (url.scheme == "http" && url.Port().empty()) url.host += ":80";
-  if (url.scheme == "socks5") url.scheme = "socks5h";
   return url.ToString();
 }
 

@@ -23,6 +23,11 @@ releases lack; tests/e2e/chart_values holds the two equal.
 {{- /* Container fields that Deployments and Jobs share. */}}
 {{- define "portcullis.container" -}}
 {{- $image := kindIs "map" .Values.image | ternary .Values.image (dict "repository" .Values.image) }}
+{{- /* package/publish gives a released chart its image, as REPOSITORY@DIGEST. */}}
+{{- $released := get (.Chart.Annotations | default dict | toJson | fromJson) "portcullis/image" }}
+{{- if and $released (not $image.registry) (not $image.repository) }}
+{{- $image = merge (dict "repository" (or $image.tag $image.digest | empty | ternary $released (first (splitList "@" $released)))) $image }}
+{{- end }}
 {{- $reference := list $image.registry ($image.repository | default "portcullis") | compact | join "/" }}
 {{- $pinned := regexMatch "[:@]" (base $reference) }}
 {{- if and $pinned (or $image.tag $image.digest) }}

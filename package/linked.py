@@ -1,0 +1,49 @@
+"""The Debian packages whose code is in the static executable, as vulnerability scanners need them."""
+import pathlib
+import re
+import subprocess
+
+# With their licences. The C++ library comes with the compiler.
+LINKED = {
+    "libabsl-dev": "Apache-2.0", "libcli11-dev": "BSD-3-Clause", "libre2-dev": "BSD-3-Clause",
+    "libssl-dev": "Apache-2.0", "libuv1-dev": "MIT", "libyaml-dev": "MIT", "node-llhttp": "MIT", "zlib1g-dev": "Zlib",
+    "libc6-dev": "LGPL-2.1-or-later", "curl": "curl",
+}
+ELSEWHERE = {"libsimde-dev": "MIT"}  # in builds for other machines than x86-64
+LIBSTDCXX = "libstdc++-12-dev"
+LIBSTDCXX_LICENCE = "GPL-3.0-or-later WITH GCC-exception-3.1"
+
+
+def licences(architecture: str, libraries: pathlib.Path | None) -> dict[str, str]:
+    """`libraries`: the folder of package/sysroot, in a cross build."""
+    compiler = LIBSTDCXX + (f"-{architecture}-cross" if libraries else "")
+    return {**LINKED, **({} if architecture == "amd64" else ELSEWHERE), compiler: LIBSTDCXX_LICENCE}
+
+
+def installed(fields: str) -> dict[str, str]:
+    lines = subprocess.run(["dpkg-query", "-W", "-f=${Package}\t" + fields + "\n"], check=True, capture_output=True, text=True).stdout
+    return dict(line.split("\t") for line in lines.splitlines())
+
+
+def versions(executable: pathlib.Path, libraries: pathlib.Path | None) -> dict[str, str]:
+    """Of all packages that the build could have used."""
+    known = installed("${Version}")
+    known["curl"] = known.get("libcurl4-openssl-dev", "")
+    if libraries:
+        known |= dict(line.split("\t") for line in (libraries / "versions").read_text().splitlines())
+    changelog = executable.resolve().parent.parent / "curl/changelog"  # written by cmake/StaticCurl.cmake
+    if changelog.exists():
+        known["curl"] = changelog.read_text().split()[1].strip("()")
+    return {name: version for name, version in known.items() if version}
+
+
+def source(name: str, version: str) -> tuple[str, str]:
+    """The name and version of the source package. Debian's advisories name those."""
+    there = installed("${Version} ${source:Package} ${source:Version}").get(name, "").split()
+    if there[:1] == [version]:
+        return there[1], there[2]
+    return there[1] if there else name.removeprefix("lib").removesuffix("-dev"), re.sub(r"\+b\d+$", "", version)
+
+
+def debian_version() -> str:
+    return pathlib.Path("/etc/debian_version").read_text().strip()
