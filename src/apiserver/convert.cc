@@ -3,19 +3,12 @@
 #include <array>
 #include <vector>
 
+#include "apiserver/autoscaler_versions.h"
 #include "apiserver/defaulting/defaulting.h"
 #include "doc/edit.h"
-#include "json/json.h"
 
 namespace portcullis::apiserver {
 namespace {
-
-constexpr std::string_view kMetricsAnnotation = "autoscaling.alpha.kubernetes.io/metrics";
-constexpr std::string_view kBehaviorAnnotation = "autoscaling.alpha.kubernetes.io/behavior";
-
-doc::Value Object(base::Arena& arena, std::initializer_list<doc::MapEntry> entries) {
-  return doc::MakeMap(arena, std::span<const doc::MapEntry>(entries.begin(), entries.size()));
-}
 
 doc::Value Text(std::string_view text) { return doc::Value::String(text); }
 
@@ -23,116 +16,6 @@ doc::Value WithVersion(const doc::Value& object, const match::GroupVersionKind& 
                        base::Arena& arena) {
   const std::string version = match::ApiVersionString(to.group, to.version);
   return doc::WithEntry(arena, object, "apiVersion", doc::MakeString(arena, version));
-}
-
-const doc::Value* Path(const doc::Value& value, std::initializer_list<std::string_view> names) {
-  const doc::Value* at = &value;
-  for (const std::string_view name : names) {
-    at = doc::Member(*at, name);
-    if (at == nullptr) return nullptr;
-  }
-  return at;
-}
-
-// The utilisation of a metric on the CPU of the pods, which v1 has a field for.
-const doc::Value* CpuUtilization(const doc::Value& metric) {
-  const doc::Value* name = Path(metric, {"resource", "name"});
-  const doc::Value* type = Path(metric, {"resource", "target", "type"});
-  if (metric.StringAt("type") != "Resource" || name == nullptr || !name->is_string() ||
-      name->as_string() != "cpu" || type == nullptr || !type->is_string() ||
-      type->as_string() != "Utilization") {
-    return nullptr;
-  }
-  return Path(metric, {"resource", "target", "averageUtilization"});
-}
-
-// A v2 metric in the form of v1's annotation.
-doc::Value MetricForAnnotation(const doc::Value& metric, base::Arena& arena) {
-  const doc::Value* name = Path(metric, {"resource", "name"});
-  if (metric.StringAt("type") != "Resource" || name == nullptr) return metric;
-  std::vector<doc::MapEntry> resource = {{Text("name"), *name}};
-  if (const doc::Value* v = Path(metric, {"resource", "target", "averageUtilization"})) {
-    resource.push_back({Text("targetAverageUtilization"), *v});
-  }
-  if (const doc::Value* v = Path(metric, {"resource", "target", "averageValue"})) {
-    resource.push_back({Text("targetAverageValue"), *v});
-  }
-  return Object(
-      arena, {{Text("type"), Text("Resource")}, {Text("resource"), doc::MakeMap(arena, resource)}});
-}
-
-doc::Value Annotate(doc::Value object, std::string_view key, const doc::Value& value,
-                    base::Arena& arena) {
-  const doc::Value* metadata = doc::Member(object, "metadata");
-  const doc::Value meta = metadata == nullptr ? doc::Value::EmptyMap() : *metadata;
-  const doc::Value* annotations = doc::Member(meta, "annotations");
-  const doc::Value changed =
-      doc::WithEntry(arena, annotations == nullptr ? doc::Value::EmptyMap() : *annotations, key,
-                     doc::MakeString(arena, json::ToString(value)));
-  return doc::WithEntry(arena, object, "metadata",
-                        doc::WithEntry(arena, meta, "annotations", changed));
-}
-
-doc::Value AutoscalerToV1(doc::Value object, base::Arena& arena) {
-  const doc::Value* spec_member = doc::Member(object, "spec");
-  if (spec_member == nullptr) return object;
-  doc::Value spec = doc::WithoutEntry(arena, *spec_member, "metrics");
-  std::vector<doc::Value> others;
-  bool has_cpu = false;
-  for (const doc::Value& metric : doc::Items(*spec_member, "metrics")) {
-    const doc::Value* cpu = has_cpu ? nullptr : CpuUtilization(metric);
-    if (cpu != nullptr) {
-      spec = doc::WithEntry(arena, spec, "targetCPUUtilizationPercentage", *cpu);
-      has_cpu = true;
-    } else {
-      others.push_back(MetricForAnnotation(metric, arena));
-    }
-  }
-  if (const doc::Value* behavior = doc::Member(spec, "behavior"); behavior != nullptr) {
-    object = Annotate(object, kBehaviorAnnotation, *behavior, arena);
-    spec = doc::WithoutEntry(arena, spec, "behavior");
-  }
-  if (!others.empty()) {
-    object = Annotate(object, kMetricsAnnotation, doc::MakeList(arena, others), arena);
-  }
-  object = doc::WithEntry(arena, object, "spec", spec);
-  if (const doc::Value* status = doc::Member(object, "status"); status != nullptr) {
-    doc::Value changed = doc::WithoutEntry(arena, *status, "currentMetrics");
-    changed = doc::WithoutEntry(arena, changed, "conditions");
-    if (doc::Member(changed, "currentReplicas") == nullptr) {
-      changed = doc::WithEntry(arena, changed, "currentReplicas", doc::Value::Int(0));
-    }
-    object = doc::WithEntry(arena, object, "status", changed);
-  }
-  return object;
-}
-
-doc::Value AutoscalerToV2(doc::Value object, base::Arena& arena) {
-  const doc::Value* spec_member = doc::Member(object, "spec");
-  if (spec_member == nullptr) return object;
-  doc::Value spec = *spec_member;
-  if (const doc::Value* cpu = doc::Member(spec, "targetCPUUtilizationPercentage"); cpu != nullptr) {
-    const doc::Value target =
-        Object(arena, {{Text("type"), Text("Utilization")}, {Text("averageUtilization"), *cpu}});
-    const doc::Value resource =
-        Object(arena, {{Text("name"), Text("cpu")}, {Text("target"), target}});
-    const doc::Value metric =
-        Object(arena, {{Text("type"), Text("Resource")}, {Text("resource"), resource}});
-    spec = doc::WithEntry(arena, doc::WithoutEntry(arena, spec, "targetCPUUtilizationPercentage"),
-                          "metrics", doc::MakeList(arena, std::span<const doc::Value>(&metric, 1)));
-  }
-  object = doc::WithEntry(arena, object, "spec", spec);
-  if (const doc::Value* status = doc::Member(object, "status"); status != nullptr) {
-    doc::Value changed = doc::WithoutEntry(arena, *status, "currentCPUUtilizationPercentage");
-    changed = doc::WithEntry(arena, changed, "currentMetrics", doc::Value::Null());
-    // v1 always writes this number, v2 leaves a zero out.
-    const doc::Value* replicas = doc::Member(changed, "currentReplicas");
-    if (replicas != nullptr && replicas->is_int() && replicas->as_int() == 0) {
-      changed = doc::WithoutEntry(arena, changed, "currentReplicas");
-    }
-    object = doc::WithEntry(arena, object, "status", changed);
-  }
-  return object;
 }
 
 // Member names of core/v1 Events and those of events.k8s.io/v1.

@@ -1,0 +1,17 @@
+#ifndef PORTCULLIS_APISERVER_AUTOSCALER_VERSIONS_H_
+#define PORTCULLIS_APISERVER_AUTOSCALER_VERSIONS_H_
+
+// HorizontalPodAutoscalers between autoscaling/v1 and v2. What v1 has no field for stands in
+// annotations. The caller sets `apiVersion`. Pure; results live in the arena.
+
+#include "base/arena.h"
+#include "doc/value.h"
+
+namespace portcullis::apiserver {
+
+doc::Value AutoscalerToV1(doc::Value object, base::Arena& arena);
+doc::Value AutoscalerToV2(doc::Value object, base::Arena& arena);
+
+}  // namespace portcullis::apiserver
+
+#endif  // PORTCULLIS_APISERVER_AUTOSCALER_VERSIONS_H_
