@@ -310,29 +310,16 @@ bool CheckKinds(const CheckedRule& rule, FieldErrors& errors, std::vector<std::s
       return false;
     }
     if (!rule.policy.kinds.complete() || HasText(kinds, "*")) return true;
-    const auto find = [&](const Value& kind) {
-      return FindKind(KindPattern::Parse(kind.is_string() ? kind.as_string() : ""),
-                      rule.policy.kinds.types());
-    };
     for (const Value& kind : kinds) {
       if (!kind.is_string()) continue;
       const std::string name(kind.as_string());
-      const FoundKind found = find(kind);
+      const FoundKind found = FindKind(KindPattern::Parse(name), rule.policy.kinds.types());
       if (found == FoundKind::kNothing) {
-        const std::string text =
+        // Its CRD may come later.
+        warnings.push_back(
             "the kind defined in the all match resource is invalid: unable to convert GVK to GVR "
             "for kinds " +
-            name;
-        // A kind with its group may come later with its definition, and so may one beside others
-        // and what a wildcard stands for. A filter that finds nothing at all is a mistake.
-        const KindPattern pattern = KindPattern::Parse(name);
-        if (pattern.group == "*" && pattern.kind.find_first_of("*?") == std::string::npos &&
-            std::all_of(kinds.begin(), kinds.end(),
-                        [&](const Value& other) { return find(other) == FoundKind::kNothing; })) {
-          errors.Refused(rule.PathOf(path), place + text);
-        } else {
-          warnings.push_back(text + ", err: resource not found");
-        }
+            name + ", err: resource not found");
         return false;
       }
       if (found == FoundKind::kSubresource && rule.policy.background &&
