@@ -4,8 +4,11 @@
 #include <cstdint>
 #include <memory>
 #include <numeric>
+#include <optional>
+#include <utility>
 
 #include "apiserver/complete.h"
+#include "apiserver/convert.h"
 #include "apiserver/plugins.h"
 #include "apiserver/warnings/warnings.h"
 #include "doc/edit.h"
@@ -13,6 +16,7 @@
 #include "doc/value.h"
 #include "engine/cluster_before.h"
 #include "engine/validate_object.h"
+#include "engine/versions.h"
 #include "policy/common/status.h"
 
 namespace portcullis::engine {
@@ -53,7 +57,9 @@ class Run {
         before_(providers_.kyverno, request_),
         context_(request_, providers_, types_, arena),
         verdict_(arena),
-        candidates_(base::ArenaAllocator<std::uint32_t>(arena)) {
+        candidates_(base::ArenaAllocator<std::uint32_t>(arena)),
+        unconverted_(base::ArenaAllocator<const policy::PolicyInfo*>(arena)),
+        defaulted_(request.object) {
     Configure(context_, options);
     if (options.object_is_input && providers_.kyverno != nullptr) providers_.kyverno = &before_;
     verdict_.want_rows = options.rows;
@@ -69,21 +75,20 @@ class Run {
     if (options_.purpose == policy::Purpose::kBackground || options_.part == Part::kValidation) {
       return;
     }
-    using State = std::unique_ptr<policy::MutationState>;
-    base::ArenaVector<State> states{base::ArenaAllocator<State>(context_.arena)};
-    states.reserve(set_.families().size());
-    for (const PolicySet::Member& member : set_.families()) {
-      states.push_back(member.set->mutates() ? member.set->NewMutationState() : nullptr);
+    const auto turns = set_.mutation_turns(!options_.mutates_by_family);
+    base::ArenaVector<TurnState> states{base::ArenaAllocator<TurnState>(context_.arena)};
+    states.reserve(turns.size());
+    for (const PolicySet::Turn& turn : turns) {
+      const bool has_seen = options_.rules_have_seen_object && turn.stage == MutationStage::kRules;
+      states.push_back({set_.families()[turn.family].set->NewMutationState(),
+                        has_seen ? request_.object : doc::Value()});
     }
     bool again = true;
     for (int pass = options_.is_reinvoked ? 1 : 0; pass < (options_.reinvoke ? 2 : 1) && again;
          ++pass) {
       again = false;
-      for (std::size_t i = 0; i < set_.families().size(); ++i) {
-        const PolicySet::Member& member = set_.families()[i];
-        if (!member.set->mutates() || HasRefused(i) || !FindCandidates(member)) continue;
-        again = member.set->Mutate(candidates_, pass, states[i].get(), context_, verdict_) || again;
-        EndTurn(i);
+      for (std::size_t i = 0; i < turns.size(); ++i) {
+        again = TakeTurn(turns[i], pass, states[i]) || again;
         if (Ended()) return;
       }
       if (pass == 0 && again) RunPluginsAgain();
@@ -169,10 +174,88 @@ class Run {
     answer.object = mutated_;
     answer.validation = validation_;
     answer.mutated = !doc::DataEqual(original_, mutated_);
+    answer.ends_with_rules = ends_with_rules_;
+    answer.unconverted = unconverted_;
     return answer;
   }
 
  private:
+  struct TurnState {
+    std::unique_ptr<policy::MutationState> of_family;
+    doc::Value settled;  // a second run would not change this object; null: none is known
+  };
+
+  // True: the mutating phase must run once more.
+  bool TakeTurn(const PolicySet::Turn& turn, int pass, TurnState& state) {
+    const PolicySet::Member& member = set_.families()[turn.family];
+    if (HasRefused(turn.family) || !FindCandidates(member)) return false;
+    std::erase_if(candidates_,
+                  [&](std::uint32_t number) { return number < turn.first || number > turn.last; });
+    if (candidates_.empty() ||
+        (!state.settled.is_null() && doc::DataEqual(state.settled, request_.object)))
+      return false;
+    if (options_.defaults_between_families && !doc::DataEqual(defaulted_, request_.object)) {
+      defaulted_ = request_.object =
+          apiserver::CompleteMutated(request_.object, request_.kind, types_, context_.arena);
+    }
+    const doc::Value before = request_.object;
+    bool again = false;
+    InTheirVersions(member, [&](std::span<const std::uint32_t> policies) {
+      again =
+          member.set->Mutate(policies, pass, state.of_family.get(), context_, verdict_) || again;
+    });
+    EndTurn(turn.family);
+    if (turn.stage == MutationStage::kNative || turn.stage == MutationStage::kWebhooks)
+      return again;
+    // Classic rules run again only for the changes of others; a MutatingPolicy also for its own.
+    const bool is_rules = turn.stage == MutationStage::kRules;
+    state.settled = is_rules ? request_.object : before;
+    if (doc::DataEqual(before, request_.object)) return again;
+    ends_with_rules_ = is_rules;
+    return again || (is_rules && !options_.mutates_by_family);
+  }
+
+  // Null: the policy sees the request as it is.
+  const schema::Kind* VersionOf(const PolicySet::Member& member, std::uint32_t number) const {
+    // The controllers watch the version that a policy names.
+    const bool is_watched = options_.purpose == policy::Purpose::kBackground;
+    if (!options_.matches_equivalents || is_watched || member.set->info(number).type == nullptr)
+      return nullptr;
+    return VersionToConvertTo(member.index.entry(number), context_.match_context());
+  }
+
+  // Evaluates the candidates in their order, each on the request in the version that it names.
+  template <typename F>
+  void InTheirVersions(const PolicySet::Member& member, const F& evaluate) {
+    const std::span<const std::uint32_t> all = candidates_;
+    std::size_t begin = 0;  // of those that see the request as it is, and have not run
+    for (std::size_t i = 0; i < all.size(); ++i) {
+      const schema::Kind* version = VersionOf(member, all[i]);
+      if (version == nullptr) continue;
+      const policy::PolicyInfo& policy = member.set->info(all[i]);
+      const bool is_possible = !NeedsConversionWebhook(request_, *version);
+      if (is_possible && policy.type->family == policy::Family::kNative) continue;  // it converts
+      if (begin < i) evaluate(all.subspan(begin, i - begin));
+      begin = i + 1;
+      const auto converted = is_possible
+                                 ? InVersion(context_.match_context(), *version, context_.arena)
+                                 : std::nullopt;
+      if (converted) {
+        const match::AdmissionRequest own = std::exchange(request_, *converted);
+        evaluate(all.subspan(i, 1));
+        const doc::Value result = std::exchange(request_, own).object;
+        if (doc::DataEqual(result, converted->object)) continue;
+        request_.object =
+            apiserver::ConvertObject(result, converted->kind, own.kind, types_, context_.arena)
+                .value_or(own.object);
+      } else if ((policy.ns.empty() || policy.ns == request_.ns) &&
+                 std::ranges::count(unconverted_, &policy) == 0) {
+        unconverted_.push_back(&policy);
+      }
+    }
+    if (begin < all.size()) evaluate(all.subspan(begin));
+  }
+
   // Phases of the policies' purpose: admission does not wait for what follows the storing of the
   // object, and background controllers do nothing else.
   bool IsWanted(policy::Phase phase) const {
@@ -193,7 +276,9 @@ class Run {
       if (Ended()) return;
       const PolicySet::Member& member = set_.families()[i];
       if (!member.set->takes_part(phase) || HasRefused(i) || !FindCandidates(member)) continue;
-      member.set->Evaluate(phase, candidates_, context_, verdict_);
+      InTheirVersions(member, [&](std::span<const std::uint32_t> policies) {
+        member.set->Evaluate(phase, policies, context_, verdict_);
+      });
       EndTurn(i);
     }
     verdict_.Close();
@@ -275,6 +360,9 @@ class Run {
   validation::Result validation_;
   doc::Value mutated_;  // the object as the mutating phase left it
   base::ArenaVector<std::uint32_t> candidates_;
+  base::ArenaVector<const policy::PolicyInfo*> unconverted_;
+  doc::Value defaulted_;  // the last object that is known to have its defaults
+  bool ends_with_rules_ = false;
   std::uint64_t refused_ = 0;  // where all are heard: the families that refused, a bit for each
   // Policies that cannot be about the request are asked, so that they say why.
   bool asks_all_ = false;

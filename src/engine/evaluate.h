@@ -91,6 +91,14 @@ struct Options {
   bool reinvoke = true;
   // Mutations have had their first run, in another call.
   bool is_reinvoked = false;
+  // With `is_reinvoked`: nothing has changed the object since the classic rules.
+  bool rules_have_seen_object = false;
+  // Without `defaulting`: a family still sees the defaults of what the one before it has added.
+  bool defaults_between_families = false;
+  // Mutations run in the order of Kyverno's CLI, and not by MutationStage.
+  bool mutates_by_family = false;
+  // A policy also matches other versions of the resources that it names (versions.h).
+  bool matches_equivalents = true;
   // An evaluation error never denies under failurePolicy Ignore, also where it does in Kyverno.
   bool ignore_errors = false;
   // The caller may admit the Pods of the ReplicaSet controller without evaluating them.
@@ -118,6 +126,11 @@ struct Answer {
   std::span<const policy::ResultRow> rows;
   std::span<const policy::ProducedObject> produced;  // other objects, by the follow-up
   validation::Result validation = {};                // with Options::validate
+  // The last change of the object was made by a classic rule.
+  bool ends_with_rules = false;
+  // Policies that were not evaluated, because they name a version to which only a conversion
+  // webhook can convert the object.
+  std::span<const policy::PolicyInfo* const> unconverted = {};
 };
 
 Answer Evaluate(const Snapshot& snapshot, const match::AdmissionRequest& request,

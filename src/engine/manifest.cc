@@ -326,6 +326,7 @@ base::Result<ManifestResult> EvaluateOnce(const Snapshot& snapshot, const Value&
   admission.observer = options.observer;
   admission.silences = options.silences;
   admission.validate = options.validate;
+  admission.mutates_by_family = options.mutates_by_family;
   ManifestResult out;
   out.answer = Evaluate(snapshot, request, admission, arena);
   if (options.warnings != nullptr && out.answer.allowed) {
@@ -399,6 +400,7 @@ void Append(std::span<const T> more, base::Arena& arena, std::span<const T>& lis
 void Append(const ManifestResult& next, base::Arena& arena, ManifestResult& out) {
   Append(next.answer.rows, arena, out.answer.rows);
   Append(next.answer.produced, arena, out.answer.produced);
+  Append(next.answer.unconverted, arena, out.answer.unconverted);
   out.changed = out.changed || next.changed;
   out.object = next.object;
   if (next.changed) out.answer.validation = next.answer.validation;

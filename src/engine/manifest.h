@@ -85,6 +85,7 @@ struct ManifestOptions {
   // this asks for them. Finding them takes a second evaluation.
   enum class Spelled : std::uint8_t { kNever, kIfMutated, kAlways };
   Spelled spelled_fields = Spelled::kNever;
+  bool mutates_by_family = false;                  // see Options
   bool validate = false;                           // see Options
   const provider::Providers* providers = nullptr;  // see Options
 };

@@ -124,7 +124,7 @@ void KnownDocuments::ForgetOld() {
 
 Index::Index(const policy::FamilySet& set) {
   for (std::uint32_t number = 0; number < set.size(); ++number) {
-    const policy::IndexEntry entry = set.index_entry(number);
+    const policy::IndexEntry& entry = entries_.emplace_back(set.index_entry(number));
     for (const policy::IndexEntry::KindUse& use : entry.kinds) {
       (use.kind.empty() ? any_ : by_kind_[use.kind]).push_back({number, use.operations});
     }
@@ -171,6 +171,15 @@ void Index::Find(const match::AdmissionRequest& request,
   const auto begin = out.begin() + static_cast<std::ptrdiff_t>(start);
   std::sort(begin, out.end());
   out.erase(std::unique(begin, out.end()), out.end());
+}
+
+MutationStage StageOf(const policy::PolicyInfo& policy) {
+  const policy::PolicyKind* kind = policy.type;
+  if (kind == nullptr) return MutationStage::kWebhooks;
+  if (kind->family == policy::Family::kNative) return MutationStage::kNative;
+  if (kind->verb == policy::Verb::kVerifyImages) return MutationStage::kPinning;
+  if (kind->has_rules) return MutationStage::kRules;
+  return kind->namespaced ? MutationStage::kNamespaced : MutationStage::kClusterWide;
 }
 
 std::size_t PolicySet::policy_count() const {
@@ -262,6 +271,18 @@ std::shared_ptr<const PolicySet> PolicySetBuilder::Build(bool unbound_deny) {
     }
   }
   loaders_.clear();
+  std::vector<PolicySet::Turn>& turns = set_->turns_by_stage_;
+  for (std::size_t family = 0; family < set_->families_.size(); ++family) {
+    const policy::FamilySet& set = *set_->families_[family].set;
+    if (!set.mutates()) continue;
+    for (std::uint32_t number = 0; number < set.size(); ++number) {
+      const MutationStage stage = StageOf(set.info(number));
+      if (number == 0) set_->turns_by_family_.push_back({stage, family});
+      if (number == 0 || turns.back().stage != stage) turns.push_back({stage, family, number});
+      set_->turns_by_family_.back().last = turns.back().last = number;
+    }
+  }
+  std::ranges::stable_sort(turns, {}, &PolicySet::Turn::stage);
   return std::exchange(set_, nullptr);
 }
 

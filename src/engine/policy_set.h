@@ -32,6 +32,7 @@ class Index {
 
   // The numbers of the policies that may match, ascending. Appends to `out`.
   void Find(const match::AdmissionRequest& request, base::ArenaVector<std::uint32_t>& out) const;
+  const policy::IndexEntry& entry(std::uint32_t policy) const { return entries_[policy]; }
 
  private:
   struct Posting {
@@ -47,6 +48,7 @@ class Index {
   // By the kind of the object.
   std::unordered_map<std::string, std::vector<Posting>, Hash, std::equal_to<>> by_kind_;
   std::vector<Posting> any_;  // wildcards, and policies that match equivalent resources
+  std::vector<policy::IndexEntry> entries_;
 };
 
 // A document as a family has loaded it, with all that it needs. Immutable, shared by sets.
@@ -82,6 +84,17 @@ class KnownDocuments {
   std::size_t compiled_ = 0;
 };
 
+// The order of mutations in a cluster. Within a stage, policies run by namespace and name.
+enum class MutationStage : std::uint8_t {
+  kNative,
+  kPinning,  // ImageValidatingPolicies add digests
+  kClusterWide,
+  kRules,  // classic policies
+  kNamespaced,
+  kWebhooks,  // of other vendors
+};
+MutationStage StageOf(const policy::PolicyInfo& policy);
+
 class PolicySet {
  public:
   struct Member {
@@ -89,7 +102,18 @@ class PolicySet {
     Index index;
   };
 
+  // The policies `first` to `last` of a family, which have one stage.
+  struct Turn {
+    MutationStage stage = MutationStage::kNative;
+    std::size_t family = 0;
+    std::uint32_t first = 0, last = 0;
+  };
+
   std::span<const Member> families() const { return families_; }
+  // By stage; or by family, as Kyverno's CLI has them.
+  std::span<const Turn> mutation_turns(bool by_stage) const {
+    return by_stage ? turns_by_stage_ : turns_by_family_;
+  }
   std::size_t policy_count() const;
   // Notes of all families, to be shown as warnings.
   base::ErrorList notes() const;
@@ -98,6 +122,7 @@ class PolicySet {
   friend class PolicySetBuilder;
   std::vector<std::shared_ptr<const SetDocument>> documents_;
   std::vector<Member> families_;
+  std::vector<Turn> turns_by_stage_, turns_by_family_;
 };
 
 class PolicySetBuilder {

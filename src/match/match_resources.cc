@@ -118,32 +118,6 @@ struct Hit {
   const schema::Kind* other = nullptr;
 };
 
-// The versions of the requested resource that have the requested subresource, in the order in which
-// the server tries them.
-std::vector<const schema::Kind*> OtherVersions(const MatchContext& context) {
-  std::vector<const schema::Kind*> out;
-  if (context.types == nullptr) return out;
-  const AdmissionRequest& request = context.request;
-  const GroupVersionResource& own = request.resource;
-  const auto add = [&](std::string_view group, std::string_view resource) {
-    for (const schema::Kind* kind : context.types->EquivalentVersions(group, resource)) {
-      const bool is_own = kind->group == own.group && kind->version == own.version;
-      const bool has_subresource =
-          request.sub_resource.empty() || kind->FindSubresource(request.sub_resource) != nullptr;
-      if (!is_own && has_subresource) out.push_back(kind);
-    }
-  };
-  add(own.group, own.resource);
-  for (const auto& pair : kSharedStorage) {
-    for (std::size_t i = 0; i < 2; ++i) {
-      if (pair[i].group == own.group && pair[i].resource == own.resource) {
-        add(pair[1 - i].group, pair[1 - i].resource);
-      }
-    }
-  }
-  return out;
-}
-
 Hit FindRule(const std::vector<Rule>& rules, bool equivalent, const MatchContext& context) {
   const AdmissionRequest& request = context.request;
   for (const Rule& rule : rules) {
@@ -247,6 +221,33 @@ LabelSelector ReadSelector(const doc::Value& value, std::string_view field) {
 }
 
 }  // namespace
+
+std::vector<const schema::Kind*> EquivalentKinds(const schema::TypeTable& types,
+                                                 std::string_view group,
+                                                 std::string_view resource) {
+  std::vector<const schema::Kind*> out = types.EquivalentVersions(group, resource);
+  for (const auto& pair : kSharedStorage) {
+    for (std::size_t i = 0; i < 2; ++i) {
+      if (pair[i].group != group || pair[i].resource != resource) continue;
+      const auto twins = types.EquivalentVersions(pair[1 - i].group, pair[1 - i].resource);
+      out.insert(out.end(), twins.begin(), twins.end());
+    }
+  }
+  return out;
+}
+
+std::vector<const schema::Kind*> OtherVersions(const MatchContext& context) {
+  if (context.types == nullptr) return {};
+  const AdmissionRequest& request = context.request;
+  const GroupVersionResource& own = request.resource;
+  std::vector<const schema::Kind*> out = EquivalentKinds(*context.types, own.group, own.resource);
+  std::erase_if(out, [&](const schema::Kind* kind) {
+    return (kind->group == own.group && kind->version == own.version) ||
+           (!request.sub_resource.empty() &&
+            kind->FindSubresource(request.sub_resource) == nullptr);
+  });
+  return out;
+}
 
 MatchResources MatchResources::FromValue(const doc::Value& value) {
   MatchResources out;

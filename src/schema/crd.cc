@@ -114,6 +114,8 @@ base::ErrorList TypeTable::AddCrd(const doc::Value& crd) {
   shared.kind = arena_.CopyString(names->StringAt("kind"));
   shared.plural = arena_.CopyString(names->StringAt("plural"));
   shared.short_names = ShortNames(*names, arena_);
+  if (const doc::Value* conversion = spec->Find("conversion"))
+    shared.has_conversion_webhook = conversion->StringAt("strategy") == "Webhook";
   shared.namespaced = spec->StringAt("scope") == "Namespaced";
   std::string singular(names->StringAt("singular", shared.kind));
   std::transform(singular.begin(), singular.end(), singular.begin(),

@@ -168,6 +168,7 @@ struct Kind {
   // kept in it, and its place in spec.versions.
   bool served = true;
   bool storage = false;
+  bool has_conversion_webhook = false;
   std::uint16_t order = 0;
   std::string_view replicas_path = {};  // specReplicasPath of the scale subresource
 

@@ -58,8 +58,9 @@ std::string CrdText(const Value& crd, bool with_schemas) {
   out.Set("kind", Value::String("CustomResourceDefinition"));
   out.Set("metadata", doc::WithEntry(arena, Value::EmptyMap(), "name",
                                      Value::String(kube::MetadataField(crd, "name"))));
-  out.Set("spec", doc::WithEntry(arena, doc::WithoutEntry(arena, spec, "conversion"), "versions",
-                                 versions.Build(arena)));
+  // The address and the CA of a conversion webhook may change without a new generation.
+  const Value lean = doc::RemoveAt(arena, spec, doc::Path{"conversion", "webhook"}).value_or(spec);
+  out.Set("spec", doc::WithEntry(arena, lean, "versions", versions.Build(arena)));
   return json::ToString(out.Build(arena));
 }
 

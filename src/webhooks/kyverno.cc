@@ -208,6 +208,7 @@ base::Result<engine::Answer> KyvernoEndpoint::Answer(const engine::Snapshot& sna
   options.part = part_;
   options.only = [this](const policy::PolicyInfo& policy) { return Concerns(policy); };
   options.defaulting = false;
+  options.matches_equivalents = false;
   return engine::Evaluate(snapshot, request, options, arena);
 }
 

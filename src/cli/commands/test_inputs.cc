@@ -39,6 +39,17 @@ bool ExpectKind(const Value& root, std::string_view expected, testfile::Problems
   return false;
 }
 
+base::Error OtherOrderInCluster(const input::Document& resource) {
+  base::Error out(base::ErrorCode::kInvalid,
+                  "a cluster mutates " + std::string(resource.kind) + " " +
+                      std::string(resource.name()) +
+                      " differently: it runs MutatingPolicies before classic rules, and tests run "
+                      "them afterwards, as Kyverno's CLI does");
+  out.hint = "`portcullis apply` shows the object that a cluster stores";
+  out.span = resource.Locate({});
+  return out;
+}
+
 }  // namespace
 
 TestInputs::TestInputs(const testfile::TestFile& test, const TestSource::Document& document,
@@ -270,6 +281,7 @@ void TestInputs::EvaluateResource(const input::Document& document, const std::st
   engine::ManifestOptions options;
   options.providers = &inputs_.outlook().providers();
   options.defaulting = false;
+  options.mutates_by_family = true;
   options.facts.user_info = inputs_.user().user_info;
   options.facts.roles = inputs_.user().roles;
   options.facts.cluster_roles = inputs_.user().cluster_roles;
@@ -284,6 +296,13 @@ void TestInputs::EvaluateResource(const input::Document& document, const std::st
     return;
   }
   HideValuesOf(*result);
+  if (result->changed && snapshot_->policies->mutation_turns(/*by_stage=*/true).size() > 1) {
+    options.mutates_by_family = false;
+    const auto in_cluster =
+        values_.Evaluate(*snapshot_, document, Value::Null(), arena_, options, operation.empty());
+    if (in_cluster.ok() && !doc::DataEqual(in_cluster->object, result->object))
+      sink_.Add(OtherOrderInCluster(document), input::Severity::kWarning);
+  }
   rows_.push_back(result->answer.rows);
   ResponseBuilder builder(*result, subject.Key());
   subject.responses = builder.Take();

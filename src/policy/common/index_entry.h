@@ -23,6 +23,8 @@ struct IndexEntry {
     std::uint8_t operations = 0;  // bit per match::Operation
     // Patterns of the versions that are meant.
     std::string group = "*", version = "*";
+    std::string pattern = "*";  // of the kind, where `kind` is empty
+    std::string subresource = "*";
   };
   std::vector<KindUse> kinds;
 };

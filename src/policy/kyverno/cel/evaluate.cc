@@ -226,7 +226,7 @@ KindSet::KindSet(PolicyList policies, Phase phase) : policies_(std::move(policie
 IndexEntry IndexEntryOf(const PolicyCommon& policy) {
   // A rule without resources meets no request.
   if (policy.mode != Mode::kKubernetes) return {{match::Rule()}, false, {}};
-  IndexEntry out{policy.constraints.rules, false, {}};
+  IndexEntry out{policy.constraints.rules, policy.constraints.equivalent, {}};
   for (const auto& variant : policy.variants) {
     // No rules match everything.
     if (out.rules.empty() || variant->constraints.rules.empty()) return {};

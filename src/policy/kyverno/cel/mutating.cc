@@ -6,7 +6,6 @@
 #include "apiserver/convert.h"
 #include "doc/value.h"
 #include "policy/common/field_errors.h"
-#include "policy/common/reinvocation.h"
 #include "policy/kyverno/cel/load.h"
 #include "policy/kyverno/common/controller_requests.h"
 #include "policy/kyverno/common/produced.h"
@@ -139,10 +138,6 @@ const MutatingPolicy& PolicyAt(const PolicyList& policies, std::uint32_t number)
   return static_cast<const MutatingPolicy&>(*policies[number]);
 }
 
-InvocationKey KeyOf(const MutatingPolicy& policy) {
-  return {policy.info.ns + "/" + policy.info.name, {}, {}};
-}
-
 // Adds the row of a policy. After a second run the policy still has one: that of the first, with
 // the object as it is now, unless the second failed.
 void Tell(const MutatingPolicy& policy, const Evaluation& evaluation, int pass,
@@ -180,31 +175,21 @@ MutatingSet::MutatingSet(PolicyList policies) : KindSet(std::move(policies), Pha
   }
 }
 
-std::unique_ptr<MutationState> MutatingSet::NewMutationState() const {
-  return std::make_unique<ReinvocationState>();
-}
-
-bool MutatingSet::Mutate(std::span<const std::uint32_t> candidates, int pass, MutationState* state,
-                         RequestContext& context, Verdict& verdict) const {
+bool MutatingSet::Mutate(std::span<const std::uint32_t> candidates, int pass,
+                         MutationState* /*state*/, RequestContext& context,
+                         Verdict& verdict) const {
   const doc::Value original = context.request.object;
   if (!original.is_map()) return false;
-  auto& reinvocation = static_cast<ReinvocationState&>(*state);
-  if (pass > 0 && reinvocation.OutputChanged(original)) reinvocation.MarkPrevious();
   TextList errors{base::ArenaAllocator<std::string_view>(context.arena)};
   for (const std::uint32_t number : candidates) {
     const MutatingPolicy& policy = PolicyAt(policies_, number);
     if (policy.targets.present) continue;
     // Reports also show background scans, which evaluate policies that are off at admission.
     if (!policy.admission && context.purpose == Purpose::kAdmission) continue;
-    if (pass > 0 && !(policy.reinvoke_if_needed && reinvocation.Marked(KeyOf(policy)))) continue;
+    if (pass > 0 && !policy.reinvoke_if_needed) continue;
     context.StartPolicy(policy.info);
-    const doc::Value before = context.request.object;
     const Evaluation evaluation = EvaluateMutating(policy, original, context);
     if (!evaluation.matched) continue;
-    if (reinvocation.has_previous() && !doc::DataEqual(before, context.request.object)) {
-      reinvocation.MarkPrevious();
-    }
-    if (policy.reinvoke_if_needed) reinvocation.Keep(KeyOf(policy));
     if (evaluation.outcome == Outcome::kError && policy.fail) {
       errors.push_back(context.arena.Join({"Policy ", policy.info.name, ": ", evaluation.message}));
     }
@@ -220,9 +205,6 @@ bool MutatingSet::Mutate(std::span<const std::uint32_t> candidates, int pass, Mu
     context.request.object = apiserver::CompleteMutated(
         context.request.object, context.request.kind, context.types, context.arena);
   }
-  // As with native policies, the last one that changed the object runs again for its own change.
-  if (changed) reinvocation.MarkPrevious();
-  reinvocation.SetOutput(context.request.object);
   return changed;
 }
 

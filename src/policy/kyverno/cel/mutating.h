@@ -78,8 +78,7 @@ class MutatingSet final : public KindSet {
   explicit MutatingSet(PolicyList policies);
 
   bool mutates() const override { return !policies_.empty(); }
-  std::unique_ptr<MutationState> NewMutationState() const override;
-  // A change makes the mutating phase run once more: see reinvocation.h.
+  // A change makes the mutating phase run once more, for the policies that ask for it.
   bool Mutate(std::span<const std::uint32_t> candidates, int pass, MutationState* state,
               RequestContext& context, Verdict& verdict) const override;
 

@@ -426,6 +426,14 @@ bool Block::Matches(const Subject& subject, const MatchRules& rules, std::string
   return matched;
 }
 
+bool Block::NamesRequest(const Subject& subject) const {
+  return std::ranges::any_of(filters_, [&](const Filter& filter) {
+    return (filter.operations.empty() ||
+            std::ranges::count(filter.operations, subject.operation) != 0) &&
+           (filter.kinds.empty() || KindMatches(filter, subject));
+  });
+}
+
 bool Block::Excludes(const Subject& subject, const MatchRules& rules, std::string* why) const {
   const auto excludes = [&](const Filter& filter) {
     return !filter.empty() && FirstMismatch(filter, subject, rules, true).empty();
@@ -454,8 +462,8 @@ void AddToIndex(const Block& block, IndexEntry& entry) {
     }
     for (const KindPattern& kind : filter.kinds) {
       const bool plain = !HasWildcard(kind.kind) && kind.subresource.empty();
-      entry.kinds.push_back(
-          {plain ? kind.kind : std::string(), operations, kind.group, kind.version});
+      entry.kinds.push_back({plain ? kind.kind : std::string(), operations, kind.group,
+                             kind.version, kind.kind, kind.subresource});
     }
   }
 }

@@ -116,6 +116,9 @@ class Block {
   // it: `any[1]`.
   bool Excludes(const Subject& subject, const MatchRules& rules, std::string* why = nullptr) const;
 
+  // Whether a filter has the kind and the operation of the request.
+  bool NamesRequest(const Subject& subject) const;
+
   std::span<const Filter> filters() const { return filters_; }
   Form form() const { return form_; }
 

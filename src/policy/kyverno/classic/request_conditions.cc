@@ -36,15 +36,14 @@ native::MatchedView ViewOf(const match::MatchResult& match, RequestContext& cont
   return result.view;
 }
 
-bool RequestConditions::Hold(RequestContext& context) const {
-  if (core_.match_conditions.empty()) return true;
+ConditionsResult RequestConditions::Evaluate(RequestContext& context) const {
+  if (core_.match_conditions.empty()) return {};
   match::MatchResult match;
   match.matched = true;
   match.resource = context.request.resource;
   match.kind = context.request.kind;
-  const ConditionsResult result =
-      native::EvaluateMatchConditions(core_, native::Invocation(), ViewOf(match, context), context);
-  return result.state != ConditionsResult::State::kFalse;
+  return native::EvaluateMatchConditions(core_, native::Invocation(), ViewOf(match, context),
+                                         context);
 }
 
 }  // namespace portcullis::policy::kyverno::classic

@@ -28,8 +28,7 @@ class RequestConditions {
   // Of the spec of a policy. Kyverno refuses a policy with one that does not compile.
   static RequestConditions Compile(const doc::Value& spec, FieldErrors& errors);
 
-  // Whether all hold. One that cannot be evaluated leaves the policy in force.
-  bool Hold(RequestContext& context) const;
+  ConditionsResult Evaluate(RequestContext& context) const;
   Reads reads() const { return ReadsOf(core_.match_conditions); }
 
  private:

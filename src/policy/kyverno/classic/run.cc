@@ -144,6 +144,14 @@ void PolicyRun::EvaluateRules(RuleKind kind, RuleAnswers& out,
   subject.unknown_namespace = &unknown_namespace;
   for (const auto& rule : policy_.rules) {
     if (rule->kind != kind || !only(*rule)) continue;
+    // The API server evaluates them for all kinds and operations of the rule, and then follows the
+    // failurePolicy. The result must be the same in a webhook that has no conditions.
+    if (!conditions_error_.empty() && rule->match.NamesRequest(subject)) {
+      out.push_back({rule.get(), RuleResult::Error(request_.arena.Join(
+                                     {"failed to evaluate webhookConfiguration.matchConditions: ",
+                                      conditions_error_}))});
+      continue;
+    }
     const bool matches = Matches(*rule, subject);
     if (!unknown_namespace.empty()) {
       out.push_back({rule.get(), RuleResult::Error(request_.arena.CopyString(
@@ -188,7 +196,10 @@ bool PolicyRun::IsConcerned() {
   // A stored object does not show who wrote it, or what it was before.
   const bool is_unknown =
       IsScopeCheck(request_) && (policy_.info.reads.requester || policy_.info.reads.old_object);
-  if (!is_unknown && !policy_.request_conditions.Hold(request_)) {
+  const ConditionsResult conditions =
+      is_unknown ? ConditionsResult() : policy_.request_conditions.Evaluate(request_);
+  if (conditions.state == ConditionsResult::State::kError) conditions_error_ = conditions.error;
+  if (conditions.state == ConditionsResult::State::kFalse) {
     why = "its webhookConfiguration.matchConditions are not met";
   } else if (!policy_.info.ns.empty() &&
              !(is_inside(request.object) && is_inside(request.old_object))) {

@@ -55,6 +55,7 @@ class PolicyRun {
   Context& context_;
   RequestContext& request_;
   Pass pass_;
+  std::string_view conditions_error_;
 };
 
 // The object of the request as filters see it.

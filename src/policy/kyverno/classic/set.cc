@@ -50,6 +50,7 @@ bool ClassicSet::LacksNamespace(std::span<const std::uint32_t> candidates, Reque
 
 IndexEntry ClassicSet::index_entry(std::size_t policy) const {
   IndexEntry out;
+  out.equivalent = true;
   for (const auto& rule : policies_[policy]->rules) AddToIndex(rule->match, out);
   // Without rules it meets no request.
   if (out.kinds.empty()) out.rules.emplace_back();
