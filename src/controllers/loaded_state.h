@@ -38,6 +38,7 @@ struct LoadedState {
     std::shared_ptr<const ClusterObject> object;
     std::string error;  // why it is not enforced as written
     NativeForm native = {};
+    std::string unreachable = {};  // why no request reaches it
     bool operator==(const Policy&) const = default;
   };
 

@@ -88,6 +88,8 @@ class Session final : public TaskRunner, private provider::Clock {
 
   // The policy that asks from now on; null: none.
   void SetPolicy(const policy::PolicyInfo* policy) { policy_ = policy; }
+  // For calls that start from now on.
+  void SetDeadline(std::chrono::steady_clock::time_point deadline) { deadline_ = deadline; }
   std::string_view tenant() const override {
     return policy_ == nullptr ? std::string_view() : policy_->ns;
   }
@@ -124,7 +126,7 @@ class Session final : public TaskRunner, private provider::Clock {
   ClusterAccess& access_;
   Memo& memo_;
   base::Arena& arena_;
-  const std::chrono::steady_clock::time_point deadline_;
+  std::chrono::steady_clock::time_point deadline_;
   const policy::PolicyInfo* policy_ = nullptr;
   const policy::PolicyInfo* policy_with_unreadable_image_ = nullptr;
   const std::vector<AllowedLookUp>* cluster_allowed_ = nullptr;

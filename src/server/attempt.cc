@@ -6,7 +6,6 @@
 #include <utility>
 
 #include "server/policy_warnings.h"
-#include "webhooks/protected_requests.h"
 
 namespace portcullis::server {
 
@@ -61,20 +60,15 @@ bool Attempt::Prepare(const match::AdmissionRequest& request, engine::Options& o
     options.types = types_.get();
   }
   const Review& review = in_.review;
-  is_late_ = review.generation != nullptr &&
-             std::chrono::steady_clock::now() > review.begun + (review.deadline - review.begun) / 2;
+  is_late_ = review.generation != nullptr && std::chrono::steady_clock::now() > review.half_time();
   options.ignore_errors = in_.state.ignores_failures;
   if (in_.records()) {
     static constexpr policy::Reconciling kMatchOnly{.match_only = true};
     options.purpose = policy::Purpose::kBackground;
     options.reconciling = &kMatchOnly;
   }
-  if (in_.hook != nullptr) options.only = nullptr;  // Includes knows better
-  if (!request.resource.group.empty() || request.resource.resource != "namespaces")
-    namespace_ = request.ns;
-  if (in_.endpoint.route()) protected_class_ = webhooks::ProtectedClassOf(request);
-  is_about_guard_ =
-      protected_class_ == webhooks::kPolicyChanges && generation.routing->IsAboutGuard(request);
+  options.only = nullptr;  // Includes knows better
+  routed_.emplace(*generation.routing, in_.endpoint, request);
   return true;
 }
 
@@ -90,19 +84,7 @@ void Attempt::CheckPolicy(const doc::Value& policy, engine::Answer& answer) {
 }
 
 bool Attempt::Includes(const policy::PolicyInfo& policy) {
-  if (!policy.ns.empty() && policy.ns != namespace_) return false;
-  if (in_.records()) {
-    const RoutedHook* hook = in_.generation.routing->RecordingHook(policy);
-    if (hook == nullptr || (in_.hook != nullptr && hook != in_.hook)) return false;
-  } else if (in_.endpoint.route()) {
-    const PolicyTraits* traits = in_.generation.routing->Find(policy);
-    if (traits == nullptr || (protected_class_ & ~traits->named) != 0) return false;
-    if (in_.hook != nullptr && traits->validating_hook != in_.hook &&
-        traits->mutating_hook != in_.hook)
-      return false;
-    // Guards cannot protect themselves or each other, or nobody could repair them.
-    if (is_about_guard_ && policy.ns == namespace_) return false;
-  }
+  if (!routed_->Includes(policy)) return false;
   Review& review = in_.review;
   if (meter_.overrun() != PolicyMeter::Overrun::kNone ||
       std::ranges::count(review.passed, &policy) != 0 ||
@@ -117,12 +99,19 @@ bool Attempt::Includes(const policy::PolicyInfo& policy) {
 }
 
 void Attempt::Start(const policy::PolicyInfo& policy) {
-  meter_.Start(policy);
-  if (session_) session_->SetPolicy(&policy);
+  const PolicyTraits* traits = in_.generation.routing->Find(policy);
+  // An Audit policy must not make a webhook time out that also has enforcing ones.
+  const bool yields = traits != nullptr && !traits->enforces && !in_.records() &&
+                      (in_.hook == nullptr || in_.hook->enforces);
+  const Time deadline = yields ? in_.review.half_time() : in_.review.deadline;
+  meter_.Start(policy, deadline);
+  if (session_) {
+    session_->SetPolicy(&policy);
+    session_->SetDeadline(deadline);
+  }
   if (cluster_) {
     const std::string& problem = in_.generation.cache->roles_problem;
-    const PolicyTraits* traits = problem.empty() ? nullptr : in_.generation.routing->Find(policy);
-    if (traits != nullptr && traits->uses_roles)
+    if (!problem.empty() && traits != nullptr && traits->uses_roles)
       session_->NoteUnanswered(problem, /*was_error=*/false);
   }
   if (!in_.timed_by && in_.times == nullptr) return;
@@ -132,7 +121,10 @@ void Attempt::Start(const policy::PolicyInfo& policy) {
 
 void Attempt::Stop() {
   meter_.Stop();
-  if (session_) session_->SetPolicy(nullptr);
+  if (session_) {
+    session_->SetPolicy(nullptr);
+    session_->SetDeadline(in_.review.deadline);
+  }
   if (timed_ == nullptr) return;
   const background::PolicyTime time{std::exchange(timed_, nullptr), NanosecondsSince(timed_since_)};
   if (in_.times != nullptr) {

@@ -46,6 +46,7 @@ class Attempt final : private webhooks::RequestSetup, private policy::PolicyTime
   webhooks::Reply Run(std::string_view body);
 
   const PolicyMeter& meter() const { return meter_; }
+  bool needs_conversion() const { return routed_ && routed_->NeedsConversion(); }
   bool is_waiting() const { return session_ && session_->is_waiting(); }
   std::span<const lookup::Unanswered> unanswered() const {
     if (!session_) return {};
@@ -68,9 +69,7 @@ class Attempt final : private webhooks::RequestSetup, private policy::PolicyTime
   std::optional<world::SecretWatch> watch_;
   std::shared_ptr<const schema::TypeTable> types_;
   provider::Providers providers_;
-  std::string_view namespace_;  // of the object; empty for a Namespace
-  unsigned protected_class_ = 0;
-  bool is_about_guard_ = false;
+  std::optional<RoutedPolicies> routed_;
   bool is_late_ = false;  // the remaining time belongs to enforcing policies
   const policy::PolicyInfo* timed_ = nullptr;
   Time timed_since_;

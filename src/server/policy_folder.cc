@@ -155,6 +155,7 @@ std::shared_ptr<const controllers::LoadedState> StateOf(const LoadedPolicies& lo
   for (const auto& object : objects) {
     if (!object->packed.empty()) continue;
     auto& policy = out->policies[object->path] = {object, errors[object->place]};
+    policy.unreachable = loaded.routing->WhyUnreachable(object->place);
     const auto native = loaded.routing->native().find(object->place);
     if (policy.error.empty() && native != loaded.routing->native().end())
       policy.native = native->second;
@@ -417,7 +418,8 @@ bool PolicyFolder::Build(const std::vector<Document>& documents, const ClusterOb
   loaded.routing = std::make_shared<Routing>(
       builder, *loaded.snapshot,
       options_.target ? std::optional(loaded.settings->Completed(*options_.target)) : std::nullopt,
-      loaded.diagnostics, loaded.catalog->RecordingNeeds(options_.controllers, builder));
+      loaded.diagnostics, loaded.catalog->RecordingNeeds(options_.controllers, builder),
+      loaded.settings->filter());
   // What is replaced by its last version may be so again.
   for (const auto& [key, version] : attempt.replaced) {
     if (const auto old = good_.find(key); old != good_.end()) good.insert(*old);

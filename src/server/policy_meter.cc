@@ -28,7 +28,7 @@ std::uint64_t ThreadCpuTime() {
          static_cast<std::uint64_t>(time.tv_nsec);
 }
 
-void PolicyMeter::Start(const policy::PolicyInfo& policy) {
+void PolicyMeter::Start(const policy::PolicyInfo& policy, Time deadline) {
   current = this;
   if (overrun_ != Overrun::kNone) return arena_.set_limit(1);
   policy_ = &policy;
@@ -42,7 +42,7 @@ void PolicyMeter::Start(const policy::PolicyInfo& policy) {
   arena_.set_limit(std::min(own, ceiling_));
   if (review_.tier == Tier::kHeavy) {
     const Time now = std::chrono::steady_clock::now();
-    deadline_ = now + (review_.deadline - now) / 2;
+    deadline_ = now + (deadline - now) / 2;
   }
   Spend(0);
 }

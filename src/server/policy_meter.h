@@ -44,8 +44,8 @@ class PolicyMeter final : private base::WorkMeter {
   PolicyMeter(const PolicyMeter&) = delete;
   PolicyMeter& operator=(const PolicyMeter&) = delete;
 
-  // As in policy::PolicyTimer.
-  void Start(const policy::PolicyInfo& policy);
+  // As in policy::PolicyTimer. The policy gets half of the time until `deadline`.
+  void Start(const policy::PolicyInfo& policy, Time deadline);
   std::string_view Spend(std::uint32_t steps);
   void Stop();
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstddef>
 
+#include "webhooks/reach.h"
 #include "world/policy_notes.h"
 
 namespace portcullis::server {
@@ -49,6 +50,11 @@ std::vector<std::string> PolicyWarnings(const doc::Value& policy, const Generati
         out.push_back("spec.matchConstraints.resourceRules: " + finding.text +
                       (finding.hint.empty() ? "" : " (" + finding.hint + ")"));
     }
+  }
+  if (const webhooks::WebhookTarget* target = generation.routing->target()) {
+    const webhooks::Installation installation{types, *target, generation.settings->filter(), true};
+    for (const base::Error& one : webhooks::ReachOf(policy, installation).unreachable)
+      out.push_back(one.message);
   }
   if (OnlyControllersRun(document.kind, report.facts)) return out;
   world::PolicyReads reads;

@@ -49,6 +49,8 @@ struct Review {
   std::vector<const policy::PolicyInfo*> capped;  // they get hardly any memory
   bool masks_secrets = false;
   bool is_user_excluded = false;  // of a request that is recorded all the same
+
+  Time half_time() const { return begun + (deadline - begun) / 2; }
 };
 
 }  // namespace portcullis::server

@@ -21,12 +21,6 @@ bool Failed(const policy::ResultRow& row) {
          row.outcome == policy::Outcome::kWarn;
 }
 
-const RoutedHook* HookOf(const Generation& generation, const webhooks::Endpoint& endpoint) {
-  if (!endpoint.route()) return nullptr;
-  const auto found = generation.routing->hooks().find(endpoint.route()->revision);
-  return found == generation.routing->hooks().end() ? nullptr : &found->second;
-}
-
 bool Enforces(const Generation& generation, const policy::PolicyInfo& policy) {
   const PolicyTraits* traits = generation.routing->Find(policy);
   return traits != nullptr && traits->enforces;
@@ -81,6 +75,16 @@ bool AddUndecided(std::span<const lookup::Unanswered> unanswered, const engine::
            item.is_access_review ? Refusal::kUnauthorized : Refusal::kLookUp});
   }
   return review.undecided.size() != before;
+}
+
+// Returns whether there were any.
+bool AddUnconverted(const engine::Answer& answer, Review& review) {
+  for (const policy::PolicyInfo* policy : answer.unconverted) {
+    review.undecided.push_back({policy,
+                                "it names another version of the resource, and its webhook does "
+                                "not get the object converted"});
+  }
+  return !answer.unconverted.empty();
 }
 
 // The failed lookup that is the only reason for a denial, or null.
@@ -144,7 +148,7 @@ bool Reviewer::CanResume(const Review& review) const {
 
 bool Reviewer::IsBehind(const webhooks::Endpoint& endpoint, Review& review) {
   if (!endpoint.route() || !endpoint.route()->is_pinned() || !state_.catch_up ||
-      HookOf(*Current(), endpoint) != nullptr)
+      Current()->routing->HookOf(endpoint) != nullptr)
     return false;
   const std::string_view revision = endpoint.route()->revision;
   if (state_.reached.Contains(revision)) return false;
@@ -166,7 +170,7 @@ Reviewer::Step Reviewer::Run(const webhooks::Endpoint& endpoint,
   }
   // After IsBehind, so that it is at least as new as what that has seen.
   const Generation& generation = review.generation != nullptr ? *review.generation : *Current();
-  const RoutedHook* hook = HookOf(generation, endpoint);
+  const RoutedHook* hook = generation.routing->HookOf(endpoint);
   const Tier tier = review.tier;
   if (tier == Tier::kLoop && (IsPolicyWrite(endpoint) ||
                               (hook != nullptr && review.begun < hook->blocking_until.load()))) {
@@ -229,7 +233,9 @@ Reviewer::Step Reviewer::Evaluate(const Attempt::Inputs& inputs,
       review.undecided.push_back({meter.costliest(), "it ran out of time", Refusal::kOverload});
       continue;
     }
-    if (AddUndecided(attempt.unanswered(), reply.answer, review)) continue;
+    if (AddUndecided(attempt.unanswered(), reply.answer, review) ||
+        (attempt.needs_conversion() && AddUnconverted(reply.answer, review)))
+      continue;
     if (is_overrun) {
       FreeMemory(inputs, meter, reply);
       continue;

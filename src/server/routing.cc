@@ -6,12 +6,16 @@
 #include "doc/path.h"
 #include "json/json.h"
 #include "webhooks/protected_requests.h"
+#include "webhooks/reach.h"
+#include "webhooks/recovery.h"
 
 namespace portcullis::server {
 
 Routing::Routing(world::Builder& builder, const engine::Snapshot& snapshot,
                  const std::optional<webhooks::WebhookTarget>& target, input::Diagnostics& notes,
-                 std::vector<webhooks::PolicyNeed> recordings) {
+                 std::vector<webhooks::PolicyNeed> recordings,
+                 const webhooks::RequestFilter& filter)
+    : target_(target) {
   const auto document_of = [&builder](const policy::PolicyInfo& policy) -> const doc::Value* {
     const world::PolicySource* source = builder.policies().Find(policy.span);
     return source == nullptr ? nullptr : &source->document.root;
@@ -22,26 +26,31 @@ Routing::Routing(world::Builder& builder, const engine::Snapshot& snapshot,
       snapshot, document_of, attached, target ? notes : ignored, /*notes_idle=*/false);
   for (const webhooks::PolicyNeed& need : needs) {
     PolicyTraits& traits = traits_[need.policy];
-    traits.enforces =
-        need.can_deny || (need.mutates && need.policy->type->verb != policy::Verb::kVerifyImages);
+    traits.enforces = need.can_deny || need.changes;
+    traits.skips_nodes = need.SkipsNodes();
     traits.uses_roles = need.policy->type->family == policy::Family::kKyvernoClassic &&
                         (need.policy->reads.roles || need.policy->exception_reads.roles);
     traits.named = webhooks::ProtectedUseOf(need.rules).named;
   }
   if (!target) return;
+  for (const webhooks::PolicyNeed& need : needs) {
+    const webhooks::Reach reach =
+        webhooks::ReachOf(need.document, {*snapshot.types, *target, filter, true});
+    if (reach.is_never_asked) unreachable_[need.policy->span.file] = reach.unreachable[0].message;
+  }
   Translate(needs, attached, *snapshot.types, target->generates_native);
   std::ranges::move(recordings, std::back_inserter(needs));
-  std::vector<webhooks::HookPlan> plans =
-      webhooks::PlanHooks(needs, {target->timeout_seconds, target->kyverno_names}, *snapshot.types);
+  std::vector<webhooks::HookPlan> plans = webhooks::PlanHooks(
+      needs, {target->timeout_seconds, target->kyverno_names, target->filter.conditions.is_list()},
+      *snapshot.types);
   webhooks::PinHooks(plans, attached);
   for (const webhooks::HookPlan& plan : plans) {
+    if (plan.call == webhooks::Route::Call::kAgain) continue;  // its path has no revision
+    RoutedHook& hook = hooks_[plan.revision];
     for (const webhooks::PolicyNeed* need : plan.policies) {
-      if (need->records) {
-        recording_hooks_[need->policy] = &hooks_[plan.revision];
-        continue;
-      }
-      PolicyTraits& traits = traits_[need->policy];
-      (plan.mutating ? traits.mutating_hook : traits.validating_hook) = &hooks_[plan.revision];
+      hook.policies.insert(need->policy);
+      hook.enforces = hook.enforces || need->can_deny || need->changes;
+      if (need->records) recorded_.insert(need->policy);
       if (need->alone) native_[need->policy->span.file].revision = plan.revision;
     }
   }
@@ -78,6 +87,11 @@ void Routing::Translate(std::vector<webhooks::PolicyNeed>& needs,
   }
 }
 
+const RoutedHook* Routing::HookOf(const webhooks::Endpoint& endpoint) const {
+  const auto found = endpoint.route() ? hooks_.find(endpoint.route()->revision) : hooks_.end();
+  return found == hooks_.end() ? nullptr : &found->second;
+}
+
 bool Routing::IsAboutGuard(const match::AdmissionRequest& request) const {
   return std::ranges::any_of(traits_, [&](const auto& item) {
     const policy::PolicyInfo& policy = *item.first;
@@ -85,6 +99,37 @@ bool Routing::IsAboutGuard(const match::AdmissionRequest& request) const {
            policy.kind == request.kind.kind && policy.ns == request.ns &&
            policy.name == request.name;
   });
+}
+
+RoutedPolicies::RoutedPolicies(const Routing& routing, const webhooks::Endpoint& endpoint,
+                               const match::AdmissionRequest& request)
+    : routing_(routing), endpoint_(endpoint), hook_(routing.HookOf(endpoint)) {
+  if (!request.resource.group.empty() || request.resource.resource != "namespaces")
+    namespace_ = request.ns;
+  if (!endpoint.route()) return;
+  protected_class_ = webhooks::ProtectedClassOf(request);
+  is_about_guard_ = protected_class_ == webhooks::kPolicyChanges && routing.IsAboutGuard(request);
+  is_by_node_ = webhooks::IsByNode(request);
+}
+
+bool RoutedPolicies::Includes(const policy::PolicyInfo& policy) const {
+  if (!policy.ns.empty() && policy.ns != namespace_) return false;
+  if (hook_ != nullptr ? !hook_->policies.contains(&policy) : !endpoint_.Concerns(policy))
+    return false;
+  if (!endpoint_.route()) return true;
+  if (endpoint_.route()->records()) return routing_.Records(policy);
+  const PolicyTraits* traits = routing_.Find(policy);
+  if (traits == nullptr || (protected_class_ & ~traits->named) != 0 ||
+      (is_by_node_ && traits->skips_nodes))
+    return false;
+  // Guards cannot protect themselves or each other, or nobody could repair them.
+  return !is_about_guard_ || policy.ns != namespace_;
+}
+
+bool RoutedPolicies::NeedsConversion() const {
+  const auto& route = endpoint_.route();
+  return !route || hook_ != nullptr ||
+         (!route->is_pinned() && route->call != webhooks::Route::Call::kAgain);
 }
 
 }  // namespace portcullis::server

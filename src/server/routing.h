@@ -21,10 +21,13 @@
 #include <string>
 #include <string_view>
 #include <unordered_map>
+#include <unordered_set>
 #include <vector>
 
 #include "controllers/loaded_state.h"
+#include "webhooks/endpoint.h"
 #include "webhooks/generate.h"
+#include "webhooks/request_filter.h"
 #include "world/builder.h"
 
 namespace portcullis::server {
@@ -33,14 +36,15 @@ namespace portcullis::server {
 struct RoutedHook {
   // An evaluation could not be interrupted in time: until then, its requests skip the event loops.
   mutable std::atomic<std::chrono::steady_clock::time_point> blocking_until;
+  std::unordered_set<const policy::PolicyInfo*> policies;
+  bool enforces = false;  // one of them does
 };
 
 struct PolicyTraits {
-  const RoutedHook* mutating_hook = nullptr;
-  const RoutedHook* validating_hook = nullptr;
   bool enforces = false;    // it can deny or change a request
   bool uses_roles = false;  // of the requester
-  unsigned named = 0;       // webhooks::ProtectedUse
+  bool skips_nodes = false;
+  unsigned named = 0;  // webhooks::ProtectedUse
 };
 
 class Routing {
@@ -48,7 +52,8 @@ class Routing {
   // For the policies that `builder` has built. Without `target` there are no webhooks.
   Routing(world::Builder& builder, const engine::Snapshot& snapshot,
           const std::optional<webhooks::WebhookTarget>& target, input::Diagnostics& notes,
-          std::vector<webhooks::PolicyNeed> recordings = {});
+          std::vector<webhooks::PolicyNeed> recordings = {},
+          const webhooks::RequestFilter& filter = {});
   Routing(const Routing&) = delete;
   Routing& operator=(const Routing&) = delete;
 
@@ -58,16 +63,22 @@ class Routing {
   const std::map<std::string, RoutedHook, std::less<>>& hooks() const { return hooks_; }
   // By ClusterObject::place.
   const std::map<std::string, controllers::NativeForm>& native() const { return native_; }
+  // Why no request reaches the policy at that place; empty if one can.
+  std::string WhyUnreachable(const std::string& place) const {
+    const auto found = unreachable_.find(place);
+    return found == unreachable_.end() ? std::string() : found->second;
+  }
+  // Null without webhooks.
+  const webhooks::WebhookTarget* target() const { return target_ ? &*target_ : nullptr; }
   // Null: the policy does nothing at admission.
   const PolicyTraits* Find(const policy::PolicyInfo& policy) const {
     const auto found = traits_.find(&policy);
     return found == traits_.end() ? nullptr : &found->second;
   }
-  // The webhook that records requests for the policy, or null.
-  const RoutedHook* RecordingHook(const policy::PolicyInfo& policy) const {
-    const auto found = recording_hooks_.find(&policy);
-    return found == recording_hooks_.end() ? nullptr : found->second;
-  }
+  // The webhook whose revision the path names, or null.
+  const RoutedHook* HookOf(const webhooks::Endpoint& endpoint) const;
+  // Whether a webhook records requests for the policy.
+  bool Records(const policy::PolicyInfo& policy) const { return recorded_.contains(&policy); }
   // Whether the request is about a policy that itself restricts changes of policies.
   bool IsAboutGuard(const match::AdmissionRequest& request) const;
 
@@ -75,11 +86,33 @@ class Routing {
   void Translate(std::vector<webhooks::PolicyNeed>& needs, const std::vector<doc::Value>& attached,
                  const schema::TypeTable& types, bool is_enabled);
 
+  std::optional<webhooks::WebhookTarget> target_;
+  std::map<std::string, std::string> unreachable_;
   std::map<std::string, controllers::NativeForm> native_;
   std::vector<std::string> configurations_;
   std::map<std::string, RoutedHook, std::less<>> hooks_;
   std::unordered_map<const policy::PolicyInfo*, PolicyTraits> traits_;
-  std::unordered_map<const policy::PolicyInfo*, const RoutedHook*> recording_hooks_;
+  std::unordered_set<const policy::PolicyInfo*> recorded_;
+};
+
+// The policies that one call evaluates. It borrows its arguments.
+class RoutedPolicies {
+ public:
+  RoutedPolicies(const Routing& routing, const webhooks::Endpoint& endpoint,
+                 const match::AdmissionRequest& request);
+  bool Includes(const policy::PolicyInfo& policy) const;
+  // Whether this call must decide for a policy that it cannot convert the object for. An outdated
+  // webhook and that for second runs leave it to the policy's own.
+  bool NeedsConversion() const;
+
+ private:
+  const Routing& routing_;
+  const webhooks::Endpoint& endpoint_;
+  const RoutedHook* hook_;
+  std::string_view namespace_;  // of the object; empty for a Namespace
+  unsigned protected_class_ = 0;
+  bool is_about_guard_ = false;
+  bool is_by_node_ = false;
 };
 
 // The revisions that this replica is known to have reached. Thread-safe.

@@ -26,6 +26,12 @@ std::optional<Endpoint> Endpoint::Parse(std::string_view target) {
   }
   out.route_ = Route::Parse(TakeSegment(names = rest));
   if (out.route_) rest = names;
+  if (const std::string_view kinds = TakeSegment(names = rest);
+      out.route_ && out.route_->kind == "any" && part == "mutate" &&
+      kinds.starts_with(kKindsPrefix)) {
+    out.route_->kinds = kinds;
+    rest = names;
+  }
   out.names_ = TakeSegment(names = rest).empty() ? std::string_view() : rest;
   return out;
 }

@@ -8,16 +8,17 @@
 #include <tuple>
 #include <utility>
 
+#include "base/join.h"
 #include "doc/edit.h"
 #include "engine/manifest.h"
 #include "go/text.h"
 #include "json/json.h"
 #include "schema/names.h"
-#include "webhooks/hook.h"
-#include "webhooks/lockout.h"
 #include "webhooks/merge_rules.h"
 #include "webhooks/protected_requests.h"
+#include "webhooks/recovery.h"
 #include "webhooks/route.h"
+#include "webhooks/shared_requests.h"
 
 namespace portcullis::webhooks {
 namespace {
@@ -37,7 +38,13 @@ std::string ShortHash(std::string_view text) {
 
 // What Kyverno calls the webhook for such policies.
 std::string KyvernoName(const HookPlan& plan) {
-  const PolicyNeed& first = *plan.policies.front();
+  // The name shows in denials, so those policies count that can deny.
+  std::vector<const PolicyNeed*> named = plan.policies;
+  std::erase_if(named, [](const PolicyNeed* need) { return !need->can_deny && !need->changes; });
+  if (named.empty()) named = plan.policies;
+  const auto classic = std::ranges::find_if(
+      named, [](const PolicyNeed* need) { return need->policy->type->has_rules; });
+  const PolicyNeed& first = classic == named.end() ? *named.front() : **classic;
   const policy::PolicyKind& kind = *first.policy->type;
   std::string out = plan.mutating ? "mutate" : "validate";
   if (kind.verb == policy::Verb::kVerifyImages) {
@@ -53,46 +60,53 @@ std::string KyvernoName(const HookPlan& plan) {
                          (spec != nullptr && !doc::Items(*spec, "matchConditions").empty())));
   const std::string own =
       out + "-finegrained-" + first.policy->ns + (kind.namespaced ? "-" : "") + first.policy->name;
-  return has_own && plan.policies.size() == 1 && own.size() < 240 && schema::IsDns1123Subdomain(own)
-             ? own
-             : out;
+  return has_own && named.size() == 1 && own.size() < 240 && schema::IsDns1123Subdomain(own) ? own
+                                                                                             : out;
 }
 
-// A part of a planned webhook that needs a failurePolicy or reinvocationPolicy of its own.
+// A part of a planned webhook that needs a failurePolicy of its own.
 struct HookPart {
   bool fails_open = false;
-  bool reinvoke = false;
+  int timeout_seconds = 0;
   std::map<std::string_view, std::string> conditions;  // by name
-  Route::Call call = Route::Call::kOnly;
 };
 
-// Parts that exclude each other, except for the two calls of classic rules.
-std::vector<HookPart> PartsOf(const HookPlan& plan) {
-  std::vector<HookPart> out = {{plan.fails_open, plan.reinvoke, {}}};
+bool SkipsNodes(const PolicyNeed* need) { return need->SkipsNodes(); }
+
+// Parts that exclude each other.
+std::vector<HookPart> PartsOf(const HookPlan& plan, const WebhookTarget& target) {
+  // A kubelet gives up after ten seconds, and its request may meet three webhooks.
+  constexpr int kRecoveryTimeout = 3;
+  std::vector<HookPart> out = {{plan.fails_open, plan.timeout_seconds, {}}};
+  if (!plan.skipped.empty())
+    out[0].conditions["portcullis/not-shared"] = ConditionExcept(plan.skipped);
   unsigned named = 0;
   for (const PolicyNeed* need : plan.policies) named |= ProtectedUseOf(need->rules).named;
-  unsigned skipped = ProtectedUseOf(plan.rules).matched & ~named;
+  const unsigned matched = ProtectedUseOf(plan.rules).matched;
+  unsigned skipped = matched & ~named;
   // Policies can be repaired while the server is down.
-  const bool guards_policies = (named & kPolicyChanges) != 0 && !plan.fails_open;
-  if (guards_policies) skipped |= kPolicyChanges;
+  if ((matched & named & kPolicyChanges) != 0 && !plan.fails_open) {
+    skipped |= kPolicyChanges;
+    out.push_back({true,
+                   plan.timeout_seconds,
+                   {{"portcullis/policy-changes", ProtectedCondition(kPolicyChanges)}}});
+  }
   if (skipped != 0)
     out[0].conditions["portcullis/not-protected"] = "!(" + ProtectedCondition(skipped) + ")";
-  if (!plan.again_in.empty()) {
-    std::string inside = "has(request.namespace) && request.namespace in [";
-    for (const std::string& ns : plan.again_in) inside += "'" + ns + "',";
-    inside.back() = ']';
-    out.push_back(out[0]);
-    out[0].conditions["portcullis/other-namespaces"] = "!(" + inside + ")";
-    out[1].conditions["portcullis/tenant-namespaces"] = inside;
-    out[1].reinvoke = false;
+  if (plan.fails_open || !std::ranges::any_of(plan.policies, [&](const PolicyNeed* need) {
+        return !plan.is_shared && ReachesNodes(need->rules);
+      }))
+    return out;
+  const std::string by_node(kByNodeCondition);
+  std::string recovery = NodeSetupCondition(ExcludedNamespaces(target));
+  if (std::ranges::all_of(plan.policies, SkipsNodes)) {
+    out[0].conditions["not-by-nodes"] = "!" + by_node;
+  } else {
+    recovery = by_node + " || " + recovery;
   }
-  if (plan.again || (!plan.again_in.empty() && plan.is_classic())) {
-    out.back().call = Route::Call::kFirst;
-    out.push_back({plan.fails_open, true, out.back().conditions, Route::Call::kAgain});
-  }
-  if (guards_policies)
-    out.push_back(
-        {true, false, {{"portcullis/policy-changes", ProtectedCondition(kPolicyChanges)}}});
+  out.push_back({true, std::min(plan.timeout_seconds, kRecoveryTimeout), out[0].conditions});
+  out.back().conditions["portcullis/recovery"] = recovery;
+  out[0].conditions["portcullis/not-recovery"] = "!(" + recovery + ")";
   return out;
 }
 
@@ -100,14 +114,20 @@ std::vector<HookPart> PartsOf(const HookPlan& plan) {
 std::string PathOf(const HookPlan& plan, const HookPart& own,
                    std::span<const HookPlan* const> siblings) {
   const bool fails_open = own.fails_open;
-  const std::string kind = go::ToLower(plan.policies.front()->policy->kind);
+  std::set<std::string> kinds;
+  for (const PolicyNeed* need : plan.policies) kinds.insert(go::ToLower(need->policy->kind));
+  const std::string all_kinds = std::string(kKindsPrefix) + base::Join(kinds, ".");
+  Route route{.revision = plan.revision, .once = plan.once, .call = plan.call};
   // By the revision, a release that knows no second run would find the policies, and repeat them.
-  const Route route{own.call == Route::Call::kAgain ? std::string_view("0") : plan.revision,
-                    plan.mutating    ? std::string_view(kind)
-                    : plan.records() ? kRecordingKind
-                                     : "any",
-                    plan.once, own.call};
-  bool needs_route = route.is_pinned() || route.once || route.call != Route::Call::kOnly;
+  if (plan.call == Route::Call::kAgain) route.revision = "0";
+  if (plan.records()) route.kind = kRecordingKind;
+  if (plan.mutating && kinds.size() == 1) route.kind = *kinds.begin();
+  if (plan.mutating && kinds.size() > 1) route.kinds = all_kinds;
+  // Only with a route does the server leave out some of the policies for a kubelet's request.
+  const bool tells_nodes_apart =
+      !own.conditions.contains("not-by-nodes") && std::ranges::any_of(plan.policies, SkipsNodes);
+  bool needs_route = route.is_pinned() || route.once || route.call != Route::Call::kOnly ||
+                     !route.kinds.empty() || tells_nodes_apart;
   std::set<std::string> names;
   for (const PolicyNeed* need : plan.policies) {
     const std::string& name = need->policy->name;
@@ -130,6 +150,12 @@ std::string PathOf(const HookPlan& plan, const HookPart& own,
   if (has_all && !needs_route) return "/admit" + part;
   std::string list;
   for (const std::string& name : names) list += "/" + name;
+  if (list.size() > kMaxNamesInPath && !route.kinds.empty()) {
+    list.clear();
+    for (const PolicyNeed* need : plan.policies) {
+      if (need->policy->ns.empty()) list += "/" + NameSegment(need->policy->name);
+    }
+  }
   // Releases that know no routes go by the names. Without names they must not find the path.
   if (list.size() > kMaxNamesInPath) return "/admit/routed" + part + "/" + route.Segment();
   return "/admit" + part + (needs_route ? "/" + route.Segment() : "") + list;
@@ -150,14 +176,15 @@ class Generator {
     for (const HookPlan* plan : plans) {
       const Value rules = MergedRules(plan->rules, types_, mutating, arena_);
       if (rules.size() == 0) continue;
-      for (const HookPart& part : PartsOf(*plan)) {
+      for (const HookPart& part : PartsOf(*plan, target_)) {
         hooks.push_back(HookOf(*plan, part, rules, PathOf(*plan, part, plans)));
       }
     }
+    check_timeout_ = TimeoutUnderIgnore(all, target_.timeout_seconds);
     if (!mutating && target_.checks_policies) hooks.push_back(PolicyCheck());
     if (!mutating && target_.checks_ttl) hooks.push_back(TtlCheck());
     if (hooks.empty()) return {};
-    return LeaveNodesAlone(Document(mutating, hooks));
+    return Document(mutating, hooks);
   }
 
  private:
@@ -187,11 +214,11 @@ class Generator {
     std::string name = std::string(plan.mutating    ? "mutate"
                                    : plan.records() ? "record"
                                                     : "validate") +
-                       (plan.fails_open ? "-ignore" : "-fail");
+                       (part.fails_open ? "-ignore" : "-fail");
     if (!plan.key.empty()) name += "-" + ShortHash(plan.key);
     if (target_.kyverno_names)
       name = plan.records() ? "record." + KyvernoName(plan) : KyvernoName(plan);
-    if (part.call == Route::Call::kAgain) name = "again." + name;
+    if (plan.call == Route::Call::kAgain) name = "again." + name;
     const std::string plain = name;
     for (int number = 2; !names_.insert(name).second; ++number)
       name = plain + "-" + std::to_string(number);
@@ -227,9 +254,9 @@ class Generator {
       conditions.Add(Condition(name, expression));
     if (conditions.size() != 0) out.Set("matchConditions", conditions.Build(arena_));
     out.Set("failurePolicy", Value::String(part.fails_open ? "Ignore" : "Fail"));
-    out.Set("timeoutSeconds", Value::Int(plan.timeout_seconds));
+    out.Set("timeoutSeconds", Value::Int(part.timeout_seconds));
     if (plan.mutating)
-      out.Set("reinvocationPolicy", Value::String(part.reinvoke ? "IfNeeded" : "Never"));
+      out.Set("reinvocationPolicy", Value::String(plan.reinvoke ? "IfNeeded" : "Never"));
     return Completed(out, plan.records() ? "NoneOnDryRun" : "None");
   }
 
@@ -267,7 +294,7 @@ class Generator {
     out.Set("clientConfig", Client(path));
     out.Set("rules", doc::MakeList(arena_, rules));
     out.Set("failurePolicy", Value::String("Ignore"));
-    out.Set("timeoutSeconds", Value::Int(target_.timeout_seconds));
+    out.Set("timeoutSeconds", Value::Int(check_timeout_));
     return Completed(out);
   }
 
@@ -328,49 +355,18 @@ class Generator {
 
   // The selector of the policies, and not the excluded namespaces.
   Value NamespaceSelector(const HookPlan& plan) {
-    const std::set<std::string> names = ExcludedNamespaces(target_);
+    std::set<std::string> names = ExcludedNamespaces(target_);
+    names.insert(plan.not_in.begin(), plan.not_in.end());
     std::vector<Value> more = {Requirement(kNameLabel, "NotIn", names)};
-    if (!plan.tenants.empty()) more.push_back(Requirement(kNameLabel, "In", plan.tenants));
+    if (!plan.only_in.empty()) more.push_back(Requirement(kNameLabel, "In", plan.only_in));
     return Both(plan.filter.namespace_selector, target_.filter.namespace_selector, more);
-  }
-
-  // Webhooks that would lock nodes out do not see what nodes do.
-  Value LeaveNodesAlone(const Value& configuration) {
-    policy::SourceDocument source;
-    source.value = configuration;
-    policy::LoadReport report;
-    const std::vector<Hook> hooks =
-        LoadConfiguration(source, policy::LoadMode::kStrict, arena_, report);
-    Value out = configuration;
-    for (const Hook& hook : hooks) {
-      if (!hook.core.fail || FindLockouts(hook, types_).empty()) continue;
-      const Value& made = doc::Items(out, "webhooks")[hook.position];
-
-      const auto given = doc::Items(made, "matchConditions");
-      std::vector<Value> conditions(given.begin(), given.end());
-      conditions.push_back(Condition(
-          "not-by-nodes",
-          "!request.userInfo.groups.exists(g, g in ['system:nodes', 'system:bootstrappers'])"));
-      // In the place that the member has in other webhooks.
-      doc::MapBuilder changed;
-      for (const doc::MapEntry& entry : made.as_map()) {
-        if (entry.key.as_string() == "matchConditions") continue;
-        if (entry.key.as_string() == "failurePolicy") {
-          changed.Set("matchConditions", doc::MakeList(arena_, conditions));
-        }
-        changed.Set(entry.key, entry.value);
-      }
-      out = doc::WithEntry(arena_, out, "webhooks",
-                           doc::WithItem(arena_, *doc::Member(out, "webhooks"), hook.position,
-                                         changed.Build(arena_)));
-    }
-    return out;
   }
 
   const WebhookTarget& target_;
   const schema::TypeTable& types_;
   base::Arena& arena_;
   std::set<std::string> names_;
+  int check_timeout_ = 0;
 };
 
 }  // namespace

@@ -5,8 +5,8 @@
 // it.
 //
 // plan.h divides the policies among webhooks. Some
-// namespaces are never seen, and what nodes do to stay in the cluster is left alone: the webhook
-// must not be why a cluster is down (lockout.h). The result depends on the policies alone and not
+// namespaces are never seen, and what new nodes need never fails closed: the webhook
+// must not be why a cluster is down (recovery.h). The result depends on the policies alone and not
 // on their order, and a change of one policy changes little of it.
 
 #include <cstdint>

@@ -6,6 +6,7 @@
 #include <set>
 
 #include "doc/edit.h"
+#include "json/json.h"
 #include "provider/providers.h"
 #include "webhooks/dispatch.h"
 
@@ -25,6 +26,7 @@ struct Probe {
   std::string_view name;
   std::string_view user;
   std::string_view user_group;
+  std::string_view taint = {};  // that the request removes from a Node
 };
 
 constexpr std::string_view kAccounts = "system:serviceaccounts";
@@ -51,8 +53,18 @@ constexpr Probe kProbes[] = {
      kCreate, "", "v1", "nodes", "Node", "", "", "node-1", "system:node:node-1", kNodes},
     {"nodes cannot report their status",
      kUpdate, "", "v1", "nodes", "Node", "status", "", "node-1", "system:node:node-1", kNodes},
+    {"new nodes keep the taint node.kubernetes.io/not-ready, so no Pod is scheduled",
+     kUpdate, "", "v1", "nodes", "Node", "", "", "node-1", "system:serviceaccount:kube-system:node-controller", kAccounts, "node.kubernetes.io/not-ready"},
+    {"the cloud provider cannot remove its start-up taint from new nodes",
+     kUpdate, "", "v1", "nodes", "Node", "", "", "node-1", "system:cloud-controller-manager", "system:authenticated", "node.cloudprovider.kubernetes.io/uninitialized"},
+    {"a network plug-in cannot remove its start-up taint from new nodes",
+     kUpdate, "", "v1", "nodes", "Node", "", "", "node-1", "system:serviceaccount:cilium:cilium-operator", kAccounts, "node.cilium.io/agent-not-ready"},
+    {"new nodes cannot create their CSINode, and stay NotReady",
+     kCreate, "storage.k8s.io", "v1", "csinodes", "CSINode", "", "", "node-1", "system:node:node-1", kNodes},
     {"nodes cannot request certificates",
      kCreate, "certificates.k8s.io", "v1", "certificatesigningrequests", "CertificateSigningRequest", "", "", "csr-1", "system:bootstrap:abcdef", "system:bootstrappers"},
+    {"the certificates of new nodes cannot be approved",
+     kUpdate, "certificates.k8s.io", "v1", "certificatesigningrequests", "CertificateSigningRequest", "approval", "", "csr-1", "system:serviceaccount:kube-system:certificate-controller", kAccounts},
     {"Pods cannot get ServiceAccount tokens",
      kCreate, "", "v1", "serviceaccounts", "TokenRequest", "token", "kube-system", "coredns", "system:node:node-1", kNodes},
 };
@@ -102,7 +114,20 @@ bool IsAsked(const Hook& hook, const Probe& probe, const schema::TypeTable& type
   request.ns = probe.ns == kOwn ? std::string_view(hook.service_namespace) : probe.ns;
   request.object = ObjectOf(probe, request, arena);
   if (probe.operation == kUpdate) request.old_object = request.object;
-  const Value groups[] = {Value::String(probe.user_group), Value::String("system:authenticated")};
+  if (!probe.taint.empty()) {
+    request.object = doc::WithEntry(arena, request.object, "spec", Value::EmptyMap());
+    request.old_object = doc::WithEntry(
+        arena, request.old_object, "spec",
+        *json::Parse(
+            arena.Join({R"({"taints":[{"effect":"NoSchedule","key":")", probe.taint, "\"}]}"}),
+            arena));
+  }
+  std::vector<Value> groups = {Value::String(probe.user_group),
+                               Value::String("system:authenticated")};
+  if (probe.user_group == kAccounts) {
+    const std::string_view account = probe.user.substr(kAccounts.size() - 1);  // ":NAMESPACE:NAME"
+    groups.push_back(Value::String(arena.Join({kAccounts, account.substr(0, account.rfind(':'))})));
+  }
   const doc::MapEntry user[] = {{Value::String("username"), Value::String(probe.user)},
                                 {Value::String("groups"), doc::MakeList(arena, groups)}};
   request.user_info = doc::MakeMap(arena, user);

@@ -37,30 +37,6 @@ Scope ExactScope(const std::string& group, const match::ResourcePattern& resourc
   return scope == Scope::kAny || scope == own ? own : Scope::kNever;
 }
 
-// Rules with one group, one version and one resource each.
-std::vector<Rule> Split(std::span<const Rule> rules, const schema::TypeTable& types,
-                        bool mutating) {
-  std::vector<Rule> out;
-  for (const Rule& rule : rules) {
-    for (const std::string& group : rule.groups) {
-      for (const std::string& version : rule.versions) {
-        for (const match::ResourcePattern& resource : rule.resources) {
-          std::uint8_t operations = rule.operations;
-          if (mutating) operations &= static_cast<std::uint8_t>(~Bit(Operation::kDelete));
-          // Only subresources are connected to.
-          if (resource.subresource.empty()) {
-            operations &= static_cast<std::uint8_t>(~Bit(Operation::kConnect));
-          }
-          const Scope scope = ExactScope(group, resource, rule.scope, types);
-          if (operations == 0 || scope == Scope::kNever) continue;
-          out.push_back({{group}, {version}, {resource}, {}, operations, scope});
-        }
-      }
-    }
-  }
-  return out;
-}
-
 bool SameRequests(const Rule& a, const Rule& b) { return IsCovered(a, b) && IsCovered(b, a); }
 
 // Joins rules that differ in their operations only, then drops those that add nothing.
@@ -105,6 +81,29 @@ std::string_view ScopeText(Scope scope) {
 }
 
 }  // namespace
+
+std::vector<Rule> SingleRules(std::span<const Rule> rules, const schema::TypeTable& types,
+                              bool mutating) {
+  std::vector<Rule> out;
+  for (const Rule& rule : rules) {
+    for (const std::string& group : rule.groups) {
+      for (const std::string& version : rule.versions) {
+        for (const match::ResourcePattern& resource : rule.resources) {
+          std::uint8_t operations = rule.operations;
+          if (mutating) operations &= static_cast<std::uint8_t>(~Bit(Operation::kDelete));
+          // Only subresources are connected to.
+          if (resource.subresource.empty()) {
+            operations &= static_cast<std::uint8_t>(~Bit(Operation::kConnect));
+          }
+          const Scope scope = ExactScope(group, resource, rule.scope, types);
+          if (operations == 0 || scope == Scope::kNever) continue;
+          out.push_back({{group}, {version}, {resource}, {}, operations, scope});
+        }
+      }
+    }
+  }
+  return out;
+}
 
 std::vector<Rule> BoundedRules(std::vector<Rule> rules, std::size_t most) {
   const auto is_name = [](const std::string& text, std::size_t longest) {
@@ -170,7 +169,7 @@ Value MergedRules(std::span<const Rule> rules, const schema::TypeTable& types, b
                   base::Arena& arena) {
   // Resources with the same versions of the same group, asked about alike, stand in one rule.
   std::map<std::tuple<std::string, std::string, Scope, std::uint8_t>, Texts> versions;
-  for (const Rule& rule : Reduced(Split(rules, types, mutating))) {
+  for (const Rule& rule : Reduced(SingleRules(rules, types, mutating))) {
     versions[{rule.groups[0], ResourceText(rule.resources[0]), rule.scope, rule.operations}].insert(
         rule.versions[0]);
   }

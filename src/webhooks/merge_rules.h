@@ -19,6 +19,10 @@ namespace portcullis::webhooks {
 doc::Value MergedRules(std::span<const match::Rule> rules, const schema::TypeTable& types,
                        bool mutating, base::Arena& arena);
 
+// The same requests, by rules with one group, one version and one resource each.
+std::vector<match::Rule> SingleRules(std::span<const match::Rule> rules,
+                                     const schema::TypeTable& types, bool mutating);
+
 // Rules that match at least the same requests and have at most `most` combinations of group,
 // version and resource. Entries that the API server would reject, and that match nothing, are
 // dropped.

@@ -12,6 +12,7 @@
 #include "policy/kyverno/classic/match.h"
 #include "schema/names.h"
 #include "webhooks/merge_rules.h"
+#include "webhooks/recovery.h"
 
 namespace portcullis::webhooks {
 namespace {
@@ -229,6 +230,7 @@ class Collector {
     need.mutates =
         verb == Verb::kMutate ||
         (verb == Verb::kVerifyImages && (pins == nullptr || !pins->is_bool() || pins->as_bool()));
+    need.changes = verb == Verb::kMutate;
     need.validates = verb == Verb::kValidate || verb == Verb::kVerifyImages;
     need.reinvoke = verb == Verb::kRules || verb == Verb::kVerifyImages ||
                     spec.StringAt("reinvocationPolicy") == "IfNeeded";
@@ -240,6 +242,7 @@ class Collector {
       // Existing objects are changed later.
       const bool here = mutate != nullptr && doc::Member(*mutate, "targets") == nullptr;
       need.mutates = need.mutates || images || here;
+      need.changes = need.changes || here;
       const bool validates = images || doc::Member(rule, "validate") != nullptr;
       need.validates = need.validates || validates;
       need.can_deny = need.can_deny || (validates && !NeverDenies(spec, rule));
@@ -314,6 +317,10 @@ std::vector<Rule> ResourceRulesOf(const policy::PolicyInfo& policy, const IndexE
   }
   constexpr std::size_t kMaxRules = 512;
   return BoundedRules(std::move(out), kMaxRules);
+}
+
+bool PolicyNeed::SkipsNodes() const {
+  return !policy->fails_open && (can_deny || changes) && ReachesNodesByWildcard(rules);
 }
 
 bool SkipsAdmission(const Value& spec) {

@@ -26,6 +26,7 @@ struct PolicyNeed {
   const policy::PolicyInfo* policy = nullptr;
   doc::Value document;
   bool mutates = false;
+  bool changes = false;  // it mutates more than the digests of images
   bool validates = false;
   bool records = false;            // the requests trigger background work, and are not validated
   bool can_deny = true;            // false: its validations only audit or warn
@@ -34,6 +35,10 @@ struct PolicyNeed {
   std::vector<match::Rule> rules;  // the requests that it is about, names excepted
   HookFilter filter;               // not validated yet
   int timeout_seconds = 0;         // 0: it does not say
+
+  int TimeoutOr(int usual) const { return timeout_seconds != 0 ? timeout_seconds : usual; }
+  // A wildcard that fails closed leaves alone what kubelets do.
+  bool SkipsNodes() const;
 };
 
 // Whether the policy is switched off at admission.

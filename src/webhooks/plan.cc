@@ -1,15 +1,15 @@
 #include "webhooks/plan.h"
 
 #include <algorithm>
-#include <map>
+#include <cstddef>
+#include <iterator>
+#include <set>
+#include <string>
 #include <string_view>
-#include <tuple>
 #include <utility>
 
-#include "doc/edit.h"
 #include "doc/path.h"
 #include "json/json.h"
-#include "webhooks/hook.h"
 #include "webhooks/merge_rules.h"
 #include "webhooks/route.h"
 
@@ -17,173 +17,167 @@ namespace portcullis::webhooks {
 namespace {
 
 using doc::Value;
+using engine::MutationStage;
 
-// With these bounds a configuration stays below etcd's limit for one object.
-constexpr std::size_t kMaxFilters = 128;
-constexpr std::size_t kMaxFilterBytes = 4096;
-constexpr std::size_t kMaxTenantHooks = 24;  // for each kind
-constexpr std::size_t kMaxTenantRules = 32;
-constexpr std::size_t kMaxOwnConditions = 48;  // of the 64 that a webhook may have
-constexpr std::size_t kMaxNamespacesInCondition = 200;
+constexpr std::size_t kMaxNamespacesApart = 200;
+constexpr int kSecondsWithoutAnswers = 24;
 
-// Equal for equal filters; empty for none.
-std::string FilterText(const HookFilter& filter) {
-  std::string out;
-  for (const Value& part : {filter.namespace_selector, filter.object_selector, filter.conditions}) {
-    out += part.is_null() || part.size() == 0 ? "-" : json::ToString(part, {.sort_keys = true});
+bool WantsSecondRun(const HookPlan& hook) {
+  return std::ranges::any_of(hook.policies, &PolicyNeed::reinvoke);
+}
+
+bool HasStageFrom(const HookPlan& hook, MutationStage stage) {
+  return std::ranges::any_of(hook.policies, [&](const PolicyNeed* need) {
+    return engine::StageOf(*need->policy) >= stage;
+  });
+}
+
+// Which of the webhooks of single policies must not be reinvoked. `is_once` has those that are
+// known, and gets those that follow from them.
+void SpreadOnce(std::span<const HookPlan> singles, std::vector<bool>& is_once) {
+  std::vector<std::size_t> open;
+  for (std::size_t i = 0; i < singles.size(); ++i) {
+    if (is_once[i]) open.push_back(i);
   }
-  if (filter.exact) out += "exact";
-  return out == "---" ? std::string() : out;
+  while (!open.empty()) {
+    const std::size_t cause = open.back();
+    open.pop_back();
+    // A second run comes after all other webhooks.
+    const std::size_t end = WantsSecondRun(singles[cause]) ? singles.size() : cause;
+    for (std::size_t i = 0; i < end; ++i) {
+      if (is_once[i] || !MayMeet(singles[i], singles[cause])) continue;
+      is_once[i] = true;
+      open.push_back(i);
+    }
+  }
 }
 
-// Such a webhook may be told to skip requests of nodes, which must not exempt them from others.
-bool ReachesNodes(const PolicyNeed& need) {
-  const match::Rule nodes{{}, {}, {{"nodes", "*"}, {"certificatesigningrequests", ""}}, {}, 0xFF};
-  return MayOverlap(need.rules, {&nodes, 1});
+// The policies of the webhooks that a request may meet together with another.
+std::set<const PolicyNeed*> InSeveralCalls(std::span<const HookPlan> hooks) {
+  std::set<const PolicyNeed*> out;
+  for (const HookPlan& hook : hooks) {
+    const auto meets = [&](const HookPlan& other) {
+      return &other != &hook && MayMeet(hook, other);
+    };
+    if (std::ranges::any_of(hooks, meets)) out.insert(hook.policies.begin(), hook.policies.end());
+  }
+  return out;
 }
 
-void Absorb(HookPlan& into, const HookPlan& other) {
-  into.policies.insert(into.policies.end(), other.policies.begin(), other.policies.end());
-  into.rules.insert(into.rules.end(), other.rules.begin(), other.rules.end());
-  into.tenants.insert(other.tenants.begin(), other.tenants.end());
-  into.fails_open = into.fails_open && other.fails_open;
-  into.reinvoke = into.reinvoke && other.reinvoke;
-  into.timeout_seconds = std::max(into.timeout_seconds, other.timeout_seconds);
+// The rules of a cluster-wide policy for a webhook that selects some namespaces. Such a selector
+// does not keep cluster-scoped objects away, except for other Namespaces.
+std::vector<match::Rule> InNamespacesOnly(const std::vector<match::Rule>& rules) {
+  const match::Rule namespaces{{""}, {"*"}, {{"namespaces", "*"}},
+                               {},   0xFF,  match::Scope::kCluster};
+  std::vector<match::Rule> out;
+  for (match::Rule rule : rules) {
+    if (MayOverlap({&rule, 1}, {&namespaces, 1})) {
+      out.push_back(rule);
+      out.back().groups = namespaces.groups;
+      out.back().resources[0].resource = "namespaces";
+    }
+    if (std::exchange(rule.scope, match::Scope::kNamespaced) != match::Scope::kCluster)
+      out.push_back(std::move(rule));
+  }
+  return out;
 }
 
-using HookGroups = std::map<std::pair<bool, std::string>, HookPlan>;
-
-void AddToGroup(HookGroups& groups, const HookGroups::key_type& key, const HookPlan& hook) {
-  if (const auto [group, is_new] = groups.try_emplace(key, hook); !is_new)
-    Absorb(group->second, hook);
-}
-
-class Planner {
+class MutationPlanner {
  public:
-  Planner(const PlanOptions& options, const schema::TypeTable& types, bool mutating)
-      : options_(options), types_(types), mutating_(mutating) {}
+  MutationPlanner(const Grouping& grouping, const PlanOptions& options)
+      : grouping_(grouping), options_(options) {}
 
-  std::vector<HookPlan> Plan(std::span<const PolicyNeed> needs) {
-    for (const PolicyNeed& need : needs) {
-      if (mutating_ ? !need.mutates : !need.validates) continue;
-      if (mutating_ && need.policy->kind != std::exchange(last_kind_, need.policy->kind))
-        FlushTenants();
-      HookPlan hook = HookOf(need);
-      if (!need.policy->ns.empty()) {
-        // One call keeps the order of a namespace's mutations.
-        AddToGroup(tenants_, {!mutating_ && hook.fails_open, need.policy->ns + "/" + hook.key},
-                   hook);
-      } else if (mutating_) {
-        AddInOrder(std::move(hook));
-      } else {
-        AddToGroup(groups_, {hook.fails_open, hook.key}, hook);
+  // A namespace whose mutations change how cluster-wide ones are reinvoked gets copies of their
+  // webhooks, so that it costs the other namespaces no call.
+  std::vector<HookPlan> Plan(const std::vector<HookPlan>& singles) {
+    const auto where = [&](const auto& holds) {
+      std::vector<HookPlan> out;
+      std::ranges::copy_if(singles, std::back_inserter(out), holds);
+      return out;
+    };
+    const auto cluster_wide = where([](const HookPlan& hook) { return hook.only_in.empty(); });
+    std::set<std::string> apart;
+    for (const HookPlan& hook : singles) {
+      const auto interferes = [&](const HookPlan& other) {
+        return (WantsSecondRun(hook) || WantsSecondRun(other)) && MayMeet(hook, other);
+      };
+      if (!hook.only_in.empty() && std::ranges::any_of(cluster_wide, interferes))
+        apart.insert(*hook.only_in.begin());
+    }
+    if (apart.size() > kMaxNamespacesApart) {
+      AddPhases(singles);
+      return std::move(out_);
+    }
+    const auto is_apart = [&](const HookPlan& hook) {
+      return hook.only_in.empty() || apart.contains(*hook.only_in.begin());
+    };
+    for (HookPlan& hook : AddPhases(cluster_wide)) hook.not_in = apart;
+    if (!apart.empty()) {
+      std::vector<HookPlan> together = where(is_apart);
+      for (HookPlan& hook : together) hook.rules = InNamespacesOnly(hook.rules);
+      for (HookPlan& hook : AddPhases(together)) {
+        if (hook.only_in.empty()) hook.only_in = apart;
+        hook.key += " with tenants";
       }
     }
-    for (auto& [key, hook] : groups_) out_.push_back(std::move(hook));
-    FlushTenants();
+    AddPhases(where([&](const HookPlan& hook) { return !is_apart(hook); }));
     return std::move(out_);
   }
 
  private:
-  HookPlan HookOf(const PolicyNeed& need) {
-    HookPlan hook;
-    hook.mutating = mutating_;
-    hook.fails_open = need.policy->fails_open || (!mutating_ && !need.can_deny);
-    hook.policies = {&need};
-    hook.rules = need.rules;
-    hook.reinvoke = mutating_ && need.reinvoke;
-    hook.timeout_seconds =
-        need.timeout_seconds != 0 ? need.timeout_seconds : options_.timeout_seconds;
-    if (options_.split_by_kind) hook.key = need.policy->kind;
-    // However long they take, they must not make an enforcing webhook time out.
-    if (!mutating_ && !need.can_deny) hook.key += " audit";
-    if (need.records) hook.key += " records";
-    if (!need.policy->ns.empty()) {
-      hook.tenants = {need.policy->ns};
-      return hook;
-    }
-    hook.filter = Usable(need.filter);
-    hook.key += FilterText(hook.filter);
-    if (hook.timeout_seconds != options_.timeout_seconds)
-      hook.key += " " + std::to_string(hook.timeout_seconds) + "s";
-    if (need.alone) hook.key += " only " + need.policy->kind + " " + need.policy->name;
-    if (!hook.fails_open && ReachesNodes(need)) hook.key += " nodes";
-    return hook;
-  }
-
-  // As much of the filter as a webhook can have.
-  HookFilter Usable(HookFilter filter) {
-    for (Value* part : {&filter.conditions, &filter.object_selector, &filter.namespace_selector}) {
-      std::string text = FilterText(filter);
-      if (text.empty() || filters_.contains(text)) break;
-      if (filters_.size() < kMaxFilters && text.size() <= kMaxFilterBytes &&
-          IsValidFilter(filter)) {
-        filters_.insert(std::move(text));
-        break;
+  // Returns the webhooks that it has added.
+  std::span<HookPlan> AddPhases(const std::vector<HookPlan>& singles) {
+    std::vector<bool> is_once;
+    for (const HookPlan& hook : singles)
+      is_once.push_back(!std::ranges::all_of(hook.policies, &PolicyNeed::reinvoke));
+    const auto of_phase = [&](bool once) {
+      std::vector<HookPlan> out;
+      for (std::size_t i = 0; i < singles.size(); ++i) {
+        if (is_once[i] == once) out.push_back(singles[i]);
       }
-      *part = Value();
-    }
-    return filter;
-  }
-
-  void AddInOrder(HookPlan hook) {
-    const auto traits = [](const HookPlan& one) {
-      return std::tie(one.fails_open, one.key, one.reinvoke, one.policies.front()->policy->kind);
+      return out;
     };
-    const std::size_t size = NameSegment(hook.policies.front()->policy->name).size() + 1;
-    names_size_ += size;
-    if (!out_.empty() && traits(out_.back()) == traits(hook) && names_size_ <= kMaxNamesInPath)
-      return Absorb(out_.back(), hook);
-    names_size_ = size;
-    out_.push_back(std::move(hook));
+    std::vector<HookPlan> repeated;
+    for (bool is_settled = false; !is_settled;) {
+      SpreadOnce(singles, is_once);
+      repeated = grouping_.Mutating(of_phase(/*once=*/false));
+      const std::set<const PolicyNeed*> split = InSeveralCalls(repeated);
+      for (std::size_t i = 0; i < singles.size(); ++i)
+        is_once[i] = is_once[i] || split.contains(singles[i].policies.front());
+      is_settled = split.empty();
+    }
+    std::vector<HookPlan> again = of_phase(/*once=*/true);
+    std::vector<HookPlan> once = grouping_.Mutating(again);
+    std::erase_if(again, [](const HookPlan& hook) { return !WantsSecondRun(hook); });
+    const bool has_rules = std::ranges::any_of(again, [](const HookPlan& hook) {
+      return engine::StageOf(*hook.policies.front()->policy) == MutationStage::kRules;
+    });
+    for (HookPlan& hook : once) {
+      hook.once = WantsSecondRun(hook);
+      // The second run may not follow where other conditions replace those of all webhooks.
+      if (has_rules && HasStageFrom(hook, MutationStage::kRules) &&
+          !(options_.has_conditions && hook.filter.conditions.is_list()))
+        hook.call = Route::Call::kFirst;
+    }
+    again = grouping_.Exclusive(std::move(again));
+    for (HookPlan& hook : again) hook.call = Route::Call::kAgain;
+    const std::size_t begin = out_.size();
+    for (std::vector<HookPlan>* phase : {&once, &repeated, &again}) {
+      ++phase_;
+      for (HookPlan& hook : *phase) {
+        hook.phase = phase_;
+        hook.reinvoke = phase != &once;
+        out_.push_back(std::move(hook));
+      }
+    }
+    return std::span(out_).subspan(begin);
   }
 
-  // Namespaces that need the same webhook share it.
-  void FlushTenants() {
-    HookGroups shared;
-    for (auto& [place, hook] : std::exchange(tenants_, {})) {
-      base::Arena arena;
-      hook.rules = BoundedRules(std::move(hook.rules), kMaxTenantRules);
-      hook.key += hook.reinvoke ? " tenants, reinvoked " : " tenants ";
-      const std::string exact = hook.key + std::to_string(hook.timeout_seconds) +
-                                json::ToString(MergedRules(hook.rules, types_, mutating_, arena));
-      if (shared.size() < kMaxTenantHooks || shared.contains({hook.fails_open, exact}))
-        hook.key = exact;
-      AddToGroup(shared, {hook.fails_open, hook.key}, hook);
-    }
-    for (auto& [key, hook] : shared) {
-      hook.rules = BoundedRules(std::move(hook.rules), 4 * kMaxTenantRules);
-      out_.push_back(std::move(hook));
-    }
-  }
-
+  const Grouping& grouping_;
   const PlanOptions& options_;
-  const schema::TypeTable& types_;
-  const bool mutating_;
-  std::string_view last_kind_;
-  std::size_t names_size_ = 0;  // of the last webhook
-  std::set<std::string> filters_;
-  HookGroups groups_;
-  HookGroups tenants_;
+  int phase_ = 0;
   std::vector<HookPlan> out_;
 };
-
-// The API server cannot tell our changes from those of other webhooks. So wherever one of our own
-// webhooks follows that of a classic policy, only the rules that can be repeated run again.
-void LimitReinvocation(HookPlan& hook, std::span<const HookPlan> later) {
-  bool everywhere = false;
-  for (const HookPlan& other : later) {
-    if (!MayOverlap(hook.rules, other.rules)) continue;
-    everywhere = everywhere || other.tenants.empty();
-    for (const std::string& ns : other.tenants) {
-      if (hook.tenants.empty() || hook.tenants.contains(ns)) hook.again_in.insert(ns);
-    }
-  }
-  if (!everywhere && hook.again_in.size() <= kMaxNamespacesInCondition) return;
-  hook.again_in.clear();
-  hook.again = hook.is_classic();
-  hook.reinvoke = hook.once = !hook.again;
-}
 
 // Independent of the API version in which a replica has read the document.
 std::string DigestOf(const Value& document) {
@@ -199,47 +193,38 @@ std::string DigestOf(const Value& document) {
 
 }  // namespace
 
-bool IsOurCondition(const Value& condition) {
-  const std::string_view name = condition.StringAt("name");
-  return name == "not-by-nodes" || name.starts_with("portcullis/");
-}
-
-bool IsValidFilter(const HookFilter& filter) {
-  if (filter.conditions.is_list()) {
-    if (filter.conditions.size() > kMaxOwnConditions ||
-        std::ranges::any_of(filter.conditions.as_list(), IsOurCondition))
-      return false;
-  }
-  std::string text =
-      R"({"apiVersion":"admissionregistration.k8s.io/v1",)"
-      R"("kind":"ValidatingWebhookConfiguration","metadata":{"name":"a"},"webhooks":[{)"
-      R"("name":"a.b.c","sideEffects":"None","admissionReviewVersions":["v1"],)"
-      R"("clientConfig":{"url":"https://localhost"})";
-  for (const auto& [name, value] : {std::pair{"namespaceSelector", filter.namespace_selector},
-                                    std::pair{"objectSelector", filter.object_selector},
-                                    std::pair{"matchConditions", filter.conditions}}) {
-    if (!value.is_null())
-      text.append(",\"").append(name).append("\":").append(json::ToString(value));
-  }
-  base::Arena arena;
-  const base::Result<Value> parsed = json::Parse(text + "}]}", arena);
-  if (!parsed.ok()) return false;
-  policy::SourceDocument source;
-  source.value = *parsed;
-  policy::LoadReport report;
-  LoadConfiguration(source, policy::LoadMode::kStrict, arena, report);
-  return report.errors.empty();
-}
-
 std::vector<HookPlan> PlanHooks(std::span<const PolicyNeed> needs, const PlanOptions& options,
                                 const schema::TypeTable& types) {
-  std::vector<HookPlan> out = Planner(options, types, /*mutating=*/true).Plan(needs);
-  for (std::size_t i = 0; i < out.size(); ++i) {
-    if (out[i].reinvoke) LimitReinvocation(out[i], std::span(out).subspan(i + 1));
+  Grouping mutations(options, types);
+  std::vector<HookPlan> out =
+      MutationPlanner(mutations, options).Plan(mutations.MutatingHooksOf(needs));
+  Grouping validations(options, types);
+  std::vector<HookPlan> singles;
+  for (const PolicyNeed& need : needs) {
+    if (need.validates) singles.push_back(validations.HookOf(need, /*mutating=*/false));
   }
-  for (HookPlan& hook : Planner(options, types, /*mutating=*/false).Plan(needs))
-    out.push_back(std::move(hook));
+  std::ranges::move(validations.Validating(std::move(singles)), std::back_inserter(out));
+  const int under_ignore = TimeoutUnderIgnore(out, options.timeout_seconds);
+  for (HookPlan& hook : out) {
+    const int usual = hook.fails_open ? under_ignore : options.timeout_seconds;
+    for (const PolicyNeed* need : hook.policies)
+      hook.timeout_seconds = std::max(hook.timeout_seconds, need->TimeoutOr(usual));
+  }
   return out;
+}
+
+int TimeoutUnderIgnore(std::span<const HookPlan> hooks, int usual) {
+  std::vector<int> waits(hooks.size());  // of a request, until it has passed that webhook
+  int longest = 0;
+  for (std::size_t i = 0; i < hooks.size(); ++i) {
+    if (!hooks[i].mutating || !hooks[i].fails_open) continue;
+    for (std::size_t k = 0; k < i; ++k) {
+      if (waits[k] > waits[i] && MayMeet(hooks[k], hooks[i])) waits[i] = waits[k];
+    }
+    longest = std::max(longest, ++waits[i]);
+  }
+  // Validating webhooks wait together.
+  return std::clamp(kSecondsWithoutAnswers / (longest + 1), 1, usual);
 }
 
 void PinHooks(std::vector<HookPlan>& hooks, std::span<const Value> attached) {

@@ -180,15 +180,18 @@ base::Result<engine::Answer> Ask(const engine::Snapshot& snapshot, const Endpoin
   options.rows = true;
   options.limits = posted.limits;
   options.reinvoke = !endpoint.route() || !endpoint.route()->once;
+  options.defaults_between_families = endpoint.route().has_value();
   options.is_reinvoked = CallOf(endpoint) == Route::Call::kAgain;
+  options.rules_have_seen_object = options.is_reinvoked && HasFirstCallMark(request->object);
+  if (CallOf(endpoint) != Route::Call::kOnly)
+    request->object = WithoutFirstCallMark(request->object, arena);
   options.only = [&endpoint](const policy::PolicyInfo& policy) {
     return endpoint.Concerns(policy);
   };
   const bool asks_policies = kyverno == nullptr || kyverno->asks_policies();
   if (asks_policies && posted.setup != nullptr && !posted.setup->Prepare(*request, options))
     return engine::Answer();
-  if (options.is_reinvoked && (posted.observes || HasFirstCallMark(request->object)))
-    return engine::Answer();
+  if (options.is_reinvoked && posted.observes) return engine::Answer();
   if (kyverno != nullptr) {
     base::Result<engine::Answer> answer = kyverno->Answer(snapshot, *request, options, arena);
     if (kyverno->is_detailed() && posted.setup != nullptr && answer.ok() && answer->allowed &&
@@ -260,11 +263,14 @@ Reply AnswerPost(const engine::Snapshot& snapshot, const Endpoint& endpoint, std
   }
   const Value* object = request->Find("object");
   const Value posted = object == nullptr ? Value() : *object;
-  reply.body =
-      ReviewText(*review, reply.request.uid, posted,
-                 options.observes ? engine::Answer()
-                                  : WithCallMark(CallOf(endpoint), posted, reply.answer, arena),
-                 arena);
+  engine::Answer sent = reply.answer;
+  if (CallOf(endpoint) == Route::Call::kFirst) sent = WithFirstCallMark(sent, arena);
+  if (CallOf(endpoint) == Route::Call::kAgain && HasFirstCallMark(posted) && !sent.mutated) {
+    sent.object = reply.request.object;
+    sent.mutated = true;
+  }
+  reply.body = ReviewText(*review, reply.request.uid, posted,
+                          options.observes ? engine::Answer() : sent, arena);
   return reply;
 }
 

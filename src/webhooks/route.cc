@@ -38,13 +38,18 @@ std::string Route::Segment() const {
   std::string out = std::string("route.").append(revision).append(".");
   return out.append(kCallPrefixes[static_cast<std::size_t>(call)])
       .append(kind)
-      .append(once ? ".once" : ".full");
+      .append(once ? ".once" : ".full")
+      .append(kinds.empty() ? "" : "/")
+      .append(kinds);
 }
 
 bool Route::Selects(const policy::PolicyInfo& policy, std::string_view names) const {
   if (kind != "any" && go::ToLower(policy.kind) != kind) return false;
-  // A namespace has one mutating webhook for each kind.
-  if (names.empty() || (kind != "any" && !policy.ns.empty())) return true;
+  if (!kinds.empty() &&
+      (std::string(kinds) + ".").find("." + go::ToLower(policy.kind) + ".") == std::string::npos)
+    return false;
+  // A request meets the mutations of one kind in a namespace in one webhook.
+  if (names.empty() || ((kind != "any" || !kinds.empty()) && !policy.ns.empty())) return true;
   return HasSegment(names, NameSegment(policy.name));
 }
 

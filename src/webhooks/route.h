@@ -17,14 +17,18 @@ namespace portcullis::webhooks {
 // As Route::kind: the webhook records requests for the controllers, and validates nothing.
 inline constexpr std::string_view kRecordingKind = "record";
 
+inline constexpr std::string_view kKindsPrefix = "kinds.";
+
 struct Route {
   // A digest of the webhook's policies as the writer of the configuration had them; "0" in a
   // configuration that does not follow its policies.
   std::string_view revision = "0";
   std::string_view kind = "any";  // of the policies, in lower case
-  bool once = false;              // the API server reinvokes this webhook, so the engine does not
-  // Classic rules may have two webhooks in a row (second_call.h). KIND then starts with `first-` or
-  // `again-`.
+  // Of a mutating webhook for several kinds: the next segment, `kinds.KIND.KIND`. Earlier releases
+  // take it for the name of a policy.
+  std::string_view kinds = {};
+  bool once = false;  // another call makes the second run of its policies
+  // With a webhook for second runs (second_call.h), KIND starts with `first-` or `again-`.
   enum class Call : std::uint8_t { kOnly, kFirst, kAgain };
   Call call = Call::kOnly;
 

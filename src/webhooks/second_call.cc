@@ -1,5 +1,6 @@
 #include "webhooks/second_call.h"
 
+#include <string>
 #include <string_view>
 
 #include "doc/edit.h"
@@ -13,27 +14,19 @@ bool HasFirstCallMark(const doc::Value& object) {
   return doc::LookupKeys(object, {"metadata", "annotations", kFirstCallMark}) != nullptr;
 }
 
-engine::Answer WithCallMark(Route::Call call, const doc::Value& posted, engine::Answer answer,
-                            base::Arena& arena) {
-  const bool marks = call == Route::Call::kFirst && answer.mutated;
-  if (!marks && !(call == Route::Call::kAgain && HasFirstCallMark(posted))) return answer;
-  const doc::Value object = marks ? answer.object : posted;
-  const doc::Value* metadata = doc::Member(object, "metadata");
-  if (metadata == nullptr || !metadata->is_map()) return answer;
-  const doc::Value* written = doc::Member(*metadata, "annotations");
-  doc::MapBuilder annotations(written != nullptr && written->is_map() ? *written
-                                                                      : doc::Value::EmptyMap());
-  if (marks) {
-    annotations.Set(kFirstCallMark, doc::Value::String("true"));
-  } else {
-    annotations.Remove(kFirstCallMark);
-  }
-  const doc::Value left = annotations.Build(arena);
-  answer.object =
-      doc::WithEntry(arena, object, "metadata",
-                     left.size() == 0 ? doc::WithoutEntry(arena, *metadata, "annotations")
-                                      : doc::WithEntry(arena, *metadata, "annotations", left));
-  answer.mutated = true;
+doc::Value WithoutFirstCallMark(const doc::Value& object, base::Arena& arena) {
+  if (!HasFirstCallMark(object)) return object;
+  doc::Path path{"metadata", "annotations", std::string(kFirstCallMark)};
+  if (doc::LookupKeys(object, {"metadata", "annotations"})->size() == 1) path.pop_back();
+  return doc::RemoveAt(arena, object, path).value_or(object);
+}
+
+engine::Answer WithFirstCallMark(engine::Answer answer, base::Arena& arena) {
+  if (!answer.ends_with_rules) return answer;
+  answer.object = doc::SetAt(arena, answer.object,
+                             doc::Path{"metadata", "annotations", std::string(kFirstCallMark)},
+                             doc::Value::String("true"), {.create_parents = true})
+                      .value_or(answer.object);
   return answer;
 }
 

@@ -14,6 +14,7 @@
 #include "guide/error_help.h"
 #include "policy/native/validating/type_check.h"
 #include "webhooks/dispatch.h"
+#include "webhooks/reach.h"
 #include "webhooks/simulated.h"
 #include "world/unknown_members.h"
 
@@ -95,6 +96,7 @@ class CheckCheckRun {
       CheckMembers(document);
       CheckVariables(document);
       CheckParamKind(document);
+      CheckReach(document);
     }
     const CheckReport::Count policies{"policy", "policies", count_};
     const CheckReport::Count bindings{"binding", "bindings", bindings_};
@@ -192,6 +194,16 @@ class CheckCheckRun {
              (left <= 0 ? " expired at " : " expires in " + days + ", at ") + time,
          left <= 0 ? "it exempts nothing: remove or extend it"
                    : "fix the resources that it exempts, or extend it");
+  }
+
+  // Files do not show where the server is installed, or what else it excludes.
+  void CheckReach(const input::Document& document) {
+    if (args_.static_manifests) return;  // those may protect admission objects
+    webhooks::Reach reach = webhooks::ReachOf(document.root, {*snapshot_->types, {}, {}});
+    for (base::Error& error : reach.unreachable) {
+      error.span = document.LocateField(error.path);
+      sink_.Warning(error);
+    }
   }
 
   void CheckParamKind(const input::Document& document) {

@@ -106,6 +106,7 @@ void StatusController::Reconcile(const std::string& path, const WorkQueue::Done&
   const Value policy =
       doc::WithEntry(arena, *json::Parse(stored.object->text, arena), "status", status);
   policy::kyverno::StatusFacts facts{loaded->second.error, {}, std::time(nullptr)};
+  facts.unreachable = loaded->second.unreachable;
   facts.generated = loaded->second.native.is_enforced;
   facts.not_generated = loaded->second.native.problem;
   if (checks_permissions_ && !AddMissingPermissions(policy, facts, path, done)) return;
@@ -113,7 +114,7 @@ void StatusController::Reconcile(const std::string& path, const WorkQueue::Done&
   if (wanted.empty() || doc::DataEqual(*json::Parse(wanted, arena), status)) return done({});
   if (!OwnsStatus(path, done)) return;
   // The status has timestamps, so its inputs stand for its content.
-  const std::string inputs = stored.object->text + loaded->second.error +
+  const std::string inputs = stored.object->text + loaded->second.error + facts.unreachable +
                              loaded->second.native.problem + (facts.generated ? "+" : "-") +
                              std::to_string(facts.missing.size());
   const IntendedWrite write{WriteType::kStatus, path, std::hash<std::string>()(inputs),

@@ -86,7 +86,7 @@ class PolicyStatusBuilder : DocumentLiterals {
     const Value stored = ObjectAt(policy_, "status");
     doc::ListBuilder conditions;
     conditions.Add(Condition(stored, "Ready", enforced_, enforced_ ? "Ready" : facts_.error));
-    KeepTriggersCondition(stored, conditions);
+    AddProblems(stored, conditions);
     return Object({
         {"conditions", conditions.Build(arena())},
         {"rulecount", Object({{"validate", CountRules("validate")},
@@ -147,7 +147,10 @@ class PolicyStatusBuilder : DocumentLiterals {
     return doc::WithEntry(arena(), condition, "observedGeneration", *generation);
   }
 
-  static void KeepTriggersCondition(const Value& stored, doc::ListBuilder& conditions) {
+  // Conditions that are there only while they are false.
+  void AddProblems(const Value& stored, doc::ListBuilder& conditions) {
+    if (!facts_.unreachable.empty())
+      conditions.Add(Condition(stored, "Reachable", false, facts_.unreachable));
     for (const Value& old : doc::Items(stored, "conditions")) {
       if (old.StringAt("type") == kTriggersCondition) conditions.Add(old);
     }
@@ -167,7 +170,7 @@ class PolicyStatusBuilder : DocumentLiterals {
     if (!scanned) message = "Background scanning disabled; reporting permissions not required.";
     if (!granted) message = DescribeMissing(facts_.missing);
     conditions.Add(Condition(stored, "RBACPermissionsGranted", granted, message));
-    KeepTriggersCondition(stored, conditions);
+    AddProblems(stored, conditions);
     return Object({{"conditions", conditions.Build(arena())},
                    {"message", enforced_ ? NativeMessage() : Message(facts_.error)},
                    {"ready", Value::Bool(enforced_ && granted)}});

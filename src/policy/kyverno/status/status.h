@@ -46,6 +46,7 @@ struct StatusFacts {
   std::int64_t now_seconds = 0;                 // since 1970
   bool generated = false;                       // a native policy enforces it
   std::string not_generated = {};               // why it lacks the native policy that it asks for
+  std::string unreachable = {};                 // why no request reaches it; empty if one can
 };
 
 // What the `resourceRules` of match constraints name, sorted and distinct.

@@ -1,0 +1,267 @@
+#include "webhooks/reach.h"
+
+#include <algorithm>
+#include <optional>
+#include <set>
+#include <span>
+
+#include "base/join.h"
+#include "base/text.h"
+#include "doc/edit.h"
+#include "doc/path.h"
+#include "match/match_resources.h"
+#include "policy/common/kinds.h"
+#include "policy/kyverno/classic/match.h"
+#include "webhooks/dispatch.h"
+
+namespace portcullis::webhooks {
+namespace {
+
+using doc::Value;
+namespace classic = policy::kyverno::classic;
+using Patterns = std::vector<std::string>;  // empty: any
+
+constexpr std::string_view kNamespaceNameLabel = "kubernetes.io/metadata.name";
+
+// The requests of one resource rule or classic filter.
+struct Selected {
+  // `kind` is a pattern of kinds, or with `by_resource` of their plural names.
+  std::vector<classic::KindPattern> kinds;
+  bool by_resource = false;
+  match::Scope scope = match::Scope::kAny;
+  Patterns namespaces, names;
+  bool only_deletes = false;
+};
+
+// The names to which a namespaceSelector limits a policy.
+Patterns NamesSelectedBy(const Value* selector) {
+  if (selector == nullptr) return {};
+  if (const Value* name = doc::LookupKeys(*selector, {"matchLabels", kNamespaceNameLabel});
+      name != nullptr && name->is_string())
+    return {std::string(name->as_string())};
+  Patterns out;
+  for (const Value& one : doc::Items(*selector, "matchExpressions")) {
+    if (!out.empty() || one.StringAt("key") != kNamespaceNameLabel ||
+        one.StringAt("operator") != "In")
+      continue;
+    for (const Value& name : doc::Items(one, "values")) {
+      if (name.is_string()) out.emplace_back(name.as_string());
+    }
+  }
+  return out;
+}
+
+Selected OfResourceRule(const Value& written, const Value& constraints) {
+  constexpr std::size_t kMaxKinds = 512;
+  const match::Rule rule = match::Rule::FromValue(written);
+  Selected out;
+  out.by_resource = true;
+  out.scope = rule.scope;
+  out.names = rule.resource_names;
+  out.namespaces = NamesSelectedBy(doc::Member(constraints, "namespaceSelector"));
+  out.only_deletes = rule.operations == 1U << static_cast<unsigned>(match::Operation::kDelete);
+  if (rule.groups.size() * rule.versions.size() * rule.resources.size() > kMaxKinds) return out;
+  for (const std::string& group : rule.groups) {
+    for (const std::string& version : rule.versions) {
+      for (const match::ResourcePattern& resource : rule.resources)
+        out.kinds.push_back({group, version, resource.resource, resource.subresource});
+    }
+  }
+  return out;
+}
+
+Selected OfFilter(const classic::Filter& filter, const Value& written) {
+  Selected out;
+  out.kinds = filter.kinds;
+  out.names = filter.names;
+  out.namespaces = filter.namespaces;
+  if (out.namespaces.empty())
+    out.namespaces = NamesSelectedBy(doc::LookupKeys(written, {"resources", "namespaceSelector"}));
+  out.only_deletes = filter.operations == std::vector{match::Operation::kDelete};
+  return out;
+}
+
+// Collects why each of several alternatives cannot be reached.
+class Obstacles {
+ public:
+  // False: this one can be reached, so the others do not matter.
+  bool Add(const std::string& why) {
+    is_open_ = is_open_ || why.empty();
+    if (!is_open_ && std::ranges::count(reasons_, why) == 0 && reasons_.size() < kMaxReasons)
+      reasons_.push_back(why);
+    return !is_open_;
+  }
+  // Empty if one can be reached, or there is none.
+  std::string Text() const { return is_open_ ? std::string() : base::Join(reasons_, "; "); }
+
+ private:
+  static constexpr std::size_t kMaxReasons = 4;
+  bool is_open_ = false;
+  std::vector<std::string> reasons_;
+};
+
+// Each function returns why no request arrives, or an empty text.
+class ReachFinder {
+ public:
+  ReachFinder(const Installation& installation, const policy::PolicyKind& kind, std::string_view ns)
+      : installation_(installation),
+        is_native_(kind.family == policy::Family::kNative),
+        ns_(kind.namespaced ? ns : std::string_view()),
+        is_namespaced_(kind.namespaced),
+        excluded_(ExcludedNamespaces(installation.target)) {}
+
+  std::string OfSelected(const Selected& selected, bool mutates) const {
+    if (mutates && selected.only_deletes) return "a DELETE has no object to mutate";
+    Obstacles kinds;
+    for (const classic::KindPattern& pattern : selected.kinds) {
+      if (!kinds.Add(OfPattern(pattern, selected))) break;
+    }
+    return selected.kinds.empty() && !ns_.empty() ? OfNamespace(ns_) : kinds.Text();
+  }
+
+  std::string OfClassicRule(const Value& rule, bool mutates) const {
+    const Value* written = doc::Member(rule, "match");
+    if (written == nullptr) return {};
+    const classic::Block block = classic::Block::Compile(*written);
+    const bool needs_all = block.form() == classic::Block::Form::kAll;
+    const std::span<const Value> filters = block.form() == classic::Block::Form::kFlat
+                                               ? std::span(written, 1)
+                                               : doc::Items(*written, needs_all ? "all" : "any");
+    Obstacles any;
+    for (std::size_t i = 0; i < block.filters().size(); ++i) {
+      std::string why = OfSelected(OfFilter(block.filters()[i], filters[i]), mutates);
+      if (needs_all && !why.empty()) return why;
+      any.Add(why);
+    }
+    return any.Text();
+  }
+
+ private:
+  std::string OfPattern(const classic::KindPattern& pattern, const Selected& selected) const {
+    Obstacles served;
+    for (const schema::Kind* kind : installation_.types.All()) {
+      if (base::WildcardMatch(pattern.kind, selected.by_resource ? kind->plural : kind->kind) &&
+          base::WildcardMatch(pattern.group, kind->group) &&
+          base::WildcardMatch(pattern.version, kind->version) &&
+          !served.Add(OfKind(*kind, pattern.subresource, selected)))
+        return {};
+    }
+    if (std::string why = served.Text(); !why.empty()) return why;
+    if (!installation_.knows_all_kinds) return ns_.empty() ? std::string() : OfNamespace(ns_);
+    const std::string version = pattern.version == "*" ? "" : " in version " + pattern.version;
+    return "the cluster does not serve " +
+           match::GroupResourceString(pattern.group == "*" ? "" : pattern.group, pattern.kind) +
+           version + " (yet)";
+  }
+
+  std::string OfKind(const schema::Kind& kind, const std::string& subresource,
+                     const Selected& selected) const {
+    match::AdmissionRequest request;
+    request.kind = {kind.group, kind.version, kind.kind};
+    request.resource = {kind.group, kind.version, kind.plural};
+    request.sub_resource = subresource;
+    const std::string resource(kind.plural);
+    if (is_native_ ? match::ExemptFromPolicies(request) : ExemptFromHooks(request)) {
+      return "the API server asks no " + std::string(is_native_ ? "policy" : "webhook") +
+             " about " + resource;
+    }
+    if (!kind.namespaced && (is_namespaced_ || selected.scope == match::Scope::kNamespaced))
+      return resource + " are not in a namespace";
+    if (kind.namespaced && selected.scope == match::Scope::kCluster)
+      return resource + " are not cluster-scoped";
+    if (is_native_) return {};
+    const bool is_namespace = kind.group.empty() && kind.kind == "Namespace";
+    Patterns namespaces = kind.namespaced || is_namespace ? selected.namespaces : Patterns();
+    if (!ns_.empty()) namespaces = {std::string(ns_)};
+    if (is_namespace && !selected.names.empty()) namespaces = selected.names;
+    if (namespaces.empty()) namespaces = {kind.namespaced || is_namespace ? "*" : ""};
+    Obstacles out;
+    for (const std::string& ns : namespaces) {
+      std::string why = OfNamespace(ns);
+      if (why.empty() &&
+          IsFiltered(request, is_namespace ? "" : ns, is_namespace ? Patterns{ns} : selected.names))
+        why = "a resource filter exempts these " + resource;
+      if (!out.Add(why)) break;
+    }
+    return out.Text();
+  }
+
+  std::string OfNamespace(std::string_view ns) const {
+    if (ns.empty() || ns.find_first_of("*?") != std::string_view::npos) return {};
+    const Value& configured = installation_.target.filter.namespace_selector;
+    const auto selector =
+        configured.is_map() ? match::LabelSelector::Compile(configured) : match::LabelSelector();
+    base::Arena arena;
+    const Value labels =
+        doc::WithEntry(arena, Value::EmptyMap(), kNamespaceNameLabel, Value::String(ns));
+    if (!excluded_.contains(std::string(ns)) &&
+        (!selector.OnlyReads(kNamespaceNameLabel) || selector.Matches(labels)))
+      return {};
+    return "the webhooks skip the namespace " + std::string(ns);
+  }
+
+  // A filter that matches the text of a pattern matches all that the pattern does.
+  bool IsFiltered(match::AdmissionRequest request, std::string_view ns, Patterns names) const {
+    if (names.empty()) names = {"*"};
+    return std::ranges::all_of(names, [&](const std::string& name) {
+      base::Arena arena;
+      const doc::MapEntry metadata[] = {{Value::String("namespace"), Value::String(ns)},
+                                        {Value::String("name"), Value::String(name)}};
+      request.object =
+          doc::WithEntry(arena, Value::EmptyMap(), "metadata", doc::MakeMap(arena, metadata));
+      return installation_.filter.ExemptsResource(request);
+    });
+  }
+
+  const Installation& installation_;
+  const bool is_native_;
+  const std::string_view ns_;  // of a namespaced policy; a file may not say it
+  const bool is_namespaced_;
+  const std::set<std::string> excluded_;
+};
+
+}  // namespace
+
+Reach ReachOf(const Value& policy, const Installation& installation) {
+  const policy::PolicyKind* kind = policy::FindPolicyKind(policy.StringAt("kind"));
+  const Value* spec = doc::Member(policy, "spec");
+  const Value* metadata = doc::Member(policy, "metadata");
+  if (kind == nullptr || spec == nullptr || metadata == nullptr || SkipsAdmission(*spec) ||
+      !(kind->validates() || kind->verb == policy::Verb::kMutate) ||
+      doc::Member(*spec, "targetMatchConstraints") != nullptr)
+    return {};
+  const ReachFinder finder(installation, *kind, metadata->StringAt("namespace"));
+  const std::string title = std::string(kind->name) + " " + std::string(metadata->StringAt("name"));
+  Reach out;
+  Obstacles whole;
+  if (const Value* constraints = doc::Member(*spec, "matchConstraints")) {
+    for (const Value& rule : doc::Items(*constraints, "resourceRules")) {
+      if (!whole.Add(finder.OfSelected(OfResourceRule(rule, *constraints),
+                                       kind->verb == policy::Verb::kMutate)))
+        break;
+    }
+  }
+  const std::span<const Value> rules = doc::Items(*spec, "rules");
+  for (std::size_t i = 0; i < rules.size(); ++i) {
+    const Value* mutate = doc::Member(rules[i], "mutate");
+    const bool runs_later = doc::Member(rules[i], "generate") != nullptr ||
+                            (mutate != nullptr && doc::Member(*mutate, "targets") != nullptr);
+    const std::string why = runs_later ? "" : finder.OfClassicRule(rules[i], mutate != nullptr);
+    whole.Add(why);
+    if (why.empty()) continue;
+    out.unreachable.emplace_back(base::ErrorCode::kInvalid,
+                                 "no admission request reaches rule " +
+                                     std::string(rules[i].StringAt("name")) + " of " + title +
+                                     ": " + why,
+                                 "spec.rules[" + std::to_string(i) + "].match");
+  }
+  if (const std::string why = whole.Text(); !why.empty()) {
+    out.is_never_asked = true;
+    out.unreachable = {base::Error(base::ErrorCode::kInvalid,
+                                   "no admission request reaches " + title + ": " + why,
+                                   kind->has_rules ? "spec.rules" : "spec.matchConstraints")};
+  }
+  return out;
+}
+
+}  // namespace portcullis::webhooks

@@ -1,0 +1,55 @@
+#include "webhooks/recovery.h"
+
+#include <algorithm>
+
+#include "base/join.h"
+#include "webhooks/risks.h"
+
+namespace portcullis::webhooks {
+namespace {
+
+bool RuleReachesNodes(const match::Rule& rule) {
+  const auto all_of = [](const char* group, const char* resource) {
+    return match::Rule{{group}, {"*"}, {{resource, "*"}}, {}, 0xFF, match::Scope::kCluster};
+  };
+  return Overlap(rule, all_of("", "nodes")) ||
+         Overlap(rule, all_of("storage.k8s.io", "csinodes")) ||
+         Overlap(rule, all_of("certificates.k8s.io", "certificatesigningrequests"));
+}
+
+}  // namespace
+
+bool ReachesNodes(std::span<const match::Rule> rules) {
+  return std::ranges::any_of(rules, RuleReachesNodes);
+}
+
+bool ReachesNodesByWildcard(std::span<const match::Rule> rules) {
+  return std::ranges::any_of(rules, [](match::Rule rule) {
+    std::erase_if(rule.resources,
+                  [](const match::ResourcePattern& pattern) { return pattern.resource != "*"; });
+    return RuleReachesNodes(rule);
+  });
+}
+
+bool IsByNode(const match::AdmissionRequest& request) {
+  return std::ranges::any_of(doc::Items(request.user_info, "groups"), [](const doc::Value& group) {
+    return group.is_string() &&
+           (group.as_string() == "system:nodes" || group.as_string() == "system:bootstrappers");
+  });
+}
+
+std::string NodeSetupCondition(const std::set<std::string>& system_namespaces) {
+  const std::string accounts = base::Join(system_namespaces, ", ", [](const std::string& ns) {
+    return "'system:serviceaccounts:" + ns + "'";
+  });
+  // The control planes of EKS and AKS have names of their own.
+  return "!has(request.namespace) && "
+         "(request.userInfo.username.startsWith('system:serviceaccount:') ? "
+         "request.userInfo.groups.exists(g, g in [" +
+         accounts +
+         "]) || request.resource.resource == 'nodes' && oldObject != null && "
+         "has(oldObject.spec) && has(oldObject.spec.taints) : "
+         "['system:', 'eks:', 'aksService'].exists(p, request.userInfo.username.startsWith(p)))";
+}
+
+}  // namespace portcullis::webhooks
