@@ -1,0 +1,194 @@
+// Checks the rules of README.md on the sets that `run` writes to standard input.
+
+#include <algorithm>
+#include <cstdio>
+#include <deque>
+#include <iostream>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "doc/edit.h"
+#include "doc/path.h"
+#include "engine/review.h"
+#include "json/json.h"
+#include "simulated_cluster.h"
+#include "webhooks/reach.h"
+
+namespace portcullis::chain {
+namespace {
+
+using doc::Value;
+using Server = SimulatedCluster::Server;
+using Documents = std::vector<Value>;
+
+Documents ItemsOf(const Value& map, std::string_view key) {
+  const auto items = doc::Items(map, key);
+  return {items.begin(), items.end()};
+}
+
+Documents With(Documents documents, const Documents& more) {
+  documents.insert(documents.end(), more.begin(), more.end());
+  return documents;
+}
+
+std::string_view Metadata(const Value& object, std::string_view field) {
+  return object.Find("metadata")->StringAt(field);
+}
+
+bool Mutates(const Value& policy) {
+  const Value& spec = *policy.Find("spec");
+  return spec.Find("mutations") != nullptr ||
+         std::ranges::any_of(doc::Items(spec, "rules"),
+                             [](const Value& rule) { return rule.Find("mutate") != nullptr; });
+}
+
+// What the mutations of a set change.
+std::string Marks(const Value& object) {
+  const Value* metadata = doc::Member(object, "metadata");
+  if (metadata == nullptr) return {};
+  return json::ToString(*metadata->Find("labels"), {.sort_keys = true}) +
+         json::ToString(*metadata->Find("annotations"), {.sort_keys = true});
+}
+
+struct Totals {
+  long requests = 0, denied = 0, mutated = 0, blocked = 0, unreachable = 0;
+  long mutating_calls = 0, validating_calls = 0;
+};
+
+class SetCheck {
+ public:
+  SetCheck(const Value& common, const Value& set, engine::KnownDocuments& known, Totals& totals)
+      : set_(set), totals_(totals), policies_(ItemsOf(set, "policies")) {
+    webhooks::ReadService("portcullis/portcullis", target_);
+    target_.kyverno_names = set.Find("compat")->as_bool();
+    const Documents crowd = set.Find("crowd")->as_bool() ? ItemsOf(common, "crowd") : Documents();
+    has_crowd_ = !crowd.empty();
+    const Documents objects = With(ItemsOf(common, "objects"), {*common.Find("converted")});
+    cluster_.emplace(objects, With(policies_, crowd), target_, known);
+    // The simulated conversion webhook changes nothing but the version.
+    offline_.emplace(
+        With(With(ItemsOf(common, "objects"), {*common.Find("unconverted")}), policies_),
+        world::Options());
+    for (const Value& policy : policies_)
+      alone_.emplace_back(objects, Documents{policy}, target_, known);
+  }
+
+  // The first rule that is broken, or an empty text.
+  std::string Run() {
+    if (!cluster_->problem().empty()) return "rejected: " + cluster_->problem();
+    for (const Value& written : doc::Items(set_, "requests")) {
+      base::Arena arena;
+      const match::AdmissionRequest request = *engine::ReadRequest(written);
+      std::string problem = CheckDecision(request, arena);
+      if (problem.empty()) problem = CheckOutage(request, arena);
+      if (!problem.empty()) return problem + "\n  " + json::ToString(written);
+    }
+    return CheckReach();
+  }
+
+ private:
+  std::string CheckDecision(const match::AdmissionRequest& request, base::Arena& arena) {
+    const engine::Answer wanted = engine::Evaluate(*offline_->snapshot, request, {}, arena);
+    for (const Server server : {Server::kOutdated, Server::kCurrent}) {
+      const Outcome got = cluster_->Send(request, server, arena);
+      const std::string who = server == Server::kCurrent ? "the cluster" : "an outdated replica";
+      if (got.is_unconverted) return who + " cannot convert the object for a policy";
+      if (got.allowed != wanted.allowed) {
+        return who + (got.allowed ? " admits what apply denies: " : " denies what apply admits: ") +
+               got.message + std::string(wanted.status.message);
+      }
+      if (got.allowed && Marks(got.object) != Marks(wanted.object))
+        return who + " stores " + Marks(got.object) + ", and apply " + Marks(wanted.object);
+      if (server != Server::kCurrent) continue;
+      totals_.mutating_calls += got.mutating_calls;
+      totals_.validating_calls += got.validating_calls;
+    }
+    ++totals_.requests;
+    totals_.denied += wanted.allowed ? 0 : 1;
+    totals_.mutated += wanted.mutated ? 1 : 0;
+    match::AdmissionRequest mutated = request;
+    mutated.object = wanted.object;
+    for (std::size_t i = 0; wanted.allowed && i < policies_.size(); ++i) {
+      if (!Mutates(policies_[i]) && !alone_[i].Send(mutated, Server::kCurrent, arena).allowed)
+        return std::string(Metadata(policies_[i], "name")) +
+               " denies alone, and not beside the others";
+    }
+    return {};
+  }
+
+  std::string CheckOutage(const match::AdmissionRequest& request, base::Arena& arena) {
+    bool is_needed = false;
+    bool may_share = false;  // with a Fail policy of the same or another tenant
+    for (std::size_t i = 0; i < policies_.size(); ++i) {
+      is_needed = is_needed || !alone_[i].Send(request, Server::kDown, arena).allowed;
+      const std::string_view ns = Metadata(policies_[i], "namespace");
+      may_share =
+          may_share || (!ns.empty() && ns == request.ns && (has_crowd_ || Mutates(policies_[i])));
+    }
+    const Outcome down = cluster_->Send(request, Server::kDown, arena);
+    totals_.blocked += down.allowed ? 0 : 1;
+    if (is_needed && down.allowed) return "an outage admits what a Fail policy selects";
+    if (!is_needed && !down.allowed && !may_share)
+      return "an outage blocks what no Fail policy selects: " + down.message;
+    const Outcome silent = cluster_->Send(request, Server::kSilent, arena);
+    constexpr std::int64_t kLongest = 25'000;
+    if (down.allowed && (!silent.allowed || silent.milliseconds > kLongest))
+      return "a silent server delays the request by " + std::to_string(silent.milliseconds) + " ms";
+    return {};
+  }
+
+  std::string CheckReach() {
+    const webhooks::RequestFilter no_filter;
+    const webhooks::Installation installation{*cluster_->served().snapshot->types, target_,
+                                              no_filter, true};
+    for (const Value& policy : policies_) {
+      const std::string_view name = Metadata(policy, "name");
+      const bool is_unreachable =
+          std::ranges::any_of(doc::Items(set_, "unreachable"),
+                              [&](const Value& one) { return one.as_string() == name; });
+      totals_.unreachable += is_unreachable ? 1 : 0;
+      if (webhooks::ReachOf(policy, installation).is_never_asked != is_unreachable)
+        return std::string(name) +
+               (is_unreachable ? " is unreachable without a word" : " is called unreachable");
+    }
+    return {};
+  }
+
+  const Value& set_;
+  Totals& totals_;
+  const Documents policies_;
+  webhooks::WebhookTarget target_;
+  bool has_crowd_ = false;
+  std::optional<SimulatedCluster> cluster_;
+  std::optional<World> offline_;
+  std::deque<SimulatedCluster> alone_;
+};
+
+}  // namespace
+}  // namespace portcullis::chain
+
+int main() {
+  using namespace portcullis;
+  base::Arena lasting;
+  std::string line;
+  std::getline(std::cin, line);
+  const doc::Value common = *json::Parse(line, lasting);
+  engine::KnownDocuments known;
+  chain::Totals totals;
+  long passed = 0, failed = 0;
+  while (std::getline(std::cin, line)) {
+    base::Arena arena;
+    const doc::Value set = *json::Parse(line, arena);
+    const std::string problem = chain::SetCheck(common, set, known, totals).Run();
+    ++(problem.empty() ? passed : failed);
+    if (!problem.empty())
+      std::printf("FAIL seed %s: %s\n", json::ToString(*set.Find("seed")).c_str(), problem.c_str());
+  }
+  std::printf(
+      "%ld requests: %ld denied, %ld mutated, %ld blocked by an outage; %ld mutating and %ld "
+      "validating calls; %ld unreachable policies\n%ld passed, %ld failed\n",
+      totals.requests, totals.denied, totals.mutated, totals.blocked, totals.mutating_calls,
+      totals.validating_calls, totals.unreachable, passed, failed);
+  return failed == 0 && totals.denied > 0 && totals.mutated > 0 ? 0 : 1;
+}
