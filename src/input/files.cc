@@ -15,7 +15,6 @@
 #include <dirent.h>
 #include <unordered_set>
 #include "base/text.h"
-#include "input/helmfile.h"
 #include "input/template_names.h"
 
 namespace portcullis::input {
@@ -74,7 +73,7 @@ class Expander {
   // Only the search of a repository, which has a filter, accounts for Helmfiles and templates.
   bool IsSearchedFor(std::string_view path) const {
     return HasManifestExtension(path) || path.substr(path.rfind('/') + 1) == "Kustomization" ||
-           (filter_ != nullptr && (HasHelmfileName(path) || HasTemplateName(path)));
+           (filter_ != nullptr && HasTemplateName(path));
   }
 
   void Fail(const std::string& path, base::ErrorCode code, std::string message,

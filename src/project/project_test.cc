@@ -172,7 +172,8 @@ TEST(FoundFilesTest, NeighboursSayWhatAFileIs) {
   folder.Write("test/a.yaml", pod);
   folder.Write("test/b.yaml", pod);
 
-  FoundFiles found;
+  Graph graph;
+  FoundFiles found(graph);
   std::vector<input::InputFile> files = folder.Find();
   found.Sort(files);
   EXPECT_EQ(folder.NamesOf(files),

@@ -15,17 +15,14 @@
 #include "go/text.h"
 #include "input/document_stream.h"
 #include "project/coverage/chart_coverage.h"
-#include "project/coverage/chart_values.h"
 #include "project/coverage/flux_paths.h"
 #include "project/coverage/outside_releases.h"
-#include "project/coverage/source_coverage.h"
 #include "project/discovery/repeated_objects.h"
 #include "project/files/file_kind.h"
-#include "project/gitops/kustomize_edits.h"
 #include "project/gitops/release_renderer.h"
 #include "project/gitops/release_revisions.h"
 #include "project/gitops/release_sources.h"
-#include "project/render/overlay.h"
+#include "project/graph/build.h"
 
 namespace portcullis::project {
 namespace {
@@ -51,7 +48,7 @@ bool MayRedirectChildren(const input::Document& release, std::span<const Outside
 // Absolute paths.
 std::vector<std::string> EmptySubmodulesOf(const std::string& repository) {
   std::vector<std::string> empty;
-  const std::string text = input::ReadWhole({.path = repository + "/.gitmodules"}).value_or("");
+  const std::string text = FileText(repository + "/.gitmodules");
   for (std::string_view rest = text; !rest.empty();) {
     const std::string_view line = rest.substr(0, rest.find('\n'));
     rest.remove_prefix(std::min(line.size() + 1, rest.size()));
@@ -78,11 +75,12 @@ void AddAsWarnings(base::ErrorList errors, input::Diagnostics& problems) {
 RepositoryReader::RepositoryReader(const SearchOptions& options)
     : options_(options),
       filter_(options),
-      found_(options),
-      index_(options),
+      found_(graph_, options),
+      index_(graph_, options),
       variables_(index_, options.flux_variables),
-      repairs_(index_, options.render),
-      context_(options) {}
+      repairs_(index_, found_),
+      missing_paths_(index_),
+      context_(graph_, options) {}
 
 std::vector<input::InputFile> RepositoryReader::Expand(std::span<const std::string> paths,
                                                        InputUse use, input::Diagnostics& problems) {
@@ -91,23 +89,23 @@ std::vector<input::InputFile> RepositoryReader::Expand(std::span<const std::stri
   InputPaths inputs;
   if (use == InputUse::kResources && (options_.gitops || options_.render)) inputs.Add(paths);
   if (options_.gitops) ReadOutsideKustomizations(inputs);
-  const std::set<std::string> edited = EditedDirectories(files);
+  const std::vector<input::InputFile> written =
+      options_.render ? files : std::vector<input::InputFile>();
   const FoundFiles::Sorted sorted = found_.Sort(files, use);
   bases_.insert(sorted.bases.begin(), sorted.bases.end());
   ReportMissing(sorted, problems);
   if (options_.render) {
-    Render(sorted, edited, use, inputs, files, problems);
+    Render(sorted, written, use, inputs, files, problems);
   } else if (options_.gitops) {
     index_.AddInputs(files);
   }
   variables_.Invalidate();
   if (options_.gitops && use == InputUse::kResources) {
     RecordOutsideReleases(inputs, index_, found_);
-    for (const std::string& directory : found_.Kustomizations())
-      repairs_.AddKustomization(directory, found_.IsReplaced(directory));
+    repairs_.Invalidate();
     RecordHidden(paths, files);
     RecordEmptySubmodules(inputs);
-    RecordRemoteInstallers(inputs, index_, found_);
+    RecordRemoteInstallers(inputs, filter_, found_);
     RecordChangedBases(sorted, files);
     ReportRepeats(inputs, files, problems);
     if (options_.validates) ReportObstacles(problems);
@@ -121,32 +119,14 @@ std::vector<input::InputFile> RepositoryReader::Expand(std::span<const std::stri
   return files;
 }
 
+// Their patches and data are no manifests, and they may repair the inputs.
 void RepositoryReader::ReadOutsideKustomizations(const InputPaths& inputs) {
   for (const std::string& repository : inputs.Repositories()) {
     for (const input::InputFile& file : index_.files().Outside(repository).all) {
-      const std::size_t slash = file.path.rfind('/');
-      if (std::ranges::count(kKustomizationNames, std::string_view(file.path).substr(slash + 1)) !=
-          0)
-        found_.AddOutsideKustomization(file.path.substr(0, slash));
+      if (IsKustomizationName(file.path))
+        graph_.KustomizationIn(file.path.substr(0, file.path.rfind('/')));
     }
   }
-}
-
-// A guess from the Flux Kustomizations as they are written, which saves builds.
-std::set<std::string> RepositoryReader::EditedDirectories(
-    const std::vector<input::InputFile>& files) {
-  std::set<std::string> directories;
-  if (!options_.render) return directories;
-  const auto is_flux = [](std::string_view api_version, std::string_view kind) {
-    return kind == "Kustomization" && IsRelease(api_version, kind);
-  };
-  input::DocumentStream stream(files, {.keep_limit = 0});
-  for (input::Document release; stream.Next(&release, is_flux);) {
-    const doc::Value spec = FieldAt(release.root, {"spec"});
-    if (!FluxEdits(spec).empty() && !spec.StringAt("path").empty())
-      directories.insert(index_.LocalDirectory(release, {}, spec.StringAt("path")));
-  }
-  return directories;
 }
 
 // A file that git ignores may be generated before the build.
@@ -167,7 +147,7 @@ void RepositoryReader::RecordHidden(std::span<const std::string> paths,
                                     const std::vector<input::InputFile>& files) {
   for (const std::string& path : paths) {
     for (const HiddenManifest& hidden : HiddenManifestsIn(path, filter_)) {
-      if (HasKustomization(hidden.parent) || !repairs_.Map().Deploys(hidden.parent)) continue;
+      if (HasKustomization(hidden.parent) || index_.DeployersOf(hidden.parent).empty()) continue;
       const std::string file = AbsolutePath(hidden.file);
       const auto is_same = [&file](const input::InputFile& one) {
         return one.path.ends_with(file.substr(file.rfind('/') + 1)) &&
@@ -186,7 +166,7 @@ void RepositoryReader::RecordEmptySubmodules(const InputPaths& inputs) {
   for (const std::string& repository : inputs.Repositories()) {
     for (const std::string& path : EmptySubmodulesOf(repository)) {
       if (index_.files().IsOmitted(path) ||
-          !(inputs.Contains(path) || repairs_.Map().Deploys(path)))
+          !(inputs.Contains(path) || !index_.DeployersOf(path).empty()))
         continue;
       found_.AddUncheckedRelease(
           ShownPath(path), ShownPath(path), InputUse::kResources,
@@ -199,14 +179,12 @@ void RepositoryReader::RecordEmptySubmodules(const InputPaths& inputs) {
 void RepositoryReader::ReportRepeats(const InputPaths& inputs,
                                      const std::vector<input::InputFile>& files,
                                      input::Diagnostics& problems) {
-  std::vector<std::string> directories = found_.UnbuiltKustomizations();
-  std::erase_if(directories, [&inputs](const std::string& directory) {
-    return std::ranges::none_of(kKustomizationNames, [&](std::string_view name) {
-      return inputs.Contains(directory + "/" + std::string(name));
-    });
+  std::vector<std::string> directories = graph_.Kustomizations();
+  std::erase_if(directories, [&](const std::string& directory) {
+    return found_.IsReplaced(directory) ||
+           !inputs.Contains(graph_.KustomizationIn(directory)->file);
   });
-  for (base::Error& error :
-       RepeatsInKustomizations(directories, index_.neighbours(), index_.files()))
+  for (base::Error& error : RepeatsInKustomizations(directories, graph_, index_.files()))
     problems.push_back({options_.validates ? input::Severity::kError : input::Severity::kWarning,
                         std::move(error)});
   std::map<std::string, std::vector<input::InputFile>> charts;  // templates without an action
@@ -242,21 +220,26 @@ void RepositoryReader::ReportObstacles(input::Diagnostics& problems) {
 void RepositoryReader::RecordChangedBases(const FoundFiles::Sorted& sorted,
                                           const std::vector<input::InputFile>& files) {
   if (sorted.bases.empty()) return;
-  const RenderedSources rendered = SourcesAmong(files);
+  std::set<std::string> rendered;
+  for (const input::InputFile& file : files) {
+    if (IsRendered(file.path)) rendered.insert(SourcePath(file.path));
+  }
   for (const std::string& base : sorted.bases) {
-    if (!found_.IsAccountedFor(base) && !rendered.contains(base) && !repairs_.Map().Deploys(base))
+    if (!found_.IsAccountedFor(base) && !rendered.contains(base) &&
+        index_.DeployersOf(base).empty())
       found_.AddChangedBase(ShownPath(base));
   }
 }
 
-void RepositoryReader::Render(const FoundFiles::Sorted& sorted, const std::set<std::string>& edited,
-                              InputUse use, const InputPaths& inputs,
-                              std::vector<input::InputFile>& files, input::Diagnostics& problems) {
+void RepositoryReader::Render(const FoundFiles::Sorted& sorted,
+                              std::span<const input::InputFile> written, InputUse use,
+                              const InputPaths& inputs, std::vector<input::InputFile>& files,
+                              input::Diagnostics& problems) {
   if (files.empty() && sorted.kustomizations.empty() && sorted.charts.empty()) return;
-  ReleaseRenderer::Output output =
-      ReleaseRenderer(options_, index_, variables_, context_).Run(std::move(files), sorted, edited);
+  ReleaseRenderer::Output output = ReleaseRenderer(options_, index_, variables_, context_)
+                                       .Run(std::move(files), written, sorted);
   if (use == InputUse::kResources) {
-    RecordOtherValues(output, inputs, index_, found_);
+    RecordOtherValues(output, inputs, index_, found_, repairs_);
     for (std::vector<input::InputFile>& installation : output.installations)
       AddAsWarnings(RepeatsInChart(std::move(installation)), problems);
   }
@@ -318,9 +301,33 @@ std::string RepositoryReader::RepairerOf(const input::Document& document,
   return options_.gitops ? repairs_.Find(document, field) : std::string();
 }
 
+std::vector<MissingPath> RepositoryReader::MissingPathsOf(const input::Document& document) {
+  if (!options_.gitops || !IsRelease(document.api_version, document.kind)) return {};
+  std::vector<MissingPath> missing = missing_paths_.Of(document);
+  std::erase_if(missing, [&](const MissingPath& one) {
+    return !repairs_.Find(document, {one.field}).empty();
+  });
+  return missing;
+}
+
+bool RepositoryReader::HasChanged(std::string_view input, const ChangedFiles& changed) {
+  const std::string path = SourcePath(input);
+  if (!IsRendered(input)) return changed.Contains(path);
+  const std::string& chart = graph_.ChartAround(path);
+  return std::ranges::any_of(KustomizeBuild(graph_, chart.empty() ? path : chart, {}).paths(),
+                             [&](const std::string& part) { return changed.Contains(part); });
+}
+
 bool RepositoryReader::IsAppliedServerSide(const input::Document& document) {
+  const auto has_option = [](const GitOpsIndex::Object* release) {
+    const doc::Value policy = FieldAt(release->document.root, {"spec", "syncPolicy"});
+    return std::ranges::any_of(doc::Items(policy, "syncOptions"), [](const doc::Value& option) {
+      return option.is_string() && option.as_string() == "ServerSideApply=true";
+    });
+  };
   return IsDeployedByFlux(document) ||
-         (options_.gitops && repairs_.Map().IsServerSide(SourcePath(document.input)));
+         (options_.gitops &&
+          std::ranges::any_of(index_.DeployersOf(SourcePath(document.input)), has_option));
 }
 
 bool RepositoryReader::GetsNoNamespace(const input::Document& document) {
@@ -359,7 +366,7 @@ bool RepositoryReader::NoteUncheckedRelease(const input::Document& document, Inp
   if (changed != nullptr && !MayRedirectChildren(document, index_.ChangesTo(document))) {
     std::set<std::string> parts;
     for (const ReleaseSource& source : SourcesOf(document, index_.ChangesTo(document), {}, index_))
-      index_.neighbours().CollectParts(source.path, parts);
+      graph_.CollectParts(source.path, parts);
     if (std::ranges::none_of(parts,
                              [&](const std::string& part) { return changed->Contains(part); }))
       return false;

@@ -18,6 +18,7 @@
 #include "project/gitops/flux_variables.h"
 #include "project/gitops/gitops_index.h"
 #include "project/gitops/release_renderer.h"
+#include "project/gitops/release_revisions.h"
 #include "project/gitops/releases.h"
 
 namespace portcullis::project {
@@ -50,6 +51,16 @@ class RepositoryReader {
 
   // The unbuilt kustomization or release that may repair the field; empty if there is none.
   std::string RepairerOf(const input::Document& document, const InvalidField& field);
+  // The paths in this repository that a release names, that do not exist, and that nothing may
+  // repair.
+  std::vector<MissingPath> MissingPathsOf(const input::Document& document);
+  // Where a field of Kustomize's output is written.
+  std::optional<base::SourceSpan> OriginOf(const input::Document& document, std::string_view path) {
+    return context_.origins.Locate(document, doc::ParsePath(path).value_or({}));
+  }
+  // Whether the input has changed, or a file that it is rendered from.
+  bool HasChanged(std::string_view input, const ChangedFiles& changed);
+
   // Charts that are rendered from now on see that the cluster serves this kind.
   void AddServedKind(std::string_view group, std::string_view version, std::string_view kind) {
     AddApiVersion(group, version, kind, context_.api_versions);
@@ -65,9 +76,8 @@ class RepositoryReader {
 
  private:
   void ReadOutsideKustomizations(const InputPaths& inputs);
-  std::set<std::string> EditedDirectories(const std::vector<input::InputFile>& files);
-  void Render(const FoundFiles::Sorted& sorted, const std::set<std::string>& edited, InputUse use,
-              const InputPaths& inputs, std::vector<input::InputFile>& files,
+  void Render(const FoundFiles::Sorted& sorted, std::span<const input::InputFile> written,
+              InputUse use, const InputPaths& inputs, std::vector<input::InputFile>& files,
               input::Diagnostics& problems);
   void ReportMissing(const FoundFiles::Sorted& sorted, input::Diagnostics& problems);
   void RecordHidden(std::span<const std::string> paths, const std::vector<input::InputFile>& files);
@@ -81,11 +91,13 @@ class RepositoryReader {
 
   SearchOptions options_;
   SearchFilter filter_;
+  Graph graph_;
   FoundFiles found_;
   GitOpsIndex index_;
   FluxVariables variables_;
   std::set<std::string> bases_;  // see FoundFiles::Sorted
   Repairs repairs_;
+  MissingPaths missing_paths_;
   RenderContext context_;
 };
 

@@ -85,7 +85,8 @@ class GuardedWriter final : public Writer {
       return inner_->Add(results);
     ResourceResults out = results;
     ShowUrls({&out.file});
-    for (Result& result : out.results) ShowUrls({&result.place.file, &result.policy_place.file});
+    for (Result& result : out.results)
+      ShowUrls({&result.place.file, &result.policy_place.file, &result.rendered});
     if (!mask_.empty() || is_secret || !out.produced.empty()) Mask(out);
     if (!inner_->Escapes()) MakePrintable(out);
     inner_->Add(out);
@@ -153,6 +154,7 @@ class GuardedWriter final : public Writer {
         if (!NeedsNoEscape(*text)) texts_.Change(*text, MakeLine);
       }
       MakeLine(&result.place.file);
+      MakeLine(&result.rendered);
       MakeLine(&result.policy_place.file);
       texts_.Change(result.withheld_exceptions, MakeText);
       MakeText(&result.ignored);

@@ -147,8 +147,10 @@ class HtmlWriter final : public FileWriter {
     add("kind", results.resource.kind);
     add("namespace", results.resource.ns);
     add("name", results.resource.name);
-    add("file",
-        arena_.CopyString(results.file == "-" ? "standard input" : paths_.Of(results.file)));
+    add("file", arena_.CopyString(
+                    results.file == "-"
+                        ? "standard input"
+                        : paths_.Of(result.rendered.empty() ? results.file : result.place.file)));
     if (result.place.line != 0) out.Add("line", Value::Int(result.place.line));
     add("path", result.path);
     add("value", result.value);

@@ -108,6 +108,7 @@ Value ResultDocument(base::Arena& arena, const ResourceId& id, const Result& res
   out.Add("properties", properties.Build(arena));
   if (!result.value.empty()) out.Add("value", result.value);
   out.Add("location", LocationDocument(arena, result.place, result.path));
+  if (!result.rendered.empty()) out.Add("rendered", result.rendered);
   out.Add("policyLocation", LocationDocument(arena, result.policy_place, result.policy_path));
   return out.Build(arena);
 }

@@ -53,6 +53,7 @@ struct Result : policy::ResultRow {
   // Of a finding, if the format shows them (Writer::ShowsSource).
   input::SourceLine source;  // the line of `path`
   std::string help;          // what to write, in one line; empty: that is not known
+  std::string rendered;      // the output of Kustomize with the finding, if `place` is its source
   // Why a finding does not count, though the policy objects: it is a kSkip then.
   std::string ignored;
 

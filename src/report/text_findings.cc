@@ -163,8 +163,8 @@ class TextWriter final : public FileWriter {
     const std::string place = result.place.ToString();
     Print((place.empty() ? FileName(results.file) : place) + ": " +
           std::string(policy::OutcomeName(result.outcome)) + ": " + RuleName(result) + ": " +
-          results.resource.ToString() + ": " +
-          std::string(result.message.substr(0, result.message.find('\n'))) + "\n");
+          results.resource.ToString() + (result.rendered.empty() ? "" : " in " + result.rendered) +
+          ": " + std::string(result.message.substr(0, result.message.find('\n'))) + "\n");
   }
 
   // The result in one line, or in two where the terminal is narrow.
@@ -173,6 +173,7 @@ class TextWriter final : public FileWriter {
     if (result.place.line != 0) {
       place = std::to_string(result.place.line) + ":" + std::to_string(result.place.column);
     }
+    if (!result.rendered.empty()) place = FileName(result.place.file) + ":" + place;
     constexpr std::size_t kPlace = 7;
     if (place.size() < kPlace) place.append(kPlace - place.size(), ' ');
     std::string policy = result.info().name.empty() ? RuleName(result) : result.info().name;
@@ -250,7 +251,7 @@ class TextWriter final : public FileWriter {
       return;
     }
     if (check.places.size() >= options_.limit.value_or(kFilesOfCheck)) return;
-    std::string at = FileName(results.file);
+    std::string at = FileName(result.rendered.empty() ? results.file : result.place.file);
     if (result.place.line != 0) at += ":" + std::to_string(result.place.line);
     check.places.push_back({at, results.resource.ToString(), 0});
   }

@@ -21,6 +21,7 @@
 #include "cli/run/file_changes.h"
 #include "cli/run/finding_filter.h"
 #include "cli/run/fix_plan.h"
+#include "cli/run/graph_findings.h"
 #include "cli/run/mutated_output.h"
 #include "cli/run/policy_uses.h"
 #include "cli/run/registry_notice.h"
@@ -362,6 +363,7 @@ class ApplyRun {
     if (out.results.empty() && !out.patched && out.produced.empty()) return;
     out.resource = session_.IdOf(document);
     out.file = document.file;
+    PointToSources(session_.reader(), document, out);
     writer_->Add(out);
   }
 

@@ -10,6 +10,7 @@
 
 #include "cli/args/pod_security.h"
 #include "cli/run/deployment_checks.h"
+#include "cli/run/graph_findings.h"
 #include "cli/run/ordered_work.h"
 #include "cli/run/parallel_read.h"
 #include "cli/run/schema_catalog.h"
@@ -210,7 +211,7 @@ bool Session::IsLookedUp(const input::Document& document) {
 bool Session::HasChangedLookUps() {
   bool found = false;
   for (input::Document document; !found && stream_->Next(&document);) {
-    found = changed_->Contains(std::string(document.file)) && IsLookedUp(document);
+    found = IsLookedUp(document) && inputs_.reader().HasChanged(document.input, *changed_);
   }
   stream_->Rewind();
   if (found) return true;
@@ -279,6 +280,8 @@ void Session::EvaluateAll(const Take& take, policy::ExpressionObserver* observer
     if (!visit.variables.unresolved.empty()) AccountForVariables(visit);
     AccountForRepairs(visit);
     WarnOfMissingNamespace(visit);
+    if (validate_mode() != ValidateMode::kOff)
+      FailMissingPaths(inputs_.reader(), visit.document, *visit.result, visit.arena);
     NoteForeignWorkload(visit);
     NoteDistantNamespace(visit);
     NoteCatalogErrors(visit);

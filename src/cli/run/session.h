@@ -68,6 +68,7 @@ class Session {
   const project::Substituted& variables() const { return current_->variables; }
   input::Document Unsubstituted(input::Document document) const;
   project::InputRecord& record() { return inputs_.record(); }
+  project::RepositoryReader& reader() { return inputs_.reader(); }
 
   // The request about every resource that can be one, for those who answer it themselves. What it
   // points at lives until `take` returns.

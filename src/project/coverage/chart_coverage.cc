@@ -1,22 +1,146 @@
 #include "project/coverage/chart_coverage.h"
 
 #include <algorithm>
-#include <cstddef>
 #include <filesystem>
+#include <functional>
 #include <iterator>
-#include <set>
-#include <string>
-#include <string_view>
-#include <vector>
+#include <map>
 
 #include "base/join.h"
-#include "doc/edit.h"
-#include "project/coverage/chart_installers.h"
-#include "project/coverage/chart_values.h"
+#include "project/discovery/other_tools.h"
+#include "project/files/file_kind.h"
 #include "project/gitops/kustomize_edits.h"
 
 namespace portcullis::project {
 namespace {
+
+namespace fs = std::filesystem;
+
+// Rendered texts by the absolute path of their template.
+using RenderedSources = std::map<std::string, std::string_view>;
+// The outermost keys of YAML files that hold no object, by absolute path.
+using ValuesFiles = std::map<std::string, std::vector<std::string>>;
+
+// The files below `part` of the chart, relative to the chart and sorted.
+std::vector<std::string> ChartFilesIn(const std::string& chart, const std::string& part,
+                                      bool recurses) {
+  std::vector<std::string> files;
+  std::error_code error;
+  for (fs::recursive_directory_iterator at(fs::path(chart) / part, error), end; !error && at != end;
+       at.increment(error)) {
+    if (!recurses) at.disable_recursion_pending();
+    const std::string name = at->path().filename().string();
+    if (std::error_code ignored;
+        !name.starts_with('_') && !name.starts_with('.') && at->is_regular_file(ignored))
+      files.push_back(at->path().lexically_relative(chart).string());
+  }
+  std::ranges::sort(files);
+  return files;
+}
+
+// Helm gives objects from a file of any name. Other files than manifests usually hold only helpers.
+bool HasIdleObjects(const std::string& file, std::string_view output) {
+  const std::string text = FileText(file);
+  if (output.empty() && input::HasManifestExtension(file)) return !HoldsNothing(text);
+  return !std::ranges::includes(KindsInTemplate(output), KindsInTemplate(text));
+}
+
+// `output` is the directory after which the chart's output is named: Helm names that of a subchart
+// by its name or alias. `shown` is the same, relative to the top chart.
+void FindIdleTemplates(Graph& graph, const std::string& chart, const std::string& output,
+                       const std::string& shown, const RenderedSources& rendered,
+                       std::vector<std::string>& idle) {
+  for (const std::string& file : ChartFilesIn(chart, "templates", /*recurses=*/true)) {
+    const auto text = rendered.find(AbsolutePath(output + "/" + file));
+    const std::string_view given = text == rendered.end() ? "" : text->second;
+    if (!file.ends_with("NOTES.txt") && HasIdleObjects(chart + "/" + file, given))
+      idle.push_back((given.empty() ? "" : "a part of ") + shown + file);
+  }
+  std::map<std::string, std::string, std::less<>> directories;  // by the name of the subchart
+  for (const std::string& entry : VisibleEntriesOf(chart + "/charts")) {
+    // A link may lead back to the chart.
+    if (graph.ChartIn(entry) != nullptr && !IsLink(entry))
+      directories.emplace(graph.ChartIn(entry)->metadata.StringAt("name"), entry);
+  }
+  std::map<std::string, std::string> subcharts(directories.begin(), directories.end());  // by alias
+  for (const doc::Value& dependency : graph.ChartIn(chart)->dependencies) {
+    const std::string name(dependency.StringAt("name"));
+    const std::string alias(dependency.StringAt("alias", name));
+    const std::string prefix = AbsolutePath(output + "/charts/" + alias) + "/";
+    const auto first = rendered.lower_bound(prefix);
+    if (const auto local = directories.find(name); local != directories.end()) {
+      subcharts.erase(name);
+      subcharts[alias] = local->second;
+    } else if (!dependency.StringAt("condition").empty() &&
+               (first == rendered.end() || !first->first.starts_with(prefix))) {
+      idle.push_back(shown + "charts/" + alias);
+    }
+  }
+  for (const auto& [alias, directory] : subcharts)
+    FindIdleTemplates(graph, directory, output + "/charts/" + alias,
+                      shown + "charts/" + alias + "/", rendered, idle);
+}
+
+void AddValuesFile(const std::string& path, ValuesFiles& files) {
+  const std::string name = fs::path(path).filename().string();
+  if (!input::HasManifestExtension(name) || name.ends_with(".json") || IsKustomizationName(name))
+    return;
+  std::vector<std::string> keys = OuterKeys(FileText(path));
+  if (!keys.empty() && std::ranges::count(keys, "apiVersion") == 0)
+    files.emplace(AbsolutePath(path), std::move(keys));
+}
+
+bool LiesInChart(const std::string& file) {
+  for (fs::path at = fs::path(file).parent_path(); at.has_relative_path(); at = at.parent_path()) {
+    if (Exists(at / "Chart.yaml")) return true;
+  }
+  return false;
+}
+
+// The files that seem to hold values for `chart`, relative to it, and that `counts` accepts.
+// A file is for the chart if the chart reads all its keys, or one if it is named as values.
+std::vector<std::string> ValuesFilesOf(const std::string& chart, ValuesFiles loose,
+                                       const std::function<bool(const std::string&)>& counts) {
+  const std::string root = AbsolutePath(chart);
+  const std::string parent = fs::path(root).parent_path().string();
+  std::string templates;
+  for (const std::string& file : ChartFilesIn(root, "", /*recurses=*/true)) {
+    if (file.starts_with("templates/")) {
+      templates += FileText(root + "/" + file);
+    } else if (!file.starts_with("charts/") && !file.starts_with("crds/") &&
+               !file.starts_with('.') && file != "values.yaml") {
+      AddValuesFile(root + "/" + file, loose);
+    }
+  }
+  for (const std::string& file : ChartFilesIn(parent, "", /*recurses=*/false)) {
+    if (file.find("values") != std::string::npos && !LiesInChart(parent + "/" + file))
+      AddValuesFile(parent + "/" + file, loose);
+  }
+  const std::vector<std::string> defaults = OuterKeys(FileText(root + "/values.yaml"));
+  const auto is_read = [&](const std::string& key) {
+    return std::ranges::count(defaults, key) != 0 ||
+           templates.find(".Values." + key) != std::string::npos;
+  };
+  std::vector<std::string> unused;
+  for (const auto& [path, keys] : loose) {
+    std::string shown = fs::path(path).lexically_relative(root).string();
+    const bool is_named = shown.find("values") != std::string::npos;
+    const bool fits = is_named ? !shown.starts_with("..") || std::ranges::any_of(keys, is_read)
+                               : std::ranges::all_of(keys, is_read);
+    if (fits && counts(path)) unused.push_back(std::move(shown));
+  }
+  return unused;
+}
+
+// Those that belong to no chart.
+ValuesFiles LooseValuesFiles(std::span<const input::InputFile> files) {
+  ValuesFiles found;
+  for (const input::InputFile& file : files) {
+    if (!file.text && file.spool == nullptr) AddValuesFile(file.path, found);
+  }
+  std::erase_if(found, [](const auto& file) { return LiesInChart(file.first); });
+  return found;
+}
 
 // The values files that releases name, also those of remote charts and of other clusters. Each of
 // those releases is accounted for by itself.
@@ -51,29 +175,45 @@ std::set<std::string> ValuesFilesOfReleases(GitOpsIndex& index) {
   return files;
 }
 
-// Pipelines and scripts lie anywhere in a repository.
-std::vector<ChartInstaller> InstallersAround(const InputPaths& resources, GitOpsIndex& index) {
+// They lie anywhere in a repository.
+std::vector<ToolFile> InstallersAround(const InputPaths& resources, GitOpsIndex& index) {
   std::set<std::string> roots = resources.Repositories();
   std::ranges::copy_if(resources.paths(), std::inserter(roots, roots.end()),
                        [](const std::string& path) { return RepositoryOf(path).empty(); });
-  std::vector<ChartInstaller> installers;
+  std::vector<ToolFile> installers;
   SearchFilter filter(index.options());
   for (const std::string& root : roots)
-    std::ranges::move(ChartInstallersIn(root, /*hidden=*/true, filter),
+    std::ranges::move(ChartInstallersIn(root, /*with_yaml=*/true, filter),
                       std::back_inserter(installers));
   return installers;
 }
 
 }  // namespace
 
+std::multiset<std::string_view> KindsInTemplate(std::string_view text) {
+  constexpr std::string_view kKey = "kind:";
+  std::multiset<std::string_view> kinds;
+  while (!text.empty()) {
+    std::string_view line = text.substr(0, text.find('\n'));
+    text.remove_prefix(std::min(line.size() + 1, text.size()));
+    if (!line.starts_with(kKey) || line.find("{{") != std::string_view::npos) continue;
+    line.remove_prefix(std::min(line.find_first_not_of(" \"'", kKey.size()), line.size()));
+    kinds.insert(line.substr(0, line.find_first_of(" \"'\r")));
+  }
+  return kinds;
+}
+
 void RecordOtherValues(const ReleaseRenderer::Output& output, const InputPaths& resources,
-                       GitOpsIndex& index, FoundFiles& found) {
+                       GitOpsIndex& index, FoundFiles& found, Repairs& repairs) {
   constexpr std::size_t kMostNames = 3;
   if (output.local_charts.empty()) return;
-  const RenderedSources rendered = SourcesAmong(output.files);
+  RenderedSources rendered;
+  for (const input::InputFile& file : output.files) {
+    if (IsRendered(file.path)) rendered.emplace(SourcePath(file.path), file.text.value_or(""));
+  }
   const ValuesFiles loose = LooseValuesFiles(output.files);
   const std::set<std::string> of_releases = ValuesFilesOfReleases(index);
-  const std::vector<ChartInstaller> installers = InstallersAround(resources, index);
+  const std::vector<ToolFile> installers = InstallersAround(resources, index);
   for (const auto& [chart, use] : output.local_charts) {
     const std::string root = AbsolutePath(chart);
     const auto is_wanted = [&](const std::string& file) {
@@ -83,40 +223,38 @@ void RecordOtherValues(const ReleaseRenderer::Output& output, const InputPaths& 
       if (use.values_files.contains(file) || index.files().IsOmitted(file)) return false;
       // A kustomization may put a file into the ConfigMap that a release takes its values from.
       return !use.has_release ||
-             (is_wanted(file) && !of_releases.contains(file) && !found.IsNamedAsData(file) &&
-              !file.starts_with(root + "/ci/") && !file.starts_with(root + "/tests/"));
+             (is_wanted(file) && !of_releases.contains(file) &&
+              index.graph().DescriptionOf(file).empty() && !file.starts_with(root + "/ci/") &&
+              !file.starts_with(root + "/tests/"));
     };
     std::vector<std::string> phrases;
     const auto add = [&](const char* start, const std::vector<std::string>& names) {
       if (!names.empty()) phrases.push_back(start + base::JoinSome(names, kMostNames));
     };
-    if (!use.has_release) add("no object from ", IdleTemplatesOf(chart, rendered));
-    add(use.has_release ? "no release uses " : "not used: ", ValuesFilesOf(chart, loose, counts));
+    std::vector<std::string> idle;
+    if (!use.has_release) FindIdleTemplates(index.graph(), root, root, "", rendered, idle);
+    add("no object from ", idle);
+    const std::vector<std::string> unused = ValuesFilesOf(chart, loose, counts);
+    add(use.has_release ? "no release uses " : "not used: ", unused);
     std::vector<std::string> tools;
-    for (const ChartInstaller& installer : installers) {
+    for (const ToolFile& installer : installers) {
       if (installer.configured.contains(root) && is_wanted(installer.file))
         tools.push_back(ShownPath(installer.file));
     }
     add("it gets values from ", tools);
+    if (!use.has_release && use.values_files.empty() && index.options().helm_set.empty() &&
+        !(tools.empty() && unused.empty()))
+      repairs.AddValues(root,
+                        tools.empty() ? ShownPath(JoinPath(root, unused.front())) : tools.front());
     if (!phrases.empty()) found.AddPartlyRenderedChart(chart, base::Join(phrases, "; "));
   }
 }
 
-void RecordRemoteInstallers(const InputPaths& resources, GitOpsIndex& index, FoundFiles& found) {
-  SearchFilter filter(index.options());
-  std::set<std::string> files;
+void RecordRemoteInstallers(const InputPaths& resources, SearchFilter& filter, FoundFiles& found) {
   for (const std::string& path : resources.paths()) {
-    for (const ChartInstaller& installer : ChartInstallersIn(path, /*hidden=*/false, filter)) {
-      if (installer.has_remote_chart && !found.IsNamedAsData(installer.file))
-        files.insert(ShownPath(installer.file));
+    for (const ToolFile& installer : ChartInstallersIn(path, /*with_yaml=*/false, filter)) {
+      if (installer.has_remote_chart) found.AddRemoteInstaller(ShownPath(installer.file));
     }
-  }
-  for (const std::string& file : files) {
-    found.AddUncheckedRelease(file, file, InputUse::kResources,
-                              "it seems to install a chart that is not in this repository; use: "
-                              "helm template ... | " +
-                                  std::string(kPipeToApply),
-                              Gap::kRemoteChart);
   }
 }
 

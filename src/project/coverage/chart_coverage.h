@@ -4,6 +4,7 @@
 // Records the ways to install a chart that a run has not rendered: with values files that it did
 // not use, and by other tools (docs/repository.md). One thread.
 
+#include "project/coverage/repairs.h"
 #include "project/discovery/found_files.h"
 #include "project/files/repository_files.h"
 #include "project/gitops/gitops_index.h"
@@ -11,11 +12,14 @@
 
 namespace portcullis::project {
 
-void RecordOtherValues(const ReleaseRenderer::Output& output, const InputPaths& resources,
-                       GitOpsIndex& index, FoundFiles& found);
+// The kinds that stand at the margin of a text that need not parse, unless an action gives them.
+std::multiset<std::string_view> KindsInTemplate(std::string_view text);
 
-// The files of other tools among the resources that install a remote chart.
-void RecordRemoteInstallers(const InputPaths& resources, GitOpsIndex& index, FoundFiles& found);
+void RecordOtherValues(const ReleaseRenderer::Output& output, const InputPaths& resources,
+                       GitOpsIndex& index, FoundFiles& found, Repairs& repairs);
+
+// The files of other tools among the resources, other than YAML, that install a remote chart.
+void RecordRemoteInstallers(const InputPaths& resources, SearchFilter& filter, FoundFiles& found);
 
 }  // namespace portcullis::project
 

@@ -15,7 +15,6 @@
 #include "input/document_stream.h"
 #include "project/discovery/repeated_objects.h"
 #include "project/files/file_kind.h"
-#include "project/render/overlay.h"
 
 namespace portcullis::project {
 namespace {
@@ -44,8 +43,7 @@ void FindHidden(const fs::path& directory, const std::string& parent, SearchFilt
         is_hidden && parent.empty() ? AbsolutePath(directory.string()) : parent;
     if (is_directory) {
       FindHidden(path, first, filter, found);
-    } else if (KindOfFile(path, input::ReadWhole({.path = path}).value_or("")).role ==
-               FileKind::Role::kManifest) {
+    } else if (KindOfFile(path, FileText(path)).role == FileKind::Role::kManifest) {
       found.push_back({path, first});
     }
   }
@@ -64,16 +62,13 @@ class PathReader {
   explicit PathReader(GitOpsIndex& index) : index_(index) {}
 
   std::optional<base::Error> Directory(const std::string& directory) {
-    const std::vector<std::string> entries = index_.neighbours().EntriesOf(directory);
-    if (!visited_.insert(directory).second || index_.neighbours().HasPatches(directory) ||
+    if (!visited_.insert(directory).second || index_.graph().HasPatches(directory) ||
         HasIgnoreFile(directory))
       return std::nullopt;
     const bool is_generated = !HasKustomization(directory);
-    for (const std::string& entry : entries) {
-      std::error_code error;
-      const bool is_directory = fs::is_directory(entry, error);
-      const bool is_yaml = (entry.ends_with(".yaml") || entry.ends_with(".yml")) &&
-                           fs::is_regular_file(entry, error);
+    for (const std::string& entry : index_.graph().EntriesOf(directory)) {
+      const bool is_directory = IsDirectory(entry);
+      const bool is_yaml = (entry.ends_with(".yaml") || entry.ends_with(".yml")) && IsFile(entry);
       if ((!is_directory && !is_yaml) || index_.files().IsOmitted(entry)) continue;
       if (auto mistake = is_directory ? Directory(entry) : File(entry, is_generated))
         return mistake;
@@ -83,8 +78,7 @@ class PathReader {
 
   // Its patterns are not read, so it may leave out any file.
   static bool HasIgnoreFile(const std::string& directory) {
-    std::error_code error;
-    return fs::exists(directory + "/.sourceignore", error);
+    return Exists(directory + "/.sourceignore");
   }
 
  private:

@@ -1,14 +1,15 @@
 #include "project/coverage/outside_releases.h"
 
 #include <algorithm>
+#include <functional>
+#include <map>
 #include <optional>
 #include <set>
-#include <string>
-#include <string_view>
 #include <utility>
 #include <vector>
 
-#include "project/coverage/source_coverage.h"
+#include "input/document_stream.h"
+#include "project/coverage/chart_coverage.h"
 #include "project/files/file_kind.h"
 #include "project/gitops/release_revisions.h"
 #include "project/gitops/release_sources.h"
@@ -16,6 +17,117 @@
 
 namespace portcullis::project {
 namespace {
+
+// A kustomization lists only manifests. Elsewhere, documentation and data lie beside them.
+bool IsDeployedFile(const std::string& path, Graph& graph) {
+  if (graph.IsListed(path)) return true;
+  if (!input::HasManifestExtension(path)) return false;
+  input::DocumentStream stream({{.path = path}});
+  for (input::Document document; stream.Next(&document);) {
+    if (document.role != input::DocumentRole::kToolConfig) return true;
+  }
+  return false;
+}
+
+// The kustomization of the directory, with its patches and data.
+std::vector<std::string> FilesNamedIn(const std::string& directory, Graph& graph) {
+  const Kustomization* kustomization = graph.KustomizationIn(directory);
+  if (kustomization == nullptr) return {};
+  std::vector<std::string> paths = {kustomization->file};
+  for (const Kustomization::File& file : kustomization->files) paths.push_back(file.path);
+  return paths;
+}
+
+bool HasVariables(const std::string& path) {
+  return FileText(path).find("${") != std::string::npos;
+}
+
+std::string FindUnchecked(const std::string& path, GitOpsIndex& index, const FoundFiles& found,
+                          std::set<std::string>& visited) {
+  if (!visited.insert(path).second || found.IsAccountedFor(path)) return {};
+  Graph& graph = index.graph();
+  const auto unless_omitted = [&] { return index.files().IsOmitted(path) ? "" : path; };
+  if (!IsDirectory(path)) {
+    const InputPaths& inputs = index.files().inputs();
+    const bool is_read = inputs.Contains(path) || inputs.Contains(AbsolutePath(path));
+    if (is_read && !found.IsReplaced(path)) return {};
+    return IsDeployedFile(path, graph) ? unless_omitted() : "";
+  }
+  if (graph.HasPatches(path)) return unless_omitted();
+  for (const std::string& entry : graph.EntriesOf(path)) {
+    if (std::string part = FindUnchecked(entry, index, found, visited); !part.empty()) return part;
+  }
+  return {};
+}
+
+// Finds resources that a release outside the inputs deploys in a form that was not checked.
+class MissedResources {
+ public:
+  // Tells whether a release among the inputs deploys a path.
+  using IsSelected = std::function<bool(const std::string&)>;
+
+  // All arguments are borrowed.
+  MissedResources(const InputPaths& resources, GitOpsIndex& index, const FoundFiles& found,
+                  IsSelected is_selected)
+      : resources_(resources), index_(index), found_(found), is_selected_(std::move(is_selected)) {}
+
+  // Whether deploying `path` with these effects does that.
+  bool AnyIn(const std::string& path, ReleaseEffects effects);
+
+ private:
+  bool Search(const std::string& path, ReleaseEffects effects);
+  bool IsAffected(const std::string& path, ReleaseEffects effects);
+
+  const InputPaths& resources_;
+  GitOpsIndex& index_;
+  const FoundFiles& found_;
+  IsSelected is_selected_;
+  std::map<std::pair<std::string, ReleaseEffects>, bool> answers_;
+};
+
+bool MissedResources::AnyIn(const std::string& path, ReleaseEffects effects) {
+  // The first answer also ends cycles.
+  const auto [answer, is_new] = answers_.try_emplace({path, effects}, false);
+  if (is_new) answer->second = Search(path, effects);
+  return answer->second;
+}
+
+bool MissedResources::Search(const std::string& path, ReleaseEffects effects) {
+  Graph& graph = index_.graph();
+  const auto counts = [&] { return !is_selected_(path) && !index_.files().IsOmitted(path); };
+  if (IsLink(path) && Exists(path) && AnyIn(AbsolutePath(path), effects)) return true;
+  const bool is_resource = resources_.Contains(path);
+  if (IsLink(path) || !IsDirectory(path)) {
+    return is_resource && IsAffected(path, effects) && IsDeployedFile(path, graph) && counts();
+  }
+  if (effects.renders_charts && IsChart(path)) {
+    if (resources_.Overlaps(path)) return counts();
+    if (!HasKustomization(path)) return false;
+  }
+  if (is_resource && found_.IsAccountedFor(path)) return IsAffected(path, effects) && counts();
+  if (graph.HasPatches(path)) {
+    const auto is_named = [&](const std::string& file) { return resources_.Contains(file); };
+    if ((is_resource || std::ranges::any_of(FilesNamedIn(path, graph), is_named)) && counts())
+      return true;
+    effects.changes_objects = true;
+  }
+  return std::ranges::any_of(graph.EntriesOf(path),
+                             [&](const std::string& entry) { return AnyIn(entry, effects); });
+}
+
+// `path` is a file, or a kustomization that was built.
+bool MissedResources::IsAffected(const std::string& path, ReleaseEffects effects) {
+  if (effects.changes_objects || (found_.IsReplaced(path) && !found_.IsAccountedFor(path)))
+    return true;
+  if (!effects.sets_namespace && !effects.substitutes) return false;
+  Graph& graph = index_.graph();
+  const bool sets_namespace = effects.sets_namespace && !SetsNamespace(graph.KustomizationIn(path));
+  return std::ranges::any_of(graph.PartsOf(path, {}), [&](const std::string& part) {
+    return (sets_namespace && LacksNamespace(part)) ||
+           (effects.substitutes &&
+            (HasVariables(part) || std::ranges::any_of(FilesNamedIn(part, graph), HasVariables)));
+  });
+}
 
 // Nothing is deployed from an ignored directory, such as build output.
 std::set<std::string> RepositoriesOf(const InputPaths& resources, RepositoryFiles& files) {
@@ -65,10 +177,11 @@ class OutsideSearch {
       if (!is_template && !index_.HasErrors(file.path)) continue;
       const std::string text = input::ReadWhole(file).value_or("");
       if (!is_template && HasTemplateActions(text)) continue;  // no controller renders it
-      const auto declares = [&](std::string_view kind) {
-        return text.find(kind) != std::string::npos;
-      };
-      if (!declares("\nkind: Application") && !declares("\nkind: Kustomization")) continue;
+      const std::multiset<std::string_view> kinds = KindsInTemplate(text);
+      if (!kinds.empty() && std::ranges::none_of(kinds, [](std::string_view kind) {
+            return kind.starts_with("Application") || kind == "Kustomization";
+          }))
+        continue;
       const std::string shown = ShownPath(file.path);
       input::Document from;
       from.input = shown;
@@ -122,7 +235,7 @@ class OutsideSearch {
     bool substitutes = false;
     for (const ReleaseSource& source :
          SourcesOf(parent.object.document, parent.changes, {}, index_)) {
-      index_.neighbours().CollectParts(source.path, parts);
+      index_.graph().CollectParts(source.path, parts);
       substitutes = substitutes || source.effects.substitutes;
     }
     for (Release& child : releases_) {
@@ -137,18 +250,14 @@ class OutsideSearch {
   bool IsSelected(const std::string& path) {
     if (selected_) return selected_->contains(path);
     selected_.emplace();
-    for (const char* kind : {"Kustomization", "Application", "HelmRelease", "FluxInstance"}) {
-      for (const GitOpsIndex::Object& object : index_.OfKind(kind)) {
-        if (!object.is_input || !IsRelease(object.document.api_version, kind)) continue;
-        // Lookup data and old objects are read, but not deployed.
-        if (std::ranges::any_of(releases_, [&](const Release& outside) {
-              return outside.object.path == object.path;
-            }))
-          continue;
-        ReleasePlan plan = PlanRelease(object.document, index_);
-        for (ReleasePlan::Path& planned : plan.paths) selected_->merge(planned.parts);
-        for (const ReleasePlan::Chart& chart : plan.charts) selected_->insert(chart.directory);
-      }
+    // Lookup data and old objects are read, but not deployed.
+    std::set<std::string> outside;
+    for (const Release& release : releases_) outside.insert(release.object.path);
+    for (const GitOpsIndex::Object& object : index_.Releases()) {
+      if (!object.is_input || outside.contains(object.path)) continue;
+      ReleasePlan plan = PlanRelease(object.document, index_);
+      for (ReleasePlan::Path& planned : plan.paths) selected_->merge(planned.parts);
+      for (const ReleasePlan::Chart& chart : plan.charts) selected_->insert(chart.directory);
     }
     return selected_->contains(path);
   }
@@ -163,6 +272,12 @@ class OutsideSearch {
 };
 
 }  // namespace
+
+std::string FirstUncheckedPart(const std::string& source, GitOpsIndex& index,
+                               const FoundFiles& found) {
+  std::set<std::string> visited;
+  return FindUnchecked(source, index, found, visited);
+}
 
 void RecordOutsideReleases(const InputPaths& resources, GitOpsIndex& index, FoundFiles& found) {
   for (const std::string& repository : RepositoriesOf(resources, index.files())) {

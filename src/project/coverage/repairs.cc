@@ -2,21 +2,53 @@
 
 #include <algorithm>
 #include <array>
-#include <cstddef>
-#include <set>
-#include <string>
-#include <string_view>
 #include <utility>
 
 #include "base/text.h"
+#include "doc/edit.h"
 #include "input/source_names.h"
-#include "project/render/overlay.h"
+#include "json/json.h"
+#include "project/gitops/release_sources.h"
+#include "project/graph/build.h"
 #include "project/render/render.h"
 
 namespace portcullis::project {
 namespace {
 
 using doc::Value;
+
+// Among the members of an overlay if a patch gives its release a `postBuild`.
+constexpr const char* kAddedVariables = "postBuild";
+
+// An object that has nothing but `value`, at a JSON pointer.
+Value NestedAt(std::string_view pointer, Value value, base::Arena& arena) {
+  while (pointer.starts_with('/')) {
+    const std::string_view step = pointer.substr(pointer.rfind('/') + 1);
+    pointer.remove_suffix(step.size() + 1);
+    if (step == "-" || std::ranges::all_of(step, base::IsDigit)) {
+      doc::ListBuilder list;
+      list.Add(value);
+      value = list.Build(arena);
+    } else {
+      value = doc::WithEntry(arena, Value::EmptyMap(), step, value);
+    }
+  }
+  return value;
+}
+
+// What a patch adds to an object, in the form of merge patches.
+std::vector<Value> AdditionsOf(const PatchFields& patch, base::Arena& arena) {
+  constexpr std::string_view kNamespace = "/spec/targetNamespace";
+  const Value& body = patch.body.root;
+  // A replacement copies a value that is not known here.
+  if (body.is_null() && std::ranges::count(patch.fields, kNamespace, &PatchedField::pointer) != 0)
+    return {NestedAt(kNamespace, Value::String("unknown"), arena)};
+  if (!body.is_list()) return {body};
+  std::vector<Value> additions;
+  for (const Value& operation : body.as_list())
+    additions.push_back(NestedAt(operation.StringAt("path"), FieldAt(operation, {"value"}), arena));
+  return additions;
+}
 
 // An error in the first field may go away when the second one changes.
 constexpr std::pair<std::string_view, std::string_view> kRelatedFields[] = {
@@ -84,7 +116,8 @@ bool IsForOtherContainer(const PatchFields& patch, const PatchedField& patched,
   const auto depth = static_cast<std::size_t>(list - invalid.path.begin()) + 1;
   const doc::PathView path(invalid.path);
   const Value* container = doc::Lookup(object.root, path.first(depth + 1));
-  const Value* items = patch.body.is_map() ? doc::Lookup(patch.body, path.first(depth)) : nullptr;
+  const Value* items =
+      patch.body.root.is_map() ? doc::Lookup(patch.body.root, path.first(depth)) : nullptr;
   if (container == nullptr || items == nullptr || !items->is_list()) return false;
   return patched.pointer.find("/" + list->key + "/") != std::string::npos &&
          std::ranges::none_of(items->as_list(), [&](const Value& item) {
@@ -136,8 +169,7 @@ bool TransformerMayRepair(const std::set<std::string>& members, const std::strin
   if ((members.contains("commonLabels") || members.contains("labels")) &&
       (field.ends_with("/spec/selector/") || field.ends_with("/template/metadata/labels/")))
     return true;
-  if (members.contains(OverlayMap::kAddedVariables) && HoldsFluxVariable(invalid, object))
-    return true;
+  if (members.contains(kAddedVariables) && HoldsFluxVariable(invalid, object)) return true;
   if (members.contains("replicas") && field == "/spec/replicas/") return true;
   const Value* value = doc::Lookup(object.root, invalid.path);
   if (value == nullptr || !value->is_string()) return false;
@@ -153,54 +185,111 @@ bool TransformerMayRepair(const std::set<std::string>& members, const std::strin
 
 }  // namespace
 
-const OverlayMap& Repairs::Map() {
-  if (!map_) map_.emplace(kustomizations_, index_, renders_);
-  return *map_;
+void Repairs::Load() {
+  is_loaded_ = true;
+  overlays_.clear();
+  added_.clear();
+  roots_.clear();
+  for (const std::string& directory : index_.graph().Kustomizations())
+    Add(directory, *index_.graph().KustomizationIn(directory), found_.IsReplaced(directory));
+  std::multimap<std::string, GitOpsIndex::Object> releases;  // by path
+  for (const GitOpsIndex::Object& release : index_.Releases()) {
+    if (release.document.kind == "HelmRelease") continue;
+    releases.emplace(release.path, release);
+    AddRelease(release, Value::EmptyMap(), index_.options().render && release.is_input);
+  }
+  // The list grows meanwhile.
+  for (std::size_t next = 0; next != overlays_.size();)
+    AddPatchedReleases(overlays_[next++], releases);
 }
 
-// A file that nothing deploys is often a patch or a base that is no longer listed. It is excused
-// for what it lacks only if the repository completes such objects elsewhere.
-std::string Repairs::FindForUnused(const input::Document& object, const InvalidField& field) const {
-  if (HoldsFluxVariable(field, object)) return map_->substituter();
-  const bool lacks_selector = FieldPattern(field.path) == "/spec/template/metadata/labels/" &&
-                              FieldAt(object.root, {"spec", "selector"}).is_null();
-  if (!field.is_missing && !lacks_selector) return {};
-  if (object.input.substr(object.input.rfind('/') + 1).find("patch.") != std::string_view::npos)
-    return "the object that it seems to patch";
-  const auto completes = [&](const PatchFields& patch) {
-    return patch.target.StringAt("kind") == object.kind &&
-           ((!patch.file.empty() && patch.target.StringAt("name") == object.name()) ||
-            AnyFieldMayRepair(patch, field, object));
+Repairs::Overlay& Repairs::Add(const std::string& file, const Kustomization& kustomization,
+                               bool is_built) {
+  // `labels` reach selectors and templates only if they say so.
+  const auto reaches_spec = [](const Value& item) {
+    return !IsEmptyField(FieldAt(item, {"includeSelectors"})) ||
+           !IsEmptyField(FieldAt(item, {"includeTemplates"}));
   };
-  for (const OverlayMap::Overlay& overlay : map_->overlays()) {
-    if (std::ranges::any_of(overlay.patches, completes)) return overlay.shown;
+  roots_.Add(kustomization.directory, overlays_.size(), kustomization.root);
+  Overlay& overlay = overlays_.emplace_back(Overlay{ShownPath(file), &kustomization});
+  for (const Kustomization* one : index_.graph().WithComponents(kustomization)) {
+    if (is_built || !one->root.is_map()) continue;
+    for (const PatchFields& patch : index_.graph().PatchesOf(*one))
+      overlay.patches.push_back(&patch);
+    for (const auto& [key, value] : one->root.as_map()) {
+      if (key.as_string() == "labels"
+              ? std::ranges::any_of(doc::Items(one->root, "labels"), reaches_spec)
+              : !IsEmptyField(value))
+        overlay.members.emplace(key.as_string());
+    }
   }
-  return {};
+  return overlay;
+}
+
+// `patch` is merged into the release's `spec`.
+void Repairs::AddRelease(const GitOpsIndex::Object& release, const Value& patch, bool is_built) {
+  input::Document patched = release.document;
+  const Value spec = MergeValues(FieldAt(patched.root, {"spec"}), patch, arena_);
+  patched.root = doc::WithEntry(arena_, patched.root, "spec", spec);
+  if (!added_.insert(release.path + '\n' + json::ToString(patched.root)).second) return;
+  for (const auto& [directory, edits] : EditsOf(patched, index_)) {
+    Add(release.path, index_.graph().EditsIn(directory, edits),
+        is_built && KustomizeBuild(index_.graph(), directory, edits)
+                        .ForbiddenDownload(index_.options())
+                        .empty());
+  }
+  if (patched.kind != "Kustomization" || !FieldAt(patch, {"postBuild"}).is_map()) return;
+  for (const std::string& directory : FluxDirectoriesOf(patched, spec, index_))
+    Add(release.path, index_.graph().EditsIn(directory, {}), is_built)
+        .members.emplace(kAddedVariables);
+}
+
+// The releases of a built overlay are among the inputs as it left them, so it has no patches here.
+void Repairs::AddPatchedReleases(const Overlay& overlay,
+                                 const std::multimap<std::string, GitOpsIndex::Object>& releases) {
+  if (overlay.patches.empty() || releases.empty()) return;
+  for (const std::string& part :
+       index_.graph().PartsOf(overlay.kustomization->directory, overlay.kustomization->root)) {
+    for (auto [at, last] = releases.equal_range(part); at != last; ++at) {
+      for (const PatchFields* patch : overlay.patches) {
+        if (!patch->MaySelect(at->second.document)) continue;
+        for (const Value& addition : AdditionsOf(*patch, arena_)) {
+          if (const Value spec = FieldAt(addition, {"spec"}); spec.is_map())
+            AddRelease(at->second, spec, /*is_built=*/false);
+        }
+      }
+    }
+  }
 }
 
 std::string Repairs::Find(const input::Document& object, const InvalidField& field) {
   if (IsNamedAsTemplate(object.input) && !IsRendered(object.input) &&
-      HoldsFluxVariable(field, object) && !Map().Deploys(SourcePath(object.input)))
+      HoldsFluxVariable(field, object) && index_.DeployersOf(SourcePath(object.input)).empty())
     return "the program that fills in this template";
-  if (object.input == "-" || (Map().overlays().empty() && Map().substituter().empty())) return {};
+  if (object.input == "-") return {};
   const std::string path = SourcePath(object.input);
+  // Other values may fill in what the defaults leave empty.
+  const auto values = values_.find(index_.graph().ChartAround(path.substr(0, path.rfind('/'))));
+  const Value* value = doc::Lookup(object.root, field.path);
+  if (values != values_.end() && (value == nullptr ? field.is_missing : IsEmptyField(*value)))
+    return values->second;
   // What a release or Helm has rendered is final, but a kustomization may be a base.
   if (IsRendered(object.input) &&
       (object.input != input::RenderedName(input::RenderedSource(object.input), {}) ||
        !HasKustomization(path)))
     return {};
   const std::string pattern = FieldPattern(field.path);
-  const auto repairs = [&](const PatchFields& patch) {
-    return AnyFieldMayRepair(patch, field, object);
+  const auto repairs = [&](const PatchFields* patch) {
+    return AnyFieldMayRepair(*patch, field, object);
   };
-  for (const OverlayMap::Overlay& overlay : Map().overlays()) {
-    if (!overlay.is_built && overlay.parts.contains(path) &&
-        (TransformerMayRepair(overlay.members, pattern, field, object) ||
-         std::ranges::any_of(overlay.patches, repairs)))
+  if (!is_loaded_) Load();
+  for (const std::size_t number : roots_.Of(path)) {
+    const Overlay& overlay = overlays_[number];
+    if (TransformerMayRepair(overlay.members, pattern, field, object) ||
+        std::ranges::any_of(overlay.patches, repairs))
       return overlay.shown;
   }
-  const std::string other = map_->IsUnused(path) ? FindForUnused(object, field) : std::string();
-  return other.empty() ? std::string() : other + ", although no release deploys this file";
+  return {};
 }
 
 }  // namespace portcullis::project

@@ -13,11 +13,12 @@
 #include <vector>
 
 #include "base/join.h"
-#include "input/helmfile.h"
 #include "input/template_names.h"
+#include "project/discovery/other_tools.h"
 #include "project/files/file_kind.h"
+#include "project/files/repository_files.h"
 #include "project/files/search.h"
-#include "project/graph/downloads.h"
+#include "project/graph/build.h"
 
 namespace portcullis::project {
 namespace {
@@ -65,11 +66,10 @@ std::string ShownChart(const std::string& path, const std::string& chart) {
 // Helm renders packaged subcharts and templates with any extension, but a search finds only YAML
 // and JSON files.
 bool HasOtherTemplates(const std::string& chart) {
-  std::error_code error;
-  for (fs::directory_iterator at(chart + "/charts", error);
-       !error && at != fs::directory_iterator(); at.increment(error)) {
-    if (at->path().extension() == ".tgz") return true;
+  for (const std::string& entry : VisibleEntriesOf(chart + "/charts")) {
+    if (entry.ends_with(".tgz")) return true;
   }
+  std::error_code error;
   for (fs::recursive_directory_iterator at(chart + "/templates", error);
        !error && at != fs::recursive_directory_iterator(); at.increment(error)) {
     const std::string name = at->path().filename().string();
@@ -78,14 +78,6 @@ bool HasOtherTemplates(const std::string& chart) {
       return true;
   }
   return false;
-}
-
-// Such files also configure much else, such as dashboards and hosts.
-bool MayGiveManifests(const input::InputFile& file) {
-  const std::string text = input::ReadWhole(file).value_or("");
-  const auto has = [&text](const char* word) { return text.find(word) != std::string::npos; };
-  return (has("apiVersion") && has("kind")) ||
-         (input::HasProgramName(file.path) && has("k.libsonnet"));
 }
 
 }  // namespace
@@ -111,12 +103,12 @@ std::set<std::string> FoundFiles::ChooseKustomizations(std::span<const input::In
     if (file.spool != nullptr) continue;
     const std::string& folder = FolderOf(file.path);
     if (&folder == last) continue;
-    neighbours_.Read(folder);
+    const bool is_buildable = graph_.IsBuildable(folder);
     if (!file.from_folder) continue;
     last = &folder;
-    if (!options_.render || !neighbours_.IsBuildable(folder) || candidates.contains(folder))
-      continue;
-    if (std::string reason = ForbiddenDownload(folder, {}, options_); reason.empty()) {
+    if (!options_.render || !is_buildable || candidates.contains(folder)) continue;
+    if (std::string reason = KustomizeBuild(graph_, folder, {}).ForbiddenDownload(options_);
+        reason.empty()) {
       candidates.emplace(folder, ParentOf(file.path));
     } else {
       downloading_.emplace(folder, std::move(reason));
@@ -124,10 +116,7 @@ std::set<std::string> FoundFiles::ChooseKustomizations(std::span<const input::In
   }
   std::set<std::string> bases;
   for (const auto& [folder, shown] : candidates) {
-    std::set<std::string> parts;
-    neighbours_.CollectParts(folder, parts);
-    parts.erase(folder);
-    bases.merge(parts);
+    for (const std::string& entry : graph_.EntriesOf(folder)) graph_.CollectParts(entry, bases);
   }
   std::set<std::string> included;
   // The second round finds only cycles, which kustomize then reports.
@@ -135,7 +124,7 @@ std::set<std::string> FoundFiles::ChooseKustomizations(std::span<const input::In
     for (const auto& [folder, shown] : candidates) {
       if (excluded->contains(folder)) continue;
       sorted.kustomizations.insert(shown);
-      neighbours_.CollectParts(folder, included);
+      graph_.CollectParts(folder, included);
       AddBuilt(folder);
     }
   }
@@ -147,14 +136,14 @@ std::set<std::string> FoundFiles::ChooseKustomizations(std::span<const input::In
 }
 
 void FoundFiles::AddBuilt(const std::string& path) {
-  if (!accounted_.insert(path).second || neighbours_.HasPatches(path)) return;
-  for (const std::string& part : neighbours_.ListedIn(path)) AddBuilt(part);
+  if (!accounted_.insert(path).second || graph_.HasPatches(path)) return;
+  for (const std::string& part : graph_.EntriesOf(path)) AddBuilt(part);
 }
 
 // Reading files as written misses what a kustomization patches, generates or takes from elsewhere.
 void FoundFiles::RecordUnbuilt(std::span<const input::InputFile> files,
                                const std::set<std::string>& built, InputUse use, Sorted& sorted) {
-  if (!neighbours_.has_kustomizations()) return;
+  if (graph_.Kustomizations().empty()) return;
   std::map<std::string, std::string> unbuilt;  // absolute directory, and as written
   std::set<std::string> named;
   std::set<std::string> searched;
@@ -167,29 +156,26 @@ void FoundFiles::RecordUnbuilt(std::span<const input::InputFile> files,
     } else {
       named.insert((fs::path(directory) / name).string());
     }
-    if (file.from_folder
-            ? !options_.render || downloading_.contains(directory)
-            : std::ranges::count(kKustomizationNames, name) != 0 && !built.contains(directory)) {
+    if (file.from_folder ? !options_.render || downloading_.contains(directory)
+                         : IsKustomizationName(name) && !built.contains(directory)) {
       if (!unbuilt.contains(directory)) unbuilt.emplace(directory, ParentOf(file.path));
     }
   }
   const auto is_input = [&](const std::string& part) {
-    std::error_code error;
     return unbuilt.contains(part) || named.contains(part) ||
            (input::HasManifestExtension(part) && searched.contains(ParentOf(part)) &&
-            !fs::path(part).filename().string().starts_with('.') && fs::exists(part, error));
+            !FileNameOf(part).starts_with('.') && Exists(part));
   };
   for (const auto& [directory, shown] : unbuilt) {
-    const bool is_complete = std::ranges::all_of(neighbours_.ListedIn(directory), is_input);
+    const Kustomization* kustomization = graph_.KustomizationIn(directory);
+    if (kustomization == nullptr) continue;
+    const bool is_complete =
+        kustomization->urls.empty() && std::ranges::all_of(kustomization->parts, is_input);
     const auto download = downloading_.find(directory);
-    if (is_complete && !neighbours_.HasPatches(directory) && download == downloading_.end())
-      continue;
-    for (const std::string& part : neighbours_.ListedIn(directory)) {
-      // A remote resource has a colon, or no directory here.
-      std::error_code error;
-      if (part.find(':') == std::string::npos && !fs::exists(part, error) &&
-          fs::exists(ParentOf(part), error))
-        sorted.missing.emplace_back(shown, part);
+    if (is_complete && !graph_.HasPatches(directory) && download == downloading_.end()) continue;
+    for (const std::string& part : kustomization->parts) {
+      // The whole directory may be a submodule that is not checked out.
+      if (!Exists(part) && Exists(ParentOf(part))) sorted.missing.emplace_back(shown, part);
     }
     accounted_.insert(directory);
     const std::string reason = "kustomization that was not built";
@@ -209,23 +195,6 @@ void FoundFiles::RecordUnbuilt(std::span<const input::InputFile> files,
   }
 }
 
-const std::string* FoundFiles::DescriptionOf(const std::string& path) const {
-  if (const std::string* description = neighbours_.DescriptionOf(path)) return description;
-  return neighbours_.IsPart(path) ? nullptr : outside_.DescriptionOf(path);
-}
-
-std::vector<std::string> FoundFiles::Kustomizations() const {
-  std::vector<std::string> directories = neighbours_.Kustomizations();
-  std::ranges::copy(outside_.Kustomizations(), std::back_inserter(directories));
-  return directories;
-}
-
-std::vector<std::string> FoundFiles::UnbuiltKustomizations() const {
-  std::vector<std::string> directories = Kustomizations();
-  std::erase_if(directories, [this](const std::string& one) { return IsReplaced(one); });
-  return directories;
-}
-
 // `apply` only warns of an invalid object, so `validate` must not suggest it.
 std::string FoundFiles::ForCommand(std::string hint) const {
   if (options_.validates && hint.ends_with(kPipeToApply))
@@ -233,28 +202,19 @@ std::string FoundFiles::ForCommand(std::string hint) const {
   return hint;
 }
 
-bool FoundFiles::IsKustomization(const std::string& path) const {
-  const std::size_t slash = path.rfind('/');
-  return std::ranges::count(kKustomizationNames, std::string_view(path).substr(slash + 1)) != 0 &&
-         std::ranges::count(neighbours_.FilesNamedIn(path.substr(0, slash)), path) != 0;
-}
-
 bool FoundFiles::TakeChartFile(const input::InputFile& file, InputUse use, Sorted& sorted) {
   const bool is_metadata = file.path == "Chart.yaml" || file.path.ends_with("/Chart.yaml");
   const std::string& folder = FolderOf(file.path);
   const std::string& chart =
-      is_metadata ? neighbours_.ChartOf(folder + "/templates") : neighbours_.ChartOf(folder);
-  if (chart.empty()) return false;
+      is_metadata ? graph_.ChartAround(folder + "/templates") : graph_.ChartAround(folder);
+  if (chart.empty() || (is_metadata && graph_.ChartIn(folder) == nullptr)) return false;
   const std::string text = input::ReadWhole(file).value_or("");
   // An umbrella chart deploys its dependencies and may have no template of its own.
-  if (std::error_code error;
-      is_metadata && ("\n" + text).find("\ndependencies:") == std::string::npos &&
-      !fs::exists(folder + "/requirements.yaml", error) && !HasOtherTemplates(folder))
+  if (is_metadata && graph_.ChartIn(folder)->dependencies.empty() && !HasOtherTemplates(folder))
     return false;
   // A template without any action is applied as it is written.
   if (!is_metadata && !options_.render && text.find("{{") == std::string::npos) return false;
-  if (input::ReadWhole({.path = chart + "/Chart.yaml"}).value_or("").find("\ntype: library") !=
-      std::string::npos) {
+  if (graph_.ChartIn(chart)->metadata.StringAt("type") == "library") {
     Skip(file.path, "part of a Helm library chart", use);
     return true;
   }
@@ -273,33 +233,39 @@ bool FoundFiles::TakeChartFile(const input::InputFile& file, InputUse use, Sorte
   return true;
 }
 
-bool FoundFiles::TakeHelmfile(const input::InputFile& file, InputUse use) {
-  if (!file.from_folder && use != InputUse::kResources) return false;
-  const auto text = input::ReadWhole(file);
-  if (!text.ok() || HoldsNothing(*text) ||
-      KindOfFile(file.path, *text).role != FileKind::Role::kOther)
-    return false;
-  if (use == InputUse::kLookups) {
-    Skip(file.path, "Helmfile", use);
-  } else {
+// `path` is the absolute one of the file.
+bool FoundFiles::TakeToolFile(const input::InputFile& file, const std::string& path, InputUse use,
+                              Sorted& sorted) {
+  // What Kustomize reads is no other tool's, whatever it looks like.
+  if (file.kustomized || file.spool != nullptr || file.size > kLargestIndexedFile) return false;
+  const std::string text = FileText(file.path);
+  const bool is_template = file.from_folder && input::HasTemplateName(path);
+  const ToolFile read =
+      file.from_folder || use == InputUse::kResources ? ReadToolFile(path, text) : ToolFile();
+  const bool is_deployer = read.tool == kHelmfile || read.tool == kFleet;
+  if ((read.tool == kUpdatecli && file.from_folder) || (is_deployer && use == InputUse::kLookups)) {
+    Skip(file.path, std::string(read.tool) + " configuration", use);
+  } else if (read.tool == kHelmfile) {
     AddUncheckedRelease(file.path, file.path, use,
                         "a Helmfile is not rendered; use: helmfile template -f " +
                             Quoted(file.path) + " | " + std::string(kPipeToApply),
                         Gap::kTemplate);
-  }
-  return true;
-}
-
-bool FoundFiles::TakeFleetFile(const input::InputFile& file, InputUse use) {
-  const std::string_view name = std::string_view(file.path).substr(file.path.rfind('/') + 1);
-  if (use == InputUse::kLookups || (name != "fleet.yaml" && name != "fleet.yml")) return false;
-  const auto changes_objects = [](const std::string& key) {
-    return key == "helm" || key == "kustomize" || key == "yaml" || key == "targetCustomizations";
-  };
-  if (std::ranges::none_of(OuterKeys(input::ReadWhole(file).value_or("")), changes_objects))
+  } else if (read.tool == kFleet) {
+    fleet_bundles_.push_back(FolderOf(file.path) + "/");
+    AddUncheckedRelease(file.path, file.path, use, "a Fleet bundle is not rendered");
+  } else if (is_template) {
+    if (use != InputUse::kLookups && MayGiveManifests(text)) AddTemplate(file.path, use);
+  } else if (!HasActionsInComments(text)) {
+    if (read.has_remote_chart && use == InputUse::kResources) AddRemoteInstaller(file.path);
     return false;
-  fleet_bundles_.push_back(FolderOf(file.path) + "/");
-  AddUncheckedRelease(file.path, file.path, use, "a Fleet bundle is not rendered");
+  } else if (use == InputUse::kPolicies && LooksLikePolicy(text)) {
+    sorted.problems.push_back(
+        {input::Severity::kError,
+         Note("this policy is a template and was not loaded", "render it first", file.path)});
+    record_.Add(use, file.path, InputState::kError);
+  } else {
+    AddTemplate(file.path, use);
+  }
   return true;
 }
 
@@ -309,8 +275,8 @@ void FoundFiles::SkipNamed(const input::InputFile& file, const std::string& desc
   if (use != InputUse::kPolicies || (options_.render && description.ends_with("patch"))) return;
   const std::string text = input::ReadWhole(file).value_or("");
   // A test that asserts a policy's status contains no rules.
-  if (!LooksLikePolicy(text) ||
-      (description.starts_with("test assertion") && text.find("\nstatus:") != std::string::npos))
+  if (!LooksLikePolicy(text) || (description.starts_with("test assertion") &&
+                                 std::ranges::count(OuterKeys(text), "status") != 0))
     return;
   sorted.problems.push_back(
       {input::Severity::kWarning,
@@ -327,28 +293,25 @@ FoundFiles::Sorted FoundFiles::Sort(std::vector<input::InputFile>& files, InputU
   std::string path;
   for (input::InputFile& file : files) {
     path.assign(FolderOf(file.path)).append("/").append(file.path, file.path.rfind('/') + 1);
-    file.kustomized = neighbours_.IsPart(path);
+    file.kustomized = graph_.IsListed(path);
     file.may_repeat_keys = options_.validates && use == InputUse::kResources && !file.kustomized;
-    if (input::HasHelmfileName(path) && TakeHelmfile(file, use)) continue;
     if (file.from_folder) {
       if (included.contains(path)) {
         record_.Add(use, file.path, InputState::kSkipped, "replaced by the built kustomization");
         continue;
       }
-      if (const std::string* description = DescriptionOf(path)) {
-        SkipNamed(file, *description, use, sorted);
+      if (const std::string description(graph_.DescriptionOf(path)); !description.empty()) {
+        SkipNamed(file, description, use, sorted);
         continue;
       }
-      if (TakeChartFile(file, use, sorted) || TakeFleetFile(file, use)) continue;
-      if (input::HasTemplateName(path)) {
-        if (use != InputUse::kLookups && MayGiveManifests(file)) AddTemplate(file.path, use);
-        continue;
-      }
-      found_[static_cast<std::size_t>(use)].insert(file.path);
-    } else if (IsKustomization(path)) {
-      // It needs no apiVersion or kind, and hooks name every changed file.
-      found_[static_cast<std::size_t>(use)].insert(file.path);
+      if (TakeChartFile(file, use, sorted)) continue;
     }
+    if (TakeToolFile(file, path, use, sorted)) continue;
+    // A kustomization needs no apiVersion or kind, and hooks name every changed file.
+    const Kustomization* own =
+        IsKustomizationName(path) ? graph_.KustomizationIn(FolderOf(file.path)) : nullptr;
+    if (file.from_folder || (own != nullptr && own->root.is_map()))
+      found_[static_cast<std::size_t>(use)].insert(file.path);
     kept.push_back(std::move(file));
   }
   files = std::move(kept);
@@ -382,7 +345,7 @@ bool FoundFiles::Explains(const base::Error& problem, InputUse use) {
     return known->second = true;
   }
   // What a kustomization lists as a resource must be a manifest.
-  if (neighbours_.IsPart(AbsolutePath(path)) && !HoldsNothing(*text)) return false;
+  if (graph_.IsListed(AbsolutePath(path)) && !HoldsNothing(*text)) return false;
   const FileKind kind = KindOfFile(path, *text, problem.code == base::ErrorCode::kSyntax);
   if (kind.role == FileKind::Role::kTemplate) AddTemplate(path, use);
   if (kind.role == FileKind::Role::kOther) Skip(path, kind.description, use);
@@ -391,7 +354,7 @@ bool FoundFiles::Explains(const base::Error& problem, InputUse use) {
 }
 
 void FoundFiles::Skip(const std::string& path, const std::string& description, InputUse use) {
-  skipped_.emplace(path, description);
+  if (description != kOwnFile) skipped_.emplace(path, description);
   record_.Add(use, path, InputState::kSkipped, description);
 }
 
@@ -407,6 +370,14 @@ void FoundFiles::AddUncheckedRelease(std::string_view file, const std::string& l
   record_.Add(use, file, InputState::kUnchecked, ForCommand(reason), gap);
   releases_.push_back(location + ": " + ForCommand(reason));
   examples_.try_emplace(gap, releases_.back());
+}
+
+void FoundFiles::AddRemoteInstaller(const std::string& file) {
+  AddUncheckedRelease(
+      file, file, InputUse::kResources,
+      "it seems to install a chart that is not in this repository; use: helm template ... | " +
+          std::string(kPipeToApply),
+      Gap::kRemoteChart);
 }
 
 void FoundFiles::AddChangedBase(const std::string& directory) {

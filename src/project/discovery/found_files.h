@@ -4,13 +4,13 @@
 // Classifies the files that a directory search found: manifests, sources of charts and
 // kustomizations, and unrelated YAML or JSON. Files that the user named are never skipped.
 //
-//   FoundFiles found;
+//   FoundFiles found(graph);
 //   found.Sort(files);
 //   ... read the files; for each problem:
 //   if (!found.Explains(problem)) Report(problem);
 //   for (const base::Error& note : found.Notes(verbose)) Report(note);
 //
-// Only files with a problem are read a second time. One thread.
+// One thread.
 
 #include <array>
 #include <functional>
@@ -27,7 +27,7 @@
 #include "input/files.h"
 #include "project/files/input_record.h"
 #include "project/files/search.h"
-#include "project/graph/neighbours.h"
+#include "project/graph/graph.h"
 
 namespace portcullis::project {
 
@@ -37,15 +37,8 @@ inline constexpr std::string_view kPipeToApply = "portcullis apply ... -r -";
 class FoundFiles {
  public:
   // With `render`, the caller renders the charts and kustomizations that Sort returns.
-  explicit FoundFiles(SearchOptions options = {}) : options_(std::move(options)) {}
-
-  // The patches and data that this kustomization names are no manifests, although it is not among
-  // the inputs. Before Sort. `directory` is absolute.
-  void AddOutsideKustomization(const std::string& directory) { outside_.Read(directory); }
-  // The absolute directories of those, and of the inputs' kustomizations.
-  std::vector<std::string> Kustomizations() const;
-  // The same without those that are built.
-  std::vector<std::string> UnbuiltKustomizations() const;
+  explicit FoundFiles(Graph& graph, SearchOptions options = {})
+      : graph_(graph), options_(std::move(options)) {}
 
   struct Sorted {
     std::set<std::string> charts;  // directories to render in place of the removed files
@@ -69,6 +62,8 @@ class FoundFiles {
                            Gap gap = Gap::kRelease);
   void AddUncheckedRelease(std::string_view file, const std::string& location, InputUse use,
                            const std::string& reason, Gap gap = Gap::kRelease);
+  // The file of another tool that installs a remote chart.
+  void AddRemoteInstaller(const std::string& file);
   // A release outside the inputs that gives way to one among them.
   void AddUnselectedRelease(const input::Document& release);
   // A kustomization that was built only as part of others that change it.
@@ -80,8 +75,6 @@ class FoundFiles {
   bool IsAccountedFor(const std::string& path) const { return accounted_.contains(path); }
   // Whether a built kustomization includes the path.
   bool IsReplaced(const std::string& path) const { return replaced_.contains(path); }
-  // Whether a kustomization or a test names the absolute path as something other than a manifest.
-  bool IsNamedAsData(const std::string& path) const { return DescriptionOf(path) != nullptr; }
   // Whether the file lies anywhere in the directory of a chart that Sort has seen.
   bool IsInChart(std::string_view path) const;
   // The same for the directory of a fleet.yaml.
@@ -97,21 +90,17 @@ class FoundFiles {
                                              Sorted& sorted);
   void RecordUnbuilt(std::span<const input::InputFile> files, const std::set<std::string>& built,
                      InputUse use, Sorted& sorted);
-  const std::string* DescriptionOf(const std::string& path) const;
   std::string ForCommand(std::string hint) const;
   void AddBuilt(const std::string& path);
-  // Whether the file is a kustomization that can be read.
-  bool IsKustomization(const std::string& path) const;
   bool TakeChartFile(const input::InputFile& file, InputUse use, Sorted& sorted);
-  bool TakeHelmfile(const input::InputFile& file, InputUse use);
-  bool TakeFleetFile(const input::InputFile& file, InputUse use);
+  bool TakeToolFile(const input::InputFile& file, const std::string& path, InputUse use,
+                    Sorted& sorted);
   void SkipNamed(const input::InputFile& file, const std::string& description, InputUse use,
                  Sorted& sorted);
   void AddTemplate(const std::string& path, InputUse use);
 
+  Graph& graph_;
   SearchOptions options_;
-  Neighbours neighbours_;
-  Neighbours outside_;
   InputRecord record_;
   std::array<std::unordered_set<std::string>, 3> found_;      // by InputUse
   std::map<std::string, std::string, std::less<>> absolute_;  // by directory as written

@@ -1,18 +1,15 @@
 #include "project/discovery/repeated_objects.h"
 
-#include <filesystem>
 #include <map>
 #include <optional>
 #include <span>
 #include <string>
 #include <string_view>
-#include <system_error>
 #include <utility>
 #include <vector>
 
 #include "doc/edit.h"
 #include "input/document_stream.h"
-#include "project/gitops/gitops_index.h"
 #include "schema/schema.h"
 
 namespace portcullis::project {
@@ -39,8 +36,7 @@ base::Error RepeatError(const std::string& name, const base::SourceSpan& first,
 
 class KustomizationReader {
  public:
-  KustomizationReader(Neighbours& neighbours, RepositoryFiles& files)
-      : neighbours_(neighbours), files_(files) {}
+  KustomizationReader(Graph& graph, RepositoryFiles& files) : graph_(graph), files_(files) {}
 
   // The objects that it takes in. Empty if one is repeated, so that no overlay repeats the error.
   const ObjectPlaces& Read(const std::string& directory) {
@@ -48,7 +44,7 @@ class KustomizationReader {
     const auto [known, is_new] = read_.try_emplace(directory);
     if (!is_new) return known->second;
     ObjectPlaces places;
-    for (const std::string& entry : neighbours_.ListedIn(directory)) {
+    for (const std::string& entry : graph_.EntriesOf(directory)) {
       std::optional<base::Error> repeat = AddEntry(entry, places);
       if (!repeat) continue;
       repeat->message.insert(0, "Kustomize cannot build " + ShownPath(directory) + ": ");
@@ -62,16 +58,12 @@ class KustomizationReader {
 
  private:
   std::optional<base::Error> AddEntry(const std::string& entry, ObjectPlaces& places) {
-    std::error_code error;
-    if (std::filesystem::is_directory(entry, error)) {
-      neighbours_.Read(entry);
-      if (!neighbours_.IsBuildable(entry) || neighbours_.HasPatches(entry) ||
-          files_.IsOmitted(entry))
-        return std::nullopt;
-      return places.Add(Read(entry));
+    if (files_.IsOmitted(entry)) return std::nullopt;
+    if (!IsFile(entry)) {
+      const std::string base = AbsolutePath(entry);
+      if (!graph_.IsBuildable(base) || graph_.HasPatches(base)) return std::nullopt;
+      return places.Add(Read(base));
     }
-    if (!std::filesystem::is_regular_file(entry, error) || files_.IsOmitted(entry))
-      return std::nullopt;
     input::DocumentStream stream({{.path = ShownPath(entry), .kustomized = true}},
                                  {.keep_limit = 0});
     for (input::Document object; stream.Next(&object);) {
@@ -80,7 +72,7 @@ class KustomizationReader {
     return std::nullopt;
   }
 
-  Neighbours& neighbours_;
+  Graph& graph_;
   RepositoryFiles& files_;
   std::map<std::string, ObjectPlaces> read_;
   base::ErrorList repeats_;
@@ -134,13 +126,10 @@ std::optional<base::Error> ObjectPlaces::Add(const ObjectPlaces& others) {
   return std::nullopt;
 }
 
-base::ErrorList RepeatsInKustomizations(std::span<const std::string> directories,
-                                        Neighbours& neighbours, RepositoryFiles& files) {
-  KustomizationReader reader(neighbours, files);
-  for (const std::string& directory : directories) {
-    neighbours.Read(directory);
-    reader.Read(directory);
-  }
+base::ErrorList RepeatsInKustomizations(std::span<const std::string> directories, Graph& graph,
+                                        RepositoryFiles& files) {
+  KustomizationReader reader(graph, files);
+  for (const std::string& directory : directories) reader.Read(directory);
   return reader.Take();
 }
 

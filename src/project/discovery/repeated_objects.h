@@ -13,7 +13,7 @@
 #include "input/document.h"
 #include "input/files.h"
 #include "project/files/repository_files.h"
-#include "project/graph/neighbours.h"
+#include "project/graph/graph.h"
 
 namespace portcullis::project {
 
@@ -36,8 +36,8 @@ class ObjectPlaces {
 
 // The first repeated object of each kustomization. A base that changes its objects is looked into
 // only by itself, because it may rename them. `directories` are absolute.
-base::ErrorList RepeatsInKustomizations(std::span<const std::string> directories,
-                                        Neighbours& neighbours, RepositoryFiles& files);
+base::ErrorList RepeatsInKustomizations(std::span<const std::string> directories, Graph& graph,
+                                        RepositoryFiles& files);
 
 // The repeated objects in what a chart gives for one release.
 base::ErrorList RepeatsInChart(std::vector<input::InputFile> files);

@@ -62,7 +62,7 @@ void AddBlockKeys(std::string_view text, std::vector<std::string>& keys) {
     if (line.starts_with("---")) parent = {};
     std::size_t start = line.find_first_not_of(kBlanks);
     if (start == std::string_view::npos || line[start] == '#' || line.starts_with("---") ||
-        line.substr(start).starts_with("{{")) {
+        line.substr(start).starts_with("{{") || line.substr(start).starts_with("{%")) {
       return;
     }
     if (margin == kUnknown) margin = start;
@@ -164,6 +164,31 @@ bool IsAlertTemplate(std::string_view action) {
   return name == "$labels" || name == "$value" || name == "$externalLabels";
 }
 
+// Asks about each line, without its indentation, that is not part of a block scalar.
+template <typename Fits>
+bool AnyLineOfSyntax(std::string_view text, const Fits& fits) {
+  constexpr std::size_t kOutside = ~std::size_t{0};
+  std::size_t scalar = kOutside;  // indentation of the key whose literal text is going on
+  bool found = false;
+  ForEachLine(text, [&](std::string_view line) {
+    const std::size_t start = line.find_first_not_of(kBlanks);
+    if (found || start == line.npos || (scalar != kOutside && start > scalar)) return;
+    found = fits(line.substr(start));
+    const std::size_t end = line.find_last_not_of(" \t\r+-0123456789");
+    const bool opens = line[start] != '#' && end != 0 && end != line.npos &&
+                       (line[end] == '|' || line[end] == '>');
+    scalar = opens ? start : kOutside;
+  });
+  return found;
+}
+
+// Whether a key or a value would begin there.
+bool StandsForValue(std::string_view line, std::size_t at) {
+  const std::size_t before = line.substr(0, at).find_last_not_of(kBlanks);
+  return !line.starts_with('#') &&
+         (before == line.npos || line[before] == ':' || line[before] == '-');
+}
+
 struct KnownFile {
   std::string_view key;   // that it has at the outermost level; empty: any
   std::string_view name;  // with which the name of the file begins; empty: any
@@ -174,7 +199,8 @@ constexpr KnownFile kKnownFiles[] = {
     {"", "Chart.", "Helm chart metadata"},
     {"", "values", "Helm values"},
     {"", "kustomization.", "kustomization"},
-    {"", "portcullis", "Portcullis file"},
+    {"", "portcullis", kOwnFile},
+    {"findings", "", kOwnFile},
     {"", "package-lock.", "package lock file"},
     {"openapi", "", "OpenAPI document"},
     {"swagger", "", "OpenAPI document"},
@@ -259,27 +285,29 @@ bool LooksLikePolicy(std::string_view text) {
 bool HoldsNothing(std::string_view text) { return WithoutHead(text).empty(); }
 
 bool HasTemplateActions(std::string_view text) {
-  constexpr std::size_t kOutside = ~std::size_t{0};
-  std::size_t scalar = kOutside;  // indentation of the key whose literal text is going on
-  bool found = false;
-  ForEachLine(text, [&](std::string_view line) {
-    const std::size_t start = line.find_first_not_of(kBlanks);
-    if (found || start == std::string_view::npos) return;
-    if (scalar != kOutside && start > scalar) return;
-    scalar = kOutside;
-    if (line[start] == '#') return;
-    const std::size_t action = std::min(line.find("{{"), line.find("{%"));
-    if (action != std::string_view::npos && !IsAlertTemplate(line.substr(action + 2))) {
-      const std::size_t before =
-          action == 0 ? line.npos : line.find_last_not_of(kBlanks, action - 1);
-      found = before == std::string_view::npos || line[before] == ':' || line[before] == '-';
-    }
-    const std::size_t end = line.find_last_not_of(" \t\r+-0123456789");
-    if (end != 0 && end != std::string_view::npos && (line[end] == '|' || line[end] == '>')) {
-      scalar = start;
-    }
+  return AnyLineOfSyntax(text, [](std::string_view line) {
+    const std::size_t action = std::min({line.find("{{"), line.find("{%"), line.find("<%")});
+    return action != line.npos && !IsAlertTemplate(line.substr(action + 2)) &&
+           StandsForValue(line, action);
   });
-  return found;
+}
+
+bool HasActionsInComments(std::string_view text) {
+  if (text.find("#@") == text.npos && text.find("#{") == text.npos) return false;
+  return AnyLineOfSyntax(text, [text](std::string_view line) {
+    const std::size_t at = line.starts_with('#') ? 0 : line.find(" #") + 1;
+    const std::string_view comment = line.substr(at);
+    const std::string_view before = line.substr(0, at);
+    if (std::ranges::count(before, '"') % 2 != 0 || std::ranges::count(before, '\'') % 2 != 0)
+      return false;
+    // Code, or an annotation such as `#@overlay/match`.
+    const std::size_t end = comment.find_first_not_of("#@abcdefghijklmnopqrstuvwxyz");
+    if (comment.starts_with("#@"))
+      return end != line.npos && comment[end] == (end == 2 ? ' ' : '/');
+    return comment.starts_with("#{") && !comment.starts_with("#{}") &&
+           comment.find(':') == line.npos && at != 0 && StandsForValue(line, at) &&
+           HasObjectMembers(OuterKeys(text), false);
+  });
 }
 
 FileKind KindOfFile(std::string_view path, std::string_view text, bool is_broken) {

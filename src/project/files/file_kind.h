@@ -27,6 +27,8 @@ struct FileKind {
 // be missing (`is_broken`): one that an object has is enough.
 FileKind KindOfFile(std::string_view path, std::string_view text, bool is_broken = false);
 
+inline constexpr std::string_view kOwnFile = "Portcullis file";  // a description
+
 // Whether a description says only what a file is not.
 bool IsVagueDescription(std::string_view description);
 
@@ -41,6 +43,10 @@ bool HoldsNothing(std::string_view text);
 
 // Whether actions of a template language stand where YAML has values or keys.
 bool HasTemplateActions(std::string_view text);
+
+// Whether it is a template although it is valid YAML, because its actions read as comments: those
+// of ytt, and `key: #{name}` in a manifest.
+bool HasActionsInComments(std::string_view text);
 
 }  // namespace portcullis::project
 

@@ -8,38 +8,8 @@
 #include "project/system/process.h"
 
 namespace portcullis::project {
-namespace {
 
 namespace fs = std::filesystem;
-
-bool IsThere(const fs::path& path) {
-  std::error_code error;
-  return fs::exists(path, error);
-}
-
-void ReadRules(const fs::path& path, IgnoreRules& rules) {
-  std::error_code error;
-  if (!fs::is_regular_file(path, error)) return;
-  const auto text = input::ReadWhole({.path = path.string()});
-  if (text.ok()) rules.AddText(*text);
-}
-
-}  // namespace
-
-std::string AbsolutePath(const std::string& path) {
-  std::error_code error;
-  const fs::path out = fs::weakly_canonical(path.empty() ? "." : path, error);
-  if (error) return fs::absolute(path, error).lexically_normal().string();
-  // Of a path that does not exist only the front is without links.
-  return out.is_absolute() ? out.string() : fs::absolute(out, error).lexically_normal().string();
-}
-
-std::string RepositoryOf(const std::string& folder) {
-  for (fs::path at = AbsolutePath(folder);; at = at.parent_path()) {
-    if (IsThere(at / ".git")) return at.string();
-    if (!at.has_relative_path()) return {};
-  }
-}
 
 SearchFilter::SearchFilter(const SearchOptions& options)
     : exclude_folder_(AbsolutePath(options.exclude_folder)), gitignore_(options.gitignore) {
@@ -55,7 +25,7 @@ const SearchFilter::Folder* SearchFilter::FolderAt(const std::string& path) {
   const auto known = folders_.find(path);
   if (known != folders_.end()) return known->second.get();
   const fs::path at(path);
-  const bool is_root = IsThere(at / ".git");
+  const bool is_root = Exists(at / ".git");
   const Folder* parent =
       is_root || !at.has_relative_path() ? nullptr : FolderAt(at.parent_path().string());
   std::unique_ptr<Folder> folder;
@@ -63,8 +33,8 @@ const SearchFilter::Folder* SearchFilter::FolderAt(const std::string& path) {
     folder = std::make_unique<Folder>();
     folder->name = at.filename().string();
     folder->parent = parent;
-    ReadRules(at / ".gitignore", folder->rules);
-    if (is_root) ReadRules(at / ".git/info/exclude", folder->repository);
+    folder->rules.AddText(FileText(at / ".gitignore"));
+    if (is_root) folder->repository.AddText(FileText(at / ".git/info/exclude"));
   }
   return folders_.emplace(path, std::move(folder)).first->second.get();
 }
@@ -86,8 +56,8 @@ bool SearchFilter::IsTracked(const std::string& path) {
   const std::string root = RepositoryOf(fs::path(path).parent_path().string());
   const auto [known, is_new] = tracked_.try_emplace(root);
   if (is_new) {
-    const auto names = RunProgram(
-        {"git", "-C", root, "ls-files", "-z", "--cached", "--ignored", "--exclude-standard"});
+    const auto names =
+        RunGit(root, {"ls-files", "-z", "--cached", "--ignored", "--exclude-standard"});
     if (names.ok()) known->second.Add(*names, root);
   }
   return known->second.Contains(path);

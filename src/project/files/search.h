@@ -20,6 +20,7 @@
 #include "input/files.h"
 #include "project/files/file_set.h"
 #include "project/files/ignore_rules.h"
+#include "project/system/paths.h"
 
 namespace portcullis::project {
 
@@ -69,11 +70,6 @@ class SearchFilter final : public input::FolderFilter {
   std::string last_parent_;                 // entries of one folder come one after the other
   std::string last_absolute_;
 };
-
-// The path without links, `.` and `..`, as far as it exists.
-std::string AbsolutePath(const std::string& path);
-// The folder with `.git` at or above this one; empty outside of a repository.
-std::string RepositoryOf(const std::string& folder);
 
 }  // namespace portcullis::project
 

@@ -69,13 +69,14 @@ base::Result<void> GitSources::Clone(const std::string& repository, const std::s
     words.insert(words.end(), {"--config-env=http.extraHeader=PORTCULLIS_GIT_HEADER", "-c",
                                "http.followRedirects=false"});
   }
-  words.insert(words.end(), {"clone", "--quiet", "--depth=1"});
+  words.insert(words.end(),
+               {"clone", "--quiet", "--depth=1", "--template=", "--config=core.autocrlf=false"});
   if (!branch.empty()) words.push_back("--branch=" + branch);
   words.insert(words.end(), {"--", repository, target});
-  auto cloned = RunProgram(words, environment);
+  auto cloned = RunTool(words, environment);
   if (!cloned.ok() && cloned.error().message.find("shallow") != std::string::npos) {
     std::erase(words, "--depth=1");  // a static file server cannot make shallow clones
-    cloned = RunProgram(words, environment);
+    cloned = RunTool(words, environment);
   }
   if (!cloned.ok()) return cloned.TakeError();
   return {};

@@ -8,7 +8,6 @@
 
 #include "input/files.h"
 #include "project/files/search.h"
-#include "project/gitops/gitops_index.h"
 #include "project/system/process.h"
 
 namespace portcullis::project {
@@ -23,8 +22,8 @@ base::Result<std::string> RepositoryWith(const std::string& folder) {
 
 // The commit of a name. A name that begins with a dash would be an option of git.
 base::Result<std::string> CommitOf(const std::string& revision, const std::string& repository) {
-  auto commit = RunProgram({"git", "-C", repository, "rev-parse", "--verify", "--quiet",
-                            "--end-of-options", revision + "^{commit}"});
+  auto commit = RunGit(
+      repository, {"rev-parse", "--verify", "--quiet", "--end-of-options", revision + "^{commit}"});
   if (!commit.ok()) {
     if (commit.error().code == base::ErrorCode::kNotFound) return commit.TakeError();
     base::Error error(base::ErrorCode::kNotFound, "unknown git revision \"" + revision + "\"");
@@ -41,17 +40,16 @@ base::Result<ChangedFiles> ChangedFiles::Since(const std::string& revision,
   PC_ASSIGN(const std::string repository, RepositoryWith(folder));
   PC_ASSIGN(std::string commit, CommitOf(revision, repository));
   // Histories without a common commit are compared as they are.
-  if (const auto base = RunProgram({"git", "-C", repository, "merge-base", commit, "HEAD"});
-      base.ok()) {
+  if (const auto base = RunGit(repository, {"merge-base", commit, "HEAD"}); base.ok()) {
     commit = base->substr(0, base->find('\n'));
   }
-  PC_ASSIGN(const std::string changed, RunProgram({"git", "-C", repository, "diff", "--name-only",
-                                                   "--no-renames", "--no-ext-diff", "-z", commit}));
-  PC_ASSIGN(const std::string created, RunProgram({"git", "-C", repository, "ls-files", "--others",
-                                                   "--exclude-standard", "-z"}));
+  PC_ASSIGN(const std::string changed, RunGit(repository, {"diff", "--name-only", "--no-renames",
+                                                           "--no-ext-diff", "-z", commit}));
+  PC_ASSIGN(const std::string created,
+            RunGit(repository, {"ls-files", "--others", "--exclude-standard", "-z"}));
   PC_ASSIGN(const std::string old_names,
-            RunProgram({"git", "-C", repository, "diff", "--name-only", "--no-renames",
-                        "--no-ext-diff", "--diff-filter=MD", "-z", commit}));
+            RunGit(repository, {"diff", "--name-only", "--no-renames", "--no-ext-diff",
+                                "--diff-filter=MD", "-z", commit}));
   ChangedFiles out;
   out.files_.Add(changed, repository);
   out.files_.Add(created, repository);
@@ -75,7 +73,7 @@ std::vector<ChangedFiles::OldFile> ChangedFiles::Before(
       return file == folder || file.starts_with(folder.ends_with('/') ? folder : folder + "/");
     });
     if (!is_below || !input::HasManifestExtension(name)) continue;
-    auto text = RunProgram({"git", "-C", repository_, "show", commit_ + ":" + name});
+    auto text = RunGit(repository_, {"show", commit_ + ":" + name});
     if (text.ok()) out.push_back({file, std::move(text).value()});
   }
   return out;
@@ -92,9 +90,9 @@ base::Result<void> Checkout::Open(const std::string& revision, const std::string
   PC_ASSIGN(folder_, directory_.Path());
   // An index of its own: that of the repository belongs to its user.
   const std::string index = "GIT_INDEX_FILE=" + folder_ + "/index";
-  PC_TRY(RunProgram({"env", index, "git", "-C", repository_, "read-tree", commit}));
-  PC_TRY(RunProgram({"env", index, "git", "-C", repository_, "checkout-index", "--all",
-                     "--prefix=" + folder_ + "/files/"}));
+  PC_TRY(RunGit(repository_, {"read-tree", commit}, {index}));
+  PC_TRY(
+      RunGit(repository_, {"checkout-index", "--all", "--prefix=" + folder_ + "/files/"}, {index}));
   return {};
 }
 

@@ -45,8 +45,7 @@ std::string ShortRevision(std::string_view name) {
 std::vector<std::string> RevisionsFromGit(const std::string& repository,
                                           std::vector<std::string> words) {
   if (repository.empty()) return {};
-  words.insert(words.begin(), {"git", "-C", repository});
-  std::istringstream output(RunProgram(words).value_or(""));
+  std::istringstream output(RunGit(repository, std::move(words)).value_or(""));
   std::vector<std::string> names;
   for (std::string name; output >> name;) names.push_back(ShortRevision(name));
   return names;

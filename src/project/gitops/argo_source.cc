@@ -18,7 +18,6 @@
 #include "project/gitops/gitops_index.h"
 #include "project/gitops/release_fields.h"
 #include "project/gitops/releases.h"
-#include "project/render/overlay.h"
 
 namespace portcullis::project {
 namespace {

@@ -2,19 +2,16 @@
 
 #include <algorithm>
 #include <cstddef>
-#include <filesystem>
 #include <optional>
 #include <set>
 #include <string>
 #include <string_view>
-#include <system_error>
 #include <utility>
 #include <vector>
 
 #include "base/join.h"
 #include "json/json.h"
 #include "project/files/file_kind.h"
-#include "project/render/chart_edits.h"
 #include "project/render/chart_features.h"
 #include "project/render/overlay.h"
 #include "yaml/yaml.h"
@@ -27,7 +24,7 @@ base::Result<void> LocateValuesFiles(const ReleasePlan::Chart& chart,
                                      std::vector<std::string>& files) {
   for (std::string& file : std::exchange(files, {})) {
     const std::string path = file.starts_with('/') ? file : chart.directory + "/" + file;
-    if (std::error_code error; std::filesystem::is_regular_file(path, error)) {
+    if (IsFile(path)) {
       files.push_back(path);
     } else if (!chart.may_lack_files) {
       return base::Error(base::ErrorCode::kNotFound, "the chart has no values file " + file);
@@ -93,13 +90,14 @@ std::vector<RenderedText> NewDocuments(const std::vector<RenderedText>& texts,
 class PreparedChart {
  public:
   PreparedChart(const ReleasePlan::Chart& chart, std::string directory, const std::string& shown,
-                bool may_download)
-      : chart_(chart),
+                ChartStore& store)
+      : graph_(store.graph()),
+        chart_(chart),
         directory_(std::move(directory)),
         shown_(shown),
         features_(FeaturesOf(directory_)),
         options_(chart.options) {
-    if (!may_download && features_.has_remote_schema)
+    if (!store.fetches() && features_.has_remote_schema)
       options_.flags.emplace_back("--skip-schema-validation");
   }
 
@@ -141,7 +139,7 @@ class PreparedChart {
       return base::Error(base::ErrorCode::kRefused, "it needs a dependency");
     if (chart_.post_renderers.empty() || texts->empty()) return texts;
     for (const std::string& edits : chart_.post_renderers) {
-      PC_ASSIGN(all, PostRender(all, edits, chart_.post_renders_hooks));
+      PC_ASSIGN(all, PostRender(graph_, all, edits, chart_.post_renders_hooks));
     }
     return std::vector<RenderedText>{{shown_, std::move(all)}};
   }
@@ -162,6 +160,7 @@ class PreparedChart {
            "; use --crd or --from-cluster";
   }
 
+  Graph& graph_;
   const ReleasePlan::Chart& chart_;
   std::string directory_;
   const std::string& shown_;
@@ -185,14 +184,13 @@ base::Result<Rendering> RenderPlannedChart(ReleasePlan::Chart chart, const std::
   }
   TemporaryDirectory scratch;
   auto directory = store.Prepare(chart.directory, defaults, scratch);
-  if (directory.ok())
-    return PreparedChart(chart, *directory, shown, store.fetches()).Render(may_lack_apis);
+  if (directory.ok()) return PreparedChart(chart, *directory, shown, store).Render(may_lack_apis);
   if (directory.error().code != base::ErrorCode::kUnsupported) return directory.TakeError();
   // A dependency that the values turn off need not be fetched.
   TemporaryDirectory other;
   PC_ASSIGN(const std::string copy,
             store.Prepare(chart.directory, defaults, other, /*stands_in=*/true));
-  auto rendering = PreparedChart(chart, copy, shown, store.fetches()).Render(may_lack_apis);
+  auto rendering = PreparedChart(chart, copy, shown, store).Render(may_lack_apis);
   if (!rendering.ok()) return directory.TakeError();
   return rendering;
 }

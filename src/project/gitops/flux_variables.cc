@@ -69,78 +69,61 @@ void FluxVariables::AddHelmOutput(const std::string& name, std::span<const Unkno
 void FluxVariables::Load() {
   is_loaded_ = true;
   kustomizations_.clear();
+  roots_.clear();
   for (const GitOpsIndex::Object& object : index_.OfKind("Kustomization")) {
-    if (!object.document.api_version.starts_with("kustomize.toolkit.fluxcd.io/")) continue;
-    kustomizations_.push_back({object, {}, nullptr});
-    ResolvePath(kustomizations_.back(), FieldAt(object.document.root, {"spec"}));
+    if (!IsRelease(object.document.api_version, object.document.kind)) continue;
+    kustomizations_.push_back({object});
+    ResolvePath(kustomizations_.size() - 1, /*guesses=*/false);
   }
   // Each round passes values one level further down from parents to children.
   constexpr int kLevels = 4;
   for (int level = 0; level < kLevels; ++level) {
-    for (Kustomization& kustomization : kustomizations_) {
-      ResolveVariablePath(kustomization, /*guesses=*/level >= kLevels - 2);
-      if (!kustomization.paths.empty()) kustomization.scope = MakeScope(kustomization);
-    }
-  }
-  LoadPlainReleases();
-}
-
-void FluxVariables::LoadPlainReleases() {
-  plain_releases_.clear();
-  if (std::ranges::none_of(kustomizations_,
-                           [](const Kustomization& one) { return one.scope != nullptr; }))
-    return;
-  const auto add = [this](const GitOpsIndex::Object& object, std::set<std::string> paths) {
-    VariableScope& scope = scopes_.emplace_back();
-    scope.mode = VariableScope::Mode::kTypedFields;
-    scope.files.push_back(object.path);
-    plain_releases_.push_back({object, std::move(paths), &scope});
-  };
-  for (const Kustomization& one : kustomizations_) {
-    if (one.scope == nullptr) add(one.object, one.paths);
-  }
-  for (const char* kind : {"Application", "ApplicationSet", "FluxInstance"}) {
-    for (const GitOpsIndex::Object& object : index_.OfKind(kind)) {
-      if (!IsRelease(object.document.api_version, kind)) continue;
-      std::set<std::string> paths;
-      for (const ReleaseSource& source : SourcesOf(object.document, {}, {}, index_))
-        index_.neighbours().CollectParts(source.path, paths);
-      add(object, std::move(paths));
+    for (std::size_t i = 0; i < kustomizations_.size(); ++i) {
+      ResolvePath(i, /*guesses=*/level >= kLevels - 2);
+      if (kustomizations_[i].has_path) kustomizations_[i].scope = MakeScope(kustomizations_[i]);
     }
   }
 }
 
-void FluxVariables::ResolvePath(Kustomization& kustomization, const Value& spec) {
-  const std::string directory = index_.FluxDirectory(
-      kustomization.object.document, FieldAt(spec, {"sourceRef"}), spec.StringAt("path", "."));
-  if (!directory.empty()) kustomization.paths.merge(index_.neighbours().PartsOf(directory, spec));
+void FluxVariables::AddPath(std::size_t number, const std::string& directory, const Value& spec) {
+  if (directory.empty()) return;
+  roots_.Add(directory, number, spec);
+  kustomizations_[number].has_path = true;
 }
 
-// As in `path: ./apps/${CLUSTER}`. If no value is known, `guesses` takes every directory that fits.
-void FluxVariables::ResolveVariablePath(Kustomization& child, bool guesses) {
-  const Value& root = child.object.document.root;
-  if (FieldAt(root, {"spec"}).StringAt("path").find("${") == std::string_view::npos) return;
-  const auto resolve = [&](const VariableScope& scope) {
-    ResolvePath(child, FieldAt(Substitute(root, scope, arena_).object, {"spec"}));
+// It may be like `./apps/${CLUSTER}`. If no value is known, `guesses` takes every directory that
+// fits.
+void FluxVariables::ResolvePath(std::size_t number, bool guesses) {
+  const Release& child = kustomizations_[number];
+  const input::Document& document = child.object.document;
+  const Value written = FieldAt(document.root, {"spec"});
+  const auto resolve = [&](const Value& spec) {
+    AddPath(
+        number,
+        index_.FluxDirectory(document, FieldAt(spec, {"sourceRef"}), spec.StringAt("path", ".")),
+        spec);
   };
-  resolve(fallback_);
-  for (const Kustomization& parent : kustomizations_) {
-    if (parent.scope != nullptr && parent.paths.contains(child.object.path)) resolve(*parent.scope);
+  if (!child.has_path) resolve(written);
+  if (written.StringAt("path").find("${") == std::string_view::npos) return;
+  resolve(FieldAt(Substitute(document.root, fallback_, arena_).object, {"spec"}));
+  for (const std::size_t parent : roots_.Of(child.object.path)) {
+    if (const VariableScope* scope = kustomizations_[parent].scope)
+      resolve(FieldAt(Substitute(document.root, *scope, arena_).object, {"spec"}));
   }
-  if (!guesses || !child.paths.empty()) return;
-  const Value spec = FieldAt(root, {"spec"});
-  for (const std::string& directory : FluxDirectoriesOf(child.object.document, spec, index_))
-    child.paths.merge(index_.neighbours().PartsOf(directory, spec));
+  if (!guesses || child.has_path) return;
+  for (const std::string& directory : FluxDirectoriesOf(document, written, index_))
+    AddPath(number, directory, written);
 }
 
-Substituted FluxVariables::PostBuildOf(const Kustomization& kustomization) {
+Substituted FluxVariables::PostBuildOf(const Release& kustomization) {
   const input::Document& child = kustomization.object.document;
   Value out = FieldAt(child.root, {"spec", "postBuild"});
   std::vector<const VariableScope*> inherited;
   int parents = 0;
   bool is_patched = false;
-  for (const Kustomization& parent : kustomizations_) {
-    if (&parent == &kustomization || !parent.paths.contains(kustomization.object.path)) continue;
+  for (const std::size_t number : roots_.Of(kustomization.object.path)) {
+    const Release& parent = kustomizations_[number];
+    if (&parent == &kustomization) continue;
     ++parents;
     if (parent.scope != nullptr) inherited.push_back(parent.scope);
     for (const Value& patch :
@@ -161,7 +144,7 @@ Substituted FluxVariables::PostBuildOf(const Kustomization& kustomization) {
   return result;
 }
 
-const VariableScope* FluxVariables::MakeScope(const Kustomization& kustomization) {
+const VariableScope* FluxVariables::MakeScope(const Release& kustomization) {
   const Substituted inherited = PostBuildOf(kustomization);
   const Value& post_build = inherited.object;
   if (!post_build.is_map()) return nullptr;
@@ -217,20 +200,31 @@ std::vector<const VariableScope*> FluxVariables::ScopesOf(std::string_view input
   if (kustomizations_.empty()) return {&fallback_};
   const std::string path = SourcePath(input);
   const auto owners = owners_.find(input);
-  const auto deploys = [&](const auto& release) {
-    return release.paths.contains(path) &&
-           (owners == owners_.end() || owners->second.contains(ReleaseId(release.object.document)));
-  };
+  std::vector<Release> releases;
+  for (const std::size_t number : roots_.Of(path)) releases.push_back(kustomizations_[number]);
+  if (releases.empty()) return {&fallback_};
+  for (const GitOpsIndex::Object* other : index_.DeployersOf(path)) {
+    if (other->document.kind.starts_with("Application") || other->document.kind == "FluxInstance")
+      releases.push_back({*other});
+  }
+  std::erase_if(releases, [&](const Release& one) {
+    return owners != owners_.end() && !owners->second.contains(ReleaseId(one.object.document));
+  });
   // Naming one cluster's directory on the command line selects that cluster.
   for (const bool is_input : {true, false}) {
     std::vector<const VariableScope*> scopes;
-    for (const Kustomization& one : kustomizations_) {
-      if (one.scope != nullptr && one.object.is_input == is_input && deploys(one))
-        scopes.push_back(one.scope);
+    for (const Release& one : releases) {
+      if (one.scope != nullptr && one.object.is_input == is_input) scopes.push_back(one.scope);
     }
     if (scopes.empty()) continue;
-    for (const PlainRelease& one : plain_releases_) {
-      if ((one.object.is_input || !is_input) && deploys(one)) scopes.push_back(one.scope);
+    for (const Release& one : releases) {
+      if (one.scope != nullptr || (is_input && !one.object.is_input)) continue;
+      const auto [plain, is_new] = plain_.try_emplace(one.object.path);
+      if (is_new) {
+        plain->second.mode = VariableScope::Mode::kTypedFields;
+        plain->second.files = {one.object.path};
+      }
+      scopes.push_back(&plain->second);
     }
     return scopes;
   }
@@ -240,9 +234,7 @@ std::vector<const VariableScope*> FluxVariables::ScopesOf(std::string_view input
 bool FluxVariables::Deploys(std::string_view input) {
   if (helm_outputs_.contains(input)) return false;
   if (!is_loaded_) Load();
-  const std::string path = SourcePath(input);
-  return std::ranges::any_of(kustomizations_,
-                             [&](const Kustomization& one) { return one.paths.contains(path); });
+  return !roots_.empty() && !roots_.Of(SourcePath(input)).empty();
 }
 
 std::vector<Substituted> FluxVariables::Variants(const input::Document& document,

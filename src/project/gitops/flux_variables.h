@@ -44,33 +44,27 @@ class FluxVariables {
   }
 
  private:
-  struct Kustomization {
+  struct Release {
     GitOpsIndex::Object object;
-    std::set<std::string> paths;  // the files and directories that it deploys
-    const VariableScope* scope;   // null without postBuild
-  };
-  // A release of any kind that substitutes nothing.
-  struct PlainRelease {
-    GitOpsIndex::Object object;
-    std::set<std::string> paths;
-    const VariableScope* scope;  // has no values, and names the release's file
+    const VariableScope* scope = nullptr;  // null without postBuild
+    bool has_path = false;
   };
 
   void Load();
-  void LoadPlainReleases();
-  void ResolvePath(Kustomization& kustomization, const doc::Value& spec);
-  void ResolveVariablePath(Kustomization& child, bool guesses);
-  Substituted PostBuildOf(const Kustomization& kustomization);
-  const VariableScope* MakeScope(const Kustomization& kustomization);
+  void AddPath(std::size_t number, const std::string& directory, const doc::Value& spec);
+  void ResolvePath(std::size_t number, bool guesses);
+  Substituted PostBuildOf(const Release& kustomization);
+  const VariableScope* MakeScope(const Release& kustomization);
   std::vector<const VariableScope*> ScopesOf(std::string_view input);
 
   GitOpsIndex& index_;
   base::Arena arena_;
   VariableScope fallback_;  // for files without a postBuild; holds the overrides
   bool is_loaded_ = false;
-  std::vector<Kustomization> kustomizations_;
-  std::vector<PlainRelease> plain_releases_;
+  std::vector<Release> kustomizations_;
+  Roots roots_{index_.graph()};
   std::deque<VariableScope> scopes_;
+  std::map<std::string, VariableScope> plain_;  // of releases that substitute nothing, by file
   std::map<std::string, VariableScope, std::less<>> helm_outputs_;
   std::map<std::string, std::set<std::string>, std::less<>> owners_;
 };

@@ -5,10 +5,12 @@
 #include <cstring>
 #include <filesystem>
 #include <initializer_list>
+#include <iterator>
 #include <map>
 #include <optional>
 #include <set>
 #include <span>
+#include <sstream>
 #include <string>
 #include <string_view>
 #include <tuple>
@@ -22,6 +24,7 @@
 #include "input/source_names.h"
 #include "project/gitops/kustomize_edits.h"
 #include "project/gitops/release_sources.h"
+#include "project/gitops/releases.h"
 #include "project/render/render.h"
 #include "project/system/process.h"
 
@@ -54,17 +57,22 @@ bool FileHasWord(const input::InputFile& file, std::initializer_list<std::string
   return false;
 }
 
+// `OWNER/NAME` in lower case.
+std::string RepositoryNameIn(std::string_view url) {
+  if (url.ends_with('/')) url.remove_suffix(1);
+  if (url.ends_with(".git")) url.remove_suffix(4);
+  const std::size_t name = url.find_last_of("/:");
+  std::string owned = go::ToLower(url.substr(url.substr(0, name).find_last_of("/:@") + 1));
+  std::ranges::replace(owned, ':', '/');
+  return owned;
+}
+
 bool IsGitOpsGroup(std::string_view api_version) {
   return api_version.find("fluxcd.") != std::string_view::npos ||
          api_version.starts_with("argoproj.io/");
 }
 
 }  // namespace
-
-doc::Value FieldAt(const doc::Value& object, std::initializer_list<std::string_view> keys) {
-  const doc::Value* found = doc::LookupKeys(object, keys);
-  return found == nullptr ? doc::Value::Null() : *found;
-}
 
 std::map<std::string, std::optional<std::string>> DataOf(const doc::Value& object) {
   std::map<std::string, std::optional<std::string>> out;
@@ -90,17 +98,6 @@ doc::Value MergeValues(const doc::Value& under, const doc::Value& over, base::Ar
   for (const auto& [key, value] : over.as_map())
     out.Set(key, MergeValues(FieldAt(under, {key.as_string()}), value, arena));
   return out.Build(arena);
-}
-
-std::string SourcePath(std::string_view input) {
-  return AbsolutePath(std::string(input::RenderedSource(input)));
-}
-
-std::string ShownPath(const std::string& path) {
-  std::error_code error;
-  return std::filesystem::path(path)
-      .lexically_proximate(std::filesystem::current_path(error))
-      .string();
 }
 
 void GitOpsIndex::AddArguments(std::span<const std::string> arguments) {
@@ -151,78 +148,121 @@ bool GitOpsIndex::HasInputIn(const std::string& directory) {
 }
 
 bool GitOpsIndex::IsInChart(const std::string& file) {
-  return !neighbours_.ChartOf(file.substr(0, file.rfind('/'))).empty();
+  return !graph_.ChartAround(file.substr(0, file.rfind('/'))).empty();
 }
 
-// An empty `kind` stands for the kinds of Flux and Argo CD.
-void GitOpsIndex::ReadObjects(const input::InputFile& file, std::string_view kind, bool is_input,
-                              std::vector<Object>& objects) {
-  if (file.size > kLargestIndexedFile) return;
-  if (!kind.empty() && !FileHasWord(file, {kind})) return;
+const std::vector<GitOpsIndex::Object>& GitOpsIndex::ObjectsIn(const input::InputFile& file,
+                                                               bool is_input, bool are_data) {
+  std::string key = file.path + '\0' + std::string(file.release_namespace) + '\0';
+  for (const bool flag : {is_input, are_data, file.kustomized, file.may_repeat_keys})
+    key += flag ? '+' : '-';
+  // A rendered text may change under its name.
+  if (file.text) key += std::to_string(std::hash<std::string_view>()(*file.text));
+  const auto [known, is_new] = parsed_.try_emplace(std::move(key));
+  std::vector<Object>& objects = known->second;
+  // Looking for the words first only saves parsing.
+  if (!is_new || !(are_data ? FileHasWord(file, {"ConfigMap", "Secret"})
+                            : FileHasWord(file, {"fluxcd.", "argoproj.io"})))
+    return objects;
   input::InputFile named = file;
   if (!is_input) named.path = ShownPath(file.path);
   input::DocumentStream stream({named}, {.arena = &arena_});
   for (input::Document document; stream.Next(&document);) {
     document.file = document.input;  // other names die with the stream
-    const bool is_wanted =
-        kind.empty() ? IsGitOpsGroup(document.api_version) : document.kind == kind;
-    if (is_wanted && document.role == input::DocumentRole::kResource)
+    if ((are_data ? IsDataKind(document.kind) : IsGitOpsGroup(document.api_version)) &&
+        document.role == input::DocumentRole::kResource)
       objects.push_back({document, PlaceOf(named.path).path, is_input});
   }
   if (std::ranges::count(stream.diagnostics(), input::Severity::kError,
                          &input::Diagnostic::severity) != 0)
     with_errors_.insert(file.path);
+  return objects;
 }
 
 const std::vector<GitOpsIndex::Object>& GitOpsIndex::OutsideObjects(const std::string& repository) {
   const auto [known, is_new] = outside_.try_emplace(repository);
   if (!is_new) return known->second;
   for (const input::InputFile& file : files_.Outside(repository).gitops) {
-    if (!IsInChart(file.path)) ReadObjects(file, {}, false, known->second);
+    if (!IsInChart(file.path))
+      std::ranges::copy(ObjectsIn(file, /*is_input=*/false), std::back_inserter(known->second));
   }
-  return known->second;
-}
-
-bool GitOpsIndex::MayHoldGitOps(const input::InputFile& file) {
-  // A rendered text may change under its name.
-  if (file.text) return true;
-  const auto [known, is_new] = mentions_gitops_.try_emplace(file.path);
-  if (is_new)
-    known->second =
-        file.size <= kLargestIndexedFile && FileHasWord(file, {"fluxcd.", "argoproj.io"});
   return known->second;
 }
 
 const std::vector<GitOpsIndex::Object>& GitOpsIndex::OfKind(std::string_view kind) {
   const auto [known, is_new] = kinds_.try_emplace(std::string(kind));
-  std::vector<Object>& objects = known->second;
+  std::vector<Object>& objects = known->second.objects;
   if (!is_new) return objects;
+  std::set<std::string> paths;  // lookup data is both an input and outside
+  const auto add = [&](const std::vector<Object>& some) {
+    for (const Object& object : some) {
+      if (object.document.kind != kind || (!object.is_input && paths.contains(object.path)))
+        continue;
+      objects.push_back(object);
+      if (object.is_input) paths.insert(object.path);
+    }
+  };
   std::set<std::string_view> read;
   for (const input::InputFile& file : inputs_) {
-    if (read.insert(file.path).second && (IsDataKind(kind) || MayHoldGitOps(file)))
-      ReadObjects(file, kind, true, objects);
+    if (file.size <= kLargestIndexedFile && read.insert(file.path).second)
+      add(ObjectsIn(file, /*is_input=*/true, IsDataKind(kind)));
   }
-  std::set<std::string> paths;  // lookup data is both an input and outside
-  for (const Object& object : objects) paths.insert(object.path);
   ResolveInputs();
   for (const std::string& repository : repositories_) {
-    if (IsDataKind(kind)) {
-      for (const input::InputFile& file : files_.Outside(repository).all) {
-        if (!paths.contains(file.path)) ReadObjects(file, kind, false, objects);
-      }
+    if (!IsDataKind(kind)) {
+      add(OutsideObjects(repository));
       continue;
     }
-    for (const Object& object : OutsideObjects(repository)) {
-      if (object.document.kind == kind && !paths.contains(object.path)) objects.push_back(object);
+    for (const input::InputFile& file : files_.Outside(repository).all)
+      add(ObjectsIn(file, /*is_input=*/false, /*are_data=*/true));
+  }
+  for (const Object& object : objects)
+    known->second.by_name[std::string(object.document.name())].push_back(&object);
+  return objects;
+}
+
+std::vector<const GitOpsIndex::Object*> GitOpsIndex::Named(std::string_view kind,
+                                                           std::string_view name) {
+  OfKind(kind);
+  return kinds_.find(kind)->second.by_name[std::string(name)];
+}
+
+const std::vector<GitOpsIndex::Object>& GitOpsIndex::Releases() {
+  const auto [known, is_new] = kinds_.try_emplace("");
+  std::vector<Object>& releases = known->second.objects;
+  if (!is_new) return releases;
+  deployed_.clear();
+  followed_ = 0;
+  for (const char* kind : {"Kustomization", "Application", "HelmRelease", "ApplicationSet",
+                           "FluxInstance", "ResourceSet"}) {
+    std::ranges::copy_if(OfKind(kind), std::back_inserter(releases), [kind](const Object& one) {
+      return IsRelease(one.document.api_version, kind);
+    });
+  }
+  return releases;
+}
+
+std::vector<const GitOpsIndex::Object*> GitOpsIndex::DeployersOf(const std::string& path) {
+  const std::vector<Object>& releases = Releases();
+  for (std::size_t i = std::exchange(followed_, releases.size()); i < releases.size(); ++i) {
+    const input::Document& release = releases[i].document;
+    const doc::Value spec = FieldAt(release.root, {"spec"});
+    if (release.kind != "Kustomization") {
+      for (const ReleaseSource& source : SourcesOf(release, {}, {}, *this))
+        deployed_.Add(source.path, i);
+    } else if (FieldAt(spec, {"sourceRef"}).is_map()) {  // or else it is not applied itself
+      for (const std::string& directory : FluxDirectoriesOf(release, spec, *this))
+        deployed_.Add(directory, i, spec);
     }
   }
-  return objects;
+  std::vector<const Object*> found;
+  for (const std::size_t number : deployed_.Of(path)) found.push_back(&releases[number]);
+  return found;
 }
 
 void GitOpsIndex::LoadPatches(const std::string& repository, OutsidePatches& patches) {
   for (const input::InputFile& file : files_.Outside(repository).all) {
-    const std::string_view name = std::string_view(file.path).substr(file.path.rfind('/') + 1);
-    if (std::ranges::count(kKustomizationNames, name) != 0) patches.AddKustomization(file.path);
+    if (IsKustomizationName(file.path)) patches.AddKustomization(file.path);
   }
   for (const Object& object : OutsideObjects(repository)) {
     for (const auto& [directory, edits] : EditsOf(object.document, *this))
@@ -243,7 +283,7 @@ void GitOpsIndex::LoadPatches(const std::string& repository, OutsidePatches& pat
 
 std::vector<OutsideChange> GitOpsIndex::ChangesTo(const input::Document& object, ChangeKind kind) {
   const auto& [path, repository] = PlaceOf(object.input);
-  const auto [known, is_new] = patches_.try_emplace(repository, neighbours_);
+  const auto [known, is_new] = patches_.try_emplace(repository, graph_);
   if (is_new) LoadPatches(repository, known->second);
   return known->second.ChangesTo(object, path, kind);
 }
@@ -256,8 +296,8 @@ const GitOpsIndex::Object* GitOpsIndex::Find(std::string_view kind, std::string_
   const Object* best = nullptr;
   bool is_ambiguous = false;
   std::tuple<std::ptrdiff_t, bool, bool> best_rank;
-  for (const Object& object : OfKind(kind)) {
-    if (object.document.name() != name) continue;
+  for (const Object* named : Named(kind, name)) {
+    const Object& object = *named;
     // A missing namespace is usually set by a kustomization. Git sources may be in any namespace.
     const std::string_view own = object.document.namespace_name();
     if (!is_git && !own.empty() && !ns.empty() && own != ns) continue;
@@ -277,24 +317,28 @@ const GitOpsIndex::Object* GitOpsIndex::Find(std::string_view kind, std::string_
   return !is_git && !ChangesTo(best->document).empty() ? nullptr : best;
 }
 
+// As they are written, because the user's own configuration may rewrite URLs.
+const std::vector<std::string>& GitOpsIndex::RemotesOf(const std::string& repository) {
+  const auto [known, is_new] = remotes_.try_emplace(repository);
+  if (!is_new || repository.empty()) return known->second;
+  std::istringstream lines(
+      RunGit(repository, {"config", "--local", "--get-regexp", R"(^remote\..*url$)"}).value_or(""));
+  for (std::string line; std::getline(lines, line);)
+    known->second.push_back(RepositoryNameIn(line.substr(line.find(' ') + 1)));
+  return known->second;
+}
+
+bool GitOpsIndex::IsOwnUrl(const input::Document& from, std::string_view url) {
+  return std::ranges::count(RemotesOf(PlaceOf(from.input).repository), RepositoryNameIn(url)) != 0;
+}
+
 // Only the repository's name is compared, so that forks, mirrors and SSH URLs match.
 bool GitOpsIndex::IsRemoteOf(const std::string& repository, std::string_view url) {
-  if (repository.empty() || url.empty()) return true;
-  const auto [known, is_new] = remotes_.try_emplace(repository);
-  std::string& remotes = known->second;
-  if (is_new)
-    remotes = go::ToLower(RunProgram({"git", "-C", repository, "remote", "-v"}).value_or(""));
-  if (url.ends_with('/')) url.remove_suffix(1);
-  if (url.ends_with(".git")) url.remove_suffix(4);
-  const std::string name = "/" + go::ToLower(url.substr(url.find_last_of("/:") + 1));
-  const auto has = [&remotes](const std::string& end) {
-    return remotes.find(end + " ") != std::string::npos ||
-           remotes.find(end + ".git ") != std::string::npos;
-  };
-  if (!has(name)) return remotes.empty();
-  url.remove_suffix(std::min(name.size(), url.size()));
-  const std::string owned = go::ToLower(url.substr(url.find_last_of("/:@") + 1)) + name;
-  if (!has("/" + owned) && !has(":" + owned)) forks_.insert(owned);
+  if (url.empty() || RemotesOf(repository).empty()) return true;
+  const std::vector<std::string>& remotes = RemotesOf(repository);
+  const std::string owned = RepositoryNameIn(url);
+  if (std::ranges::count(remotes, FileNameOf(owned), FileNameOf) == 0) return false;
+  if (std::ranges::count(remotes, owned) == 0) forks_.insert(owned);
   return true;
 }
 
@@ -317,9 +361,7 @@ std::string GitOpsIndex::LocalDirectory(const input::Document& from, std::string
        at = at.parent_path())
     roots.push_back(at);
   for (const std::filesystem::path& root : roots) {
-    std::error_code error;
-    if (std::filesystem::is_directory(root / relative, error))
-      return AbsolutePath((root / relative).string());
+    if (IsDirectory(root / relative)) return AbsolutePath(root / relative);
   }
   return {};
 }

@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_PROJECT_GITOPS_GITOPS_INDEX_H_
 #define PORTCULLIS_PROJECT_GITOPS_GITOPS_INDEX_H_
 
-// Finds the objects and directories that Flux and Argo CD objects refer to: among the inputs first,
-// then in the rest of their git repository. Nothing is read until it is needed. One thread.
+// The releases of the graph, and the objects and directories that they refer to: among the inputs
+// first, then in the rest of their git repository. A file is parsed when it is first needed, and
+// kept. One thread.
 
 #include <cstddef>
 #include <functional>
@@ -21,23 +22,15 @@
 #include "project/files/search.h"
 #include "project/git/working_tree.h"
 #include "project/gitops/outside_patches.h"
-#include "project/graph/neighbours.h"
+#include "project/graph/graph.h"
 
 namespace portcullis::project {
-
-// The value at a chain of keys, or null.
-doc::Value FieldAt(const doc::Value& object, std::initializer_list<std::string_view> keys);
 
 // Merges maps recursively, as Helm merges values; anything else in `over` replaces `under`.
 doc::Value MergeValues(const doc::Value& under, const doc::Value& over, base::Arena& arena);
 
 // The entries of a ConfigMap or Secret. Encrypted entries have no value.
 std::map<std::string, std::optional<std::string>> DataOf(const doc::Value& object);
-
-// The absolute path of an input, or of the source of a rendered one.
-std::string SourcePath(std::string_view input);
-// An absolute path as messages show it.
-std::string ShownPath(const std::string& path);
 
 class GitOpsIndex {
  public:
@@ -47,7 +40,8 @@ class GitOpsIndex {
     bool is_input;
   };
 
-  explicit GitOpsIndex(const SearchOptions& options) : files_(options), options_(options) {}
+  GitOpsIndex(Graph& graph, const SearchOptions& options)
+      : files_(options), options_(options), graph_(graph) {}
 
   // Command-line arguments with policies or resources. The rest of a repository is outside.
   void AddArguments(std::span<const std::string> arguments);
@@ -58,7 +52,15 @@ class GitOpsIndex {
   // Removes the inputs that were added last. Their directories still count for HasInputIn.
   void RemoveInputs(std::size_t count);
 
+  // The Flux and Argo CD objects of one file, or else its ConfigMaps and Secrets.
+  const std::vector<Object>& ObjectsIn(const input::InputFile& file, bool is_input = true,
+                                       bool are_data = false);
   const std::vector<Object>& OfKind(std::string_view kind);
+  std::vector<const Object*> Named(std::string_view kind, std::string_view name);
+  // Those that deploy a path or a chart.
+  const std::vector<Object>& Releases();
+  // Those that may deploy the absolute path, as they are written.
+  std::vector<const Object*> DeployersOf(const std::string& path);
   // The object that `from` refers to; of several, the one nearest to its file. Null if there
   // is none, if equally near ones have different data, or if an outside patch changes the data.
   // The `spec` of a chart's source counts as its data. `ns` is that of `from` unless it is given.
@@ -80,6 +82,8 @@ class GitOpsIndex {
   // The same for a Flux `sourceRef`.
   std::string FluxDirectory(const input::Document& from, const doc::Value& source,
                             std::string_view path);
+  // Whether a remote of the object's repository has the owner and the name in the URL.
+  bool IsOwnUrl(const input::Document& from, std::string_view url);
   // That of the repository which holds the object.
   const WorkingTree& WorkingTreeOf(const input::Document& object);
   // Whether any input lies in this absolute directory.
@@ -91,7 +95,7 @@ class GitOpsIndex {
   // `OWNER/NAME` of sources that were taken for this repository, although no remote has that owner.
   const std::set<std::string>& forks() const { return forks_; }
   RepositoryFiles& files() { return files_; }
-  Neighbours& neighbours() { return neighbours_; }
+  Graph& graph() { return graph_; }
 
  private:
   struct Place {
@@ -102,15 +106,13 @@ class GitOpsIndex {
   // Resolving a path takes a system call for each directory in it, so answers are kept.
   const Place& PlaceOf(std::string_view input);
   void ResolveInputs();
-  void ReadObjects(const input::InputFile& file, std::string_view kind, bool is_input,
-                   std::vector<Object>& objects);
-  bool MayHoldGitOps(const input::InputFile& file);
   void LoadPatches(const std::string& repository, OutsidePatches& patches);
+  const std::vector<std::string>& RemotesOf(const std::string& repository);
   bool IsRemoteOf(const std::string& repository, std::string_view url);
 
   RepositoryFiles files_;
   SearchOptions options_;
-  Neighbours neighbours_;
+  Graph& graph_;
   base::Arena arena_;
   std::vector<input::InputFile> inputs_;
   std::size_t resolved_ = 0;           // how many inputs ResolveInputs has seen
@@ -118,11 +120,17 @@ class GitOpsIndex {
   std::set<std::string> repositories_;
   std::set<std::string> with_errors_;
   std::set<std::string> forks_;
-  std::map<std::string, bool> mentions_gitops_;       // by input
-  std::map<std::string, Place, std::less<>> places_;  // by input
-  std::map<std::string, std::string> remotes_;        // by repository
-  std::map<std::string, WorkingTree> working_trees_;  // by repository
-  std::map<std::string, std::vector<Object>, std::less<>> kinds_;
+  std::map<std::string, std::vector<Object>> parsed_;        // by all that parsing depends on
+  std::map<std::string, Place, std::less<>> places_;         // by input
+  std::map<std::string, std::vector<std::string>> remotes_;  // by repository
+  std::map<std::string, WorkingTree> working_trees_;         // by repository
+  struct Kind {
+    std::vector<Object> objects;
+    std::map<std::string, std::vector<const Object*>> by_name;
+  };
+  std::map<std::string, Kind, std::less<>> kinds_;      // the empty kind has the releases
+  Roots deployed_{graph_};                              // numbered as those
+  std::size_t followed_ = 0;                            // how many of them it has
   std::map<std::string, std::vector<Object>> outside_;  // by repository
   std::map<std::string, OutsidePatches> patches_;       // by repository
 };

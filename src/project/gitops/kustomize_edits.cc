@@ -11,7 +11,6 @@
 #include "json/json.h"
 #include "project/gitops/gitops_index.h"
 #include "project/gitops/release_fields.h"
-#include "project/render/overlay.h"
 #include "yaml/yaml.h"
 
 namespace portcullis::project {

@@ -13,8 +13,6 @@
 #include "project/gitops/gitops_index.h"
 #include "project/gitops/kustomize_edits.h"
 #include "project/gitops/release_fields.h"
-#include "project/render/overlay.h"
-#include "yaml/yaml.h"
 
 namespace portcullis::project {
 namespace {
@@ -134,15 +132,13 @@ OutsideChange AsFluxChange(OutsideChange change) {
 
 void OutsidePatches::AddKustomization(const std::string& file) {
   const std::string directory = file.substr(0, file.rfind('/'));
-  const doc::Value root = ReadKustomizationIn(directory, arena_).value_or(doc::Value::Null());
   // A component's patches count for the kustomizations that use it.
-  if (root.StringAt("kind") != "Component") Add({file, directory, root, false, {}});
+  if (graph_.IsBuildable(directory)) Add({file, false}, *graph_.KustomizationIn(directory));
 }
 
 void OutsidePatches::AddRelease(const std::string& file, const std::string& directory,
                                 const std::string& edits) {
-  const auto root = yaml::Parse(arena_.CopyString(edits), arena_);
-  if (root.ok()) Add({file, directory, *root, true, {}});
+  Add({file, true}, graph_.EditsIn(directory, edits));
 }
 
 bool OutsidePatches::AddNested(const input::Document& parent, const std::string& directory,
@@ -162,36 +158,40 @@ bool OutsidePatches::AddNested(const input::Document& parent, const std::string&
       const doc::Value edits = NestedEdits(spec, change.field, own, arena_);
       // Releases can deploy themselves and each other, so the same edits come round again.
       if (edits.is_map() && nested_.insert(directory + "\n" + json::ToString(edits)).second)
-        Add({change.file, directory, edits, false, {}});
+        Add({change.file, false}, graph_.EditsIn(directory, json::ToString(edits)));
     }
   }
   return nested_.size() != known;
 }
 
-void OutsidePatches::Add(Overlay overlay) {
-  overlay.patches = PatchFieldsOf(overlay.kustomization, overlay.directory, arena_);
-  for (PatchFields& patch : overlay.patches) {
-    std::erase_if(patch.fields, [&](const PatchedField& field) {
-      return !AffectsDeployment(patch.target.StringAt("kind"), field.pointer) &&
-             !SetsRevision(field.pointer);
-    });
+void OutsidePatches::Add(Overlay overlay, const Kustomization& kustomization) {
+  for (const Kustomization* one : graph_.WithComponents(kustomization)) {
+    for (PatchFields patch : graph_.PatchesOf(*one)) {
+      std::erase_if(patch.fields, [&](const PatchedField& field) {
+        return !AffectsDeployment(patch.target.StringAt("kind"), field.pointer) &&
+               !SetsRevision(field.pointer);
+      });
+      if (patch.fields.empty()) continue;
+      if (!patch.file.empty()) patch_files_.Add(patch.file, overlays_.size());
+      overlay.patches.push_back(std::move(patch));
+    }
   }
-  std::erase_if(overlay.patches, [](const PatchFields& patch) { return patch.fields.empty(); });
-  if (!overlay.patches.empty()) overlays_.push_back(std::move(overlay));
-}
-
-bool OutsidePatches::Includes(Overlay& overlay, const std::string& path) {
-  if (!overlay.parts) overlay.parts = neighbours_.PartsOf(overlay.directory, overlay.kustomization);
-  return overlay.parts->contains(path);
+  if (overlay.patches.empty()) return;
+  roots_.Add(kustomization.directory, overlays_.size(), kustomization.root);
+  overlays_.push_back(std::move(overlay));
 }
 
 std::vector<OutsideChange> OutsidePatches::ChangesTo(const input::Document& object,
                                                      const std::string& path, ChangeKind kind) {
   std::vector<OutsideChange> changes;
-  for (Overlay& overlay : overlays_) {
+  const std::set<std::size_t> including = roots_.Of(path);
+  std::set<std::size_t> numbers = patch_files_.Of(path);
+  numbers.insert(including.begin(), including.end());
+  for (const std::size_t number : numbers) {
+    const Overlay& overlay = overlays_[number];
     for (const PatchFields& patch : overlay.patches) {
       // A patch file looks like the object, but holds only a part of it.
-      if (patch.file != path && (!patch.MaySelect(object) || !Includes(overlay, path))) continue;
+      if (patch.file != path && (!patch.MaySelect(object) || !including.contains(number))) continue;
       for (const PatchedField& field : patch.fields) {
         const bool counts = kind == ChangeKind::kRevision
                                 ? SetsRevision(field.pointer)

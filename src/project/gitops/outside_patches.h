@@ -5,14 +5,13 @@
 // inputs. They tell whether a release, or the data that it reads, deploys as written. One thread.
 
 #include <cstdint>
-#include <optional>
 #include <set>
 #include <span>
 #include <string>
 #include <vector>
 
 #include "base/arena.h"
-#include "project/graph/neighbours.h"
+#include "project/graph/graph.h"
 #include "project/graph/patch_fields.h"
 
 namespace portcullis::project {
@@ -31,8 +30,8 @@ enum class ChangeKind : std::uint8_t {
 
 class OutsidePatches {
  public:
-  // `neighbours` is borrowed.
-  explicit OutsidePatches(Neighbours& neighbours) : neighbours_(neighbours) {}
+  // `graph` is borrowed.
+  explicit OutsidePatches(Graph& graph) : graph_(graph), roots_(graph), patch_files_(graph) {}
 
   void AddKustomization(const std::string& file);
   // A release in `file` that deploys `directory` with `edits` (overlay.h).
@@ -49,19 +48,17 @@ class OutsidePatches {
  private:
   struct Overlay {
     std::string file;
-    std::string directory;
-    doc::Value kustomization;
     bool is_release;
-    std::vector<PatchFields> patches;
-    std::optional<std::set<std::string>> parts = {};  // collected when a patch may select
+    std::vector<PatchFields> patches = {};
   };
 
-  void Add(Overlay overlay);
-  bool Includes(Overlay& overlay, const std::string& path);
+  void Add(Overlay overlay, const Kustomization& kustomization);
 
-  Neighbours& neighbours_;
+  Graph& graph_;
   base::Arena arena_;
   std::vector<Overlay> overlays_;
+  Roots roots_;
+  Roots patch_files_;
   std::set<std::string> nested_;  // what AddNested has seen
 };
 

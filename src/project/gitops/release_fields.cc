@@ -153,11 +153,6 @@ std::string FirstUnmodelled(const doc::Value& value, const std::string& path) {
 
 }  // namespace
 
-bool IsEmptyField(const doc::Value& value) {
-  return value.is_null() ||
-         (value.is_bool() ? !value.as_bool() : !value.is_number() && value.size() == 0);
-}
-
 std::string UnmodelledField(const doc::Value& object) {
   std::string path(object.StringAt("kind"));
   const doc::Value* spec = object.Find("spec");

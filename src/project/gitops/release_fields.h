@@ -9,6 +9,7 @@
 #include <string_view>
 
 #include "doc/value.h"
+#include "project/graph/fields.h"
 
 namespace portcullis::project {
 
@@ -19,9 +20,6 @@ std::string UnmodelledField(const doc::Value& object);
 // Whether the kind has a list of fields, and a patch at this JSON pointer may change what it
 // deploys.
 bool IsRelevantField(std::string_view kind, std::string_view pointer);
-
-// Whether the value is null, false, or an empty string, list or map.
-bool IsEmptyField(const doc::Value& value);
 
 }  // namespace portcullis::project
 

@@ -1,13 +1,13 @@
 #include "project/gitops/release_renderer.h"
 
 #include <algorithm>
+#include <array>
 #include <filesystem>
 #include <iterator>
 #include <map>
 #include <optional>
 #include <set>
 #include <string>
-#include <system_error>
 #include <utility>
 #include <vector>
 
@@ -17,7 +17,8 @@
 #include "project/files/file_kind.h"
 #include "project/gitops/chart_render.h"
 #include "project/gitops/release_fields.h"
-#include "project/graph/load_restrictions.h"
+#include "project/gitops/release_sources.h"
+#include "project/graph/build.h"
 #include "project/render/overlay.h"
 #include "project/system/parallel.h"
 #include "schema/kubernetes_version.h"
@@ -28,55 +29,58 @@ namespace {
 // Each build is a process that may take a few hundred megabytes.
 std::size_t BuildThreads() { return std::clamp<std::size_t>(base::Processors(), 2, 8); }
 
-base::Result<std::string> BuildDirectory(const std::string& directory, const std::string& edits,
-                                         const SearchOptions& options, BuildCache& cache) {
-  if (!options.validates || !options.kustomize_flags.empty() ||
-      !NeedsFluxLoadRules(directory, edits))
-    return cache.Build(directory, edits);
-  SearchOptions lifted;
-  lifted.kustomize_flags.emplace_back(kNoLoadRestrictions);
-  return BuildCache(lifted).Build(directory, edits);
-}
-
-base::Result<Rendering> RenderReleasePath(const std::string& edits, const std::string& shown,
-                                          const SearchOptions& options, BuildCache& cache) {
-  std::error_code error;
-  PC_ASSIGN(std::string text, std::filesystem::is_directory(shown, error)
-                                  ? BuildDirectory(shown, edits, options, cache)
-                                  : input::ReadWhole({.path = shown}));
-  return Rendering{{{shown, std::move(text)}}};
-}
-
-// Whether Helm stopped at `required` or `fail`, or at a value that the chart's schema requires.
-// A chart without default values may stop anywhere.
-bool AsksForValues(std::string_view error, const std::string& chart) {
-  std::error_code ignored;
-  return (error.find("nil pointer") != std::string_view::npos &&
-          !std::filesystem::exists(chart + "/values.yaml", ignored)) ||
-         error.find("execution error at (") != std::string_view::npos ||
-         error.find(": missing propert") != std::string_view::npos;
+// Whether Helm stopped at `required` or `fail`, at a value that the chart's schema requires, or at
+// one that is absent. Helm tells that only in words.
+bool AsksForValues(std::string_view error) {
+  return std::ranges::any_of(
+      std::array{"execution error at (", ": missing propert", "nil pointer", "untyped nil",
+                 "invalid value; expected", "; got interface {}"},
+      [error](const char* words) { return error.find(words) != error.npos; });
 }
 
 }  // namespace
 
+// The answer runs on any thread. Kustomize reads only files below the directory of a kustomization.
+// Flux lifts that limit to the whole repository, and many Flux repositories rely on it.
+std::function<base::Result<std::string>()> ReleaseRenderer::BuilderOf(const std::string& directory,
+                                                                      const std::string& edits) {
+  Graph& graph = index_.graph();
+  const std::string root = AbsolutePath(directory);
+  const auto is_flux = [](const GitOpsIndex::Object& one) {
+    return IsRelease(one.document.api_version, one.document.kind);
+  };
+  if (!options_.validates || !options_.kustomize_flags.empty() ||
+      !KustomizeBuild(graph, root, edits).NeedsWholeRepository() ||
+      std::ranges::none_of(index_.OfKind("Kustomization"), is_flux))
+    return [this, directory, edits] { return context_.builds.Build(directory, edits); };
+  return [&graph, directory, edits] {
+    return BuildCache(graph, {.kustomize_flags = {"--load-restrictor=LoadRestrictionsNone"}})
+        .Build(directory, edits);
+  };
+}
+
 // Replaces the empty sources of those that are not built yet. False if there are none.
 bool ReleaseRenderer::BuildKustomizations(const std::vector<std::string>& directories) {
   std::vector<std::optional<base::Result<std::string>>> texts(directories.size());
-  RunInParallel(directories.size(), BuildThreads(), [&](std::size_t i) {
-    texts[i].emplace(BuildDirectory(directories[i], {}, options_, context_.builds));
-  });
+  std::vector<std::function<base::Result<std::string>()>> builders;
+  for (const std::string& directory : directories) builders.push_back(BuilderOf(directory, {}));
+  RunInParallel(directories.size(), BuildThreads(),
+                [&](std::size_t i) { texts[i].emplace(builders[i]()); });
+  std::map<std::string, std::string_view> built;  // by name
   for (std::size_t i = 0; i < directories.size(); ++i) {
     unbuilt_.erase(directories[i]);
     const std::string name = input::RenderedName(directories[i], {});
-    const auto source = std::ranges::find(sources_, name, &input::InputFile::path);
-    base::Result<std::string>& text = *texts[i];
-    if (text.ok() && !HoldsNothing(*text)) {
-      *source = input::TextInput(name, context_.arena.CopyString(*text));
-      continue;
-    }
-    sources_.erase(source);
-    if (!text.ok()) errors_.push_back(text.TakeError());
+    built[name] = context_.arena.CopyString(texts[i]->ok() ? **texts[i] : "");
+    context_.origins.AddBuild(name);
+    if (!texts[i]->ok()) errors_.push_back(texts[i]->TakeError());
   }
+  for (input::InputFile& source : sources_) {
+    if (const auto text = built.find(source.path); text != built.end())
+      source = input::TextInput(text->first, text->second);
+  }
+  std::erase_if(sources_, [&](const input::InputFile& source) {
+    return built.contains(source.path) && HoldsNothing(*source.text);
+  });
   return !directories.empty();
 }
 
@@ -85,9 +89,12 @@ ReleaseRenderer::Round ReleaseRenderer::Plan(const std::vector<input::InputFile>
   variables_.Invalidate();
   Round round;
   round.unscanned = files;
-  input::DocumentStream stream(files, {.keep_limit = 0});
-  for (input::Document release; stream.Next(&release, IsRelease);)
-    AddRelease(release, sorted.bases, round);
+  for (const input::InputFile& file : files) {
+    for (const GitOpsIndex::Object& object : index_.ObjectsIn(file)) {
+      if (IsRelease(object.document.api_version, object.document.kind))
+        AddRelease(object.document, sorted.bases, round);
+    }
+  }
   HelmOptions defaults;
   defaults.values_files = options_.helm_values;
   for (const std::string& assignment : options_.helm_set)
@@ -100,10 +107,18 @@ ReleaseRenderer::Round ReleaseRenderer::Plan(const std::vector<input::InputFile>
 }
 
 ReleaseRenderer::Output ReleaseRenderer::Run(std::vector<input::InputFile> files,
-                                             const FoundFiles::Sorted& sorted,
-                                             const std::set<std::string>& edited) {
+                                             std::span<const input::InputFile> written,
+                                             const FoundFiles::Sorted& sorted) {
   constexpr int kMaxRounds = 30;
   sources_ = std::move(files);
+  // What a Flux Kustomization probably deploys with edits is built as written only if that proves
+  // wrong.
+  index_.AddInputs(written);
+  std::set<std::string> edited;
+  for (const GitOpsIndex::Object& release : index_.OfKind("Kustomization")) {
+    for (auto& [directory, edits] : EditsOf(release.document, index_))
+      edited.insert(std::move(directory));
+  }
   std::vector<std::string> needed;
   unbuilt_ = sorted.kustomizations;
   for (const std::string& directory : unbuilt_) {
@@ -111,6 +126,7 @@ ReleaseRenderer::Output ReleaseRenderer::Run(std::vector<input::InputFile> files
     if (!edited.contains(AbsolutePath(directory))) needed.push_back(directory);
   }
   BuildKustomizations(needed);
+  index_.RemoveInputs(written.size());
   Round last;
   Output output = Assemble(last);
   index_.AddInputs(output.files);
@@ -177,7 +193,9 @@ void ReleaseRenderer::AddRelease(input::Document release, const std::set<std::st
       if (!path.changes_objects() && !bases.contains(path.source)) continue;
       Build& build = AddPath(path, shown(path.source), round);
       build.release = release.name();
+      if (build.owners.empty()) build.editor = release;
       build.owners.insert(id);
+      build.edits = path.edits;
       build.declared_in = SourcePath(release.input);
       if (path.changes_objects()) build.parts = path.parts;
     }
@@ -244,24 +262,28 @@ ReleaseRenderer::Build& ReleaseRenderer::AddChart(ReleasePlan::Chart chart,
 ReleaseRenderer::Build& ReleaseRenderer::AddPath(const ReleasePlan::Path& path,
                                                  const std::string& shown, Round& round) {
   const std::string key = shown + '\n' + path.ns + '\n' + path.edits;
-  const auto run = [this, shown, edits = path.edits] {
-    return RenderReleasePath(edits, shown, options_, context_.builds);
+  const auto run = [shown, build = IsFile(shown) || built_.contains(key)
+                                       ? nullptr
+                                       : BuilderOf(shown, path.edits)]() -> Texts {
+    PC_ASSIGN(std::string text, build ? build() : input::ReadWhole({.path = shown}));
+    return Rendering{{{shown, std::move(text)}}};
   };
   return round.builds.try_emplace(key, Build{run, shown, {}, path.ns}).first->second;
 }
 
 // A release that another new build may still patch would be built twice, so it waits a round.
 void ReleaseRenderer::PostponeChildren(Round& round) const {
-  std::vector<std::pair<const std::string*, const Build*>> pending;
+  std::map<std::string, const Build*> pending;
+  std::map<std::string_view, std::size_t> parents;  // how many of those replace a path
   for (const auto& [key, build] : round.builds) {
-    if (!built_.contains(key)) pending.emplace_back(&key, &build);
+    if (built_.contains(key)) continue;
+    pending.emplace(key, &build);
+    for (const std::string& part : build.parts) ++parents[part];
   }
   std::vector<std::string> children;
-  for (const auto& one : pending) {
-    const auto is_parent = [&one](const auto& other) {
-      return other != one && other.second->parts.contains(one.second->declared_in);
-    };
-    if (std::ranges::any_of(pending, is_parent)) children.push_back(*one.first);
+  for (const auto& [key, build] : pending) {
+    if (parents[build->declared_in] > build->parts.count(build->declared_in))
+      children.push_back(key);
   }
   if (children.size() == pending.size()) return;  // they deploy each other
   for (const std::string& key : children) round.builds.erase(key);
@@ -331,7 +353,7 @@ void ReleaseRenderer::AddFailure(const Build& build, const base::Error& failure,
   base::Error error = Located(build, failure);
   const bool is_refused = error.code == base::ErrorCode::kRefused;
   if (is_refused && build.release.empty() && options_.helm_values.empty() &&
-      options_.helm_set.empty() && AsksForValues(error.message, build.source)) {
+      options_.helm_set.empty() && AsksForValues(error.message)) {
     error.message.insert(0, "it needs values; use --helm-values: ");
     output.unchecked.emplace_back(std::move(error), Gap::kChartValues);
   } else if (is_refused && (!build.unknown.empty() || build.has_other_values)) {
@@ -363,6 +385,7 @@ void ReleaseRenderer::AddTexts(const Build& build, const std::vector<RenderedTex
       variables_.AddHelmOutput(name, build.unknown);
     } else {
       variables_.SetOwners(name, build.owners);
+      context_.origins.AddBuild(name, build.edits, build.editor);
     }
   }
 }

@@ -18,6 +18,7 @@
 #include "project/files/search.h"
 #include "project/gitops/flux_variables.h"
 #include "project/gitops/releases.h"
+#include "project/graph/origins.h"
 #include "project/render/build_cache.h"
 #include "project/render/charts.h"
 
@@ -25,10 +26,12 @@ namespace portcullis::project {
 
 // What the renderers of one run share.
 struct RenderContext {
-  explicit RenderContext(const SearchOptions& options) : builds(options), charts(options) {}
+  RenderContext(Graph& graph, const SearchOptions& options)
+      : builds(graph, options), charts(graph, options), origins(graph) {}
 
   BuildCache builds;
   ChartStore charts;
+  Origins origins;
   // What the cluster serves, as `.Capabilities.APIVersions` lists it. Rendered CRDs add to it.
   std::set<std::string> api_versions;
   bool knows_all_apis = false;  // because the cluster was asked
@@ -57,10 +60,9 @@ class ReleaseRenderer {
     std::vector<std::pair<base::Error, Gap>> unchecked;  // charts that may deploy more than `files`
   };
   // Builds the kustomizations of `sorted`. Its charts get their default values, unless a release
-  // installs them. Adds the output to the index. `edited` are the absolute directories that a
-  // release probably deploys with edits: they are built as written only if that proves wrong.
-  Output Run(std::vector<input::InputFile> files, const FoundFiles::Sorted& sorted,
-             const std::set<std::string>& edited);
+  // installs them. `written` are the files before they were sorted. Adds the output to the index.
+  Output Run(std::vector<input::InputFile> files, std::span<const input::InputFile> written,
+             const FoundFiles::Sorted& sorted);
 
  private:
   using Texts = base::Result<Rendering>;
@@ -77,6 +79,8 @@ class ReleaseRenderer {
     std::set<std::string> parts = {};  // that such a build replaces
     bool has_other_values = false;     // see ReleasePlan::Chart
     std::vector<std::string> values_files = {};
+    std::string edits = {};  // of a path, and the release that has them
+    input::Document editor = {};
   };
   // What the releases among the current files ask for.
   struct Round {
@@ -87,6 +91,8 @@ class ReleaseRenderer {
     std::span<const input::InputFile> unscanned;  // for CRDs, until a chart needs them
   };
 
+  std::function<base::Result<std::string>()> BuilderOf(const std::string& directory,
+                                                       const std::string& edits);
   bool BuildKustomizations(const std::vector<std::string>& directories);
   Round Plan(const std::vector<input::InputFile>& files, const FoundFiles::Sorted& sorted);
   void AddRelease(input::Document release, const std::set<std::string>& bases, Round& round);

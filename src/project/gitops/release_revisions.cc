@@ -1,20 +1,26 @@
 #include "project/gitops/release_revisions.h"
 
-#include <algorithm>
-#include <cstddef>
+#include <cstdint>
 #include <filesystem>
-#include <iterator>
-#include <string>
-#include <string_view>
-#include <vector>
+#include <utility>
 
 #include "json/json.h"
 #include "project/gitops/kustomize_edits.h"
+#include "project/gitops/release_fields.h"
 
 namespace portcullis::project {
 namespace {
 
 using doc::Value;
+
+// A path that a release takes from a git repository.
+struct GitPath {
+  std::string_view url;     // empty if the Flux source is not known
+  std::string_view source;  // that URL, or else the name of the source
+  std::string_view path;
+  doc::Path field;  // of the release; empty if the path may come from elsewhere
+  std::vector<std::string> revisions;
+};
 
 // A tag such as 1.2 may be written without quotes.
 std::string RevisionText(const Value& value) {
@@ -22,115 +28,161 @@ std::string RevisionText(const Value& value) {
   return std::string(value.is_string() ? value.as_string() : "");
 }
 
-class RevisionFinder {
+class GitPathFinder {
  public:
-  RevisionFinder(const input::Document& release, GitOpsIndex& index)
+  GitPathFinder(const input::Document& release, GitOpsIndex& index)
       : release_(release), index_(index) {}
 
-  void Add(std::string_view url, std::string_view path, const std::string& revision) {
-    if (!other_.empty() || revision.empty()) return;
-    if (path.find_first_of("${") != std::string_view::npos) path = ".";
-    if (!index_.LocalDirectory(release_, url, path).empty() &&
-        !index_.WorkingTreeOf(release_).StandsFor(revision))
-      other_ = revision;
+  std::vector<GitPath> Find() {
+    const Value spec = FieldAt(release_.root, {"spec"});
+    const Value sync = FieldAt(spec, {"sync"});
+    const Value reference = FieldAt(spec, {"chartRef"});
+    if (release_.kind == "Kustomization") {
+      AddFlux(release_, spec, "path", {"spec", "path"});
+    } else if (reference.StringAt("kind") == "HelmChart") {
+      if (const auto* chart = index_.Find("HelmChart", reference.StringAt("name"), release_,
+                                          reference.StringAt("namespace")))
+        AddFlux(chart->document, FieldAt(chart->document.root, {"spec"}), "chart", {});
+    } else if (release_.kind == "HelmRelease") {
+      AddFlux(release_, FieldAt(spec, {"chart", "spec"}), "chart",
+              {"spec", "chart", "spec", "chart"});
+    } else if (release_.kind == "FluxInstance" && sync.StringAt("kind") == "GitRepository") {
+      Add(sync.StringAt("url"), sync.StringAt("path"), {"spec", "sync", "path"},
+          FieldAt(sync, {"ref"}), release_, "/spec/sync");
+    } else if (release_.kind == "Application") {
+      AddArgo(spec, "/spec");
+    } else if (release_.kind == "ApplicationSet") {
+      AddArgo(FieldAt(spec, {"template", "spec"}), "/spec/template/spec");
+    }
+    return std::move(paths_);
   }
 
-  // The revisions that overlays outside the inputs give `object`, in fields below `prefix`.
-  void AddPatched(std::string_view url, std::string_view path, const input::Document& object,
-                  const std::string& prefix) {
+ private:
+  // Overlays outside the inputs may give `object` other revisions, in fields below `prefix`.
+  void Add(std::string_view url, std::string_view path, doc::Path field, const Value& revision,
+           const input::Document& object, const std::string& prefix) {
+    if (doc::Lookup(release_.root, field) == nullptr) field.clear();
+    paths_.push_back({url, url, path, std::move(field), {RevisionText(revision)}});
     for (const OutsideChange& change : index_.ChangesTo(object, ChangeKind::kRevision)) {
       if (!change.field.pointer.starts_with(prefix)) continue;
-      Add(url, path,
-          change.field.value.is_null() ? "that " + ShownPath(change.file) + " sets"
-                                       : RevisionText(change.field.value));
+      paths_.back().revisions.push_back(change.field.value.is_null()
+                                            ? "that " + ShownPath(change.file) + " sets"
+                                            : RevisionText(change.field.value));
     }
   }
 
   // `pointer` is that of `spec` in the release.
-  void AddArgoSources(const Value& spec, const std::string& pointer) {
+  void AddArgo(const Value& spec, const std::string& pointer) {
     const std::vector<Value> sources = ArgoSources(spec);
     for (std::size_t i = 0; i < sources.size(); ++i) {
       // The revision of a chart or an artifact is its version.
       const std::string_view url = sources[i].StringAt("repoURL");
       if (!sources[i].StringAt("chart").empty() || url.starts_with("oci://")) continue;
-      const std::string_view path = sources[i].StringAt("path");
-      Add(url, path, RevisionText(FieldAt(sources[i], {"targetRevision"})));
-      AddPatched(url, path, release_,
-                 sources.size() == 1 ? pointer : pointer + "/sources/" + std::to_string(i) + "/");
+      Add(url, sources[i].StringAt("path"),
+          doc::Items(spec, "sources").empty()
+              ? doc::Path{"spec", "source", "path"}
+              : doc::Path{"spec", "sources", static_cast<std::int64_t>(i), "path"},
+          FieldAt(sources[i], {"targetRevision"}), release_,
+          sources.size() == 1 ? pointer : pointer + "/sources/" + std::to_string(i) + "/");
     }
   }
 
   // Clusters that share a release may each have a source of that name, so all that are as near as
-  // the nearest count.
-  void AddFluxSource(const input::Document& from, const Value& reference, std::string_view path) {
+  // the nearest count. `spec` is that of `from`, and has the path at `key`.
+  void AddFlux(const input::Document& from, const Value& spec, const char* key,
+               const doc::Path& field) {
+    const Value reference = FieldAt(spec, {"sourceRef"});
     if (reference.StringAt("kind") != "GitRepository") return;
     const auto* nearest = index_.Find("GitRepository", reference.StringAt("name"), from);
-    if (nearest == nullptr) return;
+    if (nearest == nullptr)
+      return paths_.push_back({{}, reference.StringAt("name"), spec.StringAt(key), field, {}});
     const std::string_view ns = reference.StringAt("namespace", from.namespace_name());
     const std::filesystem::path here = SourcePath(from.input);
     const auto shared_steps = [&here](const std::filesystem::path& there) {
       return std::distance(
           here.begin(), std::mismatch(here.begin(), here.end(), there.begin(), there.end()).first);
     };
-    for (const GitOpsIndex::Object& source : index_.OfKind("GitRepository")) {
-      const std::string_view own = source.document.namespace_name();
-      if (&source != nearest &&
-          (source.document.name() != nearest->document.name() ||
-           source.is_input != nearest->is_input || (!own.empty() && !ns.empty() && own != ns) ||
-           shared_steps(source.path) != shared_steps(nearest->path)))
+    for (const GitOpsIndex::Object* source :
+         index_.Named("GitRepository", nearest->document.name())) {
+      const std::string_view own = source->document.namespace_name();
+      if (source != nearest &&
+          (source->is_input != nearest->is_input || (!own.empty() && !ns.empty() && own != ns) ||
+           shared_steps(source->path) != shared_steps(nearest->path)))
         continue;
-      const Value spec = FieldAt(source.document.root, {"spec"});
-      std::string revision;
-      for (const char* field : {"commit", "name", "semver", "tag", "branch"}) {  // Flux's order
-        if (revision.empty()) revision = RevisionText(FieldAt(spec, {"ref", field}));
+      const Value& git = source->document.root;
+      Value revision;
+      for (const char* name : {"commit", "name", "semver", "tag", "branch"}) {  // Flux's order
+        if (RevisionText(revision).empty()) revision = FieldAt(git, {"spec", "ref", name});
       }
-      Add(spec.StringAt("url"), path, revision);
-      AddPatched(spec.StringAt("url"), path, source.document, "/spec/ref");
+      // A source may include others.
+      Add(FieldAt(git, {"spec"}).StringAt("url"), spec.StringAt(key),
+          source == nearest && UnmodelledField(git).empty() ? field : doc::Path(), revision,
+          source->document, "/spec/ref");
     }
   }
 
-  void AddFluxChart(const input::Document& from, const Value& spec) {
-    AddFluxSource(from, FieldAt(spec, {"sourceRef"}), spec.StringAt("chart"));
-  }
-
-  const std::string& other() const { return other_; }
-
- private:
   const input::Document& release_;
   GitOpsIndex& index_;
-  std::string other_;
+  std::vector<GitPath> paths_;
 };
+
+std::string OtherRevisionOf(const GitPath& one, const input::Document& release,
+                            GitOpsIndex& index) {
+  for (const std::string& revision : one.revisions) {
+    if (!revision.empty() && !index.WorkingTreeOf(release).StandsFor(revision)) return revision;
+  }
+  return {};
+}
+
+bool HasVariable(std::string_view path) {
+  return path.find_first_of("${") != std::string_view::npos;
+}
 
 }  // namespace
 
 std::string WhyOtherRevision(const input::Document& release, GitOpsIndex& index) {
-  RevisionFinder finder(release, index);
-  const Value spec = FieldAt(release.root, {"spec"});
-  if (release.kind == "Kustomization") {
-    finder.AddFluxSource(release, FieldAt(spec, {"sourceRef"}), spec.StringAt("path"));
-  } else if (release.kind == "HelmRelease") {
-    finder.AddFluxChart(release, FieldAt(spec, {"chart", "spec"}));
-    const Value reference = FieldAt(spec, {"chartRef"});
-    const auto* chart = reference.StringAt("kind") == "HelmChart"
-                            ? index.Find("HelmChart", reference.StringAt("name"), release,
-                                         reference.StringAt("namespace"))
-                            : nullptr;
-    if (chart != nullptr)
-      finder.AddFluxChart(chart->document, FieldAt(chart->document.root, {"spec"}));
-  } else if (release.kind == "FluxInstance") {
-    const Value sync = FieldAt(spec, {"sync"});
-    if (sync.StringAt("kind") == "GitRepository") {
-      finder.Add(sync.StringAt("url"), sync.StringAt("path"), RevisionText(FieldAt(sync, {"ref"})));
-      finder.AddPatched(sync.StringAt("url"), sync.StringAt("path"), release, "/spec/sync");
-    }
-  } else if (release.kind == "Application") {
-    finder.AddArgoSources(spec, "/spec");
-  } else if (release.kind == "ApplicationSet") {
-    finder.AddArgoSources(FieldAt(spec, {"template", "spec"}), "/spec/template/spec");
+  for (const GitPath& one : GitPathFinder(release, index).Find()) {
+    if (index.LocalDirectory(release, one.url, HasVariable(one.path) ? "." : one.path).empty())
+      continue;
+    if (const std::string other = OtherRevisionOf(one, release, index); !other.empty())
+      return "it deploys the revision " + other +
+             ", but the working tree was checked; check that revision out, or use --accept "
+             "revisions";
   }
-  if (finder.other().empty()) return {};
-  return "it deploys the revision " + finder.other() +
-         ", but the working tree was checked; check that revision out, or use --accept revisions";
+  return {};
+}
+
+std::vector<MissingPath> MissingPaths::Of(const input::Document& release) {
+  std::vector<MissingPath> missing;
+  for (const GitPath& one : GitPathFinder(release, index_).Find()) {
+    if (one.field.empty() || HasVariable(one.path) ||
+        !index_.LocalDirectory(release, {}, one.path).empty())
+      continue;
+    const std::string repository = RepositoryOf(SourcePath(release.input));
+    std::filesystem::path nearest = JoinPath(repository + "/", "./" + std::string(one.path));
+    // It may be a packaged chart, or lie in a submodule that is not checked out.
+    if (repository.empty() || Exists(nearest) || !OtherRevisionOf(one, release, index_).empty())
+      continue;
+    while (!Exists(nearest)) nearest = nearest.parent_path();
+    if (VisibleEntriesOf(nearest).empty() && Exists(repository + "/.gitmodules")) continue;
+    if (index_.IsOwnUrl(release, one.url) || OwnSources().contains(one.source))
+      missing.push_back({one.field, std::string(one.path)});
+  }
+  return missing;
+}
+
+const std::set<std::string_view>& MissingPaths::OwnSources() {
+  if (own_sources_) return *own_sources_;
+  own_sources_.emplace();
+  for (const GitOpsIndex::Object& other : index_.Releases()) {
+    for (const GitPath& one : GitPathFinder(other.document, index_).Find()) {
+      // Every repository has a root.
+      if (one.path.find_first_not_of("./") != std::string_view::npos && !one.source.empty() &&
+          !index_.LocalDirectory(other.document, one.url, one.path).empty())
+        own_sources_->insert(one.source);
+    }
+  }
+  return *own_sources_;
 }
 
 }  // namespace portcullis::project

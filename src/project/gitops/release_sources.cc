@@ -7,7 +7,6 @@
 #include <span>
 #include <string>
 #include <string_view>
-#include <system_error>
 #include <utility>
 #include <vector>
 
@@ -18,7 +17,6 @@
 #include "project/gitops/kustomize_edits.h"
 #include "project/gitops/release_fields.h"
 #include "project/gitops/releases.h"
-#include "project/render/overlay.h"
 
 namespace portcullis::project {
 namespace {
@@ -55,13 +53,9 @@ std::vector<std::string> DirectoriesLike(const std::string& top, std::string_vie
   for (const std::filesystem::path& step : std::filesystem::path(pattern).lexically_normal()) {
     if (step.empty()) continue;
     for (const std::string& parent : std::exchange(found, {})) {
-      std::error_code error;
-      for (std::filesystem::directory_iterator at(parent, error), end; !error && at != end;
-           at.increment(error)) {
-        const std::string name = at->path().filename().string();
-        if (std::error_code ignored; !name.starts_with('.') && at->is_directory(ignored) &&
-                                     base::WildcardMatch(step.string(), name))
-          found.push_back(at->path().string());
+      for (std::string& entry : VisibleEntriesOf(parent)) {
+        if (base::WildcardMatch(step.string(), FileNameOf(entry)) && IsDirectory(entry))
+          found.push_back(std::move(entry));
       }
     }
   }
@@ -198,26 +192,18 @@ class SourceFinder {
         sources_.push_back(
             {AbsolutePath(directory + "/" + std::string(component.as_string())), effects});
     }
-    Neighbours& neighbours = index_.neighbours();
-    neighbours.Read(directory);
-    if (recurses || neighbours.IsBuildable(directory) || IsChart(directory))
+    Graph& graph = index_.graph();
+    if (recurses || graph.IsBuildable(directory) || IsChart(directory))
       return sources_.push_back({directory, effects});
-    for (const std::string& entry : neighbours.EntriesOf(directory)) {
-      if (std::error_code error; !std::filesystem::is_directory(entry, error))
-        sources_.push_back({entry, effects});
+    for (const std::string& entry : graph.EntriesOf(directory)) {
+      if (!IsDirectory(entry)) sources_.push_back({entry, effects});
     }
   }
 
   void AddTree(const std::string& directory, ReleaseEffects effects) {
-    namespace fs = std::filesystem;
     sources_.push_back({directory, effects});
-    std::error_code error;
-    for (fs::directory_iterator at(directory, error); !error && at != fs::directory_iterator();
-         at.increment(error)) {
-      std::error_code ignored;
-      if (at->is_directory(ignored) && !at->is_symlink(ignored) &&
-          !at->path().filename().string().starts_with('.'))
-        AddTree(at->path().string(), effects);
+    for (const std::string& entry : VisibleEntriesOf(directory)) {
+      if (IsDirectory(entry) && !IsLink(entry)) AddTree(entry, effects);
     }
   }
 
@@ -302,9 +288,8 @@ std::vector<std::pair<std::string, std::string>> EditsOf(const input::Document& 
 std::vector<ReleaseSource> SourcesOfTemplate(const input::Document& from, std::string_view text,
                                              GitOpsIndex& index) {
   const std::string file = SourcePath(from.input);
-  const std::string& chart = index.neighbours().ChartOf(file.substr(0, file.rfind('/')));
-  const std::string values =
-      chart.empty() ? "" : input::ReadWhole({.path = chart + "/values.yaml"}).value_or("");
+  const std::string& chart = index.graph().ChartAround(file.substr(0, file.rfind('/')));
+  const std::string values = chart.empty() ? "" : FileText(chart + "/values.yaml");
   SourceFinder finder(from, {}, {}, index);
   finder.AddGenerator(std::string(text) + "\n" + values,
                       {.changes_objects = true, .renders_charts = true});

@@ -5,17 +5,27 @@
 // plan (releases.h) this reads no manifests, and it also covers releases that are templates or
 // that something patches, by assuming the widest meaning. One thread.
 
+#include <compare>
 #include <span>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
-#include "project/coverage/source_coverage.h"
 #include "project/gitops/gitops_index.h"
 #include "project/gitops/outside_patches.h"
 
 namespace portcullis::project {
+
+// What a release does to its manifests and the run does not.
+struct ReleaseEffects {
+  bool changes_objects = false;
+  bool sets_namespace = false;  // of objects that have none
+  bool substitutes = false;     // with variables that the run does not know
+  bool renders_charts = false;
+
+  auto operator<=>(const ReleaseEffects&) const = default;
+};
 
 struct ReleaseSource {
   std::string path;  // absolute

@@ -17,9 +17,8 @@
 #include "project/gitops/flux_values.h"
 #include "project/gitops/kustomize_edits.h"
 #include "project/gitops/release_fields.h"
-#include "project/graph/downloads.h"
-#include "project/graph/neighbours.h"
-#include "project/render/overlay.h"
+#include "project/graph/build.h"
+#include "project/graph/graph.h"
 
 namespace portcullis::project {
 namespace {
@@ -130,7 +129,8 @@ class ReleasePlanner {
  private:
   void DropDownloads() {
     const auto is_forbidden = [this](const std::string& directory, const std::string& edits) {
-      std::string reason = ForbiddenDownload(directory, edits, index_.options());
+      std::string reason =
+          KustomizeBuild(index_.graph(), directory, edits).ForbiddenDownload(index_.options());
       return !reason.empty() && !Unchecked(std::move(reason));
     };
     std::erase_if(plan_.paths, [&](const ReleasePlan::Path& path) {
@@ -196,7 +196,7 @@ class ReleasePlanner {
       return;
     }
     plan_.paths.push_back(
-        {directory, FluxEdits(spec_), {}, index_.neighbours().PartsOf(directory, spec_)});
+        {directory, FluxEdits(spec_), {}, index_.graph().PartsOf(directory, spec_)});
     if (plan_.paths.back().edits.find("${") != std::string::npos &&
         doc::Member(spec_, "postBuild") == nullptr)
       Unchecked("it patches its manifests with a variable that has no value");
@@ -206,7 +206,7 @@ class ReleasePlanner {
     if (doc::Member(spec_, "sync") == nullptr) return;
     const std::string directory = SyncDirectory(release_, index_);
     if (RequireInputs(directory))
-      plan_.paths.push_back({directory, {}, {}, index_.neighbours().PartsOf(directory, {})});
+      plan_.paths.push_back({directory, {}, {}, index_.graph().PartsOf(directory, {})});
   }
 
   // `path` is relative to the root of the repository at `url`.
@@ -216,8 +216,7 @@ class ReleasePlanner {
       return Unchecked("its values file " + path.string() + " is in another repository");
     const std::string directory = index_.LocalDirectory(release_, url, path.parent_path().string());
     const std::string file = directory + "/" + path.filename().string();
-    std::error_code error;
-    if (directory.empty() || !std::filesystem::is_regular_file(file, error)) {
+    if (directory.empty() || !IsFile(file)) {
       return optional || Unchecked("its values file " + path.string() + " was not found");
     }
     files.push_back(file);
@@ -412,11 +411,8 @@ class ReleasePlanner {
 
   void AddArgoKustomization(const Value& source, const std::string& directory, std::string ns) {
     const Value options = FieldAt(source, {"kustomize"});
-    const std::set<std::string> parts = index_.neighbours().PartsOf(directory, options);
-    if (!ReadKustomizationIn(directory, arena_)
-             .value_or(Value::Null())
-             .StringAt("namespace")
-             .empty() ||
+    const std::set<std::string> parts = index_.graph().PartsOf(directory, options);
+    if (SetsNamespace(index_.graph().KustomizationIn(directory)) ||
         std::ranges::none_of(parts, LacksNamespace))
       ns.clear();
     std::string unsupported;
@@ -501,8 +497,7 @@ std::string SyncDirectory(const input::Document& instance, GitOpsIndex& index) {
 }
 
 bool IsChart(const std::string& directory) {
-  std::error_code error;
-  return !directory.empty() && std::filesystem::exists(directory + "/Chart.yaml", error);
+  return !directory.empty() && Exists(directory + "/Chart.yaml");
 }
 
 bool LacksNamespace(const std::string& path) {
@@ -523,9 +518,7 @@ bool MovesWholeRepository(std::string_view path, const doc::Value& spec) {
 
 bool HasArgoOverrides(const std::string& directory, std::string_view application) {
   const std::string stem = directory + "/.argocd-source";
-  std::error_code error;
-  return std::filesystem::exists(stem + ".yaml", error) ||
-         std::filesystem::exists(stem + "-" + std::string(application) + ".yaml", error);
+  return Exists(stem + ".yaml") || Exists(stem + "-" + std::string(application) + ".yaml");
 }
 
 }  // namespace portcullis::project

@@ -2,16 +2,15 @@
 
 #include <algorithm>
 #include <cstddef>
-#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
 #include "doc/edit.h"
-#include "input/document_stream.h"
-#include "project/files/search.h"
-#include "project/render/overlay.h"
+#include "project/graph/fields.h"
+#include "project/graph/kustomization.h"
+#include "project/system/paths.h"
 
 namespace portcullis::project {
 namespace {
@@ -35,14 +34,13 @@ class PatchCollector {
   explicit PatchCollector(base::Arena& arena) : arena_(arena) {}
 
   void AddKustomization(const Value& root, const std::string& directory) {
-    if (!root.is_map() || !visited_.insert(directory).second) return;
     for (const std::string_view member : {"patches", "patchesJson6902", "patchesStrategicMerge"}) {
       for (const Value& item : doc::Items(root, member)) AddPatch(item, directory);
     }
     for (const Value& item : doc::Items(root, "replacements")) {
       AddReplacement(item);
-      for (const Value& listed : Load(item.StringAt("path"), directory).documents)
-        AddReplacement(listed);
+      for (const input::Document& listed : Load(item.StringAt("path"), directory))
+        AddReplacement(listed.root);
     }
     for (const auto& [member, kind] :
          {std::pair{"configMapGenerator", "ConfigMap"}, std::pair{"secretGenerator", "Secret"}}) {
@@ -52,35 +50,19 @@ class PatchCollector {
       }
     }
     for (const Value& item : doc::Items(root, "transformers")) AddTransformer(item, directory);
-    for (const Value& item : doc::Items(root, "components")) {
-      if (!item.is_string()) continue;
-      const std::string component = AbsolutePath(directory + "/" + std::string(item.as_string()));
-      AddKustomization(ReadKustomizationIn(component, arena_).value_or(Value::Null()), component);
-    }
   }
 
   std::vector<PatchFields> Take() { return std::move(patches_); }
 
  private:
-  struct Loaded {
-    std::vector<Value> documents;
-    std::string file;
-  };
-
-  std::vector<Value> Parse(const input::InputFile& file) {
-    std::vector<Value> documents;
-    input::DocumentStream stream({file}, {.shape = input::Shape::kValues, .arena = &arena_});
-    for (input::Document document; stream.Next(&document);) documents.push_back(document.root);
-    return documents;
+  // Kustomize takes either a file name or the YAML itself in several places.
+  static bool IsInline(std::string_view text) {
+    return text.find_first_of(":\n") != std::string_view::npos;
   }
 
-  // Kustomize takes either a file name or the YAML itself in several places.
-  Loaded Load(std::string_view text, const std::string& directory) {
-    if (text.empty()) return {};
-    if (text.find_first_of(":\n") != std::string_view::npos)
-      return {Parse(input::TextInput("patch", text)), {}};
-    std::string file = AbsolutePath(directory + "/" + std::string(text));
-    return {Parse({.path = file}), std::move(file)};
+  std::vector<input::Document> Load(std::string_view text, const std::string& directory) {
+    if (IsInline(text)) return ReadValues(input::TextInput("patch", text), arena_);
+    return ReadValues({.path = AbsolutePath(JoinPath(directory, text))}, arena_);
   }
 
   Value Target(std::string_view kind, std::string_view name) {
@@ -91,20 +73,20 @@ class PatchCollector {
   }
 
   void AddPatch(const Value& item, const std::string& directory) {
-    const Loaded loaded =
-        Load(item.is_string() ? item.as_string() : item.StringAt("patch", item.StringAt("path")),
-             directory);
-    const Value* target = item.is_map() ? doc::Member(item, "target") : nullptr;
-    for (const Value& body : loaded.documents) {
-      const Value* metadata = body.is_map() ? doc::Member(body, "metadata") : nullptr;
-      PatchFields patch{target != nullptr
-                            ? *target
-                            : Target(body.StringAt("kind"),
-                                     metadata == nullptr ? "" : metadata->StringAt("name")),
+    const std::string_view text =
+        item.is_string() ? item.as_string() : item.StringAt("patch", item.StringAt("path"));
+    std::vector<input::Document> documents = Load(text, directory);
+    // One that cannot be read counts as a merge that sets nothing.
+    if (documents.empty()) documents.emplace_back().root = Value::EmptyMap();
+    const Value target = FieldAt(item, {"target"});
+    for (const input::Document& document : documents) {
+      const Value& body = document.root;
+      PatchFields patch{target.is_null() ? Target(body.StringAt("kind"), document.name()) : target,
                         {},
-                        loaded.file,
-                        target != nullptr && body.is_map(),
-                        body};
+                        std::string(IsInline(text) ? "" : document.input),
+                        !target.is_null() && body.is_map(),
+                        document,
+                        IsInline(text) ? text : ""};
       if (body.is_list()) {
         for (const Value& operation : body.as_list()) AddOperation(operation, patch.fields);
       } else {
@@ -139,13 +121,13 @@ class PatchCollector {
   }
 
   void AddTransformer(const Value& item, const std::string& directory) {
-    const Loaded loaded = Load(item.is_string() ? item.as_string() : "", directory);
-    bool is_understood = !loaded.documents.empty();
-    bool may_redirect = loaded.documents.empty();
-    for (const Value& transformer : loaded.documents) {
-      const std::string_view kind = transformer.StringAt("kind");
+    const auto documents = Load(item.is_string() ? item.as_string() : "", directory);
+    bool is_understood = !documents.empty();
+    bool may_redirect = documents.empty();
+    for (const input::Document& transformer : documents) {
+      const std::string_view kind = transformer.root.StringAt("kind");
       if (kind == "PatchTransformer") {
-        AddPatch(transformer, directory);
+        AddPatch(transformer.root, directory);
       } else if (kind != "LabelTransformer" && kind != "AnnotationsTransformer") {
         is_understood = false;
         may_redirect =
@@ -161,7 +143,6 @@ class PatchCollector {
   }
 
   base::Arena& arena_;
-  std::set<std::string> visited_;
   std::vector<PatchFields> patches_;
 };
 

@@ -24,13 +24,14 @@ struct PatchFields {
   std::vector<PatchedField> fields;
   std::string file = {};          // absolute; empty for an inline patch
   bool merges_by_target = false;  // a merge patch with an explicit `target`
-  doc::Value body = {};           // a merge patch or a list of operations; null for other changes
+  input::Document body = {};      // a merge patch or a list of operations; null for other changes
+  std::string_view text = {};     // of an inline patch
 
   bool MaySelect(const input::Document& object) const;
 };
 
 // The patches, replacements, merging generators and transformers of a kustomization in
-// `directory`, including those of its components.
+// `directory`.
 std::vector<PatchFields> PatchFieldsOf(const doc::Value& kustomization,
                                        const std::string& directory, base::Arena& arena);
 

@@ -2,16 +2,23 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <cstdlib>
+#include <cstring>
 #include <filesystem>
+#include <map>
 #include <string>
 #include <string_view>
 #include <system_error>
+#include <utility>
 #include <vector>
 
-#include "input/files.h"
-#include "project/files/search.h"
-#include "project/system/process.h"
+#include "doc/edit.h"
+#include "go/encoding.h"
+#include "json/json.h"
+#include "project/render/charts.h"
+#include "project/system/output_file.h"
 #include "schema/schema.h"
+#include "yaml/yaml.h"
 
 namespace portcullis::project {
 namespace {
@@ -28,6 +35,91 @@ std::vector<std::string_view> QuotedAfter(std::string_view text, std::string_vie
   return found;
 }
 
+// The literal arguments of `.APIVersions.Has`, as parts of `text` in their order.
+std::vector<std::string_view> AskedApis(std::string_view text) {
+  return QuotedAfter(text, ".APIVersions.Has");
+}
+
+using ChartFiles = std::map<std::string, std::string>;  // texts, by their path in the chart
+
+// A packaged subchart is added as the directory NAME.tgz.d. Helm ignores links in an archive.
+void AddChartFile(const std::string& path, std::string text, ChartFiles& files, int depth = 0) {
+  constexpr std::size_t kBlock = 512;
+  constexpr std::size_t kLargest = std::size_t{100} << 20;  // Helm's limit
+  constexpr int kDeepest = 5;
+  const bool is_archive = path.ends_with(".tgz") && depth < kDeepest &&
+                          std::filesystem::path(path).parent_path().filename() == "charts";
+  const std::string tar = is_archive ? go::GzipDecompress(text, kLargest).value_or("") : "";
+  if (tar.empty()) files[path] = std::move(text);
+  std::string long_name;
+  for (std::size_t at = 0; at + kBlock <= tar.size() && tar[at] != '\0';) {
+    const auto field = [&](std::size_t start, std::size_t size) {
+      return tar.substr(at + start, ::strnlen(&tar[at + start], size));
+    };
+    const std::string body =
+        tar.substr(at + kBlock, std::strtoull(field(124, 12).c_str(), nullptr, 8));
+    const std::string prefix = field(257, 6) == "ustar" ? field(345, 155) : "";
+    std::string name = std::exchange(long_name, {});
+    if (name.empty()) name = JoinPath(prefix, field(0, 100));
+    const std::string type = field(156, 1);
+    const std::size_t key = body.find(" path=");
+    if (type == "L") long_name = body.substr(0, body.find('\0'));
+    if (type == "x" && key != std::string::npos)
+      long_name = body.substr(key + 6, body.find('\n', key) - key - 6);
+    const std::string inner = JoinPath(path + ".d", name.substr(name.find('/') + 1));
+    if ((type.empty() || type == "0") && inner.starts_with(path + ".d/"))
+      AddChartFile(inner, body, files, depth + 1);
+    at += kBlock + (body.size() + kBlock - 1) / kBlock * kBlock;
+  }
+}
+
+// The files that Helm renders or checks values with, and all of the subcharts.
+ChartFiles ReadChartFiles(const std::string& chart) {
+  ChartFiles files;
+  if (std::string schema = FileText(chart + "/values.schema.json"); !schema.empty())
+    files["values.schema.json"] = std::move(schema);
+  for (const char* part : {"/templates", "/charts"}) {
+    std::error_code error;
+    for (std::filesystem::recursive_directory_iterator
+             at(chart + part, std::filesystem::directory_options::follow_directory_symlink, error),
+         end;
+         !error && at != end; at.increment(error)) {
+      const std::string path = at->path().string();
+      if (IsFile(path)) AddChartFile(path.substr(chart.size() + 1), FileText(path), files);
+    }
+  }
+  return files;
+}
+
+base::Result<void> HideApis(const std::string& chart, const std::set<std::string>& apis) {
+  for (auto& [path, text] : ReadChartFiles(chart)) {
+    const std::string original = text;
+    const std::vector<std::string_view> asked = AskedApis(original);
+    for (auto api = asked.rbegin(); api != asked.rend(); ++api) {
+      if (apis.contains(std::string(*api)))
+        text.insert(static_cast<std::size_t>(api->data() - original.data()), "unserved/");
+    }
+    const std::filesystem::path file = chart + "/" + path;
+    if (text == original && Exists(file)) continue;
+    std::error_code error;
+    if (const std::size_t end = path.find(".tgz.d/"); end != std::string::npos)
+      std::filesystem::remove(chart + "/" + path.substr(0, end) + ".tgz", error);
+    std::filesystem::create_directories(file.parent_path(), error);
+    PC_TRY(WriteWhole(file.string(), text));
+  }
+  return {};
+}
+
+base::Result<void> SetBuildMetadata(const std::string& file, const std::string& metadata) {
+  base::Arena arena;
+  const doc::Value chart = yaml::Parse(FileText(file), arena).value_or(doc::Value::Null());
+  const std::string_view version = chart.StringAt("version");
+  if (version.empty()) return {};
+  const std::string_view edited = arena.Join({version.substr(0, version.find('+')), "+", metadata});
+  return WriteWhole(
+      file, json::ToString(doc::WithEntry(arena, chart, "version", doc::Value::String(edited))));
+}
+
 bool IsCustomApi(std::string_view api) {
   const std::string_view group = api.substr(0, api.find('/'));
   return group.find('.') != std::string_view::npos &&
@@ -36,52 +128,37 @@ bool IsCustomApi(std::string_view api) {
                               [group](const schema::Kind& kind) { return kind.group == group; });
 }
 
-void AddSchemaFeatures(std::string_view text, ChartFeatures& features) {
-  for (const std::string_view reference : QuotedAfter(text, "\"$ref\""))
-    features.has_remote_schema = features.has_remote_schema || reference.starts_with("http");
-}
-
-void AddTemplateFeatures(std::string_view text, ChartFeatures& features) {
-  for (const char* name : {".IsUpgrade", ".IsInstall"})
-    features.tells_upgrades = features.tells_upgrades || text.find(name) != std::string_view::npos;
-  for (const std::string_view api : AskedApis(text)) {
-    if (IsCustomApi(api)) {
-      features.apis.emplace(api);
-    } else if (std::ranges::count(api, '/') == 1 && !api.starts_with("v1/")) {
-      features.builtin_versions.emplace(api);
-    }
-  }
-}
-
 }  // namespace
 
-std::vector<std::string_view> AskedApis(std::string_view text) {
-  return QuotedAfter(text, ".APIVersions.Has");
-}
-
 ChartFeatures FeaturesOf(const std::string& chart) {
-  namespace fs = std::filesystem;
   ChartFeatures features;
-  AddSchemaFeatures(input::ReadWhole({.path = chart + "/values.schema.json"}).value_or(""),
-                    features);
-  for (const char* part : {"/templates", "/charts"}) {
-    std::error_code error;
-    for (fs::recursive_directory_iterator
-             at(chart + part, fs::directory_options::follow_directory_symlink, error),
-         end;
-         !error && at != end; at.increment(error)) {
-      if (std::error_code ignored; !at->is_regular_file(ignored)) continue;
-      const std::string path = at->path().string();
-      // An archive holds its files as they are, one after the other.
-      const bool is_archive = path.ends_with(".tgz");
-      const std::string text = (is_archive ? RunProgram({"gzip", "-dc", AbsolutePath(path)})
-                                           : input::ReadWhole({.path = path}))
-                                   .value_or("");
-      if (is_archive || path.ends_with("/values.schema.json")) AddSchemaFeatures(text, features);
-      AddTemplateFeatures(text, features);
+  for (const auto& [path, text] : ReadChartFiles(chart)) {
+    for (const std::string_view reference : QuotedAfter(text, "\"$ref\""))
+      features.has_remote_schema |=
+          FileNameOf(path) == "values.schema.json" && reference.starts_with("http");
+    for (const char* name : {".IsUpgrade", ".IsInstall"})
+      features.tells_upgrades |= text.find(name) != std::string::npos;
+    for (const std::string_view api : AskedApis(text)) {
+      if (IsCustomApi(api)) {
+        features.apis.emplace(api);
+      } else if (std::ranges::count(api, '/') == 1 && !api.starts_with("v1/")) {
+        features.builtin_versions.emplace(api);
+      }
     }
   }
   return features;
+}
+
+base::Result<std::string> EditChart(const std::string& chart, const ChartEdits& edits,
+                                    TemporaryDirectory& scratch) {
+  if (edits.unserved_apis.empty() && edits.build_metadata.empty()) return chart;
+  PC_ASSIGN(std::string copy, scratch.Path());
+  copy.append("/").append(FileNameOf(AbsolutePath(chart)));
+  PC_TRY(CopyChart(chart, copy));
+  if (!edits.unserved_apis.empty()) PC_TRY(HideApis(copy, edits.unserved_apis));
+  if (!edits.build_metadata.empty())
+    PC_TRY(SetBuildMetadata(copy + "/Chart.yaml", edits.build_metadata));
+  return copy;
 }
 
 }  // namespace portcullis::project

@@ -14,11 +14,9 @@
 #include <vector>
 
 #include "go/semver.h"
-#include "input/files.h"
 #include "json/json.h"
 #include "project/system/output_file.h"
 #include "project/system/process.h"
-#include "yaml/yaml.h"
 
 namespace portcullis::project {
 namespace {
@@ -36,11 +34,8 @@ bool IsLoopbackRegistry(std::string_view url) {
 
 // The only entry of a directory, which is how `helm pull --untar` leaves a chart.
 std::string UnpackedChart(const std::string& directory) {
-  std::error_code error;
-  for (fs::directory_iterator at(directory, error); !error && at != fs::directory_iterator();
-       at.increment(error)) {
-    if (std::error_code ignored; fs::exists(at->path() / "Chart.yaml", ignored))
-      return at->path().string();
+  for (const std::string& entry : VisibleEntriesOf(directory)) {
+    if (Exists(entry + "/Chart.yaml")) return entry;
   }
   return {};
 }
@@ -59,24 +54,19 @@ base::Result<std::string> RunHelmPull(const ChartReference& chart, const std::st
     words.push_back("--repo=" + chart.repository);
   }
   words.insert(words.end(), {"--", name});
-  return RunProgram(words, {},
-                    {.deadline = std::chrono::steady_clock::now() + std::chrono::minutes(5)});
-}
-
-Value ReadChartFile(const std::string& path, base::Arena& arena) {
-  return yaml::Parse(input::ReadWhole({.path = path}).value_or(""), arena).value_or(Value::Null());
+  return RunTool(words, {},
+                 {.deadline = std::chrono::steady_clock::now() + std::chrono::minutes(5)});
 }
 
 // The dependencies that `charts/` lacks, with the versions of the lock file.
-std::vector<Value> MissingDependencies(const std::string& chart, base::Arena& arena) {
+std::vector<Value> MissingDependencies(const std::string& directory, Graph& graph) {
   std::set<std::string, std::less<>> present;
-  std::error_code error;
-  for (fs::directory_iterator at(chart + "/charts", error);
-       !error && at != fs::directory_iterator(); at.increment(error)) {
-    present.emplace(ReadChartFile(at->path() / "Chart.yaml", arena).StringAt("name"));
-    if (at->path().extension() != ".tgz") continue;
+  for (const std::string& entry : VisibleEntriesOf(directory + "/charts")) {
+    if (const HelmChart* part = graph.ChartIn(entry))
+      present.emplace(part->metadata.StringAt("name"));
+    if (!entry.ends_with(".tgz")) continue;
     // NAME-VERSION.tgz, where both may have dashes.
-    const std::string stem = at->path().stem().string();
+    const std::string stem = fs::path(entry).stem().string();
     present.insert(stem);
     for (std::size_t dash = stem.find('-'); dash != std::string::npos;
          dash = stem.find('-', dash + 1)) {
@@ -84,18 +74,12 @@ std::vector<Value> MissingDependencies(const std::string& chart, base::Arena& ar
     }
   }
   std::vector<Value> missing;
-  for (const char* stem : {"/Chart", "/requirements"}) {
-    const auto listed = doc::Items(ReadChartFile(chart + stem + ".yaml", arena), "dependencies");
-    const auto locked = doc::Items(ReadChartFile(chart + stem + ".lock", arena), "dependencies");
-    for (std::size_t i = 0; i < listed.size(); ++i) {
-      // Helm itself reports a dependency that has no repository.
-      if (present.contains(listed[i].StringAt("name")) || listed[i].StringAt("repository").empty())
-        continue;
-      const bool is_locked = i < locked.size() && !IsExactVersion(listed[i].StringAt("version")) &&
-                             locked[i].StringAt("name") == listed[i].StringAt("name") &&
-                             locked[i].StringAt("repository") == listed[i].StringAt("repository");
-      missing.push_back(is_locked ? locked[i] : listed[i]);
-    }
+  const HelmChart* chart = graph.ChartIn(directory);
+  for (std::size_t i = 0; chart != nullptr && i < chart->dependencies.size(); ++i) {
+    const Value& listed = chart->dependencies[i];
+    // Helm itself reports a dependency that has no repository.
+    if (!present.contains(listed.StringAt("name")) && !listed.StringAt("repository").empty())
+      missing.push_back(IsExactVersion(listed.StringAt("version")) ? listed : chart->locked[i]);
   }
   return missing;
 }
@@ -189,8 +173,7 @@ base::Result<std::string> ChartStore::Locate(const Value& dependency, const std:
   const std::string repository(dependency.StringAt("repository"));
   if (repository.starts_with(kFile)) {
     std::string directory = AbsolutePath(fs::path(chart) / repository.substr(kFile.size()));
-    if (std::error_code error; fs::exists(directory + "/Chart.yaml", error) &&
-                               directory.starts_with(RepositoryOf(chart) + "/"))
+    if (graph_.ChartIn(directory) != nullptr && directory.starts_with(RepositoryOf(chart) + "/"))
       return directory;
     return base::Error(base::ErrorCode::kInvalid, "its dependency " + name + " at " + repository +
                                                       " is not a chart in this repository");
@@ -213,9 +196,8 @@ base::Result<void> ChartStore::CopyWithDependencies(const std::string& chart,
   if (depth > kDeepest)
     return base::Error(base::ErrorCode::kResourceLimit, "its dependencies form a cycle");
   PC_TRY(CopyChart(chart, copy));
-  base::Arena arena;
   std::set<std::string> added;  // aliases share one copy
-  for (const Value& dependency : MissingDependencies(chart, arena)) {
+  for (const Value& dependency : MissingDependencies(chart, graph_)) {
     auto located = Locate(dependency, chart);
     if (stands_in && !located.ok() && located.error().code == base::ErrorCode::kUnsupported) {
       PC_TRY(WriteStandIn(dependency, copy + "/charts/stand-in" + std::to_string(added.size())));
@@ -230,7 +212,7 @@ base::Result<void> ChartStore::CopyWithDependencies(const std::string& chart,
   // Flux and Argo CD add dependencies whatever this file says about `charts/`.
   if (!added.empty()) {
     std::string kept;
-    const std::string rules = input::ReadWhole({.path = copy + "/.helmignore"}).value_or("");
+    const std::string rules = FileText(copy + "/.helmignore");
     for (std::size_t at = 0; at < rules.size();) {
       const std::string line = rules.substr(at, rules.find('\n', at) - at);
       at += line.size() + 1;
@@ -244,7 +226,7 @@ base::Result<void> ChartStore::CopyWithDependencies(const std::string& chart,
 base::Result<std::string> ChartStore::Prepare(const std::string& chart,
                                               const std::optional<std::string>& values,
                                               TemporaryDirectory& scratch, bool stands_in) {
-  if (base::Arena arena; !values && MissingDependencies(chart, arena).empty()) return chart;
+  if (!values && MissingDependencies(chart, graph_).empty()) return chart;
   PC_ASSIGN(std::string copy, scratch.Path());
   copy += "/" + fs::path(chart).filename().string();
   PC_TRY(CopyWithDependencies(chart, copy, 0, stands_in));

@@ -13,6 +13,7 @@
 #include "base/error.h"
 #include "doc/value.h"
 #include "project/files/search.h"
+#include "project/graph/graph.h"
 #include "project/system/cache.h"
 #include "project/system/temporary_directory.h"
 
@@ -35,8 +36,8 @@ struct ChartReference {
 
 class ChartStore {
  public:
-  explicit ChartStore(const SearchOptions& options)
-      : fetches_(options.fetch_charts), cache_("charts", options.cache) {}
+  ChartStore(Graph& graph, const SearchOptions& options)
+      : graph_(graph), fetches_(options.fetch_charts), cache_("charts", options.cache) {}
 
   // The directory of the unpacked chart. Only exact versions and digests come from the cache.
   base::Result<std::string> Fetch(const ChartReference& chart);
@@ -48,6 +49,7 @@ class ChartStore {
   base::Result<std::string> Prepare(const std::string& chart,
                                     const std::optional<std::string>& values,
                                     TemporaryDirectory& scratch, bool stands_in = false);
+  Graph& graph() const { return graph_; }
   bool fetches() const { return fetches_; }
   static constexpr std::string_view kStandInMark = "portcullis-unfetched-dependency";
 
@@ -63,6 +65,7 @@ class ChartStore {
                                           int depth, bool stands_in);
   base::Result<std::string> Locate(const doc::Value& dependency, const std::string& chart);
 
+  Graph& graph_;
   bool fetches_;
   Cache cache_;
   std::mutex mutex_;

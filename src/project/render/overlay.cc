@@ -10,11 +10,12 @@
 #include <vector>
 
 #include "doc/edit.h"
+#include "input/document_stream.h"
 #include "input/files.h"
 #include "json/json.h"
-#include "project/files/search.h"
-#include "project/graph/merge_schemas.h"
-#include "project/graph/neighbours.h"
+#include "project/files/file_kind.h"
+#include "project/graph/build.h"
+#include "project/render/render.h"
 #include "project/system/output_file.h"
 #include "project/system/temporary_directory.h"
 #include "yaml/yaml.h"
@@ -24,14 +25,6 @@ namespace {
 
 namespace fs = std::filesystem;
 using doc::Value;
-
-fs::path KustomizationFile(const fs::path& directory) {
-  std::error_code error;
-  for (const std::string_view name : kKustomizationNames) {
-    if (fs::is_regular_file(directory / name, error)) return directory / name;
-  }
-  return {};
-}
 
 std::set<fs::path> DirectoryEntries(const fs::path& directory, std::error_code& error) {
   std::set<fs::path> entries;
@@ -64,23 +57,23 @@ base::Result<fs::path> MirrorDirectory(const fs::path& directory, const fs::path
   return mirrored(directory);
 }
 
-bool IsYamlManifest(const fs::path& file) {
-  if (file.extension() != ".yaml" && file.extension() != ".yml") return false;
-  const auto text = input::ReadWhole({.path = file.string()});
-  return !text.ok() || text->find("kind") != std::string::npos ||
-         text->find("apiVersion") != std::string::npos;
+// Kustomize reports a file that only looks like a manifest.
+bool IsYamlManifest(const std::string& file) {
+  if (!file.ends_with(".yaml") && !file.ends_with(".yml")) return false;
+  const auto text = input::ReadWhole({.path = file});
+  input::Document first;
+  return !text.ok() || KindOfFile(file, *text, /*is_broken=*/true).role != FileKind::Role::kOther ||
+         input::DocumentStream({input::TextInput(file, *text)}).Next(&first);
 }
 
 // The resources of a generated kustomization.
-void ListManifests(const fs::path& root, const fs::path& directory, doc::ListBuilder& list,
-                   base::Arena& arena) {
-  std::error_code error;
-  for (const fs::path& entry : DirectoryEntries(directory, error)) {
-    if (entry.filename().string().starts_with('.')) continue;
-    if (fs::is_directory(fs::symlink_status(entry, error)) && KustomizationFile(entry).empty()) {
-      ListManifests(root, entry, list, arena);
-    } else if (!KustomizationFile(entry).empty() || IsYamlManifest(entry)) {
-      list.Add(doc::MakeString(arena, entry.lexically_relative(root).string()));
+void ListManifests(Graph& graph, const std::string& root, const std::string& directory,
+                   doc::ListBuilder& list, base::Arena& arena) {
+  for (const std::string& entry : graph.EntriesOf(directory)) {
+    if (IsDirectory(entry) ? HasKustomization(entry) : IsYamlManifest(entry)) {
+      list.Add(doc::MakeString(arena, entry.substr(root.size() + 1)));
+    } else if (!IsLink(entry)) {
+      ListManifests(graph, root, entry, list, arena);
     }
   }
 }
@@ -101,9 +94,7 @@ Value MergeImage(const Value& old, const Value& image, base::Arena& arena) {
 Value WithoutMissingComponents(const Value& edits, const fs::path& directory, base::Arena& arena) {
   doc::ListBuilder found;
   for (const Value& component : doc::Items(edits, "components")) {
-    std::error_code error;
-    if (!component.is_string() || fs::exists(directory / component.as_string(), error))
-      found.Add(component);
+    if (!component.is_string() || Exists(directory / component.as_string())) found.Add(component);
   }
   return doc::WithEntry(arena, edits, "components", found.Build(arena));
 }
@@ -137,23 +128,30 @@ Value EditKustomization(const Value& kustomization, const Value& edits, base::Ar
   return out.Build(arena);
 }
 
-base::Result<std::string> BuildInPlace(const fs::path& directory, const std::string& edits,
+// `directory` is a copy of `original`, or holds Helm's output if that is empty.
+base::Result<std::string> BuildInPlace(Graph& graph, const std::string& original,
+                                       const fs::path& directory, const std::string& edits,
                                        std::span<const std::string> flags) {
   base::Arena arena;
-  PC_ASSIGN(Value kustomization, ReadKustomizationIn(directory.string(), arena));
-  if (!kustomization.is_map()) {
-    doc::ListBuilder resources;
-    ListManifests(directory, directory, resources, arena);
-    kustomization = doc::WithEntry(arena, Value::EmptyMap(), "resources", resources.Build(arena));
+  const Kustomization* own = graph.KustomizationIn(original);
+  if (own != nullptr && own->root.is_null()) {
+    PC_TRY(yaml::Parse(FileText(own->file), arena));
+    return base::Error(base::ErrorCode::kInvalid, ShownPath(own->file) + " is not a kustomization");
   }
-  PC_ASSIGN(Value changes, yaml::Parse(edits, arena));
+  doc::ListBuilder resources;
+  if (original.empty()) resources.Add(Value::String("chart.yaml"));
+  if (own == nullptr) ListManifests(graph, original, original, resources, arena);
+  Value kustomization = own != nullptr ? own->root
+                                       : doc::WithEntry(arena, Value::EmptyMap(), "resources",
+                                                        resources.Build(arena));
+  Value changes = graph.EditsIn(original, edits).root;
   if (changes.Find(kOptionalComponents) != nullptr)
     changes = WithoutMissingComponents(changes, directory, arena);
   std::error_code error;
   // One of them may be a link into the checkout.
   for (const std::string_view name : kKustomizationNames) fs::remove(directory / name, error);
   kustomization = EditKustomization(kustomization, changes, arena);
-  if (MergesOnlyCustomResources(kustomization, directory.string(), arena)) {
+  if (KustomizeBuild(graph, original, edits).MergesOnlyCustomResources()) {
     constexpr std::string_view kNoSchemas = ".no-schemas.json";
     fs::remove(directory / kNoSchemas, error);
     PC_TRY(WriteWhole((directory / kNoSchemas).string(), R"({"definitions": {}})"));
@@ -162,33 +160,22 @@ base::Result<std::string> BuildInPlace(const fs::path& directory, const std::str
                        doc::WithEntry(arena, Value::EmptyMap(), "path", Value::String(kNoSchemas)));
   }
   PC_TRY(WriteWhole((directory / kKustomizationNames[0]).string(), json::ToString(kustomization)));
-  PC_ASSIGN(std::vector<RenderedText> built, RenderKustomization(directory.string(), flags));
-  return std::move(built.front().text);
+  return RenderKustomization(directory.string(), flags);
 }
 
 }  // namespace
 
-bool HasKustomization(const std::string& directory) {
-  return !KustomizationFile(directory).empty();
-}
-
-base::Result<Value> ReadKustomizationIn(const std::string& directory, base::Arena& arena) {
-  const fs::path file = KustomizationFile(directory);
-  if (file.empty()) return Value::Null();
-  PC_ASSIGN(const std::string text, input::ReadWhole({.path = file.string()}));
-  return yaml::Parse(arena.CopyString(text), arena);
-}
-
-base::Result<std::string> BuildWithEdits(const std::string& directory, const std::string& edits,
+base::Result<std::string> BuildWithEdits(Graph& graph, const std::string& directory,
+                                         const std::string& edits,
                                          std::span<const std::string> flags) {
   TemporaryDirectory scratch;
   PC_ASSIGN(const std::string root, scratch.Path());
   PC_ASSIGN(const fs::path copy, MirrorDirectory(directory, root));
-  return BuildInPlace(copy, edits, flags);
+  return BuildInPlace(graph, directory, copy, edits, flags);
 }
 
-base::Result<std::string> PostRender(std::string_view manifests, const std::string& edits,
-                                     bool with_hooks) {
+base::Result<std::string> PostRender(Graph& graph, std::string_view manifests,
+                                     const std::string& edits, bool with_hooks) {
   std::string hooks;
   std::string others;
   while (!manifests.empty()) {
@@ -203,7 +190,7 @@ base::Result<std::string> PostRender(std::string_view manifests, const std::stri
   TemporaryDirectory scratch;
   PC_ASSIGN(const std::string root, scratch.Path());
   PC_TRY(WriteWhole(root + "/chart.yaml", others));
-  PC_ASSIGN(const std::string built, BuildInPlace(root, edits, {}));
+  PC_ASSIGN(const std::string built, BuildInPlace(graph, {}, root, edits, {}));
   return built + hooks;
 }
 

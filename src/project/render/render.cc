@@ -22,9 +22,6 @@ std::string FolderWord(const std::string& folder) {
   return folder.starts_with('-') ? "./" + folder : folder;
 }
 
-// Both tools are Go programs that exit within a second. Collecting garbage takes a third of that.
-std::vector<std::string> ShortRunEnvironment() { return {"GOGC=off", "GOMEMLIMIT=256MiB"}; }
-
 base::Error RenderError(base::Error error, const std::string& folder, const char* tool) {
   error.span.file = folder;
   if (error.code == base::ErrorCode::kNotFound) {
@@ -101,7 +98,7 @@ base::Result<std::vector<RenderedText>> RenderChart(const std::string& folder,
       "helm", "template", "--include-crds",
       ReleaseName(options.release.empty() ? name : options.release, !options.release.empty()),
       FolderWord(folder)};
-  if (!options.ns.empty()) words.push_back("--namespace=" + options.ns);
+  words.push_back("--namespace=" + (options.ns.empty() ? "default" : options.ns));
   for (const std::string& file : options.values_files) words.push_back("--values=" + file);
   TemporaryDirectory scratch;
   for (const std::string& values : options.values) {
@@ -114,16 +111,16 @@ base::Result<std::vector<RenderedText>> RenderChart(const std::string& folder,
   if (!options.kube_version.empty()) words.push_back("--kube-version=" + options.kube_version);
   for (const std::string& version : options.api_versions)
     words.push_back("--api-versions=" + version);
-  auto text = RunProgram(words, ShortRunEnvironment());
+  auto text = RunTool(words);
   if (!text.ok()) return RenderError(text.TakeError(), folder, "helm");
   return SplitBySource(*text, shown.empty() ? folder : shown);
 }
 
-base::Result<std::vector<RenderedText>> RenderKustomization(const std::string& folder,
-                                                            std::span<const std::string> flags) {
+base::Result<std::string> RenderKustomization(const std::string& folder,
+                                              std::span<const std::string> flags) {
   const auto run = [&](std::vector<std::string> words) {
     words.insert(words.end(), flags.begin(), flags.end());
-    return RunProgram(words, ShortRunEnvironment());
+    return RunTool(words);
   };
   auto text = run({"kubectl", "kustomize", FolderWord(folder)});
   if (!text.ok() && text.error().code == base::ErrorCode::kNotFound) {
@@ -137,7 +134,7 @@ base::Result<std::vector<RenderedText>> RenderKustomization(const std::string& f
           "--kustomize-flag=--load-restrictor=LoadRestrictionsNone";
     return error;
   }
-  return std::vector<RenderedText>{{folder + std::string(kRenderedMark), std::move(text).value()}};
+  return text;
 }
 
 }  // namespace portcullis::project

@@ -45,8 +45,8 @@ struct HelmOptions {
 base::Result<std::vector<RenderedText>> RenderChart(const std::string& folder,
                                                     const HelmOptions& options = {},
                                                     const std::string& shown = {});
-base::Result<std::vector<RenderedText>> RenderKustomization(
-    const std::string& folder, std::span<const std::string> flags = {});
+base::Result<std::string> RenderKustomization(const std::string& folder,
+                                              std::span<const std::string> flags = {});
 
 // Adds a kind to a list for HelmOptions::api_versions: `apps/v1` and `apps/v1/Deployment`.
 void AddApiVersion(std::string_view group, std::string_view version, std::string_view kind,

@@ -11,6 +11,7 @@
 #include <climits>
 #include <csignal>
 #include <cstring>
+#include <utility>
 
 #include "base/platform.h"
 
@@ -103,11 +104,42 @@ std::string LastLine(std::string text) {
   return text.substr(text.rfind('\n') + 1);
 }
 
-}  // namespace
+// Such variables select a repository, an index, a namespace or a cluster, or change the output.
+constexpr std::string_view kToolVariables[] = {"GIT_", "HELM_", "KUBE", "POD_NAMESPACE="};
+constexpr std::string_view kLoginVariables[] = {"GIT_ASKPASS=",
+                                                "GIT_SSH",
+                                                "GIT_SSL_",
+                                                "GIT_PROXY_",
+                                                "GIT_HTTP_",
+                                                "GIT_CONFIG_",
+                                                "GIT_EXEC_PATH=",
+                                                "GIT_ALLOW_PROTOCOL=",
+                                                "GIT_TERMINAL_PROMPT=",
+                                                "HELM_REGISTRY_CONFIG=",
+                                                "HELM_REPOSITORY_",
+                                                "HELM_CONFIG_HOME=",
+                                                "HELM_CACHE_HOME=",
+                                                "HELM_DATA_HOME="};
 
-base::Result<std::string> RunProgram(const std::vector<std::string>& words,
-                                     std::vector<std::string> environment,
-                                     const ProgramOptions& options) {
+// Adds the variables of this process that `environment` does not set.
+void Inherit(std::vector<std::string>& environment, bool is_for_tool) {
+  std::vector<std::string> given;
+  for (const std::string& entry : environment)
+    given.push_back(entry.substr(0, entry.find('=') + 1));
+  for (char** entry = base::EnvironmentVariables(); *entry != nullptr; ++entry) {
+    const auto is_among = [text = std::string_view(*entry)](const auto& starts) {
+      return std::ranges::any_of(starts,
+                                 [&](std::string_view start) { return text.starts_with(start); });
+    };
+    if (!is_among(given) &&
+        (!is_for_tool || !is_among(kToolVariables) || is_among(kLoginVariables)))
+      environment.emplace_back(*entry);
+  }
+}
+
+base::Result<std::string> Spawn(const std::vector<std::string>& words,
+                                std::vector<std::string> environment,
+                                const ProgramOptions& options) {
   const std::string& name = words.front();
   const auto fail = [&name](int number) {
     return base::Error(number == ENOENT ? base::ErrorCode::kNotFound : base::ErrorCode::kIo,
@@ -131,8 +163,6 @@ base::Result<std::string> RunProgram(const std::vector<std::string>& words,
   arguments.push_back(nullptr);
   std::vector<char*> variables;
   for (std::string& entry : environment) variables.push_back(entry.data());
-  for (char** entry = base::EnvironmentVariables(); *entry != nullptr; ++entry)
-    variables.push_back(*entry);
   variables.push_back(nullptr);
   pid_t child = 0;
   const int started =
@@ -151,6 +181,32 @@ base::Result<std::string> RunProgram(const std::vector<std::string>& words,
   problem = LastLine(std::move(problem));
   if (problem.empty()) problem = "it failed with no error message";
   return base::Error(base::ErrorCode::kIo, name + ": " + problem);
+}
+
+}  // namespace
+
+base::Result<std::string> RunProgram(const std::vector<std::string>& words,
+                                     std::vector<std::string> environment,
+                                     const ProgramOptions& options) {
+  Inherit(environment, /*is_for_tool=*/false);
+  return Spawn(words, std::move(environment), options);
+}
+
+base::Result<std::string> RunTool(const std::vector<std::string>& words,
+                                  std::vector<std::string> environment,
+                                  const ProgramOptions& options) {
+  // Helm and kubectl are Go programs that exit within a second. Collecting garbage takes a third of
+  // that.
+  environment.insert(environment.end(), {"KUBECONFIG=/dev/null", "KUBERC=off", "LC_ALL=C",
+                                         "GIT_OPTIONAL_LOCKS=0", "GOGC=off", "GOMEMLIMIT=256MiB"});
+  Inherit(environment, /*is_for_tool=*/true);
+  return Spawn(words, std::move(environment), options);
+}
+
+base::Result<std::string> RunGit(const std::string& repository, std::vector<std::string> words,
+                                 std::vector<std::string> environment) {
+  words.insert(words.begin(), {"git", "-C", repository, "-c", "core.excludesFile=/dev/null"});
+  return RunTool(words, std::move(environment));
 }
 
 }  // namespace portcullis::project

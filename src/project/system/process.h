@@ -25,6 +25,16 @@ base::Result<std::string> RunProgram(const std::vector<std::string>& words,
                                      std::vector<std::string> environment = {},
                                      const ProgramOptions& options = {});
 
+// The same for git, Helm, kubectl or Kustomize. Of their own variables they inherit only those for
+// logins and proxies, and they see no kubeconfig (docs/repository.md, "The same result anywhere").
+base::Result<std::string> RunTool(const std::vector<std::string>& words,
+                                  std::vector<std::string> environment = {},
+                                  const ProgramOptions& options = {});
+
+// Asks git about the repository at this root, whatever the user's own ignore file says.
+base::Result<std::string> RunGit(const std::string& repository, std::vector<std::string> words,
+                                 std::vector<std::string> environment = {});
+
 }  // namespace portcullis::project
 
 #endif  // PORTCULLIS_PROJECT_SYSTEM_PROCESS_H_

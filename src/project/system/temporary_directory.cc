@@ -1,10 +1,9 @@
 #include "project/system/temporary_directory.h"
+#include "project/system/paths.h"
 
 #include <cstdlib>
 #include <filesystem>
 #include <string>
-
-#include "project/files/search.h"
 
 namespace portcullis::project {
 

@@ -1,0 +1,48 @@
+#include "cli/run/graph_findings.h"
+
+#include <utility>
+#include <vector>
+
+#include "cli/run/validation_results.h"
+#include "json/json.h"
+#include "report/findings.h"
+#include "report/validation_errors.h"
+
+namespace portcullis::cli {
+
+void FailMissingPaths(project::RepositoryReader& reader, const input::Document& document,
+                      engine::ManifestResult& result, base::Arena& arena) {
+  const std::vector<project::MissingPath> missing = reader.MissingPathsOf(document);
+  if (missing.empty()) return;
+  base::ArenaVector<policy::ResultRow> rows{base::ArenaAllocator<policy::ResultRow>(arena)};
+  for (const policy::ResultRow& row : result.answer.rows) {
+    if (row.policy != &ValidationPolicy() || row.outcome == policy::Outcome::kFail)
+      rows.push_back(row);
+  }
+  for (const project::MissingPath& one : missing) {
+    policy::ResultRow& row = rows.emplace_back();
+    row.policy = &ValidationPolicy();
+    row.properties = {&report::InfoOf(report::ValidationError::kNotFound).property, 1};
+    row.outcome = policy::Outcome::kFail;
+    row.action = "Deny";
+    row.path = arena.CopyString(doc::RenderPath(one.field));
+    row.value = arena.CopyString(json::ToString(doc::Value::String(one.path)));
+    row.message = arena.Join({row.path, ": Not found: ", row.value,
+                              ": the release's source is this repository, which has no such path"});
+  }
+  result.answer.rows = {rows.data(), rows.size()};
+}
+
+void PointToSources(project::RepositoryReader& reader, const input::Document& document,
+                    report::ResourceResults& out) {
+  for (report::Result& result : out.results) {
+    if (!report::IsFinding(result.outcome)) continue;
+    auto origin = reader.OriginOf(document, result.path);
+    if (!origin) continue;
+    // The line that is shown stays that of the output, which has the value that was checked.
+    if (!result.source.empty()) result.source.line = origin->line;
+    result.rendered = std::exchange(result.place, std::move(*origin)).file;
+  }
+}
+
+}  // namespace portcullis::cli

@@ -1,0 +1,24 @@
+#ifndef PORTCULLIS_CLI_RUN_GRAPH_FINDINGS_H_
+#define PORTCULLIS_CLI_RUN_GRAPH_FINDINGS_H_
+
+// What the graph of a repository adds to the results of an object. One thread.
+
+#include "base/arena.h"
+#include "engine/manifest.h"
+#include "input/document.h"
+#include "project/repository_reader.h"
+#include "report/results.h"
+
+namespace portcullis::cli {
+
+// Fails a release for each of its paths that this repository does not have.
+void FailMissingPaths(project::RepositoryReader& reader, const input::Document& document,
+                      engine::ManifestResult& result, base::Arena& arena);
+
+// Moves the findings in Kustomize's output to the places that they come from.
+void PointToSources(project::RepositoryReader& reader, const input::Document& document,
+                    report::ResourceResults& out);
+
+}  // namespace portcullis::cli
+
+#endif  // PORTCULLIS_CLI_RUN_GRAPH_FINDINGS_H_

@@ -1,0 +1,245 @@
+#include "project/discovery/other_tools.h"
+
+#include <algorithm>
+#include <cctype>
+#include <cstring>
+#include <filesystem>
+
+#include "base/text.h"
+#include "input/files.h"
+#include "input/template_names.h"
+#include "project/files/file_kind.h"
+#include "project/graph/kustomization.h"
+
+namespace portcullis::project {
+namespace {
+
+// Each field lists alternatives, separated by spaces.
+struct OtherTool {
+  std::string_view name;
+  std::string_view files;   // patterns for the name, or with a slash for the path
+  std::string_view keys;    // of which it needs one, from the root; lists have no step. Empty: none
+  std::string_view charts;  // the keys, blocks or functions that name a chart
+};
+
+constexpr std::string_view kAnyYaml = "*.yaml *.yml *.yaml.gotmpl";
+constexpr OtherTool kOtherTools[] = {
+    {kUpdatecli, "updatecli*.y*ml */updatecli.d/*", "", ""},
+    {kHelmfile, "helmfile*.y*ml* */helmfile.d/*", "", "chart"},
+    {kHelmfile, kAnyYaml, "releases/chart helmfiles", "chart"},
+    {kFleet, "fleet.y*ml", "helm kustomize yaml targetCustomizations", ""},
+    {"Skaffold", kAnyYaml,
+     "deploy/helm manifests/helm profiles/deploy/helm profiles/manifests/helm",
+     "chartPath remoteChart"},
+    {"DevSpace", "devspace*.y*ml", "", "chart"},
+    {"Garden", "garden.y*ml *.garden.y*ml", "", "chart"},
+    {"Ansible", kAnyYaml, "kubernetes.core.helm tasks/kubernetes.core.helm", "chart_ref"},
+    {"Terraform", "*.tf *.tofu", "", "helm_release"},
+    {"Tilt", "Tiltfile", "", "helm helm_remote helm_resource"}};
+
+// With which those tools give a chart values.
+constexpr std::string_view kKeysOfValues =
+    "values valuesFiles valueFiles values_files set set_list set_sensitive setValues "
+    "setValueTemplates setFiles overrides patches flags";
+
+template <typename Fits>
+bool AnyWord(std::string_view words, const Fits& fits, char separator = ' ') {
+  for (std::size_t at = 0; at < words.size();) {
+    const std::size_t end = std::min(words.find(separator, at), words.size());
+    if (fits(words.substr(at, end - at))) return true;
+    at = end + 1;
+  }
+  return false;
+}
+
+bool IsOneOf(std::string_view word, std::string_view words) {
+  return AnyWord(words, [word](std::string_view one) { return one == word; });
+}
+
+bool HasNameOf(const OtherTool& tool, std::string_view file) {
+  return AnyWord(tool.files, [file](std::string_view pattern) {
+    return base::WildcardMatch(pattern,
+                               pattern.find('/') == pattern.npos ? FileNameOf(file) : file);
+  });
+}
+
+bool HasKeys(const doc::Value& value, std::string_view keys) {
+  if (value.is_list())
+    return std::ranges::any_of(value.as_list(),
+                               [keys](const doc::Value& item) { return HasKeys(item, keys); });
+  const std::size_t slash = keys.find('/');
+  const doc::Value* member = value.Find(keys.substr(0, slash));
+  return member != nullptr && (slash == keys.npos || HasKeys(*member, keys.substr(slash + 1)));
+}
+
+// A word, a string without its quotes, or a sign, of HCL, Starlark, Jsonnet, CUE or a template.
+struct SourceToken {
+  std::string_view text;
+  bool is_string = false;
+
+  bool IsSign(std::string_view signs) const { return !is_string && signs.find(text) != signs.npos; }
+};
+
+std::vector<SourceToken> SourceTokensOf(std::string_view text) {
+  const auto is_word = [](unsigned char c) {
+    return std::isalnum(c) != 0 ||
+           std::string_view("_-./").find(static_cast<char>(c)) != std::string_view::npos;
+  };
+  std::vector<SourceToken> tokens;
+  while (!text.empty()) {
+    std::size_t size = 1;
+    if (text.starts_with('#') || text.starts_with("//")) {
+      size = text.find('\n');
+    } else if (text.starts_with('"') || text.starts_with('\'')) {
+      while (size < text.size() && text[size] != text[0] && text[size] != '\n')
+        size += text[size] == '\\' ? 2U : 1U;
+      tokens.push_back({text.substr(1, size++ - 1), true});
+    } else if (static_cast<unsigned char>(text[0]) > ' ') {
+      size = std::max<std::size_t>(
+          1, static_cast<std::size_t>(std::ranges::find_if_not(text, is_word) - text.begin()));
+      tokens.push_back({text.substr(0, size)});
+    }
+    text.remove_prefix(std::min(size, text.size()));
+  }
+  return tokens;
+}
+
+// The texts with which a file names each of its charts.
+struct NamedCharts {
+  void Add(const doc::Value& value, bool names_chart) {
+    if (names_chart && value.is_string()) charts.back().push_back(value.as_string());
+    if (value.is_list()) {
+      for (const doc::Value& item : value.as_list()) Add(item, names_chart);
+    }
+    if (!value.is_map()) return;
+    for (const auto& [key, member] : value.as_map()) {
+      gives_values |= IsOneOf(key.as_string(), kKeysOfValues);
+      const bool begins = !names_chart && IsOneOf(key.as_string(), tool.charts);
+      if (begins) charts.emplace_back();
+      Add(member, names_chart || begins);
+    }
+  }
+
+  // `NAME: TEXT`, `NAME(...)` and `"NAME" "label" {...}`.
+  void Add(const std::vector<SourceToken>& tokens) {
+    for (std::size_t i = 0; i + 2 < tokens.size(); ++i) {
+      gives_values |= IsOneOf(tokens[i].text, kKeysOfValues) && tokens[i + 1].IsSign(":={");
+      std::size_t at = i + (tokens[i + 1].is_string ? 2 : 1);
+      if (!IsOneOf(tokens[i].text, tool.charts)) continue;
+      if (tokens[i + 1].IsSign(":")) charts.push_back({tokens[i + 2].text});
+      if (!tokens[at].IsSign("({")) continue;
+      charts.emplace_back();
+      for (int depth = 1; depth != 0 && ++at < tokens.size();) {
+        depth += tokens[at].IsSign("({") ? 1 : tokens[at].IsSign(")}") ? -1 : 0;
+        if (tokens[at].is_string) charts.back().push_back(tokens[at].text);
+      }
+    }
+  }
+
+  const OtherTool& tool;
+  std::vector<std::vector<std::string_view>> charts = {};
+  bool gives_values = false;
+};
+
+// A tool is run from the directory of its file, or from one above it.
+std::string ChartNamedIn(const std::string& file, std::string_view name) {
+  name.remove_prefix(name.rfind('}') + 1);  // a variable may stand before it
+  if (name.starts_with('/')) name.remove_prefix(1);
+  for (std::filesystem::path at = file;
+       !name.empty() && at.has_relative_path() && !Exists(at / ".git");) {
+    at = at.parent_path();
+    if (IsFile(at / name / "Chart.yaml")) return AbsolutePath(JoinPath(at, name));
+  }
+  return {};
+}
+
+bool IsFileOf(const OtherTool& tool, const std::string& file, std::string_view text) {
+  // Looking for the keys first only saves parsing.
+  const auto is_absent = [text](std::string_view key) {
+    return ::memmem(text.data(), text.size(), key.data(), key.size()) == nullptr;
+  };
+  const auto has = [&](std::string_view keys) {
+    if (AnyWord(keys, is_absent, '/')) return false;
+    base::Arena arena;
+    const auto documents = ReadValues(input::TextInput(file, text), arena);
+    if (HasTemplateActions(text))
+      return std::ranges::count(OuterKeys(text), keys.substr(0, keys.find('/'))) != 0;
+    return std::ranges::any_of(
+        documents, [keys](const input::Document& one) { return HasKeys(one.root, keys); });
+  };
+  return HasNameOf(tool, file) && (tool.keys.empty() || AnyWord(tool.keys, has));
+}
+
+}  // namespace
+
+ToolFile ReadToolFile(const std::string& file, std::string_view text) {
+  constexpr std::size_t kLargest = 256 << 10;
+  ToolFile out{file};
+  if (text.size() > kLargest || FileNameOf(file) == "values.yaml") return out;
+  const auto* tool = std::ranges::find_if(
+      kOtherTools, [&](const OtherTool& one) { return IsFileOf(one, file, text); });
+  if (tool == std::end(kOtherTools) || HoldsNothing(text)) return out;
+  // An object may have any file name.
+  if (tool->keys.empty() && input::HasManifestExtension(file) && tool->name != "Garden" &&
+      KindOfFile(file, text).role != FileKind::Role::kOther)
+    return out;
+  out.tool = tool->name;
+  NamedCharts named{*tool};
+  base::Arena arena;
+  if (input::HasManifestExtension(file) && !HasTemplateActions(text)) {
+    for (const input::Document& one : ReadValues(input::TextInput(file, text), arena))
+      named.Add(one.root, false);
+  } else {
+    named.Add(SourceTokensOf(text));
+  }
+  for (const std::vector<std::string_view>& names : named.charts) {
+    std::string chart;
+    for (std::size_t i = 0; i < names.size() && chart.empty(); ++i)
+      chart = ChartNamedIn(file, names[i]);
+    out.has_remote_chart |= chart.empty();
+    if (!chart.empty() && named.gives_values) out.configured.insert(std::move(chart));
+  }
+  return out;
+}
+
+std::vector<ToolFile> ChartInstallersIn(const std::string& path, bool with_yaml,
+                                        SearchFilter& filter) {
+  std::vector<ToolFile> found;
+  const auto add = [&](const std::string& file) {
+    if ((!with_yaml && (input::HasManifestExtension(file) || input::HasTemplateName(file))) ||
+        std::ranges::none_of(kOtherTools,
+                             [&](const OtherTool& tool) { return HasNameOf(tool, file); }))
+      return;
+    ToolFile read = ReadToolFile(file, FileText(file));
+    if (read.has_remote_chart || !read.configured.empty()) found.push_back(std::move(read));
+  };
+  add(path);
+  std::error_code error;
+  for (std::filesystem::recursive_directory_iterator
+           at(path, std::filesystem::directory_options::skip_permission_denied, error),
+       end;
+       !error && at != end; at.increment(error)) {
+    const std::string& entry = at->path().native();
+    std::error_code ignored;
+    const bool is_directory = at->is_directory(ignored);
+    if (FileNameOf(entry).starts_with('.') || filter.LeavesOut(entry, is_directory)) {
+      at.disable_recursion_pending();
+    } else if (!is_directory) {
+      add(entry);
+    }
+  }
+  std::ranges::sort(found, {}, &ToolFile::file);
+  return found;
+}
+
+bool MayGiveManifests(std::string_view text) {
+  const std::vector<SourceToken> tokens = SourceTokensOf(text);
+  std::set<std::string_view> fields;
+  for (std::size_t i = 0; i + 1 < tokens.size(); ++i) {
+    if (tokens[i + 1].IsSign(":")) fields.insert(tokens[i].text);
+    if (tokens[i].text == "import" && FileNameOf(tokens[i + 1].text) == "k.libsonnet") return true;
+  }
+  return fields.contains("apiVersion") && fields.contains("kind");
+}
+
+}  // namespace portcullis::project

@@ -1,0 +1,40 @@
+#ifndef PORTCULLIS_PROJECT_DISCOVERY_OTHER_TOOLS_H_
+#define PORTCULLIS_PROJECT_DISCOVERY_OTHER_TOOLS_H_
+
+// Files with which other tools deploy what Portcullis does not render. One table recognises them by
+// their standard names or by their keys (docs/repository.md). Paths are absolute. One thread.
+
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "project/files/search.h"
+
+namespace portcullis::project {
+
+struct ToolFile {
+  std::string file;
+  std::string_view tool = {};             // empty: it is of none in the table
+  std::set<std::string> configured = {};  // the directories of charts that it may give values
+  bool has_remote_chart = false;
+};
+
+inline constexpr std::string_view kHelmfile = "Helmfile";
+inline constexpr std::string_view kFleet = "Fleet";
+inline constexpr std::string_view kUpdatecli = "Updatecli";
+
+ToolFile ReadToolFile(const std::string& file, std::string_view text);
+
+// Those at or below a path that install a chart. Without `with_yaml`, only those that a search for
+// manifests does not find.
+std::vector<ToolFile> ChartInstallersIn(const std::string& path, bool with_yaml,
+                                        SearchFilter& filter);
+
+// Whether a template or a Jsonnet or CUE program has the fields of an object. Such files also
+// configure much else, such as dashboards and hosts.
+bool MayGiveManifests(std::string_view text);
+
+}  // namespace portcullis::project
+
+#endif  // PORTCULLIS_PROJECT_DISCOVERY_OTHER_TOOLS_H_

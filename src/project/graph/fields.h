@@ -1,0 +1,28 @@
+#ifndef PORTCULLIS_PROJECT_GRAPH_FIELDS_H_
+#define PORTCULLIS_PROJECT_GRAPH_FIELDS_H_
+
+// Reads fields that may be absent. Pure functions.
+
+#include <initializer_list>
+#include <string_view>
+
+#include "doc/path.h"
+#include "doc/value.h"
+
+namespace portcullis::project {
+
+// The value at a chain of keys, or null.
+inline doc::Value FieldAt(const doc::Value& object, std::initializer_list<std::string_view> keys) {
+  const doc::Value* found = doc::LookupKeys(object, keys);
+  return found == nullptr ? doc::Value::Null() : *found;
+}
+
+// Whether the value is null, false, or an empty string, list or map.
+inline bool IsEmptyField(const doc::Value& value) {
+  return value.is_null() ||
+         (value.is_bool() ? !value.as_bool() : !value.is_number() && value.size() == 0);
+}
+
+}  // namespace portcullis::project
+
+#endif  // PORTCULLIS_PROJECT_GRAPH_FIELDS_H_

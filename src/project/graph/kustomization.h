@@ -1,0 +1,70 @@
+#ifndef PORTCULLIS_PROJECT_GRAPH_KUSTOMIZATION_H_
+#define PORTCULLIS_PROJECT_GRAPH_KUSTOMIZATION_H_
+
+// What one kustomization names: its parts, other files and URLs. This is the only place that knows
+// the members of a kustomization. Values live in the arena. Thread-safe.
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/arena.h"
+#include "doc/value.h"
+#include "input/document.h"
+#include "input/files.h"
+
+namespace portcullis::project {
+
+inline constexpr std::string_view kKustomizationNames[] = {"kustomization.yaml",
+                                                           "kustomization.yml", "Kustomization"};
+
+// Members of a release's edits (render/overlay.h) that say how to apply the others. With the first,
+// an image changes only the fields that it sets in the entry of that name. With the second, missing
+// components are left out.
+inline constexpr std::string_view kMergedImages = "mergeImages";
+inline constexpr std::string_view kOptionalComponents = "ignoreMissingComponents";
+
+// Paths are absolute.
+struct Kustomization {
+  struct File {
+    std::string path;
+    std::string_view description;  // "kustomize patch"; empty if it may hold manifests
+  };
+
+  std::string directory;
+  std::string file;          // empty for the edits of a release
+  input::Document document;  // as written
+  doc::Value root;           // with members in their usual letter case; null if it cannot be parsed
+
+  std::vector<std::string> parts;       // resources, bases and components
+  std::vector<std::string> components;  // among them
+  std::vector<std::string> plugins;     // directories whose objects configure plug-ins
+  std::vector<File> files;              // patches, data and configuration
+  std::vector<std::string> urls;
+
+  bool changes_objects = false;  // or generates some
+  bool has_charts = false;
+  bool reads_variables = false;  // of the environment
+  bool is_opaque = false;        // it may read more than it names
+
+  bool is_component() const { return root.StringAt("kind") == "Component"; }
+};
+
+inline bool SetsNamespace(const Kustomization* kustomization) {
+  return kustomization != nullptr && !kustomization->root.StringAt("namespace").empty();
+}
+
+bool IsKustomizationName(std::string_view path);
+bool HasKustomization(const std::string& directory);
+
+// Nothing if the directory has none, or only an empty one.
+std::optional<Kustomization> ReadKustomization(const std::string& directory, base::Arena& arena);
+Kustomization ReadEdits(const std::string& directory, std::string_view edits, base::Arena& arena);
+
+// The YAML or JSON values of a file or text, as far as it can be parsed.
+std::vector<input::Document> ReadValues(const input::InputFile& file, base::Arena& arena);
+
+}  // namespace portcullis::project
+
+#endif  // PORTCULLIS_PROJECT_GRAPH_KUSTOMIZATION_H_

@@ -1,0 +1,237 @@
+#include "project/graph/origins.h"
+
+#include <algorithm>
+#include <cstdint>
+#include <iterator>
+#include <ranges>
+#include <set>
+#include <utility>
+
+#include "input/document_stream.h"
+
+namespace portcullis::project {
+namespace {
+
+using doc::Value;
+
+// As much of `path` in `from` as `to` has too. List items are found by their keys.
+doc::Path SamePathIn(const Value& to, const Value& from, doc::PathView path) {
+  if (path.empty()) return {};
+  doc::PathStep step = path.front();
+  const Value* item = doc::Lookup(from, path.first(1));
+  if (item != nullptr && step.is_index() && to.is_list()) {
+    const auto is_same = [item](const Value& other) {
+      for (const char* key : {"mountPath", "containerPort", "name", "port"}) {
+        if (item->Find(key) != nullptr)
+          return doc::DataEqual(FieldAt(*item, {key}), FieldAt(other, {key}));
+      }
+      return doc::DataEqual(*item, other);
+    };
+    const auto same = std::ranges::find_if(to.as_list(), is_same);
+    if (same != to.as_list().end() || item->Find("name") != nullptr)
+      step.index = same - to.as_list().begin();
+  }
+  const Value* below = doc::Lookup(to, {&step, 1});
+  if (below == nullptr) return {};
+  doc::Path out = SamePathIn(*below, item == nullptr ? Value::Null() : *item, path.subspan(1));
+  out.insert(out.begin(), step);
+  return out;
+}
+
+// Where a patch has the field, if it does. An operation without a value stands for itself.
+std::optional<doc::Path> PathInPatch(const Value& patch, const Value& object, doc::PathView path) {
+  if (!patch.is_list()) {
+    doc::Path found = SamePathIn(patch, object, path);
+    return found.size() == path.size() ? std::optional(std::move(found)) : std::nullopt;
+  }
+  for (std::size_t i = patch.size(); i-- != 0;) {
+    const Value& operation = patch.as_list()[i];
+    const auto tokens = doc::ParsePointer(operation.StringAt("path")).value_or({""});
+    const std::size_t shared = std::min(tokens.size(), path.size());
+    const auto is_same = [](const std::string& token, const doc::PathStep& step) {
+      return step.is_index() || step.key == token;
+    };
+    if (operation.StringAt("op") == "test" ||
+        !std::ranges::equal(std::span(tokens).first(shared), path.first(shared), is_same))
+      continue;
+    const Value* above = doc::Lookup(object, path.first(shared));
+    const Value value = FieldAt(operation, {"value"});
+    doc::Path found =
+        SamePathIn(value, above == nullptr ? Value::Null() : *above, path.subspan(shared));
+    if (found.size() != path.size() - shared) continue;
+    found.insert(found.begin(), {static_cast<std::int64_t>(i), "value"});
+    return found;
+  }
+  return std::nullopt;
+}
+
+using NodeTest = std::function<bool(const doc::Path&, const Value&)>;
+
+// Extends `path` to the first value that fits.
+bool FindNode(const Value& value, const NodeTest& fits, doc::Path& path) {
+  if (!path.empty() && fits(path, value)) return true;
+  for (std::size_t i = 0; (value.is_map() || value.is_list()) && i < value.size(); ++i) {
+    path.push_back(value.is_map() ? doc::PathStep(std::string(value.as_map()[i].key.as_string()))
+                                  : doc::PathStep(static_cast<std::int64_t>(i)));
+    if (FindNode(value.is_map() ? value.as_map()[i].value : value.as_list()[i], fits, path))
+      return true;
+    path.pop_back();
+  }
+  return false;
+}
+
+// Whether a member of a kustomization or release other than a patch gives the field this value.
+bool IsSetter(const doc::Path& at, const Value& given, const std::string& field,
+              const Value& value) {
+  const auto is_under = [&at](const char* key) {
+    return std::ranges::count(at, doc::PathStep(key)) != 0;
+  };
+  const std::string& key = at.back().key;
+  if (field == "image" && value.is_string() && is_under("images") && given.is_string()) {
+    const std::string text(given.as_string());
+    return key == "newName" ? value.as_string().starts_with(text)
+           : key == "newTag"
+               ? value.as_string().ends_with(":" + text)
+               : key != "name" && value.as_string().ends_with(text.substr(text.find('=') + 1));
+  }
+  if (!doc::DataEqual(given, value)) return false;
+  if (field == "replicas") return key == "count";
+  if (field == "namespace")
+    return !is_under("metadata") && (key == field || key == "targetNamespace");
+  return key == field && (is_under("commonLabels") || is_under("pairs") ||
+                          is_under("commonAnnotations") || is_under("commonMetadata"));
+}
+
+}  // namespace
+
+void Origins::Apply(const Kustomization& kustomization, std::vector<Source>& sources) {
+  for (const Kustomization* one : graph_.WithComponents(kustomization)) {
+    for (const auto& [member, kind] :
+         {std::pair{"configMapGenerator", "ConfigMap"}, std::pair{"secretGenerator", "Secret"}}) {
+      const auto items = doc::Items(one->document.written, member);
+      for (std::size_t i = 0; i < items.size(); ++i) {
+        input::Document item = one->document;
+        item.place = doc::FindPlace(item.written, item.place,
+                                    doc::Path{member, static_cast<std::int64_t>(i)})
+                         .value;
+        item.root = item.written = items[i];
+        sources.push_back({item, kind, std::string(items[i].StringAt("name")), {}});
+      }
+    }
+    for (Source& source : sources) {
+      source.name.insert(0, one->root.StringAt("namePrefix"))
+          .append(one->root.StringAt("nameSuffix"));
+      if (SetsNamespace(one)) source.ns = one->root.StringAt("namespace");
+      source.layers.push_back(one);
+    }
+  }
+}
+
+const std::vector<Origins::Source>& Origins::SourcesIn(const std::string& path) {
+  const auto [known, is_new] = sources_.try_emplace(path);
+  if (!is_new) return known->second;
+  std::vector<Source> sources;
+  if (IsFile(path) && (input::HasManifestExtension(path) || graph_.IsListed(path))) {
+    input::DocumentStream stream({{.path = path, .kustomized = true}}, {.arena = &arena_});
+    for (input::Document one; stream.Next(&one);) {
+      one.file = one.input;  // other names die with the stream
+      sources.push_back(
+          {one, one.kind, std::string(one.name()), std::string(one.namespace_name())});
+    }
+  }
+  for (const std::string& entry : graph_.EntriesOf(path))
+    std::ranges::copy(SourcesIn(entry), std::back_inserter(sources));
+  // A component changes all objects of the kustomization that uses it.
+  if (graph_.IsBuildable(path)) Apply(*graph_.KustomizationIn(path), sources);
+  return known->second = std::move(sources);
+}
+
+const Origins::Source* Origins::SourceOf(const input::Document& object, Build& build) {
+  if (!build.sources) {
+    const std::string path = SourcePath(object.input);
+    const Kustomization& edits = graph_.EditsIn(path, build.edits);
+    std::vector<Source> sources = SourcesIn(path);
+    for (const std::string& part : edits.parts)
+      std::ranges::copy(SourcesIn(part), std::back_inserter(sources));
+    Apply(edits, sources);
+    build.sources.emplace();
+    // Some kinds keep their names, and a release may replace a prefix.
+    for (const Source& source : sources) {
+      for (const std::string& name : std::set{source.name, std::string(source.document.name())})
+        build.sources->emplace(std::string(source.kind) + "/" + name, source);
+    }
+  }
+  const std::string key = std::string(object.kind) + "/" + std::string(object.name());
+  const Source* best = nullptr;
+  const auto rank = [&](const Source& one) {
+    return std::pair(one.name == object.name(), one.ns == object.namespace_name());
+  };
+  // The name of a generated object ends with a digest.
+  for (const std::string& name : {key, key.substr(0, key.rfind('-'))}) {
+    for (auto [at, last] = build.sources->equal_range(name); at != last; ++at) {
+      const bool fits = name == key || at->second.document.root.Find("kind") == nullptr;
+      if (fits && (best == nullptr || rank(at->second) > rank(*best))) best = &at->second;
+    }
+  }
+  return best;
+}
+
+std::optional<base::SourceSpan> Origins::Locate(const input::Document& object, doc::PathView path) {
+  const auto build = builds_.find(object.input);
+  const Source* source = build == builds_.end() ? nullptr : SourceOf(object, build->second);
+  if (source == nullptr) return std::nullopt;
+  const auto shown = [&](base::SourceSpan span) {
+    if (!object.input.starts_with('/') && span.file.starts_with('/'))
+      span.file = ShownPath(span.file);
+    return span;
+  };
+  // A field that is absent is compared as null, as a patch removes it.
+  const std::size_t present = SamePathIn(object.written, object.written, path).size();
+  const bool is_absent = present < path.size();
+  path = path.first(present + (is_absent ? 1 : 0));
+  const auto is_value = [&](const Value& holder, doc::PathView at) {
+    const Value* given = doc::Lookup(holder, at);
+    return is_absent
+               ? given == nullptr || given->is_null()
+               : given != nullptr && doc::DataEqual(*given, *doc::Lookup(object.written, path));
+  };
+  const doc::Path own = SamePathIn(source->document.written, object.written, path);
+  if (path.empty() ||
+      (own.size() == present && (is_absent || is_value(source->document.written, own))))
+    return shown(source->document.Locate(own));
+  // First whatever has the very value, and then the last patch that has a part in it.
+  for (const bool is_exact : {true, false}) {
+    for (const Kustomization* layer : std::views::reverse(source->layers)) {
+      const input::Document& holder = layer->file.empty() ? build->second.release : layer->document;
+      doc::Path at;
+      if (is_exact && !is_absent &&
+          FindNode(
+              holder.written,
+              [&](const doc::Path& node, const Value& given) {
+                return IsSetter(node, given, path.back().key, *doc::Lookup(object.written, path));
+              },
+              at))
+        return Locate(holder, at).value_or(shown(holder.Locate(at)));
+      for (const PatchFields& patch : std::views::reverse(graph_.PatchesOf(*layer))) {
+        const std::string_view name = patch.target.StringAt("name");
+        if (!patch.MaySelect(source->document) ||
+            (object.name().find(name) == name.npos && name.find_first_of("*+?|[(") == name.npos))
+          continue;
+        const auto found =
+            PathInPatch(patch.body.root, object.written, is_exact ? path : path.first(present));
+        if (!found || (is_exact && !is_value(patch.body.root, *found))) continue;
+        if (patch.text.empty()) return shown(patch.body.Locate(*found));
+        const auto is_text = [&](const doc::Path&, const Value& given) {
+          return given.is_string() && given.as_string() == patch.text;
+        };
+        if (!FindNode(holder.written, is_text, at)) continue;
+        const std::size_t offset = patch.text.find(patch.body.source.text()) +
+                                   doc::FindPlace(patch.body.written, patch.body.place, *found).key;
+        return Locate(holder, at).value_or(shown(holder.LocateCharacter(at, offset)));
+      }
+    }
+  }
+  return shown(source->document.Locate({}));
+}
+
+}  // namespace portcullis::project

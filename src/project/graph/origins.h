@@ -1,0 +1,62 @@
+#ifndef PORTCULLIS_PROJECT_GRAPH_ORIGINS_H_
+#define PORTCULLIS_PROJECT_GRAPH_ORIGINS_H_
+
+// Leads from a field of Kustomize's output back to where it is written, by comparing its value with
+// those in the files of the build. Nothing is read until the first question. One thread.
+
+#include <functional>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "base/arena.h"
+#include "base/error.h"
+#include "doc/path.h"
+#include "input/document.h"
+#include "project/graph/graph.h"
+
+namespace portcullis::project {
+
+class Origins {
+ public:
+  explicit Origins(Graph& graph) : graph_(graph) {}
+
+  // The text of this name is the build of its source, with the `edits` of `release` if there is
+  // one.
+  void AddBuild(const std::string& name, const std::string& edits = {},
+                const input::Document& release = {}) {
+    builds_.insert_or_assign(name, Build{edits, release});
+  }
+
+  // The patch or other member that set the field, or else the object in its source file. Nothing if
+  // the object is not from such a build, or has no source in the graph.
+  std::optional<base::SourceSpan> Locate(const input::Document& object, doc::PathView path);
+
+ private:
+  struct Source {
+    input::Document document;
+    std::string_view kind;
+    std::string name;  // as the layers change them
+    std::string ns;
+    std::vector<const Kustomization*> layers = {};  // the innermost first
+  };
+  struct Build {
+    std::string edits;
+    input::Document release;
+    std::optional<std::multimap<std::string, Source>> sources = {};  // by kind and name
+  };
+
+  const std::vector<Source>& SourcesIn(const std::string& path);
+  void Apply(const Kustomization& kustomization, std::vector<Source>& sources);
+  const Source* SourceOf(const input::Document& object, Build& build);
+
+  Graph& graph_;
+  base::Arena arena_;
+  std::map<std::string, Build, std::less<>> builds_;
+  std::map<std::string, std::vector<Source>> sources_;  // by path
+};
+
+}  // namespace portcullis::project
+
+#endif  // PORTCULLIS_PROJECT_GRAPH_ORIGINS_H_

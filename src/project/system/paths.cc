@@ -1,0 +1,70 @@
+#include "project/system/paths.h"
+
+#include <algorithm>
+#include <filesystem>
+#include <system_error>
+
+#include "input/files.h"
+#include "input/source_names.h"
+
+namespace portcullis::project {
+namespace {
+
+namespace fs = std::filesystem;
+
+fs::file_status StatusOf(const std::string& path, bool follows_links = true) {
+  std::error_code ignored;
+  return follows_links ? fs::status(path, ignored) : fs::symlink_status(path, ignored);
+}
+
+}  // namespace
+
+std::string AbsolutePath(const std::string& path) {
+  std::error_code error;
+  const fs::path out = fs::weakly_canonical(path.empty() ? "." : path, error);
+  if (error) return fs::absolute(path, error).lexically_normal().string();
+  // Of a path that does not exist only the front is without links.
+  return out.is_absolute() ? out.string() : fs::absolute(out, error).lexically_normal().string();
+}
+
+std::string SourcePath(std::string_view input) {
+  return AbsolutePath(std::string(input::RenderedSource(input)));
+}
+
+std::string ShownPath(const std::string& path) {
+  std::error_code error;
+  return fs::path(path).lexically_proximate(fs::current_path(error)).string();
+}
+
+std::string RepositoryOf(const std::string& folder) {
+  for (fs::path at = AbsolutePath(folder);; at = at.parent_path()) {
+    if (Exists(at / ".git")) return at.string();
+    if (!at.has_relative_path()) return {};
+  }
+}
+
+std::string JoinPath(const std::string& directory, std::string_view name) {
+  const fs::path path = (fs::path(directory) / name).lexically_normal();
+  return (path.has_filename() ? path : path.parent_path()).string();
+}
+
+bool Exists(const std::string& path) { return fs::exists(StatusOf(path)); }
+bool IsFile(const std::string& path) { return fs::is_regular_file(StatusOf(path)); }
+bool IsDirectory(const std::string& path) { return fs::is_directory(StatusOf(path)); }
+bool IsLink(const std::string& path) { return fs::is_symlink(StatusOf(path, false)); }
+
+std::string FileText(const std::string& path) {
+  return IsFile(path) ? input::ReadWhole({.path = path}).value_or("") : "";
+}
+
+std::vector<std::string> VisibleEntriesOf(const std::string& directory) {
+  std::vector<std::string> entries;
+  std::error_code error;
+  for (fs::directory_iterator at(directory, error), end; !error && at != end; at.increment(error)) {
+    if (!FileNameOf(at->path().native()).starts_with('.')) entries.push_back(at->path().string());
+  }
+  std::ranges::sort(entries);
+  return entries;
+}
+
+}  // namespace portcullis::project

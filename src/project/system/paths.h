@@ -1,0 +1,37 @@
+#ifndef PORTCULLIS_PROJECT_SYSTEM_PATHS_H_
+#define PORTCULLIS_PROJECT_SYSTEM_PATHS_H_
+
+// Questions about paths. What cannot be read counts as absent or empty. Thread-safe.
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace portcullis::project {
+
+// The path without links, `.` and `..`, as far as it exists.
+std::string AbsolutePath(const std::string& path);
+// The absolute path of an input, or of the source of a rendered one.
+std::string SourcePath(std::string_view input);
+// An absolute path as messages show it.
+std::string ShownPath(const std::string& path);
+// The folder with `.git` at or above this one; empty outside of a repository.
+std::string RepositoryOf(const std::string& folder);
+
+// As Kustomize does, this removes `..` without following links.
+std::string JoinPath(const std::string& directory, std::string_view name);
+inline std::string_view FileNameOf(std::string_view path) {
+  return path.substr(path.rfind('/') + 1);
+}
+
+bool Exists(const std::string& path);
+bool IsFile(const std::string& path);
+bool IsDirectory(const std::string& path);
+bool IsLink(const std::string& path);
+std::string FileText(const std::string& path);
+// Sorted paths, without those whose names begin with a dot.
+std::vector<std::string> VisibleEntriesOf(const std::string& directory);
+
+}  // namespace portcullis::project
+
+#endif  // PORTCULLIS_PROJECT_SYSTEM_PATHS_H_
