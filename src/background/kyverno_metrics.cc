@@ -33,6 +33,8 @@ constexpr std::array<MetricNames, 5> kKyvernoMetricNames = {{
      "kyverno_image_validating_policy_execution_duration_seconds"},
 }};
 constexpr std::string_view kRequestsMetric = "kyverno_admission_requests_total";
+constexpr std::string_view kReviewDurationMetric = "kyverno_admission_review_duration_seconds";
+constexpr std::string_view kRuleInfoMetric = "kyverno_policy_rule_info_total";
 constexpr std::string_view kChangesMetric = "kyverno_policy_changes_total";
 
 std::string_view BoolLabel(bool value) { return value ? "true" : "false"; }
@@ -101,6 +103,14 @@ void AddRuleInfo(const Catalog& catalog, telemetry::MetricsText& out) {
 }
 
 }  // namespace
+
+bool HasKyvernoMetric(std::string_view name) {
+  return name == kRequestsMetric || name == kReviewDurationMetric || name == kRuleInfoMetric ||
+         name == kChangesMetric ||
+         std::ranges::any_of(kKyvernoMetricNames, [name](const MetricNames& names) {
+           return name == names.results || name == names.duration;
+         });
+}
 
 void KyvernoMetrics::Follow(std::shared_ptr<const Catalog> catalog) {
   std::unordered_set<std::uint64_t> owners;
@@ -212,7 +222,7 @@ void KyvernoMetrics::AddTo(telemetry::MetricsText& out) const {
   std::unique_lock lock(mutex_);
   out.Begin(kRequestsMetric, "counter", "Calls of the webhooks.");
   requests_.AddCounts(kRequestsMetric, out);
-  out.Begin("kyverno_admission_review_duration_seconds", "histogram", "Time to answer a call.");
+  out.Begin(kReviewDurationMetric, "histogram", "Time to answer a call.");
   requests_.AddHistograms(kRequestsMetric, out);
   for (const MetricNames& names : kKyvernoMetricNames) {
     out.Begin(names.results, "counter", "Results of policies and their rules.");
@@ -224,8 +234,7 @@ void KyvernoMetrics::AddTo(telemetry::MetricsText& out) const {
   changes_.AddCounts(kChangesMetric, out);
   const std::shared_ptr<const Catalog> catalog = catalog_;
   lock.unlock();
-  out.Begin("kyverno_policy_rule_info_total", "gauge",
-            "The rules of the classic policies in force.");
+  out.Begin(kRuleInfoMetric, "gauge", "The rules of the classic policies in force.");
   if (catalog != nullptr) AddRuleInfo(*catalog, out);
 }
 

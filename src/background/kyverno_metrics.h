@@ -16,6 +16,9 @@
 
 namespace portcullis::background {
 
+// Whether KyvernoMetrics has a family of this name.
+bool HasKyvernoMetric(std::string_view name);
+
 struct PolicyTime {
   const policy::PolicyInfo* policy = nullptr;
   std::uint64_t nanoseconds = 0;

@@ -1,1 +1,11 @@
 pc_library(migrate DEPS pc_background)
+
+file(GLOB scripts CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR}/scripts scripts/*.sh scripts/*.yaml)
+set(templates "")
+foreach(name ${scripts})
+  file(READ scripts/${name} text)
+  string(APPEND templates "      {\"${name}\", R\"file(${text})file\"},\n")
+  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS scripts/${name})
+endforeach()
+configure_file(script_templates.cc.in script_templates.cc @ONLY)
+target_sources(pc_migrate PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/script_templates.cc)

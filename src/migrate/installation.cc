@@ -82,19 +82,26 @@ Program::Program(const Value& pod_spec) {
   container_ = Value::EmptyMap();
 }
 
-std::vector<std::string> Program::FlagValues(std::string_view name) const {
+std::vector<std::pair<std::string, std::string>> Program::Flags() const {
   std::vector<std::string> words = StringsAt(container_, "command");
   for (std::string& word : StringsAt(container_, "args")) words.push_back(std::move(word));
-  std::vector<std::string> out;
+  std::vector<std::pair<std::string, std::string>> out;
   for (std::size_t i = 0; i < words.size(); ++i) {
     if (!words[i].starts_with('-')) continue;
     const std::string word = words[i].substr(words[i].starts_with("--") ? 2 : 1);
     const std::size_t equals = word.find('=');
-    if (word.substr(0, equals) != name) continue;
     const bool has_next = i + 1 < words.size() && !words[i + 1].starts_with('-');
-    out.push_back(equals != std::string::npos ? word.substr(equals + 1)
-                  : has_next                  ? words[i + 1]
-                                              : "true");
+    out.emplace_back(word.substr(0, equals), equals != std::string::npos ? word.substr(equals + 1)
+                                             : has_next                  ? words[i + 1]
+                                                                         : "true");
+  }
+  return out;
+}
+
+std::vector<std::string> Program::FlagValues(std::string_view name) const {
+  std::vector<std::string> out;
+  for (auto& [flag, value] : Flags()) {
+    if (flag == name) out.push_back(std::move(value));
   }
   return out;
 }
@@ -175,7 +182,12 @@ std::string Kyverno::Release() const {
   return std::string(AnnotationOf(admission().object, kReleaseAnnotation));
 }
 
-std::string_view Kyverno::Synchronizer() const {
+std::string Kyverno::Selector() const {
+  return std::string("app.kubernetes.io/part-of=")
+      .append(LabelsOf(admission().object).StringAt("app.kubernetes.io/part-of"));
+}
+
+std::string_view Deployment::Synchronizer() const {
   // By a part of the name of a label, annotation or field manager.
   constexpr std::pair<std::string_view, std::string_view> kTools[] = {
       {"argocd", "Argo CD"},
@@ -187,7 +199,7 @@ std::string_view Kyverno::Synchronizer() const {
       {"ownerReferences", "the owner of its Deployment"}};
   std::string_view out;
   // Argo CD may track by a label that Helm sets too, so its field manager counts as well.
-  ForEachMember(MapAt(admission().object, "metadata"), [&](std::string_view key, const Value& one) {
+  ForEachMember(MapAt(object, "metadata"), [&](std::string_view key, const Value& one) {
     if (key == "manager" && one.is_string()) key = one.as_string();
     for (const auto& [mark, tool] : kTools) {
       if (Contains(key, mark)) out = tool;

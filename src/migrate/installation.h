@@ -9,6 +9,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "migrate/reading.h"
@@ -29,7 +30,9 @@ class Program {
 
   const Value& container() const { return container_; }
   bool is_kyverno() const { return HasVariable("KYVERNO_NAMESPACE"); }
-  // Every value of a flag. A flag without one has "true".
+  // Names and values. A flag without a value has "true".
+  std::vector<std::pair<std::string, std::string>> Flags() const;
+  // Every value of a flag.
   std::vector<std::string> FlagValues(std::string_view name) const;
   // The last of them.
   std::string Flag(std::string_view name, std::string_view otherwise = {}) const;
@@ -58,6 +61,8 @@ struct Deployment {
   std::int64_t UsualReplicas() const;
   bool IsAvailable() const;
   bool IsRolledOut() const;
+  // The tool that would undo changes, such as "Argo CD"; otherwise empty.
+  std::string_view Synchronizer() const;
 };
 
 enum class Component : std::uint8_t { kAdmission, kBackground, kCleanup, kReports };
@@ -84,8 +89,8 @@ struct Kyverno {
   std::string ConfigMapName() const;
   // Empty: Helm did not install it.
   std::string Release() const;
-  // The tool that would undo changes, such as "Argo CD"; otherwise empty.
-  std::string_view Synchronizer() const;
+  // A label selector for at least the objects that it owns.
+  std::string Selector() const;
   // Whether the object came with Kyverno's chart or manifest. Users give their own ClusterRoles
   // Kyverno's labels too, but not its version and release.
   bool Owns(const Value& object) const;

@@ -30,8 +30,7 @@ constexpr std::pair<std::string_view, std::string_view> kChartResources[] = {
 
 base::Result<void> FindChartObjects(const Survey& survey, Leftovers& out, Findings& findings) {
   const Kyverno& kyverno = survey.kyverno;
-  std::string selector = "app.kubernetes.io/part-of=";
-  selector += LabelsOf(kyverno.admission().object).StringAt("app.kubernetes.io/part-of");
+  const std::string selector = kyverno.Selector();
   for (const auto& [group, plural] : kChartResources) {
     const background::ResourcePtr resource = survey.client.resources()->Find(group, {}, plural);
     if (resource == nullptr) continue;
@@ -41,12 +40,14 @@ base::Result<void> FindChartObjects(const Survey& survey, Leftovers& out, Findin
         {.ns = is_anywhere ? std::string_view() : kyverno.ns, .label_selector = selector},
         [&](const Value& object) {
           if (!kyverno.Owns(object)) return true;
+          const std::string entry =
+              LeftoverEntry(MetadataField(object, "namespace"), resource->name(), NameOf(object));
           if (resource->kind == "ClusterRole" && survey.grants.IsStillBound(NameOf(object))) {
+            out.kept.insert(entry);
             findings.Note("kept", "RBAC", "the uninstall keeps these roles, which you have bound",
                           Describe(object));
           } else {
-            out.objects[std::string(MetadataField(object, "namespace"))].insert(
-                resource->name() + "/" + NameOf(object));
+            out.objects.insert(entry);
           }
           return true;
         }));
@@ -60,15 +61,35 @@ void AddRuntimeObjects(const Kyverno& kyverno, std::set<std::string>& out) {
     if (!kyverno[component]) continue;
     const Program program = kyverno[component]->program();
     for (const std::string_view flag : {"caSecretName", "tlsSecretName"}) {
-      if (const std::string name = program.Flag(flag); !name.empty()) out.insert("secrets/" + name);
+      if (const std::string name = program.Flag(flag); !name.empty())
+        out.insert(LeftoverEntry(kyverno.ns, "secrets", name));
     }
     const std::string metrics(program.Variable("METRICS_CONFIG"));
-    if (!metrics.empty() && metrics != kyverno.ConfigMapName()) out.insert("configmaps/" + metrics);
+    if (!metrics.empty() && metrics != kyverno.ConfigMapName())
+      out.insert(LeftoverEntry(kyverno.ns, "configmaps", metrics));
   }
   for (const std::string name :
        {"kyverno", "kyverno-background-controller", "kyverno-cleanup-controller", "kyverno-health",
         "kyverno-reports-controller", "kyvernopre", "kyvernopre-lock"})
-    out.insert("leases.coordination.k8s.io/" + name);
+    out.insert(LeftoverEntry(kyverno.ns, "leases.coordination.k8s.io", name));
+}
+
+// The namespace, and the settings and pull secrets that came with Kyverno. Users' own objects there
+// get no protection, so that removing them from Git still removes them.
+base::Result<void> FindKeptObjects(const Survey& survey, Leftovers& out) {
+  const Kyverno& kyverno = survey.kyverno;
+  out.kept.insert(LeftoverEntry({}, "namespaces", kyverno.ns));
+  const std::string selector = kyverno.Selector();
+  for (const std::string_view plural : {"configmaps", "secrets"}) {
+    PC_TRY(ListAll(survey.client, "", plural,
+                   {.ns = kyverno.ns, .label_selector = selector, .metadata_only = true},
+                   [&](const Value& object) {
+                     const std::string entry = LeftoverEntry(kyverno.ns, plural, NameOf(object));
+                     if (kyverno.Owns(object) && !out.objects.contains(entry))
+                       out.kept.insert(entry);
+                   }));
+  }
+  return {};
 }
 
 void TellWhatStays(const Survey& survey, Findings& findings) {
@@ -111,10 +132,15 @@ void TellWhatStays(const Survey& survey, Findings& findings) {
 
 }  // namespace
 
+std::string LeftoverEntry(std::string_view ns, std::string_view resource, std::string_view name) {
+  return std::string(ns).append("/").append(resource).append("/").append(name);
+}
+
 base::Result<Leftovers> FindLeftovers(const Survey& survey, Findings& findings) {
   Leftovers out;
   PC_TRY(FindChartObjects(survey, out, findings));
-  AddRuntimeObjects(survey.kyverno, out.objects[survey.kyverno.ns]);
+  AddRuntimeObjects(survey.kyverno, out.objects);
+  PC_TRY(FindKeptObjects(survey, out));
   TellWhatStays(survey, findings);
   std::set<std::string> seen;
   for (const background::ResourcePtr& resource : survey.client.resources()->all()) {
@@ -126,13 +152,6 @@ base::Result<Leftovers> FindLeftovers(const Survey& survey, Findings& findings) 
       out.policy_kinds.push_back(resource->name());
     }
   }
-  PC_TRY(ListAll(survey.client, "apiextensions.k8s.io", "customresourcedefinitions",
-                 {.metadata_only = true}, [&](const Value& definition) {
-                   const std::string name = NameOf(definition);
-                   if (name.ends_with(".kyverno.io") || name.ends_with(".wgpolicyk8s.io") ||
-                       name.ends_with(".openreports.io"))
-                     out.definitions.push_back(name);
-                 }));
   return out;
 }
 

@@ -3,9 +3,9 @@
 
 // What the uninstall of Kyverno deletes, and what it keeps in Kyverno's namespace. Blocks.
 
-#include <map>
 #include <set>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "migrate/findings.h"
@@ -13,13 +13,14 @@
 
 namespace portcullis::migrate {
 
+// NAMESPACE/RESOURCE/NAME. The first is empty for a cluster-scoped object.
+std::string LeftoverEntry(std::string_view ns, std::string_view resource, std::string_view name);
+
 struct Leftovers {
-  // "services/kyverno-svc" by namespace, which is empty for cluster-scoped objects. Without the
-  // Deployments.
-  std::map<std::string, std::set<std::string>> objects;
+  std::set<std::string> objects;          // to delete, as entries; without the Deployments
+  std::set<std::string> kept;             // what came with Kyverno and must stay; without the CRDs
   std::vector<std::string> work_items;    // resources whose objects only Kyverno reads
   std::vector<std::string> policy_kinds;  // resources to back up
-  std::vector<std::string> definitions;   // the names of the CRDs that must stay
 };
 
 base::Result<Leftovers> FindLeftovers(const Survey& survey, Findings& findings);

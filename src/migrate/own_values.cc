@@ -64,4 +64,14 @@ base::Result<std::vector<std::string>> FindReplacedLists(const std::string& dire
   return out;
 }
 
+base::Result<Value> ReadPlanFile(const std::string& directory, std::string_view name,
+                                 base::Arena& arena) {
+  const std::filesystem::path path = std::filesystem::path(directory) / name;
+  if (std::error_code error;
+      directory.empty() ||
+      (std::filesystem::is_directory(directory, error) && !std::filesystem::exists(path, error)))
+    return Value();
+  return ReadValuesFile(path, arena);
+}
+
 }  // namespace portcullis::migrate

@@ -37,6 +37,10 @@ std::vector<std::string> CommaItems(std::string_view text) {
   return out;
 }
 
+bool IsAmong(std::string_view comma_items, std::string_view item) {
+  return std::ranges::count(CommaItems(comma_items), item) != 0;
+}
+
 void ForEachMember(const Value& value, const MemberVisit& visit, std::string_view key) {
   if (value.is_list()) {
     for (const Value& item : value.as_list()) ForEachMember(item, visit, key);

@@ -29,6 +29,8 @@ std::string_view AnnotationOf(const Value& object, std::string_view name);
 std::vector<std::string> StringsAt(const Value& object, std::string_view list);
 // The items of "a, b", without empty ones.
 std::vector<std::string> CommaItems(std::string_view text);
+// Whether the item is one of those.
+bool IsAmong(std::string_view comma_items, std::string_view item);
 inline bool Contains(std::string_view text, std::string_view part) {
   return text.find(part) != std::string_view::npos;
 }

@@ -9,14 +9,10 @@
 #include <vector>
 
 #include "migrate/leftovers.h"
+#include "migrate/plan_file.h"
 #include "migrate/values.h"
 
 namespace portcullis::migrate {
-
-struct PlanFile {
-  std::string name;
-  std::string text;
-};
 
 // Paths are absolute. Both of the first two may be empty.
 struct ScriptOptions {

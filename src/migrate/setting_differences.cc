@@ -13,43 +13,6 @@ namespace {
 
 constexpr std::string_view kTestedKyverno = "1.19.";
 
-struct FlagDifference {
-  Component component;
-  std::string_view flag;
-  std::string_view variable;
-  bool usual;
-  std::string_view message;
-};
-constexpr FlagDifference kFlagDifferences[] = {
-    {Component::kAdmission, "enableDeferredLoading", "FLAG_ENABLE_DEFERRED_LOADING", true,
-     "Portcullis loads a context entry only when a rule reads it, so an unused one cannot fail"},
-    {Component::kAdmission, "excludeBootstrapResources", "", false,
-     "policies for Nodes and CertificateSigningRequests will be enforced, unless the ConfigMap "
-     "filters those kinds"},
-    {Component::kAdmission, "autoUpdateWebhooks", "", true,
-     "Portcullis derives its webhooks from the policies, so your changes of Kyverno's webhook "
-     "configurations are not carried over, and a rollback does not restore them"},
-    {Component::kReports, "backgroundScan", "", true,
-     "the reports controller of Portcullis always scans existing objects"},
-};
-
-// Flags of the admission controller that Portcullis has no equivalent for, with Kyverno's defaults.
-struct ValueDifference {
-  std::string_view flag;
-  std::string_view variable;
-  std::string_view usual;
-  std::string_view message;
-};
-constexpr std::string_view kHostsInstead =
-    "allowHTTP alone decides which hosts policies may call; remove the others from values.yaml";
-constexpr ValueDifference kValueDifferences[] = {
-    {"webhookTimeout", "", "10",
-     "the webhooks of Portcullis wait 10 seconds; set timeoutSeconds in the policies that need "
-     "more"},
-    {"httpAllowlist", "FLAG_HTTP_ALLOWLIST", "", kHostsInstead},
-    {"httpBlocklist", "FLAG_HTTP_BLOCKLIST", "", kHostsInstead},
-};
-
 // Variables by which Kyverno's libraries choose whom to trust and how to log in.
 bool IsTrustVariable(std::string_view name) {
   constexpr std::string_view kStarts[] = {"SIGSTORE_",    "COSIGN_", "SSL_CERT_", "DOCKER_CONFIG",
@@ -102,20 +65,12 @@ void CheckFlags(const Survey& survey, Findings& findings) {
     findings.Attention("untested-version", "Kyverno " + kyverno.Version(),
                        "only the migration from Kyverno " + std::string(kTestedKyverno) +
                            "x is tested. Upgrade first, or rehearse on a staging cluster");
-  if (const std::string_view tool = kyverno.Synchronizer(); !tool.empty())
+  if (const std::string_view tool = kyverno.admission().Synchronizer(); !tool.empty())
     findings.Attention("synchronized", Describe(kyverno.admission().object),
                        std::string(tool) +
                            " would start Kyverno again. Suspend that before the cut-over, and run "
                            "the scripts with KYVERNO_SYNC_SUSPENDED=yes");
-  for (const FlagDifference& one : kFlagDifferences) {
-    if (kyverno.ProgramOf(one.component).Switch(one.flag, one.usual, one.variable) != one.usual)
-      findings.Attention("setting", "--" + std::string(one.flag), std::string(one.message));
-  }
   const Program admission = kyverno.admission().program();
-  for (const ValueDifference& one : kValueDifferences) {
-    if (admission.Flag(one.flag, admission.Variable(one.variable, one.usual)) != one.usual)
-      findings.Attention("setting", "--" + std::string(one.flag), std::string(one.message));
-  }
   if (kyverno.ProtectsManagedResources(Component::kAdmission))
     findings.Attention(
         "setting", "--protectManagedResources",

@@ -5,6 +5,8 @@
 #include <utility>
 
 #include "kube/lease.h"
+#include "migrate/protection.h"
+#include "migrate/stages.h"
 
 namespace portcullis::migrate {
 namespace {
@@ -31,6 +33,9 @@ class StatusReader {
     PC_TRY(ReadWebhooks("validating"));
     PC_TRY(ReadWebhooks("mutating"));
     PC_TRY(ReadKyverno(kyverno_.ns.empty() ? kyverno_namespace : kyverno_.ns));
+    if (out_.Phase() == "done") {
+      PC_ASSIGN(out_.prunable, PrunableDefinitions(client_));
+    }
     return std::move(out_);
   }
 
@@ -203,10 +208,34 @@ Reasons Engines(bool kyverno, bool portcullis) {
 }  // namespace
 
 std::string_view ScriptOf(Step step) {
-  constexpr std::string_view kScripts[] = {
-      "observe.sh",   "cut-over.sh", "cut-over.sh", "cut-over.sh",
-      "uninstall.sh", "rollback.sh", "rollback.sh", ""};
+  constexpr std::string_view kScripts[] = {"observe.sh",
+                                           "cut-over.sh",
+                                           "cut-over.sh",
+                                           "cut-over.sh",
+                                           "uninstall.sh",
+                                           "rollback.sh",
+                                           "rollback.sh",
+                                           "",
+                                           ""};
   return kScripts[static_cast<std::size_t>(step)];
+}
+
+std::string CommitOf(Step step) {
+  const auto commit = [](Stage stage) { return std::string("commit ").append(FileOf(stage)); };
+  switch (step) {
+    case Step::kObserve:
+      return commit(Stage::kObserve);
+    case Step::kEnforce:
+      return commit(Stage::kEnforce);
+    case Step::kStopKyverno:
+      return "stop-kyverno.sh";
+    case Step::kStartControllers:
+      return commit(Stage::kControllers);
+    case Step::kUninstall:
+      return commit(Stage::kWithoutKyverno) + ", then uninstall.sh";
+    default:
+      return std::string(ScriptOf(step));
+  }
 }
 
 Reasons Status::Enforcing() const {
@@ -259,6 +288,10 @@ Reasons Status::Obstacles(Step step) const {
     case Step::kStartKyvernoControllers:
       if (has_controllers) add({"Portcullis still has controllers"});
       return out;
+    case Step::kRemoveFromGit:
+      if (has_kyverno) add({"Kyverno is still installed; run uninstall.sh"});
+      add(portcullis_enforces);
+      return out;
     case Step::kUninstall:
       if (is_paused) add({"the controllers of Portcullis are paused"});
       if (pending_requests != 0)
@@ -278,7 +311,7 @@ Reasons Status::Obstacles(Step step) const {
 }
 
 Reasons Status::Problems() const {
-  Reasons out;
+  Reasons out = prunable;
   if (Enforcing().empty())
     out.emplace_back(has_kyverno || has_portcullis ? "no engine enforces"
                                                    : "neither Kyverno nor Portcullis is installed");

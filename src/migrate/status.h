@@ -23,15 +23,18 @@ enum class Step : std::uint8_t {
   kStartControllers,
   kUninstall,
   kStartKyvernoControllers,
-  kRollBack,  // start Kyverno again; see RollbackObstacles
+  kRollBack,       // start Kyverno again; see RollbackObstacles
+  kRemoveFromGit,  // see RemovalObstacles
   kNone,
 };
-inline constexpr std::array<std::string_view, 8> kStepNames = {
-    "observe",           "enforce",   "stop-kyverno",
-    "start-controllers", "uninstall", "start-kyverno-controllers",
-    "roll-back",         "none"};
+inline constexpr std::array<std::string_view, 9> kStepNames = {
+    "observe",           "enforce",         "stop-kyverno",
+    "start-controllers", "uninstall",       "start-kyverno-controllers",
+    "roll-back",         "remove-from-git", "none"};
 // The generated script that takes the step.
 std::string_view ScriptOf(Step step);
+// What takes it in a migration by commits: a file of values, a script, or both.
+std::string CommitOf(Step step);
 
 // Each list of texts holds the reasons against what its name says.
 struct Status {
@@ -52,6 +55,7 @@ struct Status {
   bool has_controllers = false;  // also paused ones, and Pods that are still stopping
   bool has_leader = false;
   bool is_paused = false;
+  std::vector<std::string> prunable;  // once Kyverno is gone: why its CRDs are in danger
 
   std::vector<std::string> Enforcing() const;
   std::vector<std::string> RunningControllers() const;

@@ -42,7 +42,8 @@ class ValueChooser {
       image = installed->program().container().StringAt("image");
     if (image.empty())
       findings_.Note("image", "Portcullis",
-                     "no image is given; pass --image, or set image in my-values.yaml");
+                     "no image is given, and only a released chart has its own; pass --image, or "
+                     "set image in my-values.yaml");
     const LookUps look_ups = ChooseLookUps(survey_, findings_);
     const std::string config = kyverno_.ns + "/" + kyverno_.ConfigMapName();
     const Value pod = kyverno_.admission().pod();
@@ -277,8 +278,14 @@ class ValueChooser {
 ChartValues ChooseValues(const Survey& survey, const std::string& image, base::Arena& arena,
                          Findings& findings) {
   ValueChooser chooser(survey, arena, findings);
-  return {chooser.Values(image), chooser.Controllers(),
-          survey.grants.CopyBindings(arena, findings)};
+  return {chooser.Values(image), chooser.Controllers(), survey.grants.CopyBindings(arena, findings),
+          SettingsOf(survey.config, arena)};
+}
+
+Value SettingsOf(const Value& config, base::Arena& arena) {
+  // An empty map would leave Kyverno's ConfigMap in use.
+  const Value data = MapAt(config, "data");
+  return data.size() != 0 ? data : MapOf(arena, {{"resourceFilters", Value::String("")}});
 }
 
 std::vector<std::string> PolicyObstacles(const Survey& survey, const Program& installed) {

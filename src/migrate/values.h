@@ -16,11 +16,15 @@ struct ChartValues {
   Value values;       // in force from the first step on
   Value controllers;  // added by the cut-over
   std::vector<Value> bindings;
+  Value settings;  // kyvernoSettings, which the uninstall adds
 };
 
 // `image` may be empty.
 ChartValues ChooseValues(const Survey& survey, const std::string& image, base::Arena& arena,
                          Findings& findings);
+
+// The value kyvernoSettings for Kyverno's ConfigMap, which may be null.
+Value SettingsOf(const Value& config, base::Arena& arena);
 
 // Why the installed Portcullis would deny requests that the policies allow, if it enforced now.
 std::vector<std::string> PolicyObstacles(const Survey& survey, const Program& installed);

@@ -39,7 +39,9 @@ void AddMigratePlan(CLI::App& migrate, Parsed& parsed) {
   app->add_option("--image", args.migrate.image,
                   "image of Portcullis; needed until it is installed")
       ->type_name("NAME");
-  app->add_option("--chart", args.migrate.chart, "the Helm chart that the scripts install")
+  app->add_option(
+         "--chart", args.migrate.chart,
+         "the Helm chart to check and install: a directory, an archive or an oci:// address")
       ->type_name("PATH")
       ->capture_default_str();
   app->add_flag("-q,--quiet", args.quiet, "show no progress and no notes");
@@ -71,9 +73,9 @@ void AddMigrateStatus(CLI::App& migrate, Parsed& parsed) {
                   "check this step instead of the next one; enforce, stop-kyverno and "
                   "start-controllers are the parts of cut-over.sh")
       ->check(CLI::IsMember({"observe", "enforce", "stop-kyverno", "start-controllers", "uninstall",
-                             "roll-back", "start-kyverno-controllers"}));
+                             "roll-back", "start-kyverno-controllers", "remove-from-git"}));
   app->add_option("--plan", args.migrate.directory,
-                  "before enforce, also check my-values.yaml in the directory of this plan")
+                  "also check the files and the kept objects of the plan in this directory")
       ->type_name("DIR");
   app->add_flag("--unlabeled-sources", args.migrate.lists_sources,
                 "only list the clone sources that Kyverno would not follow after a rollback");

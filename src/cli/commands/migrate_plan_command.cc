@@ -14,12 +14,18 @@
 #include "cli/commands/commands.h"
 #include "cli/scan/compare_reports.h"
 #include "cli/scan/migration_site.h"
+#include "migrate/chart_admission.h"
 #include "migrate/controller_changes.h"
+#include "migrate/inventory.h"
+#include "migrate/monitoring.h"
 #include "migrate/object_checks.h"
 #include "migrate/own_values.h"
 #include "migrate/scripts.h"
+#include "migrate/stages.h"
+#include "project/render/render.h"
 #include "project/system/output_file.h"
 #include "report/output.h"
+#include "yaml/yaml.h"
 
 namespace portcullis::cli {
 namespace {
@@ -32,15 +38,16 @@ class MigrationPlanner {
 
   int Run() {
     values_ = migrate::ChooseValues(survey_, args_.migrate.image, arena_, findings_);
-    const base::Result<migrate::Leftovers> leftovers = migrate::FindLeftovers(survey_, findings_);
-    if (!leftovers.ok()) sink_.Error(leftovers.error());
+    const base::Result<void> surveyed = SurveyInstallation();
+    Check(surveyed);
+    Check(CheckChart());
     Check(migrate::FindSettingDifferences(survey_, findings_));
     CheckObjects();
     migrate::FindControllerChanges(
         survey_, findings_,
         [this](const doc::Value& object) { cluster_.NoteProgress(object.StringAt("kind")); },
         [this](const base::Error& error) { sink_.Error(error); });
-    if (!args_.migrate.directory.empty() && leftovers.ok()) Check(WriteFiles(*leftovers));
+    if (!args_.migrate.directory.empty() && surveyed.ok()) Check(WriteFiles());
     if (args_.format == "text") {
       PrintText();
     } else {
@@ -53,6 +60,38 @@ class MigrationPlanner {
  private:
   void Check(const base::Result<void>& result) {
     if (!result.ok()) sink_.Error(result.error());
+  }
+
+  // After an error, the files would be incomplete.
+  base::Result<void> SurveyInstallation() {
+    PC_ASSIGN(leftovers_, migrate::FindLeftovers(survey_, findings_));
+    PC_ASSIGN(values_.values, migrate::WithMonitoring(survey_, values_.values, arena_, findings_));
+    migrate::AccountForFlags(survey_.kyverno, findings_);
+    migrate::AccountForObjects(survey_, leftovers_, findings_);
+    return migrate::AccountForKeys(survey_, findings_);
+  }
+
+  // The stage `enforce` has every object that is created while Kyverno enforces.
+  base::Result<void> CheckChart() {
+    project::HelmOptions options;
+    options.release = "portcullis";
+    options.ns = survey_.found.portcullis.ns;
+    options.kube_version = "1.30.0";  // the oldest that the chart allows
+    options.values = {
+        yaml::ToString(migrate::StageValues(values_, migrate::Stage::kEnforce, arena_))};
+    const std::string own = args_.migrate.directory + "/my-values.yaml";
+    if (std::error_code error;
+        !args_.migrate.directory.empty() && std::filesystem::exists(own, error))
+      options.flags = {"--values=" + own};
+    const auto rendered = project::RenderChart(args_.migrate.chart, options);
+    if (!rendered.ok()) {
+      findings_.Note("chart-unchecked", "Chart",
+                     "your policies were not tried on its objects: " + rendered.error().message);
+      return {};
+    }
+    std::vector<std::string> manifests;
+    for (const project::RenderedText& one : *rendered) manifests.push_back(one.text);
+    return migrate::CheckChartAdmission(survey_, manifests, findings_);
   }
 
   void CheckObjects() {
@@ -75,20 +114,22 @@ class MigrationPlanner {
     coverage_ = checks.coverage();
   }
 
-  base::Result<void> WriteFiles(const migrate::Leftovers& leftovers) {
+  base::Result<void> WriteFiles() {
     namespace fs = std::filesystem;
     std::error_code error;
     const auto absolute = [&error](const std::string& path) {
       return path.empty() || !fs::exists(path, error) ? path : fs::absolute(path, error).string();
     };
     const std::vector<migrate::PlanFile> files = migrate::PlanFiles(
-        survey_, values_, leftovers,
+        survey_, values_, leftovers_,
         {absolute(args_.serve.kubeconfig), args_.serve.context, absolute(args_.migrate.chart)});
     const fs::path directory = args_.migrate.directory;
     const std::string summary = (directory / "plan.json").string();
     // A values.yaml that somebody wrote must not be lost.
     const bool is_plan = fs::exists(summary, error);
-    for (const std::string name : {"values.yaml", "controllers.yaml", "rbac.yaml", "common.sh"}) {
+    std::vector<std::string> names = {"rbac.yaml"};
+    for (const migrate::PlanFile& file : files) names.push_back(file.name);
+    for (const std::string& name : names) {
       if (!is_plan && fs::exists(directory / name, error))
         return project::OutputError(
             (directory / name).string(),
@@ -150,6 +191,7 @@ class MigrationPlanner {
          {"values", values_.values},
          {"controllers", migrate::MapAt(values_.controllers, "controllers")},
          {"files", migrate::TextList(arena_, files_)},
+         {"protected", migrate::TextList(arena_, leftovers_.kept)},
          {"findings", findings.Build(arena_)},
          {"coverage", MapOf(arena_, {{"results", number(coverage_.compared + coverage_.uncompared)},
                                      {"comparedResults", number(coverage_.compared)},
@@ -195,6 +237,7 @@ class MigrationPlanner {
   base::Arena arena_;
   migrate::Findings findings_;
   migrate::ChartValues values_;
+  migrate::Leftovers leftovers_;
   std::vector<std::string> files_;
   migrate::Coverage coverage_;
   std::size_t equal_ = 0;

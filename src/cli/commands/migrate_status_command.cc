@@ -5,6 +5,7 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdio>
+#include <optional>
 #include <string>
 #include <thread>
 #include <vector>
@@ -13,8 +14,11 @@
 #include "cli/commands/commands.h"
 #include "cli/scan/migration_site.h"
 #include "go/time.h"
+#include "go/url.h"
 #include "migrate/controller_changes.h"
+#include "migrate/leftovers.h"
 #include "migrate/own_values.h"
+#include "migrate/protection.h"
 #include "migrate/status.h"
 #include "migrate/values.h"
 #include "report/output.h"
@@ -29,6 +33,36 @@ struct MigrationVerdict {
   std::vector<std::string> obstacles;
 };
 
+// The plan's objects that must stay. Without a plan, only Kyverno's namespace can be known.
+base::Result<std::vector<std::string>> KeptObjects(const Args& args, base::Arena& arena) {
+  PC_ASSIGN(const doc::Value plan,
+            migrate::ReadPlanFile(args.migrate.directory, "plan.json", arena));
+  std::vector<std::string> out = migrate::StringsAt(plan, "protected");
+  const std::string_view ns =
+      migrate::MapAt(plan, "kyverno").StringAt("namespace", args.migrate.kyverno_namespace);
+  if (!ns.empty()) out.push_back(migrate::LeftoverEntry({}, "namespaces", ns));
+  return out;
+}
+
+// Whether the uninstall would replace Kyverno's ConfigMap with an outdated copy.
+base::Result<bool> HasOutdatedSettings(const Args& args, MigrationSite& site,
+                                       const migrate::Installation& found, base::Arena& arena) {
+  PC_ASSIGN(const doc::Value planned,
+            migrate::ReadPlanFile(args.migrate.directory, "settings.yaml", arena));
+  if (planned.is_null() || !found.portcullis.webhook ||
+      !found.kyverno[migrate::Component::kAdmission] ||
+      found.portcullis.webhook->program().Flag("kyverno-config") ==
+          found.portcullis.ns + "/portcullis-settings")
+    return false;
+  PC_ASSIGN(const doc::Value config,
+            site.cluster().client().Get("/api/v1/namespaces/" + found.kyverno.ns + "/configmaps/" +
+                                            go::PathEscape(found.kyverno.ConfigMapName()),
+                                        arena));
+  // If it is gone, the copy is all that is left.
+  return !config.is_null() && !doc::DataEqual(migrate::SettingsOf(config, arena),
+                                              migrate::MapAt(planned, "kyvernoSettings"));
+}
+
 base::Result<MigrationVerdict> JudgeMigration(const Args& args, MigrationSite& site,
                                               base::Arena& arena) {
   MigrationVerdict out;
@@ -40,6 +74,18 @@ base::Result<MigrationVerdict> JudgeMigration(const Args& args, MigrationSite& s
                  ? out.status.Next()
                  : static_cast<migrate::Step>(named - migrate::kStepNames.begin());
   out.obstacles = out.status.Obstacles(out.step);
+  if (out.step == migrate::Step::kUninstall) {
+    PC_ASSIGN(const bool is_outdated, HasOutdatedSettings(args, site, out.found, arena));
+    if (is_outdated)
+      out.obstacles.emplace_back(
+          "Kyverno's ConfigMap differs from settings.yaml of the plan; run migrate plan again");
+  }
+  if (out.step == migrate::Step::kRemoveFromGit) {
+    PC_ASSIGN(const std::vector<std::string> kept, KeptObjects(args, arena));
+    PC_ASSIGN(const std::vector<std::string> dangers,
+              migrate::RemovalObstacles(site.cluster().client(), kept));
+    out.obstacles.insert(out.obstacles.end(), dangers.begin(), dangers.end());
+  }
   return out;
 }
 
@@ -48,11 +94,14 @@ void PrintMigrationStatus(const Args& args, const MigrationVerdict& verdict) {
   const migrate::Status& status = verdict.status;
   const std::string step(migrate::kStepNames[static_cast<std::size_t>(verdict.step)]);
   const std::string script(migrate::ScriptOf(verdict.step));
+  const std::optional<migrate::Deployment>& own = verdict.found.portcullis.webhook;
+  const std::string_view synchronizer = own ? own->Synchronizer() : std::string_view();
   if (args.format != "text") {
     base::Arena arena;
     const doc::Value next =
         migrate::MapOf(arena, {{"step", step},
                                {"script", script},
+                               {"inGit", migrate::CommitOf(verdict.step)},
                                {"safe", doc::Value::Bool(verdict.obstacles.empty())},
                                {"reasons", TextList(arena, verdict.obstacles)}});
     const auto pending = static_cast<std::int64_t>(status.pending_requests);
@@ -62,6 +111,7 @@ void PrintMigrationStatus(const Args& args, const MigrationVerdict& verdict) {
                                      {"enforcing", TextList(arena, status.Enforcing())},
                                      {"controllers", TextList(arena, status.RunningControllers())},
                                      {"pendingUpdateRequests", doc::Value::Int(pending)},
+                                     {"synchronizer", synchronizer},
                                      {"next", next},
                                      {"problems", TextList(arena, status.Problems())}}));
   }
@@ -72,10 +122,12 @@ void PrintMigrationStatus(const Args& args, const MigrationVerdict& verdict) {
   line("Enforcing:", base::Join(status.Enforcing()));
   line("Controllers:", base::Join(status.RunningControllers()));
   for (const std::string& problem : status.Problems()) line("Problem:", problem);
+  const std::string means = synchronizer.empty() ? script : migrate::CommitOf(verdict.step);
   line(args.migrate.step.empty() ? "Next step:" : "Step:",
-       script.empty()
+       verdict.step == migrate::Step::kNone
            ? ""
-           : step + " (" + script + ") is " + (verdict.obstacles.empty() ? "safe" : "not safe"));
+           : step + (means.empty() ? "" : " (" + means + ")") +
+                 (verdict.obstacles.empty() ? " is safe" : " is not safe"));
   for (const std::string& obstacle : verdict.obstacles) line("", "- " + obstacle);
 }
 

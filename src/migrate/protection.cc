@@ -1,0 +1,207 @@
+#include "migrate/protection.h"
+
+#include <algorithm>
+#include <cstddef>
+#include <map>
+#include <set>
+#include <string_view>
+#include <utility>
+
+#include "go/encoding.h"
+#include "go/url.h"
+#include "json/json.h"
+#include "yaml/yaml.h"
+
+namespace portcullis::migrate {
+namespace {
+
+// The annotations that uninstall.sh sets.
+struct Shield {
+  std::string_view tool;
+  std::string_view annotation;
+  std::string_view options;
+  // A label or annotation that the tool puts on the objects that it may prune.
+  std::string_view tracking;
+};
+constexpr Shield kHelmShield = {"Helm", "helm.sh/resource-policy", "keep", ""};
+constexpr Shield kShields[] = {
+    kHelmShield,
+    {"Flux", "kustomize.toolkit.fluxcd.io/prune", "disabled", "kustomize.toolkit.fluxcd.io/name"},
+    {"Argo CD", "argocd.argoproj.io/sync-options", "Prune=false,Delete=false",
+     "argocd.argoproj.io/tracking-id"},
+};
+
+bool HasShield(const Value& object, const Shield& shield) {
+  const std::vector<std::string> given = CommaItems(AnnotationOf(object, shield.annotation));
+  return std::ranges::all_of(CommaItems(shield.options), [&given](const std::string& option) {
+    return std::ranges::count(given, option) != 0;
+  });
+}
+
+// Gives one sentence for each danger, however many objects it concerns.
+class Dangers {
+ public:
+  void Add(std::string subject, const Value& object, std::string remedy) {
+    objects_[{std::move(subject), std::move(remedy)}].insert(Describe(object));
+  }
+  void Add(const Shield& missing, const Value& object) {
+    Add(std::string(missing.tool), object,
+        std::string("set the annotation ")
+            .append(missing.annotation)
+            .append("=")
+            .append(missing.options));
+  }
+
+  std::vector<std::string> Sentences() const {
+    std::vector<std::string> out;
+    for (const auto& [danger, objects] : objects_) {
+      std::string text = danger.first + " could delete " + *objects.begin();
+      if (objects.size() > 1) text += " and " + std::to_string(objects.size() - 1) + " more";
+      out.push_back(text.append("; ").append(danger.second));
+    }
+    return out;
+  }
+
+ private:
+  std::map<std::pair<std::string, std::string>, std::set<std::string>> objects_;
+};
+
+base::Result<std::vector<Value>> ReadDefinitions(background::ClusterClient& client,
+                                                 base::Arena& arena) {
+  std::vector<Value> out;
+  PC_TRY(ListAll(client, "apiextensions.k8s.io", "customresourcedefinitions",
+                 {.metadata_only = true}, [&](const Value& definition) {
+                   const std::string name = NameOf(definition);
+                   if (!name.ends_with(".kyverno.io") && !name.ends_with(".wgpolicyk8s.io") &&
+                       !name.ends_with(".openreports.io"))
+                     return;
+                   const Value metadata = doc::DeepCopy(arena, MapAt(definition, "metadata"));
+                   out.push_back(MapOf(
+                       arena, {{"kind", "CustomResourceDefinition"}, {"metadata", metadata}}));
+                 }));
+  return out;
+}
+
+// Null if it does not exist.
+base::Result<Value> ReadKept(background::ClusterClient& client, std::string_view entry,
+                             base::Arena& arena) {
+  const std::size_t first = entry.find('/');
+  const std::size_t second = entry.find('/', first + 1);
+  if (second == std::string_view::npos)
+    return base::Error(base::ErrorCode::kInvalid,
+                       "expected NAMESPACE/RESOURCE/NAME, not " + std::string(entry));
+  for (const background::ResourcePtr& resource : client.resources()->all()) {
+    if (resource->name() == entry.substr(first + 1, second - first - 1))
+      return client.Get(
+          resource->Path(entry.substr(0, first)) + "/" + go::PathEscape(entry.substr(second + 1)),
+          arena);
+  }
+  return Value();
+}
+
+// Helm stores a release as JSON in gzip in base64, and a Secret adds another base64.
+base::Result<Value> DecodeRelease(const Value& record, bool is_secret, base::Arena& arena) {
+  constexpr std::size_t kLargestRelease = std::size_t{256} << 20;
+  PC_ASSIGN(std::string text, go::Base64Decode(MapAt(record, "data").StringAt("release")));
+  if (is_secret) {
+    PC_ASSIGN(text, go::Base64Decode(text));
+  }
+  if (!text.starts_with('{')) {
+    PC_ASSIGN(text, go::GzipDecompress(text, kLargestRelease));
+  }
+  return json::Parse(arena.CopyString(text), arena);
+}
+
+// What an uninstall deletes, as pairs of a kind and a name. It reads only the release's manifest,
+// and not the annotations in the cluster.
+base::Result<std::set<std::pair<std::string, std::string>>> DeletedWith(const Value& release) {
+  std::set<std::pair<std::string, std::string>> out;
+  yaml::Splitter splitter(release.StringAt("manifest"));
+  for (yaml::Chunk chunk;;) {
+    PC_ASSIGN(const bool has_chunk, splitter.Next(&chunk));
+    if (!has_chunk) return out;
+    base::Arena arena;
+    PC_ASSIGN(const Value object, yaml::Parse(chunk.text, arena));
+    if (!HasShield(object, kHelmShield)) out.emplace(object.StringAt("kind"), NameOf(object));
+  }
+}
+
+// The newest record of a release, from any namespace, because Flux may keep them in another one.
+base::Result<Value> ReadRelease(background::ClusterClient& client, const std::string& ns,
+                                const std::string& name, base::Arena& arena) {
+  const std::string selector = "owner=helm,status!=superseded,status!=uninstalled,name=" + name;
+  std::vector<base::Result<Value>> releases;
+  for (const std::string_view plural : {"secrets", "configmaps"}) {
+    PC_TRY(ListAll(client, "", plural, {.label_selector = selector}, [&](const Value& record) {
+      releases.push_back(DecodeRelease(record, plural == "secrets", arena));
+    }));
+  }
+  Value newest;
+  for (base::Result<Value>& release : releases) {
+    if (!release.ok())
+      return base::Error(base::ErrorCode::kInvalid, "cannot read a record of the Helm release " +
+                                                        name + ": " + release.error().message);
+    if (release->StringAt("namespace") == ns &&
+        (newest.is_null() ||
+         background::IntegerAt(*release, {"version"}) > background::IntegerAt(newest, {"version"})))
+      newest = *release;
+  }
+  return newest;
+}
+
+base::Result<void> CheckReleases(background::ClusterClient& client,
+                                 const std::vector<Value>& objects, Dangers& dangers) {
+  std::map<std::pair<std::string, std::string>, std::vector<Value>> by_release;
+  for (const Value& object : objects) {
+    if (const std::string name(AnnotationOf(object, "meta.helm.sh/release-name")); !name.empty())
+      by_release[{std::string(AnnotationOf(object, "meta.helm.sh/release-namespace")), name}]
+          .push_back(object);
+  }
+  for (const auto& [id, members] : by_release) {
+    base::Arena arena;
+    PC_ASSIGN(const Value release, ReadRelease(client, id.first, id.second, arena));
+    PC_ASSIGN(const auto deleted, DeletedWith(release));
+    for (const Value& object : members) {
+      if (deleted.contains({std::string(object.StringAt("kind")), NameOf(object)}))
+        dangers.Add("uninstalling the Helm release " + id.second, object,
+                    "keep that release, or first upgrade it to a chart without these objects");
+    }
+  }
+  return {};
+}
+
+}  // namespace
+
+base::Result<std::vector<std::string>> RemovalObstacles(background::ClusterClient& client,
+                                                        const std::vector<std::string>& kept) {
+  base::Arena arena;
+  PC_ASSIGN(std::vector<Value> objects, ReadDefinitions(client, arena));
+  for (const std::string& entry : kept) {
+    PC_ASSIGN(const Value object, ReadKept(client, entry, arena));
+    if (!object.is_null()) objects.push_back(object);
+  }
+  Dangers dangers;
+  for (const Value& object : objects) {
+    for (const Shield& shield : kShields) {
+      if (!HasShield(object, shield)) dangers.Add(shield, object);
+    }
+  }
+  PC_TRY(CheckReleases(client, objects, dangers));
+  return dangers.Sentences();
+}
+
+base::Result<std::vector<std::string>> PrunableDefinitions(background::ClusterClient& client) {
+  base::Arena arena;
+  PC_ASSIGN(const std::vector<Value> definitions, ReadDefinitions(client, arena));
+  Dangers dangers;
+  for (const Value& definition : definitions) {
+    for (const Shield& shield : kShields) {
+      const bool is_tracked = !AnnotationOf(definition, shield.tracking).empty() ||
+                              !LabelsOf(definition).StringAt(shield.tracking).empty();
+      if (is_tracked && !HasShield(definition, shield)) dangers.Add(shield, definition);
+    }
+  }
+  return dangers.Sentences();
+}
+
+}  // namespace portcullis::migrate

@@ -1,0 +1,24 @@
+#ifndef PORTCULLIS_MIGRATE_PROTECTION_H_
+#define PORTCULLIS_MIGRATE_PROTECTION_H_
+
+// Whether Helm, Flux or Argo CD could delete what must outlive Kyverno, above all the CRDs, which
+// take every policy with them (docs/migrate.md). Blocks.
+
+#include <string>
+#include <vector>
+
+#include "migrate/reading.h"
+
+namespace portcullis::migrate {
+
+// Why removing Kyverno from Git could delete a CRD of policies or reports, or one of `kept`, whose
+// entries are NAMESPACE/RESOURCE/NAME.
+base::Result<std::vector<std::string>> RemovalObstacles(background::ClusterClient& client,
+                                                        const std::vector<std::string>& kept);
+
+// The same for those of the CRDs that Flux or Argo CD visibly tracks, and may prune.
+base::Result<std::vector<std::string>> PrunableDefinitions(background::ClusterClient& client);
+
+}  // namespace portcullis::migrate
+
+#endif  // PORTCULLIS_MIGRATE_PROTECTION_H_

@@ -1,0 +1,127 @@
+# shellcheck shell=bash disable=SC2034,SC2154
+# What the scripts of this plan share. Text from the cluster is only in variables, and never part of a command.
+cluster=''
+kubeconfig=''
+context=''
+chart=''
+namespace=''
+kyverno_namespace=''
+kyverno_deployments=()
+kyverno_admission=()
+kyverno_controllers=()
+release=''
+release_namespace=''
+synchronizer=''
+has_native_policies=''
+policy_kinds=''
+
+chart=${PORTCULLIS_CHART:-$chart}
+
+run() { echo "+ $*" >&2; command "$@"; }
+fail() { echo "error: $*" >&2; exit 1; }
+kubectl() { run kubectl ${kubeconfig:+"--kubeconfig=$kubeconfig"} ${context:+"--context=$context"} "$@"; }
+helm() { check_cluster; run helm ${kubeconfig:+"--kubeconfig=$kubeconfig"} ${context:+"--kube-context=$context"} "$@"; }
+portcullis() { run "${PORTCULLIS:-portcullis}" "$@" ${kubeconfig:+"--kubeconfig=$kubeconfig"} ${context:+"--context=$context"}; }
+
+check_cluster() {
+  local found
+  found=$(kubectl get namespace kube-system --output 'jsonpath={.metadata.uid}') || fail "cannot read the cluster"
+  [[ $found == "$cluster" ]] || fail "this plan is for another cluster; check the context of kubectl"
+}
+
+status() { portcullis migrate status --namespace "$namespace" --kyverno-namespace "$kyverno_namespace" --plan "$dir" "$@"; }
+# Whether Portcullis has controllers, also paused or stopping ones. No answer stops the script.
+has_controllers() {
+  local code=0
+  status --before start-kyverno-controllers > /dev/null || code=$?
+  ((code < 2)) || fail "cannot read the state of the migration"
+  ((code == 1))
+}
+# Both stop the script unless the step is safe. The second is for a state that the script has just asked for.
+require() { status --before "$1" --wait "${MIGRATE_TIMEOUT:-30s}"; }
+await() { status --before "$1" --wait "${MIGRATE_TIMEOUT:-10m}"; }
+
+require_no_sync() {
+  if [[ -n $synchronizer && ${KYVERNO_SYNC_SUSPENDED:-} != yes ]]; then
+    fail "$synchronizer would start Kyverno again. Suspend that, and set KYVERNO_SYNC_SUSPENDED=yes"
+  fi
+}
+
+# Whether Flux, Argo CD or a similar tool manages Portcullis. Then only commits may change its release.
+is_in_git() {
+  local state
+  state=$(status --output json) || (($? == 1)) || fail "cannot read the state of the migration"
+  [[ $state == *'"synchronizer":'* ]]
+}
+require_helm() { if is_in_git; then fail "Portcullis is deployed from Git, so $1"; fi; }
+
+deploy() {
+  if [[ -f $dir/my-values.yaml ]]; then set -- "$@" --values "$dir/my-values.yaml"; fi
+  helm upgrade --install portcullis "$chart" --namespace "$namespace" --create-namespace --values "$dir/values.yaml" "$@"
+}
+
+switch_webhooks_on() { kubectl --namespace "$namespace" annotate leases --field-selector metadata.name=portcullis portcullis/webhooks-; }
+
+# A controller that is stopping may write its journal again after Helm has deleted it. Helm would then refuse the next cut-over.
+delete_journal() { kubectl --namespace "$namespace" delete secrets portcullis-journal-{0..9} --ignore-not-found; }
+
+observe() {
+  require observe
+  # The upgrade takes the journal away from Pods that still answer, and they would deny what they cannot record. So their webhooks go first.
+  if has_controllers; then
+    kubectl --namespace "$namespace" annotate lease portcullis portcullis/webhooks=off --overwrite
+    kubectl wait validatingwebhookconfiguration/portcullis --for delete --timeout 20s || true
+    kubectl delete validatingwebhookconfigurations,mutatingwebhookconfigurations portcullis --ignore-not-found
+    sleep 2 # for requests that are under way
+  fi
+  if is_in_git; then
+    echo "Now commit the values of $dir/stage-1-observe.yaml. Kyverno enforces meanwhile." >&2
+  else
+    deploy --set observe=true
+  fi
+  await start-kyverno-controllers
+  delete_journal
+  switch_webhooks_on
+}
+
+back_up() {
+  kubectl get "$policy_kinds" --all-namespaces --output yaml > "$dir/policies-$(date -u +%Y%m%dT%H%M%SZ).yaml"
+}
+
+# Each entry is NAME=REPLICAS.
+start_kyverno() {
+  local entry
+  for entry in "$@"; do
+    kubectl --namespace "$kyverno_namespace" scale "deployment/${entry%=*}" --replicas "${entry#*=}"
+  done
+}
+
+remove_guard() { kubectl delete --filename "$dir/guard.yaml" --ignore-not-found; }
+
+# Kyverno's webhooks go while its Pods still answer, so that no request fails. The guard keeps Kyverno from restoring them.
+stop_kyverno() {
+  local entry probe tries
+  kubectl apply --filename "$dir/guard.yaml"
+  probe='{"apiVersion": "admissionregistration.k8s.io/v1", "kind": "ValidatingWebhookConfiguration",
+    "metadata": {"name": "probe", "labels": {"webhook.kyverno.io/managed-by": "kyverno"}}}'
+  tries=0
+  until [[ $(kubectl create --dry-run=server --filename - <<< "$probe" 2>&1) == *portcullis-migration* ]]; do
+    ((++tries < 60)) || fail "the ValidatingAdmissionPolicy portcullis-migration has no effect"
+    sleep 1
+  done
+  sleep 2 # for the other API servers
+  require stop-kyverno
+  for entry in "${kyverno_admission[@]}" ${kyverno_controllers[@]+"${kyverno_controllers[@]}"}; do
+    kubectl --namespace "$kyverno_namespace" annotate "deployment/${entry%=*}" "portcullis/replicas=${entry#*=}" --overwrite
+  done
+  kubectl delete validatingwebhookconfigurations,mutatingwebhookconfigurations --selector webhook.kyverno.io/managed-by --ignore-not-found
+  sleep 3 # for requests that are under way
+
+  kubectl --namespace "$kyverno_namespace" scale "${kyverno_deployments[@]}" --replicas 0
+  await start-controllers
+}
+
+# All three programs must use one cluster and user, also if somebody switches the context meanwhile.
+unset "${!HELM_KUBE@}"
+context=${context:-$(kubectl config current-context 2> /dev/null || true)}
+check_cluster

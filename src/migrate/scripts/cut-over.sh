@@ -1,0 +1,27 @@
+#!/usr/bin/env bash
+# Hands admission and the controllers over to Portcullis.
+set -euo pipefail
+dir=$(dirname "$0")
+# shellcheck source-path=SCRIPTDIR source=common.sh
+source "$dir/common.sh"
+
+require_no_sync
+require_helm "commit the values of $dir/stage-2-enforce.yaml instead, and run stop-kyverno.sh"
+switch_webhooks_on # an interrupted rollback may have left them off
+require enforce
+if ! has_controllers; then
+  delete_journal
+  # While Portcullis observes, nobody notices if the API server cannot reach it.
+  [[ ${MIGRATE_SKIP_PROBE:-} == yes ]] ||
+    kubectl get --raw "/api/v1/namespaces/$namespace/services/https:portcullis:443/proxy/readyz" --request-timeout 20s > /dev/null ||
+    fail "the API server cannot reach Portcullis; check firewalls and NetworkPolicies. If only its proxy is blocked, set MIGRATE_SKIP_PROBE=yes"
+fi
+
+# Portcullis enforces beside Kyverno. Its controllers are paused, and only collect triggers.
+if [[ -f $dir/rbac.yaml ]]; then kubectl apply --filename "$dir/rbac.yaml"; fi
+kubectl --namespace "$namespace" annotate lease portcullis portcullis/controllers=off --overwrite
+deploy --values "$dir/controllers.yaml" --set observe=false
+await stop-kyverno
+stop_kyverno
+kubectl --namespace "$namespace" annotate lease portcullis portcullis/controllers-
+status || true

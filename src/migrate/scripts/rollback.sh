@@ -1,0 +1,52 @@
+#!/usr/bin/env bash
+# Hands both back to Kyverno. Portcullis then only observes.
+set -euo pipefail
+dir=$(dirname "$0")
+# shellcheck source-path=SCRIPTDIR source=common.sh
+source "$dir/common.sh"
+
+# Kyverno draws random values again whenever its background controller starts.
+if [[ ${MIGRATE_ACCEPT_NEW_VALUES:-} != yes ]]; then
+  status --before roll-back ||
+    fail "nothing was changed. To keep the values of these objects, turn synchronize off in their rules, and generateExisting in" \
+      "GeneratingPolicies. Or save the objects, and set MIGRATE_ACCEPT_NEW_VALUES=yes, which skips this check"
+fi
+
+# Kyverno's admission controller generates native policies, so Portcullis stops that first.
+# A failure must not hold up the rollback, so all controllers of Portcullis are paused then.
+if [[ $has_native_policies == yes ]] && has_controllers; then
+  if is_in_git ||
+    ! helm upgrade portcullis "$chart" --namespace "$namespace" --reuse-values --set controllers.nativePolicies.enabled=false ||
+    ! kubectl --namespace "$namespace" rollout status deployment/portcullis --timeout 2m; then
+    kubectl --namespace "$namespace" annotate lease portcullis portcullis/controllers=off --overwrite
+  fi
+fi
+
+# Kyverno enforces beside Portcullis, and collects triggers in UpdateRequests.
+remove_guard
+start_kyverno "${kyverno_admission[@]}"
+await observe
+sleep 3 # for all API servers to call it
+
+# Kyverno knows nothing of the triggers that came before, so Portcullis gets some time to finish them.
+for ((tries = 0; tries < 30; ++tries)); do
+  backlog=$(portcullis triggers list --service "$namespace/portcullis" 2> /dev/null) || true
+  grep --quiet '^pending ' <<< "$backlog" || break
+  sleep 1
+done
+if grep -E '^(pending|failed|deleting) ' <<< "$backlog" >> "$dir/unfinished-triggers.txt"; then
+  echo "warning: Kyverno may never see the triggers in $dir/unfinished-triggers.txt" >&2
+elif [[ ! -s $dir/unfinished-triggers.txt ]]; then
+  rm "$dir/unfinished-triggers.txt"
+fi
+
+# Kyverno follows only the clone sources that have its label, which Portcullis does not need.
+status --unlabeled-sources | while read -r place source; do
+  kubectl --namespace "${place/#-/default}" label "$source" generate.kyverno.io/clone-source= --overwrite || echo "warning: Kyverno will not follow $source" >&2
+done || echo "warning: Kyverno may not follow some clone sources; see portcullis migrate status --unlabeled-sources" >&2
+
+observe
+# Otherwise kubectl would own the pause, and no later commit could end it.
+if is_in_git; then kubectl --namespace "$namespace" annotate lease portcullis portcullis/controllers-; fi
+start_kyverno ${kyverno_controllers[@]+"${kyverno_controllers[@]}"}
+status --wait "${MIGRATE_TIMEOUT:-30s}" || true

@@ -1,0 +1,12 @@
+#!/usr/bin/env bash
+# The part of the cut-over that cannot be a commit. Run it between the stages 2 and 3.
+set -euo pipefail
+dir=$(dirname "$0")
+# shellcheck source-path=SCRIPTDIR source=common.sh
+source "$dir/common.sh"
+
+require_no_sync
+require stop-kyverno
+back_up
+stop_kyverno
+status || true

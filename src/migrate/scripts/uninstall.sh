@@ -1,0 +1,84 @@
+#!/usr/bin/env bash
+# Removes Kyverno. Its CRDs, policies, reports, ConfigMap and namespace stay.
+set -euo pipefail
+dir=$(dirname "$0")
+# shellcheck source-path=SCRIPTDIR source=common.sh
+source "$dir/common.sh"
+
+# The entries of the first two are NAMESPACE/RESOURCE/NAME.
+protected=()
+leftovers=()
+work_items=()
+
+# by_namespace FUNCTION ENTRY...: calls it for each namespace, with the objects there.
+by_namespace() {
+  local action=$1 entry place objects
+  shift
+  for place in $(for entry; do echo "${entry%%/*}/"; done | sort -u); do
+    objects=()
+    for entry; do
+      if [[ $entry == "$place"* ]]; then objects+=("${entry#*/}"); fi
+    done
+    "$action" --namespace="${place%/}" "${objects[@]}"
+  done
+}
+
+# From Helm, Flux and Argo CD. Flux would remove the annotations of kubectl's own field managers.
+protect() {
+  kubectl annotate --overwrite --field-manager portcullis-migration "$@" \
+    helm.sh/resource-policy=keep kustomize.toolkit.fluxcd.io/prune=disabled argocd.argoproj.io/sync-options=Prune=false,Delete=false
+}
+remove() { kubectl delete --ignore-not-found --timeout 5m "$@"; }
+
+require_no_sync
+require uninstall
+flags=$(kubectl --namespace "$namespace" get deployment portcullis --output 'jsonpath={.spec.template.spec.containers[0].args}')
+needs_kyverno=no
+if [[ $flags == *--update-requests-from=* || $flags != *"--kyverno-config=$namespace/portcullis-settings"* ]]; then
+  needs_kyverno=yes
+  require_helm "first commit the values of $dir/stage-4-without-kyverno.yaml"
+fi
+back_up
+
+# A deleted CRD takes every policy with it.
+definitions=$(kubectl get customresourcedefinitions --output name | grep -E '\.(kyverno|wgpolicyk8s|openreports)\.io$')
+for definition in $definitions; do protected+=("/$definition"); done
+by_namespace protect "${protected[@]}"
+
+# `helm uninstall` does not look at those annotations. So Helm forgets the release.
+if [[ -n $release ]]; then
+  # Flux may keep the records in another namespace than the release's.
+  places=$(kubectl get secrets,configmaps --all-namespaces --selector "owner=helm,name=$release" \
+    --output 'jsonpath={range .items[*]}{.metadata.namespace}{"\n"}{end}' | sort -u)
+  for place in $places; do
+    metadata=$(helm get metadata "$release" --namespace "$place")
+    grep --quiet --line-regexp --fixed-strings "NAMESPACE: $release_namespace" <<< "$metadata" || continue
+    if grep --quiet --line-regexp 'CHART: kyverno' <<< "$metadata"; then
+      kubectl --namespace "$place" delete secrets,configmaps --selector "owner=helm,name=$release"
+    else
+      echo "warning: the release $release has more than Kyverno; do not uninstall it. Remove Kyverno from the chart, and upgrade it" >&2
+    fi
+  done
+fi
+
+by_namespace remove "${leftovers[@]}"
+for resource in ${work_items[@]+"${work_items[@]}"}; do kubectl delete "$resource" --all --all-namespaces --wait=false; done
+
+# Portcullis gets its own copy of Kyverno's settings. And whoever can create an UpdateRequest could run rules in any user's name.
+if [[ $needs_kyverno == yes ]]; then
+  helm upgrade portcullis "$chart" --namespace "$namespace" --reuse-values --values "$dir/settings.yaml" --set-string controllers.updateRequestsFrom=
+fi
+await uninstall
+if ! grep --quiet '^kyvernoSettings:' "$dir/controllers.yaml"; then
+  { grep --invert-match '^ *updateRequestsFrom:' "$dir/controllers.yaml"; grep --invert-match '^#' "$dir/settings.yaml"; } > "$dir/controllers.new"
+  mv "$dir/controllers.new" "$dir/controllers.yaml"
+fi
+
+# The Deployments go last, so that `migrate status` shows an unfinished uninstall.
+kubectl --namespace "$kyverno_namespace" delete --ignore-not-found "${kyverno_deployments[@]}"
+remove_guard
+if [[ -n $synchronizer ]]; then
+  require remove-from-git || fail "do not remove Kyverno from $synchronizer yet"
+  echo "Now remove Kyverno from $synchronizer, without resuming it. Keep your policies and exceptions there." >&2
+fi
+status

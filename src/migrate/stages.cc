@@ -1,0 +1,50 @@
+#include "migrate/stages.h"
+
+#include <cstddef>
+#include <string>
+#include <vector>
+
+namespace portcullis::migrate {
+namespace {
+
+// An entry of the value extraBindings, from a document of rbac.yaml.
+Value ExtraBinding(const Value& binding, base::Arena& arena) {
+  std::vector<std::string_view> accounts;
+  for (const Value& subject : doc::Items(binding, "subjects"))
+    accounts.push_back(subject.StringAt("name"));
+  const std::string_view name = MetadataField(binding, "name");
+  return MapOf(arena, {{"name", name.substr(name.find(':') + 1)},
+                       {"namespace", MetadataField(binding, "namespace")},
+                       {"roleRef", doc::WithoutEntry(arena, MapAt(binding, "roleRef"), "apiGroup")},
+                       {"accounts", TextList(arena, accounts)}});
+}
+
+}  // namespace
+
+std::string_view FileOf(Stage stage) {
+  constexpr std::string_view kFiles[] = {"stage-1-observe.yaml", "stage-2-enforce.yaml",
+                                         "stage-3-controllers.yaml",
+                                         "stage-4-without-kyverno.yaml"};
+  return kFiles[static_cast<std::size_t>(stage)];
+}
+
+Value StageValues(const ChartValues& values, Stage stage, base::Arena& arena) {
+  doc::MapBuilder out(values.values);
+  doc::MapBuilder controllers(stage == Stage::kObserve ? Value::EmptyMap()
+                                                       : MapAt(values.controllers, "controllers"));
+  // Helm may start new Pods before it changes the Lease, so the pause begins a stage early.
+  controllers.Set("paused", Value::Bool(stage < Stage::kControllers));
+  if (stage == Stage::kWithoutKyverno) {
+    controllers.Remove("updateRequestsFrom");
+    out.Remove("kyvernoConfig");
+    out.Set("kyvernoSettings", values.settings);
+  }
+  doc::ListBuilder bindings;
+  for (const Value& binding : values.bindings) bindings.Add(ExtraBinding(binding, arena));
+  out.Set("extraBindings", bindings.Build(arena));
+  out.Set("observe", Value::Bool(stage == Stage::kObserve));
+  out.Set("controllers", controllers.Build(arena));
+  return out.Build(arena);
+}
+
+}  // namespace portcullis::migrate

@@ -1,0 +1,24 @@
+#ifndef PORTCULLIS_MIGRATE_STAGES_H_
+#define PORTCULLIS_MIGRATE_STAGES_H_
+
+// The complete chart values of each stage of a migration by commits (docs/migrate.md). Pure
+// functions.
+
+#include <array>
+#include <cstdint>
+#include <string_view>
+
+#include "migrate/values.h"
+
+namespace portcullis::migrate {
+
+enum class Stage : std::uint8_t { kObserve, kEnforce, kControllers, kWithoutKyverno };
+inline constexpr std::array kStages = {Stage::kObserve, Stage::kEnforce, Stage::kControllers,
+                                       Stage::kWithoutKyverno};
+
+std::string_view FileOf(Stage stage);
+Value StageValues(const ChartValues& values, Stage stage, base::Arena& arena);
+
+}  // namespace portcullis::migrate
+
+#endif  // PORTCULLIS_MIGRATE_STAGES_H_
