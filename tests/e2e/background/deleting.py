@@ -255,7 +255,7 @@ def test_terminating_namespace(site, ns):
     site.enact(generates("p", ns, V1))
     site.put(account("a", ns))
     becomes("it generates", lambda: data_of(site, "p-a", ns), V1)
-    settle(replica)  # a slow replica may not watch the new object yet
+    settle(replica)  # a run for the new trigger creates the object without looking at the Namespace
     site.remove(thing("Namespace", ns))
     site.remove(thing("ConfigMap", "p-a", ns))
     assert eventually(lambda: replica.proxy.calls.count(("GET", f"/api/v1/namespaces/{ns}")))

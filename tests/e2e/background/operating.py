@@ -31,8 +31,10 @@ def allow(site, group, resource):
 
 
 def patches(name, ns, match, data):
-    return rule_policy(name, ns, match, mutate={"targets": [{"apiVersion": "v1", "kind": "ConfigMap", "name": "target", "namespace": ns}],
-                                                "patchStrategicMerge": {"data": data}})
+    policy = rule_policy(name, ns, match, mutate={"targets": [{"apiVersion": "v1", "kind": "ConfigMap", "name": "target", "namespace": ns}],
+                                                  "patchStrategicMerge": {"data": data}})
+    policy["spec"]["webhookTimeoutSeconds"] = min(10 * stage.SLOWDOWN, 30)  # a large request must be recorded within it
+    return policy
 
 
 def test_pause(site, ns):
