@@ -339,6 +339,16 @@ class Run {
       std::erase_if(candidates_,
                     [&](std::uint32_t number) { return !options_.only(member.set->info(number)); });
     }
+    if (options_.matches_equivalents && WasConverted(request_)) {
+      // With `matchPolicy: Exact`, it was converted for another policy of the webhook.
+      std::erase_if(candidates_, [&](std::uint32_t number) {
+        const policy::IndexEntry& entry = member.index.entry(number);
+        return !entry.equivalent && !entry.rules.empty() &&
+               std::ranges::none_of(entry.rules, [&](const match::Rule& rule) {
+                 return rule.MatchesResource(request_, request_.request_resource);
+               });
+      });
+    }
     if (context_.timer != nullptr) {
       std::erase_if(candidates_, [&](std::uint32_t number) {
         return !context_.timer->Includes(member.set->info(number));

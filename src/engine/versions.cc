@@ -24,6 +24,21 @@ bool NamesVersion(const policy::IndexEntry& entry, const match::AdmissionRequest
   return std::ranges::any_of(entry.rules, by_resource) || std::ranges::any_of(entry.kinds, by_kind);
 }
 
+// A quick test, which is false for nearly every request.
+bool MayNameAnotherVersion(const policy::IndexEntry& entry,
+                           const match::AdmissionRequest& request) {
+  const auto by_resource = [&](const match::Rule& rule) {
+    const match::RuleMember mismatch = rule.FirstMismatch(request, request.resource);
+    return mismatch == match::RuleMember::kGroups || mismatch == match::RuleMember::kVersions;
+  };
+  const auto by_kind = [&](const policy::IndexEntry::KindUse& use) {
+    return (use.kind.empty() || use.kind == request.kind.kind) &&
+           !(base::WildcardMatch(use.group, request.resource.group) &&
+             base::WildcardMatch(use.version, request.resource.version));
+  };
+  return std::ranges::any_of(entry.rules, by_resource) || std::ranges::any_of(entry.kinds, by_kind);
+}
+
 match::GroupVersionKind BodyKind(const match::AdmissionRequest& request,
                                  const schema::Kind& version) {
   const schema::Subresource* part =
@@ -37,15 +52,28 @@ match::GroupVersionKind BodyKind(const match::AdmissionRequest& request,
 const schema::Kind* VersionToConvertTo(const policy::IndexEntry& entry,
                                        const match::MatchContext& context) {
   const match::AdmissionRequest& request = context.request;
-  if (!entry.equivalent || (request.sub_resource.empty() &&
-                            NamesVersion(entry, request, request.resource, request.kind.kind)))
+  const bool was_converted = WasConverted(request);
+  if (!entry.equivalent || context.types == nullptr ||
+      (!was_converted && !MayNameAnotherVersion(entry, request)))
     return nullptr;
-  for (const schema::Kind* other : match::OtherVersions(context)) {
-    if (NamesVersion(entry, request, request.resource, other->kind)) return nullptr;
-    if (NamesVersion(entry, request, {other->group, other->version, other->plural}, other->kind))
-      return other;
+  const schema::Kind* first = nullptr;
+  for (const schema::Kind* kind :
+       match::EquivalentKinds(*context.types, request.resource.group, request.resource.resource)) {
+    const match::GroupVersionResource resource{kind->group, kind->version, kind->plural};
+    if (!NamesVersion(entry, request, resource, kind->kind) ||
+        (!request.sub_resource.empty() && kind->FindSubresource(request.sub_resource) == nullptr))
+      continue;
+    // A webhook that it shares may get another of its versions than it would get alone.
+    if (resource == request.resource &&
+        (first == nullptr || !was_converted || kind->has_conversion_webhook))
+      return nullptr;
+    if (first == nullptr) first = kind;
   }
-  return nullptr;
+  return first;
+}
+
+bool WasConverted(const match::AdmissionRequest& request) {
+  return !request.request_resource.resource.empty() && request.request_resource != request.resource;
 }
 
 bool NeedsConversionWebhook(const match::AdmissionRequest& request, const schema::Kind& version) {

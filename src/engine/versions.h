@@ -17,6 +17,9 @@ namespace portcullis::engine {
 const schema::Kind* VersionToConvertTo(const policy::IndexEntry& entry,
                                        const match::MatchContext& context);
 
+// Whether the API server has converted the objects for the webhook.
+bool WasConverted(const match::AdmissionRequest& request);
+
 // Whether only the API server can convert the objects of the request to that version.
 bool NeedsConversionWebhook(const match::AdmissionRequest& request, const schema::Kind& version);
 

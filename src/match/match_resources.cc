@@ -118,6 +118,21 @@ struct Hit {
   const schema::Kind* other = nullptr;
 };
 
+// The versions of the requested resource that have the requested subresource, in the order in which
+// the server tries them.
+std::vector<const schema::Kind*> OtherVersions(const MatchContext& context) {
+  if (context.types == nullptr) return {};
+  const AdmissionRequest& request = context.request;
+  const GroupVersionResource& own = request.resource;
+  std::vector<const schema::Kind*> out = EquivalentKinds(*context.types, own.group, own.resource);
+  std::erase_if(out, [&](const schema::Kind* kind) {
+    return (kind->group == own.group && kind->version == own.version) ||
+           (!request.sub_resource.empty() &&
+            kind->FindSubresource(request.sub_resource) == nullptr);
+  });
+  return out;
+}
+
 Hit FindRule(const std::vector<Rule>& rules, bool equivalent, const MatchContext& context) {
   const AdmissionRequest& request = context.request;
   for (const Rule& rule : rules) {
@@ -233,19 +248,6 @@ std::vector<const schema::Kind*> EquivalentKinds(const schema::TypeTable& types,
       out.insert(out.end(), twins.begin(), twins.end());
     }
   }
-  return out;
-}
-
-std::vector<const schema::Kind*> OtherVersions(const MatchContext& context) {
-  if (context.types == nullptr) return {};
-  const AdmissionRequest& request = context.request;
-  const GroupVersionResource& own = request.resource;
-  std::vector<const schema::Kind*> out = EquivalentKinds(*context.types, own.group, own.resource);
-  std::erase_if(out, [&](const schema::Kind* kind) {
-    return (kind->group == own.group && kind->version == own.version) ||
-           (!request.sub_resource.empty() &&
-            kind->FindSubresource(request.sub_resource) == nullptr);
-  });
   return out;
 }
 

@@ -86,8 +86,6 @@ struct MatchContext {
 // the API server tries them.
 std::vector<const schema::Kind*> EquivalentKinds(const schema::TypeTable& types,
                                                  std::string_view group, std::string_view resource);
-// Those of the requested resource that have the requested subresource, except that of the request.
-std::vector<const schema::Kind*> OtherVersions(const MatchContext& context);
 
 // Why matching could not be decided. `not_found_namespace`: the text is a 404 of the Namespace.
 struct MatchError {

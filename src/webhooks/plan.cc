@@ -52,14 +52,17 @@ void SpreadOnce(std::span<const HookPlan> singles, std::vector<bool>& is_once) {
   }
 }
 
-// The policies of the webhooks that a request may meet together with another.
-std::set<const PolicyNeed*> InSeveralCalls(std::span<const HookPlan> hooks) {
+// The policies of those `hooks` that a request may meet together with another, or with one of
+// `later`.
+std::set<const PolicyNeed*> InSeveralCalls(std::span<const HookPlan> hooks,
+                                           std::span<const HookPlan> later) {
   std::set<const PolicyNeed*> out;
   for (const HookPlan& hook : hooks) {
     const auto meets = [&](const HookPlan& other) {
       return &other != &hook && MayMeet(hook, other);
     };
-    if (std::ranges::any_of(hooks, meets)) out.insert(hook.policies.begin(), hook.policies.end());
+    if (std::ranges::any_of(hooks, meets) || std::ranges::any_of(later, meets))
+      out.insert(hook.policies.begin(), hook.policies.end());
   }
   return out;
 }
@@ -125,6 +128,12 @@ class MutationPlanner {
   }
 
  private:
+  std::vector<HookPlan> NextPhase(std::vector<HookPlan> hooks) {
+    ++phase_;
+    for (HookPlan& hook : hooks) hook.phase = phase_;
+    return hooks;
+  }
+
   // Returns the webhooks that it has added.
   std::span<HookPlan> AddPhases(const std::vector<HookPlan>& singles) {
     std::vector<bool> is_once;
@@ -137,21 +146,23 @@ class MutationPlanner {
       }
       return out;
     };
-    std::vector<HookPlan> repeated;
+    std::vector<HookPlan> repeated, again;
     for (bool is_settled = false; !is_settled;) {
       SpreadOnce(singles, is_once);
-      repeated = grouping_.Mutating(of_phase(/*once=*/false));
-      const std::set<const PolicyNeed*> split = InSeveralCalls(repeated);
+      repeated = NextPhase(grouping_.Mutating(of_phase(/*once=*/false)));
+      again = of_phase(/*once=*/true);
+      std::erase_if(again, [](const HookPlan& hook) { return !WantsSecondRun(hook); });
+      again = NextPhase(grouping_.Exclusive(std::move(again)));
+      const std::set<const PolicyNeed*> split = InSeveralCalls(repeated, again);
       for (std::size_t i = 0; i < singles.size(); ++i)
         is_once[i] = is_once[i] || split.contains(singles[i].policies.front());
       is_settled = split.empty();
     }
-    std::vector<HookPlan> again = of_phase(/*once=*/true);
-    std::vector<HookPlan> once = grouping_.Mutating(again);
-    std::erase_if(again, [](const HookPlan& hook) { return !WantsSecondRun(hook); });
-    const bool has_rules = std::ranges::any_of(again, [](const HookPlan& hook) {
-      return engine::StageOf(*hook.policies.front()->policy) == MutationStage::kRules;
-    });
+    std::vector<HookPlan> once = NextPhase(grouping_.Mutating(of_phase(/*once=*/true)));
+    const bool has_rules =
+        !again.empty() && std::ranges::any_of(again[0].policies, [](const PolicyNeed* need) {
+          return need->policy->type->has_rules;
+        });
     for (HookPlan& hook : once) {
       hook.once = WantsSecondRun(hook);
       // The second run may not follow where other conditions replace those of all webhooks.
@@ -159,13 +170,10 @@ class MutationPlanner {
           !(options_.has_conditions && hook.filter.conditions.is_list()))
         hook.call = Route::Call::kFirst;
     }
-    again = grouping_.Exclusive(std::move(again));
     for (HookPlan& hook : again) hook.call = Route::Call::kAgain;
     const std::size_t begin = out_.size();
     for (std::vector<HookPlan>* phase : {&once, &repeated, &again}) {
-      ++phase_;
       for (HookPlan& hook : *phase) {
-        hook.phase = phase_;
         hook.reinvoke = phase != &once;
         out_.push_back(std::move(hook));
       }
