@@ -7,7 +7,7 @@ import sys
 from collections.abc import Callable, Generator, Iterator
 from typing import NamedTuple, cast
 
-from . import compare, judge, play, records, reports, sequences, shrink, themes
+from . import compare, judge, play, records, reports, sequence_changes, sequences, shrink, themes
 from .cluster import PORTCULLIS, Cluster, Engine, kyverno_in, new_cluster
 from .compare import Mismatch
 from .dice import Json
@@ -20,7 +20,7 @@ class Suite(NamedTuple):
 
 
 SUITES = {"cases": Suite(themes.draw, play.play, compare.mismatches), "reports": Suite(reports.draw, reports.play, compare.mismatches),
-          "sequences": Suite(sequences.draw, sequences.play, compare.mismatches)}
+          "sequences": Suite(sequences.draw, sequences.play, sequence_changes.mismatches)}
 
 
 def answers(suite: str, engine: Engine, inputs: list[Json], crds: pathlib.Path | None = None) -> Generator[Json, None, None]:
