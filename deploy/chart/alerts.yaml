@@ -127,6 +127,12 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: Objects that {{ $labels.kind }} {{ $labels.policy }} generated will be deleted after the grace period. See portcullis triggers list.
+      - alert: PortcullisObjectsHeld
+        expr: max by (kind, policy) (portcullis_controller_backlog{state="held"}) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Objects of {{ $labels.kind }} {{ $labels.policy }} are out of date, and are left as Kyverno would leave them. portcullis triggers list shows how to update or delete each.
       - alert: PortcullisRunawayWrites
         expr: sum by (kind, policy) (rate(portcullis_controller_policy_writes_total[5m])) > 0.25
         for: 1h

@@ -28,6 +28,7 @@ native: false
 # Namespaces whose PolicyExceptions apply; ["*"] for all.
 exceptionNamespaces: []
 # Take over a Kyverno installation: read the ConfigMap kyverno/kyverno, use Kyverno's webhook names, and bind the ClusterRole `view`.
+# The controllers then delete and overwrite objects only where Kyverno does (docs/controllers.md).
 kyvernoCompat: false
 # That ConfigMap as NAMESPACE/NAME. If empty, kyverno/kyverno.
 kyvernoConfig: ""

@@ -62,11 +62,20 @@ TriggerRule TriggerRuleOf(const policy::FollowUp& follow_up, const Value& docume
     out.with_trigger = DeletesOfClassicRule(follow_up.written, spec, Operation::kDelete);
     out.after_update = DeletesOfClassicRule(follow_up.written, spec, Operation::kUpdate);
     out.has_loops = !doc::Items(MapAt(follow_up.written, "generate"), "foreach").empty();
+    for (const std::string_view block : {"match", "exclude"}) {
+      using policy::kyverno::classic::Filter;
+      const auto compiled =
+          policy::kyverno::classic::Block::Compile(MapAt(follow_up.written, block));
+      out.can_lose_triggers_unseen =
+          out.can_lose_triggers_unseen ||
+          std::ranges::any_of(compiled.filters(), &Filter::has_namespace_selector);
+    }
   } else {
     // Kyverno does not notice when a trigger leaves a selector.
     const Value match = MapAt(MapAt(document, "spec"), "matchConstraints");
     if (MapAt(match, "objectSelector").size() != 0 || MapAt(match, "namespaceSelector").size() != 0)
       out.after_update = Deletes::kSometimes;
+    out.can_lose_triggers_unseen = out.after_update != Deletes::kAlways;
   }
   return out;
 }
@@ -85,6 +94,22 @@ bool DeniesViolations(const policy::PolicyKind& kind, const Value& spec) {
          std::ranges::any_of(doc::Items(spec, "rules"), [&](const Value& rule) {
            return enforces(MapAt(rule, "validate").StringAt("failureAction"));
          });
+}
+
+// Whether Kyverno runs the rules of a classic policy without a request. One rule that needs the
+// requester prevents that for all (pkg/validation/policy/background.go).
+bool RunsInBackground(const policy::PolicyFacts& facts) {
+  namespace classic = policy::kyverno::classic;
+  const bool has_targets = std::ranges::any_of(
+      facts.rules, [](const auto& rule) { return rule.second == RuleType::kMutateExisting; });
+  return std::ranges::none_of(facts.matchers, [&](const Value& rule) {
+    const auto names_users = [&](std::string_view block) {
+      const classic::Block compiled = classic::Block::Compile(MapAt(rule, block));
+      return std::ranges::any_of(compiled.filters(), &classic::Filter::names_users);
+    };
+    return names_users("match") || names_users("exclude") ||
+           (!has_targets && classic::ReadsOfRule(rule).requester);
+  });
 }
 
 // The names that the rule may have had before it was rewritten for a Pod controller.
@@ -245,9 +270,15 @@ void Catalog::AddPolicy(const policy::FamilySet& set, std::size_t number,
   by_info_[&info] = &entry;
   if (entry.is_reported) reported_[{info.type->source, entry.Name()}] = &entry;
 
+  const bool is_classic = info.type->has_rules;
+  const bool runs_in_background =
+      !facts.follow_ups.empty() && (!is_classic || RunsInBackground(facts));
   for (const policy::FollowUp& follow_up : facts.follow_ups) {
     TriggerRule& rule = rules_.emplace_back(TriggerRuleOf(follow_up, document));
     rule.policy = &entry;
+    // Kyverno does not find the objects of a NamespacedGeneratingPolicy.
+    if (runs_in_background && (rule.on_existing || is_classic || info.ns.empty()))
+      rule.refresh = rule.on_existing ? Situation::Refresh::kAll : Situation::Refresh::kWithObjects;
     // Only a recorded request shows whether such an exception applies.
     rule.reads_requester = rule.reads_requester || info.exception_reads.requester;
     rule.reads_old_object = rule.reads_old_object || info.exception_reads.old_object;

@@ -16,6 +16,7 @@
 #include <utility>
 #include <vector>
 
+#include "background/triggers/object_decision.h"
 #include "controllers/selection.h"
 #include "engine/snapshot.h"
 #include "webhooks/needs.h"
@@ -65,6 +66,9 @@ struct TriggerRule : policy::FollowUpRule {
   Deletes with_trigger = Deletes::kAlways;
   Deletes after_update = Deletes::kAlways;  // that makes the downstream obsolete
   bool has_loops = false;  // Kyverno keeps what an element of `foreach` has generated
+  // It can stop selecting a trigger without deleting its downstreams, as through a Namespace label.
+  bool can_lose_triggers_unseen = false;
+  Situation::Refresh refresh = Situation::Refresh::kNone;  // only set in a Catalog
 
   // Whether a watch tells all that the rule needs to know about creations and updates.
   bool follows_watch() const {

@@ -55,14 +55,20 @@ class Planner {
       const Trigger trigger = TriggerOf(*resource, object);
       RuleTask task{.rule = &rule,
                     .causes = rule.synchronizes ? StandingCauses(trigger, rule, *since) : kExisting,
-                    .lost_triggers = lost};
+                    .lost_triggers = lost,
+                    .since = NowSeconds()};
       if (const auto found = downstreams_.find({rule.id, trigger.uid});
           found != downstreams_.end() && rule.synchronizes)
         task.downstreams = found->second;
       is_shown_ = Includes(object);
       if (lost->empty() && (!is_shown_ || (task.causes == 0 && task.downstreams.empty()))) return;
+      if (rule.synchronizes) task.causes |= kIntroduced;
       const ObjectRef ref = ObjectRef::Of(resource, object);
       const RuleOutcome outcome = RunRule(writer_, view_, task, ref, trigger.uid, object);
+      for (const Hold& hold : outcome.held) {
+        if (sink_.hold && is_shown_ && held_.insert(hold.object.uid).second)
+          sink_.hold(cause_, hold);
+      }
       if (outcome.error && is_shown_)
         sink_.problem(cause_ + ", for " + ref.Describe(), *outcome.error);
     });
@@ -114,6 +120,8 @@ class Planner {
     if (evaluator.IsExempt(request).value_or(true)) return change.after;
     engine::Options options;
     options.part = engine::Part::kMutation;
+    if (IsOfClusterPolicy(change.after))
+      options.only = [](const policy::PolicyInfo& policy) { return policy.ns.empty(); };
     const base::Result<engine::Answer> answer = evaluator.Evaluate(request, options);
     return answer.ok() && answer->mutated ? doc::DeepCopy(arena, answer->object) : change.after;
   }
@@ -136,6 +144,7 @@ class Planner {
   bool is_shown_ = true;  // the current trigger belongs to the plan
   std::map<Owner, std::vector<Downstream>> downstreams_;
   std::set<std::pair<std::string, std::uint64_t>> shown_;
+  std::set<std::string> held_;  // UIDs
 };
 
 }  // namespace

@@ -8,6 +8,7 @@
 
 #include "background/cluster/writer.h"
 #include "background/evaluator.h"
+#include "background/triggers/rule_run.h"
 
 namespace portcullis::background {
 
@@ -18,6 +19,8 @@ struct PlanSink {
   std::function<void(const std::string& cause, const base::Error& error)> problem;
   // Whether this trigger or candidate for deletion belongs to the plan; unset: all do.
   std::function<bool(const doc::Value& object)> includes = {};
+  // A change that --kyverno-compat prevents. May be unset.
+  std::function<void(const std::string& cause, const Hold& hold)> hold = {};
 };
 
 // What the enabled controllers would write when they first start, and what cleanup policies would

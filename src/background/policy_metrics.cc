@@ -61,7 +61,7 @@ void PolicyMetrics::AddTo(telemetry::MetricsText& out) const {
       &Totals::errors);
   out.Begin(
       "portcullis_controller_backlog", "gauge",
-      "Pending and failed triggers, and downstreams that are unclaimed or wait for deletion.");
+      "Pending and failed triggers, and objects that are unclaimed, held or wait for deletion.");
   for (const auto& [key, counts] : backlog_) {
     for (std::size_t i = 0; i < counts.size(); ++i) {
       out.Sample({{"kind", key.kind},

@@ -23,9 +23,10 @@ enum class BacklogState : std::uint8_t {
   kFailed,     // a trigger whose rule keeps failing
   kDeleting,   // a downstream in its grace period
   kUnclaimed,  // a downstream whose trigger is unknown
+  kHeld,       // an object that --kyverno-compat keeps from being deleted or overwritten
 };
-inline constexpr std::array<std::string_view, 4> kBacklogStates = {"pending", "failed", "deleting",
-                                                                   "unclaimed"};
+inline constexpr std::array<std::string_view, 5> kBacklogStates = {"pending", "failed", "deleting",
+                                                                   "unclaimed", "held"};
 using BacklogCounts = std::array<std::size_t, kBacklogStates.size()>;
 
 struct PolicyKey {

@@ -38,6 +38,9 @@ class Informer final : public Reflector {
   using Observer = std::function<void(const Key& key, const Stored* before, const Stored* after)>;
   void Observe(Observer observer) { observer_ = std::move(observer); }
 
+  // While the observer is told of a deletion: the last state of the object, or null after a list.
+  const doc::Value& deleted() const { return deleted_; }
+
   // Also takes the response to a write, ahead of its event. Older events are then ignored.
   bool Apply(const doc::Value& object, bool deleted) override {
     const Key key = KeyOf(object);
@@ -51,7 +54,9 @@ class Informer final : public Reflector {
     if (deleted && old.empty()) return false;
     const Stored* after =
         entry ? &entries_.emplace(key, std::move(*entry)).first->second.stored : nullptr;
+    if (deleted) deleted_ = object;
     if (observer_) observer_(key, old.empty() ? nullptr : &old.mapped().stored, after);
+    deleted_ = {};
     return true;
   }
 
@@ -89,6 +94,7 @@ class Informer final : public Reflector {
 
   const Transform transform_;
   Observer observer_;
+  doc::Value deleted_;
   Entries entries_;
   Entries listed_;  // the pages so far
 };

@@ -5,6 +5,7 @@
 #include <string>
 #include <utility>
 
+#include "background/cluster/objects.h"
 #include "server/policy_warnings.h"
 
 namespace portcullis::server {
@@ -68,6 +69,11 @@ bool Attempt::Prepare(const match::AdmissionRequest& request, engine::Options& o
     options.reconciling = &kMatchOnly;
   }
   options.only = nullptr;  // Includes knows better
+  // Anybody can set the labels, so they count only in our own requests.
+  skips_tenants_ = in_.endpoint.part() == engine::Part::kMutation &&
+                   !in_.state.own_accounts.empty() && request.user_info.is_map() &&
+                   request.user_info.StringAt("username").starts_with(in_.state.own_accounts) &&
+                   background::IsOfClusterPolicy(request.object);
   routed_.emplace(*generation.routing, in_.endpoint, request);
   return true;
 }
@@ -84,7 +90,7 @@ void Attempt::CheckPolicy(const doc::Value& policy, engine::Answer& answer) {
 }
 
 bool Attempt::Includes(const policy::PolicyInfo& policy) {
-  if (!routed_->Includes(policy)) return false;
+  if (!routed_->Includes(policy) || (skips_tenants_ && !policy.ns.empty())) return false;
   Review& review = in_.review;
   if (meter_.overrun() != PolicyMeter::Overrun::kNone ||
       std::ranges::count(review.passed, &policy) != 0 ||

@@ -70,7 +70,8 @@ class Attempt final : private webhooks::RequestSetup, private policy::PolicyTime
   std::shared_ptr<const schema::TypeTable> types_;
   provider::Providers providers_;
   std::optional<RoutedPolicies> routed_;
-  bool is_late_ = false;  // the remaining time belongs to enforcing policies
+  bool skips_tenants_ = false;  // it mutates what our controllers write for a cluster-wide policy
+  bool is_late_ = false;        // the remaining time belongs to enforcing policies
   const policy::PolicyInfo* timed_ = nullptr;
   Time timed_since_;
 };

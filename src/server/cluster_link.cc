@@ -38,6 +38,7 @@ void ClusterLink::StartControllers(const ServerOptions& options, ServerState& st
                     options.controllers.reports, options.tuning.controllers_account,
                     &state.other_writers);
   }
+  state.own_accounts = "system:serviceaccount:" + service.service_namespace + ":";
   state.permissions = {options.controllers, options.tuning, options.kyverno_compat,
                        options.exception_namespaces};
   if (options.kyverno_compat && !options.observe)

@@ -56,6 +56,7 @@ struct ServerState {
   std::optional<lookup::ClusterAccess> standalone;  // without a cluster: registries and services
   std::optional<PermissionSettings> permissions;    // with --register
   std::function<std::uint64_t()> catch_up;          // ClusterWatch::CatchUp, if there is a cluster
+  std::string own_accounts;  // with --register: how the names of our ServiceAccounts begin
   bool ignores_failures = false;
   std::optional<Observation> observation;  // with --observe
   bool kyverno_compat = false;

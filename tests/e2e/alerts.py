@@ -32,6 +32,7 @@ FAULTS = {
     "PortcullisJournalFilling": ("portcullis_controller_journal_usage_ratio", "0.6+0x120"),
     "PortcullisTriggersFailing": ('portcullis_controller_backlog.*"failed"', "1+0x120"),
     "PortcullisDeletionPending": ('portcullis_controller_backlog.*"deleting"', "1+0x120"),
+    "PortcullisObjectsHeld": ('portcullis_controller_backlog.*"held"', "1+0x120"),
     "PortcullisRunawayWrites": ("portcullis_controller_policy_writes_total", "0+60x120"),
     "PortcullisReplicaSetsMutated": ("portcullis_mutated_replicasets_total", "0+60x120"),
 }
@@ -54,7 +55,7 @@ def check_rules(replica):
     check("the replica runs the controllers", stage.wait_for(lambda: replica.metric("portcullis_controller_leader")))
     healthy = [line.rsplit(" ", 1) for line in replica.get("/metrics")[1].splitlines() if line.startswith("portcullis_")]
     # These have series only while there is a policy for the controllers.
-    for name, states in (("portcullis_controller_backlog", ("failed", "deleting")), ("portcullis_controller_policy_writes_total", ("",))):
+    for name, states in (("portcullis_controller_backlog", ("failed", "deleting", "held")), ("portcullis_controller_policy_writes_total", ("",))):
         check(f"the server has {name}", f"# TYPE {name} " in replica.get("/metrics")[1])
         healthy += [(f'{name}{{kind="ClusterPolicy",policy="example",state="{state}"}}', "0") for state in states]
     healthy += [(f"portcullis_kyverno_{name}", "0") for name in ("config_missing", "running")]  # see the scenario `monitoring`

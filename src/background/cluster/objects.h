@@ -46,6 +46,13 @@ inline doc::Value LabelsOf(const doc::Value& object) {
 inline bool IsTerminating(const doc::Value& object) {
   return !MetadataField(object, "deletionTimestamp").empty();
 }
+// Whether its labels say that a cluster-wide policy generates it. Namespaced policies must not
+// change such an object: they would act with the controllers' permissions.
+inline bool IsOfClusterPolicy(const doc::Value& object) {
+  const doc::Value labels = LabelsOf(object);
+  return !labels.StringAt(kPolicyNameLabel).empty() &&
+         labels.StringAt("generate.kyverno.io/policy-namespace").empty();
+}
 doc::Value WithMetadata(const doc::Value& object, std::string_view field, const doc::Value& value,
                         base::Arena& arena);
 

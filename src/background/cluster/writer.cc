@@ -1,5 +1,7 @@
 #include "background/cluster/writer.h"
 
+#include <algorithm>
+
 #include "background/cluster/objects.h"
 #include "go/url.h"
 #include "json/json.h"
@@ -55,6 +57,10 @@ base::Result<Value> Store(const Writer& writer, const Change& change, const Writ
     own->End(ref.Key(), version == CreationOf(change.before).version ? 0 : version);
   if (!answer.ok()) return ErrorOf((creates ? "create " : "update ") + ref.Describe(), answer);
   if (writer.writes != nullptr && !options.is_dry_run) ++*writer.writes;
+  if (writer.log != nullptr && !options.reason.empty() &&
+      version != CreationOf(change.before).version)
+    writer.log->Write(telemetry::Level::kInfo, "updated an object",
+                      {{"object", ref.Describe()}, {"reason", options.reason}});
   return answer.object;
 }
 
@@ -66,7 +72,6 @@ void OwnWrites::Begin(const std::string& key) {
 }
 
 void OwnWrites::End(const std::string& key, std::int64_t version) {
-  constexpr std::size_t kMaxRecent = 16'384;
   const std::lock_guard lock(mutex_);
   running_.erase(running_.find(key));
   if (recent_.size() == kMaxRecent) recent_.erase(recent_.begin());
@@ -77,6 +82,17 @@ std::optional<bool> OwnWrites::Contains(const std::string& key, std::int64_t ver
   const std::lock_guard lock(mutex_);
   if (recent_.contains({version, std::hash<std::string>()(key)})) return true;
   return running_.contains(key) ? std::nullopt : std::optional(false);
+}
+
+void OwnWrites::NoteDeletion(std::string_view uid) {
+  const std::lock_guard lock(mutex_);
+  if (deleted_.size() == kMaxRecent) deleted_.pop_front();
+  deleted_.push_back(std::hash<std::string_view>()(uid));
+}
+
+bool OwnWrites::HasDeleted(std::string_view uid) const {
+  const std::lock_guard lock(mutex_);
+  return std::ranges::find(deleted_, std::hash<std::string_view>()(uid)) != deleted_.end();
 }
 
 bool Writer::BacksOff(const controllers::IntendedWrite& write, const Value& live) const {
@@ -107,7 +123,7 @@ base::Result<Value> Writer::Update(const ObjectRef& ref, const Value& live, cons
                          ref.Describe() + " has no metadata." + std::string(field));
     guarded = WithMetadata(guarded, field, value, arena);
   }
-  return Store(*this, {Change::Verb::kUpdate, ref, live, guarded}, options, arena);
+  return Store(*this, {Change::Verb::kUpdate, ref, live, guarded, options.reason}, options, arena);
 }
 
 base::Result<void> Writer::Delete(const ObjectRef& ref, const Value& live,
@@ -115,9 +131,10 @@ base::Result<void> Writer::Delete(const ObjectRef& ref, const Value& live,
   PC_TRY(CheckWrite(*this, ref));
   if (IsTerminating(live)) return {};
   if (plan) {
-    plan({Change::Verb::kDelete, ref, live, {}});
+    plan({Change::Verb::kDelete, ref, live, {}, options.reason});
     return {};
   }
+  if (own != nullptr) own->NoteDeletion(MetadataField(live, "uid"));
   base::Arena arena;
   const Value preconditions =
       MapOf(arena, {{"uid", Value::String(MetadataField(live, "uid"))},
@@ -131,7 +148,10 @@ base::Result<void> Writer::Delete(const ObjectRef& ref, const Value& live,
   if (writes != nullptr) ++*writes;
   if (log != nullptr && answer.ok()) {
     log->Write(telemetry::Level::kInfo, "deleted an object",
-               {{"object", ref.Describe()}, {"policy", options.policy}, {"ttl", options.ttl}});
+               {{"object", ref.Describe()},
+                {"policy", options.policy},
+                {"ttl", options.ttl},
+                {"reason", options.reason}});
   }
   return {};
 }

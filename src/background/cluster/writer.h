@@ -7,6 +7,7 @@
 #include <atomic>
 #include <cstddef>
 #include <cstdint>
+#include <deque>
 #include <functional>
 #include <mutex>
 #include <optional>
@@ -25,8 +26,9 @@ struct Change {
   enum class Verb : std::uint8_t { kCreate, kUpdate, kDelete };
   Verb verb = Verb::kCreate;
   ObjectRef object;
-  doc::Value before;  // null for kCreate
-  doc::Value after;   // null for kDelete
+  doc::Value before;             // null for kCreate
+  doc::Value after;              // null for kDelete
+  std::string_view reason = {};  // may be empty
 };
 
 // Recognises our own writes among watch events. Thread-safe.
@@ -37,18 +39,25 @@ class OwnWrites {
   void End(const std::string& key, std::int64_t version);
   // Nullopt: not known until a write to the object has ended.
   std::optional<bool> Contains(const std::string& key, std::int64_t version) const;
+  // Call it before the request is sent.
+  void NoteDeletion(std::string_view uid);
+  bool HasDeleted(std::string_view uid) const;
 
  private:
+  static constexpr std::size_t kMaxRecent = 16'384;
+
   mutable std::mutex mutex_;
   std::multiset<std::string> running_;
   std::set<std::pair<std::int64_t, std::size_t>> recent_;  // version, hash of the key
+  std::deque<std::size_t> deleted_;                        // hashes of UIDs
 };
 
 struct WriteOptions {
   std::string_view subresource = {};
   bool applies = false;  // server-side apply
   bool is_dry_run = false;
-  bool is_bulk = false;  // there is no hurry, and only the metadata is returned
+  bool is_bulk = false;          // there is no hurry, and only the metadata is returned
+  std::string_view reason = {};  // if set, the update is logged
 };
 
 struct DeleteOptions {
@@ -56,6 +65,7 @@ struct DeleteOptions {
   // The reason, for the log.
   std::string_view policy = {};
   std::string_view ttl = {};
+  std::string_view reason = {};
 };
 
 // Pointers are borrowed, and may be null.
@@ -66,7 +76,7 @@ struct Writer {
   // Asked before each write: whether it is still allowed.
   std::function<bool()> may_write = {};
   std::atomic<std::uint64_t>* writes = nullptr;
-  telemetry::Log* log = nullptr;  // for deletions
+  telemetry::Log* log = nullptr;  // for deletions, and updates with a reason
   OwnWrites* own = nullptr;
   std::string tenant = {};  // if set, the only namespace that may be written
   controllers::OtherWriters* other_writers = nullptr;

@@ -64,6 +64,10 @@ void ReportQueue::Observe(const ObjectRef& object, Observation observation) {
     return one.policy->Scans(one.type) || !IsReported(*one.policy, one.type, env_.tuning);
   });
   if (observation.findings.empty()) return;
+  // Each run of a rule offers a correction, so they must leave room for real results.
+  if (observation.only_corrects && (scanner_ == nullptr || findings_ >= kMaxFindings / 2 ||
+                                    !scanner_->MayShowError(object.ns, observation.uid)))
+    return;
   if (findings_ >= kMaxFindings) {
     ++env_.counters(Controller::kReports).dropped;
     return;

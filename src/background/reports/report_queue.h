@@ -30,6 +30,8 @@ class ReportQueue {
     // ReportSync::Hints::digest for the object with this UID.
     virtual std::optional<std::uint64_t> DigestOf(const std::string& ns,
                                                   const std::string& uid) const = 0;
+    // False if the report of that object is known to have no error.
+    virtual bool MayShowError(const std::string& ns, const std::string& uid) const = 0;
   };
 
   // An object as a list has returned it, which saves reading it again.

@@ -61,13 +61,21 @@ std::optional<std::uint64_t> ReportScanner::DigestOf(const std::string& ns,
   return found == reports->entries().end() ? 0 : found->second.stored.digest;
 }
 
+bool ReportScanner::MayShowError(const std::string& ns, const std::string& uid) const {
+  const auto& reports = reports_[ns.empty() ? 0 : 1];
+  if (!reports || !reports->is_synced()) return reports.has_value();
+  const auto found = reports->entries().find({ns, uid});
+  return found != reports->entries().end() && found->second.stored.has_error;
+}
+
 void ReportScanner::WatchReports() {
   const auto store = [this](const doc::Value& report, const Report*) {
     const doc::Value scope = MapAt(report, "scope");
     return Report{ResultsDigest(doc::Items(report, "results")),
                   resources_->FindKind(scope.StringAt("apiVersion"), scope.StringAt("kind")),
                   std::string(scope.StringAt("name")),
-                  env_.violations.Count(doc::Items(report, "results"))};
+                  env_.violations.Count(doc::Items(report, "results")),
+                  IntegerAt(report, {"summary", "error"}) != 0};
   };
   for (std::size_t i = 0; i < reports_.size(); ++i) {
     const ResourcePtr resource = ReportResource(*resources_, env_.tuning, i == 1);

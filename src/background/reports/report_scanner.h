@@ -43,6 +43,7 @@ class ReportScanner final : private ReportQueue::Scanner {
     ResourcePtr resource;  // of its object; null: not served
     std::string name;
     ViolationCounts::Token violations;
+    bool has_error = false;
   };
   // A scope is a namespace, or "" for the whole cluster. These digests cover the policies of each.
   using Digests = std::map<std::string, std::uint64_t>;
@@ -72,6 +73,7 @@ class ReportScanner final : private ReportQueue::Scanner {
   void OnPageTaken() override { passes_.Resume(); }
   std::optional<std::uint64_t> DigestOf(const std::string& ns,
                                         const std::string& uid) const override;
+  bool MayShowError(const std::string& ns, const std::string& uid) const override;
   void WatchReports();
   void Watch(const ResourcePtr& resource, Watched& watched);
   void Settle();

@@ -169,6 +169,12 @@ base::Result<std::vector<Finding>> ReportSync::Sync(const ApiResource& resource,
     }
   }
   for (const Observation& observation : observations) {
+    const auto is_corrected = [&](const Value& result) {
+      return result.StringAt("result") == "error" &&
+             std::ranges::any_of(observation.findings,
+                                 [&](const Finding& finding) { return Replaces(finding, result); });
+    };
+    if (observation.only_corrects && std::ranges::none_of(results, is_corrected)) continue;
     for (const Finding& finding : observation.findings)
       std::erase_if(results, [&](const Value& result) { return Replaces(finding, result); });
     for (const Finding& finding : observation.findings) {

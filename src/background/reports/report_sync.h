@@ -27,6 +27,7 @@ struct Observation {
   std::uint64_t content = 0;          // ContentHash
   std::int64_t replaces_version = 0;  // of an update
   std::int64_t time = 0;
+  bool only_corrects = false;  // they count only in place of an error
 
   bool IsAbout(const doc::Value& stored) const;
 };

@@ -15,12 +15,12 @@ namespace portcullis::background {
 using doc::Value;
 
 void Backlog::Add(BacklogState state, const std::string& rule, const ObjectRef& object,
-                  std::string_view detail) {
+                  std::string_view detail, std::string_view command) {
   constexpr std::size_t kMaxDetail = 600;
   const auto index = static_cast<std::size_t>(state);
   const auto described = [&] {
     return Item{state, rule, object.resource == nullptr ? "a deleted object" : object.Describe(),
-                base::Shortened(std::string(detail), kMaxDetail)};
+                base::Shortened(std::string(detail), kMaxDetail), std::string(command)};
   };
   OfRule& of_rule = rules_[rule];
   if (of_rule.counts[index]++ == 0 && state == BacklogState::kFailed)
@@ -62,7 +62,8 @@ std::string Backlog::ToJson() const {
     listed.Add(MapOf(arena, {{"state", kBacklogStates[static_cast<std::size_t>(item.state)]},
                              {"rule", item.rule},
                              {"object", item.object},
-                             {"detail", item.detail}}));
+                             {"detail", item.detail},
+                             {"command", item.command}}));
   }
   return json::ToString(MapOf(arena, {{"version", Value::Int(1)},
                                       {"totals", counts.Build(arena)},
@@ -83,7 +84,8 @@ base::Result<Backlog> Backlog::Parse(std::string_view text) {
     if (state == kBacklogStates.end()) continue;
     out.items_.push_back({static_cast<BacklogState>(state - kBacklogStates.begin()),
                           std::string(item.StringAt("rule")), std::string(item.StringAt("object")),
-                          std::string(item.StringAt("detail"))});
+                          std::string(item.StringAt("detail")),
+                          std::string(item.StringAt("command"))});
   }
   return out;
 }

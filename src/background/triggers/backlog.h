@@ -28,11 +28,12 @@ class Backlog {
     std::string rule;    // RuleId
     std::string object;  // the trigger or the downstream: "Namespace shop"
     std::string detail;
+    std::string command = {};  // that ends the state; may be empty
   };
 
   // `object` may lack a resource.
   void Add(BacklogState state, const std::string& rule, const ObjectRef& object,
-           std::string_view detail);
+           std::string_view detail, std::string_view command = {});
 
   const std::vector<Item>& items() const { return items_; }
   const BacklogCounts& totals() const { return totals_; }

@@ -189,32 +189,51 @@ base::Result<bool> Synchronize(const Writer& writer, const ObjectRef& ref, const
   // ask it.
   const bool is_covered = Covers(before, ContentOf(replacement, arena));
   if (is_covered && writer.plan && (applies || doc::Member(live, "data") == nullptr)) return false;
-  if (is_covered || options.is_resync) {
+  if (is_covered || options.is_resync || options.only_compares) {
     const auto dry_run = [&](const Value& candidate) {
       return writer.Update(ref, live, candidate, {.applies = applies, .is_dry_run = true}, arena);
     };
     base::Result<Value> tried = dry_run(object);
     if (is_invalid(tried) && is_covered) return false;
     if (is_invalid(tried) && !applies) tried = dry_run(merged);
+    if (!tried.ok() && options.only_compares && !IsTransient(tried.error())) return true;
     if (!tried.ok()) return WithRemedy(tried.error());
     if (!differs(*tried)) return false;
   }
+  if (options.only_compares) return true;
   const controllers::IntendedWrite write{
       controllers::WriteType::kGenerated, ref.Describe(),
       ContentHash(wanted) + HashOf(FieldAt(live, {"metadata", "uid"})),
       std::string(MetadataField(live, "resourceVersion"))};
   if (writer.BacksOff(write, live))
     return Transient("another writer keeps changing " + ref.Describe());
-  base::Result<Value> stored = writer.Update(ref, live, object, {.applies = applies}, arena);
+  base::Result<Value> stored =
+      writer.Update(ref, live, object, {.applies = applies, .reason = options.reason}, arena);
   // A controller may have filled in an immutable field, such as the volume of a claim.
-  if (is_invalid(stored) && !applies) stored = writer.Update(ref, live, merged, {}, arena);
+  if (is_invalid(stored) && !applies)
+    stored = writer.Update(ref, live, merged, {.reason = options.reason}, arena);
   if (!stored.ok()) return WithRemedy(stored.error());
   writer.Wrote(write, *stored);
   return differs(*stored);
 }
 
-base::Result<void> DeleteDownstream(const Writer& writer, const ObjectRef& ref, const Value& live) {
-  return writer.Delete(ref, live, {"Background", GenerateLabel(live, "policy-name")});
+base::Result<void> DeleteDownstream(const Writer& writer, const ObjectRef& ref, const Value& live,
+                                    Reason reason) {
+  return writer.Delete(ref, live,
+                       {.propagation = "Background",
+                        .policy = GenerateLabel(live, "policy-name"),
+                        .reason = Explain(reason)});
+}
+
+bool IsReleased(const Value& object) {
+  return MapAt(MapAt(object, "metadata"), "annotations").StringAt(kOverwriteAnnotation) == "true";
+}
+
+Value WithoutRelease(const Value& object, base::Arena& arena) {
+  if (!IsReleased(object)) return object;
+  const Value others = doc::WithoutEntry(arena, MapAt(MapAt(object, "metadata"), "annotations"),
+                                         kOverwriteAnnotation);
+  return WithMetadata(object, "annotations", others.size() == 0 ? Value() : others, arena);
 }
 
 base::Result<std::string> FindByUid(ClusterClient& client, const ApiResource& resource,

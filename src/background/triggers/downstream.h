@@ -9,6 +9,7 @@
 
 #include "background/catalog.h"
 #include "background/cluster/writer.h"
+#include "background/triggers/object_decision.h"
 
 namespace portcullis::background {
 
@@ -21,7 +22,8 @@ struct Downstream {
   bool is_paired = false;  // see Pairing
   bool is_spared = false;  // it was unpaired on purpose
   bool is_clone = false;
-  bool is_source = false;  // of the rule's other downstreams, whatever its labels say
+  bool is_source = false;     // of the rule's other downstreams, whatever its labels say
+  bool is_untracked = false;  // see Situation::History
   std::int64_t created = 0;
 };
 
@@ -65,15 +67,21 @@ struct SyncOptions {
   // Nothing is known to have changed. A difference is then probably the work of the API server,
   // which normalizes values and calls mutating webhooks, so a dry run comes first.
   bool is_resync = false;
+  bool only_compares = false;    // nothing is written
+  std::string_view reason = {};  // as in WriteOptions
 };
-// Updates `live` in place if it differs from `wanted`. Returns whether it did. Blocks.
+// Updates `live` in place if it differs from `wanted`. Returns whether it did, or would. Blocks.
 base::Result<bool> Synchronize(const Writer& writer, const ObjectRef& ref, const doc::Value& live,
                                const doc::Value& wanted, const SyncOptions& options,
                                base::Arena& arena);
 
 // Deletes a generated object and, in the background, its dependents. Blocks.
 base::Result<void> DeleteDownstream(const Writer& writer, const ObjectRef& ref,
-                                    const doc::Value& live);
+                                    const doc::Value& live, Reason reason);
+
+// Whether the object has kOverwriteAnnotation, and the object without it.
+bool IsReleased(const doc::Value& object);
+doc::Value WithoutRelease(const doc::Value& object, base::Arena& arena);
 
 // The name of the object with this UID; empty: there is none. Blocks.
 base::Result<std::string> FindByUid(ClusterClient& client, const ApiResource& resource,

@@ -1,16 +1,15 @@
-// Creates, synchronizes and deletes the downstreams of a generate rule for one trigger.
+// Creates, synchronizes and deletes the downstreams of a generate rule for one trigger. It
+// describes each object that exists to Decide, and does what that says.
 
 #include <algorithm>
-#include <cstdint>
 #include <memory>
-#include <span>
+#include <set>
 #include <string_view>
 #include <utility>
 
 #include "background/triggers/rule_evaluation.h"
+#include "background/triggers/rule_lookups.h"
 #include "go/url.h"
-#include "json/json.h"
-#include "world/api_path.h"
 
 namespace portcullis::background {
 namespace {
@@ -24,48 +23,44 @@ class GenerateRun final : public RuleEvaluation {
       : RuleEvaluation(inputs), owner_{rule_.id, inputs.uid} {}
 
  private:
-  enum class Pruning : std::uint8_t { kAll, kClones, kWithoutSource };
-  // An object that a GeneratingPolicy has read.
-  struct Read {
-    ResourcePtr resource;
-    Value object;
-    bool is_by_name = false;
-  };
+  using History = Situation::History;
+  using Ownership = Situation::Owner;
+  using Result = Situation::Result;
+  using Source = Situation::Source;
 
-  base::Result<void> OnTriggerDeleted(bool is_stored) override {
-    is_trigger_gone_ = true;
-    needs_pairing_ = !is_stored;
-    if (!rule_.synchronizes || rule_.MatchesEvents()) return {};
-    if (rule_.with_trigger == Deletes::kAlways) return Prune(Pruning::kAll);
-    PC_TRY(Prune(Pruning::kWithoutSource));  // the trigger may have been the source
-    out_.unpairs = out_.obsolete.empty();
+  base::Result<void> OnTriggerDeleted(const ObjectRef& trigger, const Value& stored) override {
+    if (!rule_.synchronizes || rule_.MatchesEvents() || task_.downstreams.empty()) return {};
+    // The watch is about to tell what the trigger was like at its end.
+    if (view_.kyverno_compat && stored.is_null() && task_.is_trigger_watched) return {};
+    needs_pairing_ = stored.is_null();
+    Situation situation = Described();
+    situation.event = Situation::Event::kGone;
+    situation.result = Result::kNoMatch;
+    situation.matches_every_request = rule_.with_trigger == Deletes::kAlways;
+    PC_ASSIGN(situation.heed, HeedOfDeletion(trigger, stored, owner_.trigger_uid));
+    PC_TRY(SettleUnwanted(situation));
+    out_.unpairs =
+        out_.obsolete.empty() && (!situation.matches_every_request || !out_.held.empty());
+    out_.is_conclusive = true;
     return {};
   }
 
   base::Result<void> OnEvaluated() override {
-    ReadLookups();
+    lookups_ =
+        RuleLookups::Of(evaluator_.memo(), rule_, request_.ns, *writer_.client.resources(), arena_);
+    out_.sources = lookups_.sources;
     // Random values differ each time, and so may names. Then only what is missing is created.
     const bool is_repeated = rule_.is_volatile && RepeatsCreation();
     keeps_values_ = rule_.is_volatile && (!IsFresh() || is_repeated) &&
                     !Has(kDrifted | kRedefined) && !task_.downstreams.empty();
     const bool has_failed = out_.error.has_value();
     WriteProduced();
-    if (is_repeated && keeps_values_) return {};
-    if (has_failed)
-      return rule_.synchronizes && misses_object_ && !is_excepted_ ? Prune(Pruning::kWithoutSource)
-                                                                   : base::Result<void>();
-    if (!rule_.synchronizes || out_.error || is_excepted_ ||
-        (out_.matched ? rule_.has_one_target : !task_.request.empty()))
-      return {};
-    if (request_.operation == Operation::kDelete || !request_.sub_resource.empty()) return {};
-    // A condition such as "no such object exists yet" turns false by generating.
-    if (out_.matched ? rule_.has_loops : HasReadDownstreams())
-      return Prune(Pruning::kWithoutSource);
-    if (rule_.after_update == Deletes::kAlways &&
-        (IsFresh() || Has(kRedefined) || (!has_lookups_ && !rule_.is_volatile)))
-      return Prune(Pruning::kAll);
-    return out_.matched && (Has(kDrifted) || rule_.clones_list) ? Prune(Pruning::kClones)
-                                                                : Prune(Pruning::kWithoutSource);
+    Situation situation = Described();
+    situation.result = is_repeated && keeps_values_ ? Result::kUnknown : ResultOfRun(has_failed);
+    PC_TRY(SettleUnwanted(situation));
+    out_.is_conclusive =
+        situation.result != Result::kUnknown && !out_.error && !(keeps_values_ && out_.matched);
+    return {};
   }
 
   // Whether the trigger is new, but already has all its downstreams: Kyverno has generated them
@@ -79,48 +74,70 @@ class GenerateRun final : public RuleEvaluation {
                                               task_.downstreams.size());
   }
 
-  void ReadLookups() {
-    has_lookups_ = !evaluator_.memo().polled.empty();
-    for (const auto& [key, fetch] : evaluator_.memo().fetches) {
-      const std::string_view path =
-          std::string_view(fetch->target).substr(0, fetch->target.find('?'));
-      if (path == "/api/v1/namespaces/" + std::string(request_.ns)) continue;
-      has_lookups_ = true;
-      world::ApiName name;
-      if (!rule_.has_sources || !world::ReadApiPath(path, &name)) continue;
-      const ResourcePtr resource = writer_.client.resources()->Find(
-          name.resource.group, name.resource.version, name.resource.resource);
-      const base::Result<std::string> object = go::PathUnescape(name.name);
-      if (resource == nullptr || !resource->is_stored || !object.ok()) continue;
-      out_.sources.push_back({resource, std::string(name.ns), *object});
-      misses_object_ = misses_object_ || fetch->response.status == 404;
-      if (!rule_.name.empty() || fetch->response.status != 200) continue;
-      const Value read = kube::ReadAnswer(fetch->response, arena_).object;
-      for (const Value& item : name.name.empty() ? doc::Items(read, "items") : std::span(&read, 1))
-        read_.push_back({resource, item, !name.name.empty()});
-    }
+  // What this run says about the downstreams that it has not generated.
+  Result ResultOfRun(bool has_evaluation_failed) const {
+    if (is_excepted_ || is_exempt_) return Result::kUnknown;
+    if (has_evaluation_failed && lookups_.misses_object) return Result::kMissesObject;
+    // A stored object can show that a downstream is obsolete; one request of many cannot.
+    if (out_.error || (!out_.matched && !task_.request.empty()) ||
+        request_.operation == Operation::kDelete || !request_.sub_resource.empty())
+      return Result::kUnknown;
+    if (out_.matched && lookups_.misses_object && !rule_.has_one_target)
+      return Result::kMissesObject;
+    if (out_.matched)
+      return lookups_.has_any || rule_.is_volatile ? Result::kOthersByLookup : Result::kOthers;
+    if (!lookups_.has_any) return rule_.is_volatile ? Result::kNoMatchByTime : Result::kNoMatch;
+    return ShowsOutputOf(evaluator_.memo(), rule_.policy->info->name) ? Result::kNoMatchByOwnOutput
+                                                                      : Result::kNoMatchByLookup;
   }
 
-  // Whether a lookup has shown an object that this policy generated.
-  bool HasReadDownstreams() const {
-    const std::string label =
-        std::string(kPolicyNameLabel) + "\":\"" + rule_.policy->info->name + '"';
-    for (const auto& [key, fetch] : evaluator_.memo().fetches) {
-      if (fetch->response.body.find(label) != std::string::npos) return true;
-    }
-    return std::ranges::any_of(evaluator_.memo().polled, [&](const auto& entry) {
-      return entry.second != nullptr &&
-             json::ToString(entry.second->answer.object).find(label) != std::string::npos;
-    });
+  // Null: the watch does not show it with the labels of this rule and trigger.
+  const Downstream* Known(const Value& live) const {
+    const auto found =
+        std::ranges::find(task_.downstreams, MetadataField(live, "uid"), &Downstream::uid);
+    return found == task_.downstreams.end() ? nullptr : &*found;
   }
 
-  // The object that a GeneratingPolicy has read and copies to `target`, or null.
-  Value SourceOf(const ObjectRef& target) const {
-    for (const auto& [resource, object, is_by_name] : read_) {
-      if (resource->name() == target.resource->name() &&
-          MetadataField(object, "name") == target.name &&
-          MetadataField(object, "namespace") != target.ns &&
-          (is_by_name || Owner::Of(object, *view_.catalog).rule != rule_.id))
+  // `source` is null if it is not known.
+  History HistoryOf(const Value& live, const Value& source) const {
+    const std::string uid(MetadataField(live, "uid"));
+    if (const auto period = task_.obsolete.find(uid); period != task_.obsolete.end())
+      return period->second ? History::kGraceOver : History::kInGrace;
+    const Downstream* known = Known(live);
+    const bool is_edited = Has(kDrifted) || (known != nullptr && OwnerOf(live) != owner_);
+    if (!view_.kyverno_compat) return is_edited ? History::kEdited : History::kInStep;
+    if (const auto held = task_.held.find(uid); held != task_.held.end())
+      return held->second == Reason::kSourceMissing ? History::kHeldWithoutSource
+             : held->second == Reason::kOtherName   ? History::kHeldUnderOldName
+                                                    : History::kHeld;
+    if (known != nullptr && task_.is_behind && !known->is_confirmed) return History::kUnseen;
+    if (IsGenerated(source) || (known != nullptr && known->is_untracked))
+      return History::kUntracked;
+    // During a cut-over, an edit can come after Kyverno's last look and before our first.
+    const bool is_edited_since_start =
+        Has(kIntroduced) && (LastWriteOf(live).by_others > task_.since ||
+                             (!source.is_null() && LastWriteOf(source).by_others > task_.since));
+    if (is_edited || is_edited_since_start) return History::kEdited;
+    return task_.is_behind ? History::kBehind : History::kInStep;
+  }
+
+  // A classic rule in Kyverno takes such a source for a downstream, and does not follow it.
+  bool IsGenerated(const Value& source) const {
+    return !rule_.name.empty() && !source.is_null() &&
+           LabelsOf(source).StringAt(kManagedByLabel) == "kyverno";
+  }
+
+  Owner OwnerOf(const Value& object) const { return Owner::Of(object, *view_.catalog); }
+
+  // The object that the rule has read and copies to `target` as `produced`, or null.
+  Value SourceOf(const ObjectRef& target, const Value& produced) const {
+    for (const auto& [resource, object, is_by_name] : lookups_.objects) {
+      if (rule_.name.empty()
+              ? resource->name() == target.resource->name() &&
+                    MetadataField(object, "name") == target.name &&
+                    MetadataField(object, "namespace") != target.ns &&
+                    (is_by_name || OwnerOf(object).rule != rule_.id)
+              : MetadataField(object, "uid") == GenerateLabel(produced, "source-uid"))
         return object;
     }
     return {};
@@ -129,34 +146,103 @@ class GenerateRun final : public RuleEvaluation {
   // Whether a GeneratingPolicy copies `live` onto itself, as one does that copies a Secret to every
   // namespace. `produced` is what the policy has made, without our labels.
   bool IsOwnSource(const Value& live, const Value& produced) {
-    const auto is_it = [&](const Read& read) {
+    const auto is_it = [&](const RuleLookups::Read& read) {
       return MetadataField(read.object, "uid") == MetadataField(live, "uid");
     };
-    if (std::ranges::none_of(read_, is_it)) return false;
+    if (!rule_.name.empty() || std::ranges::none_of(lookups_.objects, is_it)) return false;
     // Inline data cannot have these labels, so it is a copy.
-    if (Owner::Of(live, *view_.catalog).rule == rule_.id)
-      return !GenerateLabel(produced, "policy-name").empty();
+    if (OwnerOf(live).rule == rule_.id) return !GenerateLabel(produced, "policy-name").empty();
     const auto payload = [this](const Value& object) {
       return doc::WithoutEntry(arena_, ContentOf(object, arena_), "metadata");
     };
     return doc::DataEqual(payload(live), payload(produced)) ||
-           std::ranges::any_of(read_,
-                               [&](const Read& read) { return read.is_by_name && is_it(read); });
+           std::ranges::any_of(lookups_.objects, [&](const RuleLookups::Read& read) {
+             return read.is_by_name && is_it(read);
+           });
   }
 
   // Whether only the labels of an object must change to make it this rule's, for this trigger.
-  base::Result<bool> TakesOver(const ObjectRef& ref, const Value& live) const {
-    const Owner owner = Owner::Of(live, *view_.catalog);
-    if (task_.removed_rules != nullptr && task_.removed_rules->contains(owner.rule))
-      return !IsTerminating(live);
+  base::Result<bool> IsAdoptable(const ObjectRef& ref, const Value& live) const {
+    const Owner owner = OwnerOf(live);
+    if (IsTerminating(live)) return false;
+    if (task_.removed_rules != nullptr && task_.removed_rules->contains(owner.rule)) return true;
     // The random values of a restored object, such as a password, must survive.
     if (!rule_.synchronizes || !rule_.is_volatile || rule_.MatchesEvents() ||
         owner.rule != rule_.id || owner == owner_)
       return false;
-    if (!IsOriginal(live)) return !IsTerminating(live);  // its first trigger may still exist
+    if (!IsOriginal(live)) return true;  // its first trigger may still exist
     PC_ASSIGN(const std::optional<ObjectRef> trigger,
               LocateTrigger(writer_.client, {ref, {}}, owner.trigger_uid));
-    return trigger && trigger->name.empty() && !IsTerminating(live);
+    return trigger && trigger->name.empty();
+  }
+
+  // Of an object that has the name of one that the rule generates.
+  base::Result<Ownership> OwnershipOfWanted(const ObjectRef& ref, const Value& live,
+                                            const Value& produced) {
+    PC_ASSIGN(const bool is_adoptable, IsAdoptable(ref, live));
+    if (is_adoptable) return Ownership::kAdoptable;
+    if (IsOwnSource(live, produced)) return Ownership::kSource;
+    const Owner owner = OwnerOf(live);
+    // An edit may have removed or changed its labels.
+    if (owner == owner_ || (Known(live) != nullptr && (owner.rule != rule_.id || Has(kDrifted))))
+      return Ownership::kOwn;
+    if (owner.rule == rule_.id) {
+      const bool is_lost =
+          owner.trigger_uid.empty() ||
+          (task_.lost_triggers != nullptr && task_.lost_triggers->contains(owner.trigger_uid));
+      return is_lost ? Ownership::kLostTrigger : Ownership::kOtherTrigger;
+    }
+    const bool is_abandoned =
+        !only_adopts_ && !owner.rule.empty() &&
+        std::ranges::count(view_.catalog->rules(), owner.rule, &TriggerRule::id) == 0;
+    return is_abandoned ? Ownership::kAbandoned : Ownership::kForeign;
+  }
+
+  Ownership OwnershipOfUnwanted(const Downstream& known, const Value& live) const {
+    if (known.is_source) return Ownership::kSource;
+    if (MetadataField(live, "uid") != known.uid || OwnerOf(live) != owner_)
+      return Ownership::kForeign;
+    if (!known.is_confirmed && !IsOriginal(live)) return Ownership::kCopy;
+    if (needs_pairing_ && !known.is_paired) return Ownership::kUnpaired;
+    return task_.heirs.contains(known.ref.Key()) ? Ownership::kShared : Ownership::kOwn;
+  }
+
+  // Whether the source that the labels of a clone name is gone.
+  base::Result<bool> LacksSource(const ObjectRef& ref, const Value& clone) const {
+    const std::string_view ns = GenerateLabel(clone, "source-namespace");
+    PC_ASSIGN(const std::string name,
+              FindByUid(writer_.client, *ref.resource, ns.empty() ? writer_.tenant : ns,
+                        GenerateLabel(clone, "source-uid")));
+    return name.empty();
+  }
+
+  base::Result<Source> SourceOfWanted(const ObjectRef& ref, const Value& live,
+                                      const Value& wanted) const {
+    const std::string_view before = GenerateLabel(live, "source-uid");
+    const std::string_view now = GenerateLabel(wanted, "source-uid");
+    if (now.empty()) return Source::kNone;
+    // Only Kyverno tells one source from another, and the search costs a list.
+    if (before == now || !view_.kyverno_compat || OwnerOf(live) != owner_) return Source::kPresent;
+    if (before.empty()) return Source::kOther;
+    PC_ASSIGN(const bool is_missing, LacksSource(ref, live));
+    return is_missing ? Source::kMissing : Source::kOther;
+  }
+
+  base::Result<Source> SourceOfUnwanted(const ObjectRef& ref, const Value& live,
+                                        Situation::Event event) const {
+    const std::string_view source = GenerateLabel(live, "source-uid");
+    if (source.empty()) return Source::kNone;
+    if (event == Situation::Event::kGone)
+      return source == owner_.trigger_uid ? Source::kMissing : Source::kPresent;
+    const auto is_read = [&](const ObjectRef& read) {
+      return read.resource->name() == ref.resource->name() &&
+             read.ns == GenerateLabel(live, "source-namespace");
+    };
+    if (out_.matched && !rule_.name.empty() && !IsFresh() &&
+        std::ranges::none_of(out_.sources, is_read))
+      return Source::kOther;
+    PC_ASSIGN(const bool is_missing, LacksSource(ref, live));
+    return is_missing ? Source::kMissing : Source::kPresent;
   }
 
   // Whether nothing needs to be created in the namespace, because it is being deleted or went with
@@ -169,43 +255,20 @@ class GenerateRun final : public RuleEvaluation {
     return found.ok() && (found->is_null() ? has_trigger : IsTerminating(*found));
   }
 
-  // What Owner::Of needs, as arguments for `kubectl label`.
-  std::string OwnerLabels() const {
+  base::Error Refusal(const ObjectRef& ref) const {
     const policy::PolicyInfo& info = *rule_.policy->info;
-    std::string out;
+    std::string text = ref.Describe() +
+                       " already exists and was not generated by this rule, so it is left "
+                       "unchanged; to hand it over, label it";
+    // These are what Owner::Of needs.
     for (const auto& [name, value] : {std::pair{"policy-name", info.name},
                                       {"policy-namespace", info.ns},
                                       {"rule-name", rule_.name},
                                       {"trigger-uid", owner_.trigger_uid}}) {
       if (!value.empty())
-        out.append(" generate.kyverno.io/").append(name).append("=").append(value);
+        text.append(" generate.kyverno.io/").append(name).append("=").append(value);
     }
-    return out;
-  }
-
-  // Whether an object that exists is this rule's to write, for this trigger.
-  base::Result<bool> MayOverwrite(const ObjectRef& ref, const Value& live) const {
-    const Owner owner = Owner::Of(live, *view_.catalog);
-    // An edit may have removed or changed its labels.
-    const bool was_ours =
-        std::ranges::count(task_.downstreams, MetadataField(live, "uid"), &Downstream::uid) != 0;
-    if (owner.rule == rule_.id) {
-      // Of several triggers with one downstream, the one that changed last has it.
-      return owner == owner_ || IsFresh() || owner.trigger_uid.empty() ||
-             (was_ours && Has(kDrifted)) ||
-             (task_.lost_triggers != nullptr && task_.lost_triggers->contains(owner.trigger_uid));
-    }
-    if (was_ours) return true;
-    if (only_adopts_) return false;
-    const bool is_abandoned =
-        !owner.rule.empty() &&
-        std::ranges::count(view_.catalog->rules(), owner.rule, &TriggerRule::id) == 0;
-    if (view_.kyverno_compat && is_abandoned && !rule_.name.empty()) return true;
-    return base::Error(base::ErrorCode::kDuplicate,
-                       ref.Describe() +
-                           " already exists and was not generated by this rule, so it is left "
-                           "unchanged; to hand it over, label it" +
-                           OwnerLabels());
+    return {base::ErrorCode::kDuplicate, std::move(text)};
   }
 
   base::Result<void> Write(const policy::ProducedObject& produced) override {
@@ -218,56 +281,101 @@ class GenerateRun final : public RuleEvaluation {
           base::ErrorCode::kInvalid,
           "cannot generate " + ref.Describe() + ": the name or namespace is missing or invalid");
     if (!wanted_.insert(ref.Key()).second) return {};
+    const Value source = SourceOf(ref, wanted);
     if (rule_.name.empty())
-      wanted =
-          WithGenerateLabels(wanted, *rule_.policy->info, TriggerObject(), SourceOf(ref), arena_);
+      wanted = WithGenerateLabels(wanted, *rule_.policy->info, TriggerObject(), source, arena_);
     wanted = Storable(*resource, wanted, arena_);
-    PC_ASSIGN(Value live, writer_.client.Get(ref.Path(), arena_));
-    PC_ASSIGN(const bool takes_over, TakesOver(ref, live));
-    bool has_written = false;
-    if (live.is_null()) {
-      const auto is_it = [&](const Downstream& known) { return known.ref.Key() == ref.Key(); };
-      if (only_adopts_ || (keeps_values_ && std::ranges::none_of(task_.downstreams, is_it)))
-        return {};
-      if (!IsFresh() && IsLeaving(ref.ns)) return {};
-      if (!IsFresh()) PC_TRY(CheckPolicyIsCurrent());
-      base::Result<Value> created = writer_.Create(ref, wanted, {.applies = rule_.applies}, arena_);
-      if (!created.ok())
-        return !IsTransient(created.error()) && IsLeaving(ref.ns) ? base::Result<void>()
-                                                                  : created.TakeError();
-      live = *created;
-      has_written = true;
-    } else if (takes_over) {
-      // If its content differs, the watch of downstreams leads to another run.
-      PC_TRY(writer_.Update(ref, live, Relabelled(live, wanted, arena_), {}, arena_));
-      has_written = out_.has_taken_over = true;
-    } else if (IsOwnSource(live, produced.object)) {
-      return {};
-    } else if (HasValuesToKeep(live)) {
-      // It is this trigger's already, although the watch of downstreams has not shown that yet.
-    } else if ((rule_.synchronizes && !keeps_values_) ||
-               (rule_.applies && rule_.name.empty() && IsFresh())) {
-      const base::Result<bool> is_ours = MayOverwrite(ref, live);
-      if (!is_ours.value_or(false)) {
-        if (!only_adopts_) out_.contested.push_back(ref);
-        return is_ours.ok() ? base::Result<void>() : is_ours.error();
-      }
-      if (IsTerminating(live)) return Transient(ref.Describe() + " is still being deleted");
-      if (Has(kDrifted)) PC_TRY(CheckPolicyIsCurrent());
-      PC_ASSIGN(has_written,
-                Synchronize(writer_, ref, live, wanted,
-                            {rule_.applies, !IsFresh() && !Has(kDrifted | kRedefined)}, arena_));
-    } else if (keeps_values_ && Owner::Of(live, *view_.catalog) != owner_) {
-      out_.contested.push_back(ref);
-    }
-    out_.objects.push_back({ref, std::string(MetadataField(live, "uid"))});
-    if (has_written) Written(live);
+    PC_ASSIGN(const Value live, writer_.client.Get(ref.Path(), arena_));
+    if (live.is_null()) return Create(ref, wanted, source);
+
+    Situation situation = Described();
+    PC_ASSIGN(situation.owner, OwnershipOfWanted(ref, live, produced.object));
+    PC_ASSIGN(situation.source, SourceOfWanted(ref, live, wanted));
+    situation.history = IsReleased(live) ? History::kReleased : HistoryOf(live, source);
+    // The watch of downstreams may not have shown this one yet.
+    const bool has_values =
+        rule_.is_volatile &&
+        (situation.upkeep == Situation::Upkeep::kNone ||
+         (!IsFresh() && !Has(kDrifted | kRedefined) && OwnerOf(live) == owner_));
+    situation.result = (keeps_values_ || has_values) && situation.history != History::kReleased
+                           ? Result::kRedraws
+                           : Result::kGenerates;
+    return SettleWanted(situation, ref, live, wanted, source);
+  }
+
+  base::Result<void> Create(const ObjectRef& ref, const Value& wanted, const Value& source) {
+    const bool has_existed = std::ranges::any_of(
+        task_.downstreams, [&](const Downstream& known) { return known.ref.Key() == ref.Key(); });
+    if (only_adopts_ || (keeps_values_ && !has_existed)) return {};
+    if (!IsFresh() && IsLeaving(ref.ns)) return {};
+    if (!IsFresh()) PC_TRY(CheckPolicyIsCurrent());
+    base::Result<Value> created = writer_.Create(ref, wanted, {.applies = rule_.applies}, arena_);
+    if (!created.ok())
+      return !IsTransient(created.error()) && IsLeaving(ref.ns) ? base::Result<void>()
+                                                                : created.TakeError();
+    // Kyverno remembers the objects of a GeneratingPolicy by UID, and not the new one of an object
+    // that it restores (pkg/background/gpol/dynamic_watcher.go).
+    const bool is_restored = rule_.name.empty() && !IsFresh() && !Has(kRedefined) &&
+                             (has_existed || !Has(kDrifted | kIntroduced));
+    out_.objects.push_back({.ref = ref,
+                            .uid = std::string(MetadataField(*created, "uid")),
+                            .is_untracked = is_restored || IsGenerated(source)});
+    Written(*created);
     return {};
   }
 
-  bool HasValuesToKeep(const Value& live) const {
-    return rule_.is_volatile && !IsFresh() && !Has(kDrifted | kRedefined) &&
-           Owner::Of(live, *view_.catalog) == owner_;
+  base::Result<void> SettleWanted(const Situation& situation, const ObjectRef& ref,
+                                  const Value& live, const Value& wanted, const Value& source) {
+    const Decision decision = Decide(situation);
+    const bool is_own = situation.owner == Ownership::kOwn;
+    const Downstream* known = Known(live);
+    const Downstream object{
+        .ref = ref,
+        .uid = std::string(MetadataField(live, "uid")),
+        .is_untracked = IsGenerated(source) ||
+                        (known != nullptr && known->is_untracked && rule_.name.empty() &&
+                         !IsFresh() && situation.rule_change == Situation::RuleChange::kNone)};
+    SyncOptions options{.applies = rule_.applies,
+                        .is_resync = !IsFresh() && !Has(kDrifted | kRedefined),
+                        .reason = Explain(decision.reason)};
+    bool has_written = false;
+    switch (decision.action) {
+      case Action::kRelabel:
+        // If its content differs, the watch of downstreams leads to another run.
+        PC_TRY(writer_.Update(ref, live, Relabelled(live, wanted, arena_),
+                              {.reason = options.reason}, arena_));
+        has_written = out_.has_taken_over = true;
+        out_.falls_behind = out_.falls_behind || (!IsFresh() && !rule_.on_existing);
+        break;
+      case Action::kOverwrite: {
+        if (IsTerminating(live)) return Transient(ref.Describe() + " is still being deleted");
+        if (Has(kDrifted)) PC_TRY(CheckPolicyIsCurrent());
+        Value current = live;
+        // Server-side apply would leave the annotation.
+        if (IsReleased(live) && rule_.applies) {
+          PC_ASSIGN(current, writer_.Update(ref, live, WithoutRelease(live, arena_), {}, arena_));
+        }
+        PC_ASSIGN(has_written, Synchronize(writer_, ref, current, wanted, options, arena_));
+        break;
+      }
+      case Action::kHoldUpdate: {
+        options.only_compares = true;
+        PC_ASSIGN(const bool differs, Synchronize(writer_, ref, live, wanted, options, arena_));
+        if (differs) out_.held.push_back({object, decision, is_own && rule_.synchronizes});
+        if (is_own) break;
+        [[fallthrough]];
+      }
+      case Action::kYield:
+      case Action::kRefuse:
+        if (only_adopts_) return {};
+        out_.contested.push_back(ref);
+        return decision.action == Action::kRefuse ? Refusal(ref) : base::Result<void>();
+      default:
+        if (decision.reason == Reason::kIsSource) return {};
+    }
+    out_.objects.push_back(object);
+    if (has_written) Written(live);
+    return {};
   }
 
   // Synchronization may just have been switched off, and the watch of policies may lag.
@@ -277,88 +385,65 @@ class GenerateRun final : public RuleEvaluation {
     return {};
   }
 
-  // Deletes downstreams that the rule no longer generates.
-  base::Result<void> Prune(Pruning wanted) {
-    for (const Downstream& downstream : task_.downstreams) {
-      if (wanted_.contains(downstream.ref.Key()) || downstream.is_source ||
-          (needs_pairing_ && !downstream.is_paired))
-        continue;
-      // What started its grace period may have been a cause that this run does not have.
-      const auto obsolete = task_.obsolete.find(downstream.uid);
-      const bool has_period = obsolete != task_.obsolete.end();
-      const Pruning which = has_period && !out_.error ? Pruning::kAll : wanted;
-      PC_ASSIGN(const Value live, writer_.client.Get(downstream.ref.Path(), arena_));
-      if (MetadataField(live, "uid") != downstream.uid || Owner::Of(live, *view_.catalog) != owner_)
-        continue;
-      const std::string_view source = GenerateLabel(live, "source-uid");
-      if (which != Pruning::kAll && source.empty()) continue;
-      if (!downstream.is_confirmed && !IsOriginal(live)) continue;
-      // A classic rule that was edited to clone something else leaves its old clones behind.
-      const auto is_read = [&](const ObjectRef& read) {
-        return read.resource->name() == downstream.ref.resource->name() &&
-               read.ns == GenerateLabel(live, "source-namespace");
-      };
-      if (out_.matched && !rule_.name.empty() && !source.empty() && !IsFresh() &&
-          std::ranges::none_of(out_.sources, is_read))
-        continue;
-      PC_ASSIGN(const bool lacks_source, LacksSource(downstream.ref, live));
-      if (which == Pruning::kWithoutSource && !lacks_source) continue;
-      out_.owes_clones = out_.owes_clones || (lacks_source && !is_trigger_gone_);
-      // An unrelated update of the trigger does not cut a period short.
-      const bool is_by_trigger =
-          !lacks_source && !misses_object_ && !out_.error &&
-          (is_trigger_gone_ ||
-           (!has_period && (IsFresh() || Has(kTriggerChanged)) && !MayHaveOtherCause(live)));
-      if (task_.has_grace_period && !is_by_trigger && !(has_period && obsolete->second)) {
-        out_.obsolete.emplace_back(
-            downstream, lacks_source ? "its source is missing" : "its rule no longer generates it");
-        continue;
+  // Goes through the downstreams that the rule has not generated in this run.
+  base::Result<void> SettleUnwanted(const Situation& of_run) {
+    if (of_run.result == Result::kUnknown) return {};  // Decide would leave them all
+    for (const Downstream& known : task_.downstreams) {
+      if (wanted_.contains(known.ref.Key())) continue;
+      PC_ASSIGN(const Value live, writer_.client.Get(known.ref.Path(), arena_));
+      if (live.is_null()) continue;
+      Situation situation = of_run;
+      situation.owner = OwnershipOfUnwanted(known, live);
+      PC_ASSIGN(situation.source, SourceOfUnwanted(known.ref, live, of_run.event));
+      situation.history = HistoryOf(live, {});
+      if (of_run.event != Situation::Event::kGone && HasNewerNamespace(live)) {
+        if (of_run.result == Result::kNoMatch) situation.result = Result::kNoMatchByNamespace;
+        if (of_run.result == Result::kNoMatchByTime) situation.result = Result::kNoMatchByLookup;
       }
-      PC_TRY(GiveUp(downstream.ref, live));
-      out_.has_written = true;
+      Decision decision = Decide(situation);
+      if (decision.action == Action::kDeleteAfterGrace && !task_.has_grace_period) {
+        situation.history = History::kGraceOver;
+        decision = Decide(situation);
+      }
+      out_.owes_clones = out_.owes_clones || (decision.reason == Reason::kSourceMissing &&
+                                              of_run.event != Situation::Event::kGone);
+      PC_TRY(CarryOut(decision, known, live));
     }
     return {};
   }
 
-  // Whether the rule may have stopped matching because of something other than the trigger.
-  bool MayHaveOtherCause(const Value& downstream) const {
-    const bool is_own_namespace = request_.ns == request_.name && request_.kind.kind == "Namespace";
-    return !out_.matched &&
-           (has_lookups_ ||
-            (!is_own_namespace && evaluator_.namespace_version() > CreationOf(downstream).version));
+  // Whether the rule has read a Namespace that changed after the downstream was written.
+  bool HasNewerNamespace(const Value& downstream) const {
+    const bool is_trigger = request_.ns == request_.name && request_.kind.kind == "Namespace";
+    return !is_trigger && evaluator_.namespace_version() > CreationOf(downstream).version;
   }
 
-  // Whether the object is a clone whose source is gone.
-  base::Result<bool> LacksSource(const ObjectRef& ref, const Value& live) const {
-    const std::string_view source = GenerateLabel(live, "source-uid");
-    if (source.empty() || is_trigger_gone_) return !source.empty() && source == owner_.trigger_uid;
-    const std::string_view ns = GenerateLabel(live, "source-namespace");
-    PC_ASSIGN(const std::string name,
-              FindByUid(writer_.client, *ref.resource, ns.empty() ? writer_.tenant : ns, source));
-    return name.empty();
-  }
-
-  // Passes a downstream on to another trigger that generates it, or else deletes it.
-  base::Result<void> GiveUp(const ObjectRef& ref, const Value& live) {
-    if (!task_.knows_heirs) return Transient("other triggers may need " + ref.Describe());
+  base::Result<void> CarryOut(const Decision& decision, const Downstream& known,
+                              const Value& live) {
+    if (decision.action == Action::kHoldDeletion) out_.held.push_back({known, decision});
+    if (decision.action == Action::kDeleteAfterGrace)
+      out_.obsolete.emplace_back(known, Explain(decision.reason));
+    if (decision.action != Action::kDelete && decision.action != Action::kHandOver) return {};
+    if (!task_.knows_heirs) return Transient("other triggers may need " + known.ref.Describe());
     PC_TRY(CheckPolicyIsCurrent());
-    const auto heir = task_.heirs.find(ref.Key());
-    if (heir == task_.heirs.end()) return DeleteDownstream(writer_, ref, live);
-    const Value labels = doc::WithEntry(arena_, LabelsOf(live), "generate.kyverno.io/trigger-uid",
-                                        Value::String(heir->second));
-    PC_TRY(writer_.Update(ref, live, WithMetadata(live, "labels", labels, arena_), {}, arena_));
+    if (decision.action == Action::kDelete) {
+      PC_TRY(DeleteDownstream(writer_, known.ref, live, decision.reason));
+    } else {
+      const Value labels = doc::WithEntry(arena_, LabelsOf(live), "generate.kyverno.io/trigger-uid",
+                                          Value::String(task_.heirs.at(known.ref.Key())));
+      PC_TRY(writer_.Update(known.ref, live, WithMetadata(live, "labels", labels, arena_),
+                            {.reason = "it passes to another trigger that generates it"}, arena_));
+    }
+    out_.has_written = true;
     return {};
   }
 
   const Owner owner_;
-  std::vector<Read> read_;
+  RuleLookups lookups_;
   std::set<std::string> wanted_;  // ObjectRef::Key
   bool is_current_ = false;
   bool keeps_values_ = false;
-  bool is_trigger_gone_ = false;
   bool needs_pairing_ = false;  // nothing else shows that the trigger has ever existed
-  bool has_lookups_ = false;
-  bool misses_object_ = false;
 };
 
 }  // namespace

@@ -118,7 +118,13 @@ Downstream GeneratedObjects::Completed(const Owner& owner, Downstream object) co
   const Seen* seen = Find(object.ref);
   object.is_clone = seen != nullptr && seen->source != 0;
   object.is_source = !clones_.empty() && clones_.contains(SourceKey(owner.rule, object.uid));
+  object.is_untracked = untracked_.contains(object.uid);
   return object;
+}
+
+bool GeneratedObjects::Shows(const Downstream& object) const {
+  const Seen* seen = Find(object.ref);
+  return (seen != nullptr && seen->uid == object.uid) || expected_.contains(object.uid);
 }
 
 std::vector<Downstream> GeneratedObjects::Of(const Owner& owner) const {
@@ -179,6 +185,8 @@ std::set<std::string> GeneratedObjects::Withdraw(const Owner& owner) {
 void GeneratedObjects::Learn(const Owner& owner, const RuleOutcome& outcome) {
   for (const Downstream& object : outcome.objects) {
     Watch(object.ref.resource);
+    untracked_.erase(object.uid);
+    if (object.is_untracked && env_.view->kyverno_compat) untracked_.insert(object.uid);
     if (const Seen* seen = Find(object.ref); seen == nullptr || seen->uid != object.uid)
       expected_[object.uid] = 0;
     if (!by_owner_.contains(owner)) continue;
@@ -264,6 +272,7 @@ void GeneratedObjects::OnDownstream(const ObjectRef& ref, const Seen* before, co
     return;
   }
   has_pairing_changed_ = true;
+  if (before != nullptr && !is_same) untracked_.erase(before->uid);
   bool was_paired = false;
   if (before != nullptr) {
     std::vector<Downstream>& all = by_owner_[before->owner];

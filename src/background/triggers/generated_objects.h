@@ -39,6 +39,8 @@ class GeneratedObjects {
   std::vector<ResourcePtr> resources() const;
   std::vector<Downstream> Of(const Owner& owner) const;
   bool Has(const Owner& owner) const { return by_owner_.contains(owner); }
+  // Whether the watch shows this very object, or is about to.
+  bool Shows(const Downstream& object) const;
   void ForEach(const std::string& rule,
                const std::function<void(const Owner&, const Downstream&)>& visit) const;
   // The UIDs of the triggers that have downstreams of the rule.
@@ -114,6 +116,7 @@ class GeneratedObjects {
   // UIDs of what a rule has generated and the watch has not shown yet, with the calls of Retain
   // since.
   std::map<std::string, unsigned> expected_;
+  std::set<std::string> untracked_;                    // UIDs; see Downstream
   std::map<std::string, std::set<Owner>> contenders_;  // by ObjectRef::Key
   std::map<Owner, std::set<std::string>> contested_;   // its inverse
   std::map<std::string, Sources> sources_;

@@ -18,6 +18,7 @@ class MutateExistingRun final : public RuleEvaluation {
  private:
   base::Result<void> OnEvaluated() override {
     for (const Downstream& target : task_.mutated) mutated_.insert(target.uid);
+    out_.is_conclusive = Has(kExisting) && !out_.error;
     if (rule_.mutates_trigger && answer_.mutated && !out_.error)
       return Write({.policy = rule_.policy->info, .rule = {}, .object = answer_.object});
     WriteProduced();
@@ -43,19 +44,39 @@ class MutateExistingRun final : public RuleEvaluation {
     const Downstream target{ObjectRef::Of(resource, object),
                             std::string(MetadataField(object, "uid"))};
     if (!produced.is_unchanged && !mutated_.contains(target.uid)) {
-      // It has the UID and resourceVersion of what the rule has read.
+      Situation situation = Described();
+      situation.result = Situation::Result::kGenerates;
       Value live = object;
-      if (writer_.plan) {
+      // The patch may have changed the labels.
+      if (writer_.plan || !writer_.tenant.empty()) {
         PC_ASSIGN(live, writer_.client.Get(target.ref.Path(), arena));
-      } else if (produced.subresource == "scale") {
+      }
+      situation.owner = !writer_.tenant.empty() && IsOfClusterPolicy(live) && IsOriginal(live)
+                            ? Situation::Owner::kForeign
+                            : Situation::Owner::kOwn;
+      if (IsReleased(object)) situation.history = Situation::History::kReleased;
+      const Decision decision = Decide(situation);
+      if (decision.action == Action::kHoldUpdate)
+        out_.held.push_back({target, decision, /*is_watched=*/false});
+      if (decision.action == Action::kLeave && writer_.log != nullptr)
+        writer_.log->Write(telemetry::Level::kWarning, "a target is left unchanged",
+                           {{"object", target.ref.Describe()},
+                            {"policy", rule_.policy->Describe()},
+                            {"reason", Explain(decision.reason)}});
+      if (decision.action != Action::kOverwrite) return {};
+      object = WithoutRelease(object, arena);
+      // It has the UID and resourceVersion of what the rule has read.
+      if (!writer_.plan) live = object;
+      if (!writer_.plan && produced.subresource == "scale") {
         object = MapOf(
             arena, {{"apiVersion", "autoscaling/v1"},
                     {"kind", "Scale"},
                     {"metadata", MapOf(arena, {{"name", target.ref.name}})},
                     {"spec", MapOf(arena, {{"replicas", FieldAt(object, {"spec", "replicas"})}})}});
       }
-      PC_TRY(
-          writer_.Update(target.ref, live, object, {.subresource = produced.subresource}, arena));
+      PC_TRY(writer_.Update(
+          target.ref, live, object,
+          {.subresource = produced.subresource, .reason = Explain(decision.reason)}, arena));
       mutated_.insert(target.uid);
       Written(live);
     }

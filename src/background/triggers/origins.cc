@@ -19,6 +19,10 @@ std::string OwedKey(const Owner& owner) {
   return OriginKey({owner.rule + "\nowed", owner.trigger_uid});
 }
 
+std::string BehindKey(const Owner& owner) {
+  return OriginKey({owner.rule + "\nbehind", owner.trigger_uid});
+}
+
 std::size_t OriginShard(const std::string& key) {
   return ShardOf(kOriginShards, webhooks::ShortDigest(key, 1), key.starts_with('n'));
 }
@@ -28,7 +32,7 @@ std::size_t OriginShard(const std::string& key) {
 Origins::Origins(Environment& env, std::map<std::string, std::string> stored)
     : journal_(env), entries_(std::move(stored)), resave_(env.loop(), [this] {
         for (const std::string& key : std::exchange(unsaved_, {})) {
-          if (entries_.contains(key)) Save(key, [] {});
+          Save(key, [] {});
         }
       }) {}
 
@@ -51,8 +55,24 @@ void Origins::SetOwed(const Owner& owner) {
   if (entries_.emplace(OwedKey(owner), "{}").second) Save(OwedKey(owner), [] {});
 }
 
+bool Origins::IsBehind(const Owner& owner) const {
+  return !entries_.empty() && entries_.contains(BehindKey(owner));
+}
+
+void Origins::SetBehind(const Owner& owner, bool is_behind) {
+  if (is_behind == IsBehind(owner)) return;
+  const std::string key = BehindKey(owner);
+  if (is_behind) {
+    entries_[key] = "{}";
+  } else {
+    entries_.erase(key);
+  }
+  Save(key, [] {});
+}
+
+// Removes the key from the journal if it has no entry.
 void Origins::Save(const std::string& key, std::function<void()> done) {
-  journal_.Set(OriginShard(key), key, PackEntry(entries_.at(key)),
+  journal_.Set(OriginShard(key), key, entries_.contains(key) ? PackEntry(entries_.at(key)) : "",
                [this, key, done = std::move(done)](bool is_stored) {
                  if (!is_stored) {
                    unsaved_.insert(key);
@@ -65,7 +85,8 @@ void Origins::Save(const std::string& key, std::function<void()> done) {
 void Origins::Tidy(const std::vector<std::string>& rules,
                    const std::function<bool(const Owner&)>& exists) {
   std::map<std::string, std::string> ids;
-  for (const std::string& id : rules) ids[OriginKey({id, {}})] = ids[OwedKey({id, {}})] = id;
+  for (const std::string& id : rules)
+    ids[OriginKey({id, {}})] = ids[OwedKey({id, {}})] = ids[BehindKey({id, {}})] = id;
   const std::set<std::string> unused_before = std::exchange(unused_, {});
   for (const auto& [key, origin] : entries_) {
     const std::size_t uid = key.find('.') + 1;

@@ -30,6 +30,11 @@ class Origins {
   bool IsOwed(const Owner& owner) const;
   void SetOwed(const Owner& owner);
 
+  // Whether --kyverno-compat has left the trigger's downstreams out of date. The next leader must
+  // not take the difference for an edit that it has missed.
+  bool IsBehind(const Owner& owner) const;
+  void SetBehind(const Owner& owner, bool is_behind);
+
   // Called about once a minute. Forgets the entries of other rules, and of triggers for which
   // `exists` is false.
   void Tidy(const std::vector<std::string>& rules, const std::function<bool(const Owner&)>& exists);

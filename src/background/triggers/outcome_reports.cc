@@ -46,8 +46,12 @@ void ReportOutcome(EventRecorder& events, ReportQueue& reports, const ReportedRu
   const bool is_news =
       (!run.task.request.empty() || (run.task.causes & (kCreated | kUpdated)) != 0) &&
       (rule.generates || !std::ranges::all_of(outcome.findings, is_plain_skip));
-  if (is_news || outcome.error || outcome.has_written || run.has_failed_before)
-    reports.Observe(run.trigger, {run.catalog, outcome.findings, run.uid});
+  // Any other success replaces only an error, which an earlier leader may have reported.
+  reports.Observe(run.trigger, {.catalog = run.catalog,
+                                .findings = outcome.findings,
+                                .uid = run.uid,
+                                .only_corrects = !is_news && !outcome.error &&
+                                                 !outcome.has_written && !run.has_failed_before});
 }
 
 }  // namespace portcullis::background

@@ -6,6 +6,7 @@
 
 #include "background/cluster/objects.h"
 #include "background/triggers/journal.h"
+#include "engine/review.h"
 #include "json/json.h"
 #include "patch/json_patch.h"
 #include "webhooks/route.h"
@@ -15,6 +16,16 @@ namespace {
 
 using doc::Value;
 using match::Operation;
+
+// The object as an update has left it, if that was stored. `stored` is its current version.
+base::Result<Value> AfterUpdate(ClusterClient& client, const match::AdmissionRequest& request,
+                                const ObjectRef& ref, const Value& stored, base::Arena& arena) {
+  const auto history =
+      client.History(ref, MetadataField(request.old_object, "resourceVersion"), arena);
+  if (!history.ok() && IsTransient(history.error())) return history.error();
+  // Only one update can have followed the version that this one replaces.
+  return history.ok() && !history->empty() ? MapAt(history->front(), "object") : stored;
+}
 
 base::Result<Fate> FateOfUpdate(ClusterClient& client, const match::AdmissionRequest& request,
                                 const ObjectRef& ref, const Value& stored) {
@@ -36,10 +47,9 @@ base::Result<Fate> FateOfUpdate(ClusterClient& client, const match::AdmissionReq
     return fate(scale);
   }
   if (doc::DataEqual(part(stored), part(request.object))) return fate(stored);
-  // It has changed again. Only one update can have followed the version that this one replaces.
-  const auto history = client.History(ref, version, arena);
-  if (!history.ok() && IsTransient(history.error())) return history.error();
-  return fate(history.ok() && !history->empty() ? MapAt(history->front(), "object") : stored);
+  // It has changed again.
+  PC_ASSIGN(const Value after, AfterUpdate(client, request, ref, stored, arena));
+  return fate(after);
 }
 
 Value WithoutManagedFields(const Value& object, base::Arena& arena) {
@@ -158,6 +168,25 @@ std::string OriginOf(const std::string& request, const TriggerRule& rule) {
   if (rule.reads_old_object) return request;
   return json::ToString(
       doc::WithoutEntry(arena, doc::WithoutEntry(arena, *parsed, "object"), "oldObject"));
+}
+
+base::Result<std::string> RequestAsSeenBy(const TriggerRule& rule, ClusterClient& client,
+                                          const Value& recorded, const ObjectRef& ref,
+                                          const Value& stored) {
+  PC_ASSIGN(const match::AdmissionRequest request, engine::ReadRequest(recorded));
+  if (!rule.generates || rule.name.empty() || !request.sub_resource.empty() ||
+      !request.object.is_map() || stored.is_null())
+    return json::ToString(recorded);
+  base::Arena arena;
+  Value after = stored;
+  if (request.operation == Operation::kUpdate &&
+      !doc::DataEqual(ref.resource->Updatable(stored, arena),
+                      ref.resource->Updatable(request.object, arena))) {
+    PC_ASSIGN(after, AfterUpdate(client, request, ref, stored, arena));
+  }
+  const Value object = WithMetadata(request.object, "resourceVersion",
+                                    FieldAt(after, {"metadata", "resourceVersion"}), arena);
+  return json::ToString(doc::WithEntry(arena, recorded, "object", object));
 }
 
 bool HasChanges(const Value& after, const Value& from, const Value& to) {

@@ -43,6 +43,12 @@ base::Result<Fate> FateOf(ClusterClient& client, const PolicyView& view,
                           const match::AdmissionRequest& request, std::int64_t admitted,
                           const ObjectRef& ref, const doc::Value& stored);
 
+// A request that was stored, as JSON. Like Kyverno, a classic generate rule sees the object with
+// the resourceVersion that storing gave it. `stored` is the object now. Blocks.
+base::Result<std::string> RequestAsSeenBy(const TriggerRule& rule, ClusterClient& client,
+                                          const doc::Value& recorded, const ObjectRef& ref,
+                                          const doc::Value& stored);
+
 }  // namespace portcullis::background
 
 #endif  // PORTCULLIS_BACKGROUND_TRIGGERS_RECORDED_REQUEST_H_

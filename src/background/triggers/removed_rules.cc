@@ -5,7 +5,6 @@
 #include <vector>
 
 #include "background/triggers/grace_periods.h"
-#include "background/triggers/rule_life.h"
 
 namespace portcullis::background {
 namespace {
@@ -24,10 +23,12 @@ bool HasTwin(const Catalog& catalog, const std::string& id, const RuleRecord& re
 }  // namespace
 
 RemovedRules::RemovedRules(Environment& env, std::map<std::string, RuleRecord>& records,
-                           const GeneratedObjects& generated, Callbacks callbacks)
+                           const GeneratedObjects& generated, const HeldObjects& held,
+                           Callbacks callbacks)
     : env_(env),
       records_(records),
       generated_(generated),
+      held_(held),
       callbacks_(std::move(callbacks)),
       confirmed_(std::make_shared<std::set<std::string>>()),
       jobs_(env),
@@ -150,24 +151,30 @@ void RemovedRules::BeginGracePeriod(const std::string& id, const RuleRecord& rec
   confirmed_ = std::move(all);
   callbacks_.changed();
   std::size_t count = 0;
-  generated_.ForEach(id, [&](const Owner&, const Downstream& one) {
-    count += GoesWithRule(record, one.is_clone, env_.view->kyverno_compat) ? 1 : 0;
-  });
+  for (const auto& [uid, one] : RemnantsOf(id))
+    count += GoesWithRule(id, record, one, env_.view->kyverno_compat) ? 1 : 0;
   if (count == 0 || env_.grace() == 0) return;
   env_.log.Write(telemetry::Level::kWarning,
                  "the downstreams of a removed rule will be deleted unless a rule takes them over",
                  {{"rule", id}, {"objects", count}, {"after", removal.end}});
 }
 
+std::map<std::string, Remnant> RemovedRules::RemnantsOf(const std::string& id) const {
+  std::map<std::string, Remnant> out;
+  generated_.ForEach(id, [&](const Owner& owner, const Downstream& one) {
+    out[one.uid] = {one, held_.DeletionsOf(owner).contains(one.uid)};
+  });
+  return out;
+}
+
 void RemovedRules::Delete(const std::string& id, const RuleRecord& record, const Done& done) {
-  std::map<std::string, Downstream> known;
-  generated_.ForEach(id, [&](const Owner&, const Downstream& one) { known[one.uid] = one; });
   const std::weak_ptr weak = removals_.at(id);
   Writer writer = jobs_.LeaderWriter(Controller::kGenerate);
+  writer.own = &env_.own_writes;
   // The rule may come back while its downstreams are being deleted.
   writer.may_write = [leads = writer.may_write, weak] { return leads() && !weak.expired(); };
   jobs_.Run(
-      [id, record, writer, known = std::move(known), view = env_.view,
+      [id, record, writer, known = RemnantsOf(id), view = env_.view,
        resources = generated_.resources()](Environment&) {
         return DeleteWithRule(writer, *view, id, record, resources, known);
       },
@@ -223,12 +230,12 @@ void RemovedRules::List(Backlog& out) const {
     const auto record = records_.find(item.first);
     if (!removal.since || record == records_.end()) continue;
     const std::string detail =
-        "its rule was removed; " +
+        std::string(Explain(Reason::kRuleRemoved)) + "; " +
         (removal.problem.empty() ? "it is deleted after " + removal.end : removal.problem);
-    generated_.ForEach(item.first, [&](const Owner& owner, const Downstream& one) {
-      if (GoesWithRule(record->second, one.is_clone, env_.view->kyverno_compat))
-        out.Add(BacklogState::kDeleting, owner.rule, one.ref, detail);
-    });
+    for (const auto& [uid, one] : RemnantsOf(item.first)) {
+      if (GoesWithRule(item.first, record->second, one, env_.view->kyverno_compat))
+        out.Add(BacklogState::kDeleting, item.first, one.ref, detail);
+    }
   }
 }
 

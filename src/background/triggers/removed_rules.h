@@ -18,6 +18,8 @@
 #include "background/triggers/backlog.h"
 #include "background/triggers/checkpoint.h"
 #include "background/triggers/generated_objects.h"
+#include "background/triggers/held_objects.h"
+#include "background/triggers/rule_life.h"
 
 namespace portcullis::background {
 
@@ -33,7 +35,7 @@ class RemovedRules {
 
   // The references are borrowed. `records` are those of the checkpoint.
   RemovedRules(Environment& env, std::map<std::string, RuleRecord>& records,
-               const GeneratedObjects& generated, Callbacks callbacks);
+               const GeneratedObjects& generated, const HeldObjects& held, Callbacks callbacks);
 
   void OnUnloaded(const std::string& id);
   void OnLoaded(const std::string& id);
@@ -63,6 +65,8 @@ class RemovedRules {
   void Confirm(const std::string& id, const RuleRecord& record, const Done& done);
   void BeginGracePeriod(const std::string& id, const RuleRecord& record, Removal& removal);
   void Delete(const std::string& id, const RuleRecord& record, const Done& done);
+  // The downstreams that the watch shows, by UID.
+  std::map<std::string, Remnant> RemnantsOf(const std::string& id) const;
   // Returns whether the quick attempts are used up.
   bool NoteFailure(const std::string& id, const base::Error& error);
   // Forgets the rule if it `is_gone`, or else only that it seemed to be.
@@ -71,6 +75,7 @@ class RemovedRules {
   Environment& env_;
   std::map<std::string, RuleRecord>& records_;
   const GeneratedObjects& generated_;
+  const HeldObjects& held_;
   const Callbacks callbacks_;
   // A job may end after its rule has come back, so it holds its entry weakly.
   std::map<std::string, std::shared_ptr<Removal>> removals_;

@@ -156,9 +156,14 @@ base::Result<void> RequestInbox::Read(Environment& env, const PolicyView& view,
     for (auto id = rules.rbegin(); id != rules.rend(); ++id) {
       if (!id->is_string() || !handled.insert(RivalKey(request).append(id->as_string())).second)
         continue;
+      const Value recorded = MapAt(record->entry, "request");
+      const auto rule = std::ranges::find(view.catalog->rules(), id->as_string(), &TriggerRule::id);
+      std::string seen = json::ToString(recorded);
+      if (rule != view.catalog->rules().end()) {
+        PC_ASSIGN(seen, RequestAsSeenBy(*rule, env.client, recorded, ref, stored[ref.Path()]));
+      }
       batch.accepted.push_front({ref, std::string(MetadataField(trigger, "uid")),
-                                 std::string(id->as_string()),
-                                 json::ToString(MapAt(record->entry, "request")), is_own});
+                                 std::string(id->as_string()), std::move(seen), is_own});
     }
   }
   if (batch.accepted.empty()) return {};

@@ -1,6 +1,7 @@
 #include "background/triggers/rule_evaluation.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "engine/review.h"
 #include "json/json.h"
@@ -12,36 +13,121 @@ using match::Operation;
 using policy::Outcome;
 
 base::Result<void> RuleEvaluation::Run(const ObjectRef& trigger, const Value& object) {
-  bool is_unseen = false;  // Kyverno's webhooks get no request about the trigger
   if (task_.request.empty()) {
-    if (object.is_null()) return OnTriggerDeleted(/*is_stored=*/false);
+    if (object.is_null()) return OnTriggerDeleted(trigger, object);
     if (IsTerminating(object) && rule_.generates) return OnTerminating(trigger, object);
     const match::AdmissionRequest request = RequestFor(*trigger.resource, object);
     PC_ASSIGN(const bool is_exempt, evaluator_.IsExempt(request));
     // An exempt object generates nothing, but what Kyverno has generated for it must not go stale.
     if (is_exempt && task_.downstreams.empty()) return {};
-    is_unseen = is_exempt && (view_.own_namespace.empty() || request.ns != view_.own_namespace);
-    out_.unpairs = is_unseen;
-    if (is_unseen && std::ranges::count(view_.excluded_namespaces, request.ns) != 0) return {};
+    is_exempt_ = is_exempt && (view_.own_namespace.empty() || request.ns != view_.own_namespace);
+    out_.unpairs = is_exempt_;
+    if (is_exempt_ && std::ranges::count(view_.excluded_namespaces, request.ns) != 0) return {};
+    PC_ASSIGN(heed_, HeedOf(trigger, object));
   }
   PC_ASSIGN(const bool is_known, Evaluate(trigger, object));
-  out_.unpairs = is_unseen || (is_excepted_ && rule_.exceptions_digest != 0);
-  is_excepted_ = is_excepted_ || is_unseen;  // so that nothing is deleted
-  return is_known ? OnEvaluated() : base::Result<void>();
+  out_.unpairs = is_exempt_ || (is_excepted_ && rule_.exceptions_digest != 0);
+  if (!is_known) return {};
+  PC_TRY(OnEvaluated());
+  if (task_.request.empty() && !task_.downstreams.empty() && !out_.has_written &&
+      (is_excepted_ || !out_.matched))
+    out_.falls_behind = true;
+  return {};
 }
 
 // Kyverno acts on the DELETE request, and does not notice when the object finally goes. After a
 // rollback, nothing would delete a downstream that had waited for that.
 base::Result<void> RuleEvaluation::OnTerminating(const ObjectRef& trigger, const Value& object) {
-  if (rule_.synchronizes && rule_.exceptions_digest != 0) {
-    request_ = RequestFor(*trigger.resource, object);
-    PC_TRY(RunEngine(request_, {.rule = rule_.name}));
-    out_.unpairs = std::ranges::any_of(answer_.rows, [this](const policy::ResultRow& row) {
-      return rule_.Owns(row.rule) && !row.exceptions.empty();
-    });
+  if (view_.kyverno_compat) return OnTriggerDeleted(trigger, object);
+  PC_ASSIGN(out_.unpairs, IsExcepted(RequestFor(*trigger.resource, object)));
+  return {};
+}
+
+base::Result<bool> RuleEvaluation::IsExcepted(const match::AdmissionRequest& request) {
+  if (!rule_.synchronizes || rule_.exceptions_digest == 0) return false;
+  PC_TRY(RunEngine(request, {.rule = rule_.name}));
+  return std::ranges::any_of(answer_.rows, [this](const policy::ResultRow& row) {
+    return rule_.Owns(row.rule) && !row.exceptions.empty();
+  });
+}
+
+Situation RuleEvaluation::Described() const {
+  Situation out;
+  out.kyverno_compat = view_.kyverno_compat;
+  out.form = !rule_.generates       ? Situation::Form::kTargets
+             : rule_.name.empty()   ? Situation::Form::kCel
+             : rule_.has_one_target ? Situation::Form::kOneObject
+             : rule_.has_loops      ? Situation::Form::kLoop
+                                    : Situation::Form::kCloneList;
+  out.upkeep = rule_.synchronizes                    ? Situation::Upkeep::kSynchronized
+               : rule_.applies && rule_.name.empty() ? Situation::Upkeep::kOnRequest
+                                                     : Situation::Upkeep::kNone;
+  // A rule that does not synchronize looks at existing triggers only when it is new or edited.
+  if (Has(rule_.synchronizes ? kIntroduced : kExisting)) {
+    out.rule_change = Situation::RuleChange::kIntroduced;
+  } else if (Has(kRedefined) && !Has(kTriggerChanged)) {
+    out.rule_change = Situation::RuleChange::kEdited;
   }
-  return view_.kyverno_compat && !out_.unpairs ? OnTriggerDeleted(/*is_stored=*/true)
-                                               : base::Result<void>();
+  out.refresh = rule_.refresh;
+  out.matches_every_request = rule_.after_update == Deletes::kAlways;
+  out.event = IsFresh()              ? Situation::Event::kRequested
+              : Has(kTriggerChanged) ? Situation::Event::kChanged
+                                     : Situation::Event::kNone;
+  out.heed = heed_;
+  return out;
+}
+
+base::Result<Situation::Heed> RuleEvaluation::HeedOf(const ObjectRef& trigger,
+                                                     const Value& object) {
+  using enum Situation::Heed;
+  const bool is_requested = Has(kCreated | kUpdated) && !is_exempt_;
+  // Other rules overwrite only for the operation that has happened.
+  const bool may_differ = rule_.generates ? rule_.synchronizes : Has(kExisting);
+  if (!view_.kyverno_compat || rule_.name.empty() || !may_differ)
+    return is_requested ? kRequest : kWithoutRequest;
+  const auto applies = [&](Operation operation) -> base::Result<bool> {
+    PC_TRY(RunEngine(RequestFor(*trigger.resource, object, operation),
+                     {.rule = rule_.name, .match_only = !rule_.generates}));
+    return std::ranges::any_of(answer_.rows, [this](const policy::ResultRow& row) {
+      return rule_.Owns(row.rule) && row.outcome == Outcome::kPass;
+    });
+  };
+  for (const auto& [cause, operation] :
+       {std::pair(kCreated, Operation::kCreate), std::pair(kUpdated, Operation::kUpdate)}) {
+    if (!is_requested || !Has(cause)) continue;
+    PC_ASSIGN(const bool is_applied, applies(operation));
+    if (is_applied) return kRequest;
+  }
+  if (!rule_.generates && rule_.refresh == Situation::Refresh::kNone) return kNo;
+  // Without a request Kyverno has no operation. CONNECT stands for that: no stored object gets one.
+  PC_ASSIGN(const bool is_applied, applies(Operation::kConnect));
+  return is_applied ? kWithoutRequest : kNo;
+}
+
+base::Result<Situation::Heed> RuleEvaluation::HeedOfDeletion(const ObjectRef& trigger,
+                                                             const Value& stored,
+                                                             const std::string& uid) {
+  using enum Situation::Heed;
+  if (!view_.kyverno_compat) return kRequest;
+  if (rule_.skips_own_requests && writer_.own != nullptr && writer_.own->HasDeleted(uid))
+    return kNo;
+  Value last = stored;
+  if (last.is_null() && !task_.last_state.empty()) {
+    PC_ASSIGN(last, json::Parse(task_.last_state, arena_));
+  }
+  // No leader saw it go, so nobody can tell whether the rule still selected it.
+  if (last.is_null())
+    return rule_.exceptions_digest != 0 || rule_.can_lose_triggers_unseen || Has(kRedefined)
+               ? kNo
+               : kWithoutRequest;
+  const match::AdmissionRequest request = RequestFor(
+      *trigger.resource, last, rule_.on_create ? Operation::kCreate : Operation::kUpdate);
+  PC_ASSIGN(const bool is_exempt, evaluator_.IsExempt(request));
+  if (is_exempt && (view_.own_namespace.empty() || request.ns != view_.own_namespace)) return kNo;
+  PC_ASSIGN(const bool is_selected, Selects(request));
+  if (!is_selected) return kNo;
+  PC_ASSIGN(const bool is_excepted, IsExcepted(request));
+  return is_excepted ? kNo : kRequest;
 }
 
 // A transient failure wins, because it is retried for longer.
@@ -64,7 +150,9 @@ base::Result<bool> RuleEvaluation::Evaluate(const ObjectRef& trigger, const Valu
     PC_ASSIGN(const Value parsed, json::Parse(recorded, arena_));
     PC_ASSIGN(request_, engine::ReadRequest(parsed));
     if (task_.request.empty() && !request_.object.is_null()) {
-      PC_ASSIGN(const bool is_selected, StillSelects(object));
+      match::AdmissionRequest current = request_;
+      current.object = object;
+      PC_ASSIGN(const bool is_selected, Selects(current));
       if (!is_selected) return true;
     }
     if (request_.object.is_null() && request_.operation != Operation::kDelete)
@@ -87,10 +175,8 @@ base::Result<bool> RuleEvaluation::Evaluate(const ObjectRef& trigger, const Valu
   return out_.matched || (!rule_.MatchesEvents() && (rule_.on_create || !out_.findings.empty()));
 }
 
-base::Result<bool> RuleEvaluation::StillSelects(const Value& object) {
-  match::AdmissionRequest current = request_;
-  current.object = object;
-  PC_TRY(RunEngine(current, {.rule = rule_.name, .match_only = true}));
+base::Result<bool> RuleEvaluation::Selects(const match::AdmissionRequest& request) {
+  PC_TRY(RunEngine(request, {.rule = rule_.name, .match_only = true}));
   return std::ranges::any_of(answer_.rows,
                              [this](const auto& row) { return rule_.Owns(row.rule); });
 }

@@ -40,8 +40,11 @@ class RuleEvaluation {
  protected:
   // Acts on `answer_`.
   virtual base::Result<void> OnEvaluated() = 0;
-  // `is_stored`: finalizers or its grace period still hold it.
-  virtual base::Result<void> OnTriggerDeleted(bool /*is_stored*/) { return {}; }
+  // `stored` is the trigger while finalizers or its grace period still hold it, and else null.
+  virtual base::Result<void> OnTriggerDeleted(const ObjectRef& /*trigger*/,
+                                              const doc::Value& /*stored*/) {
+    return {};
+  }
   virtual base::Result<void> Write(const policy::ProducedObject& produced) = 0;
 
   bool Has(unsigned causes) const { return (task_.causes & causes) != 0; }
@@ -49,6 +52,10 @@ class RuleEvaluation {
   const doc::Value& TriggerObject() const {
     return request_.object.is_null() ? request_.old_object : request_.object;
   }
+  // The rule and what has happened to the trigger. The caller adds the result and the object.
+  Situation Described() const;
+  base::Result<Situation::Heed> HeedOfDeletion(const ObjectRef& trigger, const doc::Value& stored,
+                                               const std::string& uid);
   base::Result<void> EvaluateRequest();
   void WriteProduced();
   void Written(const doc::Value& object);
@@ -65,16 +72,22 @@ class RuleEvaluation {
   engine::Answer answer_;
   bool only_adopts_ = false;  // the trigger is older than the rule
   bool is_excepted_ = false;
+  bool is_exempt_ = false;  // Kyverno's webhooks get no request about the trigger
 
  private:
   base::Result<void> OnTerminating(const ObjectRef& trigger, const doc::Value& object);
+  // Whether an exception covers the trigger.
+  base::Result<bool> IsExcepted(const match::AdmissionRequest& request);
+  base::Result<Situation::Heed> HeedOf(const ObjectRef& trigger, const doc::Value& object);
   // False: the request that the rule depends on is not known.
   base::Result<bool> Evaluate(const ObjectRef& trigger, const doc::Value& object);
-  // Whether `match` holds for the trigger as it is now, and not as the recorded request has it.
-  base::Result<bool> StillSelects(const doc::Value& object);
+  // Whether `match` holds, whatever the conditions say.
+  base::Result<bool> Selects(const match::AdmissionRequest& request);
   base::Result<void> RunEngine(const match::AdmissionRequest& request,
                                const policy::Reconciling& reconciling);
   void NoteFailure(const base::Error& error);
+
+  Situation::Heed heed_ = Situation::Heed::kRequest;
 };
 
 std::unique_ptr<RuleEvaluation> NewGenerateRun(const RuleEvaluation::Inputs& inputs);

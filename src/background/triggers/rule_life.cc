@@ -53,22 +53,43 @@ base::Result<void> CheckDefinition(ClusterClient& client, const ObjectRef& polic
   return {};
 }
 
-// Spares copies, sources, and objects whose trigger is unknown.
-base::Result<void> DeleteIfProven(const Writer& writer, const ObjectRef& ref, const Value& object,
-                                  const Downstream& known) {
-  if (known.is_source || (!known.is_confirmed && !IsOriginal(object))) return {};
-  if (!known.is_paired) {
+// At the end of the grace period, if the object is an original whose trigger is known.
+Situation AfterRemoval(const std::string& id, const RuleRecord& record, const Remnant& remnant,
+                       bool kyverno_compat) {
+  std::string name;
+  PolicyKey::OfRule(id, &name);
+  Situation out;
+  out.kyverno_compat = kyverno_compat;
+  out.form = name.empty()         ? Situation::Form::kCel
+             : record.clones_list ? Situation::Form::kCloneList
+                                  : Situation::Form::kOneObject;
+  out.upkeep = record.deletes ? Situation::Upkeep::kRemoved : Situation::Upkeep::kNone;
+  out.result = Situation::Result::kNoMatch;
+  out.source = remnant.is_clone ? Situation::Source::kPresent : Situation::Source::kNone;
+  out.owner = remnant.is_source ? Situation::Owner::kSource : Situation::Owner::kOwn;
+  out.history =
+      remnant.is_held && name.empty() ? Situation::History::kHeld : Situation::History::kGraceOver;
+  return out;
+}
+
+// Adds what only the object and its trigger can tell, and deletes it if that is the decision.
+base::Result<void> SettleRemnant(const Writer& writer, const ObjectRef& ref, const Value& object,
+                                 const Remnant& known, Situation situation) {
+  if (Decide(situation).action != Action::kDelete) return {};
+  if (!known.is_confirmed && !IsOriginal(object)) {
+    situation.owner = Situation::Owner::kCopy;
+  } else if (!known.is_paired) {
     PC_ASSIGN(
         const std::optional<ObjectRef> trigger,
         LocateTrigger(writer.client, {ref, {}}, std::string(GenerateLabel(object, "trigger-uid"))));
-    if (!trigger || trigger->name.empty()) {
-      if (writer.log != nullptr)
-        writer.log->Write(telemetry::Level::kWarning, kUnclaimedMessage,
-                          {{"object", ref.Describe()}});
-      return {};
-    }
+    if (!trigger || trigger->name.empty()) situation.owner = Situation::Owner::kUnpaired;
   }
-  return DeleteDownstream(writer, ref, object);
+  const Decision decision = Decide(situation);
+  if (decision.action == Action::kDelete)
+    return DeleteDownstream(writer, ref, object, decision.reason);
+  if (decision.reason == Reason::kUnclaimed && writer.log != nullptr)
+    writer.log->Write(telemetry::Level::kWarning, kUnclaimedMessage, {{"object", ref.Describe()}});
+  return {};
 }
 
 }  // namespace
@@ -115,14 +136,15 @@ base::Result<std::optional<RuleRecord>> LastSettings(ClusterClient& client, cons
   return std::optional(std::move(record));
 }
 
-bool GoesWithRule(const RuleRecord& record, bool is_clone, bool kyverno_compat) {
-  return record.deletes && (!is_clone || (kyverno_compat && record.clones_list));
+bool GoesWithRule(const std::string& id, const RuleRecord& record, const Remnant& remnant,
+                  bool kyverno_compat) {
+  return Decide(AfterRemoval(id, record, remnant, kyverno_compat)).action == Action::kDelete;
 }
 
 base::Result<bool> DeleteWithRule(const Writer& writer, const PolicyView& view,
                                   const std::string& id, const RuleRecord& record,
                                   std::span<const ResourcePtr> generated,
-                                  const std::map<std::string, Downstream>& known) {
+                                  const std::map<std::string, Remnant>& known) {
   ClusterClient& client = writer.client;
   base::Arena arena;
   PC_ASSIGN(const ObjectRef ref, PolicyOf(client, id, record));
@@ -141,13 +163,13 @@ base::Result<bool> DeleteWithRule(const Writer& writer, const PolicyView& view,
       continue;
     }
     const base::Result<void> listed = client.List(*resource, options, [&](const Value& object) {
-      if (Owner::Of(object, *view.catalog).rule != id ||
-          !GoesWithRule(record, !GenerateLabel(object, "source-uid").empty(), view.kyverno_compat))
-        return true;
+      if (Owner::Of(object, *view.catalog).rule != id) return true;
       const auto seen = known.find(std::string(MetadataField(object, "uid")));
+      Remnant remnant = seen == known.end() ? Remnant() : seen->second;
+      remnant.is_clone = !GenerateLabel(object, "source-uid").empty();
       const base::Result<void> deleted =
-          DeleteIfProven(writer, ObjectRef::Of(resource, object), object,
-                         seen == known.end() ? Downstream() : seen->second);
+          SettleRemnant(writer, ObjectRef::Of(resource, object), object, remnant,
+                        AfterRemoval(id, record, remnant, view.kyverno_compat));
       if (!deleted.ok()) failure = deleted.error();
       return !writer.may_write || writer.may_write();
     });

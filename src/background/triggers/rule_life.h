@@ -30,15 +30,21 @@ base::Result<std::int64_t> CurrentVersion(ClusterClient& client, const std::stri
 base::Result<std::optional<RuleRecord>> LastSettings(ClusterClient& client, const std::string& id,
                                                      RuleRecord record, std::int64_t recent);
 
-// Whether a downstream of that rule is deleted with it.
-bool GoesWithRule(const RuleRecord& record, bool is_clone, bool kyverno_compat);
+// A downstream of a removed rule.
+struct Remnant : Downstream {
+  bool is_held = false;  // its deletion was held before
+};
+
+// Whether it is deleted after the grace period, as far as the watch can tell.
+bool GoesWithRule(const std::string& id, const RuleRecord& record, const Remnant& remnant,
+                  bool kyverno_compat);
 
 // Deletes the downstreams of a removed rule. `known` has those that the watch shows, by UID. False:
 // the policy has the rule again. Fails with kNotFound if its CRD is gone.
 base::Result<bool> DeleteWithRule(const Writer& writer, const PolicyView& view,
                                   const std::string& id, const RuleRecord& record,
                                   std::span<const ResourcePtr> generated,
-                                  const std::map<std::string, Downstream>& known);
+                                  const std::map<std::string, Remnant>& known);
 
 }  // namespace portcullis::background
 

@@ -1,14 +1,10 @@
 #ifndef PORTCULLIS_BACKGROUND_TRIGGERS_RULE_RUN_H_
 #define PORTCULLIS_BACKGROUND_TRIGGERS_RULE_RUN_H_
 
-// Runs one generate or mutate-existing rule for one trigger. Blocks.
-//
-// - An object is overwritten or deleted only if its labels, read just before, name the rule.
-// - Nothing is deleted after a failed read or an evaluation error, except a clone whose source is
-//   gone.
-// - Only a change of the trigger deletes at once. Any other cause waits for the grace period.
-// - It deletes nothing where Kyverno may keep the downstream (see Deletes).
+// Runs one generate or mutate-existing rule for one trigger. Blocks. Decide (object_decision.h)
+// says what happens to each object that exists, which is read just before.
 
+#include <cstdint>
 #include <map>
 #include <memory>
 #include <optional>
@@ -21,6 +17,7 @@
 #include "background/cluster/objects.h"
 #include "background/reports/results.h"
 #include "background/triggers/downstream.h"
+#include "background/triggers/object_decision.h"
 
 namespace portcullis::background {
 
@@ -39,6 +36,7 @@ enum Cause : unsigned {
   kTriggerChanged = 256,  // with kRedefined
   // For any generate rule: a removed rule has downstreams of this trigger.
   kInherits = 512,
+  kIntroduced = 1024,  // a synchronized rule sees the trigger for the first time
 };
 
 struct RuleTask {
@@ -58,8 +56,21 @@ struct RuleTask {
   bool is_origin_inherited = false;  // from a removed rule
   // By ObjectRef::Key: the UID of another trigger that generates the same downstream.
   std::map<std::string, std::string> heirs = {};
-  bool has_failed = false;  // see Failures
-  bool knows_heirs = true;  // false: other triggers have not been evaluated yet
+  // The next five matter only with --kyverno-compat.
+  std::map<std::string, Reason> held = {};  // by UID, the downstreams whose deletion is held
+  bool is_behind = false;                   // see Origins
+  std::int64_t since = 0;                   // seconds; both the rule and the journal existed then
+  std::string last_state = {};              // of a deleted trigger, as JSON; may be empty
+  bool is_trigger_watched = false;          // the watch still shows it
+  bool has_failed = false;                  // see Failures
+  bool knows_heirs = true;                  // false: other triggers have not been evaluated yet
+};
+
+// A deletion or update that --kyverno-compat has prevented.
+struct Hold {
+  Downstream object;
+  Decision decision;
+  bool is_watched = true;  // an edit of the object runs the rule again
 };
 
 struct RuleOutcome {
@@ -69,10 +80,13 @@ struct RuleOutcome {
   bool has_listed = false;   // it got as far as listing targets
   bool has_trigger = false;  // it was read, and exists
   bool has_taken_over = false;
-  bool unpairs = false;       // the downstreams must outlive the trigger
-  bool is_pointless = false;  // a failed request is about an object that is gone
-  bool owes_clones = false;   // a clone goes, or will go, with its source
-  bool is_cut_short = false;  // `obsolete` may be incomplete
+  bool unpairs = false;        // the downstreams must outlive the trigger
+  bool is_pointless = false;   // a failed request is about an object that is gone
+  bool owes_clones = false;    // a clone goes, or will go, with its source
+  bool is_cut_short = false;   // `obsolete` may be incomplete
+  bool is_conclusive = false;  // `held` is complete
+  bool falls_behind = false;   // the downstreams stay, but were not brought up to date
+  std::vector<Hold> held;
   // Downstreams whose deletion must wait, each with a literal that says why it is due.
   std::vector<std::pair<Downstream, std::string_view>> obsolete;
   Subject trigger;

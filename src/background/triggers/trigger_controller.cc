@@ -7,6 +7,7 @@
 
 #include "background/triggers/rule_life.h"
 #include "base/join.h"
+#include "json/json.h"
 
 namespace portcullis::background {
 namespace {
@@ -72,7 +73,7 @@ TriggerController::TriggerController(Environment& env, ReportQueue& reports)
       triggers_(env, std::bind_front(&TriggerController::OnTrigger, this), [this] { SweepNew(); }),
       generated_(env, checkpoint_.rules, std::bind_front(&TriggerController::OnGenerated, this),
                  [this] { SweepNew(); }),
-      removed_(env, checkpoint_.rules, generated_,
+      removed_(env, checkpoint_.rules, generated_, held_,
                {std::bind_front(&TriggerController::ObstacleToDeletion, this),
                 [this] {
                   save_.StartWithin(0);
@@ -103,7 +104,7 @@ void TriggerController::Load() {
     kept_.emplace(env_, std::bind_front(&TriggerController::OnKeptLoaded, this));
     publisher_.emplace(env_, std::move(state->backlog));
     queue_.emplace(env_, TriggerQueue::Parts{triggers_, generated_, reports_, *origins_, *kept_,
-                                             grace_periods_, removed_.confirmed()});
+                                             grace_periods_, held_, removed_.confirmed()});
     Update();
     Save();
     Tidy();
@@ -232,6 +233,7 @@ void TriggerController::ReconcileRule(const std::string& id,
               state->is_redefined = state->is_new && (record.digest != 0 || state->digest != 0);
               state->digest = digest;
               state->since = record.since;
+              state->watched_since = std::max(record.since.seconds, checkpoint_.start);
               state->written = *at;
               state->swept.clear();
               queue_->OnRuleChanged(id);
@@ -300,7 +302,8 @@ void TriggerController::FindLostTriggers(const std::shared_ptr<RuleState>& state
   for (const std::string& uid : generated_.TriggersOf(state->id)) {
     if (uid.empty() || triggers_.Find(uid) != nullptr) continue;
     lost->insert(uid);
-    queue_->Add(uid, {}, {state, kResync});
+    queue_->Add(uid, {},
+                {state, state->is_redefined && state->followed.empty() ? kRedefined : kResync});
   }
   state->lost_triggers = lost->empty() ? nullptr : lost;
 }
@@ -344,6 +347,8 @@ void TriggerController::Sweep(const std::shared_ptr<RuleState>& state, const std
       if (has_applied || state->lost_triggers != nullptr ||
           StandingCauses(trigger, rule, state->since) != 0)
         item.causes |= state->is_redefined && !is_resync ? kRedefined : kResync;
+      if (item.causes != 0 && state->is_new && !state->is_redefined && !is_resync)
+        item.causes |= kIntroduced;
     }
     item.is_sweep = !is_resync;
     if (item.causes != 0) queue_->Add(trigger.uid, ref, std::move(item));
@@ -371,6 +376,14 @@ void TriggerController::RetryFailed() {
   if (!queue_) return;
   queue_->RetryFailed();
   removed_.RetryFailed();
+  // An object that is held may have been released.
+  for (const Owner& owner : held_.owners()) {
+    const auto state = rules_.find(owner.rule);
+    if (state != rules_.end() && triggers_.Find(owner.trigger_uid) != nullptr)
+      queue_->Add(owner.trigger_uid, {},
+                  {state->second,
+                   state->second->rule->synchronizes ? unsigned{kResync} : kResync | kExisting});
+  }
   if (update_requests_) update_requests_->Reconsider();
 }
 
@@ -378,6 +391,7 @@ void TriggerController::OnTrigger(const TriggerWatches::Change& change) {
   using Type = TriggerWatches::Change::Type;
   const std::string path = change.object.resource->Path();
   const Trigger& trigger = change.trigger;
+  base::Arena arena;
   for (const auto& [id, state] : rules_) {
     const TriggerRule& rule = *state->rule;
     if (!state->followed.contains(path) || !IsInScope(rule, change.object)) continue;
@@ -391,6 +405,8 @@ void TriggerController::OnTrigger(const TriggerWatches::Change& change) {
           trigger.created.version};
     } else if (rule.synchronizes && queue_->HasApplied({id, trigger.uid})) {
       item.causes = is_skipped ? unsigned{kResync} : kRedefined | kTriggerChanged;
+      if (env_.view->kyverno_compat && !change.last_state.is_null())
+        item.last_state = json::ToString(change.object.resource->Typed(change.last_state, arena));
     }
     if (item.causes != 0) queue_->Add(trigger.uid, change.object, std::move(item));
   }
@@ -491,6 +507,15 @@ void TriggerController::Publish() {
   });
   grace_periods_.List(backlog);
   removed_.List(backlog);
+  held_.Retain([this](const Owner& owner, const Downstream& object) {
+    const auto state = rules_.find(owner.rule);
+    if (state == rules_.end())
+      return checkpoint_.rules.contains(owner.rule) && generated_.Shows(object);
+    const TriggerRule& rule = *state->second->rule;
+    if (rule.synchronizes) return generated_.Shows(object);
+    return !rule.generates && rule.on_existing && triggers_.Find(owner.trigger_uid) != nullptr;
+  });
+  held_.List(backlog);
   const std::set<std::string> named = std::exchange(unclaimed_, {});
   for (const auto& [id, state] : rules_) {
     if (!state->rule->synchronizes || state->rule->MatchesEvents() ||
@@ -498,11 +523,11 @@ void TriggerController::Publish() {
       continue;
     generated_.ForEachUnpaired(id, [&](const Owner& owner, const ObjectRef& object) {
       const bool is_named = named.contains(object.Key());
-      if (triggers_.Find(owner.trigger_uid) != nullptr ||
+      if (triggers_.Find(owner.trigger_uid) != nullptr || held_.Has(owner.rule, object) ||
           (!is_named && !env_.paused && queue_->Has(owner.trigger_uid)))
         return;
       backlog.Add(BacklogState::kUnclaimed, owner.rule, object,
-                  "its trigger is unknown, so it is kept");
+                  "its trigger is unknown, so it is kept", DeleteCommand(object));
       unclaimed_.insert(object.Key());
       if (!is_named)
         env_.log.Write(
@@ -526,7 +551,9 @@ void TriggerController::Tidy() {
       [&](const Owner& owner) { return rules_.contains(owner.rule) && may_exist(owner); });
   std::vector<std::string> ids;
   for (const auto& item : checkpoint_.rules) ids.push_back(item.first);
-  origins_->Tidy(ids, may_exist);
+  origins_->Tidy(ids, [&](const Owner& owner) {
+    return may_exist(owner) || (origins_->IsBehind(owner) && generated_.Has(owner));
+  });
   removed_.NoteVersions();
   queue_->Tidy();
 }

@@ -152,6 +152,7 @@ void TriggerQueue::Merge(std::vector<Item>& items, Item item) {
   }
   if (!item.request.empty()) return;  // a crash has left it in both parts of the journal
   same->causes |= item.causes;
+  if (!item.last_state.empty()) same->last_state = std::move(item.last_state);
   // What is kept no longer holds the checkpoint back.
   for (Item* one : {&*same, &item}) {
     if (const auto is_kept = std::exchange(one->is_kept, nullptr); is_kept != nullptr && *is_kept) {
@@ -280,6 +281,11 @@ RuleTask TriggerQueue::TaskFor(const std::string& uid, const Item& item,
     if (former.ref.resource != nullptr) task.downstreams.push_back(std::move(former));
   }
   task.obsolete = parts_.grace_periods.Of(owner);
+  task.held = parts_.held.DeletionsOf(owner);
+  task.is_behind = parts_.origins.IsBehind(owner);
+  task.since = active.watched_since;
+  task.last_state = item.last_state;
+  task.is_trigger_watched = known != nullptr;
   // A retry comes after the work that is queued now.
   task.knows_heirs = item.failures.outages != 0 || queue_.size() == 1;
   for (const Downstream& one : task.downstreams) {
@@ -386,7 +392,12 @@ void TriggerQueue::Learn(const Run& run, const RuleTask& task, const RuleOutcome
   const TriggerRule& rule = *task.rule;
   const Owner owner{rule.id, run.uid};
   if (outcome.has_written) ++writes_[run.uid];
+  parts_.held.Learn(*rule.policy, owner, outcome);
   if (!rule.synchronizes) return;
+  if (const bool is_behind =
+          run.view->kyverno_compat && (outcome.falls_behind || !outcome.held.empty());
+      is_behind || outcome.is_conclusive)
+    parts_.origins.SetBehind(owner, is_behind);
   parts_.generated.Learn(owner, outcome);
   if (outcome.unpairs) {
     parts_.generated.Unpair(owner);

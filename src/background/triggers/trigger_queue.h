@@ -18,6 +18,7 @@
 #include "background/triggers/decisions.h"
 #include "background/triggers/generated_objects.h"
 #include "background/triggers/grace_periods.h"
+#include "background/triggers/held_objects.h"
 #include "background/triggers/kept_triggers.h"
 #include "background/triggers/origins.h"
 #include "background/triggers/trigger_watches.h"
@@ -30,6 +31,7 @@ struct ActiveRule {
   std::string policy_uid;
   const TriggerRule* rule = nullptr;  // of the environment's view; null: it is gone
   Moment since;
+  std::int64_t watched_since = 0;                // RuleTask::since
   std::map<std::string, ResourcePtr> resources;  // of its triggers, by path
   mutable std::shared_ptr<const std::set<std::string>> lost_triggers;
   // One trigger of the current sweep has done what all others would do.
@@ -51,6 +53,7 @@ class TriggerQueue {
     std::int64_t order = 0;                // of that request
     std::function<void()> done = {};       // lets the journal forget the recorded request
     bool is_sweep = false;                 // part of a rule's first pass over its triggers
+    std::string last_state = {};           // as in RuleTask
     Failures failures = {};
     std::string problem = {};
     std::string kept_key = {};  // of its entry in KeptTriggers, if it may have one
@@ -67,6 +70,7 @@ class TriggerQueue {
     Origins& origins;
     KeptTriggers& kept;
     GracePeriods& grace_periods;
+    HeldObjects& held;
     // RemovedRules::confirmed
     const std::shared_ptr<const std::set<std::string>>& removed_rules;
   };

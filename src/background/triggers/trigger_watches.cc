@@ -52,7 +52,7 @@ void TriggerWatches::OnEvent(Watched& watched, const Informer::Key& key, const T
   const bool is_same = before != nullptr && after != nullptr && before->uid == after->uid;
   if (before != nullptr && !is_same) {
     watched.by_uid.erase(before->uid);
-    changed_({Change::Type::kDeleted, ref, *before});
+    changed_({Change::Type::kDeleted, ref, *before, false, watched.informer->deleted()});
   }
   if (after == nullptr) return;
   if (is_same && after->is_terminating && !before->is_terminating && env_.view->kyverno_compat)

@@ -43,6 +43,8 @@ class TriggerWatches {
     ObjectRef object;
     Trigger trigger;
     bool is_own = false;
+    // Of a deleted object, if the watch has shown it. Valid during the callback.
+    doc::Value last_state = {};
   };
 
   // `synced` runs when a resource has been listed; its objects are no changes.

@@ -9,7 +9,6 @@
 #include "background/triggers/recorded_request.h"
 #include "background/triggers/rule_run.h"
 #include "engine/review.h"
-#include "json/json.h"
 
 namespace portcullis::background {
 namespace {
@@ -105,7 +104,8 @@ base::Result<std::vector<RequestedWork>> WorkOfRequest(ClusterClient& client,
   if (disposal == Disposal::kWait) return Transient("its request may still be stored");
   if (disposal != Disposal::kHandle) return out;
   if (needs_request) {
-    out.push_back({rule.id, ref, uid, 0, json::ToString(given)});
+    PC_ASSIGN(std::string seen, RequestAsSeenBy(rule, client, given, ref, stored));
+    out.push_back({rule.id, ref, uid, 0, std::move(seen)});
   } else if (request.operation != Operation::kDelete) {
     out.push_back(
         {rule.id, ref, uid, request.operation == Operation::kCreate ? kCreated : kUpdated});

@@ -8,6 +8,7 @@
 
 #include "background/cluster/objects.h"
 #include "background/plan.h"
+#include "background/triggers/held_objects.h"
 #include "cli/commands/commands.h"
 #include "cli/run/session.h"
 #include "cli/run/text_diff.h"
@@ -35,6 +36,26 @@ Value MarkChangedData(Value masked, const background::Change& change, base::Aren
   return masked;
 }
 
+Value ResourceOfChange(const background::ObjectRef& ref, base::Arena& arena) {
+  return background::MapOf(arena, {{"apiVersion", ref.resource->api_version()},
+                                   {"kind", ref.resource->kind},
+                                   {"namespace", ref.ns},
+                                   {"name", ref.name}});
+}
+
+void PrintHold(const std::string& cause, const background::Hold& hold, ItemOutput& output) {
+  base::Arena arena;
+  const std::string reason = DetailOf(hold);
+  const std::string command = CommandFor(hold);
+  output.Add("hold " + hold.object.ref.Describe() + " (" + cause + "): " + reason + "\n    " +
+                 command + "\n",
+             background::MapOf(arena, {{"action", "hold"},
+                                       {"resource", ResourceOfChange(hold.object.ref, arena)},
+                                       {"cause", cause},
+                                       {"reason", reason},
+                                       {"command", command}}));
+}
+
 void PrintChange(const Args& args, const std::string& cause, const background::Change& change,
                  ItemOutput& output) {
   base::Arena arena;
@@ -51,19 +72,17 @@ void PrintChange(const Args& args, const std::string& cause, const background::C
   if (mask.is_on() && ref.resource->name() == "secrets")
     after = MarkChangedData(after, change, arena);
   const std::string verb(kPlanVerbs[static_cast<std::size_t>(change.verb)]);
-  std::string text = verb + " " + ref.Describe() + " (" + cause + ")\n";
+  std::string text = verb + " " + ref.Describe() + " (" + cause + ")";
+  text += (change.reason.empty() ? "" : ": " + std::string(change.reason)) + "\n";
   if (!args.quiet && args.format == "text") {
     const std::string old_text = before.is_map() ? StoredYaml(before) : "";
     text += UnifiedDiff(StoredPath(*ref.resource, ref.ns, ref.name), old_text,
                         LineEdits(old_text, after.is_map() ? StoredYaml(after) : ""));
   }
-  const Value resource = background::MapOf(arena, {{"apiVersion", ref.resource->api_version()},
-                                                   {"kind", ref.resource->kind},
-                                                   {"namespace", ref.ns},
-                                                   {"name", ref.name}});
   output.Add(text, background::MapOf(arena, {{"action", verb},
-                                             {"resource", resource},
+                                             {"resource", ResourceOfChange(ref, arena)},
                                              {"cause", cause},
+                                             {"reason", change.reason},
                                              {"before", before},
                                              {"after", after}}));
 }
@@ -91,6 +110,11 @@ int RunScanPlan(const Args& args) {
     ++counts[static_cast<std::size_t>(change.verb)];
     PrintChange(args, cause, change, output);
   };
+  std::size_t held = 0;
+  plan.hold = [&](const std::string& cause, const background::Hold& hold) {
+    ++held;
+    PrintHold(cause, hold, output);
+  };
   plan.problem = [&](const std::string& cause, const base::Error& error) {
     sink.Error({error.code, cause + ": " + error.message});
   };
@@ -108,7 +132,7 @@ int RunScanPlan(const Args& args) {
                  {"errors", sink.errors()}});
   RunOutcome outcome;
   outcome.input_errors = sink.errors();
-  outcome.failures = output.size();
+  outcome.failures = output.size() - held;
   outcome.warnings = sink.warnings();
   return ExitStatus(outcome, args);
 }

@@ -32,19 +32,22 @@ bool PrintBacklog(const Args& args, const background::Backlog& backlog) {
     const std::string policy = background::PolicyKey::OfRule(item.rule, &rule).Describe();
     const std::string state(background::kBacklogStates[static_cast<std::size_t>(item.state)]);
     output.Add(state + " " + item.object + " (" + policy + (rule.empty() ? "" : ", rule " + rule) +
-                   ")" + (item.detail.empty() ? "" : ": " + item.detail) + "\n",
+                   ")" + (item.detail.empty() ? "" : ": " + item.detail) + "\n" +
+                   (item.command.empty() ? "" : "    " + item.command + "\n"),
                MapOf(arena, {{"state", state},
                              {"object", item.object},
                              {"policy", policy},
                              {"rule", rule},
-                             {"detail", item.detail}}));
+                             {"detail", item.detail},
+                             {"command", item.command}}));
   }
   const auto total = [&](background::BacklogState state) {
     const auto index = static_cast<std::size_t>(state);
     return std::pair(background::kBacklogStates[index], backlog.totals()[index]);
   };
   using enum background::BacklogState;
-  output.Finish({total(kPending), total(kFailed), total(kDeleting), total(kUnclaimed)});
+  output.Finish(
+      {total(kPending), total(kFailed), total(kDeleting), total(kUnclaimed), total(kHeld)});
   return total(kFailed).second != 0;
 }
 

@@ -122,3 +122,19 @@ def test_downstreams_of_requests(site, ns):
     check("a resync keeps them", not verbs(replica, ns), verbs(replica, ns))
     site.patch(account("a", ns), account("a", ns, selected="no"))
     becomes("a rule that reads oldObject follows the trigger's labels", lambda: data_of(site, "old-a", ns), None)
+
+
+def test_a_tenant_cannot_mutate_what_the_cluster_generates(site, ns):
+    def tenants(name, kind, **mutate):
+        rule = {"name": "r", "match": {"any": [{"resources": {"kinds": [kind]}}]}, "mutate": mutate | {"patchStrategicMerge": {"data": {name: "changed"}}}}
+        return thing("Policy", name, ns, "kyverno.io/v1", spec={"rules": [rule]})
+
+    replica = start(site)
+    site.enact(generates("p", ns, V1, {"names": ["a"]}, synchronize=False), tenants("admitted", "ConfigMap"),
+               tenants("existing", "Secret", targets=[{"apiVersion": "v1", "kind": "ConfigMap", "namespace": ns}]))
+    site.put(account("a", ns))
+    becomes("the generated object is not mutated", lambda: data_of(site, "p-a", ns), V1)
+    site.put(thing("ConfigMap", "own", ns, data=V1, labels=site.get(thing("ConfigMap", "p-a", ns))["metadata"]["labels"]), thing("Secret", "trigger", ns))
+    becomes("its labels do not exempt another object", lambda: data_of(site, "own", ns), V1 | {"admitted": "changed", "existing": "changed"})
+    settle(replica)
+    check("it is no target either", data_of(site, "p-a", ns) == V1 and "a cluster-wide policy generates it" in replica.log())

@@ -137,3 +137,16 @@ def test_excluded_users_are_not_mistaken_for_rejected_ones(site, ns):
     for name in ("deleted-a", "changed-b", "deleted-d"):
         check(f"{name} is not generated", data_of(site, name, ns) is None)
     check("the entries are removed", not any(stored(site, shard).get("data") for shard in REQUEST_SHARDS if stored(site, shard)), writes(worker, "journal"))
+
+
+def test_a_generate_rule_sees_the_stored_version(site, ns):
+    replica, trigger = start(site), account("a", ns)
+    site.put(trigger)
+    site.enact(generates("run", ns, V1, {"operations": ["UPDATE"]}, name="run-{{request.object.metadata.resourceVersion}}", synchronize=False))
+    replica.proxy.fail(f"/{ns}/serviceaccounts/a", 500)  # so that the leader looks at the first update only after the second
+    versions = []
+    for value in "12":
+        site.patch(trigger, account("a", ns, edit=value))
+        versions.append(site.get(trigger)["metadata"]["resourceVersion"])
+    replica.proxy.heal()
+    becomes("each update has its own", lambda: [data_of(site, f"run-{version}", ns) for version in versions], [V1, V1])

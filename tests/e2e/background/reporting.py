@@ -7,7 +7,7 @@ import os
 import random
 import time
 
-from background.common import ALL, becomes, data_of, settle, start, stop, stored, writes
+from background.common import ALL, account, becomes, data_of, generates, settle, start, stop, stored, writes
 from safety.bounded import check_memory
 from safety.installation import eventually
 from safety.objects import CEL, NOT_BAD, classic, deny, rules, thing, validating
@@ -31,6 +31,22 @@ def violations(replica, policy):
 
 def audit(ns):
     return validating("audit", NOT_BAD, match={"namespaceSelector": {"matchLabels": {"kubernetes.io/metadata.name": ns}}}, validationActions=["Audit"])
+
+
+def test_a_new_leader_corrects_an_error(site, ns):
+    replica = start(site)
+    site.enact(generates("p", ns, {"v": "1"}))
+    site.put(account("a", ns))
+    becomes("it generates", lambda: results(site, ns), {"a": ["pass"]})
+    settle(replica)
+    replica.proxy.fail("/configmaps/p-a", 403)
+    site.patch(thing("ConfigMap", "p-a", ns), {"data": {"v": "2"}})
+    becomes("the error is reported", lambda: results(site, ns), {"a": ["error"]})
+    stop(replica)
+    replica.proxy.heal()
+    site.patch(thing("ConfigMap", "p-a", ns), {"data": {"v": "1"}})
+    replica.start()
+    becomes("a success that writes nothing replaces it", lambda: results(site, ns), {"a": ["pass"]})
 
 
 def test_results_of_admission_go_with_their_scope(site, ns):

@@ -1,0 +1,271 @@
+#include "background/triggers/object_decision.h"
+
+#include <optional>
+
+namespace portcullis::background {
+namespace {
+
+template <typename T, typename... Rest>
+bool IsAnyOf(T value, Rest... rest) {
+  return ((value == rest) || ...);
+}
+
+// Paths in comments are those of Kyverno 1.19, below pkg/.
+class Decider : private Situation {
+ public:
+  explicit Decider(const Situation& situation) : Situation(situation) {}
+
+  Decision Run() const {
+    if (result == Result::kUnknown) return {};
+    if (form == Form::kTargets) return OfTarget();
+    if (owner == Owner::kSource) return {Action::kLeave, Reason::kIsSource};
+    if (upkeep == Upkeep::kRemoved) return OfRemovedRule();
+    const bool is_wanted =
+        event != Event::kGone && IsAnyOf(result, Result::kGenerates, Result::kRedraws);
+    const Decision own = is_wanted ? OfWanted() : OfUnwanted();
+    if (!kyverno_compat) return own;
+    if (own.action == Action::kOverwrite) {
+      const std::optional<Reason> obstacle = WhyKyvernoWouldNotOverwrite();
+      if (!obstacle) return own;
+      return {owner == Owner::kOtherTrigger ? Action::kYield : Action::kHoldUpdate, *obstacle};
+    }
+    if (IsAnyOf(own.action, Action::kDelete, Action::kDeleteAfterGrace, Action::kHandOver))
+      return KyvernoWouldDelete() ? own : Decision{Action::kHoldDeletion, own.reason};
+    // Kyverno takes its labels off when the rule is edited, so it must outlive the trigger
+    // (policy/generate.go, unlabelDownstream).
+    const bool is_unlabelled = IsAnyOf(own.reason, Reason::kOtherName, Reason::kOtherSource) &&
+                               (rule_change != RuleChange::kNone || IsHeld());
+    if (is_unlabelled || (own.reason == Reason::kUnclaimed && IsHeld()))
+      return {Action::kHoldDeletion, is_unlabelled ? Reason::kOtherName : Reason::kTriggerDeleted};
+    return own;
+  }
+
+ private:
+  bool IsCel() const { return form == Form::kCel; }
+  bool IsOwn() const {
+    return IsAnyOf(owner, Owner::kOwn, Owner::kShared, Owner::kUnpaired, Owner::kCopy);
+  }
+  bool HasPeriod() const { return IsAnyOf(history, History::kInGrace, History::kGraceOver); }
+  bool IsHeld() const {
+    return IsAnyOf(history, History::kUnseen, History::kHeld, History::kHeldWithoutSource,
+                   History::kHeldUnderOldName);
+  }
+  bool IsByTrigger() const { return IsAnyOf(event, Event::kChanged, Event::kRequested); }
+  bool Matches() const { return IsAnyOf(result, Result::kOthers, Result::kOthersByLookup); }
+
+  Decision Overwrite() const {
+    return {Action::kOverwrite, history == History::kReleased        ? Reason::kReleased
+                                : IsByTrigger()                      ? Reason::kTriggerChanged
+                                : rule_change == RuleChange::kEdited ? Reason::kRuleChanged
+                                : history == History::kEdited        ? Reason::kEdited
+                                                                     : Reason::kDiffers};
+  }
+  Decision DeleteNow(Reason reason) const {
+    return {owner == Owner::kShared ? Action::kHandOver : Action::kDelete, reason};
+  }
+  Decision DeleteAfterGrace(Reason reason) const {
+    return history == History::kGraceOver ? DeleteNow(reason)
+                                          : Decision{Action::kDeleteAfterGrace, reason};
+  }
+  // Why the object must not be deleted, whatever has happened to its rule, trigger or source.
+  std::optional<Reason> LackOfProof() const {
+    if (owner == Owner::kCopy) return Reason::kIsCopy;
+    if (owner == Owner::kUnpaired) return Reason::kUnclaimed;
+    return IsOwn() ? std::nullopt : std::optional(Reason::kNotGenerated);
+  }
+
+  Decision OfTarget() const {
+    if (result != Result::kGenerates) return {};
+    if (owner == Owner::kForeign) return {Action::kLeave, Reason::kOfClusterPolicy};
+    if (kyverno_compat && heed == Heed::kNo && history != History::kReleased)
+      return {Action::kHoldUpdate, Reason::kNeedsRequest};
+    return Overwrite();
+  }
+
+  Decision OfRemovedRule() const {
+    if (const std::optional<Reason> lack = LackOfProof()) return {Action::kLeave, *lack};
+    if (source != Source::kNone && !(kyverno_compat && form == Form::kCloneList))
+      return {Action::kLeave, Reason::kKeptByRule};
+    // Kyverno deletes what a GeneratingPolicy has in its memory (background/gpol).
+    if (kyverno_compat && IsCel() && IsHeld()) return {Action::kLeave, Reason::kUntracked};
+    return {history == History::kGraceOver ? Action::kDelete : Action::kDeleteAfterGrace,
+            Reason::kRuleRemoved};
+  }
+
+  // The rule generates an object of this name.
+  Decision OfWanted() const {
+    if (owner == Owner::kAdoptable) return {Action::kRelabel, Reason::kAdopted};
+    if (result == Result::kRedraws)
+      return {IsOwn() ? Action::kLeave : Action::kYield, Reason::kKeepsValues};
+    const bool is_requested = event == Event::kRequested;
+    // Kyverno rewrites what a GeneratingPolicy has made whenever it runs (cel/libs/context.go).
+    const bool is_rewritten =
+        kyverno_compat && IsCel() && IsOwn() && (is_requested || rule_change != RuleChange::kNone);
+    if (upkeep != Upkeep::kSynchronized && !(upkeep == Upkeep::kOnRequest && is_requested) &&
+        !is_rewritten)
+      return {Action::kLeave, Reason::kNotSynchronized};
+    // Of several triggers with one object, the one that changed last has it.
+    if (owner == Owner::kOtherTrigger && !is_requested)
+      return {Action::kYield, Reason::kOfAnotherTrigger};
+    if (owner == Owner::kForeign || (owner == Owner::kAbandoned && (!kyverno_compat || IsCel())))
+      return {Action::kRefuse, Reason::kNotGenerated};
+    return Overwrite();
+  }
+
+  // The rule has generated the object, and does not now.
+  Decision OfUnwanted() const {
+    if (upkeep != Upkeep::kSynchronized) return {Action::kLeave, Reason::kNotSynchronized};
+    if (const std::optional<Reason> lack = LackOfProof()) return {Action::kLeave, *lack};
+    const bool is_gone = event == Event::kGone;
+    if (!is_gone && Matches() && form == Form::kOneObject)
+      return {Action::kLeave, Reason::kOtherName};
+    if (!is_gone && source == Source::kOther) return {Action::kLeave, Reason::kOtherSource};
+    if (source == Source::kMissing) return DeleteAfterGrace(Reason::kSourceMissing);
+    if (is_gone && matches_every_request) return DeleteNow(Reason::kTriggerDeleted);
+    if (result == Result::kMissesObject) return {};
+    // An unrelated update of the trigger does not cut a period short.
+    if (HasPeriod() || history == History::kHeld)
+      return DeleteAfterGrace(Reason::kNoLongerGenerated);
+    if (is_gone || !IsObsolete()) return {Action::kLeave, Reason::kKeptByRule};
+    // The real cause may be a lookup that is wrong for a moment, or a mistake in the rule.
+    if (!IsByTrigger() || rule_change == RuleChange::kEdited ||
+        IsAnyOf(result, Result::kNoMatchByNamespace, Result::kNoMatchByLookup))
+      return DeleteAfterGrace(Reason::kNoLongerGenerated);
+    return DeleteNow(Reason::kTriggerUnmatched);
+  }
+
+  bool IsObsolete() const {
+    // A condition such as "no such object exists yet" turns false by generating.
+    if (result == Result::kNoMatchByOwnOutput || (Matches() && form == Form::kLoop)) return false;
+    const bool is_steady =
+        IsAnyOf(result, Result::kOthers, Result::kNoMatch, Result::kNoMatchByNamespace);
+    if (matches_every_request && (is_steady || IsByTrigger() || rule_change == RuleChange::kEdited))
+      return true;
+    // Its source has left a list.
+    return Matches() && source == Source::kPresent &&
+           (history == History::kEdited || form == Form::kCloneList);
+  }
+
+  // Kyverno deletes a clone at the request that deletes its source, and never looks again.
+  bool KyvernoSawSourceGo() const {
+    return HasPeriod() || (rule_change != RuleChange::kIntroduced &&
+                           !IsAnyOf(history, History::kUnseen, History::kUntracked,
+                                    History::kHeldWithoutSource, History::kHeldUnderOldName));
+  }
+
+  std::optional<Reason> WhyKyvernoWouldNotOverwrite() const {
+    const auto unless = [](bool would, Reason reason) {
+      return would ? std::nullopt : std::optional(reason);
+    };
+    if (history == History::kReleased) return std::nullopt;
+    // A GeneratingPolicy writes only what has the labels of its trigger (cel/libs/context.go).
+    if (!IsOwn()) {
+      const bool is_run =
+          heed == Heed::kRequest ||
+          (heed != Heed::kNo && refresh == Refresh::kAll && rule_change != RuleChange::kNone);
+      return unless(!IsCel() && is_run, Reason::kOfAnotherTrigger);
+    }
+    if (heed == Heed::kRequest) return std::nullopt;
+    // It would have deleted the clone of the source that was replaced.
+    if (source == Source::kMissing && KyvernoSawSourceGo() && history != History::kBehind)
+      return std::nullopt;
+    // Without a request there is no operation to match (background/common/context.go).
+    if (heed == Heed::kNo) return Reason::kNeedsRequest;
+    // Of a classic rule only `data` is refreshed (policy/generate.go), and a GeneratingPolicy that
+    // is new takes its objects as they are (policy/gpol.go).
+    const bool is_refreshed = refresh == Refresh::kAll || (refresh == Refresh::kWithObjects &&
+                                                           (IsCel() || source == Source::kNone));
+    const bool is_taken_as_it_is =
+        rule_change == RuleChange::kIntroduced && IsCel() && refresh != Refresh::kAll;
+    if (rule_change != RuleChange::kNone && is_refreshed && !is_taken_as_it_is) return std::nullopt;
+    if (history == History::kUntracked) return Reason::kUntracked;
+    if (source == Source::kOther) return Reason::kOtherSource;
+    if (history == History::kEdited) return std::nullopt;
+    // Only an edit that the watch has missed can have made the difference.
+    return unless(rule_change == RuleChange::kNone && (is_refreshed || source != Source::kNone) &&
+                      (history == History::kInStep || HasPeriod()),
+                  Reason::kDiffers);
+  }
+
+  // For an object that would be deleted without `kyverno_compat`.
+  bool KyvernoWouldDelete() const {
+    if (HasPeriod()) return true;  // this was decided when the period began
+    if (source == Source::kMissing && (event != Event::kGone || IsCel()))
+      return KyvernoSawSourceGo();
+    if (history == History::kHeldUnderOldName || !matches_every_request) return false;
+    // A classic rule finds its objects by their labels, so an earlier hold does not matter.
+    if (event == Event::kGone)
+      return heed != Heed::kNo && (!IsHeld() || (heed == Heed::kRequest && !IsCel()));
+    if (IsHeld() || rule_change == RuleChange::kIntroduced) return false;
+    // It deletes all objects of a GeneratingPolicy that is edited (policy/gpol.go). A classic rule
+    // deletes only if it matched the old version of the trigger and does not match the new one
+    // (engine/background.go).
+    if (rule_change == RuleChange::kEdited) return IsCel();
+    return IsByTrigger() &&
+           (Matches() ? IsCel() : IsAnyOf(result, Result::kNoMatch, Result::kNoMatchByTime));
+  }
+};
+
+}  // namespace
+
+Decision Decide(const Situation& situation) { return Decider(situation).Run(); }
+
+std::string_view Explain(Reason reason) {
+  switch (reason) {
+    case Reason::kNoEvidence:
+    case Reason::kCount:
+      break;
+    case Reason::kNotSynchronized:
+      return "its rule does not synchronize";
+    case Reason::kKeepsValues:
+      return "it has random values or times, and nothing has changed";
+    case Reason::kIsSource:
+      return "it is the source of the rule's clones";
+    case Reason::kIsCopy:
+      return "it is a copy of a generated object";
+    case Reason::kUnclaimed:
+      return "its trigger is unknown";
+    case Reason::kOfAnotherTrigger:
+      return "it was generated for another trigger";
+    case Reason::kNotGenerated:
+      return "it was not generated by this rule";
+    case Reason::kOfClusterPolicy:
+      return "a cluster-wide policy generates it";
+    case Reason::kKeptByRule:
+      return "its rule keeps it";
+    case Reason::kAdopted:
+      return "this rule and trigger generate it now";
+    case Reason::kTriggerChanged:
+      return "its trigger was created or changed";
+    case Reason::kRuleChanged:
+      return "its rule has changed";
+    case Reason::kEdited:
+      return "it or its source was edited";
+    case Reason::kDiffers:
+      return "it differs from what its rule makes";
+    case Reason::kReleased:
+      return "it has the annotation portcullis/overwrite";
+    case Reason::kTriggerDeleted:
+      return "its trigger was deleted";
+    case Reason::kTriggerUnmatched:
+      return "its trigger has changed, and no longer generates it";
+    case Reason::kSourceMissing:
+      return "its source is missing";
+    case Reason::kNoLongerGenerated:
+      return "its rule no longer generates it";
+    case Reason::kRuleRemoved:
+      return "its rule was removed";
+    case Reason::kOtherName:
+      return "its rule now generates another object in its place";
+    case Reason::kOtherSource:
+      return "its rule now clones another source";
+    case Reason::kNeedsRequest:
+      return "it is out of date, and its rule names operations or users, so only a request "
+             "triggers it";
+    case Reason::kUntracked:
+      return "it is out of date, and was restored before or is the clone of a generated object";
+  }
+  return "nothing is known about it";
+}
+
+}  // namespace portcullis::background

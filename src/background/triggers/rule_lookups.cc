@@ -1,0 +1,62 @@
+#include "background/triggers/rule_lookups.h"
+
+#include <algorithm>
+#include <span>
+#include <string>
+
+#include "background/cluster/objects.h"
+#include "go/url.h"
+#include "world/api_path.h"
+
+namespace portcullis::background {
+namespace {
+
+using doc::Value;
+
+// `answer` is an object, a list of them, or the items that a GlobalContextEntry holds.
+bool HasOutputOf(const Value& answer, std::string_view policy) {
+  const auto is_output = [policy](const Value& object) {
+    return object.is_map() && LabelsOf(object).StringAt(kPolicyNameLabel) == policy;
+  };
+  if (answer.is_list()) return std::ranges::any_of(answer.as_list(), is_output);
+  return is_output(answer) || std::ranges::any_of(doc::Items(answer, "items"), is_output);
+}
+
+}  // namespace
+
+RuleLookups RuleLookups::Of(const lookup::Memo& memo, const TriggerRule& rule, std::string_view ns,
+                            const ApiResources& served, base::Arena& arena) {
+  RuleLookups out;
+  out.has_any = !memo.polled.empty();
+  for (const auto& [key, fetch] : memo.fetches) {
+    const std::string_view path =
+        std::string_view(fetch->target).substr(0, fetch->target.find('?'));
+    if (path == "/api/v1/namespaces/" + std::string(ns)) continue;
+    out.has_any = true;
+    world::ApiName name;
+    if (!rule.has_sources || !world::ReadApiPath(path, &name)) continue;
+    const ResourcePtr resource =
+        served.Find(name.resource.group, name.resource.version, name.resource.resource);
+    const base::Result<std::string> object = go::PathUnescape(name.name);
+    if (resource == nullptr || !resource->is_stored || !object.ok()) continue;
+    out.sources.push_back({resource, std::string(name.ns), *object});
+    out.misses_object = out.misses_object || fetch->response.status == 404;
+    if (fetch->response.status != 200) continue;
+    const Value read = kube::ReadAnswer(fetch->response, arena).object;
+    for (const Value& item : name.name.empty() ? doc::Items(read, "items") : std::span(&read, 1))
+      out.objects.push_back({resource, item, !name.name.empty()});
+  }
+  return out;
+}
+
+bool ShowsOutputOf(const lookup::Memo& memo, std::string_view policy) {
+  for (const auto& [key, fetch] : memo.fetches) {
+    base::Arena arena;
+    if (HasOutputOf(kube::ReadAnswer(fetch->response, arena).object, policy)) return true;
+  }
+  return std::ranges::any_of(memo.polled, [policy](const auto& entry) {
+    return entry.second != nullptr && HasOutputOf(entry.second->answer.object, policy);
+  });
+}
+
+}  // namespace portcullis::background

@@ -1,0 +1,39 @@
+#ifndef PORTCULLIS_BACKGROUND_TRIGGERS_RULE_LOOKUPS_H_
+#define PORTCULLIS_BACKGROUND_TRIGGERS_RULE_LOOKUPS_H_
+
+// What an evaluation of a generate rule has looked up, as objects.
+
+#include <string_view>
+#include <vector>
+
+#include "background/catalog.h"
+#include "background/cluster/cluster_client.h"
+#include "lookup/session.h"
+
+namespace portcullis::background {
+
+struct RuleLookups {
+  struct Read {
+    ResourcePtr resource;
+    doc::Value object;
+    bool is_by_name = false;
+  };
+
+  // `ns` is the namespace of the trigger, whose Namespace does not count as a lookup. The objects
+  // live in `arena`.
+  static RuleLookups Of(const lookup::Memo& memo, const TriggerRule& rule, std::string_view ns,
+                        const ApiResources& served, base::Arena& arena);
+
+  bool has_any = false;
+  // The rest is only filled in for a rule that may clone.
+  bool misses_object = false;
+  std::vector<ObjectRef> sources;  // without a name: a whole collection
+  std::vector<Read> objects;
+};
+
+// Whether a lookup has shown an object that the policy with this name has generated.
+bool ShowsOutputOf(const lookup::Memo& memo, std::string_view policy);
+
+}  // namespace portcullis::background
+
+#endif  // PORTCULLIS_BACKGROUND_TRIGGERS_RULE_LOOKUPS_H_

@@ -1,0 +1,26 @@
+#ifndef PORTCULLIS_BASE_SHELL_WORD_H_
+#define PORTCULLIS_BASE_SHELL_WORD_H_
+
+// Quotes users' text for a command that we print. A pure function.
+
+#include <algorithm>
+#include <string>
+#include <string_view>
+
+namespace portcullis::base {
+
+// One word for a POSIX shell, quoted only if necessary.
+inline std::string ShellWord(std::string_view text) {
+  const auto is_plain = [](char c) {
+    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
+           std::string_view("_-./:=,@").find(c) != std::string_view::npos;
+  };
+  if (!text.empty() && std::ranges::all_of(text, is_plain)) return std::string(text);
+  std::string out = "'";
+  for (const char c : text) out += c == '\'' ? std::string_view("'\\''") : std::string_view(&c, 1);
+  return out + "'";
+}
+
+}  // namespace portcullis::base
+
+#endif  // PORTCULLIS_BASE_SHELL_WORD_H_

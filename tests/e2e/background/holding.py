@@ -1,0 +1,119 @@
+"""With --kyverno-compat, an object that Kyverno would leave alone is neither deleted nor overwritten. It is listed, with a command that ends that."""
+
+import json
+import shlex
+import subprocess
+
+import stage
+from background.common import TRIGGER_NAME, account, backlog, becomes, data_of, generates, generating, rule_policy, settle, start, stop, stored, triggers_command, writes
+from safety.installation import eventually
+from safety.objects import thing
+from stage import check
+
+COMPAT = "--kyverno-compat"
+V1, V2, EDITED = {"v": "1"}, {"v": "2"}, {"v": "edited"}
+
+
+def held(site):
+    return {item["object"].rpartition("/")[2]: item for item in json.loads(triggers_command(site, "list", "-o", "json").stdout)["items"] if item["state"] == "held"}
+
+
+def follow_advice(site, item):
+    for command in item["command"].split(" && "):
+        program, *words = shlex.split(command)
+        site.kubectl(*words) if program == "kubectl" else triggers_command(site, *words[1:])
+
+
+def restart(replica):
+    stop(replica)
+    replica.start()
+    settle(replica, quiet=2.5)
+
+
+def test_other_causes_than_the_trigger_delete_nothing(site, ns):
+    replica, namespace = start(site, COMPAT), thing("Namespace", ns, None)
+    site.patch(namespace, {"metadata": {"labels": {"selected": "yes"}}})
+    narrowed, renamed = generates("narrowed", ns, V1), generates("renamed", ns, V1)
+    site.enact(narrowed, renamed, generates("selected", ns, V1, {"namespaceSelector": {"matchLabels": {"selected": "yes"}}}), generates("plain", ns, V1))
+    site.put(account("a", ns))
+    names = ["narrowed-a", "renamed-a", "selected-a"]
+    becomes("all generate", lambda: [data_of(site, name, ns) for name in names], [V1] * 3)
+    site.patch(narrowed, generates("narrowed", ns, V1, {"names": ["b"]}, name="other"))  # `match` cannot change alone
+    site.patch(renamed, generates("renamed", ns, V1, name="new-" + TRIGGER_NAME))
+    site.patch(namespace, {"metadata": {"labels": {"selected": None}}})
+    becomes("the edits of rules are held", lambda: sorted(held(site)), names[:2])
+    check("with the reason", "no longer generates it; Kyverno would not delete it" in held(site)["narrowed-a"]["detail"], held(site))
+    restart(replica)
+    becomes("the next leader holds them, and finds the Namespace changed", lambda: sorted(held(site)), names)
+    plan = subprocess.run([stage.BINARY, "scan", "--plan", COMPAT, "-o", "json", f"--kubeconfig={site.kubectl.config}", "-n", ns], capture_output=True, text=True, check=False)
+    check("so does the plan", sorted((one["resource"]["name"], one["action"]) for one in json.loads(plan.stdout)["changes"]) == [(name, "hold") for name in names], plan)
+    site.patch(account("a", ns), account("a", ns, unrelated="label"))
+    settle(replica)
+    site.remove(account("a", ns))
+    becomes("other objects go with the trigger", lambda: [data_of(site, name, ns) for name in ("plain-a", "new-a")], [None, None])
+    check("the log says why", eventually(lambda: any("plain-a" in line and "its trigger was deleted" in line for line in replica.log().splitlines())))
+    restart(replica)
+    becomes("these outlive it", lambda: sorted(held(site)), names)
+    for item in held(site).values():
+        follow_advice(site, item)
+    becomes("the commands delete them", lambda: (held(site), [data_of(site, name, ns) for name in names]), ({}, [None] * 3))
+
+
+def test_deletions_that_kyverno_does_not_see(site, ns):
+    replica = start(site, COMPAT, "--exception-namespace=*")
+    site.enact(generates("first", ns, V1), generates("excepted", ns, V1))
+    made = generates("second", ns, V1, {"kinds": ["ConfigMap"], "names": ["first-*"]})
+    site.put(account("a", ns))
+    assert eventually(lambda: data_of(site, "first-a", ns) and data_of(site, "excepted-a", ns))
+    made["spec"]["rules"][0]["generate"]["generateExisting"] = True
+    stage.time.sleep(1)  # timestamps have whole seconds, and its trigger must be older than the policy
+    site.enact(made)
+    becomes("a generated object is a trigger", lambda: data_of(site, "second-first-a", ns), V1)
+    settle(replica)
+    loaded = replica.generation()
+    replica.proxy.fail(f"/{ns}/serviceaccounts/a", 500)  # the rule cannot look at the trigger again before it goes
+    site.put(thing("PolicyException", "late", ns, "kyverno.io/v2", spec={"exceptions": [{"policyName": "excepted", "ruleNames": ["r"]}],
+                                                                         "match": {"any": [{"resources": {"kinds": ["ServiceAccount"], "names": ["a"]}}]}}))
+    assert eventually(lambda: replica.generation() > loaded)
+    site.remove(account("a", ns))
+    replica.proxy.heal()
+    becomes("a late exception and a deletion by a rule are held", lambda: sorted(held(site)), ["excepted-a", "second-first-a"])
+    check("only the first rule has deleted", [data_of(site, name, ns) for name in ("first-a", "excepted-a", "second-first-a")] == [None, V1, V1])
+
+
+def test_updates_that_kyverno_does_not_make(site, ns):
+    replica, operations = start(site, COMPAT), {"operations": ["CREATE", "UPDATE"]}
+    cloning = generates("clone", ns, clone={"namespace": ns, "name": "one"})
+    site.put(thing("ConfigMap", "one", ns, data=V1), thing("ConfigMap", "two", ns, data=V2))
+    site.enact(generates("named", ns, V1, operations), generates("requested", ns, V1, operations), generates("plain", ns, V1), generating("cel", ns, "{'v': '1'}"), cloning)
+    site.put(account("a", ns))
+    names = ["cel-a", "clone-a", "named-a", "requested-a"]
+    becomes("all generate", lambda: [data_of(site, name, ns) for name in [*names, "plain-a"]], [V1] * 5)
+    settle(replica)
+    site.remove(thing("ConfigMap", "cel-a", ns))
+    becomes("a missing object is created", lambda: data_of(site, "cel-a", ns), V1)
+    settle(replica)
+    site.patch(cloning, generates("clone", ns, clone={"namespace": ns, "name": "two"}))
+    for name in ("cel-a", "named-a", "requested-a", "plain-a"):
+        site.patch(thing("ConfigMap", name, ns), {"data": EDITED})
+    becomes("an edit is undone where Kyverno does that", lambda: data_of(site, "plain-a", ns), V1)
+    becomes("the others are held", lambda: sorted(held(site)), names)
+    restart(replica)
+    becomes("also by the next leader", lambda: (sorted(held(site)), [data_of(site, name, ns) for name in names]), (names, [EDITED, V1, EDITED, EDITED]))
+    follow_advice(site, held(site)["named-a"])
+    becomes("the command allows one update", lambda: (data_of(site, "named-a", ns), stored(site, thing("ConfigMap", "named-a", ns))["metadata"].get("annotations")), (V1, None))
+    site.patch(account("a", ns), account("a", ns, unrelated="label"))
+    becomes("an update of the trigger allows all", lambda: (held(site), [data_of(site, name, ns) for name in names]), ({}, [V1, V2, V1, V1]))
+
+
+def test_targets_that_kyverno_leaves(site, ns):
+    site.put(account("a", ns), *(thing("ConfigMap", name, ns, data=V1) for name in ("named", "plain")))
+    stage.time.sleep(1)  # timestamps have whole seconds, and the trigger must be older than the policies
+    replica = start(site, COMPAT)
+    site.enact(*(rule_policy(name, ns, match, mutate={"mutateExistingOnPolicyUpdate": True, "patchStrategicMerge": {"data": V2},
+                                                      "targets": [{"apiVersion": "v1", "kind": "ConfigMap", "name": name, "namespace": ns}]})
+                 for name, match in (("named", {"operations": ["CREATE"]}), ("plain", {}))))
+    becomes("a new rule mutates, unless it names operations", lambda: (data_of(site, "plain", ns), backlog(site, "held")), (V2, [f"ConfigMap {ns}/named"]))
+    check("that target is not written", not writes(replica, "/configmaps/named"))
+    follow_advice(site, held(site)["named"])
+    becomes("until the command allows it", lambda: (data_of(site, "named", ns), held(site)), (V2, {}))
