@@ -13,12 +13,10 @@
 
 #include "base/join.h"
 #include "go/text.h"
-#include "input/document_stream.h"
 #include "project/coverage/chart_coverage.h"
 #include "project/coverage/flux_paths.h"
 #include "project/coverage/outside_releases.h"
 #include "project/discovery/repeated_objects.h"
-#include "project/files/file_kind.h"
 #include "project/gitops/release_renderer.h"
 #include "project/gitops/release_revisions.h"
 #include "project/gitops/release_sources.h"
@@ -122,7 +120,7 @@ std::vector<input::InputFile> RepositoryReader::Expand(std::span<const std::stri
 // Their patches and data are no manifests, and they may repair the inputs.
 void RepositoryReader::ReadOutsideKustomizations(const InputPaths& inputs) {
   for (const std::string& repository : inputs.Repositories()) {
-    for (const input::InputFile& file : index_.files().Outside(repository).all) {
+    for (const input::InputFile& file : index_.files().Outside(repository)) {
       if (IsKustomizationName(file.path))
         graph_.KustomizationIn(file.path.substr(0, file.path.rfind('/')));
     }

@@ -21,20 +21,12 @@ using RenderedSources = std::map<std::string, std::string_view>;
 // The outermost keys of YAML files that hold no object, by absolute path.
 using ValuesFiles = std::map<std::string, std::vector<std::string>>;
 
-// The files below `part` of the chart, relative to the chart and sorted.
-std::vector<std::string> ChartFilesIn(const std::string& chart, const std::string& part,
-                                      bool recurses) {
+// The files below `part` of the chart, relative to the chart.
+std::vector<std::string> ChartFilesIn(const std::string& chart, const std::string& part) {
   std::vector<std::string> files;
-  std::error_code error;
-  for (fs::recursive_directory_iterator at(fs::path(chart) / part, error), end; !error && at != end;
-       at.increment(error)) {
-    if (!recurses) at.disable_recursion_pending();
-    const std::string name = at->path().filename().string();
-    if (std::error_code ignored;
-        !name.starts_with('_') && !name.starts_with('.') && at->is_regular_file(ignored))
-      files.push_back(at->path().lexically_relative(chart).string());
+  for (const std::string& file : VisibleFilesBelow(chart + part)) {
+    if (!FileNameOf(file).starts_with('_')) files.push_back(file.substr(chart.size() + 1));
   }
-  std::ranges::sort(files);
   return files;
 }
 
@@ -50,7 +42,7 @@ bool HasIdleObjects(const std::string& file, std::string_view output) {
 void FindIdleTemplates(Graph& graph, const std::string& chart, const std::string& output,
                        const std::string& shown, const RenderedSources& rendered,
                        std::vector<std::string>& idle) {
-  for (const std::string& file : ChartFilesIn(chart, "templates", /*recurses=*/true)) {
+  for (const std::string& file : ChartFilesIn(chart, "/templates")) {
     const auto text = rendered.find(AbsolutePath(output + "/" + file));
     const std::string_view given = text == rendered.end() ? "" : text->second;
     if (!file.ends_with("NOTES.txt") && HasIdleObjects(chart + "/" + file, given))
@@ -104,17 +96,17 @@ std::vector<std::string> ValuesFilesOf(const std::string& chart, ValuesFiles loo
   const std::string root = AbsolutePath(chart);
   const std::string parent = fs::path(root).parent_path().string();
   std::string templates;
-  for (const std::string& file : ChartFilesIn(root, "", /*recurses=*/true)) {
+  for (const std::string& file : ChartFilesIn(root, "")) {
     if (file.starts_with("templates/")) {
       templates += FileText(root + "/" + file);
     } else if (!file.starts_with("charts/") && !file.starts_with("crds/") &&
-               !file.starts_with('.') && file != "values.yaml") {
+               file != "values.yaml") {
       AddValuesFile(root + "/" + file, loose);
     }
   }
-  for (const std::string& file : ChartFilesIn(parent, "", /*recurses=*/false)) {
-    if (file.find("values") != std::string::npos && !LiesInChart(parent + "/" + file))
-      AddValuesFile(parent + "/" + file, loose);
+  for (const std::string& file : VisibleEntriesOf(parent)) {
+    if (FileNameOf(file).find("values") != std::string::npos && !LiesInChart(file))
+      AddValuesFile(file, loose);
   }
   const std::vector<std::string> defaults = OuterKeys(FileText(root + "/values.yaml"));
   const auto is_read = [&](const std::string& key) {

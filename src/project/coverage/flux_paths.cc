@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <cstddef>
 #include <filesystem>
-#include <optional>
-#include <set>
 #include <string>
 #include <string_view>
 #include <system_error>
@@ -12,7 +10,6 @@
 #include <vector>
 
 #include "base/text.h"
-#include "input/document_stream.h"
 #include "project/discovery/repeated_objects.h"
 #include "project/files/file_kind.h"
 
@@ -56,52 +53,6 @@ bool IsFluxVariableName(std::string_view name) {
              std::string_view::npos;
 }
 
-// Reads the files that Kustomize would take in unchanged. Each function returns the first mistake.
-class PathReader {
- public:
-  explicit PathReader(GitOpsIndex& index) : index_(index) {}
-
-  std::optional<base::Error> Directory(const std::string& directory) {
-    if (!visited_.insert(directory).second || index_.graph().HasPatches(directory) ||
-        HasIgnoreFile(directory))
-      return std::nullopt;
-    const bool is_generated = !HasKustomization(directory);
-    for (const std::string& entry : index_.graph().EntriesOf(directory)) {
-      const bool is_directory = IsDirectory(entry);
-      const bool is_yaml = (entry.ends_with(".yaml") || entry.ends_with(".yml")) && IsFile(entry);
-      if ((!is_directory && !is_yaml) || index_.files().IsOmitted(entry)) continue;
-      if (auto mistake = is_directory ? Directory(entry) : File(entry, is_generated))
-        return mistake;
-    }
-    return std::nullopt;
-  }
-
-  // Its patterns are not read, so it may leave out any file.
-  static bool HasIgnoreFile(const std::string& directory) {
-    return Exists(directory + "/.sourceignore");
-  }
-
- private:
-  std::optional<base::Error> File(const std::string& path, bool is_generated) {
-    const input::InputFile file{.path = ShownPath(path)};
-    input::DocumentStream stream({file}, {.keep_limit = 0});
-    for (input::Document object; stream.Next(&object);) {
-      if (auto repeat = places_.Add(object)) return repeat;
-    }
-    if (!is_generated || stream.diagnostics().empty() ||
-        HoldsNothing(input::ReadWhole(file).value_or("")))
-      return std::nullopt;
-    base::Error error(base::ErrorCode::kInvalid, "this file is not a manifest");
-    error.span.file = file.path;
-    error.hint = "without a kustomization.yaml, Flux reads every YAML file in the directory";
-    return error;
-  }
-
-  GitOpsIndex& index_;
-  std::set<std::string> visited_;
-  ObjectPlaces places_;
-};
-
 // The directory of a release; empty if it is not certain that Flux gets all files in it.
 std::string WholeDirectoryOf(const input::Document& release, GitOpsIndex& index) {
   const doc::Value spec = FieldAt(release.root, {"spec"});
@@ -115,7 +66,7 @@ std::string WholeDirectoryOf(const input::Document& release, GitOpsIndex& index)
   if (source != nullptr && !FieldAt(source->document.root, {"spec", "ignore"}).is_null()) return {};
   std::string directory = index.FluxDirectory(release, reference, path);
   for (fs::path at = directory; at.has_relative_path(); at = at.parent_path()) {
-    if (PathReader::HasIgnoreFile(at.string())) return {};
+    if (Exists(at / ".sourceignore")) return {};
   }
   return directory;
 }
@@ -143,7 +94,7 @@ base::ErrorList ObstaclesOf(const input::Document& release, GitOpsIndex& index) 
   }
   const std::string directory = WholeDirectoryOf(release, index);
   if (!directory.empty() && index.HasInputIn(directory)) {
-    if (auto mistake = PathReader(index).Directory(directory))
+    if (auto mistake = MistakeInFluxPath(directory, index.graph(), index.files()))
       obstacles.push_back(std::move(*mistake));
   }
   for (base::Error& obstacle : obstacles)

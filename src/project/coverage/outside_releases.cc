@@ -72,11 +72,51 @@ class MissedResources {
       : resources_(resources), index_(index), found_(found), is_selected_(std::move(is_selected)) {}
 
   // Whether deploying `path` with these effects does that.
-  bool AnyIn(const std::string& path, ReleaseEffects effects);
+  bool AnyIn(const std::string& path, ReleaseEffects effects) {
+    // The first answer also ends cycles.
+    const auto [answer, is_new] = answers_.try_emplace({path, effects}, false);
+    if (is_new) answer->second = Search(path, effects);
+    return answer->second;
+  }
 
  private:
-  bool Search(const std::string& path, ReleaseEffects effects);
-  bool IsAffected(const std::string& path, ReleaseEffects effects);
+  bool Search(const std::string& path, ReleaseEffects effects) {
+    Graph& graph = index_.graph();
+    const auto counts = [&] { return !is_selected_(path) && !index_.files().IsOmitted(path); };
+    if (IsLink(path) && Exists(path) && AnyIn(AbsolutePath(path), effects)) return true;
+    const bool is_resource = resources_.Contains(path);
+    if (IsLink(path) || !IsDirectory(path)) {
+      return is_resource && IsAffected(path, effects) && IsDeployedFile(path, graph) && counts();
+    }
+    if (effects.renders_charts && IsChart(path)) {
+      if (resources_.Overlaps(path)) return counts();
+      if (!HasKustomization(path)) return false;
+    }
+    if (is_resource && found_.IsAccountedFor(path)) return IsAffected(path, effects) && counts();
+    if (graph.HasPatches(path)) {
+      const auto is_named = [&](const std::string& file) { return resources_.Contains(file); };
+      if ((is_resource || std::ranges::any_of(FilesNamedIn(path, graph), is_named)) && counts())
+        return true;
+      effects.changes_objects = true;
+    }
+    return std::ranges::any_of(graph.EntriesOf(path),
+                               [&](const std::string& entry) { return AnyIn(entry, effects); });
+  }
+
+  // `path` is a file, or a kustomization that was built.
+  bool IsAffected(const std::string& path, ReleaseEffects effects) {
+    if (effects.changes_objects || (found_.IsReplaced(path) && !found_.IsAccountedFor(path)))
+      return true;
+    if (!effects.sets_namespace && !effects.substitutes) return false;
+    Graph& graph = index_.graph();
+    const bool sets_namespace =
+        effects.sets_namespace && !SetsNamespace(graph.KustomizationIn(path));
+    return std::ranges::any_of(graph.PartsOf(path, {}), [&](const std::string& part) {
+      return (sets_namespace && LacksNamespace(part)) ||
+             (effects.substitutes &&
+              (HasVariables(part) || std::ranges::any_of(FilesNamedIn(part, graph), HasVariables)));
+    });
+  }
 
   const InputPaths& resources_;
   GitOpsIndex& index_;
@@ -84,50 +124,6 @@ class MissedResources {
   IsSelected is_selected_;
   std::map<std::pair<std::string, ReleaseEffects>, bool> answers_;
 };
-
-bool MissedResources::AnyIn(const std::string& path, ReleaseEffects effects) {
-  // The first answer also ends cycles.
-  const auto [answer, is_new] = answers_.try_emplace({path, effects}, false);
-  if (is_new) answer->second = Search(path, effects);
-  return answer->second;
-}
-
-bool MissedResources::Search(const std::string& path, ReleaseEffects effects) {
-  Graph& graph = index_.graph();
-  const auto counts = [&] { return !is_selected_(path) && !index_.files().IsOmitted(path); };
-  if (IsLink(path) && Exists(path) && AnyIn(AbsolutePath(path), effects)) return true;
-  const bool is_resource = resources_.Contains(path);
-  if (IsLink(path) || !IsDirectory(path)) {
-    return is_resource && IsAffected(path, effects) && IsDeployedFile(path, graph) && counts();
-  }
-  if (effects.renders_charts && IsChart(path)) {
-    if (resources_.Overlaps(path)) return counts();
-    if (!HasKustomization(path)) return false;
-  }
-  if (is_resource && found_.IsAccountedFor(path)) return IsAffected(path, effects) && counts();
-  if (graph.HasPatches(path)) {
-    const auto is_named = [&](const std::string& file) { return resources_.Contains(file); };
-    if ((is_resource || std::ranges::any_of(FilesNamedIn(path, graph), is_named)) && counts())
-      return true;
-    effects.changes_objects = true;
-  }
-  return std::ranges::any_of(graph.EntriesOf(path),
-                             [&](const std::string& entry) { return AnyIn(entry, effects); });
-}
-
-// `path` is a file, or a kustomization that was built.
-bool MissedResources::IsAffected(const std::string& path, ReleaseEffects effects) {
-  if (effects.changes_objects || (found_.IsReplaced(path) && !found_.IsAccountedFor(path)))
-    return true;
-  if (!effects.sets_namespace && !effects.substitutes) return false;
-  Graph& graph = index_.graph();
-  const bool sets_namespace = effects.sets_namespace && !SetsNamespace(graph.KustomizationIn(path));
-  return std::ranges::any_of(graph.PartsOf(path, {}), [&](const std::string& part) {
-    return (sets_namespace && LacksNamespace(part)) ||
-           (effects.substitutes &&
-            (HasVariables(part) || std::ranges::any_of(FilesNamedIn(part, graph), HasVariables)));
-  });
-}
 
 // Nothing is deployed from an ignored directory, such as build output.
 std::set<std::string> RepositoriesOf(const InputPaths& resources, RepositoryFiles& files) {
@@ -172,11 +168,12 @@ class OutsideSearch {
   }
 
   void RecordUnparsedFiles() {
-    for (const input::InputFile& file : index_.files().Outside(repository_).gitops) {
+    for (const input::InputFile& file : index_.files().Outside(repository_)) {
       const bool is_template = index_.IsInChart(file.path);
       if (!is_template && !index_.HasErrors(file.path)) continue;
       const std::string text = input::ReadWhole(file).value_or("");
-      if (!is_template && HasTemplateActions(text)) continue;  // no controller renders it
+      // No controller renders other templates.
+      if (is_template ? !MayHoldGitOps(file) : HasTemplateActions(text)) continue;
       const std::multiset<std::string_view> kinds = KindsInTemplate(text);
       if (!kinds.empty() && std::ranges::none_of(kinds, [](std::string_view kind) {
             return kind.starts_with("Application") || kind == "Kustomization";

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <cstddef>
 #include <filesystem>
-#include <iterator>
 #include <map>
 #include <set>
 #include <span>
@@ -66,18 +65,13 @@ std::string ShownChart(const std::string& path, const std::string& chart) {
 // Helm renders packaged subcharts and templates with any extension, but a search finds only YAML
 // and JSON files.
 bool HasOtherTemplates(const std::string& chart) {
-  for (const std::string& entry : VisibleEntriesOf(chart + "/charts")) {
-    if (entry.ends_with(".tgz")) return true;
-  }
-  std::error_code error;
-  for (fs::recursive_directory_iterator at(chart + "/templates", error);
-       !error && at != fs::recursive_directory_iterator(); at.increment(error)) {
-    const std::string name = at->path().filename().string();
-    if (!name.starts_with('_') && !name.starts_with('.') && name != "NOTES.txt" &&
-        !input::HasManifestExtension(name) && at->is_regular_file(error))
-      return true;
-  }
-  return false;
+  const auto is_other = [](const std::string& file) {
+    return !FileNameOf(file).starts_with('_') && FileNameOf(file) != "NOTES.txt" &&
+           !input::HasManifestExtension(file);
+  };
+  return std::ranges::any_of(VisibleFilesBelow(chart + "/templates"), is_other) ||
+         std::ranges::any_of(VisibleEntriesOf(chart + "/charts"),
+                             [](const std::string& entry) { return entry.ends_with(".tgz"); });
 }
 
 }  // namespace
@@ -400,69 +394,53 @@ void FoundFiles::AddUnselectedRelease(const input::Document& release) {
 }
 
 base::ErrorList FoundFiles::Notes(bool lists) const {
-  constexpr std::string_view kNextLine = "\n    ";
-  const std::string more = lists ? "" : " (-v lists them)";
   base::ErrorList notes;
-  if (!templates_.empty()) {
-    notes.push_back(Note(Count(templates_.size(), "template was", "templates were") +
-                             " not rendered, and not checked" + more,
-                         lists ? base::Join(templates_, kNextLine)
-                         : charts_.empty() || options_.render
-                             ? *templates_.begin()
-                             : RenderHint("helm template ", charts_)));
-  }
+  // Without `lists`, the hint is `example`, or else the first item.
+  const auto add = [&](const auto& items, const std::string& message, std::string example = {}) {
+    if (items.empty()) return;
+    notes.push_back(
+        Note(message + (lists ? "" : " (-v lists them)"), lists ? base::Join(items, "\n    ")
+                                                          : example.empty() ? *items.begin()
+                                                                            : std::move(example)));
+  };
+  const auto kustomizations = [](const auto& items) {
+    return Count(items.size(), "kustomization was", "kustomizations were");
+  };
+  add(templates_,
+      Count(templates_.size(), "template was", "templates were") + " not rendered, and not checked",
+      charts_.empty() || options_.render ? "" : RenderHint("helm template ", charts_));
   if (!kustomizations_.empty()) {
-    notes.push_back(Note(Count(kustomizations_.size(), "kustomization was", "kustomizations were") +
-                             " not built; the resources were checked as written",
-                         lists             ? base::Join(kustomizations_, kNextLine)
-                         : options_.render ? "pass the directory " +
-                                                 Quoted(*kustomizations_.begin()) + " to build it"
-                                           : RenderHint("kubectl kustomize ", kustomizations_)));
-  }
-  if (!downloading_.empty()) {
-    std::set<std::string> reasons;
-    for (const auto& [directory, reason] : downloading_) reasons.insert(reason);
     notes.push_back(
-        Note(Count(downloading_.size(), "kustomization was", "kustomizations were") +
-                 " not built, to avoid a download; the resources were checked as written" + more,
-             lists ? base::Join(reasons, kNextLine) : *reasons.begin()));
+        Note(kustomizations(kustomizations_) + " not built; the resources were checked as written",
+             lists ? base::Join(kustomizations_, "\n    ")
+             : options_.render
+                 ? "pass the directory " + Quoted(*kustomizations_.begin()) + " to build it"
+                 : RenderHint("kubectl kustomize ", kustomizations_)));
   }
-  if (!releases_.empty()) {
-    notes.push_back(
-        Note("the workloads of " +
-                 Count(releases_.size(), "release or template", "releases or templates") +
-                 " were not checked" + more,
-             lists ? base::Join(releases_, kNextLine)
-                   : base::Join(examples_, kNextLine, [](const auto& one) { return one.second; })));
-  }
-  if (!unselected_.empty()) {
-    notes.push_back(
-        Note("left out " + Count(unselected_.size(), "other release", "other releases") +
-                 " of the same files; the releases among the inputs select the cluster" + more,
-             lists ? base::Join(unselected_, kNextLine) : unselected_.front()));
-  }
-  if (!changed_bases_.empty()) {
-    notes.push_back(Note(Count(changed_bases_.size(), "kustomization was", "kustomizations were") +
-                             " checked only as changed by an overlay; to check a base itself, name "
-                             "only its directory" +
-                             more,
-                         lists ? base::Join(changed_bases_, kNextLine) : changed_bases_.front()));
-  }
-  if (!partly_rendered_.empty()) {
-    notes.push_back(
-        Note(Count(partly_rendered_.size(), "chart", "charts") +
-                 " may deploy more with other values; check a chart alone, once for each "
-                 "environment, with --helm-values" +
-                 more,
-             lists ? base::Join(partly_rendered_, kNextLine) : partly_rendered_.front()));
-  }
+  std::set<std::string> reasons;
+  for (const auto& [directory, reason] : downloading_) reasons.insert(reason);
+  add(reasons, kustomizations(downloading_) +
+                   " not built, to avoid a download; the resources were checked as written");
+  add(releases_,
+      "the workloads of " +
+          Count(releases_.size(), "release or template", "releases or templates") +
+          " were not checked",
+      base::Join(examples_, "\n    ", [](const auto& one) { return one.second; }));
+  add(unselected_, "left out " + Count(unselected_.size(), "other release", "other releases") +
+                       " of the same files; the releases among the inputs select the cluster");
+  add(changed_bases_, kustomizations(changed_bases_) +
+                          " checked only as changed by an overlay; to check a base itself, name "
+                          "only its directory");
+  add(partly_rendered_, Count(partly_rendered_.size(), "chart", "charts") +
+                            " may deploy more with other values; check a chart alone, once for "
+                            "each environment, with --helm-values");
   // A file that is known for what it is cannot be a manifest with a mistake.
-  const auto is_unknown = [](const auto& file) { return IsVagueDescription(file.second); };
-  if (lists ? !skipped_.empty() : std::ranges::any_of(skipped_, is_unknown)) {
-    const auto line = [](const auto& file) { return file.first + ": " + file.second; };
-    notes.push_back(Note(
-        "skipped " + Count(skipped_.size(), "non-Kubernetes file", "non-Kubernetes files") + more,
-        lists ? base::Join(skipped_, kNextLine, line) : ""));
+  if (lists || std::ranges::any_of(
+                   skipped_, [](const auto& file) { return IsVagueDescription(file.second); })) {
+    std::vector<std::string> lines;
+    for (const auto& [file, description] : skipped_)
+      lines.push_back(lists ? file + ": " + description : "");
+    add(lines, "skipped " + Count(lines.size(), "non-Kubernetes file", "non-Kubernetes files"));
   }
   for (base::Error& note : notes) note.hint = ForCommand(std::move(note.hint));
   return notes;

@@ -8,8 +8,8 @@
 #include <utility>
 #include <vector>
 
-#include "doc/edit.h"
 #include "input/document_stream.h"
+#include "project/files/file_kind.h"
 #include "schema/schema.h"
 
 namespace portcullis::project {
@@ -34,48 +34,69 @@ base::Error RepeatError(const std::string& name, const base::SourceSpan& first,
   return error;
 }
 
-class KustomizationReader {
+// Collects the objects that Kustomize would take in unchanged, up to the first mistake.
+class RepeatSearch {
  public:
-  KustomizationReader(Graph& graph, RepositoryFiles& files) : graph_(graph), files_(files) {}
+  struct Objects {
+    std::map<std::string, std::pair<std::string, base::SourceSpan>> places;  // with kind and name
+    std::optional<base::Error> mistake;
 
-  // The objects that it takes in. Empty if one is repeated, so that no overlay repeats the error.
-  const ObjectPlaces& Read(const std::string& directory) {
+    void Add(const std::string& id, const std::string& name, const base::SourceSpan& span) {
+      const auto [first, is_new] = places.try_emplace(id, name, span);
+      if (!is_new && !mistake) mistake = RepeatError(name, first->second.second, span);
+    }
+  };
+
+  RepeatSearch(Graph& graph, RepositoryFiles& files, bool is_flux)
+      : graph_(graph), files_(files), is_flux_(is_flux) {}
+
+  // The patterns of a `.sourceignore` are not read, so it may leave out any file.
+  bool LooksInto(const std::string& directory) const {
+    return !graph_.HasPatches(directory) &&
+           (is_flux_ ? !Exists(directory + "/.sourceignore") : graph_.IsBuildable(directory));
+  }
+
+  const Objects& Read(const std::string& directory) {
     // The empty first answer also ends cycles.
     const auto [known, is_new] = read_.try_emplace(directory);
     if (!is_new) return known->second;
-    ObjectPlaces places;
+    Objects found;
     for (const std::string& entry : graph_.EntriesOf(directory)) {
-      std::optional<base::Error> repeat = AddEntry(entry, places);
-      if (!repeat) continue;
-      repeat->message.insert(0, "Kustomize cannot build " + ShownPath(directory) + ": ");
-      repeats_.push_back(std::move(*repeat));
-      return known->second;
+      if (found.mistake || files_.IsOmitted(entry)) continue;
+      if (IsFile(entry)) {
+        AddFile(entry, /*is_listed=*/HasKustomization(directory), found);
+      } else if (const std::string base = AbsolutePath(entry); LooksInto(base)) {
+        const Objects& inner = Read(base);
+        // A base that is among the inputs tells its own mistake.
+        if (inner.mistake && !is_flux_ && files_.inputs().Contains(base)) continue;
+        found.mistake = inner.mistake;
+        for (const auto& [id, place] : inner.places) found.Add(id, place.first, place.second);
+      }
     }
-    return known->second = std::move(places);
+    return known->second = std::move(found);
   }
 
-  base::ErrorList Take() { return std::move(repeats_); }
-
  private:
-  std::optional<base::Error> AddEntry(const std::string& entry, ObjectPlaces& places) {
-    if (files_.IsOmitted(entry)) return std::nullopt;
-    if (!IsFile(entry)) {
-      const std::string base = AbsolutePath(entry);
-      if (!graph_.IsBuildable(base) || graph_.HasPatches(base)) return std::nullopt;
-      return places.Add(Read(base));
-    }
-    input::DocumentStream stream({{.path = ShownPath(entry), .kustomized = true}},
+  void AddFile(const std::string& path, bool is_listed, Objects& found) const {
+    if (!is_listed && !path.ends_with(".yaml") && !path.ends_with(".yml")) return;
+    input::DocumentStream stream({{.path = ShownPath(path), .kustomized = true}},
                                  {.keep_limit = 0});
     for (input::Document object; stream.Next(&object);) {
-      if (auto repeat = places.Add(object)) return repeat;
+      if (!object.name().empty())
+        found.Add(IdOfObject(object.api_version, object), KindAndName(object), object.Locate({}));
     }
-    return std::nullopt;
+    if (is_listed || found.mistake || stream.diagnostics().empty() || HoldsNothing(FileText(path)))
+      return;
+    found.mistake.emplace(base::ErrorCode::kInvalid, "this file is not a manifest").span.file =
+        ShownPath(path);
+    found.mistake->hint =
+        "without a kustomization.yaml, Flux reads every YAML file in the directory";
   }
 
   Graph& graph_;
   RepositoryFiles& files_;
-  std::map<std::string, ObjectPlaces> read_;
-  base::ErrorList repeats_;
+  bool is_flux_;
+  std::map<std::string, Objects> read_;
 };
 
 // A hook may stand in for an object of its name, and Helm skips what exists already of `crds/`.
@@ -108,29 +129,22 @@ base::ErrorList RepeatsInHelmOutput(std::vector<input::InputFile> files, bool is
 
 }  // namespace
 
-std::optional<base::Error> ObjectPlaces::Add(const std::string& id, const Place& place) {
-  const auto [first, is_new] = places_.try_emplace(id, place);
-  if (is_new) return std::nullopt;
-  return RepeatError(place.name, first->second.span, place.span);
-}
-
-std::optional<base::Error> ObjectPlaces::Add(const input::Document& object) {
-  if (object.name().empty()) return std::nullopt;
-  return Add(IdOfObject(object.api_version, object), {KindAndName(object), object.Locate({})});
-}
-
-std::optional<base::Error> ObjectPlaces::Add(const ObjectPlaces& others) {
-  for (const auto& [id, place] : others.places_) {
-    if (auto repeat = Add(id, place)) return repeat;
-  }
-  return std::nullopt;
-}
-
 base::ErrorList RepeatsInKustomizations(std::span<const std::string> directories, Graph& graph,
                                         RepositoryFiles& files) {
-  KustomizationReader reader(graph, files);
-  for (const std::string& directory : directories) reader.Read(directory);
-  return reader.Take();
+  RepeatSearch search(graph, files, /*is_flux=*/false);
+  base::ErrorList repeats;
+  for (const std::string& directory : directories) {
+    if (const std::optional<base::Error>& repeat = search.Read(directory).mistake)
+      repeats.emplace_back(*repeat).message.insert(
+          0, "Kustomize cannot build " + ShownPath(directory) + ": ");
+  }
+  return repeats;
+}
+
+std::optional<base::Error> MistakeInFluxPath(const std::string& directory, Graph& graph,
+                                             RepositoryFiles& files) {
+  RepeatSearch search(graph, files, /*is_flux=*/true);
+  return search.LooksInto(directory) ? search.Read(directory).mistake : std::nullopt;
 }
 
 base::ErrorList RepeatsInChart(std::vector<input::InputFile> files) {

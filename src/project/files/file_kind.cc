@@ -1,7 +1,6 @@
 #include "project/files/file_kind.h"
 
 #include <algorithm>
-#include <array>
 #include <span>
 
 #include "base/text.h"

@@ -1,36 +1,21 @@
 #include "project/files/repository_files.h"
 
 #include <cstddef>
-#include <cstring>
 #include <filesystem>
 #include <set>
 #include <span>
 #include <string>
 #include <string_view>
-#include <system_error>
 #include <vector>
 
 #include "input/template_names.h"
 
 namespace portcullis::project {
-namespace {
-
-bool NamesGitOpsVersion(const input::InputFile& file) {
-  const auto text = input::ReadWhole(file);
-  // Several times faster than find(), which stops at each occurrence of the first letter.
-  const auto has = [&](std::string_view version) {
-    return ::memmem(text->data(), text->size(), version.data(), version.size()) != nullptr;
-  };
-  return text.ok() &&
-         (has("toolkit.fluxcd.io/v") || has("argoproj.io/v1") || has("fluxcd.controlplane.io/v"));
-}
-
-}  // namespace
 
 void InputPaths::Add(std::span<const std::string> arguments) {
   for (const std::string& argument : arguments) {
     if (argument == "-") continue;
-    if (std::error_code error; std::filesystem::exists(argument, error)) {
+    if (Exists(argument)) {
       paths_.insert(AbsolutePath(argument));
       continue;
     }
@@ -49,8 +34,7 @@ bool InputPaths::Contains(std::string_view path) const {
 }
 
 bool InputPaths::Overlaps(const std::string& directory) const {
-  const auto first = paths_.lower_bound(directory + "/");
-  return (first != paths_.end() && first->starts_with(directory + "/")) || Contains(directory);
+  return HasAtOrBelow(paths_, directory) || Contains(directory);
 }
 
 std::set<std::string> InputPaths::Repositories() const {
@@ -65,24 +49,18 @@ void RepositoryFiles::AddInputs(std::span<const std::string> arguments) {
   const auto is_input = [this](const input::InputFile& file) {
     return inputs_.Contains(file.path);
   };
-  for (auto& [repository, listing] : listings_) {
-    std::erase_if(listing.all, is_input);
-    std::erase_if(listing.gitops, is_input);
-  }
+  for (auto& [repository, listing] : listings_) std::erase_if(listing, is_input);
 }
 
-const RepositoryFiles::Listing& RepositoryFiles::Outside(const std::string& repository) {
+const std::vector<input::InputFile>& RepositoryFiles::Outside(const std::string& repository) {
   const auto [known, is_new] = listings_.try_emplace(repository);
-  Listing& listing = known->second;
+  std::vector<input::InputFile>& listing = known->second;
   if (!is_new || repository.empty() || inputs_.Contains(repository)) return listing;
   input::Diagnostics ignored;  // these files are not inputs of the run
-  listing.all = input::ExpandPaths({&repository, 1}, &ignored, this);
-  std::erase_if(listing.all, [](const input::InputFile& file) {
+  listing = input::ExpandPaths({&repository, 1}, &ignored, this);
+  std::erase_if(listing, [](const input::InputFile& file) {
     return file.size > kLargestIndexedFile || input::HasTemplateName(file.path);
   });
-  for (const input::InputFile& file : listing.all) {
-    if (NamesGitOpsVersion(file)) listing.gitops.push_back(file);
-  }
   return listing;
 }
 
@@ -91,8 +69,7 @@ bool RepositoryFiles::IsOmitted(const std::string& path) {
   const std::string top = repository.empty() ? AbsolutePath(".") : repository;
   for (std::filesystem::path at = path; at != top && at.has_relative_path();
        at = at.parent_path()) {
-    std::error_code error;
-    if (filter_.LeavesOut(at.string(), std::filesystem::is_directory(at, error))) return true;
+    if (filter_.LeavesOut(at.string(), IsDirectory(at))) return true;
   }
   return false;
 }

@@ -32,27 +32,21 @@ class InputPaths {
   bool Overlaps(const std::string& directory) const;
   // The git repositories that they lie in.
   std::set<std::string> Repositories() const;
-  const std::set<std::string, std::less<>>& paths() const { return paths_; }
+  const PathSet& paths() const { return paths_; }
 
  private:
-  std::set<std::string, std::less<>> paths_;
+  PathSet paths_;
 };
 
-// The manifests outside the inputs. A repository is listed once, and each file is read once to
-// find the few that have Flux or Argo CD objects.
+// The manifests outside the inputs. A repository is listed once.
 class RepositoryFiles : private input::FolderFilter {
  public:
-  struct Listing {
-    std::vector<input::InputFile> all;
-    std::vector<input::InputFile> gitops;  // those that name a Flux or Argo CD API version
-  };
-
   explicit RepositoryFiles(const SearchOptions& options) : filter_(options) {}
 
   void AddInputs(std::span<const std::string> arguments);
   const InputPaths& inputs() const { return inputs_; }
 
-  const Listing& Outside(const std::string& repository);
+  const std::vector<input::InputFile>& Outside(const std::string& repository);
   // Whether `--exclude` or git omits the path or a directory above it.
   bool IsOmitted(const std::string& path);
 
@@ -61,7 +55,7 @@ class RepositoryFiles : private input::FolderFilter {
 
   SearchFilter filter_;
   InputPaths inputs_;
-  std::map<std::string, Listing> listings_;  // by repository
+  std::map<std::string, std::vector<input::InputFile>> listings_;  // by repository
 };
 
 }  // namespace portcullis::project

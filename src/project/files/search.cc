@@ -2,7 +2,6 @@
 
 #include <filesystem>
 #include <string_view>
-#include <system_error>
 #include <utility>
 
 #include "project/system/process.h"
@@ -55,12 +54,11 @@ bool SearchFilter::IsIgnoredByGit(const std::string& parent, const std::string& 
 bool SearchFilter::IsTracked(const std::string& path) {
   const std::string root = RepositoryOf(fs::path(path).parent_path().string());
   const auto [known, is_new] = tracked_.try_emplace(root);
-  if (is_new) {
-    const auto names =
-        RunGit(root, {"ls-files", "-z", "--cached", "--ignored", "--exclude-standard"});
-    if (names.ok()) known->second.Add(*names, root);
-  }
-  return known->second.Contains(path);
+  if (is_new)
+    known->second =
+        PathsFromGit(root, {"ls-files", "-z", "--cached", "--ignored", "--exclude-standard"})
+            .value_or({});
+  return HasAtOrBelow(known->second, path);
 }
 
 bool SearchFilter::LeavesOut(const std::string& path, bool is_folder) {

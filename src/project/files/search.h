@@ -18,7 +18,6 @@
 #include <vector>
 
 #include "input/files.h"
-#include "project/files/file_set.h"
 #include "project/files/ignore_rules.h"
 #include "project/system/paths.h"
 
@@ -65,7 +64,7 @@ class SearchFilter final : public input::FolderFilter {
   std::string exclude_folder_;
   bool gitignore_;
   std::map<std::string, std::unique_ptr<Folder>> folders_;
-  std::map<std::string, FileSet> tracked_;  // in spite of patterns; by repository
+  std::map<std::string, PathSet> tracked_;  // in spite of patterns; by repository
   std::set<std::string> partly_;            // ignored folders in which git tracks something
   std::string last_parent_;                 // entries of one folder come one after the other
   std::string last_absolute_;

@@ -2,11 +2,11 @@
 
 #include <algorithm>
 #include <cstdlib>
-#include <filesystem>
-#include <system_error>
+#include <sstream>
 #include <vector>
 
 #include "input/files.h"
+#include "json/json.h"
 #include "project/files/search.h"
 #include "project/system/process.h"
 
@@ -33,6 +33,57 @@ base::Result<std::string> CommitOf(const std::string& revision, const std::strin
   return commit->substr(0, commit->find('\n'));
 }
 
+// The target of a pull request, or else the branch that is built: CI systems detach HEAD.
+constexpr const char* kBranchVariables[] = {"GITHUB_BASE_REF",
+                                            "CI_MERGE_REQUEST_TARGET_BRANCH_NAME",
+                                            "CI_COMMIT_BRANCH",
+                                            "CI_COMMIT_TARGET_BRANCH",
+                                            "SYSTEM_PULLREQUEST_TARGETBRANCH",
+                                            "BUILD_SOURCEBRANCH",
+                                            "BITBUCKET_PR_DESTINATION_BRANCH",
+                                            "BUILDKITE_PULL_REQUEST_BASE_BRANCH",
+                                            "CHANGE_TARGET"};
+
+std::string VariableOfCi(const char* name) {
+  const char* value = std::getenv(name);
+  return value == nullptr ? "" : value;
+}
+
+std::string ShortRevision(std::string_view name) {
+  for (const std::string_view prefix : {"refs/heads/", "refs/tags/"}) {
+    if (name.starts_with(prefix)) return std::string(name.substr(prefix.size()));
+  }
+  constexpr std::string_view kRemotes = "refs/remotes/";
+  if (name.starts_with(kRemotes)) name.remove_prefix(name.find('/', kRemotes.size()) + 1);
+  return std::string(name);
+}
+
+// Empty if git fails, as it does before the first commit.
+std::vector<std::string> RevisionsFromGit(const std::string& repository,
+                                          std::vector<std::string> words) {
+  if (repository.empty()) return {};
+  std::istringstream output(RunGit(repository, std::move(words)).value_or(""));
+  std::vector<std::string> names;
+  for (std::string name; output >> name;) names.push_back(ShortRevision(name));
+  return names;
+}
+
+std::vector<std::string> DefaultBranchesOf(const std::string& repository) {
+  std::vector<std::string> names =
+      RevisionsFromGit(repository, {"for-each-ref", "--format=%(symref)", "refs/remotes/*/HEAD"});
+  names.push_back(VariableOfCi("CI_DEFAULT_BRANCH"));
+  if (const std::string file = VariableOfCi("GITHUB_EVENT_PATH"); !file.empty()) {
+    base::Arena arena;
+    const std::string text = input::ReadWhole({.path = file}).value_or("");
+    const doc::Value event = json::Parse(text, arena).value_or(doc::Value::Null());
+    if (const doc::Value* about = doc::LookupKeys(event, {"repository"}))
+      names.emplace_back(about->StringAt("default_branch"));
+  }
+  std::erase(names, "");
+  if (names.empty()) return {"main", "master"};
+  return names;
+}
+
 }  // namespace
 
 base::Result<ChangedFiles> ChangedFiles::Since(const std::string& revision,
@@ -43,31 +94,27 @@ base::Result<ChangedFiles> ChangedFiles::Since(const std::string& revision,
   if (const auto base = RunGit(repository, {"merge-base", commit, "HEAD"}); base.ok()) {
     commit = base->substr(0, base->find('\n'));
   }
-  PC_ASSIGN(const std::string changed, RunGit(repository, {"diff", "--name-only", "--no-renames",
-                                                           "--no-ext-diff", "-z", commit}));
-  PC_ASSIGN(const std::string created,
-            RunGit(repository, {"ls-files", "--others", "--exclude-standard", "-z"}));
-  PC_ASSIGN(const std::string old_names,
-            RunGit(repository, {"diff", "--name-only", "--no-renames", "--no-ext-diff",
-                                "--diff-filter=MD", "-z", commit}));
   ChangedFiles out;
-  out.files_.Add(changed, repository);
-  out.files_.Add(created, repository);
   out.repository_ = repository;
   out.commit_ = commit;
-  for (std::string_view rest = old_names; !rest.empty();) {
-    const std::string_view name = rest.substr(0, rest.find('\0'));
-    out.old_names_.emplace_back(name);
-    rest.remove_prefix(std::min(name.size() + 1, rest.size()));
-  }
+  const auto diff = [&](const char* filter) {
+    return PathsFromGit(
+        repository, {"diff", "--name-only", "--no-renames", "--no-ext-diff", filter, "-z", commit});
+  };
+  PC_ASSIGN(out.old_files_, diff("--diff-filter=MD"));
+  PC_ASSIGN(out.files_, diff("--diff-filter=AMDTU"));
+  PC_ASSIGN(PathSet created,
+            PathsFromGit(repository, {"ls-files", "--others", "--exclude-standard", "-z"}));
+  out.files_.merge(created);
   return out;
 }
 
 std::vector<ChangedFiles::OldFile> ChangedFiles::Before(
     const std::vector<std::string>& paths) const {
   std::vector<OldFile> out;
-  for (const std::string& name : old_names_) {
-    const std::string file = AbsolutePath(repository_ + "/" + name);
+  for (const std::string& old : old_files_) {
+    const std::string name = old.substr(repository_.size() + 1);
+    const std::string file = AbsolutePath(old);
     const bool is_below = std::ranges::any_of(paths, [&file](const std::string& path) {
       const std::string folder = AbsolutePath(path);
       return file == folder || file.starts_with(folder.ends_with('/') ? folder : folder + "/");
@@ -80,7 +127,7 @@ std::vector<ChangedFiles::OldFile> ChangedFiles::Before(
 }
 
 bool ChangedFiles::Contains(const std::string& path) const {
-  return files_.Contains(AbsolutePath(path));
+  return HasAtOrBelow(files_, AbsolutePath(path));
 }
 
 base::Result<void> Checkout::Open(const std::string& revision, const std::string& folder) {
@@ -121,6 +168,23 @@ std::string Checkout::Shown(std::string text) const {
       text.replace(at, files.size(), name);
   }
   return text;
+}
+
+WorkingTree::WorkingTree(const std::string& repository) {
+  for (const std::vector<std::string>& names :
+       {DefaultBranchesOf(repository), RevisionsFromGit(repository, {"symbolic-ref", "-q", "HEAD"}),
+        RevisionsFromGit(repository, {"for-each-ref", "--points-at=HEAD", "--format=%(refname)"})})
+    names_.insert(names.begin(), names.end());
+  for (const char* variable : kBranchVariables)
+    names_.insert(ShortRevision(VariableOfCi(variable)));
+  for (const std::string& commit : RevisionsFromGit(repository, {"rev-parse", "--verify", "HEAD"}))
+    commit_ = commit;
+}
+
+bool WorkingTree::StandsFor(std::string_view revision) const {
+  constexpr std::size_t kFewestDigits = 7;
+  return revision == "HEAD" || names_.contains(ShortRevision(revision)) ||
+         (revision.size() >= kFewestDigits && commit_.starts_with(revision));
 }
 
 }  // namespace portcullis::project

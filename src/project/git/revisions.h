@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "base/error.h"
-#include "project/files/file_set.h"
+#include "project/system/paths.h"
 #include "project/system/temporary_directory.h"
 
 namespace portcullis::project {
@@ -36,10 +36,10 @@ class ChangedFiles {
   bool empty() const { return files_.empty(); }
 
  private:
-  FileSet files_;
+  PathSet files_;
   std::string repository_;
   std::string commit_;
-  std::vector<std::string> old_names_;  // in the repository, of files that were there before
+  PathSet old_files_;  // those that were there before
 };
 
 // The files of one revision in a temporary folder, which is removed at the end.
@@ -57,6 +57,21 @@ class Checkout {
   std::string repository_;
   std::string folder_;
   TemporaryDirectory directory_;
+};
+
+// The revisions that a working tree stands for: what is checked out, and the branches that a change
+// is made for (docs/gitops.md). It also reads the variables of CI systems.
+class WorkingTree {
+ public:
+  // `repository` is empty outside of git.
+  explicit WorkingTree(const std::string& repository);
+
+  // `revision` is a branch, a tag, a full reference or a commit, which may be abbreviated.
+  bool StandsFor(std::string_view revision) const;
+
+ private:
+  std::set<std::string, std::less<>> names_;
+  std::string commit_;
 };
 
 }  // namespace portcullis::project

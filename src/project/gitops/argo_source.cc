@@ -4,12 +4,10 @@
 #include <algorithm>
 #include <cctype>
 #include <cstddef>
-#include <filesystem>
 #include <map>
 #include <optional>
 #include <string>
 #include <string_view>
-#include <system_error>
 #include <utility>
 #include <vector>
 
@@ -144,22 +142,13 @@ std::vector<std::string> ArgoFilesIn(const Value& source, const std::string& dir
   const Value options = FieldAt(source, {"directory"});
   const bool recurses = !IsEmptyField(FieldAt(options, {"recurse"}));
   std::vector<std::string> files;
-  std::error_code error;
-  for (std::filesystem::recursive_directory_iterator at(directory, error), end; !error && at != end;
-       at.increment(error)) {
-    const std::string path = at->path().string();
-    const bool is_hidden = at->path().filename().string().starts_with('.');
-    if (is_hidden || !recurses) at.disable_recursion_pending();
-    std::error_code ignored;
-    if (is_hidden || !(input::HasManifestExtension(path) || path.ends_with(".jsonnet")) ||
-        !at->is_regular_file(ignored) ||
-        !IsSelectedByArgo(options, path.substr(directory.size() + 1)))
-      continue;
-    if (input::ReadWhole({.path = path}).value_or("").find("+argocd:skip-file-rendering") ==
-        std::string::npos)
+  for (const std::string& path :
+       recurses ? VisibleFilesBelow(directory) : VisibleEntriesOf(directory)) {
+    if ((input::HasManifestExtension(path) || path.ends_with(".jsonnet")) && IsFile(path) &&
+        IsSelectedByArgo(options, path.substr(directory.size() + 1)) &&
+        FileText(path).find("+argocd:skip-file-rendering") == std::string::npos)
       files.push_back(path);
   }
-  std::ranges::sort(files);
   return files;
 }
 

@@ -3,14 +3,12 @@
 #include <algorithm>
 #include <cstddef>
 #include <optional>
-#include <set>
 #include <span>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
-#include "doc/edit.h"
 #include "json/json.h"
 #include "project/gitops/release_sources.h"
 #include "project/gitops/releases.h"

@@ -22,7 +22,6 @@
 #include "go/text.h"
 #include "input/document_stream.h"
 #include "input/source_names.h"
-#include "project/gitops/kustomize_edits.h"
 #include "project/gitops/release_sources.h"
 #include "project/gitops/releases.h"
 #include "project/render/render.h"
@@ -100,6 +99,10 @@ doc::Value MergeValues(const doc::Value& under, const doc::Value& over, base::Ar
   return out.Build(arena);
 }
 
+bool MayHoldGitOps(const input::InputFile& file) {
+  return FileHasWord(file, {"fluxcd.", "argoproj.io"});
+}
+
 void GitOpsIndex::AddArguments(std::span<const std::string> arguments) {
   files_.AddInputs(arguments);
   kinds_.clear();
@@ -135,7 +138,7 @@ void GitOpsIndex::ResolveInputs() {
   }
   for (const std::string& parent : parents) {
     const std::string directory = SourcePath(parent);
-    directories_.insert(directory + "/");
+    directories_.insert(directory);
     if (std::string root = RepositoryOf(directory); !root.empty())
       repositories_.insert(std::move(root));
   }
@@ -143,8 +146,7 @@ void GitOpsIndex::ResolveInputs() {
 
 bool GitOpsIndex::HasInputIn(const std::string& directory) {
   ResolveInputs();
-  const auto first = directories_.lower_bound(directory + "/");
-  return first != directories_.end() && first->starts_with(directory + "/");
+  return HasAtOrBelow(directories_, directory);
 }
 
 bool GitOpsIndex::IsInChart(const std::string& file) {
@@ -160,9 +162,7 @@ const std::vector<GitOpsIndex::Object>& GitOpsIndex::ObjectsIn(const input::Inpu
   if (file.text) key += std::to_string(std::hash<std::string_view>()(*file.text));
   const auto [known, is_new] = parsed_.try_emplace(std::move(key));
   std::vector<Object>& objects = known->second;
-  // Looking for the words first only saves parsing.
-  if (!is_new || !(are_data ? FileHasWord(file, {"ConfigMap", "Secret"})
-                            : FileHasWord(file, {"fluxcd.", "argoproj.io"})))
+  if (!is_new || !(are_data ? FileHasWord(file, {"ConfigMap", "Secret"}) : MayHoldGitOps(file)))
     return objects;
   input::InputFile named = file;
   if (!is_input) named.path = ShownPath(file.path);
@@ -182,7 +182,7 @@ const std::vector<GitOpsIndex::Object>& GitOpsIndex::ObjectsIn(const input::Inpu
 const std::vector<GitOpsIndex::Object>& GitOpsIndex::OutsideObjects(const std::string& repository) {
   const auto [known, is_new] = outside_.try_emplace(repository);
   if (!is_new) return known->second;
-  for (const input::InputFile& file : files_.Outside(repository).gitops) {
+  for (const input::InputFile& file : files_.Outside(repository)) {
     if (!IsInChart(file.path))
       std::ranges::copy(ObjectsIn(file, /*is_input=*/false), std::back_inserter(known->second));
   }
@@ -213,7 +213,7 @@ const std::vector<GitOpsIndex::Object>& GitOpsIndex::OfKind(std::string_view kin
       add(OutsideObjects(repository));
       continue;
     }
-    for (const input::InputFile& file : files_.Outside(repository).all)
+    for (const input::InputFile& file : files_.Outside(repository))
       add(ObjectsIn(file, /*is_input=*/false, /*are_data=*/true));
   }
   for (const Object& object : objects)
@@ -261,7 +261,7 @@ std::vector<const GitOpsIndex::Object*> GitOpsIndex::DeployersOf(const std::stri
 }
 
 void GitOpsIndex::LoadPatches(const std::string& repository, OutsidePatches& patches) {
-  for (const input::InputFile& file : files_.Outside(repository).all) {
+  for (const input::InputFile& file : files_.Outside(repository)) {
     if (IsKustomizationName(file.path)) patches.AddKustomization(file.path);
   }
   for (const Object& object : OutsideObjects(repository)) {

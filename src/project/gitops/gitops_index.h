@@ -20,7 +20,7 @@
 #include "input/files.h"
 #include "project/files/repository_files.h"
 #include "project/files/search.h"
-#include "project/git/working_tree.h"
+#include "project/git/revisions.h"
 #include "project/gitops/outside_patches.h"
 #include "project/graph/graph.h"
 
@@ -31,6 +31,9 @@ doc::Value MergeValues(const doc::Value& under, const doc::Value& over, base::Ar
 
 // The entries of a ConfigMap or Secret. Encrypted entries have no value.
 std::map<std::string, std::optional<std::string>> DataOf(const doc::Value& object);
+
+// Whether the text names a group of Flux or Argo CD. That only saves parsing.
+bool MayHoldGitOps(const input::InputFile& file);
 
 class GitOpsIndex {
  public:
@@ -115,8 +118,8 @@ class GitOpsIndex {
   Graph& graph_;
   base::Arena arena_;
   std::vector<input::InputFile> inputs_;
-  std::size_t resolved_ = 0;           // how many inputs ResolveInputs has seen
-  std::set<std::string> directories_;  // of the inputs, absolute, with a trailing slash
+  std::size_t resolved_ = 0;  // how many inputs ResolveInputs has seen
+  PathSet directories_;       // of the inputs, absolute
   std::set<std::string> repositories_;
   std::set<std::string> with_errors_;
   std::set<std::string> forks_;

@@ -19,7 +19,6 @@
 #include "project/gitops/release_fields.h"
 #include "project/gitops/release_sources.h"
 #include "project/graph/build.h"
-#include "project/render/overlay.h"
 #include "project/system/parallel.h"
 #include "schema/kubernetes_version.h"
 

@@ -11,7 +11,6 @@
 #include <vector>
 
 #include "base/text.h"
-#include "doc/edit.h"
 #include "json/json.h"
 #include "project/gitops/argo_source.h"
 #include "project/gitops/kustomize_edits.h"

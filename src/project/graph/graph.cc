@@ -1,6 +1,5 @@
 #include "project/graph/graph.h"
 
-#include <algorithm>
 #include <filesystem>
 #include <functional>
 

@@ -6,8 +6,6 @@
 #include <string>
 #include <string_view>
 #include <system_error>
-#include <utility>
-#include <vector>
 
 #include "doc/edit.h"
 #include "input/document_stream.h"

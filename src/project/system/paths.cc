@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <iterator>
 #include <system_error>
 
 #include "input/files.h"
@@ -48,6 +49,12 @@ std::string JoinPath(const std::string& directory, std::string_view name) {
   return (path.has_filename() ? path : path.parent_path()).string();
 }
 
+bool HasAtOrBelow(const PathSet& paths, const std::string& path) {
+  const std::string below = path.ends_with('/') ? path : path + "/";
+  const auto first = paths.lower_bound(below);
+  return paths.contains(path) || (first != paths.end() && first->starts_with(below));
+}
+
 bool Exists(const std::string& path) { return fs::exists(StatusOf(path)); }
 bool IsFile(const std::string& path) { return fs::is_regular_file(StatusOf(path)); }
 bool IsDirectory(const std::string& path) { return fs::is_directory(StatusOf(path)); }
@@ -65,6 +72,18 @@ std::vector<std::string> VisibleEntriesOf(const std::string& directory) {
   }
   std::ranges::sort(entries);
   return entries;
+}
+
+std::vector<std::string> VisibleFilesBelow(const std::string& directory) {
+  std::vector<std::string> files;
+  for (std::string& entry : VisibleEntriesOf(directory)) {
+    if (IsFile(entry)) {
+      files.push_back(std::move(entry));
+    } else if (!IsLink(entry)) {
+      std::ranges::move(VisibleFilesBelow(entry), std::back_inserter(files));
+    }
+  }
+  return files;
 }
 
 }  // namespace portcullis::project

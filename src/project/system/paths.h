@@ -3,6 +3,8 @@
 
 // Questions about paths. What cannot be read counts as absent or empty. Thread-safe.
 
+#include <functional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -24,6 +26,10 @@ inline std::string_view FileNameOf(std::string_view path) {
   return path.substr(path.rfind('/') + 1);
 }
 
+using PathSet = std::set<std::string, std::less<>>;
+// Whether it has the path, or one below it.
+bool HasAtOrBelow(const PathSet& paths, const std::string& path);
+
 bool Exists(const std::string& path);
 bool IsFile(const std::string& path);
 bool IsDirectory(const std::string& path);
@@ -31,6 +37,8 @@ bool IsLink(const std::string& path);
 std::string FileText(const std::string& path);
 // Sorted paths, without those whose names begin with a dot.
 std::vector<std::string> VisibleEntriesOf(const std::string& directory);
+// The same at any depth, but only files. It enters no link to a directory.
+std::vector<std::string> VisibleFilesBelow(const std::string& directory);
 
 }  // namespace portcullis::project
 

@@ -209,4 +209,12 @@ base::Result<std::string> RunGit(const std::string& repository, std::vector<std:
   return RunTool(words, std::move(environment));
 }
 
+base::Result<PathSet> PathsFromGit(const std::string& repository, std::vector<std::string> words) {
+  PC_ASSIGN(const std::string names, RunGit(repository, std::move(words)));
+  PathSet paths;
+  for (std::size_t at = 0; at < names.size(); at += std::strlen(&names[at]) + 1)
+    paths.insert(repository + "/" + &names[at]);
+  return paths;
+}
+
 }  // namespace portcullis::project

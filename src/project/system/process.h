@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "base/error.h"
+#include "project/system/paths.h"
 
 namespace portcullis::project {
 
@@ -34,6 +35,9 @@ base::Result<std::string> RunTool(const std::vector<std::string>& words,
 // Asks git about the repository at this root, whatever the user's own ignore file says.
 base::Result<std::string> RunGit(const std::string& repository, std::vector<std::string> words,
                                  std::vector<std::string> environment = {});
+
+// The absolute paths that such a command lists with `-z`.
+base::Result<PathSet> PathsFromGit(const std::string& repository, std::vector<std::string> words);
 
 }  // namespace portcullis::project
 
