@@ -115,8 +115,8 @@ class GenerateRun final : public RuleEvaluation {
       return History::kUntracked;
     // During a cut-over, an edit can come after Kyverno's last look and before our first.
     const bool is_edited_since_start =
-        Has(kIntroduced) && (LastWriteOf(live).by_others > task_.since ||
-                             (!source.is_null() && LastWriteOf(source).by_others > task_.since));
+        Has(kIntroduced) && (LastWriteOf(live).by_others >= task_.since ||
+                             (!source.is_null() && LastWriteOf(source).by_others >= task_.since));
     if (is_edited || is_edited_since_start) return History::kEdited;
     return task_.is_behind ? History::kBehind : History::kInStep;
   }

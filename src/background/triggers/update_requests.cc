@@ -64,7 +64,9 @@ base::Result<std::vector<RequestedWork>> WorkWithoutRequest(ClusterClient& clien
   if (ref.name.empty()) {
     PC_ASSIGN(ref.name, FindByUid(client, *resource, ref.ns, uid));
   }
-  if (ref.is_valid()) out.push_back({rule.id, ref, uid, kResync | kOnceCreated | kOnceUpdated});
+  // Kyverno was about to update the downstreams, so that is not held. Random values stay.
+  const unsigned cause = rule.is_volatile ? kResync : kDrifted;
+  if (ref.is_valid()) out.push_back({rule.id, ref, uid, cause | kOnceCreated | kOnceUpdated});
   return out;
 }
 
