@@ -1,5 +1,6 @@
 #include "cli/run/graph_findings.h"
 
+#include <algorithm>
 #include <utility>
 #include <vector>
 
@@ -31,6 +32,14 @@ void FailMissingPaths(project::RepositoryReader& reader, const input::Document& 
                               ": the release's source is this repository, which has no such path"});
   }
   result.answer.rows = {rows.data(), rows.size()};
+}
+
+bool HasLostPath(project::RepositoryReader& reader, const input::Document& document,
+                 const project::ChangedFiles& changed) {
+  return std::ranges::any_of(reader.MissingPathsOf(document), [&](const project::MissingPath& one) {
+    return changed.Contains(project::RepositoryOf(project::SourcePath(document.input)) + "/" +
+                            one.path);
+  });
 }
 
 void PointToSources(project::RepositoryReader& reader, const input::Document& document,

@@ -15,6 +15,10 @@ namespace portcullis::cli {
 void FailMissingPaths(project::RepositoryReader& reader, const input::Document& document,
                       engine::ManifestResult& result, base::Arena& arena);
 
+// Whether the changes removed a path of the release.
+bool HasLostPath(project::RepositoryReader& reader, const input::Document& document,
+                 const project::ChangedFiles& changed);
+
 // Moves the findings in Kustomize's output to the places that they come from.
 void PointToSources(project::RepositoryReader& reader, const input::Document& document,
                     report::ResourceResults& out);

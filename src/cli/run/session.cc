@@ -363,6 +363,7 @@ void Session::ForEachResource(std::size_t threads, const Work& work,
     for (project::Substituted& variant : variants) {
       const auto has_changed = [&](const std::string& file) { return changed->Contains(file); };
       if (IsUnderTest(document, validate_mode()) && !IsChosen(document.file) &&
+          !HasLostPath(inputs_.reader(), document, *changed) &&
           (variant.scope == nullptr || std::ranges::none_of(variant.scope->files, has_changed))) {
         // An unchanged release still decides how the changed files deploy.
         input::Document release = document;

@@ -69,8 +69,8 @@ base::Result<void> GitSources::Clone(const std::string& repository, const std::s
     words.insert(words.end(), {"--config-env=http.extraHeader=PORTCULLIS_GIT_HEADER", "-c",
                                "http.followRedirects=false"});
   }
-  words.insert(words.end(),
-               {"clone", "--quiet", "--depth=1", "--template=", "--config=core.autocrlf=false"});
+  words.insert(words.end(), {"clone", "--quiet", "--depth=1", "--template=",
+                             "--config=core.autocrlf=false", "--config=core.hooksPath=/dev/null"});
   if (!branch.empty()) words.push_back("--branch=" + branch);
   words.insert(words.end(), {"--", repository, target});
   auto cloned = RunTool(words, environment);

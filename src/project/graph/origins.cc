@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "input/document_stream.h"
+#include "project/graph/build.h"
 
 namespace portcullis::project {
 namespace {
@@ -119,6 +120,12 @@ void Origins::Apply(const Kustomization& kustomization, std::vector<Source>& sou
       }
     }
     for (Source& source : sources) {
+      for (const PatchFields& patch : graph_.PatchesOf(*one)) {
+        const auto name = std::ranges::find(patch.fields, "/metadata/name", &PatchedField::pointer);
+        if (patch.body.root.is_list() && name != patch.fields.end() && name->value.is_string() &&
+            patch.MaySelect(source.document))
+          source.name = name->value.as_string();
+      }
       source.name.insert(0, one->root.StringAt("namePrefix"))
           .append(one->root.StringAt("nameSuffix"));
       if (SetsNamespace(one)) source.ns = one->root.StringAt("namespace");
@@ -157,11 +164,14 @@ const Origins::Source* Origins::SourceOf(const input::Document& object, Build& b
     build.sources.emplace();
     // Some kinds keep their names, and a release may replace a prefix.
     for (const Source& source : sources) {
-      for (const std::string& name : std::set{source.name, std::string(source.document.name())})
+      for (const std::string& name :
+           std::set{source.name, std::string(source.document.name()), std::string()})
         build.sources->emplace(std::string(source.kind) + "/" + name, source);
     }
   }
-  const std::string key = std::string(object.kind) + "/" + std::string(object.name());
+  const std::string kind = std::string(object.kind) + "/";
+  const std::string key =
+      kind + std::string(FieldAt(object.written, {"metadata"}).StringAt("name"));
   const Source* best = nullptr;
   const auto rank = [&](const Source& one) {
     return std::pair(one.name == object.name(), one.ns == object.namespace_name());
@@ -173,6 +183,10 @@ const Origins::Source* Origins::SourceOf(const input::Document& object, Build& b
       if (fits && (best == nullptr || rank(at->second) > rank(*best))) best = &at->second;
     }
   }
+  // However it got its name, it is the only one of its kind unless the build takes in others.
+  if (best == nullptr && build.sources->count(kind) == 1 &&
+      KustomizeBuild(graph_, SourcePath(object.input), build.edits).IsSelfContained())
+    return &build.sources->find(kind)->second;
   return best;
 }
 

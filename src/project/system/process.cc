@@ -105,7 +105,8 @@ std::string LastLine(std::string text) {
 }
 
 // Such variables select a repository, an index, a namespace or a cluster, or change the output.
-constexpr std::string_view kToolVariables[] = {"GIT_", "HELM_", "KUBE", "POD_NAMESPACE="};
+constexpr std::string_view kToolVariables[] = {"GIT_", "HELM_", "KUBE", "KUSTOMIZE_ENABLE_",
+                                               "POD_NAMESPACE="};
 constexpr std::string_view kLoginVariables[] = {"GIT_ASKPASS=",
                                                 "GIT_SSH",
                                                 "GIT_SSL_",
