@@ -5,8 +5,8 @@ import http.client
 import json
 import re
 import shutil
+import subprocess
 import tempfile
-import threading
 import urllib.parse
 
 import stage
@@ -31,11 +31,11 @@ def snake_case(fields):
 
 
 class Prometheus:
-    """Scrapes the Pods of a whole cluster each second, ready or not. Alerts wait three seconds instead of minutes."""
+    """Scrapes Pods each second, ready or not. Alerts wait three seconds instead of minutes."""
 
     def __init__(self, cluster, objects):
-        self.cluster, self.port, self.stopped = cluster, stage.free_port(), threading.Event()
-        self.folder = cluster.work / f"prometheus-{self.port}"
+        self.cluster, self.port = cluster, stage.free_port()
+        self.folder = cluster.folder / f"prometheus-{self.port}"
         self.folder.mkdir()
         self.monitors = [o for o in objects if o["kind"] in ("ServiceMonitor", "PodMonitor")]
         [rules] = [o["spec"] for o in objects if o["kind"] == "PrometheusRule"]
@@ -49,38 +49,33 @@ class Prometheus:
         [endpoint] = monitor["spec"].get("endpoints") or monitor["spec"]["podMetricsEndpoints"]
         tls = snake_case(endpoint["tlsConfig"])
         if secret := tls.pop("ca", {}).get("secret"):
-            data = self.cluster.call("GET", f"/api/v1/namespaces/{monitor['metadata']['namespace']}/secrets/{secret['name']}")["data"]
+            data = self.cluster.api.req("GET", f"/api/v1/namespaces/{monitor['metadata']['namespace']}/secrets/{secret['name']}")[2]["data"]
             (self.folder / "ca").write_bytes(base64.b64decode(data[secret["key"]]))
             tls["ca_file"] = "ca"
         return {"job_name": monitor["kind"], "scheme": endpoint["scheme"], "metrics_path": endpoint["path"], "tls_config": tls,
                 "honor_labels": endpoint.get("honorLabels", False), "file_sd_configs": [{"files": [monitor["kind"] + ".json"]}],
                 "metric_relabel_configs": list(map(snake_case, endpoint["metricRelabelings"]))}
 
-    def targets(self, monitor):
-        name, namespace = monitor["metadata"]["name"], monitor["metadata"]["namespace"]
-        labels = {"job": name, "service": name} if monitor["kind"] == "ServiceMonitor" else {"job": f"{namespace}/{name}"}
-        return [{"targets": [f"{pod.address}:{pod.container['ports'][0]['containerPort']}"],
-                 "labels": labels | {"namespace": namespace, "pod": pod.name, "container": pod.container["name"], "endpoint": "webhook"}}
-                for pod in self.cluster.replicas() if monitor["spec"]["selector"]["matchLabels"].items() <= pod.pod["metadata"]["labels"].items()]
-
-    def discover(self):
-        while not self.stopped.wait(0.5):
-            for monitor in self.monitors:
-                file, text = self.folder / f"{monitor['kind']}.json", json.dumps(self.targets(monitor))
-                if not file.exists() or file.read_text() != text:
-                    (self.folder / "new").write_text(text)
-                    (self.folder / "new").rename(file)
+    def discover(self, pods):
+        """`pods`: the labels and the port of each."""
+        for monitor in self.monitors:
+            name, namespace = monitor["metadata"]["name"], monitor["metadata"]["namespace"]
+            added = {"job": name, "service": name} if monitor["kind"] == "ServiceMonitor" else {"job": f"{namespace}/{name}"}
+            added |= {"namespace": namespace, "container": "portcullis", "endpoint": "webhook"}
+            targets = [{"targets": [f"127.0.0.1:{port}"], "labels": added | {"pod": f"{name}-{port}"}}
+                       for labels, port in pods if monitor["spec"]["selector"]["matchLabels"].items() <= labels.items()]
+            (self.folder / "new").write_text(json.dumps(targets))
+            (self.folder / "new").rename(self.folder / f"{monitor['kind']}.json")
 
     @contextlib.contextmanager
     def running(self):
-        threading.Thread(target=self.discover, daemon=True).start()
         command = [find("prometheus"), f"--config.file={self.folder}/config", f"--storage.tsdb.path={self.folder}/data",
                    f"--web.listen-address=127.0.0.1:{self.port}"]
-        try:
-            with self.cluster.process(command, self.folder / "log"):
+        with open(self.folder / "log", "w") as log, subprocess.Popen(command, stdin=subprocess.DEVNULL, stderr=log) as process:
+            try:
                 yield self
-        finally:
-            self.stopped.set()
+            finally:
+                process.kill()
 
     def query(self, expression):
         """The labels and value of each series; none while Prometheus starts. An invalid query raises an error."""
