@@ -204,10 +204,7 @@ void Reflector::OnEvents(net::HttpResponse& response) {
   if (changed) changed_();
 }
 
-void Reflector::OnSilence() {
-  if (client_.watches().heartbeat == this) client_.watches().Distrust();
-  Retry({0, "timed out waiting for the server", {}});
-}
+void Reflector::OnSilence() { Retry({0, "timed out waiting for the server", {}}); }
 
 void Reflector::StopWatching() {
   silence_.Stop();
@@ -238,6 +235,9 @@ void Reflector::OnWatchEnd(const net::HttpResponse& response) {
 void Reflector::Retry(const ApiAnswer& failure) {
   client_.Cancel(call_);
   StopWatching();
+  // The other connections may be lost too, without a sign.
+  if (client_.watches().heartbeat == this && failure.status == 0 && !failure.problem.empty())
+    client_.watches().Distrust();
   HandOverHeartbeat();
   version_.clear();
   new_connection_ = new_connection_ || failure.status == 0;

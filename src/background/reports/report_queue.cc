@@ -3,7 +3,6 @@
 #include <utility>
 
 #include "background/cluster/objects.h"
-#include "background/kyverno_metrics.h"
 #include "background/reports/events.h"
 
 namespace portcullis::background {
@@ -51,12 +50,6 @@ bool ReportQueue::Expects(const std::string& uid, std::uint64_t digest) {
 void ReportQueue::Observe(const ObjectRef& object, Observation observation) {
   constexpr std::size_t kMaxFindings = 10'000;
   constexpr std::uint64_t kUntilStored = 250;
-  for (const Finding& one : observation.findings) {
-    if (env_.kyverno_metrics != nullptr && object.is_valid() &&
-        (one.type == RuleType::kGenerate || one.type == RuleType::kMutateExisting))
-      env_.kyverno_metrics->CountResult(*one.policy, one.rule, one.outcome, {object.resource->kind},
-                                        0);
-  }
   if (!env_.enabled.reports || !object.is_valid() || !object.resource->is_stored ||
       IsBookkeeping(*object.resource))
     return;

@@ -7,6 +7,7 @@
 #include <tuple>
 #include <utility>
 
+#include "background/kyverno_metrics.h"
 #include "background/triggers/outcome_reports.h"
 #include "background/triggers/recorded_request.h"
 #include "json/json.h"
@@ -72,6 +73,7 @@ struct TriggerQueue::Run {
       // A request must not overtake one that is about to be tried again.
       const bool waits = i != 0 && tasks[i - 1].rule == &rule && outcomes.back().error &&
                          IsTransient(*outcomes.back().error);
+      const auto begin = std::chrono::steady_clock::now();
       base::Result<RuleOutcome> outcome =
           waits ? base::Result<RuleOutcome>(*outcomes.back().error) : Execute(writer, i);
       outcomes.push_back(outcome.ok() ? std::move(*outcome) : RuleOutcome());
@@ -81,7 +83,17 @@ struct TriggerQueue::Run {
       }
       env.counters(ControllerOf(rule)).writes += writes;
       env.policy_metrics.Count(*rule.policy, writes.exchange(0), 0);
+      if (env.kyverno_metrics != nullptr && trigger.resource != nullptr)
+        CountResults(*env.kyverno_metrics, std::chrono::steady_clock::now() - begin);
     }
+  }
+
+  // Those of the last task.
+  void CountResults(KyvernoMetrics& metrics, std::chrono::nanoseconds time) const {
+    const std::vector<Finding>& findings = outcomes.back().findings;
+    for (const Finding& one : findings)
+      metrics.CountResult(*one.policy, one.rule, one.outcome, {trigger.resource->kind},
+                          static_cast<std::uint64_t>(time.count()) / findings.size());
   }
 
   base::Result<RuleOutcome> Execute(const Writer& writer, std::size_t number) {
