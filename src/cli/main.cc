@@ -106,6 +106,9 @@ int Main(int argc, char** argv) {
     case Command::kScanCompare:
       status = RunScanCompare(args);
       break;
+    case Command::kMigrateCheck:
+      status = RunMigrateCheck(args);
+      break;
     case Command::kMigratePlan:
       status = RunMigratePlan(args);
       break;

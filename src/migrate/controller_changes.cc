@@ -13,6 +13,7 @@
 #include "background/reports/results.h"
 #include "background/triggers/downstream.h"
 #include "json/json.h"
+#include "migrate/policy_findings.h"
 #include "schema/quantity.h"
 
 namespace portcullis::migrate {
@@ -105,11 +106,7 @@ void NoteRuleDifferences(const TriggerRule& rule, const std::string& object, Fin
         object);
   if (rule.synchronizes && !rule.MatchesEvents() &&
       (rule.with_trigger == Deletes::kSometimes || rule.after_update == Deletes::kSometimes))
-    findings.Attention(
-        "difference", rule.policy->Describe(),
-        "when a trigger is deleted or stops matching, it depends on the request whether Kyverno "
-        "deletes the generated objects. Portcullis keeps them in that case",
-        object);
+    AddDifference("kept-with-trigger", rule.policy->Describe(), object, findings);
 }
 
 }  // namespace

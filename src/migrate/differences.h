@@ -1,15 +1,15 @@
 #ifndef PORTCULLIS_MIGRATE_DIFFERENCES_H_
 #define PORTCULLIS_MIGRATE_DIFFERENCES_H_
 
-// What would behave differently under Portcullis, as far as Kyverno's settings and the texts of
-// the policies tell (docs/differences.md). Blocks.
+// What would behave differently under Portcullis, as far as Kyverno's settings and the policies
+// tell (docs/differences.md). Blocks.
 
-#include <map>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "migrate/findings.h"
+#include "migrate/policy_findings.h"
 #include "migrate/survey.h"
 
 namespace portcullis::migrate {
@@ -19,8 +19,6 @@ std::vector<std::pair<std::string, std::string>> BrokenPolicies(const Survey& su
 
 base::Result<void> FindSettingDifferences(const Survey& survey, Findings& findings);
 
-// An object that a policy applies to, by the policy's description.
-using Examples = std::map<std::string, std::string>;
 base::Result<void> FindPolicyDifferences(const Survey& survey, const Examples& examples,
                                          Findings& findings);
 

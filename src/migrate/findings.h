@@ -1,7 +1,7 @@
 #ifndef PORTCULLIS_MIGRATE_FINDINGS_H_
 #define PORTCULLIS_MIGRATE_FINDINGS_H_
 
-// What `migrate plan` tells about an installation (docs/migrate.md). One thread.
+// What `migrate plan` and `migrate check` tell (docs/migrate.md). One thread.
 
 #include <algorithm>
 #include <compare>
@@ -12,6 +12,8 @@
 #include <string_view>
 #include <utility>
 #include <vector>
+
+#include "differences/table.h"
 
 namespace portcullis::migrate {
 
@@ -25,6 +27,7 @@ struct Finding {
   std::string_view code;
   std::string subject;  // "ClusterPolicy add-quota"
   std::string message;
+  const differences::Row* row = nullptr;  // of a documented difference
 
   auto operator<=>(const Finding&) const = default;
 };

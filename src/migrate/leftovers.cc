@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "migrate/policy_uses.h"
+#include "account/account.h"
 
 namespace portcullis::migrate {
 namespace {
@@ -114,7 +114,7 @@ void TellWhatStays(const Survey& survey, Findings& findings) {
     const std::string_view own = MetadataField(document, "namespace");
     if (own == ns) keep(Describe(document));
     if (!own.empty()) continue;
-    std::ranges::for_each(UsesOf(document).secrets, keep_secret);
+    std::ranges::for_each(account::OutsideOf(document).secrets, keep_secret);
     ForEachMember(MapAt(document, "spec"), [&](std::string_view key, const Value& value) {
       if (const Value clone = MapAt(value, "clone"); clone.StringAt("namespace") == ns)
         keep_named(std::string(value.StringAt("kind")), clone.StringAt("name"));

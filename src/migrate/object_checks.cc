@@ -5,9 +5,9 @@
 #include <string>
 #include <vector>
 
+#include "account/effects.h"
 #include "base/join.h"
-#include "migrate/policy_uses.h"
-#include "migrate/repeated_patches.h"
+#include "migrate/policy_findings.h"
 
 namespace portcullis::migrate {
 namespace {
@@ -15,10 +15,6 @@ namespace {
 using background::ApiResource;
 using background::PolicyEntry;
 using policy::Outcome;
-
-constexpr std::string_view kRepeated =
-    "While both engines enforce, an object gets this change twice; make the policy check whether "
-    "it is already present";
 
 // "pass" stands for all outcomes that let an object through without a finding.
 std::string VerdictOf(const std::set<std::string>& outcomes) {
@@ -124,9 +120,10 @@ base::Result<void> ObjectChecks::CheckMutations(const ApiResource& resource, con
     mutation.repeats = !twice.is_null();
     examples_.try_emplace(policy->Describe(), Describe(object));
     if (mutation.repeats)
-      findings_.Attention("not-idempotent", policy->Describe(),
-                          "it changes an object every time it runs. " + std::string(kRepeated),
-                          Describe(object));
+      findings_.Attention(
+          "not-idempotent", policy->Describe(),
+          "it changes an object every time it runs. " + std::string(kRepeatedChange),
+          Describe(object));
   }
   return {};
 }
@@ -199,7 +196,7 @@ bool ObjectChecks::IsComparable(const ReportComparison::Difference& difference) 
                    difference.subject.Describe());
     return false;
   }
-  const PolicyUses uses = UsesOf(survey_.DocumentOf(policy));
+  const account::Outside uses = account::OutsideOf(survey_.DocumentOf(policy));
   if ((uses.images && !has_registry_) || (uses.http && difference.ours.contains("error"))) {
     findings_.Note("not-compared", policy.Describe(),
                    "its results were not compared, because they need --registry or --allow-http");
@@ -240,11 +237,8 @@ void ObjectChecks::Finish(const ReportComparison& comparison) {
   for (const PolicyEntry& policy : survey_.catalog().policies()) {
     const auto mutation = mutations_.find(&policy);
     const bool is_untried = mutation != mutations_.end() && mutation->second.tries == 0;
-    if ((is_untried || policy.Has(policy::RuleType::kMutateExisting)) &&
-        ChangesListBlindly(survey_.DocumentOf(policy)))
-      findings_.Attention(
-          "not-idempotent", policy.Describe(),
-          "it changes a list, and no condition reads that list. " + std::string(kRepeated));
+    if (is_untried || policy.Has(policy::RuleType::kMutateExisting))
+      FindBlindPatches(survey_.DocumentOf(policy), findings_);
   }
 }
 

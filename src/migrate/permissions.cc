@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
+#include "account/account.h"
 #include "base/join.h"
 #include "controllers/permissions.h"
 #include "lookup/look_ups.h"
-#include "migrate/policy_uses.h"
 
 namespace portcullis::migrate {
 namespace {
@@ -83,7 +83,7 @@ class RuleChooser {
       for (const controllers::Permission& permission : needs.permissions) Check(policy, permission);
       // Only a run tells which kinds a GeneratingPolicy creates.
       if (enabled.generate && policy.type == policy::RuleType::kGenerate &&
-          Mentions(MapAt(document, "spec"), "kyverno.io/v"))
+          account::HasConstantWith(document, "kyverno.io/v"))
         AddPolicyKinds();
     }
     return std::move(rules_);

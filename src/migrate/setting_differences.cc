@@ -6,7 +6,6 @@
 
 #include "go/text.h"
 #include "migrate/differences.h"
-#include "migrate/policy_uses.h"
 
 namespace portcullis::migrate {
 namespace {
@@ -161,65 +160,19 @@ base::Result<void> CheckNamespaces(const Survey& survey, Findings& findings) {
   return {};
 }
 
-bool NamesAccount(const Value& spec, const std::string& ns, const std::vector<std::string>& names) {
-  bool is_named = false;
-  ForEachMember(spec, [&](std::string_view key, const Value& value) {
-    if (value.StringAt("kind") == "ServiceAccount" && value.StringAt("namespace") == ns)
-      is_named = is_named || key == "subjects";
-    if (!value.is_string() || key == "resourceFilters" || key == "message") return;
-    const std::string_view text = value.as_string();
-    const std::string group = "system:serviceaccounts:" + ns;
-    const std::size_t at = text.find(group);
-    const std::string_view rest =
-        at == std::string_view::npos ? "-" : text.substr(at + group.size());
-    is_named = is_named || rest.empty() || Contains("'\",* ", rest.substr(0, 1)) ||
-               Contains(text, "system:serviceaccount:" + ns + ":") ||
-               std::ranges::any_of(names, std::bind_front(Contains, text));
-  });
-  return is_named;
-}
-
-// Whether a rule has the variable, and compares something with one of these texts.
-bool Compares(const Value& rule, std::string_view variable, const std::vector<std::string>& texts) {
-  bool has_text = false;
-  ForEachMember(rule, [&](std::string_view key, const Value& value) {
-    if (!value.is_string() || (key != "key" && key != "value")) return;
-    has_text = has_text || std::ranges::any_of(texts, [&](const std::string& text) {
-                 return value.as_string() == text || Contains(value.as_string(), "'" + text + "'");
-               });
-  });
-  return has_text && Mentions(rule, variable);
-}
-
-bool NamesEngine(const Value& rule, const std::string& ns, const std::vector<std::string>& names) {
-  // A name such as "kyverno" occurs in most policies, so it counts only in a comparison.
-  std::vector<std::string> distinct = names;
-  std::erase_if(distinct, [](const std::string& name) { return !Contains(name, "-controller"); });
-  return NamesAccount(rule, ns, distinct) || Compares(rule, "serviceAccountNamespace", {ns}) ||
-         Compares(rule, "serviceAccountName", names);
-}
-
 void CheckAccounts(const Survey& survey, Findings& findings) {
-  std::vector<std::string> names = survey.grants.OwnRoleNames();
-  for (const Value& account : survey.accounts) names.push_back(NameOf(account));
-  const std::string& own = survey.found.portcullis.ns;
-  const auto check = [&](const Value& object, const Value& part) {
-    if (!NamesEngine(part, survey.kyverno.ns, names) ||
-        NamesEngine(part, own, {"portcullis-controllers"}))
-      return;
-    std::string message = "it names an account or role of Kyverno. The controllers will run as ";
-    message += "system:serviceaccount:" + own + ":portcullis-controllers; name that as well";
-    findings.Attention("account-named", Describe(object), std::move(message));
-  };
+  Identities identities{
+      survey.kyverno.ns, {}, survey.grants.OwnRoleNames(), survey.found.portcullis.ns};
+  for (const Value& account : survey.accounts) identities.accounts.push_back(NameOf(account));
   for (const Value& document : survey.documents) {
     // Generated native policies follow their source.
     if (!doc::Items(MapAt(document, "metadata"), "ownerReferences").empty() &&
         LabelsOf(document).StringAt(background::kManagedByLabel) == "kyverno" &&
         Contains(document.StringAt("kind"), "Admission"))
       continue;
-    for (const Value& rule : RulesOf(document)) check(document, rule);
+    FindNamedAccounts(document, identities, findings);
   }
-  if (!survey.config.is_null()) check(survey.config, MapAt(survey.config, "data"));
+  if (!survey.config.is_null()) FindNamedAccounts(survey.config, identities, findings);
 }
 
 }  // namespace

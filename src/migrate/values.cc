@@ -4,13 +4,14 @@
 #include <charconv>
 #include <set>
 
+#include "account/account.h"
 #include "base/join.h"
 #include "go/encoding.h"
 #include "go/text.h"
 #include "go/time.h"
 #include "migrate/differences.h"
 #include "migrate/permissions.h"
-#include "migrate/policy_uses.h"
+#include "migrate/policy_findings.h"
 #include "net/destinations.h"
 
 namespace portcullis::migrate {
@@ -143,7 +144,7 @@ class ValueChooser {
 
   void CheckCloudRegistries(const Value& document) {
     for (const std::string_view host : {"amazonaws.com", "gcr.io", "pkg.dev", "azurecr."}) {
-      if (Mentions(MapAt(document, "spec"), host))
+      if (account::HasConstantWith(document, host))
         findings_.Attention(
             "cloud-identity", "Cloud registries",
             "Portcullis does not log in as the node. If these policies read private images without "
@@ -153,7 +154,7 @@ class ValueChooser {
   }
 
   void AddUses(const Value& document) {
-    const PolicyUses uses = UsesOf(document);
+    const account::Outside uses = account::OutsideOf(document);
     if (uses.images) CheckCloudRegistries(document);
     uses_.images = uses_.images || uses.images;
     const bool is_tenants = !MetadataField(document, "namespace").empty();
@@ -168,15 +169,7 @@ class ValueChooser {
       return;
     uses_.http = true;
     uses_.hosts.insert(uses.hosts.begin(), uses.hosts.end());
-    if (uses.has_unknown_host)
-      findings_.Attention("service-unknown", Describe(document),
-                          "only a request tells which host it calls; copy allowHTTP to "
-                          "my-values.yaml, and add the hosts");
-    if (!uses.hosts.empty())
-      findings_.Attention("service-call", Describe(document),
-                          "it calls " + base::Join(uses.hosts) +
-                              ", which allowHTTP allows. Check that the service accepts calls from "
-                              "the namespace of Portcullis, without a service account token");
+    FindServiceCalls(document, findings_);
   }
 
   Value Registry() {
@@ -270,7 +263,7 @@ class ValueChooser {
   const Program admission_;
   base::Arena& arena_;
   Findings& findings_;
-  PolicyUses uses_;  // of all policies
+  account::Outside uses_;  // of all policies
 };
 
 }  // namespace

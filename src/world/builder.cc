@@ -487,7 +487,7 @@ bool Builder::Keep(const Document& document, Given given) {
     return true;
   }
   const bool is_read =
-      reads_.looks_up_objects() || (reads_.uses_secrets() && document.kind == "Secret");
+      reads_.looks_up_objects() || (document.kind == "Secret" && reads_.uses_secrets());
   if (!is_read || document.role == DocumentRole::kToolConfig) return used;
   if (IsWanted(document, given)) {
     state_->kyverno.AddResource(Stored(document.root), SpanOf(document));

@@ -3,11 +3,10 @@
 
 // What a set of policies reads beside requests: parameters, and objects that it looks up.
 //
-// Families say whether a policy looks objects up at all. Which ones is read here from its text: the
-// ConfigMaps and API paths of its contexts, the calls of `resource` in its expressions, and what
-// global context entries list. Where only a request tells, nothing is named.
+// Families say whether a policy looks objects up at all, and its account says which ones. Where
+// only a request tells, nothing is named. The documents are borrowed.
 //
-// Add policies at load; then share it const.
+// Add policies at load; then share it const, except for uses_secrets().
 
 #include <compare>
 #include <map>
@@ -21,6 +20,10 @@
 #include "input/document.h"
 #include "policy/common/family.h"
 
+namespace portcullis::account {
+struct Rule;
+}
+
 namespace portcullis::world {
 
 // "apps", "v1", "deployments". Without a resource: any, as a request wants it.
@@ -31,6 +34,8 @@ struct ResourceRead {
   auto operator<=>(const ResourceRead&) const = default;
 };
 
+std::set<ResourceRead> ResourcesOf(const account::Rule& rule);
+
 class PolicyReads {
  public:
   // A document that was compiled without errors, with what its family said of it.
@@ -40,7 +45,7 @@ class PolicyReads {
 
   bool looks_up_objects() const { return looks_up_objects_; }
   // Whether a policy may use pull secrets or keys in Secrets.
-  bool uses_secrets() const { return uses_secrets_; }
+  bool uses_secrets() const;
   bool has_params() const { return !param_kinds_.empty(); }
   bool IsParam(std::string_view api_version, std::string_view kind) const;
   // Whether a binding asks for a parameter of this name, or for any that has some labels.
@@ -64,13 +69,11 @@ class PolicyReads {
 
  private:
   void AddParam(std::string_view api_version, std::string_view kind, const input::Document& reader);
-  void AddResource(ResourceRead read, const std::string& reader);
-  void AddConfigMap(const doc::Value& config_map, const std::string& reader);
-  void AddPath(std::string_view path, const std::string& reader);
-  void AddExpression(std::string_view source, const std::string& reader);
-  void AddText(const doc::Value& value, const std::string& reader);
+  void AddLookups(const doc::Value& document, const std::string& reader);
 
-  bool uses_secrets_ = false;
+  // Few runs meet a Secret, so the accounts of these policies wait for uses_secrets().
+  mutable std::vector<doc::Value> unasked_;
+  mutable bool uses_secrets_ = false;
   bool looks_up_objects_ = false;
   std::set<std::pair<std::string, std::string>> param_kinds_;  // group, kind
   std::set<std::string, std::less<>> param_names_;             // that bindings ask for

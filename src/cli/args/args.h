@@ -46,6 +46,7 @@ enum class Command : std::uint8_t {
   kCreate,
   kScanPlan,
   kScanCompare,
+  kMigrateCheck,
   kMigratePlan,
   kMigrateStatus,
   kTriggersList,
@@ -150,6 +151,10 @@ struct MigrateArgs {
   std::string step;  // empty: the next one
   std::string wait = "0s";
   bool lists_sources = false;
+  // Of `check`, for the authors of the table of differences.
+  std::string table;
+  std::string mismatches;
+  bool shows_rules = false;
 };
 
 struct CreateArgs {

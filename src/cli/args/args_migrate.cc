@@ -1,4 +1,4 @@
-// The options of `migrate plan` and `migrate status`.
+// The options of `migrate check`, `migrate plan` and `migrate status`.
 
 #include <algorithm>
 #include <string>
@@ -10,10 +10,43 @@
 namespace portcullis::cli {
 namespace {
 
+std::string IsNamespaceName(const std::string& word) {
+  return schema::IsDns1123Label(word) ? std::string() : "expected the name of a namespace";
+}
+
+void AddMigrateCheck(CLI::App& migrate, Parsed& parsed) {
+  Args& args = parsed.args;
+  CLI::App* app = migrate.add_subcommand(
+      "check", "List what would behave differently for policy files, without a cluster");
+  app->add_option("policies", args.policies, "files, directories, globs or -");
+  app->add_option("--crd", args.crds, "CustomResourceDefinitions")->delimiter(',');
+  app->add_option("-n,--namespace", args.migrate.ns,
+                  "namespace of Portcullis (default: portcullis)")
+      ->type_name("NAME")
+      ->check(IsNamespaceName);
+  app->add_option("--kyverno-namespace", args.migrate.kyverno_namespace,
+                  "namespace of Kyverno (default: kyverno)")
+      ->type_name("NAME")
+      ->check(IsNamespaceName);
+  app->add_flag("-q,--quiet", args.quiet, "show no notes");
+  app->add_option("--table", args.migrate.table)->group("");
+  app->add_option("--mismatches", args.migrate.mismatches)->group("");
+  app->add_flag("--rules", args.migrate.shows_rules)->group("");
+  AddSearch(app, parsed);
+  AddOutput(app, parsed);
+  app->footer(
+      "Exit status: 0 nothing needs attention; 1 something does; 2 invalid usage or input; 3 there "
+      "are no policies or exceptions.\n\n"
+      "Examples:\n"
+      "  portcullis migrate check policies/\n");
+  app->callback([&args, &parsed] {
+    args.command = Command::kMigrateCheck;
+    if (args.policies.empty() && args.migrate.mismatches.empty())
+      parsed.refused = "no policies given: pass files, directories, or - for standard input";
+  });
+}
+
 CLI::App* AddMigrateCommand(CLI::App& migrate, const char* name, const char* summary, Args& args) {
-  const auto is_namespace = [](const std::string& word) {
-    return schema::IsDns1123Label(word) ? std::string() : "expected the name of a namespace";
-  };
   CLI::App* app = migrate.add_subcommand(name, summary);
   app->add_option("--kubeconfig", args.serve.kubeconfig,
                   "kubeconfig file (default: as for kubectl)");
@@ -21,11 +54,11 @@ CLI::App* AddMigrateCommand(CLI::App& migrate, const char* name, const char* sum
   app->add_option("-n,--namespace", args.migrate.ns,
                   "namespace of Portcullis (default: where it is installed, or portcullis)")
       ->type_name("NAME")
-      ->check(is_namespace);
+      ->check(IsNamespaceName);
   app->add_option("--kyverno-namespace", args.migrate.kyverno_namespace,
                   "namespace of Kyverno (default: where it is installed)")
       ->type_name("NAME")
-      ->check(is_namespace);
+      ->check(IsNamespaceName);
   return app;
 }
 
@@ -98,6 +131,7 @@ void AddMigrate(CLI::App& root, Parsed& parsed) {
       "`migrate plan -o DIR` writes the scripts that change the\n"
       "cluster. Run observe.sh, cut-over.sh and uninstall.sh in\n"
       "that order. Until the last, rollback.sh goes back.");
+  AddMigrateCheck(*migrate, parsed);
   AddMigratePlan(*migrate, parsed);
   AddMigrateStatus(*migrate, parsed);
 }

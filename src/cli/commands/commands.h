@@ -44,6 +44,7 @@ int RunCreate(const Args& args);
 int RunDiff(const Args& args);
 int RunScanPlan(const Args& args);
 int RunScanCompare(const Args& args);
+int RunMigrateCheck(const Args& args);
 int RunMigratePlan(const Args& args);
 int RunMigrateStatus(const Args& args);
 int RunExplain(const Args& args);

@@ -12,6 +12,7 @@
 
 #include "base/join.h"
 #include "cli/commands/commands.h"
+#include "cli/commands/migrate_findings.h"
 #include "cli/scan/compare_reports.h"
 #include "cli/scan/migration_site.h"
 #include "migrate/chart_admission.h"
@@ -168,16 +169,6 @@ class MigrationPlanner {
   doc::Value Document() {
     using migrate::MapOf;
     const auto number = [](std::size_t n) { return doc::Value::Int(static_cast<std::int64_t>(n)); };
-    doc::ListBuilder findings;
-    for (const auto& [finding, objects] : findings_.all()) {
-      findings.Add(
-          MapOf(arena_, {{"code", finding.code},
-                         {"level", finding.level == migrate::Level::kNote ? "note" : "attention"},
-                         {"subject", finding.subject},
-                         {"message", finding.message},
-                         {"count", number(objects.count)},
-                         {"objects", migrate::TextList(arena_, objects.first)}}));
-    }
     doc::MapBuilder summary;
     for (const auto& [name, count] : Summary()) summary.Set(name, number(count));
     const migrate::Kyverno& kyverno = survey_.kyverno;
@@ -192,7 +183,7 @@ class MigrationPlanner {
          {"controllers", migrate::MapAt(values_.controllers, "controllers")},
          {"files", migrate::TextList(arena_, files_)},
          {"protected", migrate::TextList(arena_, leftovers_.kept)},
-         {"findings", findings.Build(arena_)},
+         {"findings", FindingsDocument(findings_, arena_)},
          {"coverage", MapOf(arena_, {{"results", number(coverage_.compared + coverage_.uncompared)},
                                      {"comparedResults", number(coverage_.compared)},
                                      {"policies", number(coverage_.policies)},
@@ -205,20 +196,7 @@ class MigrationPlanner {
       std::printf("%s\n", report::PrintableLine(text).c_str());
     };
     line("Kyverno " + survey_.kyverno.Version() + " in the namespace " + survey_.kyverno.ns);
-    for (const migrate::Level level : {migrate::Level::kNote, migrate::Level::kAttention}) {
-      const bool is_note = level == migrate::Level::kNote;
-      if (findings_.Count(level) == 0 || (is_note && args_.quiet)) continue;
-      std::puts(is_note ? "\nNotes" : "\nNeeds attention");
-      for (const auto& [finding, objects] : findings_.all()) {
-        if (finding.level != level) continue;
-        line("  " + finding.subject + ": " + finding.message + " [" + std::string(finding.code) +
-             "]");
-        const std::size_t shown = std::min(objects.count, migrate::Findings::kShownObjects);
-        for (std::size_t i = 0; i < shown; ++i) line("      " + objects.first[i]);
-        if (objects.count > shown)
-          line("      and " + std::to_string(objects.count - shown) + " more");
-      }
-    }
+    PrintFindings(findings_, !args_.quiet);
     std::puts("");
     line("Compared " + coverage_.Describe() + " with Kyverno's reports.");
     line(base::Join(Summary(), ", ", [](const auto& one) {

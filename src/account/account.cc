@@ -1,0 +1,137 @@
+#include "account/account.h"
+
+#include <algorithm>
+
+#include "account/flow.h"
+
+namespace portcullis::account {
+namespace {
+
+using doc::Value;
+using policy::Family;
+
+Type TypeOfClassic(const Value& rule) {
+  const auto has = [&](std::string_view field) {
+    const Value value = FieldOf(rule, field);
+    return (value.is_map() || value.is_list()) && value.size() != 0;
+  };
+  if (has("mutate"))
+    return doc::Items(FieldOf(rule, "mutate"), "targets").empty() ? Type::kMutate
+                                                                  : Type::kMutateExisting;
+  if (has("generate")) return Type::kGenerate;
+  return has("verifyImages") ? Type::kVerifyImages : Type::kValidate;
+}
+
+Type TypeOfDocument(const Value& document) {
+  const policy::PolicyKind* kind = policy::FindPolicyKind(document.StringAt("kind"));
+  if (kind == nullptr)
+    return document.StringAt("kind") == "PolicyException" ? Type::kException : Type::kOther;
+  switch (kind->verb) {
+    case policy::Verb::kValidate:
+      return Type::kValidate;
+    case policy::Verb::kVerifyImages:
+      return Type::kVerifyImages;
+    case policy::Verb::kMutate:
+      return doc::Member(FieldOf(document, "spec"), "targetMatchConstraints") == nullptr
+                 ? Type::kMutate
+                 : Type::kMutateExisting;
+    case policy::Verb::kGenerate:
+      return Type::kGenerate;
+    case policy::Verb::kDelete:
+      return Type::kDelete;
+    case policy::Verb::kRules:
+      break;
+  }
+  return Type::kOther;
+}
+
+Rule ReadRule(const Value& document, const Value& spec, Family family, Type type) {
+  Rule out;
+  out.document = document;
+  out.spec = spec.is_map() ? spec : Value::EmptyMap();
+  out.family = family;
+  out.type = type;
+  ReadFields(out);
+  return out;
+}
+
+}  // namespace
+
+bool Rule::ReadsWhole(std::string_view path) const {
+  const auto read = reads.find(path);
+  if (read == reads.end()) return false;
+  const std::string below = std::string(path) + "/";
+  const auto member = reads.lower_bound(below);
+  return read->second.is_counted || read->second.is_indexed || member == reads.end() ||
+         !member->first.starts_with(below);
+}
+
+bool Rule::ReadsClock() const {
+  return calls.contains("time.now") || calls.contains("time_now") ||
+         calls.contains("time_now_utc") || calls.contains("time_since");
+}
+
+bool Rule::IsRandom() const { return calls.contains("random"); }
+
+Rule ClassicRule(const Value& document, const Value& rule) {
+  Rule out = ReadRule(document, rule, Family::kKyvernoClassic, TypeOfClassic(rule));
+  out.name = rule.StringAt("name");
+  return out;
+}
+
+std::vector<Rule> RulesOf(const Value& document) {
+  std::vector<Rule> out;
+  const Value spec = FieldOf(document, "spec");
+  const policy::PolicyKind* kind = policy::FindPolicyKind(document.StringAt("kind"));
+  if (kind != nullptr && kind->has_rules) {
+    for (const Value& rule : doc::Items(spec, "rules")) out.push_back(ClassicRule(document, rule));
+    return out;
+  }
+  const std::string_view version = document.StringAt("apiVersion");
+  const Family family = version.starts_with("kyverno.io/")            ? Family::kKyvernoClassic
+                        : version.starts_with("policies.kyverno.io/") ? Family::kKyvernoCel
+                                                                      : Family::kNative;
+  out.push_back(ReadRule(document, spec, family, TypeOfDocument(document)));
+  return out;
+}
+
+Outside OutsideOf(const Value& document) {
+  Outside out;
+  for (Rule& rule : RulesOf(document)) {
+    out.images = out.images || rule.outside.images;
+    out.http = out.http || rule.outside.http;
+    out.has_unknown_host = out.has_unknown_host || rule.outside.has_unknown_host;
+    out.hosts.merge(rule.outside.hosts);
+    out.secrets.merge(rule.outside.secrets);
+  }
+  return out;
+}
+
+bool HasConstantWith(const Value& document, std::string_view part) {
+  return std::ranges::any_of(RulesOf(document), [part](const Rule& rule) {
+    return std::ranges::any_of(rule.constants, [part](const std::string& constant) {
+      return constant.find(part) != constant.npos;
+    });
+  });
+}
+
+bool IsWithin(std::string_view path, std::string_view parent) {
+  const auto take = [](std::string_view& rest) {
+    const std::string_view step = rest.substr(0, rest.find('/'));
+    rest.remove_prefix(std::min(step.size() + 1, rest.size()));
+    return step;
+  };
+  while (!parent.empty()) {
+    if (path.empty()) return false;
+    const std::string_view own = take(path);
+    const std::string_view other = take(parent);
+    if (own != other && own != kAnyStep && other != kAnyStep) return false;
+  }
+  return true;
+}
+
+bool IsMessage(std::string_view place) {
+  return place.substr(place.rfind('/') + 1).starts_with("message");
+}
+
+}  // namespace portcullis::account

@@ -1,0 +1,158 @@
+#include "account/account.h"
+
+#include <gtest/gtest.h>
+
+#include "account/effects.h"
+#include "yaml/yaml.h"
+
+namespace portcullis::account {
+namespace {
+
+using Strings = std::vector<std::string>;
+
+class Accounts : public testing::Test {
+ protected:
+  doc::Value Parsed(const std::string& text) {
+    return yaml::Parse(arena_.CopyString(text), arena_).value();
+  }
+  Rule Classic(const std::string& rule) {
+    return ClassicRule(Parsed("{kind: ClusterPolicy}"), Parsed(rule));
+  }
+  Rule CelPolicy(const std::string& kind, const std::string& spec) {
+    return RulesOf(Parsed("{apiVersion: policies.kyverno.io/v1, kind: " + kind + ", spec: " + spec +
+                          "}"))
+        .at(0);
+  }
+  Rule Validating(const std::string& expression, const std::string& variable = "true") {
+    return CelPolicy("ValidatingPolicy", "{variables: [{name: v, expression: \"" + variable +
+                                             "\"}], validations: [{expression: \"" + expression +
+                                             "\"}]}");
+  }
+  Rule Merging(const std::string& patch) {
+    return Classic("{mutate: {patchStrategicMerge: " + patch + "}}");
+  }
+  static Strings Written(const Rule& rule) {
+    Strings out;
+    for (const Write& write : rule.writes) out.push_back(write.op + " " + write.path);
+    return out;
+  }
+
+ private:
+  base::Arena arena_;
+};
+
+TEST_F(Accounts, EveryLanguageGivesTheSamePath) {
+  for (const Rule& rule : {Validating("object.spec.containers.all(c, c.image == 'a')"),
+                           Validating("variables.v.exists(c, c[?'image'].orValue('') in ['a'])",
+                                      "object.?spec['containers']"),
+                           Classic("{validate: {pattern: {spec: {=(containers): [{image: a}]}}}}"),
+                           Classic("{preconditions: [{key: a, operator: In, value: "
+                                   "'{{request.object.spec.containers[].image}}'}]}"),
+                           Classic("{validate: {foreach: [{list: request.object.spec.containers, "
+                                   "pattern: {image: a}}]}}")}) {
+    ASSERT_TRUE(rule.ReadsWhole("object/spec/containers/image"));
+    EXPECT_TRUE(rule.reads.at("object/spec/containers/image").constants.contains("a"));
+    EXPECT_TRUE(rule.reads.at("object/spec/containers").is_list);
+    EXPECT_FALSE(rule.ReadsWhole("object/spec"));
+  }
+}
+
+TEST_F(Accounts, TextReadsNothing) {
+  for (const Rule& rule :
+       {Validating("'http.Get(object.a) image.GetMetadata(b) random(c)' != ''"),
+        Validating("['a'].all(http, ['b'].all(resource, http.get(1) == resource.get(1)))"),
+        Classic("{generate: {data: {expression: 'http.Get(object.a)', attestors: [{a: b}], "
+                "apiCall: {urlPath: /api/v1/pods}}}}")}) {
+    EXPECT_TRUE(rule.reads.empty());
+    EXPECT_TRUE(rule.resources.empty() && rule.api_paths.empty());
+    EXPECT_FALSE(rule.outside.http || rule.outside.images || rule.IsRandom());
+  }
+}
+
+TEST_F(Accounts, HostsAreFollowedThroughVariables) {
+  const Outside known =
+      Validating("http.Client('').Get(variables.v + '/a/' + object.kind)", "'https://A.svc:8443'")
+          .outside;
+  EXPECT_EQ(known.hosts, std::set<std::string>{"a.svc:8443"});
+  EXPECT_FALSE(known.has_unknown_host);
+  for (const char* url : {"object.url", "'https://a.svc' + object.kind",
+                          "'https://%s/a'.format([1])", "object.a ? 'https://a.svc' : object.url"})
+    EXPECT_TRUE(Validating("http.Get(" + std::string(url) + ")").outside.has_unknown_host) << url;
+}
+
+TEST_F(Accounts, LookupsAndProducts) {
+  const Rule rule = CelPolicy("GeneratingPolicy", R"yaml({
+      variables: [{name: source, expression: "resource.Get('v1', 'secrets', 'a', 'b')"},
+                  {name: other, expression: "resource.List('v1', 'pods', 'a')"}],
+      generate: [{expression: "generator.Apply('a', [variables.source, {'kind': dyn('RoleBinding'), 'roleRef': {'kind': 'Role'}}])"},
+                 {template: {interpolate: cel, value: "{kind: ConfigMap, data: {a: (( object.a ))}}"}}]})yaml");
+  EXPECT_EQ(rule.resources, (std::set<Resource>{{"v1", "pods"}, {"v1", "secrets"}}));
+  EXPECT_EQ(rule.products, (Texts{"ConfigMap", "RoleBinding", "secrets"}));
+  EXPECT_TRUE(rule.reads.contains("object/a"));
+}
+
+TEST_F(Accounts, WrittenPaths) {
+  EXPECT_EQ(
+      Written(Merging(
+          "{metadata: {labels: {+(a/b): c, (d): e}}, spec: {containers: [{name: a, tty: true}]}}")),
+      (Strings{"merge object/metadata/labels/a~1b", "merge object/spec/containers/tty"}));
+  EXPECT_EQ(Written(Classic("{mutate: {patchesJson6902: '[{op: test, path: /a}, {op: remove, path: "
+                            "/spec/volumes/0/name}]'}}")),
+            Strings{"remove object/spec/volumes/name"});
+  EXPECT_EQ(Written(CelPolicy("MutatingPolicy", R"yaml({mutations: [
+      {jsonPatch: {expression: "[JSONPatch{op: 'add', path: '/metadata/labels/' + jsonpatch.escapeKey('a/b'), value: 'c'}]"}},
+      {applyConfiguration: {expression: "Object{spec: Object.spec{nodeSelector: {'d': 'e'}}}"}}]})yaml")),
+            (Strings{"add object/metadata/labels/a~1b", "merge object/spec/nodeSelector/d"}));
+}
+
+TEST_F(Accounts, Repetition) {
+  const std::string append =
+      "mutate: {patchesJson6902: '[{op: add, path: /spec/tolerations/-, value: {}}]'}";
+  EXPECT_EQ(RepetitionOf(Classic("{" + append + "}")), Repetition::kAlways);
+  EXPECT_EQ(RepetitionOf(Classic("{preconditions: [{key: a, operator: NotIn, value: "
+                                 "'{{request.object.spec.tolerations[].key}}'}], " +
+                                 append + "}")),
+            Repetition::kUnknown);
+  EXPECT_EQ(RepetitionOf(Merging("{metadata: {labels: {a: '{{request.object.metadata.name}}'}}}")),
+            Repetition::kNever);
+  for (const char* value :
+       {"{{request.object.metadata.labels.a}}x", "{{@}}x", "{{random(`1`)}}", "{{time_now()}}"})
+    EXPECT_EQ(RepetitionOf(Merging("{metadata: {labels: {a: '" + std::string(value) + "'}}}")),
+              Repetition::kUnknown)
+        << value;
+}
+
+TEST_F(Accounts, SettleStopsAtRest) {
+  const auto up_to_two = [](const doc::Value& n, int) {
+    return doc::Value::Int(std::min<std::int64_t>(n.as_int() + 1, 2));
+  };
+  EXPECT_TRUE(Settle(doc::Value::Int(1), 2, up_to_two).is_at_rest);
+  EXPECT_TRUE(Settle(doc::Value::Int(2), 2, up_to_two).before.is_null());
+  const Settled moving = Settle(doc::Value::Int(0), 2, up_to_two);
+  EXPECT_FALSE(moving.is_at_rest);
+  EXPECT_EQ(moving.before.as_int(), 1);
+}
+
+TEST_F(Accounts, OnlySomeWritesDependOnTheirOrder) {
+  const auto contested = [&](const std::string& a, const std::string& b) {
+    return ContestedPaths(Merging("{spec: " + a + "}"), Merging("{spec: " + b + "}"));
+  };
+  EXPECT_EQ(contested("{a: 1}", "{a: 2}"), Strings{"object/spec/a"});
+  EXPECT_EQ(contested("{+(a): 1}", "{+(a): 2}"), Strings{"object/spec/a"});
+  EXPECT_EQ(contested("{a: 1}", "{a: 1, b: {a: 2}}"), Strings{});
+  EXPECT_EQ(contested("{+(a): 1}", "{a: 2}"), Strings{});
+  EXPECT_EQ(contested("{env: [{name: a, value: b}]}", "{env: [{name: c, value: d}]}"), Strings{});
+}
+
+TEST_F(Accounts, VariablesThatDoubleStaySmall) {
+  std::string variables = "{name: v0, expression: \"object.a + 'b'\"}";
+  for (int i = 1; i < 100; ++i) {
+    const std::string before = "variables.v" + std::to_string(i - 1);
+    variables.append(", {name: v" + std::to_string(i) + ", expression: \"true ? " + before +
+                     ".a + " + before + " : " + before + ".b\"}");
+  }
+  EXPECT_LT(CelPolicy("ValidatingPolicy", "{variables: [" + variables + "]}").reads.size(), 50000U);
+}
+
+}  // namespace
+}  // namespace portcullis::account

@@ -1,0 +1,287 @@
+// The part of flow.h that reads CEL.
+
+#include <algorithm>
+
+#include "account/flow.h"
+#include "cel/syntax/parser.h"
+#include "doc/path.h"
+#include "go/text.h"
+#include "json/json.h"
+
+namespace portcullis::account {
+namespace {
+
+// "a%sb" becomes "a", kUnknown, "b".
+std::string WithoutVerbs(std::string_view format) {
+  std::string out;
+  for (std::size_t at = 0; at < format.size(); ++at) {
+    if (format[at] != '%') {
+      out += format[at];
+      continue;
+    }
+    at = std::min(format.find_first_not_of(".0123456789", at + 1), format.size());
+    out += format.substr(at).starts_with('%') ? "%" : kUnknown;
+  }
+  return out;
+}
+
+class CelReader {
+ public:
+  CelReader(Tracker& tracker, const cel::Ast& ast) : tracker_(tracker), ast_(ast) {}
+
+  Flow Visit(cel::ExprId id) {
+    const cel::Expr& expr = ast_.node(id);
+    switch (expr.kind) {
+      case cel::ExprKind::kNone:
+        return {};
+      case cel::ExprKind::kConst:
+        return tracker_.Constant(expr.value);
+      case cel::ExprKind::kIdent:
+        return tracker_.Variable(expr.name.substr(expr.name.starts_with('.') ? 1 : 0));
+      case cel::ExprKind::kSelect: {
+        const Flow member = Member(expr.target, Visit(expr.target), expr.name);
+        return expr.test_only ? Flow() : member;
+      }
+      case cel::ExprKind::kComprehension:
+        return Loop(ast_.comprehension(expr));
+      case cel::ExprKind::kStruct:
+        return expr.name == "JSONPatch" ? PatchOperation(expr) : Struct(expr);
+      case cel::ExprKind::kList:
+      case cel::ExprKind::kMap:
+        return Collection(expr);
+      default:
+        return Call(expr);
+    }
+  }
+
+ private:
+  // The name of a library or of `variables`, unless a loop has taken it.
+  std::string_view GlobalName(cel::ExprId id) const {
+    const cel::Expr& expr = ast_.node(id);
+    if (expr.kind != cel::ExprKind::kIdent || tracker_.scope.contains(expr.name)) return {};
+    return expr.name.substr(expr.name.starts_with('.') ? 1 : 0);
+  }
+
+  Flow Member(cel::ExprId of, const Flow& operand, std::string_view name) {
+    return GlobalName(of) == "variables" ? tracker_.Variable("variables." + std::string(name))
+                                         : tracker_.Select(operand, name);
+  }
+
+  Flow Loop(const cel::Comprehension& loop) {
+    const Flow range = Visit(loop.range);
+    for (Flow::Entry* read : range.reads) read->second.is_list = true;
+    Flow out = Visit(loop.init);
+    const std::string_view names[] = {loop.accu_var, loop.iter_var, loop.iter_var2};
+    Tracker::Scope hidden;
+    for (const std::string_view name : names) {
+      if (const auto outer = tracker_.scope.find(name); outer != tracker_.scope.end())
+        hidden.insert(*outer);
+      tracker_.scope[std::string(name)] = name == loop.accu_var ? out : range;
+    }
+    if (!loop.iter_var2.empty()) tracker_.scope[std::string(loop.iter_var)].texts = Flow().texts;
+    out.Add(Visit(loop.step));
+    tracker_.scope[std::string(loop.accu_var)] = out;
+    out = Visit(loop.result);
+    for (const std::string_view name : names) tracker_.scope.erase(std::string(name));
+    tracker_.scope.merge(hidden);
+    return out;
+  }
+
+  Flow Collection(const cel::Expr& expr) {
+    Flow out;
+    std::vector<std::string> kinds;
+    bool is_kind = false;  // the child before is the key `kind`
+    std::size_t number = 0;
+    for (const cel::Child& child : ast_.children(expr)) {
+      const Flow part = Visit(child.expr);
+      out.Add(part);
+      if (is_kind) kinds = part.texts;
+      is_kind = number++ % 2 == 0 && part.texts.front() == "kind";
+    }
+    if (expr.kind == cel::ExprKind::kMap) out.kinds = std::move(kinds);
+    return out;
+  }
+
+  std::optional<std::string> ConstantAt(cel::ExprId id) const {
+    const cel::Expr& expr = ast_.node(id);
+    const bool is_json = expr.value.is_string() || expr.value.is_number() || expr.value.is_bool();
+    if (expr.kind != cel::ExprKind::kConst || !is_json) return std::nullopt;
+    return json::ToString(expr.value);
+  }
+
+  Flow PatchOperation(const cel::Expr& expr) {
+    Flow op;
+    Flow path;
+    std::optional<std::string> value;
+    const std::size_t known = tracker_.rule.writes.size();
+    for (const cel::Child& child : ast_.children(expr)) {
+      const Flow part = Visit(child.expr);
+      if (child.field == "op") op = part;
+      if (child.field == "path") path = part;
+      if (child.field == "value") value = ConstantAt(child.expr);
+    }
+    // An Object{} in its value is part of this operation, and no merge.
+    tracker_.rule.writes.resize(known);
+    tracker_.AddPatchOperation(op, path, std::move(value));
+    return {};
+  }
+
+  // `Object.spec{hostPID: false}` names fields of the object.
+  Flow Struct(const cel::Expr& expr) {
+    const bool is_object = expr.name == "Object" || expr.name.starts_with("Object.");
+    std::string path = "object" + std::string(is_object ? expr.name.substr(6) : "");
+    std::ranges::replace(path, '.', '/');
+    const std::size_t known = tracker_.rule.writes.size();
+    std::optional<std::string> item;
+    for (const cel::Child& child : ast_.children(expr)) {
+      if (!is_object) {
+        Visit(child.expr);
+      } else if (child.field == "name" && !path.ends_with("metadata") && expr.count > 1) {
+        const std::string name = Visit(child.expr).texts.front();
+        item = IsKnown(name) ? name : std::string(kAnyStep);
+      } else {
+        Merge(Below(path, child.field), child.expr);
+      }
+    }
+    for (std::size_t i = known; item && i < tracker_.rule.writes.size(); ++i) {
+      std::vector<std::string>& items = tracker_.rule.writes[i].items;
+      items.insert(items.begin(), *item);
+    }
+    return {.is_patch = is_object};
+  }
+
+  void Merge(const std::string& path, cel::ExprId id) {
+    const cel::Expr& expr = ast_.node(id);
+    if (expr.kind == cel::ExprKind::kMap) {
+      const std::span<const cel::Child> children = ast_.children(expr);
+      for (std::size_t i = 0; i + 1 < children.size(); i += 2)
+        Merge(Below(path, Visit(children[i].expr).texts.front()), children[i + 1].expr);
+    } else if (!Visit(id).is_patch) {
+      tracker_.rule.writes.push_back({path, "merge", {}, ConstantAt(id)});
+    }
+  }
+
+  // A function of one of Kyverno's libraries.
+  std::optional<Flow> LibraryCall(const std::string& name, const std::vector<Flow>& args) {
+    Rule& rule = tracker_.rule;
+    const auto arg = [&](std::size_t i) { return i < args.size() ? args[i] : Flow(); };
+    if (name == "resource.get" || name == "resource.list") {
+      for (const std::string& version : arg(1).texts) {
+        for (const std::string& resource : arg(2).texts) rule.resources.insert({version, resource});
+      }
+      Flow out = tracker_.At("lookup");
+      out.kinds = arg(2).texts;
+      return out;
+    }
+    if (name == "resource.post") {
+      for (const std::string& resource : arg(2).texts) rule.posts.insert(resource);
+    } else if (name == "generator.apply") {
+      rule.products.insert(args.back().kinds.begin(), args.back().kinds.end());
+    } else if (name == "image.getmetadata") {
+      rule.outside.images = true;
+    } else if (name == "http.get" || name == "http.post") {
+      tracker_.AddUrl(arg(1));
+    } else if (name == "http.client") {
+      return Flow{.is_http = true};
+    } else if (name == "jsonpatch.escapekey") {
+      Flow out = arg(1);
+      for (std::string& text : out.texts) text = doc::EscapePointerToken(text);
+      return out;
+    } else {
+      return std::nullopt;
+    }
+    return Flow();
+  }
+
+  std::string NameOf(const cel::Expr& expr, const std::vector<Flow>& args) const {
+    constexpr std::string_view kLibraries[] = {"resource",  "generator", "image", "globalContext",
+                                               "jsonpatch", "time",      "math"};
+    if (expr.target == cel::kNoExpr) return std::string(expr.name);
+    const std::string_view library = args[0].is_http ? "http" : GlobalName(expr.target);
+    if (library != "http" && std::ranges::count(kLibraries, library) == 0)
+      return std::string(expr.name);
+    // Kyverno knows both Get and get.
+    return std::string(library) + "." + go::ToLower(expr.name);
+  }
+
+  Flow Index(const cel::Expr& expr, const Flow& operand, const Flow& key) {
+    Flow out;
+    bool is_selected = false;
+    for (const std::string& name : key.texts) {
+      if (!IsKnown(name) || name.find_first_not_of("0123456789") == name.npos) continue;
+      const Flow member = Member(ast_.children(expr).front().expr, operand, name);
+      if (!std::exchange(is_selected, true)) out = member;
+      out.Join(member);
+    }
+    if (is_selected) return out;
+    // The key comes from a list of constants, or from the request.
+    for (const std::string& name : key.constants) {
+      if (name.find_first_not_of("0123456789") != name.npos)
+        out.Add(tracker_.Select(operand, name));
+    }
+    for (Flow::Entry* read : operand.reads)
+      read->second.is_indexed = read->second.is_indexed || !key.reads.empty();
+    if (out.reads.empty()) out.Add(operand);
+    return out;
+  }
+
+  Flow Call(const cel::Expr& expr) {
+    std::vector<Flow> args;
+    if (expr.target != cel::kNoExpr) args.push_back(Visit(expr.target));
+    for (const cel::Child& child : ast_.children(expr)) args.push_back(Visit(child.expr));
+    const std::string name = NameOf(expr, args);
+    if (name.find_first_of("_@") != 0 && !name.ends_with('_')) tracker_.rule.calls.insert(name);
+    if (args.empty() || name == "_&&_" || name == "_||_" || name == "!_" || name == "hasValue")
+      return {};
+    if (std::optional<Flow> result = LibraryCall(name, args)) return *std::move(result);
+    if (args.size() == 1 && (name == "dyn" || name == "string" || name == "value")) return args[0];
+    if (args.size() == 2 && (name == "_?._" || name == "_[_]" || name == "_[?_]"))
+      return Index(expr, args[0], args[1]);
+    if (args.size() == 3 && name == "_?_:_") {
+      args[1].Join(args[2]);
+      return args[1];
+    }
+    if (args.size() == 2 && name == "_+_") {
+      args[0].Append(args[1]);
+      return args[0];
+    }
+    // Without a schema, only the default tells that a field is a list.
+    const bool defaults_to_list =
+        name == "orValue" && args.size() == 2 &&
+        ast_.node(ast_.children(expr).back().expr).kind == cel::ExprKind::kList;
+    for (Flow::Entry* entry : args[0].reads) {
+      Read& read = entry->second;
+      read.is_list = read.is_list || defaults_to_list;
+      read.is_counted = read.is_counted || name == "size";
+      read.is_folded = read.is_folded || name == "lowerAscii" || name == "upperAscii";
+    }
+    Flow out;
+    for (const Flow& arg : args) out.Add(arg);
+    Tracker::Relate(out);
+    if (name == "format") {
+      out.texts = args[0].texts;
+      std::ranges::transform(out.texts, out.texts.begin(), WithoutVerbs);
+    }
+    if (name != "@in" && name.find_first_of("=<>") == name.npos) return out;
+    if (std::ranges::any_of(args, &Flow::is_null)) {
+      for (Flow::Entry* entry : out.reads) entry->second.is_compared_with_null = true;
+    }
+    return {};
+  }
+
+  Tracker& tracker_;
+  const cel::Ast& ast_;
+};
+
+}  // namespace
+
+Flow Tracker::Cel(std::string_view text) {
+  cel::ParserOptions options;
+  options.two_variable_macros = options.sort_by_macro = options.bind_macro = true;
+  cel::Ast ast;
+  cel::Issues issues;
+  if (!cel::Parse(text, options, ast, issues)) return {};
+  return CelReader(*this, ast).Visit(ast.root);
+}
+
+}  // namespace portcullis::account

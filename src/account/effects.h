@@ -1,0 +1,32 @@
+#ifndef PORTCULLIS_ACCOUNT_EFFECTS_H_
+#define PORTCULLIS_ACCOUNT_EFFECTS_H_
+
+// What follows from the accounts of mutations: whether a second run changes the object again, and
+// whether the order of two runs matters. Pure functions.
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "account/account.h"
+
+namespace portcullis::account {
+
+enum class Repetition : std::uint8_t {
+  kNever,    // it only merges, and reads nothing that it writes
+  kUnknown,  // only an object can tell (engine/repetition.h)
+  kAlways,   // it inserts into a list or removes by position, and never reads that list
+};
+Repetition RepetitionOf(const Rule& rule);
+
+// The paths that both may set, to different values. `frame` is where the Pod that `rule` is about
+// stands in the object of `other`, such as "spec/template", or empty.
+std::vector<std::string> ContestedPaths(const Rule& rule, const Rule& other,
+                                        std::string_view frame = {});
+// The paths that decide what `reader` does, and that `writer` sets. Each has its own frame.
+std::vector<std::string> DependentPaths(const Rule& reader, std::string_view reader_frame,
+                                        const Rule& writer, std::string_view writer_frame);
+
+}  // namespace portcullis::account
+
+#endif  // PORTCULLIS_ACCOUNT_EFFECTS_H_

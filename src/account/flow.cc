@@ -1,0 +1,205 @@
+#include "account/flow.h"
+
+#include <algorithm>
+
+#include "doc/path.h"
+#include "go/text.h"
+#include "json/json.h"
+#include "schema/names.h"
+
+namespace portcullis::account {
+namespace {
+
+// Variables can double what flows at each step.
+constexpr std::size_t kMaxParts = 200;
+constexpr std::size_t kMaxTexts = 16;
+constexpr std::size_t kMaxTextSize = 4096;
+
+template <typename T>
+void AddDistinct(std::vector<T>& to, const std::vector<T>& from) {
+  for (const T& one : from) {
+    if (to.size() < kMaxParts && std::ranges::count(to, one) == 0) to.push_back(one);
+  }
+}
+
+void Bound(std::vector<std::string>& texts) {
+  if (texts.size() > kMaxTexts) {
+    texts.resize(kMaxTexts);
+    texts.back() = kUnknown;
+  }
+  for (std::string& text : texts) {
+    if (text.size() > kMaxTextSize) text = kUnknown;
+  }
+}
+
+// Empty: it is not written out.
+std::string HostOf(std::string_view url) {
+  const std::string lower = go::ToLower(go::TrimSpace(url));
+  if (!lower.starts_with("http://") && !lower.starts_with("https://")) return {};
+  const std::size_t start = lower.find("//") + 2;
+  std::string host = lower.substr(start, lower.find_first_of("/?#", start) - start);
+  const std::size_t colon = host.find(':');
+  const bool has_valid_port =
+      colon == host.npos ||
+      (colon + 1 < host.size() && host.find_first_not_of("0123456789", colon + 1) == host.npos);
+  return has_valid_port && schema::IsDns1123Subdomain(host.substr(0, colon)) ? host : "";
+}
+
+// Only a request tells whether a computed step is an index or a key; the name of the field does.
+bool HasKeys(std::string_view path) {
+  constexpr std::string_view kMaps[] = {"labels",       "annotations", "data",   "stringData",
+                                        "nodeSelector", "matchLabels", "limits", "requests",
+                                        "selector",     "object",      "spec",   "metadata"};
+  return std::ranges::count(kMaps, path.substr(path.rfind('/') + 1)) != 0;
+}
+
+}  // namespace
+
+Flow Flow::Of(const doc::Value& constant) {
+  Flow out;
+  if (constant.is_list()) {
+    for (const doc::Value& item : constant.as_list()) out.Add(Of(item));
+  } else if (constant.is_string()) {
+    out.texts = out.constants = {std::string(constant.as_string())};
+  } else if (constant.is_number() || constant.is_bool()) {
+    out.texts = out.constants = {json::ToString(constant)};
+  }
+  out.is_null = constant.is_null();
+  return out;
+}
+
+void Flow::Add(const Flow& other) {
+  AddDistinct(reads, other.reads);
+  AddDistinct(constants, other.constants);
+  AddDistinct(kinds, other.kinds);
+  is_http = is_http || other.is_http;
+  is_patch = is_patch || other.is_patch;
+}
+
+void Flow::Append(const Flow& other) {
+  Add(other);
+  std::vector<std::string> joined;
+  for (const std::string& start : texts) {
+    for (const std::string& end : other.texts) joined.push_back(start + end);
+  }
+  texts = std::move(joined);
+  Bound(texts);
+}
+
+void Flow::Join(const Flow& other) {
+  Add(other);
+  AddDistinct(texts, other.texts);
+  Bound(texts);
+}
+
+std::string Below(std::string_view path, std::string_view name) {
+  std::string out(path);
+  if (!out.empty()) out += '/';
+  return out + (IsKnown(name) ? doc::EscapePointerToken(name) : std::string(kAnyStep));
+}
+
+void Tracker::Touch(Flow::Entry& entry) const {
+  entry.second.places.insert(place);
+  if (!IsMessage(place)) entry.second.fingerprint += source;
+}
+
+Flow Tracker::At(std::string_view path) {
+  Flow::Entry* entry = nullptr;
+  for (std::size_t end = 0; end != path.npos;) {
+    end = path.find('/', end + 1);
+    entry = &*rule.reads.try_emplace(std::string(path.substr(0, end))).first;
+    Touch(*entry);
+  }
+  return {.reads = {entry}};
+}
+
+Flow Tracker::Select(const Flow& from, std::string_view name) {
+  Flow out{.constants = from.constants};
+  if (name == "items") out.kinds = from.kinds;
+  for (Flow::Entry* entry : from.reads) {
+    const std::string& path = entry->first;
+    if (entry->second.is_image || (path == "lookup" && name == "items")) {
+      out.Add({.reads = {entry}});
+    } else if (path == "request" && (name == "object" || name == "oldObject")) {
+      out.Add(At(name));
+    } else if (path.size() < kMaxTextSize) {
+      Flow::Entry& member = *rule.reads.try_emplace(Below(path, name)).first;
+      Touch(member);
+      out.Add({.reads = {&member}});
+    }
+  }
+  return out;
+}
+
+Flow Tracker::Variable(std::string_view name) {
+  if (const auto known = scope.find(name); known != scope.end()) {
+    for (Flow::Entry* entry : known->second.reads) entry->second.places.insert(place);
+    return known->second;
+  }
+  if (name == "http") return {.is_http = true};
+  if (name == "images") {
+    Flow out;
+    for (const std::string list : {"containers", "initContainers", "ephemeralContainers"})
+      out.Add(At("object/spec/" + list + "/image"));
+    for (Flow::Entry* entry : out.reads) entry->second.is_image = true;
+    return out;
+  }
+  if (name.starts_with("elementIndex")) return At("elementIndex");
+  constexpr std::string_view kRoots[] = {
+      "object", "oldObject",          "namespaceObject",         "request",   "target",
+      "params", "serviceAccountName", "serviceAccountNamespace", "authorizer"};
+  return std::ranges::count(kRoots, name) != 0 ? At(name) : Flow();
+}
+
+void Tracker::Relate(const Flow& parts) {
+  for (Flow::Entry* entry : parts.reads)
+    entry->second.constants.insert(parts.constants.begin(), parts.constants.end());
+}
+
+Flow Tracker::Constant(const doc::Value& value) {
+  Flow out = Flow::Of(value);
+  if (!IsMessage(place)) rule.constants.insert(out.constants.begin(), out.constants.end());
+  return out;
+}
+
+void Tracker::AddUrl(const Flow& url) {
+  rule.outside.http = true;
+  for (const std::string& text : url.texts) {
+    if (std::string host = HostOf(text); !host.empty()) {
+      rule.outside.hosts.insert(std::move(host));
+    } else {
+      rule.outside.has_unknown_host = true;
+    }
+  }
+}
+
+void Tracker::AddPatchOperation(const Flow& op, const Flow& pointer,
+                                std::optional<std::string> value) {
+  const bool has_index =
+      std::ranges::count(pointer.reads, "elementIndex", &Flow::Entry::first) != 0;
+  for (const std::string& text : pointer.texts) {
+    Write write{.path = "object", .op = {}, .items = {}, .value = value};
+    const std::vector<std::string> steps =
+        doc::ParsePointer(text).value_or({std::string(kUnknown)});
+    for (const std::string& step : steps) {
+      const bool is_number = !step.empty() && step.find_first_not_of("-0123456789") == step.npos;
+      const bool may_be_index = step == kUnknown && (has_index || &step != &steps.back());
+      write.is_by_position = (is_number || may_be_index) && !HasKeys(write.path);
+      if (write.is_by_position) {
+        write.items.emplace_back(kAnyStep);
+      } else {
+        write.path = Below(write.path, step);
+      }
+    }
+    for (const std::string& name : op.texts) {
+      write.op = IsKnown(name) ? name : "add";
+      if (name == "test") {
+        At(write.path);
+      } else {
+        rule.writes.push_back(write);
+      }
+    }
+  }
+}
+
+}  // namespace portcullis::account

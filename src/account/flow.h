@@ -1,0 +1,79 @@
+#ifndef PORTCULLIS_ACCOUNT_FLOW_H_
+#define PORTCULLIS_ACCOUNT_FLOW_H_
+
+// Follows values through the expressions of one rule, and enters what it meets in the rule's
+// account. Internal to this folder. One thread.
+
+#include <cstddef>
+#include <functional>
+#include <map>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "account/account.h"
+
+namespace portcullis::account {
+
+// What an expression may evaluate to.
+struct Flow {
+  using Entry = std::pair<const std::string, Read>;
+
+  std::vector<Entry*> reads = {};
+  std::vector<std::string> constants = {};
+  std::vector<std::string> kinds = {};  // or resources, of the objects that it is
+  // As a string, with kUnknown for the computed parts. Add leaves it alone.
+  std::vector<std::string> texts = {std::string(kUnknown)};
+  bool is_null = false;
+  bool is_http = false;   // CEL's `http`, or a client of it
+  bool is_patch = false;  // it has Object{} literals, whose fields are already entered
+
+  static Flow Of(const doc::Value& constant);
+  void Add(const Flow& other);
+  // The string `*this + other`.
+  void Append(const Flow& other);
+  // Either of both.
+  void Join(const Flow& other);
+};
+
+class Tracker {
+ public:
+  using Scope = std::map<std::string, Flow, std::less<>>;
+
+  explicit Tracker(Rule& the_rule) : rule(the_rule) {}
+
+  Flow At(std::string_view path);
+  Flow Select(const Flow& from, std::string_view name);
+  Flow Variable(std::string_view name);
+  // The parts are compared with each other, or are the arguments of one function.
+  static void Relate(const Flow& parts);
+  Flow Constant(const doc::Value& value);
+  void AddUrl(const Flow& url);
+  void AddPatchOperation(const Flow& op, const Flow& pointer, std::optional<std::string> value);
+
+  Flow Cel(std::string_view text);
+  // JMESPath, which may have variables in it. `current` is null at the root.
+  Flow Query(std::string_view text, const Flow* current);
+  // A string with `{{ }}`.
+  Flow Template(std::string_view text);
+
+  Rule& rule;
+  Scope scope;
+  std::string here;        // the path that `{{@}}` means
+  std::string place;       // the field that is being read
+  std::size_t source = 0;  // a hash of it
+
+ private:
+  void Touch(Flow::Entry& entry) const;
+};
+
+// Fills in the account of a rule that has its document, spec and family.
+void ReadFields(Rule& rule);
+
+// `path` and one more step, which is kAnyStep if `name` is not known.
+std::string Below(std::string_view path, std::string_view name);
+
+}  // namespace portcullis::account
+
+#endif  // PORTCULLIS_ACCOUNT_FLOW_H_

@@ -1,0 +1,127 @@
+// The part of flow.h that reads JMESPath and `{{ }}`.
+
+#include <algorithm>
+
+#include "account/flow.h"
+#include "jmespath/syntax.h"
+#include "variables/scan.h"
+
+namespace portcullis::account {
+namespace {
+
+static_assert(kUnknown == jmespath::kHole);
+
+class JmespathReader {
+ public:
+  // `holes` are the variables inside of the expression.
+  JmespathReader(Tracker& tracker, const std::vector<Flow>& holes)
+      : tracker_(tracker), holes_(holes) {}
+
+  // `current` is null at the root, whose members are variables.
+  Flow Visit(const jmespath::syntax::Node& node, const Flow* current) {
+    using Kind = jmespath::syntax::Kind;
+    switch (node.kind) {
+      case Kind::kField:
+        return current == nullptr ? tracker_.Variable(node.name)
+                                  : tracker_.Select(*current, node.name);
+      case Kind::kLiteral:
+        return node.hole < 0 ? tracker_.Constant(node.literal) : Quoted(node);
+      case Kind::kFilterProjection:
+      case Kind::kProjection:
+      case Kind::kIndexExpression:
+      case Kind::kValueProjection:
+      case Kind::kSubexpression:
+      case Kind::kPipe: {
+        const Flow left = Visit(*node.children[0], current);
+        if (node.kind == Kind::kFilterProjection) Visit(*node.children[2], &left);
+        if (node.kind == Kind::kFilterProjection || node.kind == Kind::kProjection) {
+          for (Flow::Entry* read : left.reads) read->second.is_list = true;
+        }
+        Flow out;
+        out.Add(Visit(*node.children[1], &left));
+        return out;
+      }
+      case Kind::kCurrentNode:
+        return current == nullptr ? Here() : *current;
+      default:
+        return Combination(node, current);
+    }
+  }
+
+ private:
+  Flow Here() { return tracker_.here.empty() ? Flow() : tracker_.At(tracker_.here); }
+
+  // A string with variables in it.
+  Flow Quoted(const jmespath::syntax::Node& node) const {
+    Flow out;
+    const auto first = static_cast<std::size_t>(node.hole);
+    if (first < holes_.size()) out.Add(holes_[first]);
+    if (node.literal.is_string()) out.texts = {std::string(node.literal.as_string())};
+    return out;
+  }
+
+  Flow Combination(const jmespath::syntax::Node& node, const Flow* current) {
+    using Kind = jmespath::syntax::Kind;
+    const bool is_call = node.kind == Kind::kFunctionExpression;
+    if (is_call) tracker_.rule.calls.emplace(node.name);
+    Flow out;
+    if (node.children.empty() && !is_call && current != nullptr) out.Add(*current);
+    bool has_null = false;
+    for (const jmespath::syntax::Node* child : node.children) {
+      const Flow part = Visit(*child, current);
+      has_null = has_null || part.is_null;
+      out.Add(part);
+    }
+    const bool folds =
+        node.name == "to_lower" || node.name == "to_upper" || node.name == "equal_fold";
+    for (Flow::Entry* entry : out.reads) {
+      Read& read = entry->second;
+      read.is_counted = read.is_counted || (is_call && node.name == "length");
+      read.is_folded = read.is_folded || (is_call && folds);
+      read.is_compared_with_null =
+          read.is_compared_with_null || (has_null && node.kind == Kind::kComparator);
+      read.is_operand = read.is_operand || is_call || node.kind == Kind::kComparator;
+    }
+    if (is_call || node.kind == Kind::kComparator) Tracker::Relate(out);
+    return node.kind == Kind::kComparator ? Flow() : out;
+  }
+
+  Tracker& tracker_;
+  const std::vector<Flow>& holes_;
+};
+
+Flow ReadPieces(Tracker& tracker, const std::vector<variables::Piece>& pieces,
+                const Flow* current) {
+  std::vector<Flow> holes;
+  std::string text;
+  for (const variables::Piece& piece : pieces) {
+    text += piece.hole.empty() ? std::string_view(piece.text) : kUnknown;
+    if (!piece.hole.empty())
+      holes.push_back(ReadPieces(tracker, piece.hole.front().pieces, nullptr));
+  }
+  Flow out;
+  const auto tree = jmespath::syntax::Parse(text);
+  if (tree.ok() && text != kUnknown)
+    return JmespathReader(tracker, holes).Visit((*tree)->root(), current);
+  // A variable supplies a part of the expression itself.
+  for (const Flow& hole : holes) out.Add(hole);
+  return out;
+}
+
+}  // namespace
+
+Flow Tracker::Query(std::string_view text, const Flow* current) {
+  return ReadPieces(*this, variables::ScanText(text).pieces, current);
+}
+
+Flow Tracker::Template(std::string_view text) {
+  if (text.empty()) return Constant(doc::Value::String(text));
+  Flow out{.texts = {""}};
+  for (const variables::Piece& piece : variables::ScanText(text).pieces) {
+    out.Append(piece.hole.empty() ? Constant(doc::Value::String(piece.text))
+                                  : ReadPieces(*this, piece.hole.front().pieces, nullptr));
+  }
+  return out;
+}
+
+}  // namespace portcullis::account

@@ -1,0 +1,153 @@
+// `migrate check`: the findings of a plan that policy files give away, without a cluster
+// (docs/migrate.md). Its hidden flags serve the authors of src/differences/table.
+
+#include <unistd.h>
+#include <algorithm>
+#include <cstdio>
+#include <filesystem>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "cli/commands/commands.h"
+#include "cli/commands/migrate_findings.h"
+#include "cli/run/inputs.h"
+#include "differences/facts.h"
+#include "json/json.h"
+#include "migrate/policy_findings.h"
+
+namespace portcullis::cli {
+namespace {
+
+base::Result<differences::Table> TableOf(const MigrateArgs& args) {
+  if (args.table.empty()) return differences::Table::BuiltIn();
+  std::set<std::filesystem::path> paths;
+  std::error_code error;
+  for (const auto& entry : std::filesystem::directory_iterator(args.table, error)) {
+    if (entry.path().extension() == ".yaml") paths.insert(entry.path());
+  }
+  if (paths.empty())
+    return base::Error(base::ErrorCode::kNotFound, args.table + " has no files of the table");
+  std::vector<differences::TableFile> files;
+  for (const std::filesystem::path& path : paths) {
+    PC_ASSIGN(std::string text, ReadText(path.string()));
+    files.push_back({path.string(), std::move(text)});
+  }
+  return differences::Table::Parse(files);
+}
+
+doc::Value JudgementDocument(const differences::Judgement& judgement, base::Arena& arena) {
+  doc::ListBuilder rows;
+  for (const differences::Match& match : judgement.covering)
+    rows.Add(migrate::MapOf(arena, {{"id", match.row->id}, {"subject", match.subject()}}));
+  std::set<std::string> announced;
+  for (const differences::Match& match : judgement.announced) announced.insert(match.row->id);
+  return migrate::MapOf(arena, {{"rows", rows.Build(arena)},
+                                {"announced", migrate::TextList(arena, announced)},
+                                {"errors", migrate::TextList(arena, judgement.errors)}});
+}
+
+base::Result<int> JudgeMismatches(const differences::Finder& finder, const std::string& path) {
+  PC_ASSIGN(const std::string text, ReadText(path));
+  int status = kExitClean;
+  std::uint32_t number = 0;
+  for (std::size_t at = 0; at < text.size();) {
+    const std::size_t end = std::min(text.find('\n', at), text.size());
+    const std::string_view line = std::string_view(text).substr(at, end - at);
+    at = end + 1;
+    ++number;
+    base::Arena arena;
+    const base::Result<doc::Value> mismatch = json::Parse(line, arena);
+    const base::Result<differences::Judgement> judgement =
+        mismatch.ok() ? finder.Judge(*mismatch, arena) : mismatch.error();
+    if (!judgement.ok()) {
+      base::Error error = judgement.error();
+      error.span = {path, number, 1};
+      return error;
+    }
+    if (judgement->covering.empty()) status = kExitFindings;
+    std::printf("%s\n", json::ToString(JudgementDocument(*judgement, arena)).c_str());
+  }
+  return status;
+}
+
+// The accounts and roles that Kyverno's chart makes for the release `kyverno`.
+migrate::Identities UsualIdentities(const MigrateArgs& args) {
+  migrate::Identities out;
+  out.kyverno_namespace = args.kyverno_namespace.empty() ? "kyverno" : args.kyverno_namespace;
+  out.own_namespace = args.ns.empty() ? "portcullis" : args.ns;
+  for (const std::string part : {"admission", "background", "cleanup", "reports"}) {
+    out.accounts.push_back("kyverno-" + part + "-controller");
+    out.roles.push_back("kyverno:" + part + "-controller");
+  }
+  return out;
+}
+
+base::Result<int> CheckPolicyFiles(const Args& args, const differences::Finder& finder,
+                                   DiagnosticSink& sink) {
+  world::Options options;
+  options.unread_hint = "leave it out with --exclude";
+  options.unbound_deny = true;
+  sink.ShowErrorsOnly();  // `check` has the warnings
+  Inputs inputs(options, sink, args.search);
+  inputs.AddPolicies(args.policies);
+  inputs.AddCrds(args.crds);
+  inputs.Build();
+  const std::vector<world::PolicySource>& sources = inputs.builder().policies().all();
+  std::vector<doc::Value> documents;
+  for (const world::PolicySource& source : sources) {
+    if (source.loaded) documents.push_back(source.document.root);
+  }
+  base::Arena arena;
+  if (args.migrate.shows_rules) {
+    std::printf("%s\n", json::ToString(differences::FactsOf(documents, arena)).c_str());
+    return sink.errors() == 0 ? kExitClean : kExitInput;
+  }
+  migrate::Findings findings;
+  PC_TRY(migrate::FindInPolicies(finder, sources, {}, findings));
+  const migrate::Identities identities = UsualIdentities(args.migrate);
+  for (const doc::Value& document : documents) {
+    migrate::FindNamedAccounts(document, identities, findings);
+    if (!document.StringAt("apiVersion").starts_with("admissionregistration.k8s.io/"))
+      migrate::FindBlindPatches(document, findings);
+    migrate::FindServiceCalls(document, findings);
+  }
+  const std::size_t attention = findings.Count(migrate::Level::kAttention);
+  const std::size_t notes = findings.Count(migrate::Level::kNote);
+  if (args.format == "text") {
+    std::printf("Policies and exceptions: %zu\n", sources.size());
+    PrintFindings(findings, !args.quiet);
+    std::printf("\nattention: %zu, notes: %zu, errors: %zu\n", attention, notes, sink.errors());
+  } else {
+    const auto number = [](std::size_t n) { return doc::Value::Int(static_cast<std::int64_t>(n)); };
+    const doc::Value summary = migrate::MapOf(arena, {{"documents", number(sources.size())},
+                                                      {"attention", number(attention)},
+                                                      {"notes", number(notes)},
+                                                      {"errors", number(sink.errors())}});
+    PrintMachineDocument(args,
+                         migrate::MapOf(arena, {{"schema", "portcullis/migration-check/v1"},
+                                                {"findings", FindingsDocument(findings, arena)},
+                                                {"summary", summary}}));
+  }
+  if (sink.errors() != 0) return kExitInput;
+  if (sources.empty()) return kExitNothing;
+  return attention != 0 ? kExitFindings : kExitClean;
+}
+
+base::Result<int> CheckWithTable(const Args& args, DiagnosticSink& sink) {
+  PC_ASSIGN(const differences::Table table, TableOf(args.migrate));
+  PC_ASSIGN(const differences::Finder finder, differences::Finder::Compile(table));
+  return args.migrate.mismatches.empty() ? CheckPolicyFiles(args, finder, sink)
+                                         : JudgeMismatches(finder, args.migrate.mismatches);
+}
+
+}  // namespace
+
+int RunMigrateCheck(const Args& args) {
+  DiagnosticSink sink(nullptr, UseColor(args, STDERR_FILENO));
+  const base::Result<int> status = CheckWithTable(args, sink);
+  if (!status.ok()) sink.Error(status.error());
+  return status.value_or(kExitInput);
+}
+
+}  // namespace portcullis::cli

@@ -1,0 +1,12 @@
+pc_library(differences DEPS pc_account pc_world pc_autogen)
+
+file(GLOB table_files CONFIGURE_DEPENDS table/*.yaml)
+set(table_entries "")
+foreach(table_file ${table_files})
+  file(READ ${table_file} table_text)
+  get_filename_component(table_name ${table_file} NAME)
+  string(APPEND table_entries "      {\"${table_name}\", R\"table(${table_text})table\"},\n")
+  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${table_file})
+endforeach()
+configure_file(table_files.cc.in table_files.cc @ONLY)
+target_sources(pc_differences PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/table_files.cc)

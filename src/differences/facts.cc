@@ -1,0 +1,391 @@
+#include "differences/facts.h"
+
+#include <algorithm>
+#include <vector>
+
+#include "account/effects.h"
+#include "autogen/classic.h"
+#include "autogen/skips.h"
+#include "base/text.h"
+#include "doc/edit.h"
+#include "go/text.h"
+#include "json/json.h"
+#include "pattern/anchor.h"
+#include "policy/kyverno/classic/mutate.h"
+#include "variables/scan.h"
+#include "world/policy_reads.h"
+
+namespace portcullis::differences {
+namespace {
+
+using account::FieldOf;
+using account::Rule;
+using account::Texts;
+using account::Type;
+using doc::Value;
+using policy::Family;
+
+// A rule, and the requests that it is about.
+struct Scoped {
+  Rule rule;
+  std::string subject;
+  Texts kinds = {};  // as written
+  Texts operations = {};
+  Texts own = {};          // the resources that it names
+  Texts controllers = {};  // and those that autogen adds
+  bool is_refused = false;
+  bool mutates_templates = false;
+
+  std::string_view metadata(std::string_view field) const {
+    return FieldOf(rule.document, "metadata").StringAt(field);
+  }
+};
+
+void AddStrings(const Value& map, std::string_view list, Texts& out) {
+  for (const Value& item : doc::Items(map, list)) {
+    if (item.is_string()) out.emplace(item.as_string());
+  }
+}
+
+void AddMatch(const Value& match, Scoped& out) {
+  AddStrings(FieldOf(match, "resources"), "kinds", out.kinds);
+  AddStrings(FieldOf(match, "resources"), "operations", out.operations);
+  for (const std::string_view list : {"any", "all"}) {
+    for (const Value& filter : doc::Items(match, list)) AddMatch(filter, out);
+  }
+}
+
+void AddCelControllers(Scoped& out, base::Arena& arena) {
+  const autogen::Generated generated = autogen::Generate(out.rule.document, arena);
+  out.is_refused = !generated.refusals.empty();
+  for (const autogen::Variant& variant : generated.variants) {
+    for (const autogen::Target& target : variant.targets) out.controllers.insert(target.resource);
+    out.mutates_templates =
+        out.mutates_templates ||
+        (out.rule.type == Type::kMutate && variant.group != autogen::Group::kExtract &&
+         autogen::MutationEffectOf(variant) == autogen::GeneratedRule::Effect::kMutatesChanges);
+  }
+}
+
+void AddRules(const Value& document, std::vector<Scoped>& all, base::Arena& arena) {
+  const std::size_t first = all.size();
+  for (Rule& rule : account::RulesOf(document)) {
+    Scoped& out = all.emplace_back(Scoped{std::move(rule), SubjectOf(document)});
+    AddMatch(FieldOf(out.rule.spec, "match"), out);
+    for (const Value& one :
+         doc::Items(FieldOf(out.rule.spec, "matchConstraints"), "resourceRules")) {
+      AddStrings(one, "resources", out.kinds);
+      AddStrings(one, "operations", out.operations);
+    }
+    for (const std::string& kind : out.kinds) out.own.insert(ResourceOfKind(kind));
+    if (out.rule.family == Family::kKyvernoCel && out.rule.type != Type::kException)
+      AddCelControllers(out, arena);
+  }
+  if (all.size() == first || all[first].rule.name.empty()) return;
+  for (const autogen::ComputedRule& computed : autogen::ClassicRules(document, arena).rules) {
+    if (!computed.generated || first + computed.source >= all.size()) continue;
+    for (const std::string& kind : computed.kinds)
+      all[first + computed.source].controllers.insert(ResourceOfKind(kind));
+  }
+}
+
+// Kyverno makes the rules of CEL policies for Pod controllers by replacing text, so here the
+// spelling does count. True: the result still reads the controller where it means the Pod.
+bool IsMissedByKyverno(const Rule& rule) {
+  std::string text = json::ToString(rule.document);
+  for (const std::string_view moved : {"bject.spec", "bject.metadata"}) {
+    for (std::size_t at = text.find(moved); at != text.npos; at = text.find(moved, at + 1))
+      text.replace(at, moved.size(), "bject.moved");
+  }
+  base::Arena arena;
+  for (const Rule& rewritten : account::RulesOf(json::Parse(text, arena).value_or({}))) {
+    for (const auto& [path, read] : rewritten.reads) {
+      const bool is_of_pod = path.ends_with("bject/spec") ||
+                             path.ends_with("bject/metadata/labels") ||
+                             path.ends_with("bject/metadata/annotations");
+      const auto is_expression = [](const std::string& place) {
+        return !place.starts_with("matchConstraints") && !account::IsMessage(place);
+      };
+      if (is_of_pod && !path.starts_with("namespaceObject") &&
+          std::ranges::any_of(read.places, is_expression))
+        return true;
+    }
+  }
+  return false;
+}
+
+bool Overlap(const Texts& a, const Texts& b) {
+  return std::ranges::any_of(a, [&](const std::string& one) {
+    return std::ranges::any_of(b, [&](const std::string& other) {
+      return base::WildcardMatch(one, other) || base::WildcardMatch(other, one);
+    });
+  });
+}
+
+bool MutatesRequests(const Scoped& one) {
+  const Value spec = FieldOf(one.rule.document, "spec");
+  const Value admits = one.rule.family == Family::kKyvernoClassic
+                           ? FieldOf(spec, "admission")
+                           : FieldOf(FieldOf(FieldOf(spec, "evaluation"), "admission"), "enabled");
+  return one.rule.type == Type::kMutate && one.rule.family != Family::kNative &&
+         !(admits.is_bool() && !admits.as_bool());
+}
+
+// Whether they are about different namespaces or operations.
+bool ExcludeEachOther(const Scoped& a, const Scoped& b) {
+  const auto namespaces = [](const Scoped& one) {
+    Texts out;
+    if (!one.metadata("namespace").empty()) return Texts{std::string(one.metadata("namespace"))};
+    const Value match = FieldOf(one.rule.spec, "match");
+    std::vector<Value> filters(doc::Items(match, "any").begin(), doc::Items(match, "any").end());
+    if (filters.empty())
+      filters = {doc::Items(match, "all").empty() ? match : doc::Items(match, "all").front()};
+    for (const Value& filter : filters) {
+      if (doc::Items(FieldOf(filter, "resources"), "namespaces").empty()) out.insert("*");
+      AddStrings(FieldOf(filter, "resources"), "namespaces", out);
+    }
+    return out;
+  };
+  return !Overlap(namespaces(a), namespaces(b)) ||
+         (!a.operations.empty() && !b.operations.empty() && !Overlap(a.operations, b.operations));
+}
+
+class FactWriter {
+ public:
+  FactWriter(const std::vector<Scoped>& all, base::Arena& arena) : all_(all), arena_(arena) {}
+
+  Value Facts(const Scoped& one) {
+    constexpr std::string_view kFamilies[] = {"native", "cel", "classic"};
+    constexpr std::string_view kTypes[] = {"validate",       "verifyImages", "mutate",
+                                           "mutateExisting", "generate",     "delete",
+                                           "exception",      "other"};
+    const Rule& rule = one.rule;
+    const Value spec = FieldOf(rule.document, "spec");
+    Texts resources = one.own;
+    resources.insert(one.controllers.begin(), one.controllers.end());
+    Texts products;
+    for (const std::string& kind : rule.products) {
+      if (account::IsKnown(kind)) products.insert(ResourceOfKind(kind));
+    }
+    doc::ListBuilder fields;
+    AddFields(rule.spec, "", rule.family == Family::kKyvernoClassic, fields);
+    const bool is_rewritten = rule.family == Family::kKyvernoCel && !one.controllers.empty();
+    return Map({
+        {"subject", Text(one.subject)},
+        {"kind", Text(rule.document.StringAt("kind"))},
+        {"policy", Text(one.metadata("name"))},
+        {"ns", Text(one.metadata("namespace"))},
+        {"name", Text(rule.name)},
+        {"family", Text(kFamilies[static_cast<std::size_t>(rule.family)])},
+        {"type", Text(kTypes[static_cast<std::size_t>(rule.type)])},
+        {"spec", rule.spec},
+        {"document", rule.document},
+        {"failurePolicy",
+         Text(FieldOf(spec, "webhookConfiguration")
+                  .StringAt("failurePolicy", spec.StringAt("failurePolicy", "Fail")))},
+        {"kinds", List(one.kinds)},
+        {"resources", List(resources)},
+        {"operations", List(one.operations)},
+        {"controllers", Value::Bool(!one.controllers.empty())},
+        {"autogen", Map({{"refused", Value::Bool(one.is_refused)},
+                         {"missed", Value::Bool(is_rewritten && IsMissedByKyverno(rule))},
+                         {"mutatesTemplates", Value::Bool(one.mutates_templates)}})},
+        {"fields", fields.Build(arena_)},
+        {"reads", Reads(rule)},
+        {"writes", Writes(rule)},
+        {"calls", List(rule.calls)},
+        {"products", List(products)},
+        {"lookups", Lookups(rule)},
+        {"posts", List(rule.posts)},
+        {"images", Value::Bool(rule.outside.images)},
+        {"http", Value::Bool(rule.outside.http)},
+        {"hosts", List(rule.outside.hosts)},
+        {"secrets", List(rule.outside.secrets)},
+        {"exempts", List(Exempted(one, false))},
+        {"exemptsRules", List(Exempted(one, true))},
+        {"competitors", Competitors(one)},
+    });
+  }
+
+ private:
+  Value Text(std::string_view text) { return doc::MakeString(arena_, text); }
+
+  template <typename Items>
+  Value List(const Items& texts) {
+    doc::ListBuilder out;
+    for (const auto& text : texts) out.Add(Text(text));
+    return out.Build(arena_);
+  }
+
+  Value Map(std::initializer_list<std::pair<std::string_view, Value>> fields) {
+    doc::MapBuilder out;
+    for (const auto& [name, value] : fields) out.Set(name, value);
+    return out.Build(arena_);
+  }
+
+  void AddFields(const Value& map, const std::string& path, bool is_classic,
+                 doc::ListBuilder& out) {
+    constexpr std::string_view kAnchors[] = {"", "(", "=", "X", "^", "<", "+"};
+    constexpr std::size_t kLongestPath = 1000;
+    if (!map.is_map() || path.size() > kLongestPath) return;
+    for (const auto& [name, written] : map.as_map()) {
+      const pattern::AnchoredKey key = pattern::ReadAnchor(name.as_string());
+      const std::string below = (path.empty() ? "" : path + "/") + doc::EscapePointerToken(key.key);
+      const auto add = [&](const Value& value, bool is_item) {
+        const bool has_variables =
+            is_classic && value.is_string() &&
+            std::ranges::any_of(variables::ScanText(value.as_string()).pieces,
+                                [](const variables::Piece& piece) { return !piece.hole.empty(); });
+        out.Add(Map({{"path", Text(below)},
+                     {"key", Text(key.key)},
+                     {"anchor", Text(kAnchors[static_cast<std::size_t>(key.anchor)])},
+                     {"value", value},
+                     {"item", Value::Bool(is_item)},
+                     {"variables", Value::Bool(has_variables)}}));
+        AddFields(value, below, is_classic, out);
+      };
+      const Value value =
+          key.key == "patchesJson6902" && written.is_string()
+              ? policy::kyverno::classic::PatchText::Compile(written.as_string(), {}, arena_)
+                    .written()
+              : written;
+      add(value, false);
+      if (!value.is_list()) continue;
+      for (const Value& item : value.as_list()) add(item, true);
+    }
+  }
+
+  Value Reads(const Rule& rule) {
+    doc::ListBuilder out;
+    for (const auto& [path, read] : rule.reads) {
+      const Value constants = List(read.constants);
+      for (const std::string& place : read.places)
+        out.Add(Map({{"path", Text(path)},
+                     {"at", Text(place)},
+                     {"whole", Value::Bool(rule.ReadsWhole(path))},
+                     {"constants", constants},
+                     {"operand", Value::Bool(read.is_operand)},
+                     {"nullTest", Value::Bool(read.is_compared_with_null)}}));
+    }
+    return out.Build(arena_);
+  }
+
+  Value Writes(const Rule& rule) {
+    doc::ListBuilder out;
+    for (const account::Write& write : rule.writes)
+      out.Add(Map({{"path", Text(write.path)},
+                   {"op", Text(write.op)},
+                   {"items", List(write.items)},
+                   {"value", Text(write.value.value_or(""))},
+                   {"ifMissing", Value::Bool(write.is_default)},
+                   {"byPosition", Value::Bool(write.is_by_position)}}));
+    return out.Build(arena_);
+  }
+
+  Value Lookups(const Rule& rule) {
+    doc::ListBuilder out;
+    for (const world::ResourceRead& read : world::ResourcesOf(rule))
+      out.Add(Map({{"group", Text(read.group)},
+                   {"version", Text(read.version)},
+                   {"resource", Text(read.resource)}}));
+    return out.Build(arena_);
+  }
+
+  // The subjects of the policies that an exception names; or each of their rules as SUBJECT/RULE.
+  Texts Exempted(const Scoped& exception, bool by_rule) const {
+    Texts out;
+    if (exception.rule.type != Type::kException) return out;
+    for (const Scoped& other : all_) {
+      const auto refers = [&](const Value& reference) {
+        return reference.StringAt("kind") == other.rule.document.StringAt("kind") &&
+               reference.StringAt("name") == other.metadata("name");
+      };
+      const auto lists = [&](const Value& entry) {
+        const std::string name(entry.StringAt("policyName"));
+        const std::string rule(other.rule.name);
+        Texts names;
+        AddStrings(entry, "ruleNames", names);
+        return (other.subject == "ClusterPolicy " + name || other.subject == "Policy " + name) &&
+               Overlap(names, {rule, "autogen-" + rule, "autogen-cronjob-" + rule});
+      };
+      if (std::ranges::any_of(doc::Items(exception.rule.spec, "policyRefs"), refers) ||
+          std::ranges::any_of(doc::Items(exception.rule.spec, "exceptions"), lists))
+        out.insert(other.subject + (by_rule ? "/" + std::string(other.rule.name) : ""));
+    }
+    return out;
+  }
+
+  // The mutations of other policies whose order with this one matters.
+  Value Competitors(const Scoped& one) {
+    doc::ListBuilder out;
+    for (const Scoped& other : all_) {
+      if (!MutatesRequests(one)) break;
+      if (other.subject == one.subject || !MutatesRequests(other) || ExcludeEachOther(one, other))
+        continue;
+      const auto add = [&](std::string_view how, const std::vector<std::string>& paths) {
+        for (const std::string& path : paths) {
+          const std::vector<std::string> steps = doc::ParsePointer("/" + path).value_or({path});
+          out.Add(Map({{"subject", Text(other.subject)},
+                       {"kind", Text(other.rule.document.StringAt("kind"))},
+                       {"how", Text(how)},
+                       {"path", Text(path)},
+                       {"field", Text(steps.back().substr(steps.back().rfind('/') + 1))}}));
+        }
+      };
+      const auto compare = [&](std::string_view own_frame, std::string_view other_frame) {
+        add("writes", other_frame.empty()
+                          ? account::ContestedPaths(one.rule, other.rule, own_frame)
+                          : account::ContestedPaths(other.rule, one.rule, other_frame));
+        add("reads", account::DependentPaths(one.rule, own_frame, other.rule, other_frame));
+      };
+      if (Overlap(one.own, other.own)) compare("", "");
+      if (Overlap(one.controllers, other.own)) compare("spec/template", "");
+      if (Overlap(one.own, other.controllers)) compare("", "spec/template");
+    }
+    return out.Build(arena_);
+  }
+
+  const std::vector<Scoped>& all_;
+  base::Arena& arena_;
+};
+
+}  // namespace
+
+std::string SubjectOf(const Value& document) {
+  const Value metadata = FieldOf(document, "metadata");
+  const policy::PolicyKind* kind = policy::FindPolicyKind(document.StringAt("kind"));
+  const std::string ns(kind != nullptr && !kind->namespaced ? "" : metadata.StringAt("namespace"));
+  return std::string(document.StringAt("kind")) + " " + (ns.empty() ? "" : ns + "/") +
+         std::string(metadata.StringAt("name"));
+}
+
+std::string ResourceOfKind(std::string_view kind) {
+  // The kind is the first part that begins with a capital; a group and a version may precede it.
+  std::size_t start = 0;
+  while (start < kind.size() && (kind[start] < 'A' || kind[start] > 'Z'))
+    start = std::min(kind.find('/', start), kind.size() - 1) + 1;
+  if (start >= kind.size()) {
+    const bool is_any = kind.ends_with("/*") && kind.find_first_of("0123456789") != kind.npos;
+    return is_any ? "*" : std::string(kind);
+  }
+  const std::size_t end = std::min(kind.find_first_of("/.", start), kind.size());
+  std::string out = go::ToLower(kind.substr(start, end - start));
+  if (out.size() > 1 && out.ends_with('y') &&
+      out.find_first_of("aeiou", out.size() - 2) == out.npos) {
+    out.replace(out.size() - 1, 1, "ies");
+  } else if (out != "endpoints" && !out.ends_with('*')) {
+    out += out.ends_with('s') || out.ends_with('x') || out.ends_with("ch") ? "es" : "s";
+  }
+  return end == kind.size() ? out : out + "/" + std::string(kind.substr(end + 1));
+}
+
+Value FactsOf(std::span<const Value> documents, base::Arena& arena) {
+  std::vector<Scoped> all;
+  for (const Value& document : documents) AddRules(document, all, arena);
+  FactWriter writer(all, arena);
+  doc::ListBuilder out;
+  for (const Scoped& one : all) out.Add(writer.Facts(one));
+  return out.Build(arena);
+}
+
+}  // namespace portcullis::differences

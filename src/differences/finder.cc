@@ -1,0 +1,174 @@
+#include "differences/finder.h"
+
+#include <algorithm>
+#include <set>
+
+#include "account/account.h"
+#include "base/text.h"
+#include "cel/check/environments.h"
+#include "differences/facts.h"
+#include "doc/edit.h"
+#include "json/json.h"
+
+namespace portcullis::differences {
+namespace {
+
+using account::FieldOf;
+using doc::Value;
+
+base::Error RowError(const Row& row, std::string_view field, std::string message) {
+  base::Error error(base::ErrorCode::kInvalid, std::move(message),
+                    row.id + "." + std::string(field));
+  error.span.file = row.file;
+  return error;
+}
+
+void AddChanges(const Value& a, const Value& b, const std::string& pointer,
+                std::vector<std::string>& out) {
+  if (a.is_map() && b.is_map()) {
+    std::set<std::string_view> keys;
+    for (const Value& side : {a, b}) {
+      for (const doc::MapEntry& entry : side.as_map()) keys.insert(entry.key.as_string());
+    }
+    for (const std::string_view key : keys)
+      AddChanges(FieldOf(a, key), FieldOf(b, key), pointer + "/" + doc::EscapePointerToken(key),
+                 out);
+  } else if (a.is_list() && b.is_list() && a.size() == b.size()) {
+    for (std::size_t i = 0; i < a.size(); ++i)
+      AddChanges(a.as_list()[i], b.as_list()[i], pointer + "/" + std::to_string(i), out);
+  } else if (!doc::DataEqual(a, b)) {
+    out.push_back(pointer);
+  }
+}
+
+// A text that does not depend on the order of keys and items.
+std::string Unordered(const Value& value) {
+  std::vector<std::string> parts;
+  if (value.is_list()) {
+    for (const Value& item : value.as_list()) parts.push_back(Unordered(item));
+  } else if (value.is_map()) {
+    for (const auto& [key, member] : value.as_map())
+      parts.push_back(json::ToString(key) + Unordered(member));
+  } else {
+    return json::ToString(value);
+  }
+  std::ranges::sort(parts);
+  std::string out = "(";
+  for (const std::string& part : parts) out.append(part).append(",");
+  return out + ")";
+}
+
+Value StringList(const std::vector<std::string>& texts, base::Arena& arena) {
+  doc::ListBuilder out;
+  for (const std::string& text : texts) out.Add(doc::MakeString(arena, text));
+  return out.Build(arena);
+}
+
+Value EvaluateRow(const cel::Program& program, cel::MapActivation& variables, base::Arena& arena) {
+  return cel::Evaluate(program, variables, arena, {.track_cost = false}).value;
+}
+
+std::string WhyUnusable(const Value& result) {
+  return result.is_error() ? std::string(cel::ErrorMessage(result)) : "its result has another type";
+}
+
+}  // namespace
+
+base::Result<Finder> Finder::Compile(const Table& table) {
+  const std::shared_ptr<const cel::Env> standard = cel::EnvironmentByName("cel");
+  const auto environment = [&](std::initializer_list<std::string_view> variables) {
+    auto out = std::make_shared<cel::Env>(standard);
+    out->options = standard->options;
+    for (const std::string_view name : variables) out->AddVariable(name, &cel::types::kDyn);
+    return out;
+  };
+  const auto of_policies = environment({"rule", "rules"});
+  const auto of_requests =
+      environment({"rule", "rules", "found", "m", "matched", "changed", "reordered"});
+  Finder out;
+  for (const Row& row : table.rows()) {
+    if (row.policy.empty()) continue;
+    cel::CompileFailure failure;
+    Compiled& compiled = out.rows_.emplace_back();
+    compiled.row = &row;
+    compiled.policy = cel::Compile(of_policies, row.policy, failure);
+    if (compiled.policy == nullptr) return RowError(row, "policy", failure.message);
+    if (row.request.empty()) continue;
+    compiled.request = cel::Compile(of_requests, row.request, failure);
+    if (compiled.request == nullptr) return RowError(row, "request", failure.message);
+  }
+  return out;
+}
+
+base::Result<std::vector<Match>> Finder::Find(std::span<const Value> documents,
+                                              base::Arena& arena) const {
+  return FindIn(FactsOf(documents, arena));
+}
+
+base::Result<std::vector<Match>> Finder::FindIn(const Value& rules) const {
+  std::vector<Match> out;
+  base::Arena scratch;
+  for (const Value& rule : rules.as_list()) {
+    cel::MapActivation variables;
+    variables.Bind("rule", rule);
+    variables.Bind("rules", rules);
+    for (const Compiled& compiled : rows_) {
+      scratch.Reset();
+      const Value result = EvaluateRow(*compiled.policy, variables, scratch);
+      const bool has_details =
+          result.is_list() && std::ranges::all_of(result.as_list(), &Value::is_string);
+      if (!has_details && !result.is_bool())
+        return RowError(
+            *compiled.row, "policy",
+            "for " + std::string(rule.StringAt("subject")) + ": " + WhyUnusable(result));
+      if (has_details ? result.size() == 0 : !result.as_bool()) continue;
+      Match& match = out.emplace_back(Match{compiled.row, rule, {}});
+      if (!has_details) continue;
+      for (const Value& detail : result.as_list()) match.details.emplace_back(detail.as_string());
+    }
+  }
+  return out;
+}
+
+base::Result<Judgement> Finder::Judge(const Value& mismatch, base::Arena& arena) const {
+  const std::string_view direction = mismatch.StringAt("direction");
+  if (std::ranges::count(kDirections, direction) == 0)
+    return base::Error(base::ErrorCode::kInvalid, "unknown direction", "direction");
+  const Value rules = FactsOf(doc::Items(mismatch, "documents"), arena);
+  Judgement out;
+  PC_ASSIGN(out.announced, FindIn(rules));
+  const Value theirs = FieldOf(FieldOf(mismatch, "kyverno"), "object");
+  const Value ours = FieldOf(FieldOf(mismatch, "ours"), "object");
+  std::vector<std::string> changes;
+  AddChanges(theirs, ours, "", changes);
+  const Value changed = StringList(changes, arena);
+  const bool is_reordered = !changes.empty() && Unordered(theirs) == Unordered(ours);
+  const std::string resource =
+      ResourceOfKind(FieldOf(FieldOf(mismatch, "request"), "object").StringAt("kind"));
+  const auto names_resource = [&](const Value& one) {
+    return base::WildcardMatch(one.as_string(), resource);
+  };
+  for (const Match& match : out.announced) {
+    const Compiled& compiled = *std::ranges::find(rows_, match.row, &Compiled::row);
+    if (compiled.request == nullptr || std::ranges::count(match.row->directions, direction) == 0)
+      continue;
+    cel::MapActivation variables;
+    variables.Bind("rule", match.rule);
+    variables.Bind("rules", rules);
+    variables.Bind("found", StringList(match.details, arena));
+    variables.Bind("m", mismatch);
+    variables.Bind("matched", Value::Bool(std::ranges::any_of(doc::Items(match.rule, "resources"),
+                                                              names_resource)));
+    variables.Bind("changed", changed);
+    variables.Bind("reordered", Value::Bool(is_reordered));
+    const Value result = EvaluateRow(*compiled.request, variables, arena);
+    if (!result.is_bool()) {
+      out.errors.push_back(match.row->id + ": " + WhyUnusable(result));
+    } else if (result.as_bool()) {
+      out.covering.push_back(match);
+    }
+  }
+  return out;
+}
+
+}  // namespace portcullis::differences

@@ -1,0 +1,84 @@
+- id: invalid-exceptions
+  about: An invalid exception
+  what: it is reported and exempts nothing, and the policy is evaluated; Kyverno aborts, or the policy returns an error
+  reason: One faulty exception should not block all that its policy matches
+  directions: [admits-more]
+  recorded:
+    - id: golden-bad-exceptions
+      kind: kyverno-golden
+      data: kyverno-golden
+      when: {files.*: "*PolicyException*matchConditions*", expect.results.*.message: "*no such attribute*"}
+      answer: ["fail (", "| evaluation | "]
+- id: failing-exceptions
+  about: An exception that fails to evaluate
+  what: it exempts nothing and is named in the result, and the policy is evaluated unless another exception matches; in Kyverno a CEL policy returns an error, depending on the order of exceptions
+  reason: One faulty exception should not block all that its policy matches
+  directions: [admits-more, denies-more, other-object, other-message]
+  policy: rule.type == 'exception' && rule.family == 'cel' && size(rule.spec.?matchConditions.orValue([])) != 0
+  request: >-
+    m.kyverno.?message.orValue('').matches('no such (key|attribute|overload)|index out of bounds') ||
+    m.kyverno.?warnings.orValue([]).exists(w, w.matches('no such (key|attribute|overload)|index out of bounds'))
+  recorded:
+    - id: failed-exceptions-are-named
+      kind: kyverno-admission
+      data: kyverno-admission
+      when: {exceptions.**.key: "*request.object*"}
+      answer: "its conditions cannot be evaluated"
+- id: faulty-exceptions-stop
+  about: A [faulty exception](exceptions.md#when-an-exception-is-faulty) for a policy that generates, mutates existing objects or deletes
+  what: it stops the policy for that object, with an error; Kyverno often ignores it
+  reason: The exception may be what protects the object
+  directions: [other-object]
+- id: deleting-exception-lists
+  about: An exception with `images` or `allowedValues` for a DeletingPolicy
+  what: its `images` and `allowedValues` do not exempt the whole object from deletion, as they do in Kyverno. The policy must read them, or it stops with an error
+  reason: They mean the same for every kind of policy
+  directions: [other-object]
+  level: attention
+  policy: >-
+    rule.type == 'exception' && size(rule.spec.?images.orValue([])) + size(rule.spec.?allowedValues.orValue([])) != 0 &&
+    rule.spec.?policyRefs.orValue([]).exists(p, p.?kind.orValue('').endsWith('DeletingPolicy'))
+- id: exception-operations
+  about: A classic exception with `operations`
+  what: it exempts only its `operations`, which Kyverno ignores
+  reason: An exception should not exempt more than it says
+  directions: [denies-more, admits-more, other-object, other-message]
+  level: attention
+  policy: >-
+    rule.type == 'exception' && rule.fields.exists(f, f.path.endsWith('resources/operations') && type(f.value) == list && size(f.value) != 0 &&
+    rules.filter(r, r.subject + '/' + r.name in rule.exemptsRules).map(r, size(r.operations) != 0 ? r.operations :
+    r.type == 'validate' && r.fields.exists(g, g.key == 'deny') ? ['CREATE', 'UPDATE', 'DELETE'] : ['CREATE', 'UPDATE'])
+    .flatten().exists(o, !(o in f.value)) || size(rule.exempts) == 0 && size(rule.operations) != 0 && rule.type == 'exception')
+  request: rule.fields.exists(f, f.path.endsWith('resources/operations') && !f.item && !(m.request.operation in f.value))
+- id: exception-pod-security
+  about: An exception with `podSecurity` for another kind of rule
+  what: it has `podSecurity`, so it does not exempt from rules of another kind; Kyverno exempts from those wholly
+  reason: An exception should not exempt more than it says
+  directions: [denies-more, other-object, other-message]
+  level: attention
+  policy: >-
+    rule.type == 'exception' && size(rule.spec.?podSecurity.orValue([])) != 0 &&
+    rules.exists(r, r.subject + '/' + r.name in rule.exemptsRules && !r.spec.?validate.?podSecurity.hasValue())
+  request: "true"
+- id: expired-exceptions
+  about: An expired exception
+  what: it exempts nothing; Kyverno's CLI still applies it
+  reason: As in a cluster
+  directions: [denies-more]
+  recorded:
+    - id: golden-expired-exceptions
+      kind: kyverno-golden
+      data: kyverno-golden
+      when: {files.*: "*PolicyException*expiresAt*"}
+      answer: ["fail (", "| exception | "]
+- id: exception-validations
+  about: An exception with `spec.validations`
+  what: it exempts where they hold; Kyverno rejects the field
+  reason: Kyverno documents it
+  directions: [admits-more]
+  recorded:
+    - id: golden-controls
+      kind: kyverno-golden
+      data: kyverno-golden
+      when: {files.*: '*PolicyException*"validations"*'}
+      answer: "apply exit "

@@ -1,0 +1,128 @@
+- id: data-is-never-code
+  about: "`{{ }}` or a trailing backslash in substituted data"
+  what: it stays text; Kyverno evaluates it as part of the policy
+  reason: Users could inject expressions into a policy
+  directions: [admits-more, denies-more, other-object, other-message]
+  recorded:
+    - id: data-is-never-code
+      kind: substitution
+      data: variable-substitution
+      when: {data.**: "*{{*"}
+      answer: "{{"
+    - id: golden-data-is-never-code
+      kind: kyverno-golden
+      data: kyverno-golden
+      when: {resources.**.value: "*{{*"}
+      answer: "pass (validation rule 'r' passed.)"
+    - id: backslashes-in-data
+      kind: substitution
+      data: variable-substitution
+      when: {data.*: "*\\"}
+      answer: "end"
+- id: templates-in-config-maps
+  about: A ConfigMap with `{{ }}`
+  what: it reads a ConfigMap that has `{{ }}`, which Kyverno evaluates and Portcullis keeps as text
+  advice: Move the template into the policy
+  reason: Data is never code. **Move such templates into the policy**
+  directions: [admits-more, denies-more, other-object]
+  level: attention
+- id: values-in-expressions
+  about: "A variable inside an expression, as in `{{ f('{{ x }}') }}`"
+  what: it is one value, and unquoted request data can only be a name, number or literal; Kyverno pastes it into the expression
+  reason: A quote in a label would end the policy's string
+  directions: [admits-more, denies-more]
+  recorded:
+    - id: values-in-expressions
+      kind: substitution
+      data: variable-substitution
+      when: {document: "*{{*{{*}}*}}*"}
+      answer: '"'
+- id: variables-as-written
+  about: Nested or quoted braces in an expression, or a variable after a non-ASCII letter
+  what: they are evaluated; Kyverno leaves the first as text, and has a syntax error for the second
+  reason: They are valid
+  directions: [admits-more, denies-more]
+  recorded:
+    - id: braces-in-variables
+      kind: substitution
+      data: variable-substitution
+      when: {document: "{{*}}", expect.result: "{{*}}"}
+      answer: '"'
+    - id: variables-behind-letters
+      kind: substitution
+      data: variable-substitution
+      when: {expect.error: "*Unknown char: *ufffd*"}
+      answer: "é"
+- id: shallow-variables
+  about: "`{{- x }}`"
+  what: it is `{{ x }}`; in Kyverno it disables the string's other variables, and crashes on non-strings
+  reason: No value is scanned for variables
+  directions: [admits-more, other-object]
+  recorded:
+    - id: shallow-variables
+      kind: substitution
+      data: variable-substitution
+      when: {document: "*{{-*"}
+      answer: "A"
+- id: place-of-anchors
+  about: "`{{@}}` below an anchor"
+  what: it is the anchored field; Kyverno has an unknown key error
+  reason: The anchor is no part of the name
+  directions: [admits-more]
+  recorded:
+    - id: place-of-anchors
+      kind: substitution
+      data: variable-substitution
+      when: {expect.error: '*Unknown key "=(*'}
+      answer: ')":"'
+- id: names-in-texts
+  about: A quoted `'request.object'` on DELETE
+  what: it stays text; Kyverno makes it `request.oldObject`
+  reason: Text is not an access to the object
+  directions: [admits-more, denies-more]
+  recorded:
+    - id: names-in-texts
+      kind: substitution
+      data: variable-substitution
+      when: {document: "*'request.object'*"}
+      answer: "false"
+- id: variables-in-keys
+  about: Variables in keys
+  what: they are substituted once, and on a collision the key that sorts last wins; Kyverno sometimes substitutes twice
+  reason: Data is never code
+  directions: [admits-more, other-object]
+  recorded:
+    - id: keys-renamed-twice
+      kind: substitution
+      data: variable-substitution
+      when: {kyvernoVaries: "true"}
+      answer: "{{"
+- id: patterns-on-delete
+  about: The deletion of an object for which a variable of a pattern is missing
+  what: it is admitted; Kyverno substitutes the pattern before it skips deletions, and denies
+  reason: A pattern says nothing about deletions
+  directions: [admits-more, other-message]
+  policy: >-
+    rule.family == 'classic' && (size(rule.operations) == 0 || 'DELETE' in rule.operations) &&
+    rule.fields.exists(f, f.variables && f.path.matches('^validate/(foreach/)*(pattern|anyPattern)'))
+  request: matched && m.request.operation == 'DELETE'
+- id: unreached-preconditions
+  about: A mutate rule with a missing variable in a precondition that is not reached
+  what: the rule applies; Kyverno substitutes all preconditions again, and denies
+  reason: Conditions stop at the first that decides, as in other rules
+  directions: [admits-more, other-object, other-message]
+  policy: rule.type == 'mutate' && rule.fields.exists(f, f.path == 'preconditions/any' && type(f.value) == list && size(f.value) > 1)
+  request: >-
+    matched && (m.kyverno.?message.orValue('').contains('at path /preconditions/any/') ||
+    m.kyverno.?warnings.orValue([]).exists(w, w.contains('at path /preconditions/any/')) || rule.failurePolicy == 'Ignore')
+- id: unfilled-messages
+  about: An unresolved variable in a report's message
+  what: the message is shown as written; Kyverno's is empty
+  reason: It still tells something
+  directions: [other-message]
+  recorded:
+    - id: golden-unfilled-messages
+      kind: kyverno-golden
+      data: kyverno-golden
+      when: {policies.**.message: "*{{*"}
+      answer: "{{"

@@ -1,0 +1,91 @@
+"""Policies for the rows of src/differences/table: some that give a row away, and similar ones that need no attention."""
+
+import yaml
+from scenario import PINNED, POD_RULES, ROOT, classic, obj, validating
+
+CEL = "policies.kyverno.io/v1"
+TABLE = {row["id"]: row for path in (ROOT / "src/differences/table").glob("*.yaml") for row in yaml.safe_load(path.read_text())}
+
+
+def deny(key, operator, value):
+    return {"deny": {"conditions": {"all": [{"key": key, "operator": operator, "value": value}]}}}
+
+
+def merging(name, patch, kind="Pod"):
+    return classic(name, kind, mutate={"patchStrategicMerge": patch})
+
+
+def each_container(patch, containers="containers"):
+    item = {"name": "{{ element.name }}"} | patch
+    return classic("p", mutate={"foreach": [{"list": f"request.object.spec.{containers}", "patchStrategicMerge": {"spec": {containers: [item]}}}]})
+
+
+def mutating(name, expression, **spec):
+    kind, field = ("JSONPatch", "jsonPatch") if "JSONPatch" in expression else ("ApplyConfiguration", "applyConfiguration")
+    return obj(CEL, "MutatingPolicy", name, spec={"matchConstraints": POD_RULES, "mutations": [{"patchType": kind, field: {"expression": expression}}]} | spec)
+
+
+def with_spec(policy, **spec):
+    return policy | {"spec": policy["spec"] | spec}
+
+
+def classic_exception(operations=None, **spec):
+    resources = {"kinds": ["Pod"]} | ({"operations": operations} if operations else {})
+    return obj("kyverno.io/v2", "PolicyException", "e", metadata={"namespace": "a"},
+               spec={"exceptions": [{"policyName": "pinned", "ruleNames": ["main"]}], "match": {"any": [{"resources": resources}]}} | spec)
+
+
+def cel_exception(expression):
+    return obj(CEL, "PolicyException", "e", metadata={"namespace": "a"},
+               spec={"policyRefs": [{"name": "p", "kind": "ValidatingPolicy"}], "matchConditions": [{"name": "c", "expression": expression}]})
+
+
+HOST_PID = validating("p", "!object.spec.?hostPID.orValue(false)")
+PODS_ONLY = {"podControllers": {"controllers": []}}
+NAMESPACED = HOST_PID | {"kind": "NamespacedValidatingPolicy", "metadata": {"name": "p", "namespace": "a"}}
+GENERATES = classic("maps", "Namespace", generate={"apiVersion": "v1", "kind": "Pod", "name": "a", "namespace": "a", "data": {}})
+LABEL = "Object{metadata: Object.metadata{labels: {'a': 'b'}}}"
+TEAM = "{{ request.object.metadata.labels.team }}"
+
+GIVE_AWAY = {
+    "autogen-accesses": [validating("p", "!object['spec'].?hostPID.orValue(false)")],
+    "autogen-workload-metadata": [validating("p", "object.metadata.name != 'a'")],
+    "autogen-patches": [mutating("p", "[JSONPatch{op: 'add', path: '/spec/hostPID', value: false}]")],
+    "autogen-namespaced": [NAMESPACED],
+    "autogen-exceptions": [HOST_PID, cel_exception("object.spec.hostNetwork")],
+    "workload-skips": [PINNED],
+    "absent-object-is-null": [validating("p", "oldObject == null || object.spec.nodeName == oldObject.spec.nodeName")],
+    "api-posts": [classic("p", context=[{"name": "a", "apiCall": {"method": "POST", "urlPath": "/api/v1/namespaces/a/pods", "data": []}}], validate=deny("{{ a }}", "Equals", "a"))],
+    "own-writes-are-mutated": [mutating("p", LABEL), GENERATES],
+    "exception-operations": [PINNED, classic_exception(["CREATE"])],
+    "exception-pod-security": [PINNED, classic_exception(podSecurity=[{"controlName": "Host Namespaces"}])],
+    "patterns-on-delete": [classic("p", validate={"pattern": {"metadata": {"name": TEAM + "-*"}}})],
+    "unreached-preconditions": [classic("p", preconditions={"any": [{"key": TEAM, "operator": "Equals", "value": value} for value in "ab"]},
+                                        mutate={"patchStrategicMerge": {"spec": {"hostPID": False}}})],
+    "element-index": [classic("p", validate={"foreach": [{"list": "request.object.spec.containers"} | deny("{{ add(elementIndex, `1`) }}", "Equals", 2)]})],
+    "invalid-versions": [classic("p", validate=deny("{{ semver_compare(request.name, '>1.0.0') }}", "Equals", True))],
+    "init-container-order": [each_container({"imagePullPolicy": "Always"}, "initContainers")],
+    "list-order": [merging("p", {"spec": {"containers": [{"name": "app", "imagePullPolicy": "Always"}]}})],
+    "anchored-items": [merging("p", {"spec": {"containers": [{"(name)": name, "imagePullPolicy": "Always"} for name in "ab"]}})],
+    "defaults-of-each-item": [merging("p", {"spec": {"containers": [{"(name)": "*", "+(imagePullPolicy)": "Always"}]}})],
+    "unmerged-lists": [merging("p", {"spec": {"tolerations": [{"(key)": "a", "effect": "NoSchedule"}]}})],
+    "ports-without-protocol": [merging("p", {"spec": {"ports": [{"port": 443, "targetPort": 8443}]}}, "Service")],
+    "empty-maps": [merging("p", {"spec": {"volumes": [{"name": "a", "emptyDir": {}}]}})],
+    "conditions-write-nothing": [merging("p", {"metadata": {"(labels)": {"a": "b"}, "annotations": {"a": "b"}}})],
+}
+
+QUIET = {
+    "a pattern": [PINNED],
+    "an access that Kyverno rewrites": [HOST_PID],
+    "another access, for Pods only": [with_spec(GIVE_AWAY["autogen-accesses"][0], autogen=PODS_ONLY)],
+    "a namespaced policy with a match condition": [with_spec(NAMESPACED, matchConditions=[{"name": "c", "expression": "true"}])],
+    "an exception for a policy without autogen": [with_spec(HOST_PID, autogen=PODS_ONLY), cel_exception("object.spec.hostNetwork")],
+    "an exception with all operations of its rule": [PINNED, classic_exception(["CREATE", "UPDATE"])],
+    "a function's name in a message": [classic("p", validate={"message": "see semver_compare(a, b)"} | deny(TEAM, "Equals", "is_external_url(a)"))],
+    "an index in a path": [classic("p", mutate={"foreach": [{"list": "request.object.spec.containers",
+                                                             "patchesJson6902": "- op: add\n  path: /spec/containers/{{ elementIndex }}/tty\n  value: false"}]})],
+    "a default in a loop": [each_container({"+(imagePullPolicy)": "Always"})],
+    "all init containers": [merging("p", {"spec": {"initContainers": [{"(name)": "*", "imagePullPolicy": "Always"}]}})],
+    "a port with its protocol": [merging("p", {"spec": {"ports": [{"port": 443, "protocol": "TCP", "targetPort": 8443}]}}, "Service")],
+    "a tested empty map": [merging("p", {"metadata": {"labels": {"a": "b"}}, "spec": {"volumes": [{"<(emptyDir)": {}}]}})],
+}
