@@ -95,6 +95,14 @@ std::vector<Rule> RulesOf(const Value& document) {
   return out;
 }
 
+std::vector<std::string> PathsOfCel(std::string_view expression) {
+  Rule rule;
+  Tracker(rule).Cel(expression);
+  std::vector<std::string> out;
+  for (const auto& [path, read] : rule.reads) out.push_back(path);
+  return out;
+}
+
 Outside OutsideOf(const Value& document) {
   Outside out;
   for (Rule& rule : RulesOf(document)) {

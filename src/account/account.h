@@ -56,13 +56,20 @@ struct Read {
   bool is_compared_with_null = false;
 };
 
+// A list item that a write leads through.
+struct Item {
+  std::string list;  // its path
+  std::string name;  // or kAnyStep
+};
+
 struct Write {
   std::string path;
-  std::string op;                         // "merge", or the operation of a JSON Patch
-  std::vector<std::string> items;         // the names of the list items on the way, or kAnyStep
-  std::optional<std::string> value = {};  // as JSON, if it is a constant
-  bool is_by_position = false;            // `path` is a list, and the patch ends in `-` or an index
-  bool is_default = false;                // `+( )`: only where the field is missing
+  std::string op;  // "merge", or the operation of a JSON Patch
+  std::vector<Item> items;
+  std::optional<std::string> value = {};    // as JSON, if it is a constant
+  std::vector<std::string> constants = {};  // in the value of a merge
+  bool is_by_position = false;  // `path` is a list, and the patch ends in `-` or an index
+  bool is_default = false;      // `+( )`: only where the field is missing
 };
 
 // Any part may be kUnknown.
@@ -124,6 +131,9 @@ struct Rule {
 std::vector<Rule> RulesOf(const doc::Value& document);
 // One rule of a classic policy, which need not be among those of `document`.
 Rule ClassicRule(const doc::Value& document, const doc::Value& rule);
+
+// What one expression reads.
+std::vector<std::string> PathsOfCel(std::string_view expression);
 
 Outside OutsideOf(const doc::Value& document);
 // Whether some constant of the document has this text in it.

@@ -144,8 +144,8 @@ class CelReader {
       }
     }
     for (std::size_t i = known; item && i < tracker_.rule.writes.size(); ++i) {
-      std::vector<std::string>& items = tracker_.rule.writes[i].items;
-      items.insert(items.begin(), *item);
+      std::vector<Item>& items = tracker_.rule.writes[i].items;
+      items.insert(items.begin(), {path, *item});
     }
     return {.is_patch = is_object};
   }
@@ -156,8 +156,8 @@ class CelReader {
       const std::span<const cel::Child> children = ast_.children(expr);
       for (std::size_t i = 0; i + 1 < children.size(); i += 2)
         Merge(Below(path, Visit(children[i].expr).texts.front()), children[i + 1].expr);
-    } else if (!Visit(id).is_patch) {
-      tracker_.rule.writes.push_back({path, "merge", {}, ConstantAt(id)});
+    } else if (const Flow value = Visit(id); !value.is_patch) {
+      tracker_.rule.writes.push_back({path, "merge", {}, ConstantAt(id), value.constants});
     }
   }
 

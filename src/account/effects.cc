@@ -1,6 +1,7 @@
 #include "account/effects.h"
 
 #include <algorithm>
+#include <utility>
 
 namespace portcullis::account {
 namespace {
@@ -38,7 +39,9 @@ bool Touches(const std::string& written, const std::string& path) {
 
 bool MayBeOneItem(const Write& a, const Write& b) {
   for (std::size_t i = 0; i < std::min(a.items.size(), b.items.size()); ++i) {
-    if (a.items[i] != b.items[i] && a.items[i] != kAnyStep && b.items[i] != kAnyStep) return false;
+    const std::string& own = a.items[i].name;
+    const std::string& other = b.items[i].name;
+    if (own != other && own != kAnyStep && other != kAnyStep) return false;
   }
   return true;
 }
@@ -66,6 +69,17 @@ Repetition RepetitionOf(const Rule& rule) {
   });
   return is_settled && !rule.IsRandom() && !rule.ReadsClock() ? Repetition::kNever
                                                               : Repetition::kUnknown;
+}
+
+Settled Settle(const doc::Value& object, int runs,
+               const std::function<doc::Value(const doc::Value& object, int run)>& mutate) {
+  Settled out{object};
+  for (int run = 1; run <= runs && !out.is_at_rest; ++run) {
+    const doc::Value next = mutate(out.object, run);
+    out.is_at_rest = doc::DataEqual(next, out.object);
+    if (!out.is_at_rest) out.before = std::exchange(out.object, next);
+  }
+  return out;
 }
 
 std::vector<std::string> ContestedPaths(const Rule& rule, const Rule& other,

@@ -5,6 +5,7 @@
 // whether the order of two runs matters. Pure functions.
 
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -14,10 +15,20 @@ namespace portcullis::account {
 
 enum class Repetition : std::uint8_t {
   kNever,    // it only merges, and reads nothing that it writes
-  kUnknown,  // only an object can tell (engine/repetition.h)
+  kUnknown,  // only an object can tell (Settle)
   kAlways,   // it inserts into a list or removes by position, and never reads that list
 };
 Repetition RepetitionOf(const Rule& rule);
+
+struct Settled {
+  doc::Value object;        // after the last run
+  doc::Value before = {};   // the last change, or null if there was none
+  bool is_at_rest = false;  // the last run changed nothing
+};
+// Tries a mutation on an object: applies it to its own result until a run changes nothing, at most
+// `runs` times. With two runs, the mutation is idempotent on this object if it comes to rest.
+Settled Settle(const doc::Value& object, int runs,
+               const std::function<doc::Value(const doc::Value& object, int run)>& mutate);
 
 // The paths that both may set, to different values. `frame` is where the Pod that `rule` is about
 // stands in the object of `other`, such as "spec/template", or empty.

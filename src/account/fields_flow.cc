@@ -391,6 +391,7 @@ class RuleReader {
     } else {
       tracker_.here = at.path;
       at.value = ConstantOf(patch);
+      at.constants = Data(patch).constants;
       tracker_.here.clear();
       rule_.writes.push_back(std::move(at));
     }
@@ -400,8 +401,8 @@ class RuleReader {
   void MergeItem(const Value& item, Write at) {
     if (!item.is_map()) return;
     const std::string name = KeyOf(item.StringAt("name", item.StringAt("(name)", "*")));
-    at.items.push_back(
-        IsKnown(name) && name.find_first_of("*?|!") == name.npos ? name : std::string(kAnyStep));
+    const bool is_one = IsKnown(name) && name.find_first_of("*?|!") == name.npos;
+    at.items.push_back({at.path, is_one ? name : std::string(kAnyStep)});
     for (const auto& [key, value] : item.as_map()) {
       // The name says which item is meant.
       if (key.as_string() != "name" || item.size() == 1) MergeField(key.as_string(), value, at);

@@ -186,7 +186,7 @@ void Tracker::AddPatchOperation(const Flow& op, const Flow& pointer,
       const bool may_be_index = step == kUnknown && (has_index || &step != &steps.back());
       write.is_by_position = (is_number || may_be_index) && !HasKeys(write.path);
       if (write.is_by_position) {
-        write.items.emplace_back(kAnyStep);
+        write.items.push_back({write.path, std::string(kAnyStep)});
       } else {
         write.path = Below(write.path, step);
       }

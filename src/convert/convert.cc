@@ -4,6 +4,7 @@
 #include <set>
 #include <utility>
 
+#include "account/account.h"
 #include "autogen/native.h"
 #include "base/shorten.h"
 #include "base/text.h"
@@ -12,6 +13,7 @@
 #include "convert/rules/documents.h"
 #include "convert/rules/rule.h"
 #include "convert/yaml_text.h"
+#include "differences/table.h"
 #include "json/json.h"
 #include "world/policy_sources.h"
 
@@ -154,15 +156,21 @@ Drafts DraftsOf(const Source& source, Job& job) {
 // The CRDs of the kinds that the policy names. Compiling all of a cluster's would take seconds.
 std::vector<input::Document> CrdsFor(const input::Document& policy,
                                      std::span<const input::Document> crds) {
-  const std::string text = json::ToString(policy.root);
+  account::Texts words;  // the parts of "apps/v1/Deployment" and of "/apis/apps/v1/deployments?a"
+  for (const account::Rule& rule : account::RulesOf(policy.root)) {
+    for (std::string_view rest : rule.constants) {
+      for (std::size_t end = 0; end != rest.npos;
+           rest.remove_prefix(end == rest.npos ? 0 : end + 1))
+        words.emplace(rest.substr(0, end = rest.find_first_of("/.?")));
+    }
+  }
   std::vector<input::Document> out;
   for (const input::Document& crd : crds) {
     // With some kinds of these groups known, the policy's own kind would count as unknown.
     const std::string_view group = MapAt(crd.root, "spec").StringAt("group");
     if (group == "kyverno.io" || group == "policies.kyverno.io") continue;
     const Value names = MapAt(MapAt(crd.root, "spec"), "names");
-    if (text.find(names.StringAt("kind")) != std::string::npos ||
-        text.find("/" + std::string(names.StringAt("plural"))) != std::string::npos)
+    if (words.contains(names.StringAt("kind")) || words.contains(names.StringAt("plural")))
       out.push_back(crd);
   }
   return out;
@@ -237,7 +245,8 @@ class PolicyConverter {
       for (std::string& kind : KindsWithoutGroup(MapAt(owner, "match"), job))
         out_.kinds_without_group.insert(std::move(kind));
     }
-    out_.differences = job.differences();
+    for (const std::string& id : job.differences())
+      out_.differences.insert(differences::Table::BuiltIn().At(id).message);
   }
 
   bool Decline(base::Error reason, const input::Document& where) {

@@ -150,6 +150,12 @@ bool ExcludeEachOther(const Scoped& a, const Scoped& b) {
          (!a.operations.empty() && !b.operations.empty() && !Overlap(a.operations, b.operations));
 }
 
+std::vector<std::string> NamesOf(const std::vector<account::Item>& items) {
+  std::vector<std::string> out;
+  for (const account::Item& item : items) out.push_back(item.name);
+  return out;
+}
+
 class FactWriter {
  public:
   FactWriter(const std::vector<Scoped>& all, base::Arena& arena) : all_(all), arena_(arena) {}
@@ -275,7 +281,7 @@ class FactWriter {
     for (const account::Write& write : rule.writes)
       out.Add(Map({{"path", Text(write.path)},
                    {"op", Text(write.op)},
-                   {"items", List(write.items)},
+                   {"items", List(NamesOf(write.items))},
                    {"value", Text(write.value.value_or(""))},
                    {"ifMissing", Value::Bool(write.is_default)},
                    {"byPosition", Value::Bool(write.is_by_position)}}));

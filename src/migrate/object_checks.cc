@@ -86,7 +86,7 @@ base::Result<Value> ObjectChecks::Mutate(const PolicyEntry& policy, const ApiRes
   options.only = [&](const policy::PolicyInfo& info) { return &info == policy.info; };
   PC_ASSIGN(const engine::Answer answer,
             evaluator_.Evaluate(background::RequestFor(resource, object), options));
-  return answer.allowed && answer.mutated ? doc::DeepCopy(arena, answer.object) : Value();
+  return answer.allowed && answer.mutated ? doc::DeepCopy(arena, answer.object) : object;
 }
 
 base::Result<void> ObjectChecks::CheckMutations(const ApiResource& resource, const Value& object) {
@@ -112,12 +112,16 @@ base::Result<void> ObjectChecks::CheckMutations(const ApiResource& resource, con
   if (IsExempt(object)) return {};
   for (const PolicyEntry* policy : applied) {
     base::Arena arena;
-    PC_ASSIGN(const Value once, Mutate(*policy, resource, object, arena));
-    if (once.is_null()) continue;
-    PC_ASSIGN(const Value twice, Mutate(*policy, resource, once, arena));
+    base::Result<Value> last = object;
+    const account::Settled settled = account::Settle(object, 2, [&](const Value& given, int) {
+      last = Mutate(*policy, resource, given, arena);
+      return last.value_or(given);
+    });
+    if (!last.ok()) return last.error();
+    if (settled.before.is_null()) continue;
     Mutation& mutation = mutations_[policy];
     ++mutation.tries;
-    mutation.repeats = !twice.is_null();
+    mutation.repeats = !settled.is_at_rest;
     examples_.try_emplace(policy->Describe(), Describe(object));
     if (mutation.repeats)
       findings_.Attention(

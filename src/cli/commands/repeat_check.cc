@@ -3,6 +3,7 @@
 #include <set>
 #include <string>
 
+#include "account/effects.h"
 #include "cli/run/session.h"
 #include "engine/evaluate.h"
 #include "patch/json_patch.h"
@@ -33,24 +34,23 @@ class RepeatCheck {
         const policy::PolicyInfo& policy = member.set->info(i);
         if (told_.contains(&policy)) continue;
         arena_.Reset();
-        match::AdmissionRequest again = request;
-        if (!Mutate(policy, again)) continue;
-        const doc::Value before = again.object;
-        if (Mutate(policy, again)) Tell(policy, document, before, again.object);
+        const account::Settled settled = account::Settle(
+            request.object, 2,
+            [&](const doc::Value& object, int) { return Mutate(policy, request, object); });
+        if (!settled.is_at_rest) Tell(policy, document, settled.before, settled.object);
       }
     }
   }
 
-  // Whether the policy changes the object of the request.
-  bool Mutate(const policy::PolicyInfo& only, match::AdmissionRequest& request) {
+  doc::Value Mutate(const policy::PolicyInfo& only, match::AdmissionRequest request,
+                    const doc::Value& object) {
+    request.object = object;
     engine::Options options;
     options.providers = &session_.providers();
     options.part = engine::Part::kMutation;
     options.only = [&only](const policy::PolicyInfo& policy) { return &policy == &only; };
     const engine::Answer answer = engine::Evaluate(session_.snapshot(), request, options, arena_);
-    if (!answer.allowed || !answer.mutated) return false;
-    request.object = answer.object;
-    return true;
+    return answer.allowed && answer.mutated ? answer.object : object;
   }
 
   void Tell(const policy::PolicyInfo& policy, const input::Document& document,

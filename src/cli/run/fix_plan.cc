@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "account/effects.h"
 #include "cli/run/fix_images.h"
 #include "cli/run/validation_results.h"
 #include "json/json.h"
@@ -54,12 +55,12 @@ class FixPlanner {
   // One policy's change may trigger another, so a few rounds are normal. False if it never ends.
   bool Settle(ManifestResult& result, const PolicyList& listed, bool only_listed) {
     constexpr int kMaxRounds = 5;
-    for (int round = 1; round <= kMaxRounds; ++round) {
-      const ManifestResult next = Apply(result.object, listed, only_listed, round);
-      if (doc::DataEqual(next.object, result.object)) return true;
-      result = next;
-    }
-    return false;
+    const auto apply = [&](const doc::Value& object, int round) {
+      const ManifestResult next = Apply(object, listed, only_listed, round);
+      if (!doc::DataEqual(next.object, object)) result = next;
+      return next.object;
+    };
+    return account::Settle(result.object, kMaxRounds, apply).is_at_rest;
   }
 
   // The policies that keep changing the object alone; failing that, those that do so together.

@@ -11,7 +11,12 @@ namespace {
 class GuardWriter {
  public:
   GuardWriter(const cel::Ast& ast, const std::set<std::string>& fields)
-      : ast_(ast), fields_(fields) {}
+      : ast_(ast), fields_(fields) {
+    for (cel::ExprId id = 1; id < ast.size(); ++id) {
+      if (const cel::Expr& e = ast.node(id); e.test_only)
+        tested_.insert(PathOf(e.target) + "." + std::string(e.name));
+    }
+  }
 
   // An operand that cannot be evaluated becomes `otherwise`, which a negation turns around.
   void Visit(cel::ExprId id, bool otherwise) {
@@ -66,8 +71,7 @@ class GuardWriter {
     const bool is_alternative = IsCall(e, "orValue") || IsCall(e, "or");
     if (e.kind == cel::ExprKind::kSelect && fields_.contains(std::string(e.name))) {
       const std::string path = PathOf(id);
-      if (!path.empty() && ast_.source.find("has(" + path + ")") == std::string::npos)
-        out.insert(path);
+      if (!path.empty() && !tested_.contains(path)) out.insert(path);
     }
     if (e.target != cel::kNoExpr) CollectPaths(e.target, out);
     for (const cel::Child& child : ast_.children(e)) {
@@ -77,6 +81,7 @@ class GuardWriter {
 
   const cel::Ast& ast_;
   const std::set<std::string>& fields_;
+  std::set<std::string> tested_;                     // by the author, with has()
   std::map<std::uint32_t, std::string> insertions_;  // by offset
 };
 

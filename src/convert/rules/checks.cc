@@ -30,9 +30,10 @@ Expr MessageOf(std::string_view text, const Scope& scope) {
   const bool is_usable = !refusal && FindPlaceholder(out) == nullptr;
   refusal.reset();
   const auto is_template = [](const Expr& e) { return Is(e, Op::kVariable, "pod"); };
-  if (!is_usable ||
-      (text.find("request.object.metadata.name") != text.npos && Contains(out, is_template)))
-    scope.job().Differs(difference::kMessages);
+  const auto reads_name = [&](const Expr& e) {
+    return e->op == Op::kSelect && Is(e->args[1], Op::kString, "name") && Contains(e, is_template);
+  };
+  if (!is_usable || Contains(out, reads_name)) scope.job().Differs(difference::kMessages);
   return is_usable ? out : nullptr;
 }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cctype>
 
+#include "account/account.h"
 #include "base/join.h"
 #include "convert/language/patterns.h"
 #include "convert/rules/documents.h"
@@ -281,7 +282,7 @@ std::vector<std::string> HandOverNotes(const Draft& draft, const Source& source)
     steps.back() +=
         " It follows an object from the next write of its trigger, or at once with "
         "evaluation.generateExisting.enabled: true.";
-  if (json::ToString(draft.spec).find("random(") != std::string::npos)
+  if (account::ClassicRule(source.document, rule.body).IsRandom())
     steps.back() += " It may then draw new random values.";
   for (std::size_t i = 0; i < steps.size(); ++i) steps[i].insert(0, std::to_string(i + 1) + ". ");
   steps.insert(steps.begin(), "To hand the generated objects over to " + draft.name + ":");

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "account/effects.h"
 #include "base/text.h"
 #include "convert/language/conditions.h"
 #include "convert/language/text_tests.h"
@@ -188,14 +189,6 @@ Selection JointSelection(const std::vector<Rule>& rules, Job& job) {
   return out;
 }
 
-// Only a merge is certain to be, and only if it does not compute with what it changes.
-bool IsIdempotent(const Rule& rule) {
-  std::string text = json::ToString(MapAt(rule.body, "mutate"));
-  for (const char* name : {"{{element.name}}", "{{ element.name }}"})
-    text = ReplacedAll(text, name, "");
-  return text.find("{{") == std::string::npos && text.find("patchesJson6902") == std::string::npos;
-}
-
 // Which objects a target means, beyond their kind.
 Expr IsTarget(const Value& target, const Scope& scope, Expr& error) {
   const Expr metadata = Select(Name("object"), "metadata");
@@ -277,7 +270,11 @@ void ConvertMutate(const std::vector<Rule>& written, const Source& source, Job& 
   // Classic rules run again if something else changes the object after them. IfNeeded also repeats
   // a policy after its own change, which would append an item twice.
   SpecWriter::Members head = writer.Settings(false);
-  const bool repeats = source.needs_reinvocation || std::ranges::all_of(rules, IsIdempotent);
+  const auto is_idempotent = [&](const Rule& rule) {
+    return account::RepetitionOf(account::ClassicRule(source.document, rule.body)) ==
+           account::Repetition::kNever;
+  };
+  const bool repeats = source.needs_reinvocation || std::ranges::all_of(rules, is_idempotent);
   if (repeats) head.emplace_back("reinvocationPolicy", Value::String("IfNeeded"));
   const Value match = selects_once ? MapAt(rules[0].body, "match") : Value();
   out.push_back(writer.MakeDraft("MutatingPolicy", "", rules,

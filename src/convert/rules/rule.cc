@@ -61,8 +61,8 @@ Selection SelectionOf(const autogen::ComputedRule& computed, Job& job) {
     }
   }
   out.operations = {"CREATE", "UPDATE"};
-  const bool names_delete =
-      json::ToString(MapAt(rule, "match")).find("\"DELETE\"") != std::string::npos;
+  const bool names_delete = Contains(Literal(MapAt(rule, "match")),
+                                     [](const Expr& e) { return Is(e, Op::kString, "DELETE"); });
   const bool follows =
       rule.Find("generate") != nullptr || MapAt(rule, "mutate").Find("targets") != nullptr;
   if (rule.Find("validate") != nullptr || (follows && names_delete))

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "account/account.h"
 #include "convert/rules/documents.h"
 #include "convert/tree/print.h"
 #include "convert/tree/simplify.h"
@@ -48,9 +49,10 @@ bool NeedsEngine(const Expr& e) {
 
 bool ReadsVersion(const Expr& e) {
   if (e->op == Op::kVerbatim) {
-    return e->text.find("bject.apiVersion") != std::string::npos ||
-           (e->text.find("request.") != std::string::npos &&
-            e->text.find(".version") != std::string::npos);
+    return std::ranges::any_of(account::PathsOfCel(e->text), [](const std::string& path) {
+      return path == "object/apiVersion" || path == "oldObject/apiVersion" ||
+             (path.starts_with("request/") && path.ends_with("/version"));
+    });
   }
   return e->op == Op::kSelect &&
          (Is(e->args[1], Op::kString, "apiVersion")
