@@ -179,9 +179,10 @@ std::vector<SkipCondition> SkipConditions(const GeneratedRule& rule) {
     out.push_back({name, "!(" + when + ")"});
   };
   if (rule.group == Group::kDefaults) {
+    // In Kyverno an absent object is an empty map.
     std::string owned =
         "request.kind.kind == 'ReplicaSet' && [dyn(object), dyn(oldObject)].exists(o, o != null && "
-        "o.metadata.?ownerReferences.orValue([]).exists(r, r.?controller.orValue(false)))";
+        "o.?metadata.?ownerReferences.orValue([]).exists(r, r.?controller.orValue(false)))";
     if (!rule.sees_every_pod) {
       owned += " && (request.operation == 'DELETE' || " + keeps_template;
       for (const std::string_view user : kDeploymentControllers) {

@@ -9,10 +9,12 @@
 #include "base/shorten.h"
 #include "base/text.h"
 #include "convert/check.h"
+#include "convert/exemptions.h"
 #include "convert/rules/checks.h"
 #include "convert/rules/documents.h"
 #include "convert/rules/rule.h"
 #include "convert/yaml_text.h"
+#include "differences/facts.h"
 #include "differences/table.h"
 #include "json/json.h"
 #include "world/policy_sources.h"
@@ -214,6 +216,10 @@ class PolicyConverter {
     const std::string checked = out_.text;
     if (!source.keeps_tolerance && Translate(source, job) && out_.text != checked)
       Check(original, false);
+    // The search compares with the original alone, which has no installation around it.
+    has_exemptions_ = source.is_native;
+    if (has_exemptions_ && out_.state == Conversion::State::kConverted && Translate(source, job))
+      Load();
     if (out_.state == Conversion::State::kConverted) NoteDifferences(source, job);
     return out_;
   }
@@ -251,7 +257,9 @@ class PolicyConverter {
 
   bool Decline(base::Error reason, const input::Document& where) {
     reason.span = world::LocateText(where, reason.path);
+    std::string draft = std::move(out_.text);
     out_ = {};
+    out_.draft = std::move(draft);
     out_.state = Conversion::State::kDeclined;
     out_.problems.push_back(std::move(reason));
     return false;
@@ -270,6 +278,7 @@ class PolicyConverter {
       std::string& text = out_.exceptions.emplace_back();
       for (const Value& converted : ConvertException(exception.root, source, drafts_, job)) {
         exemptions.push_back(converted);
+        if (source.is_native) NoteBuiltIn(exception, converted);
         if (!source.is_native) text += "---\n" + PolicyYaml(converted);
       }
       if (!job.refusal()) continue;
@@ -277,10 +286,43 @@ class PolicyConverter {
       return Decline(*job.refusal(), exception);
     }
     return std::ranges::all_of(drafts_,
-                               [&](Draft& draft) { return Write(draft, source, exemptions); });
+                               [&](Draft& draft) { return Write(draft, source, exemptions, job); });
   }
 
-  bool Write(Draft& draft, const Source& source, const std::vector<Value>& exemptions) {
+  void NoteBuiltIn(const input::Document& exception, const Value& converted) {
+    const auto references = doc::Items(MapAt(converted, "spec"), "policyRefs");
+    for (Draft& draft : drafts_) {
+      const auto is_named = [&](const Value& one) { return one.StringAt("name") == draft.name; };
+      if (std::ranges::any_of(references, is_named))
+        draft.notes.push_back(
+            "The exception " +
+            differences::SubjectOf(exception.root).substr(exception.kind.size() + 1) +
+            " is built in.");
+    }
+  }
+
+  void AddExemptions(const Draft& draft, const Source& source, Job& job,
+                     std::vector<Value>& objects) {
+    Selection matched;
+    for (const Rule& rule : draft.rules) matched.Add(rule.selection);
+    const KeptExemptions kept =
+        KeepExemptions(options_.exemptions, matched.resources, source.ns, arena_);
+    if (!kept.is_complete) job.Differs(difference::kExemptions);
+    doc::ListBuilder conditions;
+    for (const Value& one : kept.conditions) conditions.Add(one);
+    for (const Value& one : doc::Items(MapAt(objects[0], "spec"), "matchConditions"))
+      conditions.Add(one);
+    if (!kept.conditions.empty())
+      objects[0] = doc::SetAt(arena_, objects[0], doc::Path{"spec", "matchConditions"},
+                              conditions.Build(arena_))
+                       .value();
+    if (kept.match_resources.size() != 0)
+      objects[1] =
+          doc::SetAt(arena_, objects[1], doc::Path{"spec", "matchResources"}, kept.match_resources)
+              .value();
+  }
+
+  bool Write(Draft& draft, const Source& source, const std::vector<Value>& exemptions, Job& job) {
     std::vector<Value> objects{
         Object(arena_, {{"apiVersion", Value::String(kCelPolicyVersion)},
                         {"kind", doc::MakeString(arena_, KindOf(draft, source))},
@@ -288,6 +330,7 @@ class PolicyConverter {
                                                  !source.is_native && !source.ns.empty(), arena_)},
                         {"spec", draft.spec}})};
     if (source.is_native && !MakeNative(draft, exemptions, objects)) return false;
+    if (has_exemptions_) AddExemptions(draft, source, job, objects);
     out_.text += "---\n";
     for (const std::string& note : draft.notes) {
       out_.text += "# " + OneLine(note) + "\n";
@@ -384,6 +427,7 @@ class PolicyConverter {
   std::vector<input::Document> crds_;
   base::Arena arena_;
   Drafts drafts_;
+  bool has_exemptions_ = false;
   Conversion out_;
 };
 

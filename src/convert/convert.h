@@ -20,6 +20,13 @@
 
 namespace portcullis::convert {
 
+// The requests that the installation keeps from its policies. The values are borrowed.
+struct Exemptions {
+  std::vector<std::string> namespaces;
+  doc::Value config = doc::Value::EmptyMap();  // the data of Kyverno's ConfigMap
+  doc::Value flags = doc::Value::EmptyMap();   // those of `serve`, under the keys of that ConfigMap
+};
+
 struct Options {
   bool is_native = false;
   // Keeps admitting updates of objects that already violate an enforcing rule.
@@ -29,6 +36,7 @@ struct Options {
   std::size_t max_objects = 1500;  // of the search
   std::uint64_t seed = 1;
   std::span<const input::Document> crds;
+  Exemptions exemptions;  // for native policies
 };
 
 // A policy that one or more classic rules have become.
@@ -45,6 +53,7 @@ struct Conversion {
   State state = State::kConverted;
   base::ErrorList problems;  // why it is declined or invalid, with file and line
   std::string text;          // the YAML of the new policies, with their notes as comments
+  std::string draft;         // the same, of a policy that was declined after its translation
   std::vector<std::string> exceptions;  // the YAML for each exception that was given; may be empty
   std::vector<NewPolicy> policies;
   std::vector<std::string> notes;

@@ -29,12 +29,13 @@ TEST_F(PolicyFindings, TheConfigMapNamesAnAccountOnlyAmongRequesters) {
   EXPECT_TRUE(NamesKyverno("{excludeUsernames: 'a, system:serviceaccount:sec:*'}"));
   EXPECT_TRUE(NamesKyverno("{excludeGroups: '!system:serviceaccounts:sec'}"));
   EXPECT_TRUE(NamesKyverno("{excludeClusterRoles: 'pol:background'}"));
-  EXPECT_TRUE(NamesKyverno(R"({matchConditions: '[{"expression": "!request.userInfo.username.endsWith(\":pol-background\")"
-}]'})"));
-  EXPECT_FALSE(NamesKyverno("{excludeGroups: 'system:nodes, system:serviceaccounts:second, system:serviceaccounts:*'}"));
-EXPECT_FALSE(NamesKyverno(
-    "{excludeGroups: 'system:serviceaccounts:sec, system:serviceaccounts:portcullis'}"));
-EXPECT_FALSE(NamesKyverno("{resourceFilters: '[ServiceAccount,sec,pol-background]'}"));
+  EXPECT_TRUE(NamesKyverno(
+      R"yaml({matchConditions: '[{"expression": "!request.userInfo.username.endsWith(\":pol-background\")"}]'})yaml"));
+  EXPECT_FALSE(NamesKyverno(
+      "{excludeGroups: 'system:nodes, system:serviceaccounts:second, system:serviceaccounts:*'}"));
+  EXPECT_FALSE(NamesKyverno(
+      "{excludeGroups: 'system:serviceaccounts:sec, system:serviceaccounts:portcullis'}"));
+  EXPECT_FALSE(NamesKyverno("{resourceFilters: '[ServiceAccount,sec,pol-background]'}"));
 }
 
 TEST_F(PolicyFindings, OnlyAVariableIsATemplate) {

@@ -10,6 +10,7 @@
 #include "doc/edit.h"
 #include "engine/manifest.h"
 #include "json/json.h"
+#include "schema/names.h"
 
 namespace portcullis::search {
 namespace {
@@ -36,8 +37,22 @@ bool HasWholeEphemeralContainers(const Value& object) {
   const Value* spec = doc::Member(object, "spec");
   return spec == nullptr ||
          std::ranges::all_of(doc::Items(*spec, "ephemeralContainers"), [](const Value& c) {
-           return !c.StringAt("name").empty() && !c.StringAt("image").empty();
+           return schema::IsDns1123Label(c.StringAt("name")) && !c.StringAt("image").empty();
          });
+}
+
+// A new Pod may have no ephemeral containers, so their fields are validated as those of others.
+Case WithEphemeralAsOrdinary(Case one, base::Arena& arena) {
+  const Value* spec = doc::Member(one.object(), "spec");
+  if (spec == nullptr || doc::Items(*spec, "ephemeralContainers").empty()) return one;
+  doc::ListBuilder all;
+  for (const std::string_view list : {"containers", "ephemeralContainers"}) {
+    for (const Value& container : doc::Items(*spec, list)) all.Add(container);
+  }
+  one.parts =
+      doc::SetAt(arena, one.parts, doc::Path{"object", "spec", "containers"}, all.Build(arena))
+          .value_or(one.parts);
+  return one;
 }
 
 bool IsSameObject(const Value& a, const Value& b) {
@@ -203,7 +218,7 @@ bool Trial::IsValidObject(const Case& one) {
   const Value* name = doc::LookupKeys(object, {"metadata", "name"});
   const schema::Kind* kind = sides_[1]->snapshot->types->FindKindOf(object);
   return HasWholeEphemeralContainers(object) && name != nullptr && name->is_string() &&
-         ErrorsOf(one).empty() &&
+         ErrorsOf(WithEphemeralAsOrdinary(one, arena_)).empty() &&
          (kind == nullptr || kind->custom || kind->schema == nullptr ||
           apiserver::StrictDecodeError(*kind->schema, object).empty());
 }

@@ -22,6 +22,13 @@ namespace portcullis::webhooks {
 
 class RequestFilter {
  public:
+  struct Resource {
+    policy::kyverno::classic::KindPattern kind;
+    std::string ns;
+    std::string name;
+    bool Matches(const match::AdmissionRequest& request, const doc::Value& object) const;
+  };
+
   // Adds the settings in a map of strings with these keys; other keys are ignored.
   // A part of a resource filter that is left out matches anything, and spaces do not count.
   void Add(const doc::Value& settings);
@@ -39,14 +46,13 @@ class RequestFilter {
   // Whether the text consists of `[kind,namespace,name]` entries and nothing else.
   static bool IsWellFormed(std::string_view resource_filters);
 
- private:
-  struct Resource {
-    policy::kyverno::classic::KindPattern kind;
-    std::string ns;
-    std::string name;
-    bool Matches(const match::AdmissionRequest& request, const doc::Value& object) const;
-  };
+  const std::vector<Resource>& resources() const { return resources_; }
+  const std::vector<std::string>& usernames() const { return usernames_; }
+  const std::vector<std::string>& groups() const { return groups_; }
+  const std::vector<std::string>& roles() const { return roles_; }
+  const std::vector<std::string>& cluster_roles() const { return cluster_roles_; }
 
+ private:
   void AddRequesters(const doc::Value& settings);
   void AddResource(std::string_view kind, std::string_view ns, std::string_view name);
   bool ExemptsUser(const doc::Value& user, const provider::Authorizer* roles) const;

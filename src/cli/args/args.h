@@ -211,6 +211,7 @@ struct ConvertArgs {
   bool replaces = false;
   bool denies_existing_violations = false;
   bool keeps_init_order = false;
+  bool shows_drafts = false;
 };
 
 struct WebhooksArgs {

@@ -51,6 +51,15 @@ void AddConvert(CLI::App& root, Args& args) {
                 "also deny updates of objects that already violate a rule");
   app->add_flag("--keep-init-order", args.convert.keeps_init_order,
                 "also convert merges after which Kyverno reorders init containers");
+  app->add_flag("--drafts", args.convert.shows_drafts,
+                "print the unchecked translation of each declined policy, as a comment");
+  app->add_option("--exclude-namespaces", args.excluded_namespaces,
+                  "with --to native: namespaces to exempt, besides those of the installation")
+      ->delimiter(',');
+  app->add_option("--exception-namespace", args.serve.exception_namespaces,
+                  "with --to native: namespaces whose exceptions are built in, or * (default: all "
+                  "in files, and those that the installation honours in a cluster)")
+      ->delimiter(',');
   app->add_option("--crd", args.crds, "CustomResourceDefinitions")->delimiter(',');
   CLI::Option* cluster =
       app->add_flag("-c,--cluster", args.scan.enabled, "convert the policies of a cluster");

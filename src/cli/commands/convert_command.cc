@@ -35,6 +35,9 @@ class ConvertRun {
     options_.seed = args.diff.seed;
     if (args.diff.max_objects != 0) options_.max_objects = args.diff.max_objects;
     options_.crds = inputs_.crds();
+    options_.exemptions = inputs_.installation().exemptions;
+    for (const std::string& ns : args.excluded_namespaces)
+      options_.exemptions.namespaces.push_back(ns);
     sink_.ShowDetails(true);
   }
 
@@ -50,8 +53,9 @@ class ConvertRun {
       ShowProgress();
     }
     for (const input::Document& exception : inputs_.exceptions()) NoteIfAlone(exception);
+    if (!args_.convert.directory.empty()) KeepOtherDocuments();
+    MarkDeclined();
     if (!args_.convert.directory.empty()) {
-      KeepOtherDocuments();
       for (const input::Document& test : inputs_.tests()) ConvertTestFile(test);
       output_.Write(args_.convert.directory, inputs_, args_.convert.replaces, sink_);
     }
@@ -83,10 +87,48 @@ class ConvertRun {
     sink_.Advice(reason);
   }
 
+  // An exception that stays an object is still subject to the engine's setting.
+  bool IsHonoured(const input::Document& exception) const {
+    const std::vector<std::string>& given = args_.serve.exception_namespaces;
+    if (!options_.is_native || (given.empty() && !args_.scan.enabled)) return true;
+    const auto& granted = given.empty() ? inputs_.installation().exception_namespaces : given;
+    return std::ranges::count(granted, "*") +
+               std::ranges::count(granted, exception.namespace_name()) !=
+           0;
+  }
+
+  // What stands in the place of a policy that is not converted. Nothing of it can be applied.
+  std::string Placeholder(const input::Document& policy, const Conversion& result) const {
+    std::string text = std::string(policy.kind) + " " + KeyOf(policy) +
+                       " is not converted: " + result.problems[0].message + "\n";
+    if (args_.convert.shows_drafts && !result.draft.empty())
+      text += result.problems[0].hint + "\nThis draft is UNCHECKED:\n" + result.draft;
+    std::string out;
+    for (std::size_t at = 0; at < text.size();) {
+      const std::size_t end = std::min(text.find('\n', at), text.size());
+      out += "# " + report::PrintableLine(text.substr(at, end - at)) + "\n";
+      at = end + 1;
+    }
+    return out;
+  }
+
+  // A file that has nothing else is only written for a draft.
+  void MarkDeclined() {
+    for (std::size_t i = 0; i < conversions_.size(); ++i) {
+      const input::Document& policy = inputs_.policies()[i];
+      const Conversion& result = conversions_[i];
+      const bool has_draft = args_.convert.shows_drafts && !result.draft.empty();
+      if (result.state != Conversion::State::kConverted &&
+          (has_draft || output_.Has(inputs_.PlaceOf(policy))))
+        Emit(policy, Placeholder(policy, result));
+    }
+  }
+
   void ConvertPolicy(const input::Document& policy) {
     std::vector<input::Document> exceptions;
     for (const input::Document& exception : inputs_.exceptions()) {
-      if (convert::RefersTo(exception, policy)) exceptions.push_back(exception);
+      if (convert::RefersTo(exception, policy) && IsHonoured(exception))
+        exceptions.push_back(exception);
     }
     Conversion& result = conversions_.emplace_back(convert::Convert(policy, exceptions, options_));
     if (result.state == Conversion::State::kConverted) CheckNames(policy, result);
@@ -123,7 +165,7 @@ class ConvertRun {
     const auto is_named = [&](const input::Document& policy) {
       return convert::RefersTo(exception, policy);
     };
-    if (std::ranges::any_of(inputs_.policies(), is_named)) return;
+    if (std::ranges::any_of(inputs_.policies(), is_named) || !IsHonoured(exception)) return;
     base::Error reason(base::ErrorCode::kNotFound, "none of its policies is among the inputs");
     reason.span = exception.Locate({});
     Decline("PolicyException " + KeyOf(exception), reason);
@@ -225,6 +267,27 @@ class ConvertRun {
                  inputs_.policies().size());
   }
 
+  std::string InstallationNotes() const {
+    const std::string& engine = inputs_.installation().engine;
+    std::string out = "note       ";
+    if (engine.empty()) {
+      out += "The bindings exempt only the namespaces " +
+             base::Join(options_.exemptions.namespaces) +
+             ". Pass --exclude-namespaces for more, or --cluster for the selectors and resource "
+             "filters of an installation\n";
+    } else {
+      out += "The selectors, resource filters and excluded users of the installed " + engine +
+             " are built in, and do not follow later changes\n";
+    }
+    for (const input::Document& exception : inputs_.exceptions()) {
+      if (!IsHonoured(exception))
+        out += "note       The exception " + KeyOf(exception) +
+               " is left out, because exceptions from its namespace do not apply; see "
+               "--exception-namespace\n";
+    }
+    return out;
+  }
+
   // One line for each way in which the new policies differ from the classic ones.
   std::string Differences() const {
     constexpr std::size_t kMostNames = 8;
@@ -237,7 +300,7 @@ class ConvertRun {
       for (const std::string& how : result.differences)
         affected[how].push_back(KeyOf(inputs_.policies()[i]));
     }
-    std::string out;
+    std::string out = options_.is_native ? InstallationNotes() : "";
     if (!kinds.empty()) {
       out += "note       Kinds without a group no longer match custom kinds of the same name";
       out += args_.scan.enabled ? " that are installed later: " : ", unless you pass their CRDs: ";

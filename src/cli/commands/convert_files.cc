@@ -163,8 +163,13 @@ void ConvertInputs::AddCluster(const Args& args) {
       {"kyverno.io/v2", "CleanupPolicy"},
       {"kyverno.io/v2", "PolicyException"},
       {"apiextensions.k8s.io/v1", "CustomResourceDefinition"}};
+  if (cluster == nullptr) return;
+  if (args.convert.target == "native") {
+    const auto found = ReadConvertInstallation(cluster->client(), arena_);
+    if (!found.ok()) return sink_.Error(found.error());
+    installation_ = *found;
+  }
   for (const auto& [version, kind] : kKinds) {
-    if (cluster == nullptr) return;
     const auto resource = cluster->client().ResourceOf(version, kind);
     if (!resource.ok()) {
       if (resource.error().code != base::ErrorCode::kNotFound) sink_.Error(resource.error());

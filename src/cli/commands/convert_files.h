@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "cli/args/args.h"
+#include "cli/commands/convert_installation.h"
 #include "cli/run/diagnostics.h"
 #include "input/document_stream.h"
 
@@ -28,6 +29,7 @@ class ConvertInputs {
   const std::vector<input::Document>& exceptions() const { return exceptions_; }
   const std::vector<input::Document>& crds() const { return crds_; }
   const std::vector<input::Document>& tests() const { return tests_; }
+  const ConvertInstallation& installation() const { return installation_; }
   // Other documents in the files of classic policies.
   const std::vector<input::Document>& others() const { return others_; }
 
@@ -47,6 +49,8 @@ class ConvertInputs {
   void AddCluster(const Args& args);
 
   DiagnosticSink& sink_;
+  base::Arena arena_;
+  ConvertInstallation installation_;
   std::deque<std::string> texts_;
   std::deque<input::DocumentStream> streams_;
   std::set<std::filesystem::path> added_;

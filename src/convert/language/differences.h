@@ -25,6 +25,7 @@ inline constexpr std::string_view kCertificateTimestamps = "convert-certificate-
 inline constexpr std::string_view kImageAnnotation = "convert-image-annotation";
 inline constexpr std::string_view kReplicationControllers = "convert-replication-controllers";
 inline constexpr std::string_view kExceptionsInScans = "convert-exceptions-in-scans";
+inline constexpr std::string_view kExemptions = "convert-exemptions";
 
 }  // namespace portcullis::convert::difference
 

@@ -70,13 +70,17 @@ Value ConditionsFor(const Value& spec, const Expr& is_named, Rule rule, const So
         "trigger");
   SpecWriter writer(rule.selection, source, job);
   std::vector<Value> out;
-  // An exception that cannot be evaluated exempts nothing, but stops a rule that writes.
+  // An exception that cannot be evaluated exempts nothing, but stops a rule that writes. In a
+  // native policy, a condition without a name gets that of its exception.
   for (const auto& [name, test] :
        {std::pair{"match", matches},
         std::pair{"conditions", writes ? Or(verdict.holds, verdict.error) : verdict.holds}}) {
-    if (!IsTrue(test)) out.push_back(writer.Named(name, writer.WriteInline(test, Type::kBool)));
+    if (!IsTrue(test))
+      out.push_back(
+          writer.Named(source.is_native ? "" : name, writer.WriteInline(test, Type::kBool)));
   }
-  if (out.empty()) out.push_back(writer.Named("always", Value::String("true")));
+  if (out.empty())
+    out.push_back(writer.Named(source.is_native ? "" : "always", Value::String("true")));
   return doc::MakeList(job.arena(), out);
 }
 

@@ -274,9 +274,13 @@ Expr If(const Expr& condition, const Expr& then, const Expr& otherwise) {
     return OrValue(then, otherwise);
   if (then->op == Op::kIf && Same(then->args[2], otherwise))
     return If(And(condition, then->args[0]), then->args[1], otherwise);
-  const bool raises = then->op == Op::kIndex && Same(then->args[0], Map({}));
-  return Plain(Op::kIf, {}, {condition, then, otherwise},
-               raises || then->type == otherwise->type ? otherwise->type : Type::kAny);
+  // A branch that raises an error has the type of the other.
+  const auto raises = [](const Expr& e) {
+    return e->op == Op::kIndex && Same(e->args[0], Map({}));
+  };
+  const Type first = (raises(then) ? otherwise : then)->type;
+  const Type second = (raises(otherwise) ? then : otherwise)->type;
+  return Plain(Op::kIf, {}, {condition, then, otherwise}, first == second ? first : Type::kAny);
 }
 
 Expr Not(const Expr& e) {

@@ -53,7 +53,7 @@
   directions: [other-message]
 - id: mutation-order-offline
   about: Classic `mutate` rules beside MutatingPolicies
-  what: MutatingPolicies run first; Kyverno's CLI runs classic rules first
+  what: in `apply` MutatingPolicies run first; Kyverno's CLI and `test` run classic rules first
   reason: As in a cluster
   directions: [other-object]
 - id: targets-offline

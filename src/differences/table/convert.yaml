@@ -79,3 +79,8 @@
   what: "An exception with `background: false` now also applies to scans"
   reason: CEL exceptions have no such field
   directions: [other-message]
+- id: convert-exemptions
+  about: Exemptions of the installation
+  what: Requests that the installation exempts by role, or by a setting that cannot be read, are now checked
+  reason: A native policy does not know the requester's roles
+  directions: [denies-more, other-object]

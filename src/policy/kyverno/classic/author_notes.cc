@@ -77,7 +77,12 @@ std::optional<LoadReport::Note> NoteOfKind(std::string_view text, const schema::
     return std::nullopt;
   }
   note.error.hint = Suggestion(any_group ? std::string(near) : full(near));
-  note.is_sure = true;
+  // Short words resemble each other by chance: Release is a kind of its own, and no misspelt Lease.
+  // So is App, though it is a short name of Application.
+  const std::size_t letters = std::min(pattern.kind.size(), near.size());
+  note.is_sure = named != nullptr ? !named->custom || pattern.kind.size() >= near.size()
+                                  : 3 * base::EditDistance(pattern.kind, near, kTypos) <= letters;
+  if (!note.is_sure) note.error.hint += " If it is a custom kind, pass its CRD with --crd";
   return note;
 }
 
