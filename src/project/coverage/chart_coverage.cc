@@ -9,7 +9,7 @@
 #include "base/join.h"
 #include "project/discovery/other_tools.h"
 #include "project/files/file_kind.h"
-#include "project/gitops/kustomize_edits.h"
+#include "project/gitops/release_fields.h"
 
 namespace portcullis::project {
 namespace {

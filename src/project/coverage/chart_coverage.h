@@ -6,7 +6,7 @@
 
 #include "project/coverage/repairs.h"
 #include "project/discovery/found_files.h"
-#include "project/files/repository_files.h"
+#include "project/files/search.h"
 #include "project/gitops/gitops_index.h"
 #include "project/gitops/release_renderer.h"
 

@@ -15,7 +15,6 @@
 #include "input/template_names.h"
 #include "project/discovery/other_tools.h"
 #include "project/files/file_kind.h"
-#include "project/files/repository_files.h"
 #include "project/files/search.h"
 #include "project/graph/build.h"
 

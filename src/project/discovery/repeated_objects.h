@@ -10,7 +10,7 @@
 
 #include "base/error.h"
 #include "input/files.h"
-#include "project/files/repository_files.h"
+#include "project/files/search.h"
 #include "project/graph/graph.h"
 
 namespace portcullis::project {

@@ -11,10 +11,14 @@
 //
 // Each .gitignore file is read once. One thread.
 
+#include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <set>
+#include <span>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "input/files.h"
@@ -68,6 +72,46 @@ class SearchFilter final : public input::FolderFilter {
   std::set<std::string> partly_;            // ignored folders in which git tracks something
   std::string last_parent_;                 // entries of one folder come one after the other
   std::string last_absolute_;
+};
+
+constexpr std::uint64_t kLargestIndexedFile = std::uint64_t{8} << 20;
+
+// Files and directories from the command line, as absolute paths.
+class InputPaths {
+ public:
+  // Patterns are expanded; standard input is ignored.
+  void Add(std::span<const std::string> arguments);
+
+  // Whether the path is one of them or lies below one.
+  bool Contains(std::string_view path) const;
+  // The same, or one of them lies below the directory.
+  bool Overlaps(const std::string& directory) const;
+  // The git repositories that they lie in.
+  std::set<std::string> Repositories() const;
+  const PathSet& paths() const { return paths_; }
+
+ private:
+  PathSet paths_;
+};
+
+// The manifests outside the inputs. A repository is listed once.
+class RepositoryFiles : private input::FolderFilter {
+ public:
+  explicit RepositoryFiles(const SearchOptions& options) : filter_(options) {}
+
+  void AddInputs(std::span<const std::string> arguments);
+  const InputPaths& inputs() const { return inputs_; }
+
+  const std::vector<input::InputFile>& Outside(const std::string& repository);
+  // Whether `--exclude` or git omits the path or a directory above it.
+  bool IsOmitted(const std::string& path);
+
+ private:
+  bool LeavesOut(const std::string& path, bool is_folder) override;
+
+  SearchFilter filter_;
+  InputPaths inputs_;
+  std::map<std::string, std::vector<input::InputFile>> listings_;  // by repository
 };
 
 }  // namespace portcullis::project

@@ -247,6 +247,7 @@ std::vector<const GitOpsIndex::Object*> GitOpsIndex::DeployersOf(const std::stri
   for (std::size_t i = std::exchange(followed_, releases.size()); i < releases.size(); ++i) {
     const input::Document& release = releases[i].document;
     const doc::Value spec = FieldAt(release.root, {"spec"});
+    if (release.kind == "HelmRelease") continue;  // a chart is rendered, not deployed
     if (release.kind != "Kustomization") {
       for (const ReleaseSource& source : SourcesOf(release, {}, {}, *this))
         deployed_.Add(source.path, i);

@@ -18,7 +18,6 @@
 #include "base/arena.h"
 #include "input/document.h"
 #include "input/files.h"
-#include "project/files/repository_files.h"
 #include "project/files/search.h"
 #include "project/git/revisions.h"
 #include "project/gitops/outside_patches.h"

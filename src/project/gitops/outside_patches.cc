@@ -11,7 +11,6 @@
 #include "doc/edit.h"
 #include "json/json.h"
 #include "project/gitops/gitops_index.h"
-#include "project/gitops/kustomize_edits.h"
 #include "project/gitops/release_fields.h"
 
 namespace portcullis::project {

@@ -12,7 +12,7 @@
 
 #include "base/arena.h"
 #include "project/graph/graph.h"
-#include "project/graph/patch_fields.h"
+#include "project/graph/kustomization.h"
 
 namespace portcullis::project {
 

@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "json/json.h"
-#include "project/gitops/kustomize_edits.h"
 #include "project/gitops/release_fields.h"
 
 namespace portcullis::project {

@@ -13,7 +13,6 @@
 #include "base/text.h"
 #include "json/json.h"
 #include "project/gitops/argo_source.h"
-#include "project/gitops/kustomize_edits.h"
 #include "project/gitops/release_fields.h"
 #include "project/gitops/releases.h"
 

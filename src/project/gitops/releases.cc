@@ -15,7 +15,6 @@
 #include "project/discovery/found_files.h"
 #include "project/gitops/argo_source.h"
 #include "project/gitops/flux_values.h"
-#include "project/gitops/kustomize_edits.h"
 #include "project/gitops/release_fields.h"
 #include "project/graph/build.h"
 #include "project/graph/graph.h"

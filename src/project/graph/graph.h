@@ -22,7 +22,6 @@
 #include "doc/value.h"
 #include "project/graph/fields.h"
 #include "project/graph/kustomization.h"
-#include "project/graph/patch_fields.h"
 #include "project/system/paths.h"
 
 namespace portcullis::project {

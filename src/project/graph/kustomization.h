@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_PROJECT_GRAPH_KUSTOMIZATION_H_
 #define PORTCULLIS_PROJECT_GRAPH_KUSTOMIZATION_H_
 
-// What one kustomization names: its parts, other files and URLs. This is the only place that knows
-// the members of a kustomization. Values live in the arena. Thread-safe.
+// What one kustomization names, and which fields it may change. Values live in the arena.
+// Thread-safe.
 
 #include <optional>
 #include <string>
@@ -64,6 +64,28 @@ Kustomization ReadEdits(const std::string& directory, std::string_view edits, ba
 
 // The YAML or JSON values of a file or text, as far as it can be parsed.
 std::vector<input::Document> ReadValues(const input::InputFile& file, base::Arena& arena);
+
+struct PatchedField {
+  std::string pointer;  // as in JSON Patch; empty for the whole object
+  doc::Value value;     // a scalar; null if the field is removed or its value is unknown
+};
+
+struct PatchFields {
+  doc::Value target;  // `group`, `kind` and `name`, each optional
+  std::vector<PatchedField> fields;
+  std::string file = {};          // absolute; empty for an inline patch
+  bool merges_by_target = false;  // a merge patch with an explicit `target`
+  input::Document body = {};      // a merge patch or a list of operations; null for other changes
+  std::string_view text = {};     // of an inline patch
+
+  bool MaySelect(const input::Document& object) const;
+};
+
+// Found without a build. It errs towards a change: selectors and patterns are taken to match.
+// The patches, replacements, merging generators and transformers of a kustomization in
+// `directory`.
+std::vector<PatchFields> PatchFieldsOf(const doc::Value& kustomization,
+                                       const std::string& directory, base::Arena& arena);
 
 }  // namespace portcullis::project
 
