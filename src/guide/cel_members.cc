@@ -5,7 +5,7 @@
 
 #include "cel/check/schema_types.h"
 #include "cel/syntax/ast.h"
-#include "cel/syntax/parser.h"
+#include "guide/cel_trees.h"
 #include "guide/members.h"
 
 namespace portcullis::guide {
@@ -18,12 +18,21 @@ using cel::ExprKind;
 class CelWalk {
  public:
   CelWalk(const cel::Ast& ast, const KnownVariables& variables)
-      : ast_(ast), variables_(variables) {}
+      : of_node(ast.size()), ast_(ast), variables_(variables) {}
 
   // The parser bounds the depth of trees.
   Members Value(ExprId id) {
     if (id == cel::kNoExpr) return {};
     const Expr& node = ast_.node(id);
+    of_node[id] = Yielded(node);
+    return node.kind == ExprKind::kStruct ? Members() : of_node[id];
+  }
+
+  std::vector<UnknownMember> unknown;
+  std::vector<Members> of_node;
+
+ private:
+  Members Yielded(const Expr& node) {
     switch (node.kind) {
       case ExprKind::kConst:
         return Members::Nothing();
@@ -39,8 +48,7 @@ class CelWalk {
         for (const cel::Child& child : ast_.children(node)) Value(child.expr);
         return node.count == 0 ? Members::Nothing() : Members();
       case ExprKind::kStruct:
-        Built(node);
-        return {};
+        return Built(node);
       case ExprKind::kComprehension:
         return Folded(ast_.comprehension(node));
       case ExprKind::kNone:
@@ -49,9 +57,6 @@ class CelWalk {
     return {};
   }
 
-  std::vector<UnknownMember> unknown;
-
- private:
   const Members* Local(std::string_view name) const {
     for (auto it = locals_.rbegin(); it != locals_.rend(); ++it) {
       if (it->first == name) return &it->second;
@@ -137,7 +142,7 @@ class CelWalk {
   }
 
   // `Object.spec.template{replicas: 1}`: the name of the type is the path of the value.
-  void Built(const Expr& node) {
+  Members Built(const Expr& node) {
     constexpr std::string_view kObject = "Object";
     Members at;
     if (node.name == kObject || node.name.starts_with("Object.")) {
@@ -156,6 +161,7 @@ class CelWalk {
       Member(at, property.empty() ? child.field : std::string_view(property), child.position);
       Value(child.expr);
     }
+    return at;
   }
 
   // What the macros all, exists, filter, map and cel.bind become.
@@ -187,14 +193,16 @@ class CelWalk {
 
 }  // namespace
 
+std::vector<Members> MembersOfNodes(const cel::Ast& ast, const KnownVariables& variables) {
+  CelWalk walk(ast, variables);
+  walk.Value(ast.root);
+  return std::move(walk.of_node);
+}
+
 std::vector<UnknownMember> UnknownMembersOfCel(std::string_view source,
                                                const KnownVariables& variables, Members* result) {
-  cel::ParserOptions options;
-  options.two_variable_macros = options.sort_by_macro = options.bind_macro = true;
-  options.math_macros = options.or_value_compat_macro = true;
   cel::Ast ast;
-  cel::Issues issues;
-  if (!cel::Parse(source, options, ast, issues)) return {};
+  if (!ParseAnyCel(source, ast)) return {};
   CelWalk walk(ast, variables);
   Members value = walk.Value(ast.root);
   if (result != nullptr) *result = std::move(value);

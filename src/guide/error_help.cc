@@ -152,6 +152,7 @@ class CheckHelp {
     if (message.starts_with("undeclared reference to '")) return Undeclared(issue.position);
     if (message.starts_with("found no matching overload for '")) return NoOverload(issue.position);
     if (message.starts_with("undefined field '")) return UnknownField(message);
+    if (std::string help = MixedLiteral(issue.position); !help.empty()) return help;
     if (message.starts_with("expected type 'bool' but found '")) {
       return "a condition must be a bool: compare the value, as in `x == 'a'` or `size(x) > 0`";
     }
@@ -181,6 +182,27 @@ class CheckHelp {
     return type == nullptr ? cel::types::kDyn : *type;
   }
 
+  // An item of a list or a value of a map whose type is not that of the first one.
+  std::string MixedLiteral(std::uint32_t position) const {
+    const cel::Ast& ast = checked_.ast;
+    for (ExprId id = 1; id < ast.size(); ++id) {
+      const Expr& node = ast.node(id);
+      if (node.kind != ExprKind::kMap && node.kind != ExprKind::kList) continue;
+      const auto parts = ast.children(node);
+      const std::size_t first = node.kind == ExprKind::kMap ? 1 : 0;
+      for (std::size_t i = 2 * first + 1; i < parts.size(); i += first + 1) {
+        if (ast.node(parts[i].expr).position != position ||
+            cel::TypesEqual(TypeOf(parts[i].expr), TypeOf(parts[first].expr)))
+          continue;
+        return std::string(
+                   "all values of a list or map must have one type: wrap each, as in `dyn(") +
+               cel::Unparse(ast, parts[i].expr) + ")`" +
+               (first == 1 ? ", or in a mutation write `Object.spec.FIELD{name: value}`" : "");
+      }
+    }
+    return {};
+  }
+
   std::string Undeclared(std::uint32_t position) const {
     const Expr* call = NodeAt(position, [&](const Expr& node) {
       return node.kind == ExprKind::kCall && env_.FindFunction(node.name) == nullptr;
@@ -193,6 +215,10 @@ class CheckHelp {
   }
 
   std::string UnknownVariable(std::string_view name) const {
+    if (IsBareKey(name)) {
+      return "the keys of a map need quotes; an apply configuration is written "
+             "`Object{metadata: Object.metadata{labels: {'team': 'web'}}}`";
+    }
     if (IsVariableOfPolicy(name)) return DidYouMean("variables." + std::string(name));
     for (const Name& known : kVariables) {
       const bool exists = known.meant == "true" || known.meant == "false" ||
@@ -225,6 +251,20 @@ class CheckHelp {
     }
     std::ranges::sort(known);
     return known.empty() ? std::string() : "available: " + base::JoinSome(known, kMostNames);
+  }
+
+  // `{metadata: ...}`, as in YAML.
+  bool IsBareKey(std::string_view name) const {
+    const cel::Ast& ast = checked_.ast;
+    for (ExprId id = 1; id < ast.size(); ++id) {
+      if (ast.node(id).kind != ExprKind::kMap) continue;
+      const auto parts = ast.children(ast.node(id));
+      for (std::size_t i = 0; i < parts.size(); i += 2) {
+        const Expr& key = ast.node(parts[i].expr);
+        if (key.kind == ExprKind::kIdent && key.name == name) return true;
+      }
+    }
+    return false;
   }
 
   bool IsVariableOfPolicy(std::string_view name) const {

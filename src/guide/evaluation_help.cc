@@ -5,20 +5,13 @@
 #include <utility>
 
 #include "cel/syntax/ast.h"
-#include "cel/syntax/parser.h"
+#include "guide/cel_mistakes.h"
+#include "guide/cel_trees.h"
 #include "guide/error_help.h"
 #include "guide/signatures.h"
 
 namespace portcullis::guide {
 namespace {
-
-// Everything that some environment reads.
-cel::ParserOptions AllSyntax() {
-  cel::ParserOptions options;
-  options.two_variable_macros = options.sort_by_macro = options.bind_macro = true;
-  options.math_macros = options.or_value_compat_macro = true;
-  return options;
-}
 
 // What the JSON text of a value is called in CEL.
 std::string TypeOfJson(std::string_view json) {
@@ -52,7 +45,22 @@ std::string_view LastStep(std::string_view path) {
   return path.substr(path.rfind('.') == std::string_view::npos ? 0 : path.rfind('.') + 1);
 }
 
+// An object that is there has metadata, so one without it is null. Of the two only `oldObject` can
+// be null when the expression reads both, unless the request deletes.
+std::string HelpForNullObject(const cel::Ast& ast, std::string_view key) {
+  const auto reads = [&](std::string_view object) {
+    return FindPath(ast, std::string(object) + "." + std::string(key)) != cel::kNoExpr;
+  };
+  if (!reads("oldObject") && (key != "metadata" || !reads("object"))) return {};
+  if (!reads("oldObject"))
+    return "`object` is null on DELETE: write `request.operation == 'DELETE' || ...`";
+  return "`oldObject` is null on CREATE: write `request.operation != 'UPDATE' || ...`";
+}
+
 std::string HelpForKey(const cel::Ast& ast, std::string_view key) {
+  if (key == "metadata" || key == "spec") {
+    if (std::string help = HelpForNullObject(ast, key); !help.empty()) return help;
+  }
   for (cel::ExprId id = 1; id < ast.size(); ++id) {
     const cel::Expr& node = ast.node(id);
     if (node.kind == cel::ExprKind::kSelect && !node.test_only && node.name == key) {
@@ -117,12 +125,20 @@ std::string HelpForEvaluation(std::string_view error, std::string_view source,
   const bool is_overload = error.find("no such overload") != std::string_view::npos;
   if (key_at != std::string_view::npos || is_overload) {
     cel::Ast ast;
-    cel::Issues issues;
-    if (!cel::Parse(source, AllSyntax(), ast, issues)) return {};
+    if (!ParseAnyCel(source, ast)) return {};
     if (is_overload) return HelpForTypes(ast, path, value);
     std::string_view key = error.substr(key_at + kNoKey.size());
     key = key.substr(0, key.find_first_of(" \n,)]\"'"));
     return HelpForKey(ast, key);
+  }
+  if (error.find("may not mutate atomic") != std::string_view::npos) {
+    return "an apply configuration cannot change it: use patchType JSONPatch; `portcullis check` "
+           "shows the patch";
+  }
+  if (error.find("operation does not apply") != std::string_view::npos) {
+    const std::vector<Mistake> mistakes = UnescapedPatchPaths(source, {});
+    if (!mistakes.empty()) return mistakes.front().hint;
+    return "a JSON Patch does not create parent fields: add the parent first if it is missing";
   }
   if (error.find("index out of bounds") != std::string_view::npos) {
     return "guard it: `size(list) > 0 && ...`, or read `list[?0]`, which is optional";

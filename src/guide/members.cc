@@ -88,6 +88,7 @@ Members Members::Member(std::string_view name, std::vector<UnknownMember>& unkno
       next.path += "[]";
     }
     if (!is_first && lists != out.lists_) return {};
+    out.is_atomic_ = (is_first || out.is_atomic_) && child->atomic();
     is_first = false;
     out.lists_ = lists;
     out.Add(std::move(next));
@@ -118,6 +119,20 @@ void Members::Tell(std::string_view name, std::vector<UnknownMember>& unknown) c
   if (near.empty()) near = below;
   if (!near.empty()) out.hint = "did you mean `" + near + "`?";
   unknown.push_back(std::move(out));
+}
+
+bool Members::Is(NodeKind kind) const {
+  return lists_ == 0 && !places_.empty() && std::ranges::all_of(places_, [&](const Place& place) {
+           return place.schema->kind == kind;
+         });
+}
+
+bool Members::is_flat_map() const {
+  return Is(NodeKind::kMap) && std::ranges::all_of(places_, [](const Place& place) {
+           const Schema* value = place.schema->element;
+           return value != nullptr &&
+                  (value->kind == NodeKind::kString || value->kind == NodeKind::kQuantity);
+         });
 }
 
 Members Members::Item() const {

@@ -18,6 +18,7 @@
 #include <string_view>
 #include <vector>
 
+#include "cel/syntax/ast.h"
 #include "doc/path.h"
 #include "schema/schema.h"
 
@@ -49,6 +50,12 @@ class Members {
   // The member of this name. When no such value can have it, adds to `unknown`, without a position.
   Members Member(std::string_view name, std::vector<UnknownMember>& unknown) const;
   bool is_list() const { return lists_ > 0; }
+  // Whether the value is of this kind at every place where it may stand.
+  bool Is(schema::NodeKind kind) const;
+  // Whether it is a map of strings or quantities, such as labels.
+  bool is_flat_map() const;
+  // Of a member: an apply configuration cannot merge it.
+  bool is_atomic() const { return is_atomic_; }
   Members Item() const;  // one element of a list; of other values nothing is known
   Members List() const;  // a list of such values
   Members Flat() const;  // a list of lists as one list; a list of other values stays
@@ -67,6 +74,7 @@ class Members {
   std::vector<Place> places_;  // none: anything, or nothing
   std::size_t lists_ = 0;
   bool is_nothing_ = false;
+  bool is_atomic_ = false;
 };
 
 // Variables by their names. Those that are members of others have dots: "request.object",
@@ -77,7 +85,10 @@ using KnownVariables = std::map<std::string, Members, std::less<>>;
 // learns what the expression yields. An expression that does not parse has none.
 std::vector<UnknownMember> UnknownMembersOfCel(std::string_view source,
                                                const KnownVariables& variables, Members* result);
-// The same in an expression of JMESPath.
+// What each node of a tree yields, by its number. A message such as `Object.spec{}` has what its
+// name stands for.
+std::vector<Members> MembersOfNodes(const cel::Ast& ast, const KnownVariables& variables);
+// The members that no value can have in an expression of JMESPath.
 std::vector<UnknownMember> UnknownMembersOfJmespath(std::string_view source,
                                                     const KnownVariables& variables,
                                                     Members* result);

@@ -65,8 +65,14 @@ Value Get(CallContext& context, const ResourceName& name, std::string_view ns,
                 name, ns, object);
 }
 
-Value List(CallContext& context, const ResourceName& name, std::string_view ns,
-           const Value& labels) {
+// `is_confined`: `ns` is that of a namespaced policy.
+Value List(CallContext& context, const ResourceName& name, std::string_view ns, const Value& labels,
+           bool is_confined) {
+  if (is_confined && name.group.empty() && name.resource == "namespaces") {
+    return kyverno::Failure(
+        context, kListFailed,
+        context.arena.Join({"a policy in namespace ", ns, " can read only that namespace"}));
+  }
   const provider::KyvernoContext* outside = kyverno::Outside(context);
   return Answer(context, kListFailed,
                 outside != nullptr ? outside->ListResources(name, ns, labels, context.arena)
@@ -119,13 +125,15 @@ Value ListByName(CallContext& context, Args args) noexcept {
   if (!ReadName(args[1], args[2], false, name, error)) {
     return kyverno::Failure(context, kListFailed, error);
   }
-  return List(context, name, NamespaceAt(args, 3, kNamespaced), kLabels ? args.back() : Value());
+  return List(context, name, NamespaceAt(args, 3, kNamespaced), kLabels ? args.back() : Value(),
+              kNamespaced);
 }
 
 template <bool kNamespaced, bool kLabels>
 Value ListByGvr(CallContext& context, Args args) noexcept {
   const ResourceName& name = k8s::RepOf<kyverno::GvrRep>(args[1]).name;
-  return List(context, name, NamespaceAt(args, 2, kNamespaced), kLabels ? args.back() : Value());
+  return List(context, name, NamespaceAt(args, 2, kNamespaced), kLabels ? args.back() : Value(),
+              kNamespaced);
 }
 
 Value PostInNamespace(CallContext& context, Args args) noexcept {

@@ -16,6 +16,7 @@
 #include "webhooks/dispatch.h"
 #include "webhooks/reach.h"
 #include "webhooks/simulated.h"
+#include "world/policy_mistakes.h"
 #include "world/unknown_members.h"
 
 namespace portcullis::cli {
@@ -94,6 +95,8 @@ class CheckCheckRun {
       if (!source.loaded) continue;
       CheckExpiry(document);
       CheckMembers(document);
+      for (const base::Error& mistake : world::FindMistakes(document, *snapshot_->types))
+        sink_.Warning(mistake);
       CheckVariables(document);
       CheckParamKind(document);
       CheckReach(document);

@@ -88,6 +88,8 @@ Expression CompileExpression(const std::shared_ptr<const cel::Env>& environment,
     const std::string got =
         program == nullptr ? failure.result_type : cel::RuntimeName(program->result_type());
     out.error = wording({Kind::kResult, {}, wanted, got});
+    if (wanted == ResultType::kObject)
+      out.help = "write `Object{metadata: Object.metadata{labels: {'team': 'web'}}}`";
   } else if (program == nullptr) {
     out.error = wording({Kind::kProgram, failure.message, wanted, {}});
     out.internal_error = true;

@@ -86,6 +86,31 @@ std::optional<LoadReport::Note> NoteOfKind(std::string_view text, const schema::
   return note;
 }
 
+// `PodExecOptions` is what a request for `Pod/exec` holds. No filter matches by that name.
+std::optional<LoadReport::Note> NoteOfRequestBody(std::string_view text,
+                                                  const schema::TypeTable& types) {
+  const KindPattern pattern = KindPattern::Parse(text);
+  if (FindKind(pattern, types) != FoundKind::kNothing) return std::nullopt;
+  std::vector<std::string> meant;
+  for (const schema::Kind* kind : types.All()) {
+    for (const schema::Subresource& part : kind->subresources()) {
+      std::string name = std::string(kind->kind) + "/" + std::string(part.name);
+      if (part.kind == pattern.kind && part.kind != kind->kind &&
+          base::WildcardMatch(pattern.group, part.group) && std::ranges::count(meant, name) == 0)
+        meant.push_back(std::move(name));
+    }
+  }
+  // Not `Scale`, which several kinds have.
+  if (meant.size() != 1) return std::nullopt;
+  LoadReport::Note note;
+  note.error = base::Error(
+      base::ErrorCode::kNotFound,
+      "\"" + std::string(text) + "\" is the body of a subresource, and matches nothing");
+  note.error.hint = "write `kinds: [" + meant.front() + "]`";
+  note.is_sure = pattern.group == "*";
+  return note;
+}
+
 // ---- expressions --------------------------------------------------------------------------------
 
 // Members whose texts are no expressions of Kyverno.
@@ -160,7 +185,16 @@ class AuthorNotes {
 
   void Block(const Value& block, const std::string& path) {
     const auto filter = [&](const Value& one, const std::string& at) {
-      Kinds(KindsOf(one), at + ".resources.kinds");
+      const std::span<const Value> kinds = KindsOf(one);
+      Kinds(kinds, at + ".resources.kinds");
+      for (std::size_t i = 0; i < kinds.size(); ++i) {
+        auto note = NoteOfRequestBody(kinds[i].is_string() ? kinds[i].as_string() : "", types_);
+        if (!note) continue;
+        note->error.path = Index(at + ".resources.kinds", i);
+        // Beside other kinds, a server only warns.
+        note->is_sure = note->is_sure && kinds.size() == 1;
+        notes_.push_back(*std::move(note));
+      }
     };
     filter(block, path);
     for (const char* form : {"any", "all"}) {

@@ -1,0 +1,81 @@
+#include "guide/cel_trees.h"
+
+#include "cel/syntax/parser.h"
+#include "go/text.h"
+
+namespace portcullis::guide {
+namespace {
+
+std::string WithoutLineBreaks(std::string_view text) {
+  std::string out;
+  while (!text.empty()) {
+    const std::string_view line = text.substr(0, text.find('\n'));
+    text.remove_prefix(std::min(line.size() + 1, text.size()));
+    const std::string_view words = go::TrimSpace(line);
+    if (!words.empty() && !words.starts_with("//"))
+      out.append(out.empty() ? "" : " ").append(words);
+  }
+  return out;
+}
+
+}  // namespace
+
+bool ParseAnyCel(std::string_view source, cel::Ast& ast) {
+  cel::ParserOptions options;
+  options.two_variable_macros = options.sort_by_macro = options.bind_macro = true;
+  options.math_macros = options.or_value_compat_macro = true;
+  cel::Issues issues;
+  return cel::Parse(source, options, ast, issues);
+}
+
+std::optional<std::string_view> TextOfNode(const cel::Ast& ast, cel::ExprId id) {
+  const cel::Expr& node = ast.node(id);
+  if (node.kind != cel::ExprKind::kConst || !node.value.is_string()) return std::nullopt;
+  return node.value.as_string();
+}
+
+std::string PathOfNode(const cel::Ast& ast, cel::ExprId id) {
+  const cel::Expr& node = ast.node(id);
+  if (node.kind == cel::ExprKind::kIdent) return std::string(node.name);
+  std::string parent;
+  std::string_view name = node.name;
+  if (node.kind == cel::ExprKind::kSelect) {
+    parent = PathOfNode(ast, node.target);
+  } else if (node.kind == cel::ExprKind::kCall && node.name == "_?._") {
+    parent = PathOfNode(ast, ast.children(node)[0].expr);
+    name = TextOfNode(ast, ast.children(node)[1].expr).value_or("");
+  }
+  return parent.empty() ? parent : parent + "." + std::string(name);
+}
+
+cel::ExprId FindPath(const cel::Ast& ast, std::string_view path) {
+  for (cel::ExprId id = 1; id < ast.size(); ++id) {
+    if (PathOfNode(ast, id) == path) return id;
+  }
+  return cel::kNoExpr;
+}
+
+std::string CelString(std::string_view text) {
+  std::string out = "'";
+  for (const char c : text) {
+    if (c == '\'' || c == '\\' || c == '\n') out += '\\';
+    out += c == '\n' ? 'n' : c;
+  }
+  return out + "'";
+}
+
+std::string Corrected(const cel::Ast& ast, cel::ExprId id, const std::string& text) {
+  constexpr std::size_t kLongest = 240;
+  const cel::Expr& node = ast.node(id);
+  if (node.begin == node.end) return text;
+  const std::string whole =
+      WithoutLineBreaks(ast.source.substr(0, node.begin) + text + ast.source.substr(node.end));
+  cel::Ast again;
+  return whole.size() <= kLongest && ParseAnyCel(whole, again) ? whole : text;
+}
+
+std::string OneLineOf(const cel::Ast& ast, cel::ExprId id) {
+  return WithoutLineBreaks(cel::Unparse(ast, id));
+}
+
+}  // namespace portcullis::guide

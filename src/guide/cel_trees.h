@@ -1,0 +1,36 @@
+#ifndef PORTCULLIS_GUIDE_CEL_TREES_H_
+#define PORTCULLIS_GUIDE_CEL_TREES_H_
+
+// What the hints for CEL ask of a syntax tree. Pure functions, thread-safe.
+
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "cel/syntax/ast.h"
+
+namespace portcullis::guide {
+
+// Parses with the macros of all environments.
+bool ParseAnyCel(std::string_view source, cel::Ast& ast);
+
+// "object.metadata.name" for a chain of selections on a variable, optional ones too. Otherwise
+// empty.
+std::string PathOfNode(const cel::Ast& ast, cel::ExprId id);
+// The first node with this path, or kNoExpr.
+cel::ExprId FindPath(const cel::Ast& ast, std::string_view path);
+
+// The text of a string constant.
+std::optional<std::string_view> TextOfNode(const cel::Ast& ast, cel::ExprId id);
+
+// A string as CEL source, in single quotes.
+std::string CelString(std::string_view text);
+
+// The expression on one line, with `text` in place of a node. Only `text` if that gets too long.
+std::string Corrected(const cel::Ast& ast, cel::ExprId id, const std::string& text);
+// The source of a node on one line.
+std::string OneLineOf(const cel::Ast& ast, cel::ExprId id);
+
+}  // namespace portcullis::guide
+
+#endif  // PORTCULLIS_GUIDE_CEL_TREES_H_

@@ -1,0 +1,98 @@
+#include "world/matched_objects.h"
+
+#include <string_view>
+#include <vector>
+
+#include "base/text.h"
+#include "policy/kyverno/classic/match.h"
+
+namespace portcullis::world {
+namespace {
+
+using doc::Value;
+using guide::Members;
+using Kinds = std::vector<const schema::Kind*>;
+
+// The kind that requests to a resource, or to a part of it, hold: `pods`, `pods/exec`.
+const schema::Kind* KindOf(std::string_view group, std::string_view version,
+                           std::string_view resource, const schema::TypeTable& types) {
+  const std::size_t slash = resource.find('/');
+  const std::string_view plural = resource.substr(0, slash);
+  const schema::Kind* kind = version == "*" ? types.PreferredResource(group, plural)
+                                            : types.FindResource(group, version, plural);
+  if (kind == nullptr || slash == std::string_view::npos) return kind;
+  const schema::Subresource* part = kind->FindSubresource(resource.substr(slash + 1));
+  return part == nullptr ? nullptr : types.FindKind(part->group, part->version, part->kind);
+}
+
+std::vector<std::string_view> Texts(const Value& object, std::string_view name) {
+  std::vector<std::string_view> out;
+  for (const Value& item : doc::Items(object, name)) {
+    if (item.is_string()) out.push_back(item.as_string());
+  }
+  return out;
+}
+
+// Null stands for what is not known.
+Kinds KindsOfConstraints(const Value& spec, const schema::TypeTable& types) {
+  Kinds out;
+  const Value* constraints = doc::Member(spec, "matchConstraints");
+  if (constraints == nullptr) return out;
+  for (const Value& rule : doc::Items(*constraints, "resourceRules")) {
+    if (!rule.is_map()) continue;
+    constexpr std::size_t kMaxCombinations = 2048;
+    if (Texts(rule, "apiGroups").size() * Texts(rule, "apiVersions").size() *
+            Texts(rule, "resources").size() >
+        kMaxCombinations)
+      return {};
+    for (const std::string_view group : Texts(rule, "apiGroups")) {
+      for (const std::string_view version : Texts(rule, "apiVersions")) {
+        for (const std::string_view resource : Texts(rule, "resources")) {
+          out.push_back(KindOf(group, version, resource, types));
+        }
+      }
+    }
+  }
+  return out;
+}
+
+Kinds KindsOfRule(const Value& rule, const schema::TypeTable& types) {
+  const Value* match = doc::Member(rule, "match");
+  if (match == nullptr) return {};
+  Kinds out;
+  const auto block = policy::kyverno::classic::Block::Compile(*match);
+  for (const auto& filter : block.filters()) {
+    if (filter.kinds.empty()) out.push_back(nullptr);
+    for (const auto& pattern : filter.kinds) {
+      const std::size_t before = out.size();
+      for (const schema::Kind* kind : types.KindsNamed(pattern.kind)) {
+        if (!pattern.subresource.empty() || !base::WildcardMatch(pattern.group, kind->group)) {
+          continue;
+        }
+        const bool any_version = base::HasWildcard(pattern.version);
+        out.push_back(any_version ? kind
+                                  : types.FindKind(kind->group, pattern.version, kind->kind));
+      }
+      if (out.size() == before) out.push_back(nullptr);
+    }
+  }
+  return out;
+}
+
+}  // namespace
+
+Members ObjectOfConstraints(const Value& spec, const schema::TypeTable& types) {
+  return Members::OfObject(KindsOfConstraints(spec, types));
+}
+
+Members ObjectOfRule(const Value& rule, const schema::TypeTable& types) {
+  return Members::OfObject(KindsOfRule(rule, types));
+}
+
+Members ObjectNamed(const Value& object, const schema::TypeTable& types) {
+  const schema::Kind* kinds[] = {
+      types.FindKind(object.StringAt("apiVersion"), object.StringAt("kind"))};
+  return Members::OfObject(kinds);
+}
+
+}  // namespace portcullis::world

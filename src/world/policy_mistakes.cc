@@ -1,0 +1,501 @@
+#include "world/policy_mistakes.h"
+
+#include <algorithm>
+#include <functional>
+#include <set>
+#include <string>
+#include <utility>
+
+#include "autogen/classic.h"
+#include "base/join.h"
+#include "base/text.h"
+#include "cel/syntax/parser.h"
+#include "go/text.h"
+#include "guide/cel_mistakes.h"
+#include "guide/cel_trees.h"
+#include "guide/null_objects.h"
+#include "json/json.h"
+#include "match/match_resources.h"
+#include "pattern/anchor.h"
+#include "policy/common/kinds.h"
+#include "policy/kyverno/classic/match.h"
+#include "variables/template.h"
+#include "world/matched_objects.h"
+#include "world/policy_sources.h"
+#include "yaml/yaml.h"
+
+namespace portcullis::world {
+namespace {
+
+using doc::Value;
+using guide::KnownVariables;
+using guide::Members;
+using match::Operation;
+
+// A string somewhere in a policy.
+struct PolicyText {
+  doc::Path path;
+  std::string_view text;
+
+  std::string_view name() const { return path.back().key; }
+  bool IsBelow(std::string_view member) const {
+    return std::ranges::any_of(path, [&](const doc::PathStep& step) { return step.key == member; });
+  }
+  bool is_cel() const { return name().ends_with("xpression"); }
+};
+
+doc::Path Extended(doc::Path path, std::initializer_list<doc::PathStep> steps) {
+  path.insert(path.end(), steps);
+  return path;
+}
+
+// Readers bound how deep documents are.
+void AddTexts(const Value& value, const doc::Path& path, std::vector<PolicyText>& out) {
+  if (value.is_string()) out.push_back({path, value.as_string()});
+  for (std::size_t i = 0; value.is_list() && i < value.size(); ++i)
+    AddTexts(value.as_list()[i], Extended(path, {static_cast<std::int64_t>(i)}), out);
+  if (!value.is_map()) return;
+  for (const doc::MapEntry& entry : value.as_map()) {
+    if (entry.key.is_string())
+      AddTexts(entry.value, Extended(path, {std::string(entry.key.as_string())}), out);
+  }
+}
+
+std::uint8_t BitOf(Operation operation) {
+  return static_cast<std::uint8_t>(1U << static_cast<unsigned>(operation));
+}
+
+// The expressions of a policy, or of a `validate.cel` rule.
+struct CelPart {
+  std::vector<PolicyText> texts;
+  Members object;
+  std::uint8_t operations = 0;  // for which a null object is a mistake, one bit each
+  bool has_native_conditions = false;
+  bool merges_atomics = false;
+};
+
+class MistakeFinder {
+ public:
+  MistakeFinder(const input::Document& document, const schema::TypeTable& types)
+      : document_(document), types_(types) {}
+
+  void CelPolicy(const Value& spec, const policy::PolicyKind& kind) {
+    CelPart part{.texts = TextsAt({"spec"}), .object = {}};
+    const Value* mode = doc::LookupKeys(spec, {"evaluation", "mode"});
+    const Value* constraints = doc::Member(spec, "matchConstraints");
+    const bool is_about_request =
+        constraints != nullptr && doc::Member(spec, "targetMatchConstraints") == nullptr &&
+        (mode == nullptr || !mode->is_string() || mode->as_string() == "Kubernetes");
+    if (is_about_request) {
+      part.object = ObjectOfConstraints(spec, types_);
+      for (const match::Rule& rule : match::MatchResources::FromValue(*constraints).rules)
+        part.operations |= rule.operations;
+      // Other kinds are not evaluated on DELETE, or get the deleted object as `object`.
+      if (kind.verb != policy::Verb::kValidate) part.operations &= BitOf(Operation::kCreate);
+    }
+    part.has_native_conditions = kind.family == policy::Family::kNative;
+    const Value* apply = doc::LookupKeys(spec, {"evaluation", "useServerSideApply"});
+    part.merges_atomics = apply != nullptr && apply->is_bool() && apply->as_bool();
+    Expressions(part);
+    if (kind.family != policy::Family::kKyvernoCel) return;
+    ClassicAnnotation(spec);
+    for (const PolicyText& text : part.texts) {
+      if (kind.namespaced && text.is_cel()) ClusterLookUps(text);
+    }
+  }
+
+  void ClassicPolicy() {
+    const autogen::ComputedRules computed = autogen::ClassicRules(document_.root, arena_);
+    for (const autogen::ComputedRule& rule : computed.rules) {
+      if (rule.generated) continue;
+      const std::vector<PolicyText> texts =
+          TextsAt({"spec", "rules", static_cast<std::int64_t>(rule.source)});
+      const bool is_moved = std::ranges::any_of(computed.rules, [&](const auto& other) {
+        return other.generated && other.source == rule.source;
+      });
+      const bool has_targets = doc::LookupKeys(rule.rule, {"mutate", "targets"}) != nullptr;
+      const bool has_cel = doc::LookupKeys(rule.rule, {"validate", "cel"}) != nullptr;
+      if (has_cel) CelRule(rule.rule, texts);
+      for (const PolicyText& text : texts) {
+        if (is_moved) MovedName(text, has_cel);
+        CurrentValue(text);
+        if (text.name() == "patchesJson6902")
+          ClassicPatch(text, has_targets ? Members() : ObjectOfRule(rule.rule, types_));
+      }
+    }
+  }
+
+  std::vector<base::Error> Take() { return std::move(found_); }
+
+ private:
+  std::vector<PolicyText> TextsAt(const doc::Path& path) const {
+    std::vector<PolicyText> out;
+    if (const Value* value = doc::Lookup(document_.root, path)) AddTexts(*value, path, out);
+    return out;
+  }
+
+  void Add(const doc::Path& path, std::string text, std::string hint) {
+    base::Error error(base::ErrorCode::kInvalid, std::move(text), doc::RenderPath(path));
+    error.hint = std::move(hint);
+    error.span = LocateError(document_, error);
+    found_.push_back(std::move(error));
+  }
+
+  void Add(const PolicyText& at, const std::vector<guide::Mistake>& mistakes) {
+    for (const guide::Mistake& mistake : mistakes) {
+      cel::Issues issues;
+      issues.Add(mistake.position, mistake.text);
+      Add(at.path, issues.Render(at.text), mistake.hint);
+    }
+  }
+
+  // Another member of the object that holds a text.
+  std::string_view Beside(const PolicyText& text, std::string_view name) const {
+    const doc::PathView parent(text.path.data(), text.path.size() - 1);
+    return doc::Lookup(document_.root, parent)->StringAt(name);
+  }
+
+  variables::Template Compiled(std::string_view text) {
+    return variables::Template::Compile(Value::String(text), {}, arena_);
+  }
+
+  // ---- CEL --------------------------------------------------------------------------------------
+
+  static bool IsVariable(const PolicyText& text) {
+    return text.is_cel() && text.IsBelow("variables");
+  }
+  static bool IsCondition(const PolicyText& text) {
+    return text.is_cel() && (text.IsBelow("matchConditions") || text.IsBelow("celPreconditions"));
+  }
+
+  void Expressions(const CelPart& part) {
+    KnownVariables variables = {{"object", part.object},
+                                {"oldObject", part.object},
+                                {"request.object", part.object},
+                                {"request.oldObject", part.object}};
+    for (const PolicyText& text : part.texts) {
+      if (!IsVariable(text)) continue;
+      Members value;
+      guide::UnknownMembersOfCel(text.text, variables, &value);
+      variables["variables." + std::string(Beside(text, "name"))] = value;
+    }
+    for (const PolicyText& text : part.texts) {
+      if (text.name() == "message") Message(text);
+      if (!text.is_cel()) continue;
+      Add(text, guide::QuantitiesAsText(text.text, variables));
+      Add(text, guide::UnescapedPatchPaths(text.text, variables));
+      if (text.IsBelow("applyConfiguration") && !part.merges_atomics)
+        Add(text, guide::AtomicFields(text.text, variables));
+      if (text.name() == "messageExpression") MessageExpression(text);
+      if (part.has_native_conditions && IsCondition(text)) NamespaceInCondition(text);
+    }
+    NullObject(part, Operation::kCreate, "oldObject");
+    NullObject(part, Operation::kDelete, "object");
+  }
+
+  std::vector<std::string> HolesOf(std::string_view text) {
+    const variables::Template compiled = Compiled(text);
+    std::vector<std::string> out;
+    for (const variables::Hole& hole : compiled.holes()) {
+      if (hole.expression != nullptr) out.push_back(hole.text);
+    }
+    return out;
+  }
+
+  static constexpr std::string_view kBraces =
+      "`{{ }}` is printed as it is in a CEL policy's message";
+
+  void Message(const PolicyText& text) {
+    const std::vector<std::string> holes = HolesOf(text.text);
+    if (holes.empty() || !Beside(text, "messageExpression").empty()) return;
+    const std::string meant =
+        guide::MessageExpressionFor(text.text, holes, Beside(text, "expression"));
+    Add(text.path, std::string(kBraces),
+        "write `messageExpression: " + json::ToString(Value::String(meant)) + "`");
+  }
+
+  void MessageExpression(const PolicyText& text) {
+    cel::Ast ast;
+    if (!guide::ParseAnyCel(text.text, ast)) return;
+    for (cel::ExprId id = 1; id < ast.size(); ++id) {
+      const std::string_view constant = guide::TextOfNode(ast, id).value_or("");
+      const std::vector<std::string> holes = HolesOf(constant);
+      if (holes.empty()) continue;
+      const std::string meant =
+          guide::MessageExpressionFor(constant, holes, Beside(text, "expression"));
+      Add(text, {{std::string(kBraces), "write `" + guide::Corrected(ast, id, meant) + "`",
+                  ast.node(id).position}});
+    }
+  }
+
+  void NamespaceInCondition(const PolicyText& text) {
+    cel::Ast ast;
+    if (!guide::ParseAnyCel(text.text, ast)) return;
+    const cel::ExprId id = guide::FindPath(ast, "namespaceObject");
+    if (id == cel::kNoExpr) return;
+    const cel::ExprId name = guide::FindPath(ast, "namespaceObject.metadata.name");
+    Add(text,
+        {{"`namespaceObject` is always null in a match condition",
+          name != cel::kNoExpr ? "write `" + guide::Corrected(ast, name, "request.namespace") + "`"
+                               : "use a namespaceSelector, or start each validation with `!(" +
+                                     guide::OneLineOf(ast, ast.root) + ") ||`",
+          ast.node(id).position}});
+  }
+
+  void NullObject(const CelPart& part, Operation operation, std::string_view absent) {
+    if ((part.operations & BitOf(operation)) == 0) return;
+    const std::string name(match::OperationName(operation));
+    guide::NullObjectReads reads(name, absent);
+    for (const PolicyText& text : part.texts) {
+      if (IsVariable(text)) reads.Declare(Beside(text, "name"), text.text);
+    }
+    for (const PolicyText& text : part.texts) {
+      if (IsCondition(text) && reads.MayExclude(text.text)) return;
+    }
+    std::vector<std::string_view> others;
+    for (const Operation other : {Operation::kCreate, Operation::kUpdate, Operation::kDelete}) {
+      if (other != operation && (part.operations & BitOf(other)) != 0)
+        others.push_back(match::OperationName(other));
+    }
+    if (others.empty()) others.emplace_back("UPDATE");
+    for (const PolicyText& text : part.texts) {
+      // A variable fails where it is read, and a message only after its validation.
+      if (!text.is_cel() || IsVariable(text) || text.name() == "messageExpression") continue;
+      const std::optional<std::uint32_t> position = reads.Find(text.text);
+      cel::Ast ast;
+      if (!position || !guide::ParseAnyCel(text.text, ast)) continue;
+      std::string hint = "match only `operations: [" + base::Join(others) + "]`";
+      if (text.IsBelow("validations") || text.IsBelow("expressions")) {
+        hint += ", or write `request.operation == '" + name + "' || (" +
+                guide::OneLineOf(ast, ast.root) + ")`";
+      }
+      // The first correction repairs the other expressions, too.
+      return Add(text, {{"the policy matches " + name + ", where `" + std::string(absent) +
+                             "` is null and this expression fails",
+                         hint, *position}});
+    }
+  }
+
+  void ClassicAnnotation(const Value& spec) {
+    const doc::Path path = {"metadata", "annotations",
+                            "pod-policies.kyverno.io/autogen-controllers"};
+    const Value* written = doc::Lookup(document_.root, path);
+    if (written == nullptr || !written->is_string() ||
+        doc::LookupKeys(spec, {"autogen", "podControllers"}) != nullptr)
+      return;
+    const std::string names = "," + std::string(written->as_string()) + ",";
+    std::vector<std::string> named;
+    bool has_others = false;
+    for (const autogen::Variant& variant : autogen::Generate(document_.root, arena_).variants) {
+      for (const autogen::Target& target : variant.targets) {
+        if (names.find("," + target.kind + ",") == std::string::npos) {
+          has_others = true;
+        } else {
+          named.push_back(target.resource);
+        }
+      }
+    }
+    if (!has_others || names == ",all,") return;
+    Add(path, "only classic policies read this annotation: this one applies to all Pod controllers",
+        "in spec, write `autogen: {podControllers: {controllers: [" + base::Join(named) + "]}}`");
+  }
+
+  // `resource.List('v1', 'namespaces')` in a namespaced policy.
+  void ClusterLookUps(const PolicyText& text) {
+    cel::Ast ast;
+    if (!guide::ParseAnyCel(text.text, ast)) return;
+    for (cel::ExprId id = 1; id < ast.size(); ++id) {
+      const cel::Expr& call = ast.node(id);
+      if (call.kind != cel::ExprKind::kCall || call.count < 2 || call.target == cel::kNoExpr ||
+          guide::PathOfNode(ast, call.target) != "resource")
+        continue;
+      const auto argument = [&](std::size_t i) {
+        return guide::TextOfNode(ast, ast.children(call)[i].expr).value_or("");
+      };
+      const schema::GroupVersion version = schema::ParseApiVersion(argument(0));
+      const schema::Kind* kind = types_.FindResource(version.group, version.version, argument(1));
+      const bool lists = call.name == "List" || call.name == "list";
+      if (kind == nullptr || kind->namespaced || !lists) continue;
+      Add(text,
+          {{"a namespaced policy cannot list " + std::string(kind->plural),
+            std::string(kind->kind == "Namespace" ? "read `namespaceObject`, or " : "") +
+                "write `kind: " +
+                std::string(document_.kind.substr(std::string_view("Namespaced").size())) + "`",
+            call.position}});
+    }
+  }
+
+  // ---- classic rules ----------------------------------------------------------------------------
+
+  void CelRule(const Value& rule, const std::vector<PolicyText>& texts) {
+    CelPart part{.texts = texts, .object = ObjectOfRule(rule, types_)};
+    part.has_native_conditions = true;
+    const auto block_of = [&](std::string_view name) {
+      const Value* block = doc::Member(rule, name);
+      return policy::kyverno::classic::Block::Compile(block == nullptr ? Value::EmptyMap()
+                                                                       : *block);
+    };
+    const auto match = block_of("match");
+    const auto exclude = block_of("exclude");
+    constexpr std::uint8_t kEvery = (1U << match::kOperationCount) - 1;
+    const bool needs_all = match.form() == policy::kyverno::classic::Block::Form::kAll;
+    part.operations = needs_all ? kEvery : 0;
+    for (const auto& filter : match.filters()) {
+      std::uint8_t named = filter.operations.empty() ? kEvery : 0;
+      for (const Operation operation : filter.operations) named |= BitOf(operation);
+      // Requests for a subresource never delete.
+      if (!filter.kinds.empty() && std::ranges::none_of(filter.kinds, [](const auto& kind) {
+            return kind.subresource.empty();
+          }))
+        named &= static_cast<std::uint8_t>(~BitOf(Operation::kDelete));
+      part.operations = needs_all ? part.operations & named : part.operations | named;
+    }
+    // Either may keep an operation from the rule.
+    if (doc::Member(rule, "preconditions") != nullptr ||
+        std::ranges::any_of(exclude.filters(),
+                            [](const auto& one) { return !one.operations.empty(); }))
+      part.operations = 0;
+    Expressions(part);
+  }
+
+  // Autogen turns `metadata` into that of the Pod template, which has no name and no namespace.
+  void MovedName(const PolicyText& text, bool has_cel) {
+    if (text.name().starts_with("message") || text.IsBelow("reportProperties")) return;
+    for (const std::string name : {"namespace", "name"}) {
+      const std::string problem =
+          "on Pod controllers this reads the " + name + " of the Pod template, which has none";
+      const std::string meant = "request." + name;
+      if (has_cel && text.is_cel()) {
+        cel::Ast ast;
+        if (!guide::ParseAnyCel(text.text, ast)) return;
+        const cel::ExprId id = guide::FindPath(ast, "object.metadata." + name);
+        if (id == cel::kNoExpr) continue;
+        const cel::Expr& node = ast.node(id);
+        const std::string part = node.kind == cel::ExprKind::kCall ? "optional.of(" + meant + ")"
+                                 : node.test_only                  ? "has(" + meant + ")"
+                                                                   : meant;
+        Add(text, {{problem, "write `" + guide::Corrected(ast, id, part) + "`", node.position}});
+      } else if (!has_cel && ReadsMetadata(text, name)) {
+        Add(text.path, problem,
+            "write `" +
+                LineOf(text, Replaced(text.text, "request.object.metadata." + name, meant)) + "`");
+      } else if (IsMetadataPattern(text, name)) {
+        Add(text.path, problem,
+            "compare `key: \"{{ " + meant +
+                " }}\"` in preconditions or `deny`, or set the annotation "
+                "`pod-policies.kyverno.io/autogen-controllers: none`");
+      }
+    }
+  }
+
+  bool ReadsMetadata(const PolicyText& text, std::string_view name) {
+    const jmespath::KeyPath wanted = {"request", "object", "metadata", name};
+    const auto reads = [&](const jmespath::Expression& expression) {
+      return std::ranges::count(expression.root_paths(), wanted) != 0;
+    };
+    if (text.name() == "jmesPath") {
+      const auto bare = jmespath::Expression::Parse(text.text);
+      if (bare.ok()) return reads(*bare);
+    }
+    const variables::Template compiled = Compiled(text.text);
+    return std::ranges::any_of(compiled.holes(), [&](const variables::Hole& hole) {
+      return hole.expression != nullptr && reads(*hole.expression);
+    });
+  }
+
+  // Where the part of the path begins that has the shape of the object; the end if none has.
+  static std::size_t StartOfShape(const PolicyText& text) {
+    for (std::size_t i = 0; i < text.path.size(); ++i) {
+      const std::string& key = text.path[i].key;
+      if (key == "pattern" || key == "patchStrategicMerge") return i + 1;
+      if (key == "anyPattern") return std::min(i + 2, text.path.size());
+    }
+    return text.path.size();
+  }
+
+  static bool IsMetadataPattern(const PolicyText& text, std::string_view name) {
+    const std::size_t start = StartOfShape(text);
+    return text.IsBelow("validate") && !text.IsBelow("foreach") && start + 2 == text.path.size() &&
+           pattern::ReadAnchor(text.path[start].key).key == "metadata" &&
+           pattern::ReadAnchor(text.name()).key == name;
+  }
+
+  // `{{@}}` reads the object at its own place in the policy, with the policy's list indices.
+  void CurrentValue(const PolicyText& text) {
+    std::string list = "request.object";
+    std::string element;
+    for (std::size_t i = StartOfShape(text); i < text.path.size(); ++i) {
+      if (text.path[i].is_index()) {
+        list += element.empty() ? "" : "[]" + element.substr(std::string_view("element").size());
+        element = "element";
+      } else {
+        (element.empty() ? list : element) +=
+            "." + std::string(pattern::ReadAnchor(text.path[i].key).key);
+      }
+    }
+    if (element.empty()) return;
+    const variables::Template compiled = Compiled(text.text);
+    for (const variables::Hole& hole : compiled.holes()) {
+      if (go::TrimSpace(std::string_view(hole.text).substr(2, hole.text.size() - 4)) != "@")
+        continue;
+      return Add(text.path, "`{{@}}` in a list reads the same item for every item that matches",
+                 "use `foreach` with `list: " + list + "`, and write `" +
+                     LineOf(text, Replaced(text.text, hole.text, "{{ " + element + " }}")) + "`");
+    }
+  }
+
+  void ClassicPatch(const PolicyText& text, const Members& object) {
+    // A variable counts as one token.
+    std::string plain(text.text);
+    for (const std::string& hole : HolesOf(text.text)) plain = Replaced(plain, hole, "INDEX");
+    const base::Result<Value> patch = yaml::Parse(arena_.CopyString(plain), arena_);
+    if (!patch.ok() || !patch->is_list()) return;
+    for (const Value& operation : patch->as_list()) {
+      for (const std::string member : {"path", "from"}) {
+        std::optional<std::string> meant =
+            guide::EscapedPointer(operation.StringAt(member), object);
+        if (!meant) continue;
+        Add(text.path, "a `/` in a key of a JSON Patch path must be written `~1`",
+            "write `" + member + ": " + *meant + "`");
+      }
+    }
+  }
+
+  static std::string Replaced(std::string_view text, std::string_view from, std::string_view to) {
+    std::string out;
+    for (std::size_t at = text.find(from); at != std::string_view::npos; at = text.find(from)) {
+      out.append(text.substr(0, at)).append(to);
+      text.remove_prefix(at + from.size());
+    }
+    return out.append(text);
+  }
+
+  // The line of a text, with another value.
+  static std::string LineOf(const PolicyText& text, const std::string& value) {
+    return (text.name().empty() ? "- " : std::string(text.name()) + ": ") +
+           json::ToString(Value::String(value));
+  }
+
+  const input::Document& document_;
+  const schema::TypeTable& types_;
+  base::Arena arena_;
+  std::vector<base::Error> found_;
+};
+
+}  // namespace
+
+std::vector<base::Error> FindMistakes(const input::Document& policy,
+                                      const schema::TypeTable& types) {
+  const Value* spec = doc::Member(policy.root, "spec");
+  const policy::PolicyKind* kind = policy::FindPolicyKind(policy.kind);
+  if (spec == nullptr || !spec->is_map() || kind == nullptr) return {};
+  MistakeFinder finder(policy, types);
+  if (kind->family == policy::Family::kKyvernoClassic) {
+    finder.ClassicPolicy();
+  } else {
+    finder.CelPolicy(*spec, *kind);
+  }
+  return finder.Take();
+}
+
+}  // namespace portcullis::world
