@@ -47,6 +47,12 @@ class SourceEdits {
 // The tokens of the source without blanks and comments, ended by kEof.
 std::vector<cel::Token> Tokenize(std::string_view source);
 
+// Behind a comment at the end of an expression nothing else may follow on its line.
+inline std::string Parenthesised(std::string_view expression) {
+  const bool comment = expression.find("//") != std::string_view::npos;
+  return "(" + std::string(expression) + (comment ? "\n)" : ")");
+}
+
 // The first token that begins at or behind `at`.
 std::size_t TokenIndex(const std::vector<cel::Token>& tokens, std::uint32_t at);
 

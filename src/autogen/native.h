@@ -16,6 +16,10 @@
 
 namespace portcullis::autogen {
 
+// An exception for containers writes this before the names of its policies. No policy can have such
+// a name, so an engine that does not know these exceptions applies them to nothing.
+inline constexpr std::string_view kContainersPrefix = "containers:";
+
 struct NativeForm {
   // The kinds that it is about, as `Deployment, Job`; empty for the rule that the author wrote.
   std::string controllers;

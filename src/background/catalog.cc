@@ -201,22 +201,30 @@ Catalog::Catalog(world::Builder& builder, std::shared_ptr<const engine::Snapshot
         param_kinds_.emplace(param.api_version, param.kind);
     }
   }
+  const auto key_of = [](const Value& document) {
+    return std::string(MetadataField(document, "namespace"))
+        .append("/")
+        .append(MetadataField(document, "name"));
+  };
+  for (const Value& document : builder.policies().Attached(/*with_tenants=*/true)) {
+    const Value spec = MapAt(document, "spec");
+    // Annotations name containers, and a label may end a self-service exception.
+    const Value written[] = {MapAt(document, "metadata"), spec};
+    attached_digest_ += HashOf(Value::List(written));
+    exception_uids_[key_of(document)] = MetadataField(document, "uid");
+    if (const std::int64_t expiry = SecondsOf(spec.StringAt("expiresAt")))
+      expiries_.push_back(expiry);
+  }
   for (const Value& document : builder.policies().Attached()) {
     const Value spec = MapAt(document, "spec");
-    const std::string key = std::string(MetadataField(document, "namespace"))
-                                .append("/")
-                                .append(MetadataField(document, "name"));
+    const std::string key = key_of(document);
     const Value written[] = {Value::String(key), spec};
-    attached_digest_ += HashOf(Value::List(written));
     for (const Value& excepted : doc::Items(spec, "exceptions")) {
       for (TriggerRule& rule : rules_) {
         if (!rule.name.empty() && rule.policy->Name() == excepted.StringAt("policyName"))
           rule.exceptions_digest += HashOf(Value::List(written));
       }
     }
-    exception_uids_[key] = MetadataField(document, "uid");
-    if (const std::int64_t expiry = SecondsOf(spec.StringAt("expiresAt")))
-      expiries_.push_back(expiry);
   }
 }
 

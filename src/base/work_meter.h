@@ -25,6 +25,9 @@ class WorkMeter {
   ~WorkMeter() = default;
 };
 
+// About ten seconds at worst. Tenants share a worker, which one call could hold for an hour.
+inline constexpr std::uint64_t kLongestTenantCall = 1'000'000'000;
+
 inline bool MayWork(std::uint64_t units) {
   constexpr std::uint64_t kNegligible = 512;
   return units < kNegligible || WorkMeter::current == nullptr || WorkMeter::current->Allows(units);

@@ -68,7 +68,8 @@ struct SpecSize {
 void LoadWithinLimits(policy::FamilyLoader& loader, const policy::SourceDocument& document,
                       SetDocument& out) {
   const policy::PolicyKind* kind = policy::FindPolicyKind(document.value.StringAt("kind"));
-  const bool is_namespaced = kind != nullptr && kind->namespaced;
+  const bool is_namespaced =
+      (kind != nullptr && kind->namespaced) || document.exception_use.is_tenants;
   const auto reject = [&](const std::string& why) {
     base::Error error(base::ErrorCode::kResourceLimit,
                       (is_namespaced ? "too large for a namespaced policy: " : "too large: ") + why,
@@ -244,8 +245,9 @@ policy::LoadReport PolicySetBuilder::Add(const policy::SourceDocument& document,
   out->types_state = document.types_state;
   policy::SourceDocument copy = document;
   copy.value = out->value;
-  // Only servers keep documents or check writes.
-  if (known_ != nullptr || mode == policy::LoadMode::kWebhook) {
+  // Only servers keep documents or check writes. What they ignore must not exempt elsewhere.
+  if (known_ != nullptr || mode == policy::LoadMode::kWebhook ||
+      document.exception_use.is_tenants) {
     LoadWithinLimits(**loader, copy, *out);
   } else {
     out->loaded = (*loader)->Add(copy, mode, out->arena, out->report);

@@ -85,7 +85,7 @@ void Attempt::CheckPolicy(const doc::Value& policy, engine::Answer& answer) {
     session_->AllowForCluster(in_.generation.cache->allowed.get());
   CheckPermissions(policy, *in_.state.permissions, *in_.generation.snapshot->types, *session_,
                    PolicyWarnings(policy, in_.generation, session_->allowed(),
-                                  in_.state.permissions->exception_namespaces),
+                                  in_.state.permissions->exceptions),
                    answer);
 }
 

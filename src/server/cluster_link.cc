@@ -39,8 +39,10 @@ void ClusterLink::StartControllers(const ServerOptions& options, ServerState& st
                     &state.other_writers);
   }
   state.own_accounts = "system:serviceaccount:" + service.service_namespace + ":";
-  state.permissions = {options.controllers, options.tuning, options.kyverno_compat,
-                       options.exception_namespaces};
+  state.permissions = {options.controllers,
+                       options.tuning,
+                       options.kyverno_compat,
+                       {options.exception_namespaces, options.self_service_exceptions}};
   if (options.kyverno_compat && !options.observe)
     kyverno_.emplace(*manager_, state.log,
                      [&state](bool runs) { state.is_kyverno_running = runs; });

@@ -16,6 +16,7 @@
 #include <vector>
 
 #include "engine/snapshot.h"
+#include "server/exception_uses.h"
 #include "server/policy_folder.h"
 #include "telemetry/metrics.h"
 
@@ -33,6 +34,7 @@ struct Generation : ServedPolicies {
   // The counters of each policy. They are shared by the generations that have it.
   std::vector<std::shared_ptr<telemetry::PolicyCounters>> counters;
   std::unordered_map<const policy::PolicyInfo*, telemetry::PolicyCounters*> counters_of;
+  ExceptionUses exception_uses;
   // Policies whose failures are not told when the request passes.
   std::unordered_set<const policy::PolicyInfo*> unreported;
 };

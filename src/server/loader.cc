@@ -192,6 +192,7 @@ std::shared_ptr<const Generation> Loader::NewGeneration(LoadedPolicies loaded,
     }
   }
   counters_ = std::move(counters);
+  out->exception_uses = exception_uses_ = ExceptionUses(*out->snapshot->policies, exception_uses_);
   return out;
 }
 

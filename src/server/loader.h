@@ -58,6 +58,7 @@ class Loader {
   std::uint64_t number_ = 0;
   std::set<std::string> told_;  // problems that still exist
   std::map<std::string, std::shared_ptr<telemetry::PolicyCounters>> counters_;
+  ExceptionUses exception_uses_;
 
   std::mutex mutex_;
   std::condition_variable wake_;

@@ -10,6 +10,7 @@
 #include "engine/evaluate.h"
 #include "lookup/session.h"
 #include "schema/schema.h"
+#include "world/policy_sources.h"
 
 namespace portcullis::server {
 
@@ -17,7 +18,7 @@ struct PermissionSettings {
   controllers::Selection enabled;
   controllers::Tuning tuning;
   bool kyverno_compat = false;
-  std::vector<std::string> exception_namespaces = {};
+  world::ExceptionSettings exceptions = {};
 };
 
 // Adds a denial or warnings, also `others`, to `answer`, which is void if the session then waits. A

@@ -17,7 +17,6 @@
 #include "policy/common/kinds.h"
 #include "provider/providers.h"
 #include "schema/schema.h"
-#include "server/policy_warnings.h"
 #include "server/stand_in.h"
 #include "world/builder.h"
 #include "world/policy_notes.h"
@@ -176,6 +175,10 @@ base::Error ProblemOf(const world::PolicySource& source, const schema::TypeTable
   return error;
 }
 
+world::ExceptionSettings ExceptionsOf(const FolderOptions& options) {
+  return {options.exceptions, options.self_service};
+}
+
 }  // namespace
 
 std::string_view InsteadText(const BrokenPolicy& broken) {
@@ -223,7 +226,7 @@ bool PolicyFolder::HasChanged() const { return Stamps() != stamps_; }
 
 bool PolicyFolder::IsGranted(const Document& document) const {
   return document.role != input::DocumentRole::kException ||
-         GrantsExceptions(options_.exceptions, document.namespace_name());
+         ExceptionsOf(options_).Reads(document.namespace_name());
 }
 
 // Whether the problem hides what is written in a file or a folder. That a folder is empty is no
@@ -341,6 +344,7 @@ bool PolicyFolder::Build(const std::vector<Document>& documents, const ClusterOb
   world::Options options;
   options.clock = std::make_shared<SystemClock>();
   options.known = &known_;
+  options.exceptions = ExceptionsOf(options_);
   options.unread_hint = "only policies and the objects that they read are loaded";
   world::Builder builder(options);
   loaded.has_secrets =

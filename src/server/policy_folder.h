@@ -93,6 +93,7 @@ struct LoadedPolicies : ServedPolicies {
 struct FolderOptions {
   std::vector<std::string> paths = {};       // files and folders
   std::vector<std::string> exceptions = {};  // namespaces whose PolicyExceptions count; `*` for all
+  bool self_service = false;                 // the others count as those of tenants
   // Whether Kyverno's policies count as if their failurePolicy were Ignore.
   bool ignores_failures = false;
   std::vector<lookup::AllowedLookUp> look_ups = {};  // what policies may ask the cluster for

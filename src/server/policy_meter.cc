@@ -15,8 +15,6 @@ constexpr std::uint64_t kStepsPerCheck = 256;
 // A policy gets these whatever the others have left of the time.
 constexpr std::uint64_t kGuaranteedSteps = 20'000;
 constexpr std::uint64_t kLongCall = 1'000'000;  // units of work; such a call is not guaranteed
-// About ten seconds at worst. Tenants share a worker, which one call could hold for an hour.
-constexpr std::uint64_t kLongestTenantCall = 1'000'000'000;
 constexpr std::string_view kInterrupted = "operation interrupted";
 
 }  // namespace
@@ -67,7 +65,8 @@ std::string_view PolicyMeter::Spend(std::uint32_t steps) {
 
 bool PolicyMeter::Allows(std::uint64_t units) {
   if (overrun_ != Overrun::kNone) return false;
-  const bool fits = units <= tier_.max_work && (units <= kLongestTenantCall || policy_->ns.empty());
+  const bool fits =
+      units <= tier_.max_work && (units <= base::kLongestTenantCall || policy_->ns.empty());
   // The bound is usually far too high, so it only decides when to look at the clock.
   if (fits && Spend(static_cast<std::uint32_t>(std::min(units / 64, kStepsPerCheck))).empty() &&
       (units < kLongCall || review_.tier != Tier::kHeavy ||

@@ -16,27 +16,38 @@ bool OnlyControllersRun(std::string_view kind_name, const policy::PolicyFacts& f
          facts.follow_ups.size() == std::max<std::size_t>(facts.rules.size(), 1);
 }
 
-}  // namespace
-
-bool GrantsExceptions(std::span<const std::string> exception_namespaces, std::string_view ns) {
-  return std::ranges::any_of(exception_namespaces, [ns](const std::string& granted) {
-    return granted == "*" || granted == (ns.empty() ? "default" : ns);
-  });
-}
-
-std::vector<std::string> PolicyWarnings(const doc::Value& policy, const Generation& generation,
-                                        const std::vector<lookup::AllowedLookUp>& allowed,
-                                        std::span<const std::string> exception_namespaces) {
-  input::Document document;
-  document.root = policy;
-  document.api_version = policy.StringAt("apiVersion");
-  document.kind = policy.StringAt("kind");
-  if (document.kind == "PolicyException") {
-    if (GrantsExceptions(exception_namespaces, document.namespace_name())) return {};
+std::vector<std::string> ExceptionWarnings(const input::Document& exception,
+                                           const world::ExceptionSettings& settings) {
+  if (settings.Trusts(exception.namespace_name())) return {};
+  if (!settings.self_service) {
     return {
         "this PolicyException is ignored: its namespace is not in --exception-namespace (chart "
         "value exceptionNamespaces)"};
   }
+  engine::PolicySetBuilder builder;
+  const policy::LoadReport report =
+      builder.Add({.value = exception.root, .span = {}, .exception_use = settings.UseOf(exception)},
+                  policy::LoadMode::kWebhook);
+  if (report.errors.empty()) {
+    return {
+        "this is a self-service exception: it applies only in its own namespace, and only to "
+        "validating policies that allow it"};
+  }
+  const base::Error& error = report.errors.front();
+  return {"this self-service exception is ignored: " + error.path + ": " +
+          error.message.substr(0, error.message.find('\n'))};
+}
+
+}  // namespace
+
+std::vector<std::string> PolicyWarnings(const doc::Value& policy, const Generation& generation,
+                                        const std::vector<lookup::AllowedLookUp>& allowed,
+                                        const world::ExceptionSettings& exceptions) {
+  input::Document document;
+  document.root = policy;
+  document.api_version = policy.StringAt("apiVersion");
+  document.kind = policy.StringAt("kind");
+  if (document.kind == "PolicyException") return ExceptionWarnings(document, exceptions);
   const schema::TypeTable& types = *generation.snapshot->types;
   engine::PolicySetBuilder builder;
   const policy::LoadReport report = builder.Add(

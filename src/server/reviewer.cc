@@ -371,6 +371,7 @@ void Reviewer::Count(const Generation& generation, const webhooks::Reply& reply,
       cell.outcomes[static_cast<std::size_t>(row.outcome)].Add();
       if (!row.exceptions.empty()) cell.excepted.Add();
     }
+    generation.exception_uses.Count(row);
     const bool is_quiet = reply.answer.allowed && generation.unreported.contains(row.policy);
     if (Failed(row) && !is_quiet) LogResult(reply, row, traceparent);
   }

@@ -283,6 +283,7 @@ base::Result<void> Server::Run() {
       std::make_unique<Loader>(state_,
                                PolicyFolder({.paths = options_.policies,
                                              .exceptions = options_.exception_namespaces,
+                                             .self_service = options_.self_service_exceptions,
                                              .ignores_failures = options_.ignore_failures,
                                              .look_ups = std::move(look_ups),
                                              .target = options_.service,

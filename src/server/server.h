@@ -44,6 +44,7 @@ struct ServerOptions {
   // PEM: whom API servers are to trust when there is a certificate_file. Empty: `ca.crt` beside it.
   std::string authority_file;
   std::vector<std::string> exception_namespaces;  // whose PolicyExceptions count; `*` for all
+  bool self_service_exceptions = false;
   bool ignore_failures = false;         // Kyverno's policies, as if their failurePolicy were Ignore
   bool observe = false;                 // admit everything unchanged, and write no status
   std::string listen = "0.0.0.0:9443";  // or `[::]:9443`

@@ -97,6 +97,7 @@ std::string MetricsPage(const ServerState& state, const Generation* generation) 
   }
   if (generation != nullptr) {
     out.AddPolicies(generation->counters);
+    generation->exception_uses.AddMetrics(out);
     out.Single("portcullis_policy_generation", "gauge",
                "Generation number of the loaded policy set.",
                static_cast<double>(generation->number));

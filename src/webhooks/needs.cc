@@ -210,6 +210,7 @@ class Collector {
            "add its CustomResourceDefinition (on the command line with --crd)");
     }
     SetFilters(spec, entry, need);
+    if (info.rejudges_updates) need.filter.conditions = {};
     needs_.push_back(std::move(need));
   }
 

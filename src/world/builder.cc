@@ -371,11 +371,9 @@ void Builder::CompilePolicy(const Document& document) {
     Report(Severity::kError, unknown->error);
     return;
   }
-  policy::SourceDocument input;
-  input.value = document.root;
-  input.span = span;
-  input.types = &state_->types;
+  policy::SourceDocument input{.value = document.root, .span = span, .types = &state_->types};
   input.types_state = state_->kinds.value();
+  input.exception_use = source.use = options_.exceptions.UseOf(document);
   if (options_.mode == policy::LoadMode::kStrict) {
     for (const FilledMember& filled : FillMissing(input.value, arena_)) {
       ReportAt(

@@ -77,6 +77,7 @@ struct Options {
   // Whether PolicyExceptions among the objects under test exempt anybody. The author of a manifest
   // could excuse it unnoticed.
   bool exceptions_within_resources = false;
+  ExceptionSettings exceptions;
   // The caller reports an unusable CRD among the objects under test as an invalid object.
   bool validates_crds = false;
   // The answer to every question of authorisation. Without it the RBAC objects decide.

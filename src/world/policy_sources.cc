@@ -1,5 +1,6 @@
 #include "world/policy_sources.h"
 
+#include <algorithm>
 #include <charconv>
 
 #include "base/text.h"
@@ -21,10 +22,22 @@ std::string KeyOfObject(const input::Document& document, std::string_view ns) {
   return key;
 }
 
-std::vector<doc::Value> PolicySources::Attached() const {
+bool ExceptionSettings::Trusts(std::string_view ns) const {
+  return std::ranges::any_of(namespaces, [ns](const std::string& trusted) {
+    return trusted == "*" || trusted == (ns.empty() ? kDefaultNamespace : ns);
+  });
+}
+
+policy::ExceptionUse ExceptionSettings::UseOf(const input::Document& document) const {
+  if (document.kind != "PolicyException") return {};
+  return {.is_tenants = self_service && !Trusts(document.namespace_name()), .is_weighed = weighs};
+}
+
+std::vector<doc::Value> PolicySources::Attached(bool with_tenants) const {
   std::vector<doc::Value> out;
   for (const PolicySource& source : sources_) {
-    if (source.loaded && policy::FindPolicyKind(source.document.kind) == nullptr)
+    if (source.loaded && (with_tenants || !source.use.is_tenants) &&
+        policy::FindPolicyKind(source.document.kind) == nullptr)
       out.push_back(source.document.root);
   }
   return out;

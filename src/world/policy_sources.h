@@ -17,11 +17,24 @@
 namespace portcullis::world {
 
 // A policy, binding or exception, also one that was refused.
+// Which PolicyExceptions count, and how.
+struct ExceptionSettings {
+  std::vector<std::string> namespaces = {};  // whose exceptions are trusted; `*` for all
+  bool self_service = false;                 // the others are those of tenants
+  bool weighs = false;                       // see policy::ExceptionUse
+
+  bool Trusts(std::string_view ns) const;
+  // Whether the exceptions of a namespace are loaded at all.
+  bool Reads(std::string_view ns) const { return self_service || Trusts(ns); }
+  policy::ExceptionUse UseOf(const input::Document& document) const;
+};
+
 struct PolicySource {
   input::Document document;
   bool loaded = false;
   bool unsupported = false;  // a kind that no family reads
   bool has_notes = false;    // something was said about its part in the whole
+  policy::ExceptionUse use;  // of an exception
   // What an API server answers to whoever writes it, and how it stores it.
   policy::LoadReport report;
 };
@@ -32,7 +45,8 @@ class PolicySources {
 
   const std::vector<PolicySource>& all() const { return sources_; }
   // The loaded documents that are not policies themselves, such as bindings and exceptions.
-  std::vector<doc::Value> Attached() const;
+  // Those of tenants take no part in webhook configurations and native policies.
+  std::vector<doc::Value> Attached(bool with_tenants = false) const;
   // What starts there; null if nothing does. Valid until the next Add.
   PolicySource* Find(const base::SourceSpan& start);
   // Where a member of a policy is written; the start of the policy for an empty path.

@@ -153,12 +153,7 @@ std::shared_ptr<const Env> MakeAdmission(const AdmissionOptions& options) {
   env->AddProvider(AdmissionTypes());
   env->AddVariable("request", pool.Struct("kubernetes.AdmissionRequest"));
   env->AddVariable("namespaceObject", pool.Struct("kubernetes.Namespace"));
-  if (options.has_authorizer) {
-    env->AddVariable("authorizer", pool.Parse(kAuthorizer));
-    if (options.has_request_resource) {
-      env->AddVariable("authorizer.requestResource", pool.Parse(kResourceCheck));
-    }
-  }
+  if (options.has_authorizer) AddAuthorizer(*env, options.has_request_resource);
   if (options.map_types) {
     env->AddLibrary(KubernetesJsonPatchLibrary());
     env->AddProvider(MutationTypes());
@@ -196,6 +191,12 @@ std::shared_ptr<const Env> MakeByName(std::string_view name) {
 }
 
 }  // namespace
+
+void AddAuthorizer(Env& env, bool has_request_resource) {
+  env.AddVariable("authorizer", env.types().Parse(kAuthorizer));
+  if (has_request_resource)
+    env.AddVariable("authorizer.requestResource", env.types().Parse(kResourceCheck));
+}
 
 std::shared_ptr<const Env> KubernetesBase(int minor_version) {
   static EnvCache<int> cache;

@@ -44,6 +44,9 @@ struct AdmissionOptions {
 // declares `variables` with the type of a VariableTypes (cel/check/admission_types.h).
 std::shared_ptr<const Env> AdmissionEnvironment(const AdmissionOptions& options);
 
+// Declares `authorizer` in an environment that extends KubernetesBase.
+void AddAuthorizer(Env& env, bool has_request_resource);
+
 }  // namespace portcullis::cel
 
 #endif  // PORTCULLIS_CEL_CHECK_ENVIRONMENTS_H_

@@ -12,12 +12,14 @@
 #include "autogen/classic.h"
 #include "autogen/failing_conditions.h"
 #include "autogen/generate.h"
+#include "autogen/native.h"
 #include "base/join.h"
 #include "base/text.h"
 #include "controllers/classic_kinds.h"
 #include "doc/edit.h"
 #include "json/json.h"
 #include "policy/kyverno/cel/load.h"
+#include "policy/kyverno/common/exception_scope.h"
 #include "policy/kyverno/common/literals.h"
 #include "webhooks/needs.h"
 
@@ -49,6 +51,16 @@ std::string Parenthesized(std::string_view expression) {
   return std::string("(").append(expression).append(may_end_in_comment ? "\n)" : ")");
 }
 
+// Whether the spec of an exception, of either group, exempts containers from the policy.
+bool NamesContainersOf(const Value& exception, std::string_view policy) {
+  const std::string name = std::string(autogen::kContainersPrefix).append(policy);
+  const auto names = [&](std::string_view list, std::string_view field) {
+    return std::ranges::any_of(doc::Items(exception, list),
+                               [&](const Value& entry) { return entry.StringAt(field) == name; });
+  };
+  return names("policyRefs", "name") || names("exceptions", "policyName");
+}
+
 // What the translations of both families share.
 class NativeBuilder : protected policy::kyverno::DocumentLiterals {
  protected:
@@ -60,6 +72,9 @@ class NativeBuilder : protected policy::kyverno::DocumentLiterals {
     spec_.Set("failurePolicy",
               Text(ObjectAt(source_, "webhookConfiguration")
                        .StringAt("failurePolicy", source_.StringAt("failurePolicy", "Fail"))));
+    std::vector<policy::LoadReport::Note> notes;
+    if (policy::kyverno::SelfService::Load(policy, notes).is_allowed)
+      Refuse("self-service exceptions");
   }
 
   void Refuse(std::string_view what) {
@@ -150,6 +165,7 @@ class CelTranslator : NativeBuilder {
 
  private:
   void AddException(const Value& exception) {
+    if (NamesContainersOf(exception, name_)) Refuse("a PolicyException for containers");
     const auto is_ours = [this](const Value& reference) {
       return reference.StringAt("kind") == policy_.StringAt("kind") &&
              reference.StringAt("name") == name_;
@@ -316,6 +332,7 @@ class ClassicTranslator : NativeBuilder {
   }
 
   void AddException(const Value& exception) {
+    if (NamesContainersOf(exception, name_)) Refuse("a PolicyException for containers");
     const auto is_our_rule = [this](const Value& pattern) {
       return pattern.is_string() &&
              base::WildcardMatch(pattern.as_string(), rule_.StringAt("name"));

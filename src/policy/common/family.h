@@ -32,6 +32,13 @@ class TypeTable;
 
 namespace portcullis::policy {
 
+// How a PolicyException counts.
+struct ExceptionUse {
+  bool is_tenants = false;  // a self-service exception
+  // It counts as used only for objects that fail without it, which takes a second evaluation.
+  bool is_weighed = false;
+};
+
 // One document with a policy, binding or the like. The value outlives the set.
 struct SourceDocument {
   doc::Value value;
@@ -42,6 +49,7 @@ struct SourceDocument {
   doc::Value replaced = {};  // the stored object that an update changes; null for a new one
   // Documents are read again when this has changed: another number for other `types`.
   std::uint64_t types_state = 0;
+  ExceptionUse exception_use = {};
 };
 
 // How documents are read.
@@ -93,6 +101,9 @@ struct PolicyInfo {
   // Of a Kyverno policy: what its rules read, and what the exceptions that name it read.
   Reads reads = {};
   Reads exception_reads = {};
+  std::vector<std::string> exceptions = {};  // that name it: "namespace/name"
+  // It may judge an update as a creation, so it needs the updates that its conditions exclude.
+  bool rejudges_updates = false;
 };
 
 // What a mutating family keeps between the passes of one request.

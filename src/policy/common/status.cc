@@ -68,4 +68,11 @@ Status CopyStatus(const Status& status, base::Arena& arena) {
   return out;
 }
 
+int CodeOfReason(std::string_view reason) {
+  if (reason == "Forbidden") return 403;
+  if (reason == "Unauthorized") return 401;
+  if (reason == "RequestEntityTooLarge") return 413;
+  return 422;
+}
+
 }  // namespace portcullis::policy

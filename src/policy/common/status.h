@@ -29,6 +29,9 @@ std::span<const StatusCause> OneCause(std::string_view message, base::Arena& are
 // The same status, all of it in `arena`.
 Status CopyStatus(const Status& status, base::Arena& arena);
 
+// The HTTP code for the `reason` of a validation.
+int CodeOfReason(std::string_view reason);
+
 }  // namespace portcullis::policy
 
 #endif  // PORTCULLIS_POLICY_COMMON_STATUS_H_

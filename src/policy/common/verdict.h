@@ -72,6 +72,8 @@ struct ResultRow {
   // a report tells of the result (audit annotations, properties of exceptions).
   std::span<const std::string_view> exceptions;
   std::span<const std::string_view> withheld_exceptions;  // "namespace/name: reason"
+  // Those that exempted the object or a part of it, whatever the result is.
+  std::span<const std::string_view> used_exceptions;
   std::span<const TextPair> properties;
   // Of a mutating policy: the object of the request behind it, in the arena of the request.
   doc::Value object;

@@ -1,6 +1,7 @@
 #include <algorithm>
 
 #include "cel/eval/program.h"
+#include "cel/k8s/libraries.h"
 #include "cel/kyverno/libraries.h"
 #include "cel/kyverno/values.h"
 #include "doc/edit.h"
@@ -76,6 +77,12 @@ void Activation::BindExceptions(std::span<const std::string_view> images,
   exceptions_bound_ = true;
 }
 
+void Activation::BindAs(const Activation& other) {
+  bound_ = other.bound_;
+  unbound_ = other.unbound_;
+  request_object_ = other.request_object_;
+}
+
 void Activation::Bind(std::string_view name, const doc::Value& value) {
   for (auto& [known, old] : bound_) {
     if (known != name) continue;
@@ -112,6 +119,12 @@ bool Activation::Resolve(std::string_view name, doc::Value& out) {
         out = UnknownNamespace(request.ns, context_.arena);
       }
     }
+  } else if (name == "authorizer") {
+    out = cel::MakeAuthorizer(context_.arena);
+  } else if (name == "authorizer.requestResource") {
+    out = cel::MakeRequestResource(context_.arena, request.request_resource.group,
+                                   request.request_resource.resource, request.request_sub_resource,
+                                   request.ns, request.name);
   } else if (name == "exceptions" && exceptions_bound_) {
     out = exceptions_;
   } else if (name == "variables" && variables_bound_) {

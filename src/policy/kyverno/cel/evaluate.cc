@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <optional>
 #include <string_view>
 #include <utility>
 
@@ -10,7 +11,9 @@
 #include "policy/common/blame.h"
 #include "policy/common/context.h"
 #include "policy/common/expression.h"
+#include "policy/common/status.h"
 #include "policy/kyverno/common/controller_requests.h"
+#include "policy/kyverno/common/exempt_containers.h"
 #include "policy/kyverno/common/report.h"
 
 namespace portcullis::policy::kyverno {
@@ -121,15 +124,32 @@ const PolicyCommon* Applicable(const PolicyCommon& policy, RequestContext& conte
   return nullptr;
 }
 
-Grants GrantsOf(const PolicyCommon& policy, Effect effect, Activation& activation,
-                RequestContext& context, Evaluation& out) {
-  if (policy.exceptions.empty()) return Grants(context.arena);
+Grants AskExceptions(const PolicyCommon& policy, std::span<const Attached> exceptions,
+                     Effect effect, Activation& activation, RequestContext& context) {
+  // Variables may read `exceptions`, so the policy computes them again once those are known.
+  std::optional<Activation> with_variables;
+  if (std::ranges::any_of(exceptions,
+                          [](const Attached& one) { return !one.form().controls.empty(); })) {
+    with_variables.emplace(policy, context);
+    with_variables->BindAs(activation);
+    with_variables->BindExceptions({}, {});
+    with_variables->BindVariables();
+  }
   const GrantRules rules{.effect = effect,
                          .read = policy.exception_lists,
                          .mode = policy.mode == Mode::kJson ? "JSON" : "Kubernetes",
                          .explain = context.explain_failures,
-                         .now_ns = cel::NowOf(&context)};
-  Grants grants = kyverno::Evaluate(policy.exceptions, rules, activation, context.arena);
+                         .now_ns = cel::NowOf(&context),
+                         .request = &context.request,
+                         .terms = policy.self_service,
+                         .with_variables = with_variables ? &*with_variables : nullptr};
+  return kyverno::Evaluate(exceptions, rules, activation, context.arena);
+}
+
+Grants GrantsOf(const PolicyCommon& policy, Effect effect, Activation& activation,
+                RequestContext& context, Evaluation& out) {
+  if (policy.exceptions.empty()) return Grants(context.arena);
+  Grants grants = AskExceptions(policy, policy.exceptions, effect, activation, context);
   // What narrows the policy leaves no mark on its result.
   if (grants.full) {
     for (const PolicyException* exception : grants.granted) {
@@ -140,10 +160,8 @@ Grants GrantsOf(const PolicyCommon& policy, Effect effect, Activation& activatio
   } else if (!grants.errors.empty()) {
     out.properties.emplace_back(kExceptionErrors, context.arena.JoinAll(grants.errors, "; "));
   }
-  if (context.silences != nullptr) {
-    for (const PolicyException* exception : grants.granted)
-      context.silences->Meet(policy.info, {"exception", exception->key, exception->key});
-  }
+  for (const PolicyException* exception : grants.granted) out.used.emplace_back(exception->key);
+  if (!grants.control_message.empty()) out.reason = grants.control_reason;
   out.withheld = grants.withheld;
   return grants;
 }
@@ -208,17 +226,25 @@ void AddRow(const PolicyCommon& policy, const PolicyInfo& info, const Evaluation
   row.value = evaluation.value;
   row.exceptions = evaluation.exceptions;
   row.withheld_exceptions = evaluation.withheld;
+  row.used_exceptions = evaluation.used;
   row.message = MessageOf(evaluation.properties, row.outcome, evaluation.message);
   row.properties = WithProcess(evaluation.properties, ProcessOf(policy), evaluation.arena());
 }
 
 KindSet::KindSet(PolicyList policies, Phase phase) : policies_(std::move(policies)), phase_(phase) {
   for (const auto& policy : policies_) {
-    Reads& reads = policy->info.exception_reads;
-    for (const Attached& attached : policy->exceptions) {
-      reads |= ReadsOf(attached.exception->form.conditions);
-      for (const Validation& control : attached.exception->form.controls)
-        reads |= ReadsOf(control.expression);
+    PolicyInfo& info = policy->info;
+    for (const auto* list : {&policy->exceptions, &policy->container_exceptions}) {
+      for (const Attached& attached : *list) {
+        const PolicyException& exception = *attached.exception;
+        info.exceptions.push_back(exception.key);
+        // What tenants write must not change which requests are sent or recorded.
+        if (!exception.scope.tenant.empty()) continue;
+        info.rejudges_updates = info.rejudges_updates || !exception.scope.containers.empty();
+        info.exception_reads |= ReadsOf(exception.form.conditions);
+        for (const Validation& control : exception.form.controls)
+          info.exception_reads |= ReadsOf(control.expression);
+      }
     }
   }
 }
@@ -233,6 +259,7 @@ IndexEntry IndexEntryOf(const PolicyCommon& policy) {
     out.rules.insert(out.rules.end(), variant->constraints.rules.begin(),
                      variant->constraints.rules.end());
   }
+  if (policy.info.rejudges_updates) AddUpdates(out);
   return out;
 }
 
@@ -402,14 +429,17 @@ void WebhookAnswer::Add(const PolicyCommon& policy, const Evaluation& evaluation
   const bool ignored =
       !failed && !policy.fail && (context_.ignore_errors || context_.IsOverBudget());
   if (policy.warn || (policy.deny && ignored)) verdict_.warnings.push_back(OneLine(text, arena));
-  if (policy.deny && !ignored) denied_.push_back(text);
+  if (!policy.deny || ignored) return;
+  denied_.push_back(text);
+  if (failed && reason_.empty()) reason_ = evaluation.reason;
 }
 
 void WebhookAnswer::Finish() {
   if (denied_.empty()) return;
-  // The answer of a webhook has neither reason nor details; the API server makes it a 400.
+  // The API server makes an answer without a reason a 400.
   Status status;
-  status.code = 400;
+  status.reason = reason_;
+  status.code = reason_.empty() ? 400 : CodeOfReason(reason_);
   status.has_details = false;
   status.message = denied_.get_allocator().arena().JoinAll(denied_, "; ");
   verdict_.denials.push_back(status);

@@ -52,6 +52,9 @@ class Activation final : public PolicyActivation {
   // and has read the name already goes on with the old value.
   void Bind(std::string_view name, const doc::Value& value);
 
+  // Takes what another activation has bound, but not the values of its variables.
+  void BindAs(const Activation& other);
+
   // Expressions of this kind may name `name`, but it never has a value: reading it is an error.
   void Unbind(std::string_view name) { unbound_.push_back(name); }
 
@@ -90,7 +93,8 @@ struct Evaluation {
   explicit Evaluation(base::Arena& the_arena)
       : properties(base::ArenaAllocator<TextPair>(the_arena)),
         exceptions(base::ArenaAllocator<std::string_view>(the_arena)),
-        withheld(base::ArenaAllocator<std::string_view>(the_arena)) {}
+        withheld(base::ArenaAllocator<std::string_view>(the_arena)),
+        used(base::ArenaAllocator<std::string_view>(the_arena)) {}
 
   bool matched = false;  // false: it says nothing, and the rest has no meaning
   Outcome outcome = Outcome::kPass;
@@ -102,8 +106,10 @@ struct Evaluation {
   std::string_view resource_path;  // the deciding member of the resource, when it was asked for
   std::string_view value;
   TextPairs properties;
-  TextList exceptions;  // those that excuse the object or stop the policy: "namespace/name"
-  TextList withheld;    // why others do not: "namespace/name: reason"
+  TextList exceptions;      // those that excuse the object or stop the policy: "namespace/name"
+  TextList withheld;        // why others do not: "namespace/name: reason"
+  TextList used;            // those that exempt the object or a part of it
+  std::string_view reason;  // of a denial, which sets its HTTP code; may be empty
 
   void Set(Outcome the_outcome, std::string_view the_rule, std::string_view the_message) {
     matched = true;
@@ -125,7 +131,11 @@ struct Evaluation {
 const PolicyCommon* Applicable(const PolicyCommon& policy, RequestContext& context,
                                Evaluation& out);
 
-// What the exceptions of the policy grant. What the row of a report tells of them goes to `out`.
+// What these exceptions of the policy grant.
+Grants AskExceptions(const PolicyCommon& policy, std::span<const Attached> exceptions,
+                     Effect effect, Activation& activation, RequestContext& context);
+// What its exceptions for whole objects grant. What the row of a report tells of them goes to
+// `out`.
 Grants GrantsOf(const PolicyCommon& policy, Effect effect, Activation& activation,
                 RequestContext& context, Evaluation& out);
 // The result of a policy that is not evaluated because exceptions excuse the object.
@@ -221,6 +231,7 @@ class WebhookAnswer {
   const RequestContext& context_;
   Verdict& verdict_;
   TextList denied_;
+  std::string_view reason_;  // the first that a denial has
 };
 
 }  // namespace portcullis::policy::kyverno

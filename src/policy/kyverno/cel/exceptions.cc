@@ -5,8 +5,11 @@
 #include <span>
 #include <string_view>
 
+#include "cel/check/environments.h"
+#include "cel/check/schema_types.h"
 #include "cel/kyverno/libraries.h"
 #include "cel/syntax/ast.h"
+#include "cel/syntax/lexer.h"
 #include "go/text.h"
 #include "go/time.h"
 
@@ -84,24 +87,82 @@ std::vector<std::string> Strings(const Value& object, std::string_view name) {
   return out;
 }
 
-// Exceptions see what policies see, but neither `variables` nor `exceptions`.
-Expression CompileCondition(std::string_view source, ResultType wanted) {
-  Expression out =
-      Compile(cel::KyvernoEnvironment(cel::KyvernoPolicyKind::kValidating, false), source, wanted);
-  if (!out) return out;
-  const auto names = out.program->variables();
-  if (std::find(names.begin(), names.end(), "exceptions") == names.end()) return out;
+enum class ExceptionPart : std::uint8_t { kCondition, kControl };
+
+// Exceptions see what policies see but `exceptions`, and the authorizer. Controls see `variables`
+// too, whose types are not known: one exception may name several policies.
+std::shared_ptr<const cel::Env> EnvironmentOf(ExceptionPart place) {
+  static const std::shared_ptr<const cel::Env> conditions = [] {
+    auto env = std::make_shared<cel::Env>(
+        cel::KyvernoEnvironment(cel::KyvernoPolicyKind::kValidating, false));
+    cel::AddAuthorizer(*env, /*has_request_resource=*/true);
+    return env;
+  }();
+  static const std::shared_ptr<const cel::Env> controls = [] {
+    auto env = std::make_shared<cel::Env>(conditions);
+    env->AddVariable("variables", &cel::types::kDyn);
+    return env;
+  }();
+  return place == ExceptionPart::kControl ? controls : conditions;
+}
+
+// `object.metadata.__namespace__` selects the field `namespace`.
+std::string WithFieldsUnescaped(std::string_view source) {
+  std::string out;
+  cel::Lexer lexer(source);
+  std::string_view operand;  // the token before the dot
+  bool selects = false;
+  std::size_t copied = 0;
+  for (cel::Token token = lexer.NextVisible(); token.type != cel::TokenType::kEof;
+       token = lexer.NextVisible()) {
+    const std::string_view text = token.Text(source);
+    if (token.type == cel::TokenType::kDot ||
+        (selects && token.type == cel::TokenType::kQuestion)) {
+      selects = true;
+      continue;
+    }
+    if (selects && token.type == cel::TokenType::kIdentifier && operand != "variables") {
+      if (const std::string field = cel::UnescapeProperty(text); !field.empty() && field != text) {
+        out.append(source.substr(copied, token.begin - copied)).append("`" + field + "`");
+        copied = token.end;
+      }
+    }
+    selects = false;
+    operand = text;
+  }
+  return out.append(source.substr(copied));
+}
+
+bool ReadsVariable(const Expression& expression, std::string_view variable) {
+  return expression && std::ranges::count(expression.program->variables(), variable) != 0;
+}
+
+Expression CompileAt(ExceptionPart place, std::string_view source, ResultType wanted) {
+  const std::string text(place == ExceptionPart::kControl ? WithFieldsUnescaped(source) : source);
+  Expression out = Compile(EnvironmentOf(place), text, wanted);
+  if (!out && place == ExceptionPart::kControl) {
+    Expression any = Compile(EnvironmentOf(place), text, ResultType::kAny);
+    if (ReadsVariable(any, "variables") && any.program->result_type().kind == cel::TypeKind::kDyn)
+      out = std::move(any);
+  }
+  out.source = source;
+  if (!ReadsVariable(out, "exceptions")) return out;
   out.program = nullptr;
   out.error = "undeclared reference to 'exceptions' (in container '')";
   return out;
 }
 
-// Adds the error of an expression that does not compile.
-Expression CompileMember(const Value& item, std::string_view member, const std::string& path,
-                         ResultType wanted, FieldErrors& errors) {
-  Expression out = CompileCondition(item.StringAt(member), wanted);
-  if (!out) AddProblem(out, Child(path, member), errors);
-  return out;
+// A tenant's exception reads the request and nothing else.
+void ConfineToRequest(Expression& expression) {
+  constexpr std::string_view kAllowed[] = {"object",          "oldObject", "request",
+                                           "namespaceObject", "json",      "yaml"};
+  if (!expression) return;
+  for (const std::string& name : expression.program->variables()) {
+    if (std::ranges::count(kAllowed, name) != 0) continue;
+    expression.error = "a self-service exception cannot read `" + name + "`";
+    expression.program = nullptr;
+    return;
+  }
 }
 
 void LoadRefs(const Value& spec, PolicyException& out, FieldErrors& errors) {
@@ -111,31 +172,48 @@ void LoadRefs(const Value& spec, PolicyException& out, FieldErrors& errors) {
   }
   for (std::size_t i = 0; i < refs.size(); ++i) {
     const std::string path = Index("spec.policyRefs", i);
-    PolicyRef ref{std::string(refs[i].StringAt("name")), std::string(refs[i].StringAt("kind"))};
+    PolicyRef ref{ReferredName(out.scope, refs[i].StringAt("name"), Child(path, "name"), errors),
+                  std::string(refs[i].StringAt("kind"))};
     if (ref.name.empty()) errors.Invalid(Child(path, "name"), "", "must specify policy name");
     if (ref.kind.empty()) errors.Invalid(Child(path, "kind"), "", "must specify policy kind");
     out.refs.push_back(std::move(ref));
   }
 }
 
-Form LoadForm(const Value& spec, FieldErrors& errors) {
+Form LoadForm(const Value& spec, const ExceptionScope& scope, FieldErrors& errors,
+              std::vector<std::string>& warnings) {
+  const auto compile = [&](ExceptionPart place, const Value& item, std::string_view member,
+                           const std::string& path, ResultType wanted) {
+    Expression expression = CompileAt(place, item.StringAt(member), wanted);
+    if (!scope.tenant.empty()) ConfineToRequest(expression);
+    if (!expression) AddProblem(expression, Child(path, member), errors);
+    return expression;
+  };
   Form out;
   const auto conditions = doc::Items(spec, "matchConditions");
   for (std::size_t i = 0; i < conditions.size(); ++i) {
-    out.conditions.push_back(
-        {std::string(conditions[i].StringAt("name")),
-         CompileMember(conditions[i], "expression", Index("spec.matchConditions", i),
-                       ResultType::kBool, errors)});
+    out.conditions.push_back({std::string(conditions[i].StringAt("name")),
+                              compile(ExceptionPart::kCondition, conditions[i], "expression",
+                                      Index("spec.matchConditions", i), ResultType::kBool)});
   }
   const auto controls = doc::Items(spec, "validations");
   for (std::size_t i = 0; i < controls.size(); ++i) {
     const std::string path = Index("spec.validations", i);
     Validation control;
-    control.expression = CompileMember(controls[i], "expression", path, ResultType::kBool, errors);
+    control.expression =
+        compile(ExceptionPart::kControl, controls[i], "expression", path, ResultType::kBool);
     control.message = controls[i].StringAt("message");
+    control.reason = controls[i].StringAt("reason");
+    constexpr std::string_view kReasons[] = {"", "Unauthorized", "Forbidden", "Invalid",
+                                             "RequestEntityTooLarge"};
+    if (std::ranges::count(kReasons, control.reason) == 0) {
+      warnings.push_back(Child(path, "reason") + ": " + go::GoQuote(control.reason) +
+                         " is not a reason, and counts as Invalid");
+      control.reason = "Invalid";
+    }
     if (!controls[i].StringAt("messageExpression").empty()) {
-      control.message_expression =
-          CompileMember(controls[i], "messageExpression", path, ResultType::kString, errors);
+      control.message_expression = compile(ExceptionPart::kControl, controls[i],
+                                           "messageExpression", path, ResultType::kString);
     }
     const bool lines = control.expression.source.find('\n') != std::string::npos;
     if (lines && control.message.empty()) {
@@ -172,6 +250,13 @@ std::int64_t PriorityOf(const Value& metadata) {
 
 }  // namespace
 
+bool Form::Reads(std::string_view variable) const {
+  const auto reads = [&](const Expression& one) { return ReadsVariable(one, variable); };
+  return std::ranges::any_of(conditions, reads, &NamedExpression::expression) ||
+         std::ranges::any_of(controls, reads, &Validation::expression) ||
+         std::ranges::any_of(controls, reads, &Validation::message_expression);
+}
+
 bool PolicyException::RefersTo(std::string_view policy_kind, std::string_view policy_name) const {
   return std::any_of(refs.begin(), refs.end(), [&](const PolicyRef& ref) {
     // The kind may be what makes the exception invalid.
@@ -192,7 +277,7 @@ base::Result<std::shared_ptr<const Form>> RewriteForm(const Form& form, const Re
   bool changed = false;
   base::Error problem;
   // False: `problem` says why.
-  const auto apply = [&](Expression& expression, ResultType wanted) {
+  const auto apply = [&](ExceptionPart place, Expression& expression, ResultType wanted) {
     if (expression.source.empty()) return true;
     auto text = rewrite(expression.source);
     if (!text.ok()) {
@@ -201,17 +286,17 @@ base::Result<std::shared_ptr<const Form>> RewriteForm(const Form& form, const Re
     }
     if (*text == expression.source) return true;
     changed = true;
-    expression = CompileCondition(*text, wanted);
+    expression = CompileAt(place, *text, wanted);
     if (expression) return true;
     problem = base::Error(base::ErrorCode::kInvalid, expression.source + ": " + expression.error);
     return false;
   };
   for (NamedExpression& condition : out->conditions) {
-    if (!apply(condition.expression, ResultType::kBool)) return problem;
+    if (!apply(ExceptionPart::kCondition, condition.expression, ResultType::kBool)) return problem;
   }
   for (Validation& control : out->controls) {
-    if (!apply(control.expression, ResultType::kBool) ||
-        !apply(control.message_expression, ResultType::kString)) {
+    if (!apply(ExceptionPart::kControl, control.expression, ResultType::kBool) ||
+        !apply(ExceptionPart::kControl, control.message_expression, ResultType::kString)) {
       return problem;
     }
   }
@@ -220,18 +305,19 @@ base::Result<std::shared_ptr<const Form>> RewriteForm(const Form& form, const Re
 }
 
 PolicyException LoadException(const Value& object, FieldErrors& errors,
-                              std::vector<std::string>& warnings) {
+                              std::vector<std::string>& warnings, ExceptionUse use) {
   PolicyException out;
+  out.scope = LoadScope(object, use, errors);
   if (const Value* metadata = object.Find("metadata"); metadata != nullptr) {
     out.name = metadata->StringAt("name");
     out.ns = metadata->StringAt("namespace");
-    out.key = out.ns.empty() ? out.name : out.ns + "/" + out.name;
+    out.key = out.scope.key;
     out.priority = PriorityOf(*metadata);
   }
   const Value* member = object.Find("spec");
   const Value spec = member != nullptr && member->is_map() ? *member : Value::EmptyMap();
   LoadRefs(spec, out, errors);
-  out.form = LoadForm(spec, errors);
+  out.form = LoadForm(spec, out.scope, errors, warnings);
   out.images = Strings(spec, "images");
   out.allowed_values = Strings(spec, "allowedValues");
   LoadExpiry(spec, out, errors);
@@ -248,7 +334,8 @@ PolicyException LoadException(const Value& object, FieldErrors& errors,
     errors.Unsupported("spec.reportResult", report, {"skip", "pass"});
   }
   out.evaluation_mode = spec.StringAt("evaluationMode");
-  if (errors.empty() && out.form.conditions.empty() && out.full() && out.form.controls.empty()) {
+  if (errors.empty() && out.form.conditions.empty() && out.full() && out.form.controls.empty() &&
+      !out.scope.only_validates()) {
     warnings.push_back("PolicyException " + out.key +
                        " has no matchConditions: it exempts every resource");
   }
@@ -284,14 +371,16 @@ enum class Attempt : std::uint8_t {
 };
 
 // One exception on one request. `text` says why it is not granted; for kWithheld that is the
-// message of the control.
+// message of the control, and `reason` its reason.
 Attempt Try(const Attached& attached, const GrantRules& rules, PolicyActivation& activation,
-            base::Arena& arena, std::string_view& text) {
+            base::Arena& arena, std::string_view& text, std::string_view& reason) {
   const PolicyException& exception = *attached.exception;
   if (exception.expires_at_ns && rules.now_ns >= *exception.expires_at_ns) {
     text = arena.Join({"expired at ", exception.expires_at});
     return Attempt::kNotMatched;
   }
+  text = rules.terms.WhyNot(exception.scope, rules.now_ns, arena);
+  if (!text.empty()) return Attempt::kNotMatched;
   using State = ConditionsResult::State;
   const Form& form = attached.form();
   const ConditionsResult match = activation.EvaluateConditions(form.conditions);
@@ -311,10 +400,12 @@ Attempt Try(const Attached& attached, const GrantRules& rules, PolicyActivation&
     text = arena.Join({"its matchConditions cannot be evaluated: ", match.error});
     return Attempt::kError;
   }
+  PolicyActivation& controls = rules.with_variables == nullptr ? activation : *rules.with_variables;
   for (const Validation& control : form.controls) {
-    const Evaluated result = activation.Evaluate(control.expression);
+    const Evaluated result = controls.Evaluate(control.expression);
     if (IsTrue(result)) continue;
-    text = ControlMessage(control, activation, arena);
+    text = ControlMessage(control, controls, arena);
+    reason = control.reason;
     if (result.state == Evaluated::State::kValue) return Attempt::kWithheld;
     text = arena.Join({text, ": its validations cannot be evaluated: ", result.error});
     return Attempt::kError;
@@ -346,9 +437,17 @@ Grants Evaluate(std::span<const Attached> exceptions, const GrantRules& rules,
   std::int64_t best_priority = 0;
   for (const Attached& attached : exceptions) {
     const PolicyException& exception = *attached.exception;
+    if (rules.request != nullptr && !exception.scope.Covers(*rules.request)) continue;
     std::string_view text;
-    const Attempt result = Try(attached, rules, activation, arena, text);
+    std::string_view reason;
+    const TenantWork work(exception.scope);
+    Attempt result = Try(attached, rules, activation, arena, text, reason);
+    if (work.is_exceeded()) {
+      result = Attempt::kError;
+      text = kTenantWorkExceeded;
+    }
     if (result != Attempt::kGranted) {
+      if (result == Attempt::kWithheld && out.control_message.empty()) out.control_reason = reason;
       Withhold(exception, result, text, rules, arena, out);
       continue;
     }

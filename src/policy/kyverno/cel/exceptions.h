@@ -23,6 +23,7 @@
 #include "policy/common/expression.h"
 #include "policy/common/field_errors.h"
 #include "policy/common/verdict.h"
+#include "policy/kyverno/common/exception_scope.h"
 
 namespace portcullis::policy::kyverno {
 
@@ -54,6 +55,9 @@ struct Form {
   std::vector<NamedExpression> conditions;
   // `spec.validations`: the exemption holds only while all of them are true (8.7).
   std::vector<Validation> controls;
+
+  // Whether one of the expressions reads this variable.
+  bool Reads(std::string_view variable) const;
 };
 
 struct PolicyException {
@@ -61,6 +65,7 @@ struct PolicyException {
   std::string ns;
   std::string key;  // "namespace/name"
   base::SourceSpan span;
+  ExceptionScope scope;
   std::vector<PolicyRef> refs;
   Form form;  // as written
   std::vector<std::string> images;
@@ -98,7 +103,7 @@ struct Attached {
 // Reads an object whose fields were checked (fields.h). Adds to `errors` what Kyverno refuses and
 // to `warnings` what the author should know.
 PolicyException LoadException(const doc::Value& object, FieldErrors& errors,
-                              std::vector<std::string>& warnings);
+                              std::vector<std::string>& warnings, ExceptionUse use = {});
 
 // The form with every expression rewritten; null when nothing changes. Error: an expression cannot
 // be rewritten, or does not compile afterwards.
@@ -116,9 +121,13 @@ enum class Effect : std::uint8_t {
 struct GrantRules {
   Effect effect = Effect::kAdmits;
   ExceptionLists read = {};
-  std::string_view mode = "Kubernetes";  // as `evaluationMode` names it
-  bool explain = false;                  // fill Grants::withheld
-  std::int64_t now_ns = 0;               // since 1970: what expired then grants nothing
+  std::string_view mode = "Kubernetes";              // as `evaluationMode` names it
+  bool explain = false;                              // fill Grants::withheld
+  std::int64_t now_ns = 0;                           // since 1970: what expired then grants nothing
+  const match::AdmissionRequest* request = nullptr;  // null: it is within every scope
+  SelfService terms = {};
+  // What `validations` see, if that is more than match conditions do: the policy's variables.
+  PolicyActivation* with_variables = nullptr;
 };
 
 struct Grants {
@@ -135,6 +144,7 @@ struct Grants {
   TextList images;  // of partial grants, in order
   TextList allowed_values;
   std::string_view control_message;  // of the first control that withheld a grant
+  std::string_view control_reason;   // of the same; may be empty
   // Effect::kWrites: the first exception that stops the policy, and the error that says so.
   const PolicyException* stopped_by = nullptr;
   std::string_view error;

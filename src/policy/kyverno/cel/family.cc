@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "base/text.h"
+#include "guide/cel_trees.h"
 #include "policy/common/field_errors.h"
 #include "policy/kyverno/cel/deleting.h"
 #include "policy/kyverno/cel/exceptions.h"
@@ -148,6 +149,10 @@ class KyvernoLoader final : public FamilyLoader {
     } else {
       auto exception = std::make_shared<PolicyException>(*loaded.exception);
       exception->span = span;
+      if (exception->scope.only_validates()) {
+        if (exception->problem.empty()) exceptions_.push_back(std::move(exception));
+        return;
+      }
       for (const PolicyRef& ref : exception->refs)
         shared_->of_cel_exceptions.push_back({exception->key, ref.name, ref.kind});
       auto& list = exception->problem.empty() ? exceptions_ : invalid_exceptions_;
@@ -216,7 +221,8 @@ class KyvernoLoader final : public FamilyLoader {
                                                                  const LoadReport& report) {
     FieldErrors errors;
     std::vector<std::string> warnings;
-    auto out = std::make_shared<PolicyException>(LoadException(document.value, errors, warnings));
+    auto out = std::make_shared<PolicyException>(
+        LoadException(document.value, errors, warnings, document.exception_use));
     std::erase_if(out->form.conditions,
                   [](const NamedExpression& condition) { return !condition.expression; });
     out->form.controls.clear();
@@ -243,6 +249,8 @@ class KyvernoLoader final : public FamilyLoader {
     report.looks_up_objects = policy->looks_up_objects;
     report.facts = FactsOf(document.value, policy->info.reads);
     AddVariants(*kind.loader, document.value, arena, *policy, report.warnings);
+    policy->self_service = SelfService::Load(document.value, report.notes);
+    for (const auto& variant : policy->variants) variant->self_service = policy->self_service;
     NoteOperations(document.value, report);
     return policy;
   }
@@ -251,8 +259,8 @@ class KyvernoLoader final : public FamilyLoader {
                                                               base::Arena& arena,
                                                               LoadReport& report) {
     FieldErrors errors;
-    auto exception =
-        std::make_shared<PolicyException>(LoadException(document.value, errors, report.warnings));
+    auto exception = std::make_shared<PolicyException>(
+        LoadException(document.value, errors, report.warnings, document.exception_use));
     if (errors.empty()) {
       const auto& conditions = exception->form.conditions;
       report.looks_up_objects = std::any_of(
@@ -337,7 +345,7 @@ class KyvernoLoader final : public FamilyLoader {
              std::ranges::none_of(kind.policies, is_named);
     };
     for (const auto& exception : exceptions_) {
-      if (!exception->RefersTo(policy.kind, policy.name) &&
+      if (!exception->scope.only_validates() && !exception->RefersTo(policy.kind, policy.name) &&
           std::ranges::any_of(exception->refs, misses_by_kind))
         add(*exception, "its policyRefs lack the kind " + policy.kind);
     }
@@ -358,8 +366,22 @@ class KyvernoLoader final : public FamilyLoader {
   void Attach(PolicyCommon& policy, base::ErrorList& notes) const {
     for (const auto& exception : exceptions_) {
       if (!exception->RefersTo(policy.info.kind, policy.info.name)) continue;
+      const std::string& tenant = exception->scope.tenant;
+      if (!tenant.empty() && !policy.info.ns.empty() && policy.info.ns != tenant) continue;
+      const bool validates =
+          policy.info.type->verb == Verb::kValidate && policy.mode == Mode::kKubernetes;
+      if (const std::string_view why =
+              WhyNotAttached(exception->scope, validates, policy.self_service);
+          !why.empty()) {
+        notes.push_back(Note(base::ErrorCode::kUnsupported,
+                             "PolicyException " + exception->key + " does not apply to policy " +
+                                 policy.info.name + ": " + std::string(why),
+                             exception->span));
+        continue;
+      }
       NoteUnhonoured(*exception, policy, notes);
-      policy.exceptions.push_back({exception, nullptr});
+      NoteUnknownVariables(*exception, policy, notes);
+      AttachTo(policy, exception, notes);
       for (const auto& variant : policy.variants) {
         AttachTo(*variant, exception, notes);
       }
@@ -369,6 +391,25 @@ class KyvernoLoader final : public FamilyLoader {
       policy.exceptions.push_back({exception, nullptr});
       for (const auto& variant : policy.variants)
         variant->exceptions.push_back({exception, nullptr});
+    }
+  }
+
+  static void NoteUnknownVariables(const PolicyException& exception, const PolicyCommon& policy,
+                                   base::ErrorList& notes) {
+    for (std::size_t i = 0; i < exception.form.controls.size(); ++i) {
+      const cel::Ast& ast = exception.form.controls[i].expression.program->checked().ast;
+      for (cel::ExprId id = 1; id < ast.size(); ++id) {
+        const cel::Expr& node = ast.node(id);
+        if (node.kind != cel::ExprKind::kSelect || node.test_only ||
+            guide::PathOfNode(ast, node.target) != "variables" ||
+            std::ranges::count(policy.variables, node.name, &NamedExpression::name) != 0)
+          continue;
+        notes.push_back(Note(base::ErrorCode::kNotFound,
+                             "PolicyException " + exception.key + ": policy " + policy.info.name +
+                                 " has no variable " + std::string(node.name),
+                             exception.span));
+        notes.back().path = Index("spec.validations", i);
+      }
     }
   }
 

@@ -42,7 +42,7 @@ void LoadInfo(const doc::Value& object, PolicyCommon& policy) {
   ReadReportAnnotations(*metadata, policy.info);
 }
 
-void LoadMode(const doc::Value& spec, PolicyCommon& policy) {
+void LoadEvaluation(const doc::Value& spec, PolicyCommon& policy) {
   const doc::Value* evaluation = doc::Member(spec, "evaluation");
   if (evaluation == nullptr) return;
   policy.admission = IsEnabled(*evaluation, "admission");
@@ -109,7 +109,7 @@ void LoadCommon(const doc::Value& object, PolicyCommon& policy, FieldErrors& err
     errors.Unsupported("spec.failurePolicy", failure, {"Fail", "Ignore"});
   }
   LoadActions(spec, policy, errors);
-  LoadMode(spec, policy);
+  LoadEvaluation(spec, policy);
   if (const doc::Value* constraints = doc::Member(spec, "matchConstraints");
       constraints != nullptr) {
     policy.constraints = match::MatchResources::FromValue(*constraints);

@@ -86,9 +86,9 @@ bool IsEnabled(const doc::Value& evaluation, std::string_view name, bool otherwi
 void AddVariants(const KindLoader& loader, const doc::Value& object, base::Arena& arena,
                  PolicyCommon& policy, std::vector<std::string>& warnings);
 
-// Adds the exception to a variant, with its expressions as they read for the workloads of the
-// variant. When an expression has no safe reading there, the variant does not get the exception,
-// and a note says so.
+// Adds the exception to a policy, or to a variant with its expressions as they read for the
+// workloads of the variant. When an expression has no safe reading there, the variant does not get
+// the exception, and a note says so.
 void AttachTo(PolicyCommon& variant, const std::shared_ptr<const PolicyException>& exception,
               base::ErrorList& notes);
 

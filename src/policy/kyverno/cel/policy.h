@@ -60,6 +60,8 @@ struct PolicyCommon {
   bool reads_global_context = false;
   ExceptionLists exception_lists;    // that its expressions read
   std::vector<Attached> exceptions;  // that refer to it, by key
+  std::vector<Attached> container_exceptions;
+  SelfService self_service;
   // An expression reads `resource` or `globalContext`, or it changes existing objects.
   bool looks_up_objects = false;
 

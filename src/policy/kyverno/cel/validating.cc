@@ -8,6 +8,8 @@
 #include "policy/kyverno/cel/evaluate.h"
 #include "policy/kyverno/cel/load.h"
 #include "policy/kyverno/cel/outage.h"
+#include "policy/kyverno/cel/validating_exceptions.h"
+#include "policy/kyverno/common/controller_requests.h"
 
 namespace portcullis::policy::kyverno {
 namespace {
@@ -201,8 +203,10 @@ class ValidatingEvaluateRun {
   ValidatingEvaluateRun(const ValidatingPolicy& policy, RequestContext& context, Evaluation& out)
       : policy_(policy), context_(context), activation_(policy, context), out_(out) {}
 
-  void Evaluate() {
-    const Grants grants = GrantsOf(policy_, Effect::kAdmits, activation_, context_, out_);
+  void Evaluate(bool with_exceptions) {
+    const Grants grants = with_exceptions
+                              ? GrantsOf(policy_, Effect::kAdmits, activation_, context_, out_)
+                              : Grants(context_.arena);
     if (context_.observer != nullptr) Show(grants);
     if (grants.full) return Exempt(grants, out_);
     activation_.BindExceptions(grants.images, grants.allowed_values);
@@ -271,16 +275,27 @@ class ValidatingEvaluateRun {
   Evaluation& out_;
 };
 
-}  // namespace
+// Whether the request passes the rule without any exception.
+bool PassesUnaided(const ValidatingPolicy& rule, RequestContext& context) {
+  match::AdmissionRequest request = context.request;
+  RequestContext inner(request, context);
+  inner.observer = nullptr;
+  Evaluation result(context.arena);
+  ValidatingEvaluateRun(rule, inner, result).Evaluate(/*with_exceptions=*/false);
+  return result.outcome == Outcome::kPass || result.outcome == Outcome::kSkip;
+}
 
-Evaluation EvaluateValidating(const ValidatingPolicy& policy, RequestContext& context) {
+Evaluation EvaluateWhole(const ValidatingPolicy& policy, RequestContext& context) {
   Evaluation out(context.arena);
   const PolicyCommon* applicable = Applicable(policy, context, out);
   if (applicable == nullptr) return out;
   const auto& rule = static_cast<const ValidatingPolicy&>(*applicable);
   const auto run = [&](RequestContext& request) {
     Evaluation result(request.arena);
-    ValidatingEvaluateRun(rule, request, result).Evaluate();
+    ValidatingEvaluateRun(rule, request, result).Evaluate(/*with_exceptions=*/true);
+    if (!result.used.empty() && rule.exceptions.front().exception->scope.is_weighed &&
+        PassesUnaided(rule, request))
+      result.used.clear();
     return result;
   };
   const auto evaluate = [&](RequestContext& request) {
@@ -288,6 +303,15 @@ Evaluation EvaluateValidating(const ValidatingPolicy& policy, RequestContext& co
   };
   if (rule.group == autogen::Group::kExtract) return EvaluatePodTemplates(context, evaluate);
   return evaluate(context);
+}
+
+}  // namespace
+
+Evaluation EvaluateValidating(const ValidatingPolicy& policy, RequestContext& context) {
+  if (policy.container_exceptions.empty() || IsScopeCheck(context))
+    return EvaluateWhole(policy, context);
+  return EvaluateWithoutContainers(
+      policy, context, [&](RequestContext& request) { return EvaluateWhole(policy, request); });
 }
 
 void ValidatingSet::Evaluate(Phase /*phase*/, std::span<const std::uint32_t> candidates,

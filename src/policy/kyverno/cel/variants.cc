@@ -63,16 +63,29 @@ void AddVariants(const KindLoader& loader, const doc::Value& object, base::Arena
 
 void AttachTo(PolicyCommon& variant, const std::shared_ptr<const PolicyException>& exception,
               base::ErrorList& notes) {
+  const bool is_partial = !exception->scope.containers.empty();
+  std::vector<Attached>& attached = is_partial ? variant.container_exceptions : variant.exceptions;
   // Variants for custom workloads are evaluated on Pods, of which the exception speaks as written.
+  // One for containers is asked about the whole workload, where a Pod's fields are missing.
   if (!variant.group || *variant.group == autogen::Group::kExtract) {
-    variant.exceptions.push_back({exception, nullptr});
+    const Form& form = exception->form;
+    if (variant.group && is_partial &&
+        (form.Reads("object") || form.Reads("oldObject") || form.Reads("variables"))) {
+      notes.emplace_back(base::ErrorCode::kUnsupported,
+                         "PolicyException " + exception->key +
+                             " reads the object, so it does not " +
+                             "apply to custom workloads under policy " + variant.info.name);
+      notes.back().span = exception->span;
+      return;
+    }
+    attached.push_back({exception, nullptr});
     return;
   }
   auto moved = RewriteForm(exception->form, [&](std::string_view source) {
     return autogen::RewriteExpression(source, *variant.group, autogen::Author::kException);
   });
   if (moved.ok()) {
-    variant.exceptions.push_back({exception, std::move(*moved)});
+    attached.push_back({exception, std::move(*moved)});
     return;
   }
   base::Error note = moved.TakeError();

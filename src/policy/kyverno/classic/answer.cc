@@ -86,6 +86,9 @@ void AddRow(const Policy& policy, const RuleAnswer& answer, Action action, base:
   row.expected = result.expected;
   row.exceptions = result.exceptions;
   row.withheld_exceptions = result.withheld;
+  // With an error, they stopped the rule.
+  if (result.used || result.outcome != Outcome::kError)
+    row.used_exceptions = result.used.value_or(result.exceptions);
   row.properties = WithProcess(result.properties,
                                policy.background  ? "background scan"
                                : policy.admission ? "admission review"

@@ -1,8 +1,10 @@
 #include "policy/kyverno/classic/exceptions.h"
 
 #include <algorithm>
+#include <optional>
 
 #include "base/join.h"
+#include "cel/kyverno/values.h"
 #include "doc/edit.h"
 #include "pattern/operators.h"
 #include "policy/kyverno/classic/facts.h"
@@ -54,8 +56,9 @@ std::vector<podsecurity::Exclusion> ReadControls(std::span<const Value> items) {
 }
 
 std::shared_ptr<Exception> LoadException(const Value& object, base::Arena& arena,
-                                         FieldErrors& /*errors*/) {
+                                         FieldErrors& errors, ExceptionUse use) {
   auto out = std::make_shared<Exception>();
+  out->scope = LoadScope(object, use, errors);
   if (const Value* metadata = doc::Member(object, "metadata")) {
     out->name = metadata->StringAt("name");
     out->ns = metadata->StringAt("namespace");
@@ -63,19 +66,23 @@ std::shared_ptr<Exception> LoadException(const Value& object, base::Arena& arena
   const Value* spec = doc::Member(object, "spec");
   if (spec == nullptr) return out;
   for (const Value& ref : doc::Items(*spec, "exceptions")) {
-    out->refs.push_back({std::string(ref.StringAt("policyName")), Texts(ref, "ruleNames")});
+    const std::string path = Index("spec.exceptions", out->refs.size()) + ".policyName";
+    out->refs.push_back({ReferredName(out->scope, ref.StringAt("policyName"), path, errors),
+                         Texts(ref, "ruleNames")});
   }
   if (const Value* match = doc::Member(*spec, "match")) out->match = Block::Compile(*match);
   if (const Value* conditions = doc::Member(*spec, "conditions")) {
     out->conditions = Conditions::Compile(*conditions, "spec.conditions", arena);
   }
   out->reads = ReadsOfRule(*spec);
+  if (use.is_tenants && out->reads.roles)
+    errors.Forbidden("spec", "a self-service exception cannot look up the requester's roles");
   out->controls = ReadControls(doc::Items(*spec, "podSecurity"));
   return out;
 }
 
 std::shared_ptr<Exception> LoadInvalidException(const Value& object, base::Arena& arena,
-                                                const base::ErrorList& errors) {
+                                                const base::ErrorList& errors, ExceptionUse use) {
   const Value spec = MapAt(object, "spec");
   doc::MapBuilder usable;
   usable.Set("exceptions", Value::List(doc::Items(spec, "exceptions")));
@@ -83,8 +90,8 @@ std::shared_ptr<Exception> LoadInvalidException(const Value& object, base::Arena
           errors, [](const base::Error& error) { return error.path.starts_with("spec.match"); }))
     usable.Set("match", MapAt(spec, "match"));
   FieldErrors ignored;
-  std::shared_ptr<Exception> out =
-      LoadException(doc::WithEntry(arena, object, "spec", usable.Build(arena)), arena, ignored);
+  std::shared_ptr<Exception> out = LoadException(
+      doc::WithEntry(arena, object, "spec", usable.Build(arena)), arena, ignored, use);
   out->problem = "see " + errors.front().path;
   out->has_match = !std::ranges::all_of(out->match.filters(), &Filter::empty);
   for (Exception::Ref& ref : out->refs) {
@@ -113,6 +120,13 @@ ExceptionAnswer Ask(const Exception& exception, const ExceptedRule& rule, const 
                     Context& context, bool explains) {
   using State = ExceptionAnswer::State;
   base::Arena& arena = context.arena();
+  if (!exception.scope.Covers(context.request().request)) return {State::kNotMatched};
+  if (!exception.scope.tenant.empty()) {
+    std::string_view why = WhyNotAttached(exception.scope, rule.validates, rule.terms);
+    if (why.empty())
+      why = rule.terms.WhyNot(exception.scope, cel::NowOf(&context.request()), arena);
+    if (!why.empty()) return {State::kNotMatched, why};
+  }
   if (exception.has_match) {
     if (const std::string_view error = NamespaceError(exception, subject, arena); !error.empty())
       return {State::kError, error};
@@ -133,7 +147,13 @@ ExceptionAnswer Ask(const Exception& exception, const ExceptedRule& rule, const 
   }
   if (!exception.problem.empty())
     return {State::kUnusable, arena.Join({"it is invalid: ", exception.problem})};
-  const ConditionsAnswer holds = exception.conditions.Evaluate(context, arena);
+  // A tenant does not see the rule's context, which may hold lookups.
+  std::optional<Context> confined;
+  if (!exception.scope.tenant.empty()) confined.emplace(context.request());
+  const TenantWork work(exception.scope);
+  const ConditionsAnswer holds =
+      exception.conditions.Evaluate(confined ? *confined : context, arena);
+  if (work.is_exceeded()) return {State::kError, kTenantWorkExceeded};
   if (!holds.error.empty())
     return {State::kError, arena.Join({"its conditions cannot be evaluated: ", holds.error})};
   if (!holds.holds) {
@@ -155,6 +175,7 @@ TextList WithheldExceptions(std::span<const std::shared_ptr<const Exception>> ex
   base::Arena& arena = context.arena();
   TextList out{base::ArenaAllocator<std::string_view>(arena)};
   for (const auto& exception : exceptions) {
+    if (!exception->scope.Covers(context.request().request)) continue;
     const auto say = [&](std::initializer_list<std::string_view> why) {
       out.push_back(arena.Join({exception->Key(), ": ", arena.Join(why)}));
     };

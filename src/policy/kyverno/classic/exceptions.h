@@ -20,6 +20,7 @@
 #include "policy/kyverno/classic/conditions.h"
 #include "policy/kyverno/classic/context.h"
 #include "policy/kyverno/classic/match.h"
+#include "policy/kyverno/common/exception_scope.h"
 
 namespace portcullis::policy::kyverno::classic {
 
@@ -32,6 +33,7 @@ struct Exception {
   std::string name;
   std::string ns;
   base::SourceSpan span;
+  ExceptionScope scope;
   std::vector<Ref> refs;
   Block match;
   Conditions conditions;
@@ -48,11 +50,11 @@ struct Exception {
 
 // Reads an object whose fields were checked (fields.h). `arena` lives as long as the exception.
 std::shared_ptr<Exception> LoadException(const doc::Value& object, base::Arena& arena,
-                                         FieldErrors& errors);
+                                         FieldErrors& errors, ExceptionUse use = {});
 
 // What can be read of an exception with these errors. Requires some.
 std::shared_ptr<Exception> LoadInvalidException(const doc::Value& object, base::Arena& arena,
-                                                const base::ErrorList& errors);
+                                                const base::ErrorList& errors, ExceptionUse use);
 
 // The rule that exceptions are asked about.
 struct ExceptedRule {
@@ -62,6 +64,8 @@ struct ExceptedRule {
   // evaluate or cannot be honoured then stops it. For other rules such a one exempts nothing.
   bool writes = false;
   bool takes_controls = false;  // it is a `podSecurity` rule
+  bool validates = true;
+  SelfService terms = {};  // of its policy
 };
 
 // Whether one exception, which names the rule, applies to the request.

@@ -109,7 +109,7 @@ class ClassicLoader final : public FamilyLoader {
     }
     if (exception) {
       ValidateException(object, surroundings, errors);
-      out->exception = LoadException(object, arena, errors);
+      out->exception = LoadException(object, arena, errors, document.exception_use);
     } else if (cleanup) {
       ValidateCleanup(object, surroundings, errors);
       out->cleanup = LoadCleanup(object, arena, errors);
@@ -118,8 +118,11 @@ class ClassicLoader final : public FamilyLoader {
       ValidateGlobalEntry(object, errors);
     } else {
       ValidatePolicy(object, surroundings, arena, errors, report.warnings);
-      if (errors.empty()) out->policy = LoadPolicy(object, arena, errors);
-      if (out->policy != nullptr) {
+      std::shared_ptr<Policy> policy;
+      if (errors.empty()) policy = LoadPolicy(object, arena, errors);
+      out->policy = policy;
+      if (policy != nullptr) {
+        policy->self_service = SelfService::Load(object, report.notes);
         report.looks_up_objects = out->policy->looks_up_objects;
         report.params = out->policy->params;
       }
@@ -156,6 +159,10 @@ class ClassicLoader final : public FamilyLoader {
     if (loaded.exception == nullptr) return;
     auto exception = std::make_shared<Exception>(*loaded.exception);
     exception->span = span;
+    if (exception->scope.only_validates()) {
+      if (exception->problem.empty()) exceptions_.push_back(std::move(exception));
+      return;
+    }
     for (const Exception::Ref& ref : exception->refs)
       shared_->of_classic_exceptions.push_back({exception->Key(), ref.policy});
     auto& list = exception->problem.empty() ? exceptions_ : invalid_exceptions_;
@@ -189,7 +196,8 @@ class ClassicLoader final : public FamilyLoader {
                                                             base::Arena& arena,
                                                             const LoadReport& report) {
     auto out = std::make_shared<Loaded>();
-    out->exception = LoadInvalidException(document.value, arena, report.errors);
+    out->exception =
+        LoadInvalidException(document.value, arena, report.errors, document.exception_use);
     Take(*out, document.span);
     return out;
   }
@@ -240,7 +248,9 @@ class ClassicLoader final : public FamilyLoader {
     };
     for (const auto& exception : exceptions_) {
       const auto ref = std::ranges::find(exception->refs, policy.name, &Exception::Ref::policy);
-      if (policy.ns.empty() || ref == exception->refs.end() || is_ambiguous()) continue;
+      if (policy.ns.empty() || exception->scope.only_validates() || ref == exception->refs.end() ||
+          is_ambiguous())
+        continue;
       auto missed = std::make_shared<Exception>(*exception);
       missed->refs = {{KeyOf(policy), ref->rules}};
       missed->problem = "its policyName must be " + KeyOf(policy);
@@ -263,9 +273,23 @@ class ClassicLoader final : public FamilyLoader {
       const auto found = std::find_if(policies_.begin(), policies_.end(),
                                       [&](const auto& policy) { return policy->Key() == name; });
       if (found != policies_.end()) {
-        auto& attached = (*found)->exceptions;
-        if (attached.empty() || attached.back() != exception) attached.push_back(exception);
+        const auto validates = [&](const auto& rule) {
+          return rule->kind == RuleKind::kValidate && exception->Names(name, rule->name);
+        };
         CheckRules(*exception, i, **found, notes);
+        if (const std::string_view why =
+                WhyNotAttached(exception->scope, std::ranges::any_of((*found)->rules, validates),
+                               (*found)->self_service);
+            !why.empty()) {
+          notes.emplace_back(base::ErrorCode::kUnsupported, "PolicyException " + exception->Key() +
+                                                                " does not apply to policy " +
+                                                                name + ": " + std::string(why));
+          notes.back().span = exception->span;
+          continue;
+        }
+        auto& attached = exception->scope.containers.empty() ? (*found)->exceptions
+                                                             : (*found)->container_exceptions;
+        if (attached.empty() || attached.back() != exception) attached.push_back(exception);
         continue;
       }
       const auto cleanup = std::ranges::find_if(
@@ -275,7 +299,7 @@ class ClassicLoader final : public FamilyLoader {
                            (cleanup == cleanups_.end() ? ", which does not exist"
                                                        : ", which does not support exceptions"),
                        Index("spec.exceptions", i) + ".policyName");
-      if (cleanup != cleanups_.end()) {
+      if (cleanup != cleanups_.end() && !exception->scope.only_validates()) {
         (*cleanup)->exceptions.push_back(exception);
         note.hint =
             "use spec.exclude; until then, each object that it matches is kept with an error";
@@ -343,7 +367,9 @@ class ClassicLoader final : public FamilyLoader {
 
 }  // namespace
 
-std::unique_ptr<FamilyLoader> NewLoader() { return NewLoader(std::make_shared<CrossReferences>()); }
+std::unique_ptr<FamilyLoader> NewLoader() {
+  return classic::NewLoader(std::make_shared<CrossReferences>());
+}
 
 std::unique_ptr<FamilyLoader> NewLoader(std::shared_ptr<CrossReferences> shared) {
   return std::make_unique<ClassicLoader>(std::move(shared));

@@ -7,6 +7,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -45,6 +46,8 @@ struct RuleResult {
   std::span<const TextPair> properties;
   std::span<const std::string_view> exceptions;  // that excuse the object
   std::span<const std::string_view> withheld;    // and why others do not
+  // Those that exempt the object or a part of it, if they are not `exceptions`.
+  std::optional<std::span<const std::string_view>> used;
   // Mutations: the object as the rule leaves it.
   doc::Value object;
   // Other objects: new ones, or existing ones as the rule leaves them.
@@ -152,6 +155,8 @@ struct Policy {
   RequestConditions request_conditions;
   std::vector<std::shared_ptr<const Rule>> rules;
   std::vector<std::shared_ptr<const Exception>> exceptions;  // that name the policy
+  std::vector<std::shared_ptr<const Exception>> container_exceptions;
+  SelfService self_service;
   bool looks_up_objects = false;
   std::vector<LoadReport::Param> params;  // of `validate.cel`
 

@@ -313,13 +313,16 @@ void PolicyRun::EvaluateRule(const Rule& rule, const Subject& subject, RuleResul
 }
 
 ExceptedRule PolicyRun::AsExcepted(const Rule& rule) const {
-  return {request_.arena.CopyString(policy_.Key()), rule.name,
+  return {request_.arena.CopyString(policy_.Key()),
+          rule.name,
           rule.kind == RuleKind::kGenerate || rule.kind == RuleKind::kMutateExisting,
-          rule.body->takes_partial_exceptions()};
+          rule.body->takes_partial_exceptions(),
+          rule.kind == RuleKind::kValidate,
+          policy_.self_service};
 }
 
 bool PolicyRun::Excuse(RuleRun& run, const Subject& subject, RuleResults& out, TextList& errors) {
-  if (policy_.exceptions.empty()) return false;
+  if (policy_.exceptions.empty() || ignores_exceptions_) return false;
   using State = ExceptionAnswer::State;
   base::Arena& arena = request_.arena;
   const ExceptedRule rule = AsExcepted(run.rule);

@@ -34,6 +34,9 @@ class PolicyRun {
       RuleKind kind, RuleAnswers& out,
       absl::FunctionRef<bool(const Rule&)> only = [](const Rule&) { return true; });
 
+  // Evaluates as if the policy had no exceptions.
+  void IgnoreExceptions() { ignores_exceptions_ = true; }
+
  private:
   void EvaluateRules(RuleKind kind, RuleAnswers& out, absl::FunctionRef<bool(const Rule&)> only);
   bool IsConcerned();
@@ -56,6 +59,7 @@ class PolicyRun {
   RequestContext& request_;
   Pass pass_;
   std::string_view conditions_error_;
+  bool ignores_exceptions_ = false;
 };
 
 // The object of the request as filters see it.

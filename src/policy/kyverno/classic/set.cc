@@ -5,7 +5,9 @@
 #include "apiserver/convert.h"
 #include "policy/kyverno/classic/answer.h"
 #include "policy/kyverno/classic/second_run.h"
+#include "policy/kyverno/classic/validate_exceptions.h"
 #include "policy/kyverno/common/controller_requests.h"
+#include "policy/kyverno/common/exempt_containers.h"
 
 namespace portcullis::policy::kyverno::classic {
 
@@ -26,8 +28,16 @@ ClassicSet::ClassicSet(std::vector<std::unique_ptr<Policy>> policies, base::Erro
     : policies_(std::move(policies)), notes_(std::move(notes)) {
   for (const auto& policy : policies_) {
     for (const auto& rule : policy->rules) kinds_ |= 1U << static_cast<unsigned>(rule->kind);
-    for (const auto& exception : policy->exceptions)
-      policy->info.exception_reads |= exception->reads;
+    PolicyInfo& info = policy->info;
+    for (const auto* list : {&policy->exceptions, &policy->container_exceptions}) {
+      for (const auto& exception : *list) {
+        info.exceptions.push_back(exception->Key());
+        // What tenants write must not change which requests are sent or recorded.
+        if (!exception->scope.tenant.empty()) continue;
+        info.rejudges_updates = info.rejudges_updates || !exception->scope.containers.empty();
+        info.exception_reads |= exception->reads;
+      }
+    }
     selects_namespaces_.push_back(SelectsNamespaces(*policy));
   }
 }
@@ -52,6 +62,7 @@ IndexEntry ClassicSet::index_entry(std::size_t policy) const {
   IndexEntry out;
   out.equivalent = true;
   for (const auto& rule : policies_[policy]->rules) AddToIndex(rule->match, out);
+  if (policies_[policy]->info.rejudges_updates) AddUpdates(out);
   // Without rules it meets no request.
   if (out.kinds.empty()) out.rules.emplace_back();
   return out;
@@ -144,10 +155,15 @@ void ClassicSet::Evaluate(Phase phase, std::span<const std::uint32_t> candidates
   WebhookAnswer webhook(context, verdict);
   const auto run = [&](const Policy& policy, RuleKind kind) {
     RuleAnswers answers{base::ArenaAllocator<RuleAnswer>(context.arena)};
-    PolicyRun(policy, variables, context).Evaluate(kind, answers, [&](const Rule& rule) {
+    const auto is_asked = [&](const Rule& rule) {
       return context.reconciling == nullptr || policy.apply_one || rule.computed.generated ||
              context.reconciling->rule.empty() || context.reconciling->rule == rule.name;
-    });
+    };
+    if (kind == RuleKind::kValidate && NeedsRepeatedValidation(policy) && !IsScopeCheck(context)) {
+      ValidateRepeatedly(policy, variables, context, answers, is_asked);
+    } else {
+      PolicyRun(policy, variables, context).Evaluate(kind, answers, is_asked);
+    }
     for (const RuleAnswer& answer : answers) {
       const Action action = ActionOf(policy, *answer.rule, context);
       AddRow(policy, answer, action, context.arena, verdict);

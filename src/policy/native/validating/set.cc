@@ -5,6 +5,7 @@
 
 #include "go/text.h"
 #include "policy/common/expression.h"
+#include "policy/common/status.h"
 #include "policy/native/common/invocation.h"
 #include "policy/native/validating/policy.h"
 
@@ -15,13 +16,6 @@ constexpr std::string_view kFailureAnnotation =
     "validation.policy.admission.k8s.io/validation_failure";
 constexpr std::size_t kMaxFailures = 50;
 constexpr std::size_t kMaxAnnotationValue = 10 * 1024;
-
-int CodeOf(std::string_view reason) {
-  if (reason == "Forbidden") return 403;
-  if (reason == "Unauthorized") return 401;
-  if (reason == "RequestEntityTooLarge") return 413;
-  return 422;
-}
 
 // Distinct values of one policy's audit annotations, by key, in order of first appearance.
 class AnnotationCollector {
@@ -195,7 +189,7 @@ class Run {
                                                NameOf(binding), "' denied request: ", message});
     Status status = ForbiddenStatus(context_.request, text, arena_);
     status.reason = reason.empty() ? "Invalid" : reason;
-    status.code = CodeOf(status.reason);
+    status.code = CodeOfReason(status.reason);
     status.causes = OneCause(text, arena_);
     verdict_.denials.push_back(status);
   }

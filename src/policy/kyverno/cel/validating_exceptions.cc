@@ -1,0 +1,75 @@
+#include "policy/kyverno/cel/validating_exceptions.h"
+
+#include <algorithm>
+#include <optional>
+#include <utility>
+#include <vector>
+
+#include "policy/kyverno/common/exempt_containers.h"
+
+namespace portcullis::policy::kyverno {
+namespace {
+
+// The variant for this kind of object, whose exceptions read its Pod template; else the policy.
+const PolicyCommon& RuleForKind(const PolicyCommon& policy,
+                                const match::AdmissionRequest& request) {
+  match::AdmissionRequest creation = request;
+  creation.operation = match::Operation::kCreate;
+  const auto matches = [&](const match::Rule& rule) {
+    return rule.MatchesResource(request, request.resource) ||
+           rule.MatchesResource(creation, request.resource);
+  };
+  for (const auto& variant : policy.variants) {
+    if (std::ranges::any_of(variant->constraints.rules, matches)) return *variant;
+  }
+  return policy;
+}
+
+}  // namespace
+
+Evaluation EvaluateWithoutContainers(const PolicyCommon& policy, RequestContext& context,
+                                     absl::FunctionRef<Evaluation(RequestContext&)> evaluate) {
+  const PolicyCommon& rule = RuleForKind(policy, context.request);
+  ExceptionScopes exceptions;
+  for (const Attached& attached : rule.container_exceptions)
+    exceptions.push_back(&attached.exception->scope);
+  std::optional<Grants> grants;  // for the real request
+  const auto grant = [&](RequestContext& request) {
+    Activation activation(rule, request);
+    const Grants found =
+        AskExceptions(rule, rule.container_exceptions, Effect::kAdmits, activation, request);
+    ExceptionScopes granted;
+    for (const PolicyException* exception : found.granted) granted.push_back(&exception->scope);
+    if (!grants) grants.emplace(found);
+    return granted;
+  };
+  std::vector<Evaluation> results;
+  const ContainerDecision decision =
+      DecideWithoutContainers(context, exceptions, grant, [&](RequestContext& request) {
+        const Evaluation& result = results.emplace_back(evaluate(request));
+        return result.matched ? result.outcome : Outcome::kSkip;
+      });
+  Evaluation out = std::move(results[decision.evaluation]);
+  if (!grants) return out;
+  base::Arena& arena = context.arena;
+  const TextList keys = decision.Exceptions(arena);
+  if (decision.is_exempt()) {
+    out = Evaluation(arena);
+    out.Set(grants->report_pass ? Outcome::kPass : Outcome::kSkip, "exception", "");
+    out.exceptions.assign(keys.begin(), keys.end());
+  } else if (out.outcome == Outcome::kFail) {
+    out.withheld.insert(out.withheld.end(), grants->withheld.begin(), grants->withheld.end());
+    if (!decision.withheld.empty()) out.withheld.push_back(decision.withheld);
+    if (!grants->control_message.empty()) {
+      out.message = grants->control_message;
+      out.reason = grants->control_reason;
+    }
+  }
+  out.message = decision.Message(out.message, arena);
+  out.resource_path = decision.Path(out.resource_path, arena);
+  out.used.insert(out.used.end(), keys.begin(), keys.end());
+  if (!keys.empty()) out.properties.emplace_back(kExemptContainers, decision.Containers(arena));
+  return out;
+}
+
+}  // namespace portcullis::policy::kyverno

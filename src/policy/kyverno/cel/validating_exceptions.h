@@ -1,0 +1,17 @@
+#ifndef PORTCULLIS_POLICY_KYVERNO_CEL_VALIDATING_EXCEPTIONS_H_
+#define PORTCULLIS_POLICY_KYVERNO_CEL_VALIDATING_EXCEPTIONS_H_
+
+// Evaluates a ValidatingPolicy with its exceptions for containers. One request, one thread.
+
+#include "absl/functional/function_ref.h"
+#include "policy/kyverno/cel/evaluate.h"
+
+namespace portcullis::policy::kyverno {
+
+// `evaluate` runs the policy on a request.
+Evaluation EvaluateWithoutContainers(const PolicyCommon& policy, RequestContext& context,
+                                     absl::FunctionRef<Evaluation(RequestContext&)> evaluate);
+
+}  // namespace portcullis::policy::kyverno
+
+#endif  // PORTCULLIS_POLICY_KYVERNO_CEL_VALIDATING_EXCEPTIONS_H_

@@ -1,0 +1,20 @@
+#ifndef PORTCULLIS_POLICY_KYVERNO_CLASSIC_VALIDATE_EXCEPTIONS_H_
+#define PORTCULLIS_POLICY_KYVERNO_CLASSIC_VALIDATE_EXCEPTIONS_H_
+
+// The exceptions for which a `validate` rule is evaluated more than once: those for containers, and
+// those that count as used only where they are needed. One request, one thread.
+
+#include "policy/kyverno/classic/run.h"
+
+namespace portcullis::policy::kyverno::classic {
+
+// Whether the policy has such exceptions.
+bool NeedsRepeatedValidation(const Policy& policy);
+
+// As PolicyRun::Evaluate for RuleKind::kValidate.
+void ValidateRepeatedly(const Policy& policy, Context& variables, RequestContext& context,
+                        RuleAnswers& out, absl::FunctionRef<bool(const Rule&)> only);
+
+}  // namespace portcullis::policy::kyverno::classic
+
+#endif  // PORTCULLIS_POLICY_KYVERNO_CLASSIC_VALIDATE_EXCEPTIONS_H_

@@ -1,0 +1,215 @@
+#include "policy/kyverno/common/exception_scope.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "autogen/native.h"
+#include "base/text.h"
+#include "doc/path.h"
+#include "functions/image_reference.h"
+#include "go/text.h"
+#include "go/unix_time.h"
+#include "policy/kyverno/common/objects.h"
+#include "policy/kyverno/common/ttl.h"
+#include "schema/names.h"
+
+namespace portcullis::policy::kyverno {
+namespace {
+
+std::string AnnotationPath(std::string_view name) {
+  return doc::RenderPath(doc::Path{"metadata", "annotations", std::string(name)});
+}
+
+std::vector<std::string_view> CommaSeparated(std::string_view text) {
+  std::vector<std::string_view> out;
+  while (!text.empty()) {
+    const std::string_view item = text.substr(0, text.find(','));
+    text.remove_prefix(std::min(item.size() + 1, text.size()));
+    if (!go::IsBlank(item)) out.push_back(go::TrimSpace(item));
+  }
+  return out;
+}
+
+std::string RepositoryOfParts(const functions::ImageReference& image) {
+  return std::string(image.registry == "index.docker.io" ? "docker.io" : image.registry) +
+         (image.implied_namespace ? "/library/" : "/") + std::string(image.repository);
+}
+
+std::optional<ContainerSelector> ParseSelector(std::string_view text) {
+  ContainerSelector out;
+  if (const std::size_t equals = text.find('='); equals != std::string_view::npos) {
+    out.name = text.substr(0, equals);
+    if (!schema::IsDns1123Label(out.name)) return std::nullopt;
+    text.remove_prefix(equals + 1);
+  }
+  const std::size_t slash = text.find('/');
+  const std::string_view host = text.substr(0, slash);
+  if (slash == std::string_view::npos ||
+      (host != "localhost" && host.find_first_of(".:") == std::string_view::npos))
+    return std::nullopt;
+  const std::size_t end = std::min(text.find_first_of(":@", slash), text.size());
+  const std::string_view version = text.substr(end);
+  if (version.starts_with(':')) out.tag = version.substr(1, version.find('@') - 1);
+  // Wildcards are valid in the tag alone.
+  std::string sample(text);
+  for (std::size_t i = end + 1; i <= end + out.tag.size(); ++i) {
+    if (sample[i] == '*' || sample[i] == '?') sample[i] = 'x';
+  }
+  functions::ImageReference image;
+  if (base::HasWildcard(sample) || version == ":" || !functions::ParseImageReference(sample, image))
+    return std::nullopt;
+  out.repository = RepositoryOfParts(image);
+  out.digest = image.digest;
+  if (out.tag == "*") out.tag.clear();
+  return out;
+}
+
+void LoadContainers(const doc::Value& annotations, ExceptionScope& out, FieldErrors& errors) {
+  if (annotations.Find(kContainersAnnotation) == nullptr &&
+      annotations.Find(kNamespacesAnnotation) == nullptr)
+    return;
+  const auto containers = CommaSeparated(annotations.StringAt(kContainersAnnotation));
+  if (containers.empty())
+    errors.Required(AnnotationPath(kContainersAnnotation), "list the exempt images");
+  for (const std::string_view text : containers) {
+    if (std::optional<ContainerSelector> selector = ParseSelector(text)) {
+      out.containers.push_back(*std::move(selector));
+      continue;
+    }
+    errors.Invalid(AnnotationPath(kContainersAnnotation), text,
+                   "must be [NAME=]REGISTRY/REPOSITORY[:TAG][@DIGEST], with wildcards only in the "
+                   "tag; anyone can choose a container's name");
+  }
+  const auto namespaces = CommaSeparated(annotations.StringAt(kNamespacesAnnotation));
+  if (namespaces.empty() && out.tenant.empty())
+    errors.Required(AnnotationPath(kNamespacesAnnotation), "list the containers' namespaces");
+  for (const std::string_view name : namespaces) {
+    if (!schema::IsDns1123Label(name))
+      errors.Invalid(AnnotationPath(kNamespacesAnnotation), name, "must be a namespace's name");
+    out.namespaces.emplace_back(name);
+  }
+}
+
+void LoadLifetime(const doc::Value& exception, ExceptionScope& out) {
+  const auto seconds = [&](std::string_view part, std::string_view name) {
+    const auto time =
+        go::ParseRfc3339(MapAt(exception, part).StringAt(name), go::TimeRules::kStrict);
+    return time ? std::optional(time->seconds) : std::nullopt;
+  };
+  out.created = seconds("metadata", "creationTimestamp");
+  out.expiry = seconds("spec", "expiresAt");
+  const std::optional<TimeToLive> ttl = ReadTimeToLive(exception, 0);
+  if (out.expiry || !ttl || !ttl->error.empty()) return;
+  out.expiry = ttl->end;
+  out.expiry_counts_from_now = ReadTimeToLive(exception, 1).value_or(*ttl).end != ttl->end;
+}
+
+}  // namespace
+
+std::string FullImageOf(std::string_view image) {
+  functions::ImageReference parts;
+  if (!functions::ParseImageReference(image, parts)) return {};
+  return RepositoryOfParts(parts) + (parts.digest.empty() ? ":" : "@") +
+         std::string(parts.digest.empty() ? parts.tag : parts.digest);
+}
+
+bool ContainerSelector::Matches(const doc::Value& container) const {
+  functions::ImageReference image;
+  if ((!name.empty() && container.StringAt("name") != name) ||
+      !functions::ParseImageReference(container.StringAt("image"), image) ||
+      RepositoryOfParts(image) != repository)
+    return false;
+  if (!digest.empty()) return image.digest == digest;
+  // Beside a digest, the tag says nothing of what is pulled.
+  return tag.empty() || (image.digest.empty() && base::WildcardMatch(tag, image.tag));
+}
+
+bool ExceptionScope::Covers(const match::AdmissionRequest& request) const {
+  if (!only_validates()) return true;
+  // A request for a Namespace has its name as the namespace.
+  if (request.scope_is_guess ||
+      (request.resource.group.empty() && request.resource.resource == "namespaces"))
+    return false;
+  return (tenant.empty() || tenant == request.ns) &&
+         (namespaces.empty() || std::ranges::count(namespaces, request.ns) != 0);
+}
+
+ExceptionScope LoadScope(const doc::Value& exception, ExceptionUse use, FieldErrors& errors) {
+  ExceptionScope out;
+  const doc::Value metadata = MapAt(exception, "metadata");
+  const std::string ns(metadata.StringAt("namespace"));
+  out.key = (ns.empty() ? "" : ns + "/") + std::string(metadata.StringAt("name"));
+  out.is_weighed = use.is_weighed;
+  if (use.is_tenants) {
+    out.tenant = ns.empty() ? "default" : ns;
+    LoadLifetime(exception, out);
+  }
+  LoadContainers(MapAt(metadata, "annotations"), out, errors);
+  for (const std::string_view list : {"images", "allowedValues", "podSecurity"}) {
+    if (!out.containers.empty() && !doc::Items(MapAt(exception, "spec"), list).empty())
+      errors.Forbidden(Child("spec", list), "an exception for containers exempts them wholly");
+  }
+  return out;
+}
+
+std::string ReferredName(const ExceptionScope& scope, std::string_view written, std::string path,
+                         FieldErrors& errors) {
+  const bool has_prefix = written.starts_with(autogen::kContainersPrefix);
+  if (has_prefix && !scope.containers.empty())
+    return std::string(written.substr(autogen::kContainersPrefix.size()));
+  if (has_prefix && errors.empty()) {
+    errors.Invalid(std::move(path), written,
+                   "needs the annotation " + std::string(kContainersAnnotation));
+  } else if (!scope.containers.empty()) {
+    errors.Invalid(std::move(path), written,
+                   "must be \"" + std::string(autogen::kContainersPrefix) + std::string(written) +
+                       "\" in an exception for containers, or Kyverno would exempt whole Pods");
+  }
+  return std::string(written);
+}
+
+SelfService SelfService::Load(const doc::Value& policy, std::vector<LoadReport::Note>& notes) {
+  const std::string_view text =
+      MapAt(MapAt(policy, "metadata"), "annotations").StringAt(kSelfServiceAnnotation, "false");
+  if (text == "true" || text == "false") return {text == "true", std::nullopt};
+  if (const std::int64_t longest = go::ParseGoDuration(text).value_or(0); longest > 0)
+    return {true, longest / go::kUnixSecond};
+  base::Error& error = notes.emplace_back().error;
+  error = base::Error(base::ErrorCode::kInvalid,
+                      "\"" + std::string(text) + "\" allows no self-service exception",
+                      AnnotationPath(kSelfServiceAnnotation));
+  error.hint = "write \"true\", or the longest duration, such as 168h";
+  return {};
+}
+
+std::string_view SelfService::WhyNot(const ExceptionScope& scope, std::int64_t now_ns,
+                                     base::Arena& arena) const {
+  if (scope.tenant.empty()) return {};
+  const std::int64_t now = now_ns / go::kUnixSecond;
+  if (scope.expiry) {
+    const std::int64_t end = *scope.expiry + (scope.expiry_counts_from_now ? now : 0);
+    if (now >= end) return "it has expired";
+    if (!longest || end - scope.created.value_or(now) <= *longest) return {};
+  }
+  if (!longest) return {};
+  return arena.Join({"the policy demands that it expires within ",
+                     go::GoDuration(*longest * go::kUnixSecond), " of its creation"});
+}
+
+std::string_view WhyNotAttached(const ExceptionScope& scope, bool validates,
+                                const SelfService& terms) {
+  if (!scope.only_validates()) return {};
+  if (!validates) {
+    return scope.tenant.empty() ? "an exception for containers applies only to validation"
+                                : "a self-service exception applies only to validation";
+  }
+  if (scope.tenant.empty() || terms.is_allowed) return {};
+  return "the policy does not allow self-service exceptions";
+}
+
+bool TenantWork::Allows(std::uint64_t units) {
+  is_exceeded_ = is_exceeded_ || units > base::kLongestTenantCall;
+  return !is_exceeded_ && (outer_ == nullptr || outer_->Allows(units));
+}
+
+}  // namespace portcullis::policy::kyverno

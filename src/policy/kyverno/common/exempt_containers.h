@@ -1,0 +1,65 @@
+#ifndef PORTCULLIS_POLICY_KYVERNO_COMMON_EXEMPT_CONTAINERS_H_
+#define PORTCULLIS_POLICY_KYVERNO_COMMON_EXEMPT_CONTAINERS_H_
+
+// Lets a validating rule of either family decide as if an object lacked its exempt containers
+// (docs/exceptions.md, "One container"). The rule is evaluated on several forms of the request, and
+// one of its results is chosen. One request, one thread; texts live in its arena.
+
+#include <cstddef>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "absl/functional/function_ref.h"
+#include "policy/common/context.h"
+#include "policy/common/index_entry.h"
+#include "policy/common/verdict.h"
+#include "policy/kyverno/common/exception_scope.h"
+
+namespace portcullis::policy::kyverno {
+
+using ExceptionScopes = std::vector<const ExceptionScope*>;
+
+// The property of a result that names the containers which were left out.
+inline constexpr std::string_view kExemptContainers = "exemptContainers";
+
+struct ExemptContainer {
+  std::string spec;       // the path of its Pod spec
+  std::string_view list;  // "initContainers"
+  std::size_t index = 0;
+  std::string_view name;
+  const ExceptionScope* exception = nullptr;
+};
+
+struct ContainerDecision {
+  std::size_t evaluation = 0;  // which call of `evaluate` gave the result, from 0
+  Outcome outcome = Outcome::kSkip;
+  std::vector<ExemptContainer> left_out;  // of that evaluation, in the order of the object
+  std::string_view leaving;               // the container for which an update counts as a creation
+  std::string_view withheld;              // "namespace/name: reason", if no container would remain
+
+  // The object fails the rule, but not without the containers.
+  bool is_exempt() const {
+    return !left_out.empty() && (outcome == Outcome::kPass || outcome == Outcome::kSkip);
+  }
+  // The keys of the exceptions, and "proxy (namespace/name), ...".
+  TextList Exceptions(base::Arena& arena) const;
+  std::string_view Containers(base::Arena& arena) const;
+  // The message and the path of the chosen result, as they are for the real request.
+  std::string_view Message(std::string_view message, base::Arena& arena) const;
+  std::string_view Path(std::string_view path, base::Arena& arena) const;
+};
+
+// `exceptions` are all that name the rule. `grant` gives those whose conditions hold for a request.
+// `evaluate` is called with `context` itself first, and gives kSkip if the rule says nothing.
+ContainerDecision DecideWithoutContainers(RequestContext& context,
+                                          const ExceptionScopes& exceptions,
+                                          absl::FunctionRef<ExceptionScopes(RequestContext&)> grant,
+                                          absl::FunctionRef<Outcome(RequestContext&)> evaluate);
+
+// Makes the entry match UPDATE wherever it matches CREATE.
+void AddUpdates(IndexEntry& entry);
+
+}  // namespace portcullis::policy::kyverno
+
+#endif  // PORTCULLIS_POLICY_KYVERNO_COMMON_EXEMPT_CONTAINERS_H_
