@@ -27,6 +27,8 @@ parameters: []
 native: false
 # Namespaces whose PolicyExceptions apply; ["*"] for all.
 exceptionNamespaces: []
+# Apply a PolicyException in any other namespace to that namespace, for policies that allow it.
+selfServiceExceptions: false
 # Take over a Kyverno installation: read the ConfigMap kyverno/kyverno, use Kyverno's webhook names, and bind the ClusterRole `view`.
 # The controllers then delete and overwrite objects only where Kyverno does (docs/controllers.md).
 kyvernoCompat: false

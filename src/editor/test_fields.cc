@@ -48,6 +48,7 @@ constexpr Field kExpectation[] = {
     {"kind", kString},
     {"operation", kString, {}, false, {}, kTestOperations},
     {"now", kString},
+    {"oldResources", kString},
     {"patchedResources", kString},
     {"generatedResource", kString},
     {"generatedResources", kStrings},

@@ -11,11 +11,14 @@
 #include <utility>
 #include <vector>
 
+#include "autogen/native.h"
 #include "base/join.h"
+#include "doc/path.h"
 #include "functions/crypto.h"
 #include "go/text.h"
 #include "go/unix_time.h"
 #include "policy/common/kinds.h"
+#include "policy/kyverno/common/exception_scope.h"
 #include "report/findings.h"
 #include "report/output.h"
 #include "report/writers.h"
@@ -62,14 +65,32 @@ std::vector<std::string_view> ChildKinds(std::string_view kind) {
   return {};
 }
 
+// "NAME=IMAGE" of the container that holds a field. Empty if there is none that can be exempt.
+std::string ContainerAt(std::string_view field, const Value& object) {
+  const doc::Path path = doc::ParsePath(field).value_or({});
+  for (std::size_t i = 1; i < path.size(); ++i) {
+    const std::string& list = path[i - 1].key;
+    if (list != "containers" && list != "initContainers" && list != "ephemeralContainers") continue;
+    const Value* container = doc::Lookup(object, {path.data(), i + 1});
+    if (container == nullptr ||
+        (list == "containers" && doc::Lookup(object, {path.data(), i})->size() == 1))
+      break;
+    const std::string image = policy::kyverno::FullImageOf(container->StringAt("image"));
+    return image.empty() ? image : std::string(container->StringAt("name")) + "=" + image;
+  }
+  return {};
+}
+
 class ExceptionWriter final : public FileWriter {
  public:
-  ExceptionWriter(const WriterOptions& options, std::int64_t ttl_ns, std::string ns)
+  ExceptionWriter(const WriterOptions& options, std::int64_t ttl_ns, std::string ns,
+                  bool for_containers)
       : FileWriter(options),
         as_json_(options.as_json),
         now_ns_(options.now_ns),
         ttl_ns_(ttl_ns),
-        ns_(std::move(ns)) {}
+        ns_(std::move(ns)),
+        for_containers_(for_containers) {}
 
   bool Wants(policy::Outcome outcome) const override { return outcome == policy::Outcome::kFail; }
   void Add(const Diagnostic& /*diagnostic*/) override {}
@@ -83,8 +104,14 @@ class ExceptionWriter final : public FileWriter {
         ++unsupported_;
         continue;
       }
-      const std::string key =
-          result.info().kind + "/" + RuleName(result) + " " + results.resource.ToString();
+      const std::string container = for_containers_ ? ContainerAt(result.path, results.judged) : "";
+      if (for_containers_ && (container.empty() || results.resource.ns.empty() ||
+                              type->verb == policy::Verb::kVerifyImages)) {
+        ++outside_containers_;
+        continue;
+      }
+      const std::string key = result.info().kind + "/" + RuleName(result) + " " +
+                              results.resource.ToString() + container;
       if (!written_.insert(key).second) continue;
       arena_.Reset();
       Members metadata;
@@ -93,6 +120,13 @@ class ExceptionWriter final : public FileWriter {
       if (ttl_ns_ > 0)
         metadata.Add("labels", Map("cleanup.kyverno.io/ttl",
                                    doc::MakeString(arena_, go::GoDuration(ttl_ns_))));
+      if (for_containers_) {
+        Members annotations;
+        annotations.Add(policy::kyverno::kContainersAnnotation, std::string_view(container));
+        annotations.Add(policy::kyverno::kNamespacesAnnotation,
+                        std::string_view(results.resource.ns));
+        metadata.Add("annotations", annotations.Build(arena_));
+      }
       Members exception;
       exception.Add("apiVersion", type->has_rules ? "kyverno.io/v2" : "policies.kyverno.io/v1");
       exception.Add("kind", "PolicyException");
@@ -111,10 +145,17 @@ class ExceptionWriter final : public FileWriter {
           "warning: no PolicyException was generated for %s of native policies or payloads\n",
           CountText(unsupported_, "failure", "failures").c_str());
     }
+    if (outside_containers_ != 0) {
+      std::fprintf(stderr,
+                   "warning: no PolicyException was generated for %s that leaving out a container "
+                   "does not repair\n",
+                   CountText(outside_containers_, "failure", "failures").c_str());
+    }
     std::fprintf(stderr, "%s\n", SummaryText(summary).c_str());
   }
 
  private:
+  std::string_view prefix() const { return for_containers_ ? autogen::kContainersPrefix : ""; }
   Value Map(std::string_view key, const Value& value) {
     Members map;
     map.Add(key, value);
@@ -177,13 +218,14 @@ class ExceptionWriter final : public FileWriter {
     }
     const policy::PolicyInfo& info = result.info();
     Members target;
-    target.Add("policyName", arena_.Join({info.ns, info.ns.empty() ? "" : "/", info.name}));
+    target.Add("policyName",
+               arena_.Join({prefix(), info.ns, info.ns.empty() ? "" : "/", info.name}));
     target.Add("ruleNames", TextsDocument(arena_, rules));
     Members spec;
     spec.Add("exceptions", ListOf(target.Build(arena_)));
     spec.Add("match", Map("any", doc::MakeList(arena_, filters)));
     for (const auto& [name, checks] : result.properties) {
-      if (name == "controls") spec.Add("podSecurity", Controls(checks));
+      if (name == "controls" && !for_containers_) spec.Add("podSecurity", Controls(checks));
     }
     return spec.Build(arena_);
   }
@@ -203,7 +245,7 @@ class ExceptionWriter final : public FileWriter {
     if (!resource.ns.empty())
       expression = "request.namespace == " + quoted(resource.ns) + " && (" + expression + ")";
     Members reference;
-    reference.Add("name", result.info().name);
+    reference.Add("name", arena_.Join({prefix(), result.info().name}));
     reference.Add("kind", result.info().kind);
     Members condition;
     condition.Add("name", "resource");
@@ -220,17 +262,19 @@ class ExceptionWriter final : public FileWriter {
   std::int64_t now_ns_;
   std::int64_t ttl_ns_;
   std::string ns_;
+  bool for_containers_;
   base::Arena arena_;
   std::set<std::string> written_;
   std::set<std::string> names_;
   std::size_t unsupported_ = 0;
+  std::size_t outside_containers_ = 0;
 };
 
 }  // namespace
 
 std::unique_ptr<Writer> MakeExceptionWriter(const WriterOptions& options, std::int64_t ttl_ns,
-                                            std::string ns) {
-  return std::make_unique<ExceptionWriter>(options, ttl_ns, std::move(ns));
+                                            std::string ns, bool for_containers) {
+  return std::make_unique<ExceptionWriter>(options, ttl_ns, std::move(ns), for_containers);
 }
 
 }  // namespace portcullis::report

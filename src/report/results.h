@@ -83,6 +83,7 @@ struct ResourceResults {
   ResourceId resource;
   std::string file;
   std::vector<Result> results;
+  doc::Value judged;  // what the paths of the results lead into
   bool patched = false;
   doc::Value object;            // the final object, if patched
   std::vector<Change> changes;  // what the mutations did, if the format shows it

@@ -26,9 +26,10 @@ std::unique_ptr<Writer> MakeHtmlWriter(const WriterOptions& options);
 std::unique_ptr<Writer> MakeObjectsWriter(const WriterOptions& options);
 
 // PolicyExceptions for the failures. `ttl_ns` becomes their cleanup label and, for the CEL kinds,
-// their expiry; 0: none. `ns` is their namespace; empty: none.
+// their expiry; 0: none. `ns` is their namespace; empty: none. With `for_containers` each exempts
+// the container that fails.
 std::unique_ptr<Writer> MakeExceptionWriter(const WriterOptions& options, std::int64_t ttl_ns,
-                                            std::string ns = {});
+                                            std::string ns = {}, bool for_containers = false);
 
 }  // namespace portcullis::report
 

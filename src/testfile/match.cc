@@ -99,6 +99,8 @@ class Matcher {
     if (out_.rows.size() == first_ && !skipped_) {
       if (fact_ != nullptr && !fact_->problem.empty()) {
         AddNothing(fact_->problem);
+      } else if (!expectation_.old_resources.empty()) {
+        AddNothing("no resource has an old version in " + expectation_.old_resources);
       } else {
         Note("matches no resource", "");
       }
@@ -212,7 +214,9 @@ class Matcher {
       };
       if (index_ != nullptr) index_->Find(entry, take);
       const std::string at = ".resources[" + std::to_string(i) + "]";
-      if (count == 0) {
+      if (count == 0 && !expectation_.old_resources.empty()) {
+        AddNothing("\"" + entry + "\" must be in both resources and " + expectation_.old_resources);
+      } else if (count == 0) {
         Note("no resource is named \"" + entry + "\"", at, ClosestResource(entry));
       } else if (!right_kind) {
         Note("\"" + entry + "\" is not of kind " + expectation_.kind + ": kind is not compared",
@@ -230,7 +234,7 @@ class Matcher {
       Note("resourceSpecs without resources are ignored: all resources are compared",
            ".resourceSpecs");
     }
-    if (out.empty()) {
+    if (out.empty() && out_.rows.size() == first_) {
       AddIf(out, [](const Subject&) { return true; });
       const bool right_kind = std::any_of(out.begin(), out.end(),
                                           [&](const Selected& item) { return IsKind(item.any()); });

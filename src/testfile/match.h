@@ -37,6 +37,7 @@ struct RuleResponse {
   std::string message;
   std::vector<std::string> exceptions;
   std::vector<std::string> withheld;  // exceptions that do not apply: "namespace/name: reason"
+  bool mutates = false;
   bool generates = false;
   std::vector<doc::Value> generated;
 };

@@ -99,6 +99,8 @@ Expectation DecodeExpectation(const Value& value, const std::string& path, Probl
   }
   out.kind = fields.Text("kind");
   out.operation = fields.Text("operation");
+  out.old_resources = fields.Text("oldResources");
+  if (!out.old_resources.empty() && out.operation.empty()) out.operation = "UPDATE";
   out.now_ns = DecodeNow(fields, problems);
   out.patched_resources = fields.Text("patchedResources");
   out.generated_resources = fields.Texts("generatedResources");
@@ -126,6 +128,10 @@ Expectation DecodeExpectation(const Value& value, const std::string& path, Probl
   }
   CheckWord(out.result, kResults, fields.PathOf("result"), problems);
   CheckWord(out.operation, kOperations, fields.PathOf("operation"), problems);
+  if (!out.old_resources.empty() && out.operation != "UPDATE") {
+    problems.Error(base::ErrorCode::kForbidden, "oldResources needs the operation UPDATE",
+                   fields.PathOf("operation"));
+  }
   if (out.deletes && !out.operation.empty()) {
     problems.Error(base::ErrorCode::kForbidden, "operation has no meaning for a DeletingPolicy",
                    fields.PathOf("operation"));

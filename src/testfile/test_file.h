@@ -141,6 +141,7 @@ struct Expectation {
   std::string kind;
   std::string operation;               // CREATE, UPDATE, DELETE; empty: the default run
   std::optional<std::int64_t> now_ns;  // `now`, since 1970; none: that of the test
+  std::string old_resources;           // file with what the resources were before an UPDATE
   std::string patched_resources;       // file
   std::vector<std::string> generated_resources;
   std::string clone_source;
@@ -151,7 +152,10 @@ struct Expectation {
   std::string_view policy_name() const;
   std::string_view policy_namespace() const;
   // Equal for expectations that one evaluation answers; empty for the default one.
-  std::string run() const { return now_ns ? operation + "@" + std::to_string(*now_ns) : operation; }
+  std::string run() const {
+    return operation + (now_ns ? "@" + std::to_string(*now_ns) : "") +
+           (old_resources.empty() ? "" : " of " + old_resources);
+  }
 };
 
 // One entry of `checks`: assertion trees about the responses that it selects.

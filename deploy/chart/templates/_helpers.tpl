@@ -142,6 +142,9 @@ annotations: {{- toYaml . | nindent 2 }}
 {{- if .Values.native }}
 - --native=evaluate
 {{- end }}
+{{- if .Values.selfServiceExceptions }}
+- --self-service-exceptions
+{{- end }}
 {{- if .Values.kyvernoCompat }}
 - --kyverno-compat
 {{- with .Values.kyvernoSettings | empty | ternary .Values.kyvernoConfig (printf "%s/portcullis-settings" .Release.Namespace) }}

@@ -75,6 +75,7 @@ struct ServeArgs {
   std::string service;          // that is registered: NAMESPACE/NAME[:PORT]
   std::string certificate_life = "8760h";
   std::vector<std::string> exception_namespaces;
+  bool self_service_exceptions = false;
   bool ignore_failures = false;
   bool observe = false;
   std::string listen = "0.0.0.0:9443";
@@ -102,7 +103,9 @@ struct ResultFile {
 enum class ValidateMode : std::uint8_t { kOff, kWarn, kStrict, kOnly };
 
 struct ApplyArgs {
+  bool all_violations = false;
   bool generate_exceptions = false;
+  bool exempts_containers = false;  // the generated exceptions
   std::string exception_ttl = "720h";
   ValidateMode validate = ValidateMode::kWarn;
   bool server_side = false;  // all manifests are deployed with server-side apply

@@ -124,8 +124,13 @@ void AddResultOptions(CLI::App* app, Parsed& parsed) {
         if (args.apply.warn_exit_code == 0) args.apply.warn_exit_code = 1;
       },
       "exit 1 if any result is a warning");
+  app->add_flag("--all-violations", args.apply.all_violations,
+                "report every violation of a rule in an object, not only the first");
   app->add_flag("--generate-exceptions", args.apply.generate_exceptions,
                 "print a PolicyException for each failure instead of the results");
+  app->add_flag("--exempt-containers", args.apply.exempts_containers,
+                "make each of those exceptions exempt only the failing container")
+      ->needs("--generate-exceptions");
   app->add_option("--generated-exception-ttl", args.apply.exception_ttl,
                   "lifetime of those exceptions; 0 for none (default: 720h)")
       ->check([](const std::string& word) {

@@ -20,10 +20,14 @@ constexpr const char* kExpectedResult =
     "expected result: POLICY,RULE,RESOURCE,NAMESPACE,KIND[,PATCHED_FILE]";
 
 constexpr CreateOption kCreateOptions[] = {
+    {"policy", "name", "name of the policy", true},
+    {"policy", "--example",
+     "require-label (default), check-containers, immutable-label, or the mutation add-defaults"},
     {"test", "-n,--name", "name of the test"},
     {"test", "-p,--policy", "policy files"},
     {"test", "-r,--resource", "resource files"},
     {"test", "-f,--values", "values file"},
+    {"test", "--old", "file with the resources as they were before an update"},
     {"test", "--pass", kExpectedResult},
     {"test", "--fail", kExpectedResult},
     {"test", "--skip", kExpectedResult},
@@ -42,6 +46,9 @@ constexpr CreateOption kCreateOptions[] = {
      "CEL policies to exempt from: [KIND/]NAME (default kind: ValidatingPolicy)"},
     {"exception", "--condition", "with --policy: CEL expression that exempt resources must meet"},
     {"exception", "--expires", "with --policy: RFC 3339 time, duration or never (default: 720h)"},
+    {"exception", "--container",
+     "exempt only these containers, in the namespaces of --in-namespace: [NAME=]IMAGE"},
+    {"exception", "--in-namespace", "with --container: namespaces of the exempt containers"},
     {"exception", "--any",
      "exempt resources that match one of these filters: "
      "kind=...,name=...,namespace=...,operation=..."},
@@ -60,7 +67,8 @@ constexpr CreateOption kCreateOptions[] = {
 };
 
 constexpr std::pair<const char*, const char*> kCreateCommands[] = {
-    {"test", "Create a test file"},
+    {"policy", "Create a working policy with its test, from an example"},
+    {"test", "Create a test file, with the results that the policies give today"},
     {"values", "Create a values file"},
     {"user-info", "Create a UserInfo file"},
     {"exception", "Create a PolicyException"},
@@ -72,12 +80,14 @@ constexpr std::pair<const char*, const char*> kCreateCommands[] = {
 
 void AddCreate(CLI::App& root, Args& args) {
   CLI::App* create =
-      root.add_subcommand("create", "Create test files, exceptions and related objects");
+      root.add_subcommand("create", "Create policies, tests, exceptions and related objects");
   create->require_subcommand(1);
   for (const auto& command : kCreateCommands) {
     const std::string kind = command.first;
     CLI::App* app = create->add_subcommand(kind, command.second);
-    app->add_option("-o,--output", args.create.output, "file to write (default: standard output)");
+    app->add_option("-o,--output", args.create.output,
+                    kind == "policy" ? "directory to write (default: the name)"
+                                     : "file to write (default: standard output)");
     for (const CreateOption& option : kCreateOptions) {
       if (option.command != kind) continue;
       const std::string names = option.names;

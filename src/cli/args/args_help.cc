@@ -21,7 +21,7 @@ const std::vector<Group>& GroupsOfApply() {
       {"Inputs",
        {"--resource", "--pss", "--exception", "--params", "--crd", "--namespaces", "--context-file",
         "--target-resource", "--json", "--http-payload", "--envoy-payload",
-        "--exceptions-within-resources"}},
+        "--exceptions-within-resources", "--self-service-exceptions"}},
       {"Requests",
        {"--operation", "--old", "--userinfo", "--authorizer", "--now", "--values-file", "--set",
         "--defaulting", "--validate", "--server-side"}},

@@ -123,6 +123,8 @@ std::string OneValue(std::string value);
 // `only_apply` saves the time to define the other commands.
 std::unique_ptr<CLI::App> MakeApp(Parsed& parsed, bool only_apply = false);
 
+void AddSelfService(CLI::App* app, ServeArgs& serve);
+
 }  // namespace portcullis::cli
 
 #endif  // PORTCULLIS_CLI_ARGS_ARGS_PARTS_H_

@@ -16,6 +16,11 @@ void AddTest(CLI::App& root, Parsed& parsed) {
   app->add_option("-o,--output-format,--output", parsed.outputs,
                   "table, json, yaml, markdown or junit");
   app->add_flag("--coverage", args.test.coverage, "list the validations that no test makes fail");
+  AddSelfService(app, args.serve);
+  app->add_option("--exception-namespace", args.serve.exception_namespaces,
+                  "namespaces whose PolicyExceptions are not self-service")
+      ->delimiter(',')
+      ->needs("--self-service-exceptions");
   app->add_flag("--fail-only", args.test.fail_only, "show only failures");
   app->add_flag("--detailed-results", args.detailed_results, "include messages in the table");
   app->add_flag("--show-secrets", args.show_secrets, kShowSecrets);

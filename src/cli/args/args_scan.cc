@@ -38,6 +38,7 @@ void AddClusterSelection(CLI::App* app, Args& args) {
                   "namespaces whose PolicyExceptions apply (default: all with the cluster's "
                   "policies, otherwise none); generated exceptions are put in the first one")
       ->delimiter(',');
+  AddSelfService(app, args.serve);
   app->add_option("--page-size,--batch-size", args.scan.page_size,
                   "objects per list request (default: 100)")
       ->check(CLI::Range(1, 1'000'000))
@@ -71,6 +72,12 @@ void AddClusterOptions(CLI::App* apply, Parsed& parsed) {
   AddClusterSelection(apply, parsed.args);
 }
 
+void AddSelfService(CLI::App* app, ServeArgs& serve) {
+  app->add_flag("--self-service-exceptions", serve.self_service_exceptions,
+                "apply a PolicyException outside --exception-namespace to its own namespace, for "
+                "policies that allow it");
+}
+
 void CheckClusterOptions(const CLI::App& apply, Parsed& parsed) {
   Args& args = parsed.args;
   if (!args.scan.enabled) {
@@ -79,7 +86,7 @@ void CheckClusterOptions(const CLI::App& apply, Parsed& parsed) {
                     parsed);
     RejectOptions(apply, {"--namespace", "--cluster-policies"}, " needs a cluster: add --cluster",
                   parsed);
-    if (!args.apply.generate_exceptions)
+    if (!args.apply.generate_exceptions && !args.serve.self_service_exceptions)
       RejectOptions(apply, {"--exception-namespace"}, " needs a cluster: add --cluster", parsed);
     if (args.scan.cluster_scoped_only)
       parsed.refused = "--cluster-wide-resources needs a cluster: add --cluster";

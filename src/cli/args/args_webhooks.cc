@@ -168,6 +168,7 @@ void AddServe(CLI::App& root, Args& args) {
   app->add_option("--exception-namespace,--exceptionNamespace", serve.exception_namespaces,
                   "namespaces whose PolicyExceptions apply, or * for all (default: none)")
       ->delimiter(',');
+  AddSelfService(app, serve);
   app->add_flag("--observe", serve.observe,
                 "log and count what would be denied or changed, but admit every request unchanged");
   app->add_flag("--ignore-failures,--forceFailurePolicyIgnore", serve.ignore_failures,

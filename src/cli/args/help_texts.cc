@@ -62,7 +62,7 @@ constexpr HelpText kCommandStatuses[] = {
     {"triggers list",
      "0 no trigger has failed; 1 a trigger has failed; 2 invalid usage, or a call to the cluster "
      "fails"},
-    {"pss,crds,schema,version,completion,create test,create values,create user-info,"
+    {"pss,crds,schema,version,completion,create policy,create test,create values,create user-info,"
      "create exception,create cluster-role,create metrics-config",
      "0 success; 2 invalid usage, or the output cannot be written"},
 };
@@ -80,10 +80,12 @@ constexpr HelpText kValueNames[] = {
     {"--generated-exception-ttl,--certificate-life,--resync-interval,--deletion-grace-period,"
      "--max-wait,--client-timeout,--shutdown-delay,--image-cache-ttl",
      "DURATION"},
-    {"--name,--context,--git-branch,--file-name,--env,--container,--controllers,--username,--group,"
+    {"--name,--context,--git-branch,--file-name,--env,--container,--example,--controllers,--"
+     "username,--group,"
      "--role,--cluster-role,--api-groups,--image-pull-secrets,--registry-providers",
      "NAME"},
-    {"--namespace,--exception-namespace,--exclude-namespaces,--secret-namespace,--include,"
+    {"--namespace,--in-namespace,--exception-namespace,--exclude-namespaces,--secret-namespace,--"
+     "include,"
      "create metrics-config --exclude",
      "NAMESPACE"},
     {"--exclude,--exclude-usernames,--exclude-groups,--exclude-roles,--exclude-cluster-roles",
@@ -122,7 +124,7 @@ constexpr HelpText kValueNames[] = {
 
 constexpr HelpText kServeGroups[] = {
     {"--policies,--kubeconfig,--context,--in-cluster,--look-up,--cached-look-ups,--native,"
-     "--exception-namespace",
+     "--exception-namespace,--self-service-exceptions",
      "Policies and lookups"},
     {"--register,--certificate-life,--ca-bundle,--exclude-namespaces", "Registration"},
     {"--controllers,--controllers-role,--resync-interval,--deletion-grace-period,"

@@ -17,6 +17,7 @@
 #include "base/text.h"
 #include "cli/args/pod_security.h"
 #include "cli/commands/commands.h"
+#include "cli/run/exception_expiry.h"
 #include "cli/run/explainer.h"
 #include "cli/run/file_changes.h"
 #include "cli/run/finding_filter.h"
@@ -170,6 +171,10 @@ class ApplyRun {
     summary_.unchecked = session_.record().Count(project::InputState::kUnchecked);
     if (args_.verbose) summary_.inputs = session_.record().ToDocument(arena_);
     if (LiveCluster* cluster = session_.cluster()) {
+      for (const world::PolicySource& source : session_.policies().all()) {
+        if (const auto warning = ExpiryWarning(source.document, RunTime(args_)))
+          sink_.Warning(*warning);
+      }
       for (const background::PolicyEntry& entry : cluster->view().catalog->policies()) {
         if (!cluster->Evaluates(entry)) uses_.Exclude(*entry.info);
       }
@@ -265,7 +270,8 @@ class ApplyRun {
                                      is_error ? ValidationDigest(row, written.root) : "", false,
                                      is_error);
         // Validation reports all its errors, so none can hide behind another.
-        if (excuses_.is_active() && row.policy != &ValidationPolicy())
+        if ((excuses_.is_active() || args_.apply.all_violations) &&
+            row.policy != &ValidationPolicy())
           findings.emplace_back(&row, !ignored.empty());
       }
       if (!IsAskedFor(*row.policy)) {
@@ -339,9 +345,10 @@ class ApplyRun {
     for (const auto& [row, is_suppressed] : findings) {
       const bool counts = is_suppressed && IsAskedFor(*row->policy);
       FindingFilter::Report report;
-      if (counts) report = [&](const policy::ResultRow& hidden) { ReportHidden(document, hidden); };
+      if (counts || (args_.apply.all_violations && IsAskedFor(*row->policy)))
+        report = [&](const policy::ResultRow& hidden) { ReportHidden(document, hidden); };
       const std::size_t suppressed =
-          filter_.CheckHidden(document, *row, result.answer.rows, report);
+          filter_.CheckHidden(document, *row, result.answer.rows, is_suppressed, report);
       if (counts) summary_.ignored += suppressed;
     }
   }
@@ -363,6 +370,7 @@ class ApplyRun {
     if (out.results.empty() && !out.patched && out.produced.empty()) return;
     out.resource = session_.IdOf(document);
     out.file = document.file;
+    out.judged = out.patched ? out.object : document.root;
     PointToSources(session_.reader(), document, out);
     writer_->Add(out);
   }
@@ -549,7 +557,7 @@ class ApplyRun {
   DiagnosticSink sink_;
   Session session_;
   project::Excuses excuses_;
-  FindingFilter filter_{session_, excuses_};
+  FindingFilter filter_{session_, excuses_, args_.apply.all_violations};
   base::Arena arena_;  // for the current resource
   MutatedOutput mutated_;
   FileChanges changes_;

@@ -9,8 +9,8 @@
 #include "cli/commands/check_report.h"
 #include "cli/commands/commands.h"
 #include "cli/commands/static_manifests.h"
+#include "cli/run/exception_expiry.h"
 #include "cli/run/inputs.h"
-#include "go/unix_time.h"
 #include "guide/error_help.h"
 #include "policy/native/validating/type_check.h"
 #include "webhooks/dispatch.h"
@@ -93,7 +93,7 @@ class CheckCheckRun {
       }
       ++(document.role == input::DocumentRole::kException ? exceptions_ : count_);
       if (!source.loaded) continue;
-      CheckExpiry(document);
+      if (const auto warning = ExpiryWarning(document, RunTime(args_))) sink_.Warning(*warning);
       CheckMembers(document);
       for (const base::Error& mistake : world::FindMistakes(document, *snapshot_->types))
         sink_.Warning(mistake);
@@ -177,26 +177,6 @@ class CheckCheckRun {
       Warn(document, {"spec", "variables", static_cast<std::int64_t>(i), "name"},
            "variable \"" + name + "\" is never used");
     }
-  }
-
-  void CheckExpiry(const input::Document& document) {
-    constexpr std::int64_t kDay = std::int64_t{24} * 60 * 60;
-    constexpr std::int64_t kSoon = 14 * kDay;
-    const Value* written = doc::LookupKeys(document.root, {"spec", "expiresAt"});
-    if (written == nullptr || !written->is_string()) return;
-    const std::string time(written->as_string());
-    const auto expiry = go::ParseRfc3339(time, go::TimeRules::kStrict);
-    if (!expiry) return;
-    const std::int64_t left = expiry->seconds - RunTime(args_) / go::kUnixSecond;
-    if (left > kSoon) return;
-    const std::string days = left < kDay       ? "less than a day"
-                             : left < 2 * kDay ? "1 day"
-                                               : std::to_string(left / kDay) + " days";
-    Warn(document, {"spec", "expiresAt"},
-         "PolicyException " + std::string(document.name()) +
-             (left <= 0 ? " expired at " : " expires in " + days + ", at ") + time,
-         left <= 0 ? "it exempts nothing: remove or extend it"
-                   : "fix the resources that it exempts, or extend it");
   }
 
   // Files do not show where the server is installed, or what else it excludes.

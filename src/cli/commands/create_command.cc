@@ -9,8 +9,10 @@
 #include <string_view>
 #include <vector>
 
+#include "autogen/native.h"
 #include "base/join.h"
 #include "cli/commands/commands.h"
+#include "cli/commands/create_parts.h"
 #include "doc/edit.h"
 #include "go/text.h"
 #include "go/unix_time.h"
@@ -135,6 +137,7 @@ class Scaffold {
             List(Words{words[3].empty() ? words[2] : words[3] + "/" + words[2]}));
         Set(result, {"kind"}, words[4]);
         if (words.size() > 5) Set(result, {"patchedResources"}, words[5]);
+        Set(result, {"oldResources"}, One("old"));
         Set(result, {"result"}, outcome);
         Append(root_, {"results"}, result);
       }
@@ -190,12 +193,13 @@ class Scaffold {
     }
     Start(is_cel ? "policies.kyverno.io/v1" : "kyverno.io/v2", "PolicyException", One("name"));
     Set(root_, {"metadata", "namespace"}, One("namespace"));
+    Containers();
     if (is_cel) return CelException();
     if (!One("expires").empty() || !One("condition").empty())
       error_ = "--expires and --condition need --policy: a classic exception has no such fields";
     Set(root_, {"spec", "background"}, Value::Bool(args_.background));
     for (const Words& words : Each("policy-rules", 2)) {
-      Value target = Named("policyName", words[0]);
+      Value target = Named("policyName", Referred(words[0]));
       Set(target, {"ruleNames"}, List(std::span(words).subspan(1)));
       Append(root_, {"spec", "exceptions"}, target);
     }
@@ -206,6 +210,30 @@ class Scaffold {
         Append(root_, {"spec", "match", option}, entry);
       }
     }
+    if (!IsForContainers() || doc::LookupKeys(root_, {"spec", "match"}) != nullptr) return;
+    Value entry = Value::EmptyMap();
+    Set(entry, {"resources", "kinds"}, List(Words{"*"}));
+    Set(entry, {"resources", "namespaces"}, List(All("in-namespace")));
+    Append(root_, {"spec", "match", "any"}, entry);
+  }
+
+  bool IsForContainers() const { return !args_.options.at("container").empty(); }
+  std::string Referred(const std::string& policy) const {
+    return std::string(IsForContainers() ? autogen::kContainersPrefix : "") + policy;
+  }
+
+  void Containers() {
+    if (IsForContainers() == All("in-namespace").empty())
+      error_ = "--container and --in-namespace need each other";
+    for (const auto& [option, annotation] :
+         {std::pair("container", policy::kyverno::kContainersAnnotation),
+          {"in-namespace", policy::kyverno::kNamespacesAnnotation}}) {
+      Set(root_, {"metadata", "annotations", std::string(annotation)}, base::Join(All(option)));
+    }
+    policy::FieldErrors errors;
+    if (policy::kyverno::LoadScope(root_, {}, errors).containers.empty() && IsForContainers())
+      error_ = "--container needs an image";
+    if (!errors.empty() && !All("in-namespace").empty()) error_ = errors.list().front().message;
   }
 
   void CelException() {
@@ -216,7 +244,7 @@ class Scaffold {
       const policy::PolicyKind* known = policy::FindPolicyKind(kind);
       if (known == nullptr || known->family != policy::Family::kKyvernoCel)
         error_ = "--policy: " + kind + " is not a kind of policies.kyverno.io";
-      Value reference = Named("name", word.substr(slash + 1));
+      Value reference = Named("name", Referred(word.substr(slash + 1)));
       Set(reference, {"kind"}, kind);
       Append(root_, {"spec", "policyRefs"}, reference);
     }
@@ -228,7 +256,7 @@ class Scaffold {
     std::size_t number = 0;
     for (const std::string& expression : args_.options.at("condition"))
       AddCondition("condition-" + std::to_string(++number), expression);
-    if (doc::LookupKeys(root_, {"spec", "matchConditions"}) == nullptr)
+    if (!IsForContainers() && doc::LookupKeys(root_, {"spec", "matchConditions"}) == nullptr)
       error_ = "pass --any, --all or --condition: without one, every resource would be exempt";
     Set(root_, {"spec", "expiresAt"}, Expiry());
     policy::FieldErrors errors;
@@ -304,9 +332,16 @@ class Scaffold {
   std::string error_;
 };
 
-base::Result<void> WriteScaffold(const CreateArgs& args, std::int64_t now_ns) {
-  Scaffold scaffold(args, now_ns);
-  PC_ASSIGN(const Value document, scaffold.Build());
+base::Result<void> WriteScaffold(const Args& all) {
+  const CreateArgs& args = all.create;
+  if (args.kind == "policy") return WriteExamplePolicy(args);
+  Scaffold scaffold(args, RunTime(all));
+  PC_ASSIGN(Value document, scaffold.Build());
+  base::Arena arena;
+  if (args.kind == "test" && document.Find("results") == nullptr &&
+      document.Find("policies") != nullptr && document.Find("resources") != nullptr) {
+    PC_ASSIGN(document, WithCurrentResults(document, all, arena));
+  }
   const std::string text = yaml::ToString(document);
   if (!args.output.empty()) return project::WriteWhole(args.output, text);
   std::fputs(text.c_str(), stdout);
@@ -316,7 +351,7 @@ base::Result<void> WriteScaffold(const CreateArgs& args, std::int64_t now_ns) {
 }  // namespace
 
 int RunCreate(const Args& args) {
-  const auto written = WriteScaffold(args.create, RunTime(args));
+  const auto written = WriteScaffold(args);
   if (written.ok()) return kExitClean;
   std::fputs(
       report::DiagnosticText(report::Printable({input::Severity::kError, written.error()}), false)

@@ -151,6 +151,7 @@ int RunServe(const Args& args) {
   options.memory_limit = given.memory_limit;
   options.native = given.native == "evaluate";
   options.exception_namespaces = given.exception_namespaces;
+  options.self_service_exceptions = given.self_service_exceptions;
   options.ignore_failures = given.ignore_failures;
   options.observe = given.observe;
   options.listen = given.listen;

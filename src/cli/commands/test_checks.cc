@@ -263,6 +263,7 @@ void ResponseBuilder::AddRow(const policy::ResultRow& row) {
   rule.message = row.message;
   rule.exceptions.assign(row.exceptions.begin(), row.exceptions.end());
   rule.withheld.assign(row.withheld_exceptions.begin(), row.withheld_exceptions.end());
+  rule.mutates = !row.object.is_null();
   rule.generates = info.type->verb == policy::Verb::kGenerate;
   if (info.type->family == policy::Family::kNative && !response.rules.empty()) {
     testfile::RuleResponse& first = response.rules.front();

@@ -374,7 +374,7 @@ SuiteOutcome RunTestDocument(const Args& args, const TestSource& source,
     return out;
   }
   const std::string folder = std::filesystem::path(source.path()).parent_path().string();
-  TestInputs inputs(test, document, folder, RunTime(args), sink);
+  TestInputs inputs(test, document, folder, args, sink);
   inputs.UseRegistry(args.registry);
   inputs.Load();
   inputs.Evaluate();

@@ -4,6 +4,7 @@
 #include <filesystem>
 
 #include "autogen/classic.h"
+#include "cli/commands/commands.h"
 #include "cli/commands/test_command.h"
 #include "doc/edit.h"
 #include "input/files.h"
@@ -53,20 +54,21 @@ base::Error OtherOrderInCluster(const input::Document& resource) {
 }  // namespace
 
 TestInputs::TestInputs(const testfile::TestFile& test, const TestSource::Document& document,
-                       std::string folder, std::int64_t now_ns, DiagnosticSink& sink)
+                       std::string folder, const Args& args, DiagnosticSink& sink)
     : test_(test),
       document_(document),
       folder_(std::move(folder)),
       sink_(sink),
-      now_ns_(test.now_ns.value_or(now_ns)),
+      now_ns_(test.now_ns.value_or(RunTime(args))),
       clock_(std::make_shared<provider::FixedClock>(now_ns_)),
-      inputs_(OptionsOf(), sink) {}
+      inputs_(OptionsOf(args), sink) {}
 
-world::Options TestInputs::OptionsOf() const {
+world::Options TestInputs::OptionsOf(const Args& args) const {
   world::Options out;
   out.unbound_deny = true;
   out.lenient = true;
   out.clock = clock_;
+  out.exceptions = {args.serve.exception_namespaces, args.serve.self_service_exceptions};
   return out;
 }
 
@@ -221,19 +223,34 @@ const Value* TestInputs::PolicyDocument(const testfile::Response& response) cons
 // ---- evaluation ---------------------------------------------------------------------------------
 
 void TestInputs::Evaluate() {
-  EvaluateRun("", now_ns_, runs_[""]);
+  EvaluateRun({}, runs_[""]);
   for (const testfile::Expectation& expectation : test_.results) {
     const auto [run, is_new] = runs_.try_emplace(expectation.run());
-    if (is_new)
-      EvaluateRun(expectation.operation, expectation.now_ns.value_or(now_ns_), run->second);
+    if (is_new) EvaluateRun(expectation, run->second);
   }
 }
 
-void TestInputs::EvaluateRun(const std::string& operation, std::int64_t now_ns,
-                             testfile::Evaluated& out) {
-  *clock_ = provider::FixedClock(now_ns);
-  for (const input::Document& document : resources_) EvaluateResource(document, operation, out);
-  if (operation.empty()) EvaluatePayloads(out);
+void TestInputs::EvaluateRun(const testfile::Expectation& about, testfile::Evaluated& out) {
+  *clock_ = provider::FixedClock(about.now_ns.value_or(now_ns_));
+  if (about.old_resources.empty()) {
+    for (const input::Document& document : resources_)
+      EvaluateResource(document, Value::Null(), about.operation, out);
+    if (about.operation.empty()) EvaluatePayloads(out);
+    return;
+  }
+  const std::vector<Value> before =
+      Read(about.old_resources).value_or({});  // it tells its problems
+  for (const input::Document& document : resources_) {
+    const auto is_same = [&](const Value& old) {
+      input::Document other = document;
+      other.root = old;
+      return old.StringAt("apiVersion") == document.api_version &&
+             old.StringAt("kind") == document.kind && other.name() == document.name() &&
+             world::NamespaceOf(other, *snapshot_) == world::NamespaceOf(document, *snapshot_);
+    };
+    if (const auto old = std::ranges::find_if(before, is_same); old != before.end())
+      EvaluateResource(document, *old, about.operation, out);
+  }
 }
 
 void TestInputs::EvaluatePayloads(testfile::Evaluated& out) {
@@ -269,8 +286,8 @@ void TestInputs::HideValuesOf(const engine::ManifestResult& result) {
   }
 }
 
-void TestInputs::EvaluateResource(const input::Document& document, const std::string& operation,
-                                  testfile::Evaluated& out) {
+void TestInputs::EvaluateResource(const input::Document& document, const Value& old_object,
+                                  const std::string& operation, testfile::Evaluated& out) {
   sink_.HideValuesOf(document.root);
   Subject subject;
   subject.api_version = document.api_version;
@@ -288,7 +305,7 @@ void TestInputs::EvaluateResource(const input::Document& document, const std::st
   options.facts.dry_run = inputs_.user().dry_run;
   options.facts.operation = match::ParseOperation(operation).value_or(match::Operation::kCreate);
   auto result =
-      values_.Evaluate(*snapshot_, document, Value::Null(), arena_, options, operation.empty());
+      values_.Evaluate(*snapshot_, document, old_object, arena_, options, operation.empty());
   if (!result.ok()) {
     base::Error error = result.TakeError();
     error.span = document.Locate({});

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "base/arena.h"
+#include "cli/args/args.h"
 #include "cli/run/inputs.h"
 #include "cli/run/test_source.h"
 #include "cli/run/values_input.h"
@@ -29,11 +30,12 @@ class TestInputs final : public testfile::ExpectedObjects {
  public:
   // All are borrowed. `document` is where `test` was decoded from.
   TestInputs(const testfile::TestFile& test, const TestSource::Document& document,
-             std::string folder, std::int64_t now_ns, DiagnosticSink& sink);
+             std::string folder, const Args& args, DiagnosticSink& sink);
 
   void UseRegistry(const registry::Options& options) { inputs_.UseRegistry(options); }
   void Load();
-  // Evaluates the default run and one for every operation and time that an expectation asks for.
+  // Evaluates the default run and one for every operation, time and old state that an expectation
+  // asks for.
   void Evaluate();
 
   // After Evaluate: the validations of the loaded policies.
@@ -53,16 +55,16 @@ class TestInputs final : public testfile::ExpectedObjects {
     bool records_empty = false;  // answers also for resources that it does not match
   };
 
-  world::Options OptionsOf() const;
+  world::Options OptionsOf(const Args& args) const;
   std::string PathOf(const std::string& file) const;
   std::vector<std::string> PathsOf(const std::vector<std::string>& files) const;
   void LoadContext();
   void LoadClusterResources();
   void LoadResources();
   void CollectFacts();
-  void EvaluateRun(const std::string& operation, std::int64_t now_ns, testfile::Evaluated& out);
-  void EvaluateResource(const input::Document& document, const std::string& operation,
-                        testfile::Evaluated& out);
+  void EvaluateRun(const testfile::Expectation& about, testfile::Evaluated& out);
+  void EvaluateResource(const input::Document& document, const doc::Value& old_object,
+                        const std::string& operation, testfile::Evaluated& out);
   void LoadPayloads();
   void EvaluatePayloads(testfile::Evaluated& out);
   void HideValuesOf(const engine::ManifestResult& result);

@@ -47,6 +47,14 @@ project::CheckResult CheckResultOf(const policy::ResultRow* row, std::size_t val
           std::string(row->path)};
 }
 
+// Not a guess about fields that the rule never reached, nor a part of what was told already.
+bool IsNewViolation(const project::Violation& violation, const std::vector<std::string>& told) {
+  return violation.digest.empty() && std::ranges::none_of(told, [&](const std::string& path) {
+           return path.empty() || violation.path == path ||
+                  violation.path.starts_with(path + ".") || violation.path.starts_with(path + "[");
+         });
+}
+
 }  // namespace
 
 const policy::ResultRow* FindingFilter::Reevaluate(input::Document document,
@@ -107,9 +115,13 @@ bool FindingFilter::CheckVersion1(const input::Document& document, const policy:
 
 std::size_t FindingFilter::CheckHidden(const input::Document& document,
                                        const policy::ResultRow& row,
-                                       std::span<const policy::ResultRow> rows, Report report) {
-  if (!excuses_.is_active()) return 0;
-  if (report && excuses_.UsesVersion1(row.policy->name) && CheckVersion1(document, row, report))
+                                       std::span<const policy::ResultRow> rows, bool is_suppressed,
+                                       Report report) {
+  if (!excuses_.is_active() && !reports_all_) return 0;
+  if (!excuses_.is_active() && (row.policy->type == nullptr || !row.policy->type->validates()))
+    return 0;
+  if (report && is_suppressed && excuses_.UsesVersion1(row.policy->name) &&
+      CheckVersion1(document, row, report))
     report = nullptr;
   // The caller handles the findings that have rows of their own.
   std::set<std::string_view> visible;
@@ -123,6 +135,7 @@ std::size_t FindingFilter::CheckHidden(const input::Document& document,
                                     report::IsFinding(other.outcome);
                            }) > 1;
   std::size_t suppressed = 0;
+  bool has_reported = false;
   for (const policy::ResultRow* failed = &row; failed != nullptr;) {
     const std::size_t validation = ValidationOf(*failed);
     const std::string rule(failed->rule);
@@ -137,6 +150,7 @@ std::size_t FindingFilter::CheckHidden(const input::Document& document,
             return project::CheckResult{project::CheckResult::State::kError, {}};
           return CheckResultOf(evaluate(object), validation);
         });
+    std::vector<std::string> told(visible.begin(), visible.end());  // paths
     for (const project::Violation& violation : search.Run(CheckResultOf(failed, validation))) {
       if (violation.digest.empty() && visible.contains(violation.path)) continue;
       // Version 1 baselines are incomplete for a rule with several results, and past a change
@@ -145,7 +159,8 @@ std::size_t FindingFilter::CheckHidden(const input::Document& document,
       if (!excuses_.ReasonFor(row.policy->name, rule, violation.path, violation.digest, is_detail)
                .empty()) {
         suppressed += is_detail ? 0 : 1;
-      } else if (report) {
+      } else if (report && (!reports_all_ || (is_suppressed && !has_reported) ||
+                            IsNewViolation(violation, told))) {
         const policy::ResultRow* again = evaluate(violation.object);
         policy::ResultRow shown =
             again != nullptr && report::IsFinding(again->outcome) ? *again : row;
@@ -161,7 +176,10 @@ std::size_t FindingFilter::CheckHidden(const input::Document& document,
                   ? "***"
                   : arena_.CopyString(report::Shortened(report::JsonText(*value), kLongestValue));
         }
-        std::exchange(report, nullptr)(shown);
+        report(shown);
+        told.push_back(violation.path);
+        has_reported = true;
+        if (!reports_all_) report = nullptr;
       }
     }
     if (validation == 0 || IsNativeRow(row)) break;

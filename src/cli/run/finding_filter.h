@@ -19,13 +19,15 @@ class FindingFilter {
  public:
   using Report = std::function<void(const policy::ResultRow&)>;
 
-  FindingFilter(Session& session, project::Excuses& excuses)
-      : session_(session), excuses_(excuses) {}
+  FindingFilter(Session& session, project::Excuses& excuses, bool reports_all)
+      : session_(session), excuses_(excuses), reports_all_(reports_all) {}
 
   // Checks the violations behind `row`, one of `rows`. Calls `report`, if set, for the first that
-  // is not suppressed. Returns the number of further suppressed findings.
+  // is not suppressed, or with `reports_all` for each. Returns the number of further suppressed
+  // findings.
   std::size_t CheckHidden(const input::Document& document, const policy::ResultRow& row,
-                          std::span<const policy::ResultRow> rows, Report report);
+                          std::span<const policy::ResultRow> rows, bool is_suppressed,
+                          Report report);
 
  private:
   // Version 1 baselines hold what this simpler search finds: the first failure of the rule after
@@ -39,6 +41,7 @@ class FindingFilter {
 
   Session& session_;
   project::Excuses& excuses_;
+  bool reports_all_;
   base::Arena arena_;
 };
 

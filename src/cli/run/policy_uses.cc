@@ -20,7 +20,9 @@ void PolicyUses::Note(const policy::ResultRow& row, const input::SecretMask& sec
       known.path = row.policy_path;
     }
   }
-  exceptions_.insert(row.exceptions.begin(), row.exceptions.end());
+  // With an error, they stopped the policy.
+  const auto used = row.outcome == policy::Outcome::kError ? row.exceptions : row.used_exceptions;
+  exceptions_.insert(used.begin(), used.end());
   for (const std::string_view text : row.withheld_exceptions) {
     const std::size_t colon = text.find(": ");
     if (colon != std::string_view::npos) {
@@ -107,8 +109,6 @@ bool PolicyUses::HasMet(const policy::PolicyInfo& policy, const policy::PolicyPa
 
 void PolicyUses::Meet(const policy::PolicyInfo& policy, const policy::PolicyPart& part) {
   PartOf(policy, part).met = true;
-  // An exception that allows single images or values leaves no mark on the result.
-  if (part.word == "exception") exceptions_.emplace(part.name);
 }
 
 bool PolicyUses::IsWanted(const policy::PolicyInfo& policy, const policy::PolicyPart& part) {
@@ -200,6 +200,27 @@ void PolicyUses::WarnOfUsers(const engine::PolicySet& set, world::PolicySources&
   }
 }
 
+// An exception may hold back what a scan does not evaluate, such as a deletion.
+bool PolicyUses::ShowsNeedOf(const std::string& exception, const engine::PolicySet& set,
+                             world::PolicySources& sources) const {
+  const auto validates = [](const doc::Value& rule) {
+    return doc::Member(rule, "validate") != nullptr;
+  };
+  for (const engine::PolicySet::Member& member : set.families()) {
+    for (std::size_t i = 0; i < member.set->size(); ++i) {
+      const policy::PolicyInfo& info = member.set->info(i);
+      if (std::ranges::count(info.exceptions, exception) == 0) continue;
+      const world::PolicySource* source = sources.Find(info.span);
+      const doc::Value* spec =
+          source == nullptr ? nullptr : doc::Member(source->document.root, "spec");
+      if (excluded_.contains(&info) || !info.type->validates() || spec == nullptr ||
+          !std::ranges::all_of(doc::Items(*spec, "rules"), validates))
+        return false;
+    }
+  }
+  return true;
+}
+
 std::string PolicyUses::WarnUnused(const engine::PolicySet& set, world::PolicySources& sources,
                                    bool has_manifests, DiagnosticSink& sink) const {
   std::map<std::string, std::size_t> reasons;
@@ -253,8 +274,12 @@ std::string PolicyUses::WarnUnused(const engine::PolicySet& set, world::PolicySo
     const std::string_view ns = document.namespace_name();
     const std::string key =
         (ns.empty() ? "" : std::string(ns) + "/") + std::string(document.name());
-    if (exceptions_.contains(key)) continue;
-    base::Error note(base::ErrorCode::kNotFound, "PolicyException " + key + " exempted nothing");
+    if (exceptions_.contains(key) || (source.use.is_weighed && !ShowsNeedOf(key, set, sources)))
+      continue;
+    base::Error note(
+        base::ErrorCode::kNotFound,
+        "PolicyException " + key +
+            (source.use.is_weighed ? " is needed by no stored object" : " exempted nothing"));
     if (const auto why = withheld_.find(key); why != withheld_.end()) note.hint = why->second;
     note.span = document.Locate({});
     sink.Warning(note);

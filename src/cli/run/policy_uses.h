@@ -66,6 +66,8 @@ class PolicyUses final : public policy::SilenceObserver {
                    DiagnosticSink& sink) const;
 
  private:
+  bool ShowsNeedOf(const std::string& exception, const engine::PolicySet& set,
+                   world::PolicySources& sources) const;
   void WarnOfControllers(world::PolicySources& sources, DiagnosticSink& sink) const;
   // A rule or a binding, by where it is written: rules of a policy, and bindings, have names that
   // may be those of others.

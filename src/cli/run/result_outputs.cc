@@ -101,7 +101,8 @@ ResultOutputs::ResultOutputs(const Args& args, const input::SecretMask& secrets)
                                         args.serve.exception_namespaces.empty() ||
                                                 args.serve.exception_namespaces.front() == "*"
                                             ? ""
-                                            : args.serve.exception_namespaces.front())
+                                            : args.serve.exception_namespaces.front(),
+                                        args.apply.exempts_containers)
       : only_objects ? report::MakeObjectsWriter(shown)
                      : report::MakeWriter(args.format, shown),
       secrets));

@@ -57,6 +57,11 @@ world::Options OptionsOf(const Args& args) {
   // A webhook says what a cluster would: there a policy without a binding does nothing.
   out.unbound_deny = args.command != Command::kReview && !args.scan.cluster_policies;
   out.exceptions_within_resources = args.exceptions_within_resources;
+  const ScanArgs& scan = args.scan;
+  const bool sees_all = scan.enabled && scan.namespaces.empty() && scan.names.empty() &&
+                        scan.selector.empty() && !scan.cluster_scoped_only;
+  out.exceptions = {args.serve.exception_namespaces, args.serve.self_service_exceptions,
+                    /*weighs=*/sees_all && args.command != Command::kDiff};
   out.validates_crds = args.apply.validate == ValidateMode::kOnly;
   out.clock = std::make_shared<provider::FixedClock>(RunTime(args));
   if (!args.authorizer.empty()) {

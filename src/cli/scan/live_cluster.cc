@@ -150,17 +150,18 @@ void LiveCluster::ChooseNamespaces() {
 LiveCluster::StoredObjects LiveCluster::AddDefinitions(Inputs& inputs) {
   StoredObjects crds;
   if (!args_.scan.cluster_policies && args_.policies.empty()) return crds;
-  const std::vector<std::string>& granted = args_.serve.exception_namespaces;
+  const world::ExceptionSettings settings{args_.serve.exception_namespaces,
+                                          args_.serve.self_service_exceptions};
+  const bool is_told = settings.self_service || !settings.namespaces.empty();
   std::size_t exceptions = 0;
   for (const lookup::ClusterResource& kind : server::WantedResources(discovery_, /*native=*/true)) {
     const bool is_crd = kind.kind == "CustomResourceDefinition";
     const bool is_exception = kind.kind == "PolicyException";
     if (kind.is_data ||
-        (kind.required && !args_.scan.cluster_policies && (!is_exception || granted.empty())))
+        (kind.required && !args_.scan.cluster_policies && (!is_exception || !is_told)))
       continue;
     const auto add = [&](const Value& object) {
-      if (is_exception && !granted.empty() && std::ranges::count(granted, "*") == 0 &&
-          std::ranges::count(granted, MetadataField(object, "namespace")) == 0)
+      if (is_exception && is_told && !settings.Reads(MetadataField(object, "namespace")))
         return true;
       const auto stored = server::StoreDocument(kind, object, nullptr).object;
       if (stored == nullptr) return true;
@@ -184,7 +185,7 @@ LiveCluster::StoredObjects LiveCluster::AddDefinitions(Inputs& inputs) {
                              listed.error().code == base::ErrorCode::kForbidden;
     sink_.Add(listed.error(), is_optional ? input::Severity::kWarning : input::Severity::kError);
   }
-  if (exceptions != 0 && granted.empty()) {
+  if (exceptions != 0 && !is_told) {
     sink_.Advice(
         {base::ErrorCode::kInvalid,
          "applying " + report::CountText(exceptions, "PolicyException", "PolicyExceptions") +

@@ -1,0 +1,44 @@
+#include "cli/run/exception_expiry.h"
+
+#include <string>
+
+#include "doc/path.h"
+#include "go/unix_time.h"
+#include "policy/kyverno/common/objects.h"
+#include "policy/kyverno/common/ttl.h"
+
+namespace portcullis::cli {
+
+std::optional<base::Error> ExpiryWarning(const input::Document& exception, std::int64_t now_ns) {
+  using policy::kyverno::MapAt;
+  constexpr std::int64_t kDay = std::int64_t{24} * 60 * 60;
+  constexpr std::int64_t kSoon = 14 * kDay;
+  if (exception.role != input::DocumentRole::kException) return std::nullopt;
+  const std::int64_t now = now_ns / go::kUnixSecond;
+  doc::Path path = {"spec", "expiresAt"};
+  std::string time(MapAt(exception.root, "spec").StringAt("expiresAt"));
+  // A time to live starts when the exception is stored.
+  const auto ttl = policy::kyverno::ReadTimeToLive(exception.root, now);
+  if (time.empty() && ttl && ttl->error.empty() && ttl->end <= now + kSoon &&
+      !MapAt(exception.root, "metadata").StringAt("creationTimestamp").empty()) {
+    path = {"metadata", "labels", std::string(policy::kyverno::kTtlLabel)};
+    time = go::FormatTimeAfter(std::max<std::int64_t>(ttl->end, 0) * go::kUnixSecond, 0);
+  }
+  const auto expiry = go::ParseRfc3339(time, go::TimeRules::kStrict);
+  if (!expiry || expiry->seconds - now > kSoon) return std::nullopt;
+  const std::int64_t left = expiry->seconds - now;
+  const std::string days = left < kDay       ? "less than a day"
+                           : left < 2 * kDay ? "1 day"
+                                             : std::to_string(left / kDay) + " days";
+  base::Error warning(base::ErrorCode::kInvalid,
+                      "PolicyException " + std::string(exception.name()) +
+                          (left <= 0 ? " expired at " : " expires in " + days + ", at ") + time,
+                      doc::RenderPath(path));
+  warning.span = exception.Locate(path);
+  warning.hint = left > 0                     ? "fix the resources that it exempts, or extend it"
+                 : path.front().key == "spec" ? "it exempts nothing: remove or extend it"
+                                              : "remove or extend it";
+  return warning;
+}
+
+}  // namespace portcullis::cli
