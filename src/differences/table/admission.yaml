@@ -231,3 +231,8 @@
   policy: >-
     rule.family == 'cel' && rule.type == 'validate' && rule.failurePolicy == 'Ignore' &&
     rule.spec.?autogen.?validatingAdmissionPolicy.?enabled.orValue(false)
+- id: own-namespace-object
+  about: A namespaced policy that matches its own Namespace object
+  what: it can neither deny nor label it; in Kyverno it can
+  reason: A Namespace is not inside itself, and its labels decide which policies apply
+  directions: [admits-more, other-object]

@@ -82,3 +82,13 @@
       data: kyverno-golden
       when: {files.*: '*PolicyException*"validations"*'}
       answer: "apply exit "
+- id: container-exceptions
+  about: An exception [for containers](exceptions.md#one-container)
+  what: the policy decides as if the Pod lacked them; Kyverno applies the exception to nothing
+  reason: The other containers are still checked
+  directions: [admits-more]
+- id: exception-authorizer
+  about: An exception that reads `authorizer`
+  what: it is evaluated; Kyverno cannot evaluate it
+  reason: Kyverno's API reference promises the variable
+  directions: [admits-more]
