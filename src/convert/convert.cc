@@ -178,6 +178,12 @@ std::vector<input::Document> CrdsFor(const input::Document& policy,
   return out;
 }
 
+bool HasContext(const Value& part) {
+  if (part.is_list()) return std::ranges::any_of(part.as_list(), HasContext);
+  return part.is_map() && (!doc::Items(part, "context").empty() ||
+                           std::ranges::any_of(part.as_map(), HasContext, &doc::MapEntry::value));
+}
+
 class PolicyConverter {
  public:
   PolicyConverter(const input::Document& policy, std::span<const input::Document> exceptions,
@@ -198,6 +204,7 @@ class PolicyConverter {
     }
     Job job(arena_, *original.snapshot().types);
     Source source = SourceOf(original);
+    job.has_context = HasContext(source.spec);
     // Only with the tolerance can updates be compared.
     source.keeps_tolerance = true;
     // The search names the fields that the author's own CEL must guard, one at a time.
@@ -216,9 +223,11 @@ class PolicyConverter {
     const std::string checked = out_.text;
     if (!source.keeps_tolerance && Translate(source, job) && out_.text != checked)
       Check(original, false);
-    // The search compares with the original alone, which has no installation around it.
+    // These differ from the original on purpose, so they come after the search.
     has_exemptions_ = source.is_native;
-    if (has_exemptions_ && out_.state == Conversion::State::kConverted && Translate(source, job))
+    job.takes_values_literally = options_.takes_values_literally;
+    if ((has_exemptions_ || job.takes_values_literally) &&
+        out_.state == Conversion::State::kConverted && Translate(source, job))
       Load();
     if (out_.state == Conversion::State::kConverted) NoteDifferences(source, job);
     return out_;
@@ -251,8 +260,10 @@ class PolicyConverter {
       for (std::string& kind : KindsWithoutGroup(MapAt(owner, "match"), job))
         out_.kinds_without_group.insert(std::move(kind));
     }
-    for (const std::string& id : job.differences())
-      out_.differences.insert(differences::Table::BuiltIn().At(id).message);
+    for (const std::string& id : job.differences()) {
+      if (id != difference::kWildcardValues || !job.takes_values_literally)
+        out_.differences.insert(differences::Table::BuiltIn().At(id).message);
+    }
   }
 
   bool Decline(base::Error reason, const input::Document& where) {

@@ -33,6 +33,8 @@ struct Options {
   bool keeps_tolerance = true;
   // Converts a merge after which Kyverno runs the init containers in another order.
   bool keeps_init_order = false;
+  // `*` and `?` in the values of a request are no wildcards for the set operators.
+  bool takes_values_literally = false;
   std::size_t max_objects = 1500;  // of the search
   std::uint64_t seed = 1;
   std::span<const input::Document> crds;

@@ -214,6 +214,7 @@ struct ConvertArgs {
   bool replaces = false;
   bool denies_existing_violations = false;
   bool keeps_init_order = false;
+  bool takes_values_literally = false;
   bool shows_drafts = false;
 };
 

@@ -56,6 +56,9 @@ void AddConvert(CLI::App& root, Args& args) {
                 "also deny updates of objects that already violate a rule");
   app->add_flag("--keep-init-order", args.convert.keeps_init_order,
                 "also convert merges after which Kyverno reorders init containers");
+  app->add_flag(
+      "--literal-values", args.convert.takes_values_literally,
+      "take * and ? in an object's values for plain characters in AnyIn and its relatives");
   app->add_flag("--drafts", args.convert.shows_drafts,
                 "print the unchecked translation of each declined policy, as a comment");
   app->add_option("--exclude-namespaces", args.excluded_namespaces,

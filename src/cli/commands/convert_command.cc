@@ -32,6 +32,7 @@ class ConvertRun {
     options_.is_native = args.convert.target == "native";
     options_.keeps_tolerance = !args.convert.denies_existing_violations;
     options_.keeps_init_order = args.convert.keeps_init_order;
+    options_.takes_values_literally = args.convert.takes_values_literally;
     options_.seed = args.diff.seed;
     if (args.diff.max_objects != 0) options_.max_objects = args.diff.max_objects;
     options_.crds = inputs_.crds();

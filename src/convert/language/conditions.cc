@@ -183,13 +183,29 @@ class Membership {
   bool IsStrict() const { return op_ == Operator::kIn || op_ == Operator::kNotIn; }
   bool IsNegated() const { return op_ >= Operator::kNotIn; }
 
+  // Whether the wildcards of `item` count. It is `owner`, or comes from that list. Those of a
+  // request are a loophole: the capability "*" is among ["ALL"].
+  bool IsPattern(const Case& item, const Case& owner) const {
+    const auto has_wildcard = [](const Expr& e) {
+      return e->op == Op::kString && base::HasWildcard(e->text);
+    };
+    if (item.is_constant() || item.shape.is_plain || IsNumber(item) || item.is(Type::kBool) ||
+        job_.has_context || Contains(owner.value, has_wildcard))
+      return true;
+    job_.Differs(job_.takes_values_literally ? difference::kLiteralValues
+                                             : difference::kWildcardValues);
+    return !job_.takes_values_literally;
+  }
+
   // Wildcards count on both sides.
   Expr HasAlike(const Case& list, const Case& key) const {
     const Expr text = TextOf(key);
     if (!list.is_constant()) {
       const Case item = ItemOf(list);
-      return Loop("exists", list.value, item.value,
-                  Or(MatchesWildcard(text, item), MatchesWildcard(TextOf(item), key)));
+      const Expr same = Equal(TextOf(item), text);
+      const Expr fits_item = IsPattern(item, list) ? MatchesWildcard(text, item) : same;
+      const Expr fits_key = IsPattern(key, key) ? MatchesWildcard(TextOf(item), key) : same;
+      return Loop("exists", list.value, item.value, Or(fits_item, fits_key));
     }
     std::vector<std::string> texts;
     Exprs constants;
@@ -201,7 +217,7 @@ class Membership {
           return item->op == Op::kInt;
         }))
       return In(key.value, list.value);
-    if (key.shape.is_plain || IsNumber(key) || key.is(Type::kBool))
+    if (key.shape.is_plain || IsNumber(key) || key.is(Type::kBool) || !IsPattern(key, key))
       return MatchesAnyWildcard(text, texts);
     std::erase_if(texts, [](const std::string& one) { return !base::HasWildcard(one); });
     return Or(MatchesAnyWildcard(text, texts),

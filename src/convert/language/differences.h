@@ -26,6 +26,8 @@ inline constexpr std::string_view kImageAnnotation = "convert-image-annotation";
 inline constexpr std::string_view kReplicationControllers = "convert-replication-controllers";
 inline constexpr std::string_view kExceptionsInScans = "convert-exceptions-in-scans";
 inline constexpr std::string_view kExemptions = "convert-exemptions";
+inline constexpr std::string_view kWildcardValues = "convert-wildcard-values";
+inline constexpr std::string_view kLiteralValues = "convert-literal-values";
 
 }  // namespace portcullis::convert::difference
 

@@ -45,6 +45,9 @@ class Job {
   base::Arena& arena() { return arena_; }
   const schema::TypeTable& types() const { return types_; }
 
+  bool has_context = false;             // so a computed value may be a pattern of the author's
+  bool takes_values_literally = false;  // `*` and `?` in a request are no wildcards
+
  private:
   base::Arena& arena_;
   const schema::TypeTable& types_;

@@ -84,3 +84,13 @@
   what: Requests that the installation exempts by role, or by a setting that cannot be read, are now checked
   reason: A native policy does not know the requester's roles
   directions: [denies-more, other-object]
+- id: convert-wildcard-values
+  about: A loophole of `AnyIn` and its relatives
+  what: As before, a `*` in an object's own value is a wildcard, so the capability `*` counts as `ALL`. `--literal-values` writes a plain comparison
+  reason: The classic operators take both sides for patterns, and the conversion copies that as a regular expression
+  directions: [other-message]
+- id: convert-literal-values
+  about: "`--literal-values`"
+  what: As you asked, a `*` or `?` in an object's own value is now a plain character
+  reason: A rule that denies the verb `delete` no longer denies the verb `*`, so list that too. Policies with a `context` keep their wildcards
+  directions: [admits-more, denies-more]
