@@ -13,6 +13,7 @@
 #include "cli/commands/commands.h"
 #include "report/output.h"
 #include "schema/kubernetes_version.h"
+#include "world/lookups.h"
 #include "yaml/yaml.h"
 
 namespace portcullis::cli {
@@ -50,20 +51,11 @@ base::Result<void> FetchGitSources(Args& args, project::GitSources& sources) {
       PC_ASSIGN(path, sources.Fetch(path));
     }
   }
+  for (Args& environment : args.environments) PC_TRY(FetchGitSources(environment, sources));
   return {};
 }
 
 }  // namespace
-
-int ExitStatus(const RunOutcome& outcome, const Args& args) {
-  if (outcome.input_errors != 0) return kExitInput;
-  if (outcome.failures != 0) return kExitFindings;
-  if (outcome.nothing_evaluated && !args.allow_empty) return kExitNothing;
-  if (args.strict && outcome.warnings != 0) return kExitNothing;
-  if (outcome.warned != 0 && args.apply.warn_exit_code != 0) return args.apply.warn_exit_code;
-  if (outcome.passed == 0 && args.apply.warn_no_pass) return args.apply.warn_exit_code;
-  return kExitClean;
-}
 
 int RunVersion(const Args& args) {
   const std::string newest = schema::KubernetesName(schema::kNewestKubernetes);
@@ -84,6 +76,7 @@ int Main(int argc, char** argv) {
   HoldStandardStreams();
   Args args = ParseArgs(argc, argv);
   if (args.kubernetes != 0) schema::SetTargetKubernetes(args.kubernetes);
+  if (!args.default_namespace.empty()) world::SetDefaultNamespace(args.default_namespace);
   project::GitSources sources(args.git);
   if (const auto fetched = FetchGitSources(args, sources); !fetched.ok()) {
     std::fprintf(stderr, "error: %s\n", report::PrintableLine(fetched.error().message).c_str());
@@ -93,6 +86,8 @@ int Main(int argc, char** argv) {
   if (!args.output_path.empty() || !args.result_files.empty() || args.apply.fix) {
     std::signal(SIGPIPE, SIG_IGN);
   }
+  // A file beyond the size limit is a failed write like any other.
+  if (args.command == Command::kApply) std::signal(SIGXFSZ, SIG_IGN);
   int status = args.status;
   switch (args.command) {
     case Command::kDone:

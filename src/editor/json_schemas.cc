@@ -95,11 +95,16 @@ class FileSchemas : SchemaNodes {
         .Node(doc::Field{"", doc::FieldType::kObject, fields}, name);
   }
 
-  Value Config() const {
+  // With the keys `names`; none: all.
+  Value Config(std::span<const std::string_view> names = {}) const {
     doc::MapBuilder properties;
     for (const project::ConfigKey& key : project::ConfigKeys()) {
-      properties.Set(key.name, doc::WithEntry(arena(), Node(project::FieldOf(key), ""),
-                                              "description", Text(key.description)));
+      if (!names.empty() && std::ranges::count(names, key.name) == 0) continue;
+      const Value node = key.members.empty()
+                             ? Node(project::FieldOf(key), "")
+                             : Object({{"type", List({Text("object"), Text("null")})},
+                                       {"additionalProperties", Config(key.members)}});
+      properties.Set(key.name, doc::WithEntry(arena(), node, "description", Text(key.description)));
     }
     return Object({{"type", List({Text("object"), Text("null")})},
                    {"additionalProperties", Value::Bool(false)},

@@ -207,6 +207,25 @@ const schema::Kind* AnyKindOf(const schema::TypeTable& types, std::string_view g
   return nullptr;
 }
 
+// The custom kind of this name, if `group` is its group with parts of the CRD's name added, as in
+// `example.com.example.com` or `queues.example.com`.
+const schema::Kind* KindOfGarbledGroup(const schema::TypeTable& types, std::string_view group,
+                                       std::string_view name) {
+  for (const schema::Kind* kind : types.KindsNamed(name)) {
+    if (!kind->custom || group.find(kind->group) == std::string_view::npos) continue;
+    const std::string labels =
+        std::string(".").append(kind->plural).append(".").append(kind->group) + ".";
+    bool is_garbled = true;
+    for (std::size_t at = 0, end = 0; at < group.size(); at = end + 1) {
+      end = std::min(group.find('.', at), group.size());
+      const std::string label = std::string(".").append(group.substr(at, end - at)) + ".";
+      is_garbled = is_garbled && labels.find(label) != std::string::npos;
+    }
+    if (is_garbled) return kind;
+  }
+  return nullptr;
+}
+
 }  // namespace
 
 std::optional<Diagnostic> CheckType(const Document& document, const schema::TypeTable& types) {
@@ -227,7 +246,9 @@ std::optional<Diagnostic> CheckType(const Document& document, const schema::Type
   const bool group_is_foreign = !group_is_known && gv.group.find('.') != std::string_view::npos;
   const bool judges_version =
       !near_version.empty() && (!group_is_foreign || gv.group.ends_with(".k8s.io"));
-  if (group_is_foreign && !judges_version && !is_lower) return std::nullopt;
+  const schema::Kind* meant =
+      group_is_foreign ? KindOfGarbledGroup(types, gv.group, kind) : nullptr;
+  if (group_is_foreign && !judges_version && !is_lower && meant == nullptr) return std::nullopt;
 
   Diagnostic diagnostic;
   base::Error& error = diagnostic.error;
@@ -239,11 +260,15 @@ std::optional<Diagnostic> CheckType(const Document& document, const schema::Type
   const doc::PathStep version_step[] = {doc::PathStep("apiVersion")};
   error.span = document.Locate(kind_step);
   // Policies are also about versions that are gone, to tell people that they are.
-  const bool is_gone =
-      !is_lower && schema::IsPreRelease(gv.version) && !types.HasGroupVersion(gv.group, gv.version);
-  if (group_is_foreign || is_gone) diagnostic.severity = Severity::kWarning;
-  if (judges_version) {
-    error.hint = "did you mean apiVersion " + near_version + "?";
+  const bool is_gone = !is_lower && schema::IsPreRelease(gv.version) &&
+                       (!types.HasGroupVersion(gv.group, gv.version) ||
+                        types.PreferredKind(gv.group, kind) != nullptr);
+  if (meant == nullptr && (group_is_foreign || is_gone)) diagnostic.severity = Severity::kWarning;
+  if (judges_version || meant != nullptr) {
+    error.hint = "did you mean apiVersion " +
+                 (meant == nullptr ? near_version
+                                   : std::string(meant->group).append("/").append(meant->version)) +
+                 "?";
     error.path = "apiVersion";
     error.span = document.Locate(version_step);
     return diagnostic;

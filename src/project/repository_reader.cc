@@ -370,23 +370,23 @@ bool RepositoryReader::NoteUncheckedRelease(const input::Document& document, Inp
       return false;
   }
   const ReleasePlan plan = PlanRelease(document, index_);
-  if (plan.has_remote_chart) found_.record().AddGap(Gap::kRemoteChart);
-  const std::string revision = WhyOtherRevision(document, index_);
-  if (!revision.empty()) found_.record().AddGap(Gap::kRevision);
-  if (const std::string reason = WhyUnchecked(document, plan); !reason.empty()) {
-    found_.AddUncheckedRelease(document, use, reason);
-    return true;
+  const std::pair<Gap, std::string> holes[] = {
+      {Gap::kRelease, WhyUnchecked(document, plan)},
+      {Gap::kRevision, WhyOtherRevision(document, index_)},
+      {Gap::kRemoteChart, !plan.has_remote_chart
+                              ? ""
+                              : std::string("its chart is not in this repository") +
+                                    (plan.can_fetch ? "; use --render --fetch-charts" : "")}};
+  bool is_unchecked = false;
+  for (const auto& [gap, reason] : holes) {
+    if (reason.empty()) continue;
+    if (std::exchange(is_unchecked, true)) {
+      found_.record().AddGap({gap, document.input, std::string(document.name()), reason});
+    } else {
+      found_.AddUncheckedRelease(document, use, reason, gap);
+    }
   }
-  if (!revision.empty()) {
-    found_.AddUncheckedRelease(document, use, revision, Gap::kRevision);
-    return true;
-  }
-  if (!plan.has_remote_chart) return false;
-  found_.AddUncheckedRelease(document, use,
-                             std::string("its chart is not in this repository") +
-                                 (plan.can_fetch ? "; use --render --fetch-charts" : ""),
-                             Gap::kRemoteChart);
-  return true;
+  return is_unchecked;
 }
 
 }  // namespace portcullis::project

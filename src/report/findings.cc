@@ -9,6 +9,7 @@
 #include "input/files.h"
 #include "input/source_names.h"
 #include "report/check_findings.h"
+#include "report/output.h"
 #include "report/validation_errors.h"
 
 namespace portcullis::report {
@@ -97,8 +98,22 @@ std::string FullMessage(const Result& result) {
   return out;
 }
 
+std::string_view DefinitionsOf(const policy::ResultRow& row) {
+  for (const auto& [name, text] : row.properties) {
+    if (name == kDefinitionsProperty) return text;
+  }
+  return {};
+}
+
+std::string ObjectText(const ResourceResults& results, const Result& result) {
+  std::string out = results.resource.ToString();
+  if (const std::string_view file = DefinitionsOf(result); !file.empty())
+    out += " with " + PrintableLine(file);
+  return result.environment.empty() ? out : out.append(" in ").append(result.environment);
+}
+
 std::string MessageWithResource(const ResourceResults& results, const Result& result) {
-  return (IsCheckFinding(result) ? "" : results.resource.ToString() + ": ") + FullMessage(result) +
+  return (IsCheckFinding(result) ? "" : ObjectText(results, result) + ": ") + FullMessage(result) +
          (result.help.empty() ? "" : "\nhelp: " + result.help);
 }
 
@@ -132,13 +147,24 @@ std::string IgnoredText(const Summary& summary) {
          (summary.unchecked == 0 ? "" : ", unchecked: " + std::to_string(summary.unchecked));
 }
 
+std::string StatusText(const Summary& summary) {
+  if (!summary.ending) return {};
+  const Ending& ending = *summary.ending;
+  std::string out;
+  if (ending.unchecked_objects != 0)
+    out += ", not checked in full: " + std::to_string(ending.unchecked_objects);
+  if (ending.errors != 0) out += ", input errors: " + std::to_string(ending.errors);
+  if (ending.has_other_causes()) out += ", exit status: " + std::to_string(ending.status());
+  return out;
+}
+
 std::string SummaryText(const Summary& summary) {
   if (!summary.line.empty()) return summary.line;
   return CountText(summary.resources, "resource", "resources") +
          (summary.only_validates ? "" : ", " + CountText(summary.policies, "policy", "policies")) +
          ": pass: " + std::to_string(summary.pass) + ", fail: " + std::to_string(summary.fail) +
          ", warn: " + std::to_string(summary.warn) + ", error: " + std::to_string(summary.error) +
-         ", skip: " + std::to_string(summary.skip) + IgnoredText(summary);
+         ", skip: " + std::to_string(summary.skip) + IgnoredText(summary) + StatusText(summary);
 }
 
 namespace fs = std::filesystem;

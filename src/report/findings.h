@@ -36,6 +36,11 @@ doc::Value TextsDocument(base::Arena& arena, std::span<const std::string_view> t
 // The five counters: {"pass": N, "fail": N, "warn": N, "error": N, "skip": N}.
 doc::Value SummaryDocument(base::Arena& arena, const Summary& summary);
 
+// A finding that occurs with only some of the roots that define what the object reads has a
+// property with a file of such a root. Empty for others.
+inline constexpr std::string_view kDefinitionsProperty = "definitions";
+std::string_view DefinitionsOf(const policy::ResultRow& row);
+
 // Fail, warn or error: what a reader must look at.
 bool IsFinding(policy::Outcome outcome);
 
@@ -63,6 +68,8 @@ std::string RuleId(const Result& result);
 std::string PathText(const Result& result);
 // The message and, when known, the offending member with its value.
 std::string FullMessage(const Result& result);
+// "Pod/shop/web", or "Pod/shop/web in prod" in a run with environments.
+std::string ObjectText(const ResourceResults& results, const Result& result);
 // "Pod/shop/web: " and the full message, followed by the advice if there is any.
 std::string MessageWithResource(const ResourceResults& results, const Result& result);
 // The field, the message and the hint of a diagnostic.
@@ -78,6 +85,8 @@ std::string ProducedText(const Produced& produced);
 std::string SummaryText(const Summary& summary);
 // How many of the skipped results are findings that do not count: " (3 ignored)", or nothing.
 std::string IgnoredText(const Summary& summary);
+// What the counts of results do not show: ", input errors: 1, exit status: 2", or nothing.
+std::string StatusText(const Summary& summary);
 
 // A file relative to the working folder if it is below that, without `./` in front.
 std::string WorkingPath(const std::string& file);

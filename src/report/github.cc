@@ -121,6 +121,12 @@ class GithubWriter : public FileWriter {
   void Finish(const Summary& summary) override {
     // A file that could not be read must not be lost behind ten findings.
     constexpr std::size_t kInputErrors = 2;
+    // Nor must a run fail without any error.
+    if (summary.ending && summary.ending->has_other_causes() && input_errors_.best().empty()) {
+      std::string causes = ClosingLines(*summary.ending);
+      causes.pop_back();
+      input_errors_.Add(0, {}, "portcullis", causes);
+    }
     const std::size_t reserved = std::min(kInputErrors, input_errors_.best().size());
     while (errors_.best().size() + reserved > kMostOfKind) errors_.Drop();
     const std::size_t errors = PrintBest(errors_, kMostOfKind);

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -50,7 +51,20 @@ class GitlabWriter final : public FileWriter {
 
   bool Escapes() const override { return true; }
   bool Wants(policy::Outcome outcome) const override { return IsFinding(outcome); }
-  void Finish(const Summary& /*summary*/) override { Print("]\n"); }
+  // The format has nothing but issues, so the ending is one if the others do not show it.
+  void Finish(const Summary& summary) override {
+    const std::optional<Ending>& ending = summary.ending;
+    if (ending &&
+        (ending->has_other_causes() || ending->unchecked_objects + ending->unchecked_inputs != 0)) {
+      const std::string causes = ending->status() == 0 ? "exit status 0\n" : ClosingLines(*ending);
+      AddIssue({"input",
+                causes + CoverageText(*ending),
+                ending->has_other_causes() ? "major" : "info",
+                {".", 0, 0}},
+               std::to_string(ending->status()));
+    }
+    Print("]\n");
+  }
 
  private:
   struct Issue {
@@ -63,7 +77,8 @@ class GitlabWriter final : public FileWriter {
   void AddIssue(const Issue& issue, const std::string& identity) {
     constexpr std::size_t kMaxDescription = 4'000;
     constexpr std::size_t kDigits = 32;
-    const base::SourceSpan at = paths_.Existing(issue.place);
+    const base::SourceSpan at =
+        issue.place.file == "." ? issue.place : paths_.Existing(issue.place);
     const std::string digest(functions::Sha256(issue.check + '\n' + at.file + '\n' + identity)
                                  .view()
                                  .substr(0, kDigits));

@@ -92,10 +92,16 @@ class HtmlWriter final : public FileWriter {
     add("resources", summary.resources);
     add("policies", summary.policies);
     add("mutated", summary.patched);
+    const Ending ending = summary.ending.value_or(Ending());
+    const std::string coverage = CoverageText(ending);
+    counts.Add("coverage", coverage);
+    counts.Add("hint", ending.hint);
+    counts.Add("validates", Value::Bool(summary.only_validates));
     constexpr std::int64_t kMillisecond = 1'000'000;
     counts.Add("time", Value::Int(options_.now_ns / kMillisecond));
     counts.Add("version", PORTCULLIS_VERSION);
     Print("],\n\"results\": " + Embedded(SummaryDocument(arena_, summary)) +
+          ",\n\"ending\": " + Embedded(EndingDocument(arena_, ending)) +
           ",\n\"about\": " + Embedded(counts.Build(arena_)) + "}</script>\n");
     PrintUntil("<!--script-->");
     Print("<script>" + std::string(kPageScript) + "</script>");
@@ -152,6 +158,7 @@ class HtmlWriter final : public FileWriter {
                         ? "standard input"
                         : paths_.Of(result.rendered.empty() ? results.file : result.place.file)));
     if (result.place.line != 0) out.Add("line", Value::Int(result.place.line));
+    add("environment", result.environment);
     add("path", result.path);
     add("value", result.value);
     add("help", result.help);

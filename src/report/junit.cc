@@ -40,15 +40,15 @@ class ResourceJunitWriter : public FileWriter {
       return;
     }
     const std::string place = diagnostic.error.span.ToString();
-    inputs_.Append("  <testcase classname=\"inputs\" name=\"" +
-                   XmlText(place.empty() ? diagnostic.error.message : place) +
-                   "\"><error message=\"" + XmlText(diagnostic.error.message) + "\">" +
-                   XmlText(text) + "</error></testcase>\n");
-    ++input_errors_;
+    AddError(place.empty() ? diagnostic.error.message : place, diagnostic.error.message, text);
   }
 
-  void Finish(const Summary&) override {
+  void Finish(const Summary& summary) override {
     CloseSuite();
+    const Ending* ending = summary.ending ? &*summary.ending : nullptr;
+    // A reader of JUnit takes a report without a failure or an error for a success.
+    if (ending != nullptr && ending->has_other_causes() && input_errors_ == 0)
+      AddError("exit status", Headline(*ending), ClosingLines(*ending));
     if (input_errors_ != 0 || !warnings_.empty()) {
       suites_.Append(" <testsuite name=\"inputs\"" + Counts({input_errors_, 0, input_errors_, 0}) +
                      ">\n");
@@ -62,6 +62,13 @@ class ResourceJunitWriter : public FileWriter {
     }
     Print("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites name=\"portcullis\"" +
           Counts(total_) + ">\n");
+    if (ending != nullptr) {
+      Print(" <properties>\n");
+      for (const auto& [name, count] : ending->Counts())
+        Print("  <property name=\"" + std::string(name) + "\" value=\"" + std::to_string(count) +
+              "\"/>\n");
+      Print(" </properties>\n");
+    }
     suites_.Drain(out());
     Print("</testsuites>\n");
   }
@@ -77,10 +84,17 @@ class ResourceJunitWriter : public FileWriter {
            "\" skipped=\"" + std::to_string(totals.skipped) + "\"";
   }
 
+  void AddError(std::string_view name, std::string_view message, std::string_view text) {
+    inputs_.Append("  <testcase classname=\"inputs\" name=\"" + XmlText(name) +
+                   "\"><error message=\"" + XmlText(message) + "\">" + XmlText(text) +
+                   "</error></testcase>\n");
+    ++input_errors_;
+  }
+
   void AddCase(const ResourceResults& results, const Result& result) {
     ++suite_.tests;
     std::string out = "  <testcase classname=\"" + XmlText(RuleName(result)) + "\" name=\"" +
-                      XmlText(results.resource.ToString()) + "\"";
+                      XmlText(ObjectText(results, result)) + "\"";
     const base::SourceSpan& at = result.place;
     const std::string& file = at.file.empty() ? results.file : at.file;
     if (!file.empty()) out += " file=\"" + XmlText(file) + "\"";

@@ -105,6 +105,7 @@ Value ResultDocument(base::Arena& arena, const ResourceId& id, const Result& res
   Members properties;
   for (const auto& [name, text] : result.properties) properties.Add(name, text);
   if (!result.ignored.empty()) properties.Add("ignored", result.ignored);
+  if (!result.environment.empty()) properties.Add("environment", result.environment);
   out.Add("properties", properties.Build(arena));
   if (!result.value.empty()) out.Add("value", result.value);
   out.Add("location", LocationDocument(arena, result.place, result.path));
@@ -168,6 +169,11 @@ class ResourceMachineWriter : public FileWriter {
     if (summary.inputs.is_list())
       Print(yaml_ ? "inputs:\n" + yaml::ToString(summary.inputs, {.indent = 2})
                   : ",\n \"inputs\": " + JsonText(summary.inputs));
+    if (summary.ending) {
+      const Value run = EndingDocument(arena_, *summary.ending);
+      Print(yaml_ ? "run:\n" + yaml::ToString(run, {.indent = 2})
+                  : ",\n \"run\": " + JsonText(run));
+    }
     const Value counts = SummaryDocument(arena_, summary);
     std::string text;
     if (yaml_) {

@@ -61,7 +61,7 @@ class ResourceMarkdownWriter : public FileWriter {
       at.file = paths_.Of(at.file);
       results_[is_finding ? static_cast<std::size_t>(Rank(result)) : kRanks].Add(
           "| " + std::string(policy::OutcomeName(result.outcome)) + " | " +
-          MarkdownCell(RuleName(result)) + " | " + MarkdownCell(results.resource.ToString()) +
+          MarkdownCell(RuleName(result)) + " | " + MarkdownCell(ObjectText(results, result)) +
           " | " + MarkdownCell(at.ToString()) + " | " + MarkdownCell(FullMessage(result)) + " |\n");
     }
     if (results.patched) {
@@ -75,19 +75,16 @@ class ResourceMarkdownWriter : public FileWriter {
   void Add(const Diagnostic& diagnostic) override {
     std::string text = DiagnosticText(diagnostic, false);
     while (!text.empty() && text.back() == '\n') text.pop_back();
-    diagnostics_.Add("- " + MarkdownCell(text) + "\n");
+    (diagnostic.severity == Severity::kError ? errors_ : diagnostics_)
+        .Add("- " + MarkdownCell(text) + "\n");
   }
 
   bool Wants(Outcome outcome) const override { return options_.show_passes || IsFinding(outcome); }
 
   void Finish(const Summary& summary) override {
-    const char* title = "failures found";
-    if (summary.fail + summary.error == 0) {
-      const bool idle = summary.pass + summary.warn + summary.skip + summary.patched == 0;
-      title = idle ? "nothing was evaluated" : "no failures";
-    }
-    Print("## Portcullis: " + std::string(title) +
-          "\n\n| pass | fail | warn | error | skip | mutated |\n|---|---|---|---|---|---|\n| " +
+    Print("## Portcullis: " + Title(summary) + "\n\n");
+    if (summary.ending) PrintEnding(*summary.ending);
+    Print("| pass | fail | warn | error | skip | mutated |\n|---|---|---|---|---|---|\n| " +
           std::to_string(summary.pass) + " | " + std::to_string(summary.fail) + " | " +
           std::to_string(summary.warn) + " | " + std::to_string(summary.error) + " | " +
           std::to_string(summary.skip) + " | " + std::to_string(summary.patched) + " |\n\n" +
@@ -95,10 +92,47 @@ class ResourceMarkdownWriter : public FileWriter {
     PrintPolicies();
     PrintResults();
     PrintSection("\n### Changes\n\n", changes_);
+    if (!summary.ending) PrintSection("\n### Errors\n\n", errors_);
     PrintSection("\n### Diagnostics\n\n", diagnostics_);
   }
 
  private:
+  static std::string Title(const Summary& summary) {
+    const Ending ending = summary.ending.value_or(Ending());
+    const bool is_idle = summary.pass + summary.fail + summary.warn + summary.error + summary.skip +
+                             summary.patched ==
+                         0;
+    if (ending.errors != 0)
+      return is_idle ? "input errors, and nothing was evaluated" : "input errors";
+    if (summary.fail + summary.error != 0) return "failures found";
+    if (ending.status() != 0 && (is_idle || ending.causes.front().name == "nothing-checked"))
+      return "nothing was evaluated";
+    if (is_idle && ending.checked_objects == 0) return "nothing was evaluated";
+    if (ending.status() != 0) return "the run failed";
+    return ending.unchecked_objects + ending.unchecked_inputs == 0
+               ? "no failures"
+               : "no failures in what was checked";
+  }
+
+  void PrintEnding(const Ending& ending) const {
+    constexpr std::size_t kMostExamples = 10;
+    Print("**Exit status " + std::to_string(ending.status()) + ".** " + CoverageText(ending) +
+          ".\n\n");
+    for (const Cause& cause : ending.causes) {
+      Print("- " + MarkdownCell(cause.text) + "\n");
+      const std::size_t examples = std::min(cause.examples.size(), kMostExamples);
+      if (cause.name == "errors") {
+        for (const std::string& line : errors_.lines()) Print("  " + line);
+        continue;
+      }
+      for (std::size_t i = 0; i < examples; ++i)
+        Print("  - " + MarkdownCell(cause.examples[i]) + "\n");
+      if (examples != 0 && examples < cause.count)
+        Print("  - " + std::to_string(cause.count - examples) + " more\n");
+    }
+    if (!ending.causes.empty()) Print("\n");
+  }
+
   void PrintPolicies() const {
     constexpr std::size_t kWorthCounting = 10;  // findings
     constexpr std::size_t kMostPolicies = 100;
@@ -156,7 +190,8 @@ class ResourceMarkdownWriter : public FileWriter {
   Tally tally_;
   std::vector<Section> results_{kRanks + 1, Section(kMostResults)};  // by rank, then the rest
   Section changes_{kMostOthers};
-  Section diagnostics_{kMostOthers};
+  Section errors_{kMostOthers / 2};
+  Section diagnostics_{kMostOthers / 2};
 };
 
 }  // namespace

@@ -1,12 +1,19 @@
 #include "report/output.h"
 
+#include <unistd.h>
 #include <algorithm>
+#include <atomic>
 #include <cstdint>
 
 #include "base/text.h"
 #include "json/json.h"
 
 namespace portcullis::report {
+namespace {
+
+std::atomic<bool> has_lost_spool = false;
+
+}  // namespace
 
 Spool::~Spool() {
   if (file_ != nullptr) std::fclose(file_);
@@ -14,12 +21,16 @@ Spool::~Spool() {
 
 void Spool::Append(std::string_view text) {
   memory_ += text;
-  if (memory_.size() < kMemoryLimit) return;
+  if (memory_.size() < kMemoryLimit || is_disk_full_) return;
   if (file_ == nullptr) file_ = std::tmpfile();
-  if (file_ == nullptr) return;  // no room for temporary files: stays in memory
-  std::fwrite(memory_.data(), 1, memory_.size(), file_);
-  memory_.clear();
+  // Not through the buffer of the stream, which hides how much of the text is in the file.
+  const ssize_t written =
+      file_ == nullptr ? 0 : ::write(::fileno(file_), memory_.data(), memory_.size());
+  memory_.erase(0, written < 0 ? 0 : static_cast<std::size_t>(written));
+  is_disk_full_ = !memory_.empty();
 }
+
+bool Spool::HasLostText() { return has_lost_spool; }
 
 // Hands the whole content over, piece by piece.
 template <typename F>
@@ -31,6 +42,7 @@ void Spool::Empty(F&& take) {
     while ((got = std::fread(buffer, 1, sizeof buffer, file_)) != 0) {
       take(std::string_view(buffer, got));
     }
+    if (std::ferror(file_) != 0) has_lost_spool = true;
     std::fclose(file_);
     file_ = nullptr;
   }

@@ -2,6 +2,7 @@
 #define PORTCULLIS_REPORT_OUTPUT_H_
 
 // Text that is written later: in memory while small, in an unnamed temporary file beyond that.
+// What does not fit on the disk stays in memory.
 //
 // Colours and column widths for terminals.
 
@@ -30,6 +31,8 @@ class Spool {
   void DrainInto(Spool& out);
   // Forgets everything.
   void Clear();
+  // Whether any spool of this process could not read its file back.
+  static bool HasLostText();
 
  private:
   template <typename F>
@@ -38,6 +41,7 @@ class Spool {
   static constexpr std::size_t kMemoryLimit = std::size_t{4} << 20U;
   std::string memory_;
   std::FILE* file_ = nullptr;
+  bool is_disk_full_ = false;
 };
 
 // Wraps text in ANSI colours, or not.

@@ -42,13 +42,13 @@ class ReportWriter : public FileWriter {
   // Reports have no place for them; they are on standard error.
   void Add(const Diagnostic&) override {}
 
-  void Finish(const Summary&) override {
+  void Finish(const Summary& summary) override {
     reports_.try_emplace("", std::make_unique<Report>());
     bool first = true;
     for (auto& [key, report] : reports_) {
       if (!first) Print("---\n");
       first = false;
-      WriteReport(key, *report);
+      WriteReport(key, *report, summary);
     }
   }
 
@@ -86,6 +86,7 @@ class ReportWriter : public FileWriter {
     add("location", result.place.ToString());
     add("path", result.path);
     add("value", result.value);
+    add("environment", result.environment);
     add("policyLocation", result.policy_place.ToString());
     for (const auto& [name, text] : result.properties) {
       if (!IsMessageProperty(name)) add(arena_.CopyString(name), text);
@@ -143,12 +144,20 @@ class ReportWriter : public FileWriter {
     return out;
   }
 
-  void WriteReport(const std::string& key, Report& report) {
+  void WriteReport(const std::string& key, Report& report, const Summary& run) {
     const std::size_t slash = key.find('/');
     Members metadata;
     metadata.Add(
         "name", key.empty() ? std::string_view("merged") : std::string_view(key).substr(slash + 1));
     if (!key.empty()) metadata.Add("namespace", std::string_view(key).substr(0, slash));
+    if (key.empty() && run.ending) {
+      Members notes;
+      for (const auto& [name, count] : run.ending->Counts())
+        notes.Add(arena_.Join({"portcullis/", name}), arena_.CopyString(std::to_string(count)));
+      if (run.ending->status() != 0)
+        notes.Add("portcullis/causes", arena_.CopyString(ClosingLines(*run.ending)));
+      metadata.Add("annotations", notes.Build(arena_));
+    }
     Members head;
     head.Add("apiVersion", kApiVersion);
     head.Add("kind", key.empty() ? "ClusterReport" : "Report");

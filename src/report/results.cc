@@ -92,17 +92,16 @@ namespace {
 
 class CombinedWriter final : public Writer {
  public:
-  explicit CombinedWriter(std::vector<std::unique_ptr<Writer>> writers)
-      : writers_(std::move(writers)) {}
+  explicit CombinedWriter(std::vector<Writer*> writers) : writers_(std::move(writers)) {}
 
   void Add(const ResourceResults& results) override {
-    for (const auto& writer : writers_) writer->Add(results);
+    for (Writer* writer : writers_) writer->Add(results);
   }
   void Add(const Diagnostic& diagnostic) override {
-    for (const auto& writer : writers_) writer->Add(diagnostic);
+    for (Writer* writer : writers_) writer->Add(diagnostic);
   }
   void Finish(const Summary& summary) override {
-    for (const auto& writer : writers_) writer->Finish(summary);
+    for (Writer* writer : writers_) writer->Finish(summary);
   }
   bool Wants(policy::Outcome outcome) const override {
     return Any([outcome](const Writer& writer) { return writer.Wants(outcome); });
@@ -117,15 +116,15 @@ class CombinedWriter final : public Writer {
  private:
   template <typename F>
   bool Any(F&& asks) const {
-    return std::ranges::any_of(writers_, [&](const auto& writer) { return asks(*writer); });
+    return std::ranges::any_of(writers_, [&](Writer* writer) { return asks(*writer); });
   }
 
-  std::vector<std::unique_ptr<Writer>> writers_;
+  std::vector<Writer*> writers_;
 };
 
 }  // namespace
 
-std::unique_ptr<Writer> MakeCombinedWriter(std::vector<std::unique_ptr<Writer>> writers) {
+std::unique_ptr<Writer> MakeCombinedWriter(std::vector<Writer*> writers) {
   return std::make_unique<CombinedWriter>(std::move(writers));
 }
 

@@ -22,6 +22,7 @@
 #include "input/source_line.h"
 #include "policy/common/family.h"
 #include "policy/common/verdict.h"
+#include "report/ending.h"
 
 namespace portcullis::report {
 
@@ -56,6 +57,7 @@ struct Result : policy::ResultRow {
   std::string rendered;      // the output of Kustomize with the finding, if `place` is its source
   // Why a finding does not count, though the policy objects: it is a kSkip then.
   std::string ignored;
+  std::string_view environment;  // of portcullis.yaml: the first one with this result
 
   // The policy behind it. A refusal that belongs to no policy has one without a name.
   const policy::PolicyInfo& info() const;
@@ -112,6 +114,7 @@ struct Summary {
   bool only_validates = false;  // `validate`, which has no policies
   std::string line = {};        // `check`: the last line for people, in the place of these counts
   bool is_loaded = false;       // any error is in a single manifest, and all others were checked
+  std::optional<Ending> ending = {};  // of `apply`, `validate` and `scan`
 
   void Count(policy::Outcome outcome);
 };
@@ -128,6 +131,7 @@ struct WriterOptions {
   bool show_passes = false;   // list passing results too, where failures alone are the default
   bool show_ignored = false;  // text: list findings that do not count
   bool detailed = false;      // table: a message column
+  bool closes = false;        // text, table: end with the causes, for nobody sees standard error
   bool as_json = false;       // report: JSON instead of YAML
   std::int64_t now_ns = 0;    // report: when the results were made, since 1970
 };
@@ -157,8 +161,9 @@ class Writer {
 
 // Formats: see FormatNames. Null for another word.
 std::unique_ptr<Writer> MakeWriter(std::string_view format, const WriterOptions& options);
-// Hands everything on to each of them, as one that wants whatever any of them wants.
-std::unique_ptr<Writer> MakeCombinedWriter(std::vector<std::unique_ptr<Writer>> writers);
+// Hands everything on to each of them, as one that wants whatever any of them wants. They are
+// borrowed.
+std::unique_ptr<Writer> MakeCombinedWriter(std::vector<Writer*> writers);
 // Hands everything on to `inner` without the values of Secrets that `mask` knows and without
 // anything that acts on a terminal or in the log of a pipeline. Only objects that are given out as
 // objects stay whole. Every writer of a command stands behind one of these. The mask is borrowed

@@ -112,6 +112,11 @@ class SarifWriter : public FileWriter {
     }
     Print("],\n  \"invocations\": [{\"executionSuccessful\": ");
     Print(successful_ || summary.is_loaded ? "true" : "false");
+    if (summary.ending) {
+      Print(", \"exitCode\": " + std::to_string(summary.ending->status()) +
+            ", \"exitCodeDescription\": " + JsonText(Value::String(Headline(*summary.ending))) +
+            ", \"properties\": " + JsonText(EndingDocument(arena_, *summary.ending)));
+    }
     Print(", \"toolExecutionNotifications\": [");
     notifications_.Drain(out());
     Print("]}],\n  \"properties\": " + JsonText(SummaryDocument(arena_, summary)));
@@ -261,8 +266,10 @@ class SarifWriter : public FileWriter {
     out.Add("level", LevelOf(result.outcome));
     out.Add("kind", KindOf(result.outcome));
     Members message;
-    const std::string text = Shortened(FullMessage(result), kMaxMessage);
-    message.Add("text", arena_.CopyString(text.empty() ? std::string("no message") : text));
+    std::string text = FullMessage(result);
+    if (text.empty()) text = "no message";
+    if (!IsCheckFinding(result)) text.insert(0, ObjectText(results, result) + ": ");
+    message.Add("text", arena_.CopyString(Shortened(text, kMaxMessage)));
     out.Add("message", message.Build(arena_));
     base::SourceSpan at = result.place;
     if (at.file.empty()) at.file = results.file;
@@ -278,7 +285,8 @@ class SarifWriter : public FileWriter {
       related.Add("physicalLocation",
                   *PlaceDocument(result.policy_place, {}, {}).Find("physicalLocation"));
       Members note;
-      note.Add("text", "the policy field that produced this result");
+      note.Add("text", IsValidationFailure(result) ? "the schema that was used"
+                                                   : "the policy field that produced this result");
       related.Add("message", note.Build(arena_));
       const Value item = related.Build(arena_);
       out.Add("relatedLocations", doc::MakeList(arena_, {&item, 1}));

@@ -26,7 +26,7 @@ class ResourceTableWriter : public FileWriter {
     for (const Result& result : results.results) {
       std::vector<std::string> row = {
           result.info().name, result.rule.empty() ? "-" : std::string(result.rule),
-          results.resource.ToString(), std::string(policy::OutcomeName(result.outcome)),
+          ObjectText(results, result), std::string(policy::OutcomeName(result.outcome)),
           result.place.ToString()};
       if (options_.detailed) row.emplace_back(result.message.substr(0, result.message.find('\n')));
       table_.Add(std::move(row));
@@ -40,6 +40,7 @@ class ResourceTableWriter : public FileWriter {
   void Finish(const Summary& summary) override {
     Flush();
     Print("\n" + SummaryText(summary) + "\n");
+    if (options_.closes && summary.ending) Print(ClosingLines(*summary.ending));
   }
 
  private:

@@ -122,6 +122,7 @@ class TextWriter final : public FileWriter {
       any = true;
     }
     Print((any ? "\n" : "") + SummaryLine(summary) + "\n");
+    if (options_.closes && summary.ending) Print(ClosingLines(*summary.ending));
   }
 
  private:
@@ -163,7 +164,7 @@ class TextWriter final : public FileWriter {
     const std::string place = result.place.ToString();
     Print((place.empty() ? FileName(results.file) : place) + ": " +
           std::string(policy::OutcomeName(result.outcome)) + ": " + RuleName(result) + ": " +
-          results.resource.ToString() + (result.rendered.empty() ? "" : " in " + result.rendered) +
+          ObjectText(results, result) + (result.rendered.empty() ? "" : " in " + result.rendered) +
           ": " + std::string(result.message.substr(0, result.message.find('\n'))) + "\n");
   }
 
@@ -178,7 +179,7 @@ class TextWriter final : public FileWriter {
     if (place.size() < kPlace) place.append(kPlace - place.size(), ' ');
     std::string policy = result.info().name.empty() ? RuleName(result) : result.info().name;
     if (!result.rule.empty()) policy += "/" + std::string(result.rule);
-    std::string resource = results.resource.ToString();
+    std::string resource = ObjectText(results, result);
     if (!result.action.empty() && result.action != "Deny") {
       resource += "  [" + std::string(result.action) + "]";
     }
@@ -223,7 +224,8 @@ class TextWriter final : public FileWriter {
       out += text;
     }
     if (result.policy_place.line != 0 && told_.insert({key, std::string()}).second) {
-      std::string source = "policy " + ShortPlace(result.policy_place);
+      std::string source =
+          (IsValidationFailure(result) ? "schema " : "policy ") + ShortPlace(result.policy_place);
       if (!result.binding.empty() && result.binding != result.info().name) {
         source += ", binding " + std::string(result.binding);
       }
@@ -253,7 +255,7 @@ class TextWriter final : public FileWriter {
     if (check.places.size() >= options_.limit.value_or(kFilesOfCheck)) return;
     std::string at = FileName(result.rendered.empty() ? results.file : result.place.file);
     if (result.place.line != 0) at += ":" + std::to_string(result.place.line);
-    check.places.push_back({at, results.resource.ToString(), 0});
+    check.places.push_back({at, ObjectText(results, result), 0});
   }
 
   // The text of a check, with its source, for a list of places below it.
@@ -386,7 +388,7 @@ class TextWriter final : public FileWriter {
             part(summary.error, "error", true) + ", skip: " + std::to_string(summary.skip) +
             IgnoredText(summary);
     if (summary.patched != 0) line += ", mutated: " + std::to_string(summary.patched);
-    return line;
+    return line + StatusText(summary);
   }
 
   WriterOptions options_;

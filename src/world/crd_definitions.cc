@@ -22,17 +22,16 @@
 namespace portcullis::world {
 namespace {
 
-// Ignores descriptions, and the order of keys, which Kustomize changes. Counts values in `size`.
-std::uint64_t SchemaHash(const doc::Value& value, std::size_t& size) {
+// Ignores descriptions, and the order of keys, which Kustomize changes.
+std::uint64_t SchemaHash(const doc::Value& value) {
   const std::hash<std::string_view> hash;
-  ++size;
   std::uint64_t out = 1;
   if (value.is_list()) {
-    for (const doc::Value& item : value.as_list()) out = (out * 1'000'003) + SchemaHash(item, size);
+    for (const doc::Value& item : value.as_list()) out = (out * 1'000'003) + SchemaHash(item);
   } else if (value.is_map()) {
     for (const auto& [key, member] : value.as_map()) {
       if (key.as_string() != "description" || !member.is_string())
-        out += base::HashMix(hash(key.as_string()), SchemaHash(member, size));
+        out += base::HashMix(hash(key.as_string()), SchemaHash(member));
     }
   } else {
     out = hash(json::ToString(value));
@@ -60,15 +59,14 @@ bool CrdDefinitions::Add(const input::Document& crd, schema::TypeTable& types) {
   }
   const doc::Value spec = *crd.root.Find("spec");
   Variant added;
-  added.hash = SchemaHash(*spec.Find("versions"), added.size) + spec.StringAt("scope").size();
+  added.hash = SchemaHash(*spec.Find("versions")) + spec.StringAt("scope").size();
   std::vector<Variant>& variants = variants_[name];
   auto same = std::ranges::find(variants, added.hash, &Variant::hash);
   if (same == variants.end()) {
-    if (!is_first) {
-      added.crd = doc::DeepCopy(arena_, crd.root);
-      contested_[std::string(spec.StringAt("group")) + "/" +
-                 std::string(spec.Find("names")->StringAt("kind"))] = name;
-    }
+    if (!is_first) added.crd = doc::DeepCopy(arena_, crd.root);
+    has_variants_ = has_variants_ || !is_first;
+    names_[std::string(spec.StringAt("group")) + "/" +
+           std::string(spec.Find("names")->StringAt("kind"))] = name;
     same = variants.insert(variants.end(), std::move(added));
   }
   same->places.push_back(crd.Locate({}));
@@ -109,35 +107,28 @@ void CrdDefinitions::Finish(const engine::Snapshot& snapshot) {
   }
 }
 
-const engine::Snapshot* CrdDefinitions::SnapshotFor(const input::Document& object,
-                                                    std::vector<base::Error>& doubts) const {
-  if (contested_.empty()) return nullptr;
-  const auto name = contested_.find(std::string(schema::ParseApiVersion(object.api_version).group) +
-                                    "/" + std::string(object.kind));
-  if (name == contested_.end()) return nullptr;
+CrdDefinitions::Choice CrdDefinitions::Choose(const input::Document& object,
+                                              std::string_view preferred) const {
+  const auto name = names_.find(std::string(schema::ParseApiVersion(object.api_version).group) +
+                                "/" + std::string(object.kind));
+  if (name == names_.end()) return {};
   const auto rank = [&](const base::SourceSpan& place) {
     return NearnessOf(object.file, place.file);
   };
-  using Candidate = std::pair<const Variant*, const base::SourceSpan*>;
-  std::vector<Candidate> nearest;
+  std::vector<Choice> nearest;
   for (const Variant& variant : variants_.at(name->second)) {
     const base::SourceSpan& place = *std::ranges::max_element(variant.places, {}, rank);
-    if (!nearest.empty() && rank(place) > rank(*nearest.front().second)) nearest.clear();
-    if (nearest.empty() || rank(place) == rank(*nearest.front().second))
-      nearest.emplace_back(&variant, &place);
+    if (!nearest.empty() && rank(place) > rank(*nearest.front().place)) nearest.clear();
+    if (nearest.empty() || rank(place) == rank(*nearest.front().place))
+      nearest.push_back({variant.snapshot.get(), &place});
   }
-  // A kind gains fields over time, so the largest definition is probably the newest.
-  std::ranges::stable_sort(nearest, std::greater(),
-                           [](const Candidate& one) { return one.first->size; });
-  if (nearest.size() > 1) {
-    base::Error& doubt = doubts.emplace_back(
-        base::ErrorCode::kDuplicate, "CustomResourceDefinition " + name->second +
-                                         " is also defined at " + nearest[1].second->ToString() +
-                                         ": objects as near to both are checked against this one");
-    doubt.span = *nearest.front().second;
-    doubt.hint = "choose one with --crd, or --exclude the other";
-  }
-  return nearest.front().first->snapshot.get();
+  if (nearest.size() == 1) return nearest.front();
+  Choice best = preferred.empty() ? nearest.front()
+                                  : *std::ranges::max_element(nearest, {}, [&](const Choice& one) {
+                                      return NearnessOf(preferred, one.place->file);
+                                    });
+  for (const Choice& one : nearest) best.rivals.emplace_back(one.place->file);
+  return best;
 }
 
 }  // namespace portcullis::world

@@ -33,10 +33,15 @@ class CrdDefinitions {
   // Call it once, when the snapshot is complete.
   void Finish(const engine::Snapshot& snapshot);
 
-  // The snapshot with the definition nearest to the object; null if that is the common one. Adds
-  // to `doubts` if a different definition is as near.
-  const engine::Snapshot* SnapshotFor(const input::Document& object,
-                                      std::vector<base::Error>& doubts) const;
+  struct Choice {
+    const engine::Snapshot* snapshot = nullptr;  // null: the common one
+    const base::SourceSpan* place = nullptr;     // null: no CRD among the manifests has the kind
+    std::vector<std::string_view> rivals = {};   // files of equally near CRDs, if those differ
+  };
+  // The definition nearest to the object; of equally near ones, that nearest to the file
+  // `preferred`, which may be empty.
+  Choice Choose(const input::Document& object, std::string_view preferred) const;
+  bool has_variants() const { return has_variants_; }
   // Why this CRD is unusable; empty if it is not.
   base::ErrorList ErrorsOf(const input::Document& crd) const;
   // Whether the document is a fragment of a CRD that is complete elsewhere.
@@ -46,7 +51,6 @@ class CrdDefinitions {
   // Definitions that validate alike.
   struct Variant {
     std::uint64_t hash = 0;
-    std::size_t size = 0;
     std::vector<base::SourceSpan> places;
     doc::Value crd = {};  // a copy; null for the first variant
     std::unique_ptr<engine::Snapshot> snapshot = {};
@@ -54,7 +58,8 @@ class CrdDefinitions {
 
   base::Arena arena_;
   std::map<std::string, std::vector<Variant>, std::less<>> variants_;  // by name
-  std::map<std::string, std::string> contested_;  // names with several, by GROUP/KIND
+  std::map<std::string, std::string> names_;                           // by GROUP/KIND
+  bool has_variants_ = false;
   std::map<std::pair<std::string, std::string>, base::ErrorList> unusable_;  // by name and file
 };
 

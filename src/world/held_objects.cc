@@ -40,22 +40,30 @@ Nearness NearnessOf(std::string_view viewer, std::string_view file) {
 const HeldObject& Viewpoint::Nearest(const HeldChain& chain) {
   const HeldObject& first = *chain.first;
   if (first.next == nullptr || first.file.empty()) return first;
-  const HeldObject* best = &first;
-  const HeldObject* rival = nullptr;
-  auto nearness = NearnessOf(file_, first.file);
-  for (const HeldObject* other = first.next; other != nullptr; other = other->next) {
-    const auto found = NearnessOf(file_, other->file);
-    if (found < nearness) continue;
-    if (found > nearness) {
-      best = other;
-      rival = nullptr;
-      nearness = found;
-    } else if (rival == nullptr && !doc::DataEqual(best->written, other->written)) {
-      rival = other;
-    }
+  std::vector<const HeldObject*> nearest;
+  Nearness nearness = NearnessOf(file_, first.file);
+  for (const HeldObject* held = &first; held != nullptr; held = held->next) {
+    const Nearness found = NearnessOf(file_, held->file);
+    if (found > nearness) nearest.clear();
+    if (found >= nearness) nearest.push_back(held);
+    nearness = std::max(nearness, found);
   }
-  if (rival != nullptr && std::ranges::find(doubtful_, rival) == doubtful_.end()) {
-    doubtful_.push_back(rival);
+  const auto add = [](std::vector<const HeldObject*>& list, const HeldObject* held) {
+    if (std::ranges::find(list, held) == list.end()) list.push_back(held);
+  };
+  const HeldObject* best =
+      preferred_.empty() ? nearest.front()
+                         : *std::ranges::max_element(nearest, {}, [this](const HeldObject* held) {
+                             return NearnessOf(preferred_, held->file);
+                           });
+  bool has_rivals = false;
+  for (const HeldObject* held : nearest) {
+    if (held == best || doc::DataEqual(best->written, held->written)) continue;
+    if (held->file == best->file) add(doubtful_, held);
+    has_rivals = has_rivals || held->file != best->file;
+  }
+  if (has_rivals) {
+    for (const HeldObject* held : nearest) add(rivals_, held);
   }
   return *best;
 }

@@ -20,6 +20,7 @@
 #include <mutex>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "base/arena.h"
@@ -71,21 +72,28 @@ class Viewpoint {
   Viewpoint(std::string_view file, const Environments& environments)
       : file_(file), environments_(environments) {}
 
-  // The object of the chain that is meant here. Of equally near ones the first counts.
+  // The object of the chain that is meant here. Of equally near ones, that which is nearest to the
+  // preferred file counts, and else the first.
   const HeldObject& Nearest(const HeldChain& chain);
+  // `file` is borrowed; empty: none.
+  void Prefer(std::string_view file) { preferred_ = file; }
+  // The equally near objects of several files, if they differ, since the last call.
+  std::vector<const HeldObject*> TakeRivals() { return std::exchange(rivals_, {}); }
 
   // Whether a list that is made here has the object: not if it belongs to another environment.
   bool Lists(const HeldObject& held);
 
   // A file whose objects a list had though they may belong to another environment; empty: none.
   std::string_view mixed_file() const { return mixed_file_; }
-  // Objects of which another one with other content is as near; each once.
+  // Objects that differ from an earlier one of their name in the same file; each once.
   const std::vector<const HeldObject*>& doubtful() const { return doubtful_; }
 
  private:
   std::string_view file_;
   const Environments& environments_;
   std::map<std::string_view, Environments::Relation> relations_;  // of files that were asked for
+  std::string_view preferred_;
+  std::vector<const HeldObject*> rivals_;
   std::string_view mixed_file_;
   std::vector<const HeldObject*> doubtful_;  // the second of each pair
 };

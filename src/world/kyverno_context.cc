@@ -71,7 +71,7 @@ bool DocumentKyvernoContext::IsIn(const Target& target, const std::string& own,
                                   std::string_view ns) const {
   if (target.kind != nullptr && !target.kind->namespaced) return ns.empty();
   if (own == ns) return !own.empty() || target.kind == nullptr;
-  return own.empty() && ns == kDefaultNamespace;
+  return own.empty() && ns == DefaultNamespace();
 }
 
 const HeldChain* DocumentKyvernoContext::FindIn(const Target& target, std::string_view ns,
@@ -104,7 +104,7 @@ Value DocumentKyvernoContext::Served(const Target& target, const HeldObject& hel
   }
   return doc::WithEntry(
       arena, object, "metadata",
-      doc::WithEntry(arena, *metadata, "namespace", Value::String(kDefaultNamespace)));
+      doc::WithEntry(arena, *metadata, "namespace", Value::String(DefaultNamespace())));
 }
 
 bool DocumentKyvernoContext::HasAll(const ResourceName& resource) const {

@@ -24,7 +24,18 @@ const HeldObject& Chosen(const HeldChain& chain, Viewpoint* from) {
   return from == nullptr ? *chain.first : from->Nearest(chain);
 }
 
+std::string& GivenDefaultNamespace() {
+  static std::string name;
+  return name;
+}
+
 }  // namespace
+
+std::string_view DefaultNamespace() {
+  return GivenDefaultNamespace().empty() ? std::string_view("default") : GivenDefaultNamespace();
+}
+
+void SetDefaultNamespace(std::string name) { GivenDefaultNamespace() = std::move(name); }
 
 void DocumentNamespaces::Add(const doc::Value& object, const base::SourceSpan& span,
                              base::Arena& arena) {
@@ -72,7 +83,7 @@ provider::Lookup DocumentParams::Find(std::string_view api_version, std::string_
   const Entries* entries = Find(api_version, kind);
   if (entries == nullptr) return provider::Lookup::NotFound();
   auto it = entries->find({std::string(ns), std::string(name)});
-  if (it == entries->end() && ns == kDefaultNamespace) {
+  if (it == entries->end() && ns == DefaultNamespace()) {
     it = entries->find({std::string(), std::string(name)});
   }
   return it == entries->end() ? provider::Lookup::NotFound()
@@ -86,7 +97,7 @@ std::vector<doc::Value> DocumentParams::List(std::string_view api_version, std::
   if (entries == nullptr) return out;
   std::vector<const Entry*> found;
   for (const auto& [key, entry] : *entries) {
-    const bool unnamed = ns == kDefaultNamespace && key.first.empty() &&
+    const bool unnamed = ns == DefaultNamespace() && key.first.empty() &&
                          !entries->contains({std::string(ns), key.second});
     if (key.first == ns || unnamed) found.push_back(&entry);
   }

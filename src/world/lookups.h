@@ -23,8 +23,10 @@
 
 namespace portcullis::world {
 
-// Where an object of a namespaced kind stands that names no namespace.
-inline constexpr std::string_view kDefaultNamespace = "default";
+// Where an object of a namespaced kind stands that names no namespace. Like the target version it
+// holds for the whole process: set it before other threads start. An empty name restores `default`.
+std::string_view DefaultNamespace();
+void SetDefaultNamespace(std::string name);
 
 // Namespace objects.
 class DocumentNamespaces final : public provider::Namespaces {

@@ -24,7 +24,7 @@ std::string KeyOfObject(const input::Document& document, std::string_view ns) {
 
 bool ExceptionSettings::Trusts(std::string_view ns) const {
   return std::ranges::any_of(namespaces, [ns](const std::string& trusted) {
-    return trusted == "*" || trusted == (ns.empty() ? kDefaultNamespace : ns);
+    return trusted == "*" || trusted == (ns.empty() ? "default" : ns);
   });
 }
 
@@ -49,7 +49,7 @@ std::string KeyOfPolicy(const input::Document& document) {
       document.role == input::DocumentRole::kException || (type != nullptr && type->namespaced);
   if (!namespaced) return KeyOfObject(document, {});
   const std::string_view ns = document.namespace_name();
-  return KeyOfObject(document, ns.empty() ? kDefaultNamespace : ns);
+  return KeyOfObject(document, ns.empty() ? "default" : ns);
 }
 
 PolicySource& PolicySources::Add(const input::Document& document, const base::SourceSpan& start) {

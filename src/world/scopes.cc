@@ -35,7 +35,7 @@ std::string NamespaceOf(const Document& document, const schema::TypeTable& types
   // A kind without a resource of its own, such as Scale, is a part of an object: it lies where that
   // does.
   if (kind != nullptr && !kind->plural.empty() && !kind->namespaced) return {};
-  return std::string(written.empty() ? kDefaultNamespace : written);
+  return std::string(written.empty() ? DefaultNamespace() : written);
 }
 
 std::string NamespaceOf(const Document& document, const engine::Snapshot& snapshot) {

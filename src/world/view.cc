@@ -9,13 +9,19 @@ namespace {
 
 using doc::Value;
 
-constexpr std::string_view kOneAtATime = "pass the files of one environment at a time";
+constexpr std::string_view kOneAtATime =
+    "define `environments` in portcullis.yaml, or check one at a time";
 
 // Two objects of one name, of which a look-up can find one only.
-base::Error GivenBefore(std::string_view kind, std::string_view name) {
-  base::Error note(base::ErrorCode::kDuplicate,
-                   std::string(kind).append(" ").append(name).append(
-                       " is already defined with different content: lookups use the first one"));
+base::Error GivenBefore(const HeldObject& held) {
+  const Value* name = doc::LookupKeys(held.written, {"metadata", "name"});
+  base::Error note(
+      base::ErrorCode::kDuplicate,
+      std::string(held.written.StringAt("kind"))
+          .append(" ")
+          .append(name != nullptr && name->is_string() ? name->as_string() : "")
+          .append(" is already defined with different content: lookups use the first one"));
+  note.span = held.span();
   note.hint = kOneAtATime;
   return note;
 }
@@ -37,15 +43,20 @@ class StateView final : public View {
     providers.kyverno = &kyverno_;
   }
 
+  std::vector<std::string_view> TakeRivals() override {
+    std::vector<std::string_view> files;
+    for (const HeldObject* held : viewpoint_.TakeRivals()) files.push_back(held->file);
+    return files;
+  }
+
+  void Prefer(std::string_view file) override { viewpoint_.Prefer(file); }
+
   std::vector<base::Error> TakeDoubts() override {
     std::vector<base::Error> out;
-    for (; told_ < viewpoint_.doubtful().size(); ++told_) {
-      const HeldObject& held = *viewpoint_.doubtful()[told_];
-      const Value* name = doc::LookupKeys(held.written, {"metadata", "name"});
-      const bool has_name = name != nullptr && name->is_string();
-      out.push_back(GivenBefore(held.written.StringAt("kind"), has_name ? name->as_string() : ""));
-      out.back().span = held.span();
-    }
+    for (; told_ < viewpoint_.doubtful().size(); ++told_)
+      out.push_back(GivenBefore(*viewpoint_.doubtful()[told_]));
+    if (const auto rivals = viewpoint_.TakeRivals(); !rivals.empty())
+      out.push_back(GivenBefore(*rivals.back()));
     if (const std::string_view mixed = viewpoint_.mixed_file(); !mixed.empty()) {
       const auto [first, second] = Environments::Fork(file_, mixed);
       base::Error& note = out.emplace_back(base::ErrorCode::kDuplicate,
@@ -53,6 +64,7 @@ class StateView final : public View {
                                                .append(first)
                                                .append(" and ")
                                                .append(second));
+      note.span.file = first;
       note.hint = kOneAtATime;
     }
     return out;

@@ -22,6 +22,11 @@ class View {
   virtual ~View() = default;
   // Puts its own in the place of those of the snapshot.
   virtual void Replace(provider::Providers& providers) const = 0;
+  // The files of the definitions that differ and are equally near, since the last call. The caller
+  // evaluates again with each, so they are no doubts.
+  virtual std::vector<std::string_view> TakeRivals() = 0;
+  // Of equally near definitions, use those of this file or nearest to it. It is borrowed.
+  virtual void Prefer(std::string_view file) = 0;
   // Look-ups since the last call that could not tell which of several objects is meant.
   virtual std::vector<base::Error> TakeDoubts() = 0;
 };

@@ -270,6 +270,40 @@ bool ParseWords(CLI::App& app, std::vector<std::string> words, Parsed& parsed) {
   return false;
 }
 
+// Why the words of the command line and the `added` ones cannot be parsed; empty if they can.
+std::string ParseBoth(std::vector<std::string> words, const std::vector<std::string>& added,
+                      bool only_apply, Parsed& parsed) {
+  // The last word is the first one, the command.
+  words.insert(words.end() - 1, added.rbegin(), added.rend());
+  parsed = Parsed();
+  try {
+    MakeApp(parsed, only_apply)->parse(std::move(words));
+    return {};
+  } catch (const CLI::ParseError& error) {
+    return error.what();
+  }
+}
+
+// The command line alone was accepted, so an error lies in the configuration. It is printed.
+bool ParseWithProject(const std::vector<std::string>& words, const ProjectWords& project,
+                      bool only_apply, Parsed& parsed) {
+  base::Error error(base::ErrorCode::kInvalid, ParseBoth(words, project.words, only_apply, parsed));
+  if (error.message.empty()) return true;
+  error.span.file = project.file;
+  for (const auto& [option, place] : project.options) {
+    std::string message = ParseBoth(words, option, only_apply, parsed);
+    if (message.empty()) continue;
+    if (message.starts_with(option.front() + ": ")) message.erase(0, option.front().size() + 2);
+    error = place;
+    error.message = place.path + ": " + message;
+    break;
+  }
+  std::fputs(
+      report::DiagnosticText(report::Printable({input::Severity::kError, error}), false).c_str(),
+      stderr);
+  return false;
+}
+
 }  // namespace
 
 Args ParseArgs(int argc, char** argv) {
@@ -290,30 +324,31 @@ Args ParseArgs(int argc, char** argv) {
     return parsed.args;
   }
   if (!ParseWords(*app, words, parsed)) return parsed.args;
-  if (const CLI::App& command = InnermostCommand(*app); ReadsConfig(command, parsed.args)) {
-    const ProjectWords project = ReadProjectWords(command, parsed);
-    if (!project.ok) {
-      parsed.args.command = Command::kDone;
-      parsed.args.status = 2;
-      return parsed.args;
-    }
-    if (!project.words.empty()) {
-      // The last word is the first one, the command.
-      words.insert(words.end() - 1, project.words.rbegin(), project.words.rend());
-      parsed = Parsed();
-      app = MakeApp(parsed, only_apply);
-      if (!ParseWords(*app, words, parsed)) return parsed.args;
-    }
-    if (project.kubernetes != 0) parsed.args.kubernetes = project.kubernetes;
-    parsed.args.config_file = project.file;
-    if (project.has_excludes) parsed.args.search.exclude_folder = project.folder;
-  }
-  parsed.args.verbose = parsed.args.verbose || verbose;
   if (app->get_subcommands().empty()) {
     std::fputs(app->help().c_str(), stdout);
     return parsed.args;
   }
-  if (!Finish(parsed)) {
+  const CLI::App& command = InnermostCommand(*app);
+  const ProjectWords project =
+      ReadsConfig(command, parsed.args) ? ReadProjectWords(command, parsed) : ProjectWords();
+  const auto complete = [&](const ProjectWords& added, Parsed& whole) {
+    if (!added.words.empty() && !ParseWithProject(words, added, only_apply, whole)) return false;
+    if (added.kubernetes != 0) whole.args.kubernetes = added.kubernetes;
+    whole.args.config_file = added.file;
+    if (added.has_excludes) whole.args.search.exclude_folder = added.folder;
+    whole.args.environment = added.environment;
+    whole.args.ignores_environments = added.ignores_environments;
+    whole.args.verbose = whole.args.verbose || verbose;
+    return Finish(whole);
+  };
+  const Parsed given = parsed;
+  bool ok = project.ok && complete(project, parsed);
+  for (const ProjectWords& environment : project.environments) {
+    Parsed whole = given;
+    ok = ok && complete(environment, whole);
+    parsed.args.environments.push_back(std::move(whole.args));
+  }
+  if (!ok) {
     parsed.args.command = Command::kDone;
     parsed.args.status = 2;
   }

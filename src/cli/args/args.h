@@ -254,6 +254,7 @@ struct Args {
   std::string authorizer;  // allow, deny, no-opinion; empty: RBAC objects, else no opinion
   std::string operation = "CREATE";
   std::string old_file;
+  std::string default_namespace;  // of objects that name none; empty: `default` is assumed
   bool defaulting = true;
   bool strict = false;
   bool allow_empty = false;
@@ -277,6 +278,9 @@ struct Args {
   project::SearchOptions search;  // of folders
   std::string config_file;        // the portcullis.yaml that was read; empty: none
   std::string changed_since;  // a git revision: only files that have changed since are evaluated
+  std::string environment;    // the name of this one, if it is among `environments`
+  std::vector<Args> environments;     // of portcullis.yaml that are to be checked, each whole
+  bool ignores_environments = false;  // there are some, but the command line names the manifests
 
   // review, webhooks route: files with requests
   std::vector<std::string> requests;

@@ -5,7 +5,16 @@
 #include "go/time.h"
 
 namespace portcullis::cli {
-namespace {}  // namespace
+namespace {
+
+bool IsNamespaceName(std::string_view word) {
+  constexpr std::size_t kLongest = 63;
+  return !word.empty() && word.size() <= kLongest && !word.starts_with('-') &&
+         !word.ends_with('-') &&
+         word.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789-") == std::string_view::npos;
+}
+
+}  // namespace
 
 void AddOutput(CLI::App* app, Parsed& parsed, const char* formats) {
   app->add_option("-o,--output", parsed.outputs, formats);
@@ -54,12 +63,21 @@ void AddEvaluation(CLI::App* app, Parsed& parsed) {
   app->add_option("--operation", args.operation, "CREATE, UPDATE, DELETE or CONNECT")
       ->check(CLI::IsMember({"CREATE", "UPDATE", "DELETE", "CONNECT"}));
   app->add_option("--old", args.old_file, "old objects of an UPDATE, paired by kind and name");
+  AddDefaultNamespace(app, args);
   app->add_option("--defaulting", parsed.defaulting,
                   "apply API server defaults to resources: on or off")
       ->check(CLI::IsMember({"on", "off"}));
   app->add_flag("--show-secrets", args.show_secrets, kShowSecrets);
   AddSearch(app, parsed);
   AddRegistry(app, args.registry);
+}
+
+void AddDefaultNamespace(CLI::App* app, Args& args) {
+  app->add_option("--default-namespace", args.default_namespace,
+                  "namespace of objects that name none, such as that of a Helm release")
+      ->check([](const std::string& word) {
+        return IsNamespaceName(word) ? "" : "expected the name of a namespace";
+      });
 }
 
 std::string IsPodSecurity(const std::string& word) {

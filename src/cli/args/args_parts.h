@@ -26,8 +26,9 @@ struct Parsed {
   bool ignored_flag = false;
   std::string ignored_word;
   bool remove_color = false;
-  std::string config;      // a portcullis.yaml; empty: the one of the project
-  bool no_config = false;  // read none
+  std::string config;                     // a portcullis.yaml; empty: the one of the project
+  bool no_config = false;                 // read none
+  std::vector<std::string> environments;  // that are selected
   // Options of Kyverno that are refused: the name of the first that was given, and why.
   std::string refused;
 };
@@ -41,6 +42,7 @@ void AddOutput(CLI::App* app, Parsed& parsed, const char* formats = "text, json 
 void AddEvaluation(CLI::App* app, Parsed& parsed);
 inline constexpr const char* kRegistryGroup = "Registries and services";
 void AddRegistry(CLI::App* app, registry::Options& options);
+void AddDefaultNamespace(CLI::App* app, Args& args);
 void AddValidateMode(CLI::App* app, Parsed& parsed);
 // What `apply` and `scan` share: which results count, and how they are shown.
 void AddResultOptions(CLI::App* app, Parsed& parsed);
@@ -74,6 +76,11 @@ struct ProjectWords {
   bool has_excludes = false;
   int kubernetes = 0;  // the target, unless the command line names one
   std::vector<std::string> words;
+  // Each option by itself, with the place in the file that an error in it gets.
+  std::vector<std::pair<std::vector<std::string>, base::Error>> options;
+  std::string environment;
+  std::vector<ProjectWords> environments;  // that are to be checked, each whole
+  bool ignores_environments = false;
 };
 ProjectWords ReadProjectWords(const CLI::App& command, const Parsed& parsed);
 

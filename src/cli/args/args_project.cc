@@ -1,15 +1,9 @@
 // The options about a project: which of its files count, what it configures, and which findings it
 // has got used to.
 
-#include <algorithm>
-#include <cstdio>
-
 #include "base/join.h"
 #include "cli/args/args_parts.h"
-#include "project/config/config.h"
 #include "project/files/input_record.h"
-#include "report/results.h"
-#include "schema/kubernetes_version.h"
 
 namespace portcullis::cli {
 
@@ -62,9 +56,10 @@ void AddConfig(CLI::App* app, Parsed& parsed) {
 }
 
 void AddBaseline(CLI::App* app, Args& args) {
-  app->add_option("--baseline", args.apply.baseline, "file of known findings to suppress");
+  app->add_option("--baseline", args.apply.baseline,
+                  "file of known findings, unchecked inputs and warnings");
   app->add_flag("--update-baseline", args.apply.update_baseline,
-                "write the current findings to the baseline");
+                "write the current ones to the baseline");
   app->add_flag("--allow-ignores", args.apply.allow_ignores,
                 "honour ignore comments and annotations in manifests");
   app->add_flag("--show-ignored", args.apply.show_ignored, "list suppressed findings");
@@ -73,6 +68,9 @@ void AddBaseline(CLI::App* app, Args& args) {
 void AddProject(CLI::App* app, Parsed& parsed) {
   Args& args = parsed.args;
   AddConfig(app, parsed);
+  app->add_option("--environment", parsed.environments,
+                  "check only these environments of portcullis.yaml")
+      ->delimiter(',');
   AddBaseline(app, args);
   app->add_option("--schemas", args.apply.schemas,
                   "JSON Schemas for kinds without a CRD: a directory, a URL, a kubeconform "
@@ -131,68 +129,6 @@ void AddDiff(CLI::App& root, Parsed& parsed) {
     if (args.diff.search && args.operation == "CONNECT")
       parsed.refused = "--search tries CREATE, UPDATE or DELETE, not CONNECT";
   });
-}
-
-ProjectWords ReadProjectWords(const CLI::App& command, const Parsed& parsed) {
-  ProjectWords out;
-  if (parsed.no_config) return out;
-  out.file = parsed.config.empty() ? project::FindConfig() : parsed.config;
-  if (out.file.empty()) return out;
-  const project::Config config = project::ReadConfig(out.file);
-  out.folder = config.folder;
-  // Other commands, and `check` with paths of its own, take only the target from the project.
-  const Command given = parsed.args.command;
-  const bool only_target =
-      given == Command::kCheck
-          ? !parsed.args.policies.empty()
-          : given != Command::kApply && given != Command::kDiff && given != Command::kExplain;
-  if (only_target && parsed.args.kubernetes != 0) return out;
-  const auto is_about_target = [](const input::Diagnostic& problem) {
-    return problem.error.path == "kubernetesVersion";
-  };
-  if (only_target && !config.problems.empty() &&
-      std::ranges::none_of(config.problems, is_about_target)) {
-    std::fputs("warning: the configuration has errors, so its kubernetesVersion is not used\n",
-               stderr);
-    return out;
-  }
-  for (const input::Diagnostic& problem : config.problems) {
-    out.ok = out.ok && problem.severity != input::Severity::kError;
-    std::fputs(report::DiagnosticText(problem, false).c_str(), stderr);
-  }
-  if (!out.ok) return out;
-  const auto is_given = [&command](const std::string& name) {
-    // What the command does not have needs no word either.
-    const CLI::Option* option = command.get_option_no_throw(name);
-    return option == nullptr || option->count() != 0;
-  };
-  // A post-renderer gets its manifests from the program that calls it.
-  const CLI::Option* renderer = command.get_option_no_throw("--post-renderer");
-  const bool has_manifests = renderer != nullptr && renderer->count() != 0;
-  // What the other commands print, and what they count, is not what `apply` does.
-  const bool is_apply = command.get_name() == "apply";
-  for (const project::Setting& setting : config.settings) {
-    const std::string option(setting.key->option);
-    const std::string name = option.empty() ? "policies" : option.substr(0, option.find('='));
-    // Both give values, and only one of them can.
-    const bool is_values = name == "--set" || name == "--values-file";
-    // A command without them has other forms.
-    const bool has_form = is_given("--table") || is_given("--policy-report");
-    if (name == "--output" && (has_form || !is_apply)) continue;
-    if (name == "--strict" && given != Command::kApply) continue;  // `validate` is one of those
-    if (name == "--kubernetes-version" && !is_given(name))
-      out.kubernetes = schema::ParseKubernetesVersion(setting.values.front()).value_or(0);
-    if (only_target || name == "--kubernetes-version") continue;
-    if (name == "--resource" && has_manifests) continue;
-    if (is_given(name) || (is_values && (is_given("--set") || is_given("--values-file")))) continue;
-    if (name == "--exclude") out.has_excludes = true;
-    if (setting.values.empty()) out.words.push_back(option);
-    for (const std::string& value : setting.values) {
-      if (!option.empty()) out.words.push_back(option);
-      out.words.push_back(OneValue(value));
-    }
-  }
-  return out;
 }
 
 }  // namespace portcullis::cli

@@ -92,12 +92,12 @@ void CheckClusterOptions(const CLI::App& apply, Parsed& parsed) {
       parsed.refused = "--cluster-wide-resources needs a cluster: add --cluster";
     return;
   }
-  RejectOptions(
-      apply,
-      {"--fix", "--post-renderer", "--changed-since", "--old-resource", "--old", "--json",
-       "--http-payload", "--envoy-payload", "--params", "--namespaces", "--target-resource",
-       "--context-file", "--authorizer", "--validate", "--config", "--schemas", "--from-cluster"},
-      " cannot be combined with --cluster", parsed);
+  RejectOptions(apply,
+                {"--fix", "--post-renderer", "--changed-since", "--old-resource", "--old", "--json",
+                 "--http-payload", "--envoy-payload", "--params", "--namespaces",
+                 "--target-resource", "--context-file", "--authorizer", "--validate", "--config",
+                 "--schemas", "--from-cluster", "--default-namespace"},
+                " cannot be combined with --cluster", parsed);
   if (args.command != Command::kDiff) {
     RejectOptions(apply, {"--operation"}, " cannot be combined with --cluster", parsed);
   } else if (args.operation != "CREATE" && args.operation != "UPDATE") {

@@ -48,6 +48,7 @@ void AddValidate(CLI::App& root, Parsed& parsed) {
                 "skipped files that are no manifests do not count");
   app->add_flag("--allow-empty", args.allow_empty, "exit 0 when nothing could be validated");
   AddServerSide(app, args);
+  AddDefaultNamespace(app, args);
   AddSearch(app, parsed);
   AddProject(app, parsed);
   AddThreads(app, args);

@@ -84,8 +84,8 @@ constexpr HelpText kValueNames[] = {
      "username,--group,"
      "--role,--cluster-role,--api-groups,--image-pull-secrets,--registry-providers",
      "NAME"},
-    {"--namespace,--in-namespace,--exception-namespace,--exclude-namespaces,--secret-namespace,--"
-     "include,"
+    {"--namespace,--in-namespace,--default-namespace,--exception-namespace,--exclude-namespaces,"
+     "--secret-namespace,--include,"
      "create metrics-config --exclude",
      "NAMESPACE"},
     {"--exclude,--exclude-usernames,--exclude-groups,--exclude-roles,--exclude-cluster-roles",
@@ -108,6 +108,7 @@ constexpr HelpText kValueNames[] = {
     {"--rule,--ns-selector,--policy-rules,create values --resource", "LIST"},
     {"--pss,--severity", "LEVEL"},
     {"--kubernetes-version", "VERSION"},
+    {"--environment", "NAME"},
     {"--schemas", "LOCATION"},
     {"--kustomize-flag", "FLAG"},
     {"--password", "PASSWORD"},

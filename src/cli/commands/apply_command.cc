@@ -4,32 +4,35 @@
 #include <unistd.h>
 #include <algorithm>
 #include <cstdint>
+#include <deque>
 #include <functional>
 #include <memory>
 #include <optional>
+#include <set>
+#include <span>
 #include <string>
 #include <utility>
 #include <vector>
 
-#include <set>
-#include <tuple>
 #include "base/join.h"
 #include "base/text.h"
 #include "cli/args/pod_security.h"
 #include "cli/commands/commands.h"
+#include "cli/run/assumed_namespace.h"
 #include "cli/run/exception_expiry.h"
 #include "cli/run/explainer.h"
 #include "cli/run/file_changes.h"
 #include "cli/run/finding_filter.h"
 #include "cli/run/fix_plan.h"
+#include "cli/run/gate.h"
 #include "cli/run/graph_findings.h"
+#include "cli/run/helm_mark.h"
 #include "cli/run/mutated_output.h"
+#include "cli/run/mutation_check.h"
 #include "cli/run/policy_uses.h"
 #include "cli/run/registry_notice.h"
 #include "cli/run/result_maker.h"
-#include "cli/run/result_outputs.h"
 #include "cli/run/session.h"
-#include "cli/run/unchecked_classes.h"
 #include "cli/run/validation_results.h"
 #include "cli/scan/live_cluster.h"
 #include "doc/path.h"
@@ -40,72 +43,25 @@
 #include "report/findings.h"
 #include "report/results.h"
 #include "report/validation_errors.h"
-#include "world/object_checks.h"
+#include "schema/kubernetes_version.h"
+#include "world/lookups.h"
 
 namespace portcullis::cli {
 namespace {
 
 using policy::Outcome;
 
-// Whose rule made an object that no API server would store. Such a server refuses the request; the
-// families of Kyverno leave that to it.
-class MutationCheck {
- public:
-  // `answer` is borrowed.
-  MutationCheck(const doc::Value& written, const engine::Answer& answer,
-                const schema::TypeTable& types)
-      : last_(written), answer_(answer), types_(types) {}
-
-  // Rows come in the order of the changes. Empty: the objects are as good as before the rule.
-  std::string RefusalOf(const policy::ResultRow& row) {
-    if (row.outcome != Outcome::kPass) return {};
-    // A rule with many targets has a row for each, and its objects are checked once.
-    const bool is_first =
-        !answer_.produced.empty() && rules_.emplace(row.policy, row.rule, row.policy_path).second;
-    for (const policy::ProducedObject& produced :
-         answer_.produced.first(is_first ? answer_.produced.size() : 0)) {
-      if (produced.policy != row.policy || produced.rule != row.rule ||
-          produced.kind == policy::ProducedObject::Kind::kDeleted) {
-        continue;
-      }
-      world::ChangedObjectCheck made = world::CheckChangedObject(produced.object, types_);
-      dropped_.insert(dropped_.end(), made.dropped.begin(), made.dropped.end());
-      if (!made.refusal.empty()) return made.refusal;
-    }
-    if (row.object.is_null() || row.object.bits() == last_.bits()) return {};
-    if (!checked_) known_ = world::CheckChangedObject(last_, types_);
-    checked_ = true;
-    world::ChangedObjectCheck now = world::CheckChangedObject(row.object, types_);
-    last_ = row.object;
-    for (const std::string& text : now.dropped) {
-      if (std::ranges::find(known_.dropped, text) == known_.dropped.end()) dropped_.push_back(text);
-    }
-    std::string refusal = now.refusal == known_.refusal ? std::string() : now.refusal;
-    known_ = std::move(now);
-    return refusal;
-  }
-
-  // Members that the last rule added and that the kind does not have.
-  std::vector<std::string> TakeDropped() { return std::exchange(dropped_, {}); }
-
- private:
-  doc::Value last_;
-  const engine::Answer& answer_;
-  const schema::TypeTable& types_;
-  bool checked_ = false;
-  std::set<std::tuple<const policy::PolicyInfo*, std::string_view, std::string_view>> rules_;
-  world::ChangedObjectCheck known_;
-  std::vector<std::string> dropped_;
-};
-
+// The run in one environment.
 class ApplyRun {
  public:
-  explicit ApplyRun(const Args& args)
+  // Both are borrowed.
+  ApplyRun(const Args& args, Gate& gate)
       : args_(args),
-        secrets_(!args.show_secrets),
-        outputs_(args, secrets_),
-        writer_(outputs_.writer()),
-        sink_(writer_, UseColor(args, STDERR_FILENO), stderr, &secrets_),
+        gate_(gate),
+        secrets_(gate.secrets()),
+        writer_(&gate.writer()),
+        sink_(gate.sink()),
+        summary_(gate.summary()),
         session_(args, sink_),
         excuses_({.baseline = args.apply.baseline,
                   .update_baseline = args.apply.update_baseline,
@@ -113,15 +69,16 @@ class ApplyRun {
                   .allow_ignores = args.apply.allow_ignores,
                   .lists = args.verbose,
                   .is_cluster = args.scan.enabled,
-                  .inputs = args.resources}),
+                  .inputs = args.resources,
+                  .environment = args.environment}),
         mutated_(args.output_path),
         why_(session_, secrets_, report::Style(UseColor(args, STDERR_FILENO))) {}
 
-  int Run() {
-    if (args_.quiet) sink_.ShowErrorsOnly();
-    sink_.ShowDetails(args_.verbose);
-    for (const base::Error& problem : outputs_.problems()) sink_.Error(problem);
-    const std::size_t told = outputs_.problems().size();
+  // What --post-renderer gives back.
+  const std::string& stream() const { return stream_; }
+
+  void Run() {
+    gate_.Start(holes_, session_.record());
     Told(mutated_.Check());
     mutated_.Protect(args_.policies);
     mutated_.Protect(args_.exceptions);
@@ -135,6 +92,8 @@ class ApplyRun {
     input::Diagnostics problems;
     excuses_.RecordDetails();
     excuses_.Load(problems);
+    holes_.Read(excuses_.holes());
+    std::size_t seen = 0;
     session_.Load();
     // What cannot be compiled takes no part.
     for (const engine::PolicySet::Member& family : session_.set().families()) {
@@ -144,21 +103,15 @@ class ApplyRun {
     }
     if (args_.apply.validate >= ValidateMode::kStrict) excuses_.Have(ValidationPolicy().name);
     CheckOnly();
-    summary_.only_validates = OnlyValidates();
     summary_.is_loaded = sink_.errors() == 0 && !args_.scan.enabled;
-    summary_.policies = session_.set().policy_count();
+    summary_.policies = std::max(summary_.policies, session_.set().policy_count());
     const bool explains = !args_.apply.why.empty() && ChooseExplained();
     session_.EvaluateAll([this](const input::Document& document,
                                 const engine::ManifestResult& result) { Report(document, result); },
                          explains ? &why_ : nullptr,
                          explains ? static_cast<policy::SilenceObserver*>(&why_) : &uses_);
-    base::ErrorList notes;
-    excuses_.Finish(problems, notes);
-    std::size_t seen = 0;
+    excuses_.FinishIgnores(problems);
     sink_.Take(problems, &seen);
-    for (const base::Error& note : notes) sink_.Advice(note);
-    if (!excuses_.confirmation().empty() && !args_.quiet)
-      std::fprintf(stderr, "%s\n", excuses_.confirmation().c_str());
     Told(mutated_.Commit());
     WriteChanges();
     for (const std::string& note : mutated_.notes()) {
@@ -167,9 +120,7 @@ class ApplyRun {
     if (!mutated_.leftover().empty()) {
       sink_.Advice({base::ErrorCode::kNotFound, mutated_.leftover()});
     }
-    summary_.resources = session_.resources();
-    summary_.unchecked = session_.record().Count(project::InputState::kUnchecked);
-    if (args_.verbose) summary_.inputs = session_.record().ToDocument(arena_);
+    summary_.resources += session_.resources();
     if (LiveCluster* cluster = session_.cluster()) {
       for (const world::PolicySource& source : session_.policies().all()) {
         if (const auto warning = ExpiryWarning(source.document, RunTime(args_)))
@@ -180,7 +131,7 @@ class ApplyRun {
       }
     }
     std::string reason;
-    if (summary_.resources != 0 && !IsPartial() && !OnlyValidates()) {
+    if (session_.resources() != 0 && !IsPartial() && !OnlyValidates()) {
       reason = uses_.WarnUnused(session_.set(), session_.policies(),
                                 !args_.resources.empty() || args_.scan.enabled, sink_);
       if (!session_.has_user()) uses_.WarnOfUsers(session_.set(), session_.policies(), sink_);
@@ -189,26 +140,43 @@ class ApplyRun {
     registry_.Finish(sink_);
     ReportNothing(std::move(reason));
     TellLeftOut();
-    fails_as_unchecked_ = FailsAsUnchecked(args_, session_.record(), EvaluatedNothing(), sink_);
-    sink_.Finish();
-    writer_->Finish(summary_);
-    outputs_.Commit();
-    for (std::size_t i = told; i < outputs_.problems().size(); ++i) {
-      sink_.Error(outputs_.problems()[i]);
-    }
-    if (args_.pss.empty() && !args_.quiet && PodSecurityOf(args_)) {
-      std::fputs(
+    FinishBaseline();
+    for (std::size_t i = 0; i < session_.rejected_objects(); ++i) gate_.CountObject(false);
+    gate_.End(args_.environment, session_.record(), session_.unchecked_objects(),
+              EvaluatedNothing());
+    if (args_.pss.empty() && PodSecurityOf(args_)) {
+      gate_.Say(
           "no policies given: checking the baseline Pod Security Standards (use --pss restricted "
-          "for the stricter level)\n",
-          stderr);
+          "for the stricter level)");
     }
-    const int status = Status();
-    // Nobody installs what was not checked as a whole.
-    if (status == kExitClean) std::fwrite(stream_.data(), 1, stream_.size(), stdout);
-    return status;
   }
 
  private:
+  // When no more warning can come.
+  void FinishBaseline() {
+    const auto looks_for = [this](std::string_view gap) {
+      return gate_.LooksFor(gap) && !IsPartial();
+    };
+    input::Diagnostics problems;
+    base::ErrorList notes;
+    const bool updates = args_.apply.update_baseline;
+    excuses_.Finish(problems, notes, updates ? holes_.Text(looks_for) : "");
+    std::size_t seen = 0;
+    sink_.Take(problems, &seen);
+    for (const base::Error& note : notes) sink_.Advice(note);
+    if (const std::size_t count = updates ? 0 : holes_.Outdated(looks_for); count != 0) {
+      sink_.Advice(project::OutputError(
+          args_.apply.baseline,
+          report::CountText(count, "unchecked input or warning no longer occurs",
+                            "unchecked inputs or warnings no longer occur") +
+              ": --update-baseline removes " + (count == 1 ? "it" : "them")));
+    }
+    if (excuses_.confirmation().empty()) return;
+    const std::string holes = holes_.FoundText();
+    gate_.Say((args_.environment.empty() ? "" : args_.environment + ": ") +
+              excuses_.confirmation() + (holes.empty() ? "" : "; also " + holes));
+  }
+
   // False when none of the policies of --why is there.
   bool ChooseExplained() {
     why_.Forward(&uses_);
@@ -242,7 +210,10 @@ class ApplyRun {
     if (!args_.apply.why.empty() && why_.is_choosy()) ShowWhy(document, result);
     report::ResourceResults out;
     uses_.NoteKind(document.kind);
-    validation_.Add(document, result, !session_.variables().unknown.empty());
+    const auto gap = validation_.AddGap(document, result, !session_.variables().unknown.empty());
+    gate_.CountObject(!session_.is_unchecked() &&
+                      !(gap && args_.apply.validate >= ValidateMode::kStrict));
+    validation_.Add(document, result);
     bool explained = result.answer.allowed;
     arena_.Reset();
     const input::Document written = session_.Unsubstituted(document);
@@ -283,17 +254,11 @@ class ApplyRun {
         outcome = Outcome::kSkip;
         ++summary_.ignored;
       }
-      summary_.Count(outcome);
       if (ignored.empty()) registry_.Add(row.message);
       // Failures of policies that do not score are warnings.
       explained = explained || row.outcome == Outcome::kFail || row.outcome == Outcome::kError ||
                   row.outcome == Outcome::kWarn;
-      if (writer_->Wants(outcome) || (!ignored.empty() && args_.apply.show_ignored)) {
-        out.results.push_back(
-            results_.Make(document, row, outcome, session_.policies(), session_.types(),
-                          report::IsFinding(outcome) && writer_->ShowsSource(row)));
-        out.results.back().ignored = std::move(ignored);
-      }
+      AddResult(document, row, outcome, std::move(ignored), out);
     }
     if (!explained) {
       // A refusal that belongs to no policy, such as a Namespace that does not exist.
@@ -302,9 +267,9 @@ class ApplyRun {
       refusal.message = result.answer.status.message;
       refusal.action = "Deny";
       refusal.place = document.LocateField("");
-      summary_.Count(refusal.outcome);
       out.results.push_back(std::move(refusal));
     }
+    if (args_.apply.post_renderer) namespaces_.Check(document, result);
     Told(mutated_.Pass(written, result.changed));
     if (result.changed) {
       secrets_.Learn(result.object);
@@ -333,7 +298,8 @@ class ApplyRun {
         if (const auto fixed = PlanFix(session_, document, result, arena_, sink_))
           Told(changes_.Add(document, fixed->object, result.answer.rows));
       } else if (args_.apply.post_renderer) {
-        Told(changes_.Add(document, result.object, result.answer.rows));
+        Told(changes_.Add(document, WithHelmMark(result.object, document.written, arena_),
+                          result.answer.rows));
       }
       Told(mutated_.Add(document.name(), kMutatedFile, out.object, &written));
     }
@@ -372,6 +338,12 @@ class ApplyRun {
     out.file = document.file;
     out.judged = out.patched ? out.object : document.root;
     PointToSources(session_.reader(), document, out);
+    std::erase_if(out.results, [&](const report::Result& result) {
+      if (!report::IsFinding(result.outcome)) return false;
+      if (gate_.IsRepeated(out.resource, result)) return true;
+      summary_.Count(result.outcome);
+      return false;
+    });
     writer_->Add(out);
   }
 
@@ -384,13 +356,27 @@ class ApplyRun {
     return found == rows.end() ? nullptr : &*found;
   }
 
+  void AddResult(const input::Document& document, const policy::ResultRow& row, Outcome outcome,
+                 std::string ignored, report::ResourceResults& out) {
+    const bool is_finding = report::IsFinding(outcome);
+    if (outcome == Outcome::kWarn && session_.is_privileged()) sink_.Warning(PrivilegedWarning());
+    if (is_finding || writer_->Wants(outcome) || (!ignored.empty() && args_.apply.show_ignored)) {
+      report::Result result =
+          results_.Make(document, row, outcome, session_.policies(), session_.types(),
+                        is_finding && writer_->ShowsSource(row));
+      result.ignored = std::move(ignored);
+      if (is_finding && report::IsValidationFailure(row))
+        result.policy_place = session_.PlaceOfCrd(row);
+      result.environment = args_.environment;
+      out.results.push_back(std::move(result));
+    }
+    if (!is_finding) summary_.Count(outcome);  // Write counts the others
+  }
+
   // Reports a violation that a suppressed finding was hiding.
   void ReportHidden(const input::Document& document, const policy::ResultRow& row) {
-    summary_.Count(Counted(row));
-    if (!writer_->Wants(Counted(row))) return;
     report::ResourceResults out;
-    out.results.push_back(results_.Make(document, row, Counted(row), session_.policies(),
-                                        session_.types(), writer_->ShowsSource(row)));
+    AddResult(document, row, Counted(row), {}, out);
     Write(document, out);
   }
 
@@ -500,7 +486,7 @@ class ApplyRun {
   // `reason`: why most of the policies matched nothing.
   void ReportNothing(std::string reason) {
     // Helm also calls a post-renderer for a chart that renders nothing, so this is no error.
-    if (args_.apply.post_renderer && summary_.resources == 0 && sink_.errors() == 0) {
+    if (args_.apply.post_renderer && session_.resources() == 0 && sink_.errors() == 0) {
       base::Error empty(base::ErrorCode::kNotFound,
                         "the input has no manifests: nothing was checked");
       empty.hint = "check that the command before --post-renderer succeeded";
@@ -515,66 +501,88 @@ class ApplyRun {
                         args_.changed_since});
       return;
     }
-    if (summary_.policies == 0 && !OnlyValidates()) {
-      sink_.Warning({base::ErrorCode::kNotFound,
-                     "no policy was evaluated (--allow-empty makes this exit 0)"});
+    const bool has_policies = session_.set().policy_count() != 0;
+    if (!has_policies && !OnlyValidates()) {
+      sink_.Advice({base::ErrorCode::kNotFound,
+                    "no policy was evaluated (--allow-empty makes this exit 0)"});
     }
-    if (summary_.resources == 0) {
-      sink_.Warning({base::ErrorCode::kNotFound,
-                     "no resource was evaluated (--allow-empty makes this exit 0)"});
+    if (session_.resources() == 0) {
+      sink_.Advice({base::ErrorCode::kNotFound,
+                    "no resource was evaluated (--allow-empty makes this exit 0)"});
     }
-    if (summary_.policies != 0 && summary_.resources != 0 && uses_.empty()) {
+    if (has_policies && session_.resources() != 0 && !CheckedAny()) {
       base::Error nothing(base::ErrorCode::kNotFound,
                           "no policy applies to any of the resources: nothing was checked "
                           "(--allow-empty makes this exit 0)");
       if (!reason.empty()) nothing.hint = "most common reason: " + std::move(reason);
       if (session_.record().Has(project::Gap::kRemoteChart))
         nothing.hint = "the workloads may be in remote charts: use --render --fetch-charts";
-      sink_.Warning(nothing);
+      sink_.Advice(nothing);
     }
   }
 
-  bool EvaluatedNothing() {
-    return (OnlyValidates() ? !validation_.checked_any() : uses_.empty()) && !IsPartial();
+  bool CheckedAny() const {
+    const bool validates = OnlyValidates() || (args_.apply.validate == ValidateMode::kStrict &&
+                                               session_.set().policy_count() != 0);
+    return (validates && validation_.checked_any()) || (!OnlyValidates() && !uses_.empty());
   }
-
-  int Status() {
-    RunOutcome outcome;
-    outcome.input_errors = sink_.errors() + session_.record().Count(project::InputState::kError);
-    outcome.failures = summary_.fail + summary_.error;
-    outcome.nothing_evaluated = EvaluatedNothing();
-    outcome.warnings = sink_.warnings();
-    outcome.warned = summary_.warn;
-    outcome.passed = summary_.pass;
-    const bool has_worse = outcome.input_errors != 0 || outcome.failures != 0;
-    return fails_as_unchecked_ && !has_worse ? kExitNothing : ExitStatus(outcome, args_);
-  }
+  bool EvaluatedNothing() { return !CheckedAny() && !IsPartial(); }
 
   const Args& args_;
-  input::SecretMask secrets_;
-  ResultOutputs outputs_;
+  Gate& gate_;
+  input::SecretMask& secrets_;
   report::Writer* writer_;
-  DiagnosticSink sink_;
+  DiagnosticSink& sink_;
+  report::Summary& summary_;  // of all environments
   Session session_;
+  KnownHoles holes_{args_};
   project::Excuses excuses_;
   FindingFilter filter_{session_, excuses_, args_.apply.all_violations};
   base::Arena arena_;  // for the current resource
   MutatedOutput mutated_;
+  AssumedNamespaceCheck namespaces_{session_, sink_};
   FileChanges changes_;
-  std::string stream_;  // what --post-renderer gives back
+  std::string stream_;
   ResultMaker results_;
   Explainer why_;
-  report::Summary summary_;
   std::size_t left_out_ = 0;       // findings that nobody asked for
   std::set<std::string> unfixed_;  // sources of rendered objects that --fix would change
   RegistryNotice registry_;
   PolicyUses uses_;
   ValidationNotes validation_{args_.apply.validate, sink_, session_.record()};
-  bool fails_as_unchecked_ = false;
 };
 
 }  // namespace
 
-int RunApply(const Args& args) { return CheckInputs(args) ? ApplyRun(args).Run() : kExitInput; }
+int RunApply(const Args& args) {
+  const std::span<const Args> environments =
+      args.environments.empty() ? std::span(&args, 1) : std::span(args.environments);
+  if (!std::ranges::all_of(environments, CheckInputs)) return kExitInput;
+  const bool gives_objects = args.apply.fix || args.apply.post_renderer ||
+                             args.apply.quiet_headings || !args.output_path.empty();
+  if (gives_objects && environments.size() > 1) {
+    std::fputs(
+        "error: objects are written for one environment at a time: choose it with --environment\n",
+        stderr);
+    return kExitInput;
+  }
+  Gate gate(args);
+  if (args.ignores_environments && !args.apply.post_renderer) {
+    gate.sink().Advice({base::ErrorCode::kUnsupported,
+                        "the environments of " + args.config_file +
+                            " are not used, because the command line names the manifests; "
+                            "--environment selects their settings"});
+  }
+  std::deque<ApplyRun> runs;  // the writers point into their policies
+  for (const Args& environment : environments) {
+    if (!args.environments.empty()) {
+      schema::SetTargetKubernetes(environment.kubernetes != 0 ? environment.kubernetes
+                                                              : schema::kNewestKubernetes);
+      world::SetDefaultNamespace(environment.default_namespace);
+    }
+    runs.emplace_back(environment, gate).Run();
+  }
+  return gate.Finish(runs.back().stream());
+}
 
 }  // namespace portcullis::cli

@@ -13,29 +13,11 @@
 //      that applies to any of the resources; with --strict also when there are warnings
 // 2 beats 1, and 1 beats 3.
 
-#include <cstddef>
-
 #include "cli/args/args.h"
+#include "cli/run/outcome.h"
 #include "doc/value.h"
 
 namespace portcullis::cli {
-
-inline constexpr int kExitClean = 0;
-inline constexpr int kExitFindings = 1;
-inline constexpr int kExitInput = 2;
-inline constexpr int kExitNothing = 3;
-
-// What a run came to, as far as its exit status depends on it.
-struct RunOutcome {
-  std::size_t input_errors = 0;    // problems of inputs and outputs
-  std::size_t failures = 0;        // results that are failures or errors, unmet expectations
-  bool nothing_evaluated = false;  // see status 3
-  std::size_t warnings = 0;        // that count with --strict
-  // Results, for Kyverno's --warn-exit-code and --warn-no-pass.
-  std::size_t warned = 0;
-  std::size_t passed = 0;
-};
-int ExitStatus(const RunOutcome& outcome, const Args& args);
 
 int RunApply(const Args& args);
 int RunTest(const Args& args);

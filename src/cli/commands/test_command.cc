@@ -269,6 +269,7 @@ class TestRun {
   }
 
   void ReportNoTests() {
+    if (summary_.broken != 0) return;  // its errors say why
     const std::string text =
         args_.test.require_tests ? "no tests found" : "No test yamls available";
     base::Error note(base::ErrorCode::kNotFound, text);

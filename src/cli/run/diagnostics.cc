@@ -9,10 +9,58 @@
 #include "report/expression_error.h"
 
 namespace portcullis::cli {
+namespace {
+
+constexpr std::size_t kMostExamples = 8;
+
+std::size_t HashOfProblem(const base::Error& error) {
+  return std::hash<std::string>()(error.span.ToString() + '\n' + error.path + '\n' + error.message);
+}
+
+}  // namespace
+
+std::string ExampleLine(const base::Error& error, bool is_whole) {
+  const base::Error shown = report::Printable({input::Severity::kWarning, error}).error;
+  std::string text = shown.message;
+  if (text.find(shown.path) == std::string::npos) text.insert(0, shown.path + ": ");
+  const std::string place = shown.span.ToString();
+  return (place.empty() ? "" : place + ": ") +
+         (is_whole ? report::PrintableLine(text) : JoinedLine(text));
+}
 
 bool DiagnosticSink::IsNew(const base::Error& error) {
-  const std::string key = error.span.ToString() + '\n' + error.path + '\n' + error.message;
-  return shown_.insert(std::hash<std::string>()(key)).second;
+  return shown_.insert(HashOfProblem(error)).second;
+}
+
+void DiagnosticSink::Start(Excuse excuse) {
+  excuse_ = std::move(excuse);
+  shown_.clear();
+  earlier_.merge(given_);
+}
+
+bool DiagnosticSink::IsExcused(const input::Diagnostic& diagnostic) {
+  return excuse_ &&
+         excuse_(secrets_ == nullptr ? diagnostic : report::Masked(diagnostic, *secrets_), object_);
+}
+
+void DiagnosticSink::KeepExample(const input::Diagnostic& diagnostic) {
+  const auto keep = [&](std::vector<std::string>& examples) {
+    if (details_ || examples.size() < kMostExamples)
+      examples.push_back(ExampleLine(diagnostic.error, details_));
+  };
+  if (diagnostic.severity == input::Severity::kError) return keep(error_examples_);
+  if (!is_strict_ || (!details_ && warning_examples_.size() == kMostExamples)) return;
+  keep(example_kinds_.insert(SharedText(diagnostic)).second ? warning_examples_
+                                                            : repeated_examples_);
+}
+
+std::vector<std::string> DiagnosticSink::WarningExamples() const {
+  constexpr std::size_t kFewestExamples = 3;
+  std::vector<std::string> examples = warning_examples_;
+  for (const std::string& example : repeated_examples_) {
+    if (details_ || examples.size() < kFewestExamples) examples.push_back(example);
+  }
+  return examples;
 }
 
 void DiagnosticSink::Print(const std::string& text) {
@@ -25,7 +73,7 @@ bool DiagnosticSink::IsFound(const std::string& file) const {
   return found_files_.contains(file) || project::IsRendered(file);
 }
 
-void DiagnosticSink::Show(const input::Diagnostic& diagnostic) {
+void DiagnosticSink::Show(const input::Diagnostic& diagnostic, bool is_cause) {
   if (stream_ == nullptr) return;
   const bool is_warning = diagnostic.severity == input::Severity::kWarning;
   if (errors_only_ && is_warning) return;
@@ -41,9 +89,12 @@ void DiagnosticSink::Show(const input::Diagnostic& diagnostic) {
   }
   if (text.empty()) text = report::DiagnosticText(printable, color_);
   if (is_summarized) {
-    found_notes_.Add(printable, std::move(text));
+    found_notes_.Add(printable, text, is_cause);
   } else if (!details_ && is_warning && IsKnown(diagnostic.error.message)) {
     ++untold_;
+  } else if (holds_back_ && !is_cause) {
+    held_.Append(text);
+    lines_ += static_cast<std::size_t>(std::ranges::count(text, '\n'));
   } else {
     Print(text);
   }
@@ -51,14 +102,30 @@ void DiagnosticSink::Show(const input::Diagnostic& diagnostic) {
 
 void DiagnosticSink::Add(const base::Error& error, input::Severity severity) {
   if (!IsNew(error)) return;
-  ++(severity == input::Severity::kError ? errors_ : warnings_);
-  Give({severity, error});
+  if (severity == input::Severity::kWarning && IsExcused({severity, error})) return;
+  Give({severity, error}, true);
+}
+
+void DiagnosticSink::Advice(const base::Error& error) {
+  Give({input::Severity::kWarning, error}, false);
 }
 
 // Masked now: a writer may show it when the values are forgotten.
-void DiagnosticSink::Give(input::Diagnostic diagnostic) {
+void DiagnosticSink::Give(input::Diagnostic diagnostic, bool counts) {
+  if (excuse_) {
+    const std::size_t hash = HashOfProblem(diagnostic.error);
+    if (earlier_.contains(hash)) return;
+    // Advice may come for every object of a stream.
+    constexpr std::size_t kMostRemembered = 100'000;
+    if (counts || given_.size() < kMostRemembered) given_.insert(hash);
+  }
+  const bool is_error = diagnostic.severity == input::Severity::kError;
   if (secrets_ != nullptr) diagnostic = report::Masked(std::move(diagnostic), *secrets_);
-  Show(diagnostic);
+  if (counts) {
+    ++(is_error ? errors_ : warnings_);
+    KeepExample(diagnostic);
+  }
+  Show(diagnostic, is_error || (counts && is_strict_));
   if (writer_ != nullptr) writer_->Add(diagnostic);
 }
 
@@ -72,9 +139,16 @@ bool DiagnosticSink::IsKnown(const std::string& text) {
   return false;
 }
 
-void DiagnosticSink::Finish() {
+void DiagnosticSink::Finish(std::size_t last_lines) {
   constexpr std::size_t kMostLines = 8;    // that people read, and the last one of a run
   constexpr std::size_t kFewestLines = 2;  // for what was found, whatever else there is
+  const std::size_t taken = lines_ + last_lines + (untold_ == 0 ? 0 : 1);
+  const std::string found =
+      found_notes_.Take(kMostLines - std::min(kMostLines - kFewestLines, taken), color_);
+  if (holds_back_ && stream_ != nullptr) {
+    Print(found);
+    held_.Drain(stream_);
+  }
   if (untold_ != 0) {
     input::Diagnostic diagnostic;
     diagnostic.severity = input::Severity::kWarning;
@@ -85,9 +159,7 @@ void DiagnosticSink::Finish() {
     Print(report::DiagnosticText(diagnostic, color_));
     untold_ = 0;
   }
-  const std::size_t left = kMostLines - std::min(kMostLines - kFewestLines, lines_);
-  const std::string text = found_notes_.Take(left, color_);
-  if (!text.empty()) Print(text);
+  if (!holds_back_ && !found.empty()) Print(found);
 }
 
 void DiagnosticSink::Take(const input::Diagnostics& list, std::size_t* seen) {

@@ -6,21 +6,30 @@
 
 #include <cstddef>
 #include <cstdio>
+#include <functional>
 #include <map>
 #include <set>
 #include <string>
-
 #include <unordered_set>
+#include <vector>
+
 #include "base/error.h"
 #include "cli/run/found_notes.h"
 #include "input/document.h"
 #include "input/secrets.h"
+#include "report/output.h"
 #include "report/results.h"
 
 namespace portcullis::cli {
 
+// `place: message` as the last lines of a run show it.
+std::string ExampleLine(const base::Error& error, bool is_whole);
+
 class DiagnosticSink {
  public:
+  // Whether a baseline covers a problem, which may be about an object. It is asked once for each.
+  using Excuse = std::function<bool(const input::Diagnostic&, const input::Document*)>;
+
   // `writer`, `stream` and `secrets` may be null. They are borrowed.
   DiagnosticSink(report::Writer* writer, bool color, std::FILE* stream = stderr,
                  input::SecretMask* secrets = nullptr)
@@ -32,6 +41,18 @@ class DiagnosticSink {
   // Everything is shown, however much it is, and errors in expressions as API servers word them,
   // not as people read them best.
   void ShowDetails(bool is_on) { details_ = is_on; }
+
+  // Keeps the warnings that do not fail the run until the end, behind those that do.
+  void PutCausesFirst(bool is_strict) {
+    holds_back_ = true;
+    is_strict_ = is_strict;
+  }
+  // Starts a run in another environment. What an earlier one has told is not told again.
+  void Start(Excuse excuse);
+  // The object that problems are about from now on; null: none. It is borrowed.
+  void About(const input::Document* object) { object_ = object; }
+  // Whether an error about that object is excused. Warnings are asked about by Add.
+  bool IsExcused(const input::Diagnostic& diagnostic);
 
   // What is said of this file is summed up at the end if it is much: nobody named it, it was found.
   void SumUp(const std::string& file) { found_files_.insert(file); }
@@ -51,13 +72,14 @@ class DiagnosticSink {
   void Error(const base::Error& error) { Add(error, input::Severity::kError); }
   void Warning(const base::Error& error) { Add(error, input::Severity::kWarning); }
   // A warning that says nothing about the run: it does not count.
-  void Advice(const base::Error& error) { Give({input::Severity::kWarning, error}); }
+  void Advice(const base::Error& error);
   // The same, once for each place: the caller counts what it is about as unchecked.
   void Notice(const base::Error& error) {
     if (IsNew(error)) Advice(error);
   }
-  // Shows what was kept for the end. A sink that goes away does it, too.
-  void Finish();
+  // Shows what was kept for the end, and leaves room for `last_lines`. A sink that goes away does
+  // it, too.
+  void Finish(std::size_t last_lines = 0);
   // Warnings are counted and given to the writer, and nobody is shown them.
   void ShowErrorsOnly() { errors_only_ = true; }
   // The same problem at the same place is shown once. People see a warning of one text for the
@@ -68,14 +90,18 @@ class DiagnosticSink {
 
   std::size_t errors() const { return errors_; }
   std::size_t warnings() const { return warnings_; }
+  // The first errors, and the first warning of each kind; all of them with ShowDetails.
+  const std::vector<std::string>& error_examples() const { return error_examples_; }
+  std::vector<std::string> WarningExamples() const;
 
  private:
   bool IsNew(const base::Error& error);
   bool IsFound(const std::string& file) const;
   // Whether warnings with this text were shown often enough.
   bool IsKnown(const std::string& text);
-  void Give(input::Diagnostic diagnostic);
-  void Show(const input::Diagnostic& diagnostic);
+  void Give(input::Diagnostic diagnostic, bool counts);
+  void KeepExample(const input::Diagnostic& diagnostic);
+  void Show(const input::Diagnostic& diagnostic, bool is_cause);
   void Print(const std::string& text);
 
   report::Writer* writer_;
@@ -84,6 +110,17 @@ class DiagnosticSink {
   bool color_;
   bool errors_only_ = false;
   bool details_ = false;
+  bool holds_back_ = false;
+  bool is_strict_ = false;
+  Excuse excuse_;
+  const input::Document* object_ = nullptr;
+  report::Spool held_;
+  std::vector<std::string> error_examples_;
+  std::vector<std::string> warning_examples_;
+  std::vector<std::string> repeated_examples_;  // of kinds that have one already
+  std::set<std::string> example_kinds_;
+  std::set<std::size_t> given_;    // hashes of what this environment has told
+  std::set<std::size_t> earlier_;  // and the ones before it
   std::size_t errors_ = 0;
   std::size_t warnings_ = 0;
   std::set<std::size_t> shown_;              // hashes

@@ -70,6 +70,27 @@ bool IsUtf16(const input::InputFile& input) {
   return (first == 0xFF && second == 0xFE) || (first == 0xFE && second == 0xFF);
 }
 
+// The documents of a file that a cluster can take; the whole text if it has no others.
+std::string OnlyManifests(const std::string& path, const std::string& text) {
+  std::vector<input::InputFile> files;
+  files.push_back(input::TextInput(path, text));
+  input::DocumentStream stream(std::move(files), {input::kKeepAll});
+  std::string out;
+  bool has_others = false;
+  const char* last = nullptr;  // the items of a List share a text
+  for (input::Document document; stream.Next(&document);) {
+    const std::string_view own = document.source.text();
+    has_others = has_others || document.role == input::DocumentRole::kToolConfig;
+    if (document.role == input::DocumentRole::kToolConfig ||
+        std::exchange(last, own.data()) == own.data())
+      continue;
+    out.append(own.starts_with("---") ? "" : "---\n")
+        .append(own)
+        .append(own.ends_with('\n') ? "" : "\n");
+  }
+  return has_others || out.empty() || !stream.diagnostics().empty() ? out : text;
+}
+
 }  // namespace
 
 std::string CauseOf(doc::PathView path, std::span<const policy::ResultRow> rows) {
@@ -278,6 +299,8 @@ std::string FileChanges::Stream(std::span<const input::InputFile> files, base::E
       }
       changed = std::move(made).value();
     }
+    if (input.spool == nullptr) changed = OnlyManifests(input.path, changed);
+    if (changed.empty()) continue;
     if (!out.empty()) {
       if (!out.ends_with('\n')) out += '\n';
       if (!changed.starts_with("---")) out += "---\n";

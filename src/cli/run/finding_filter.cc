@@ -64,7 +64,7 @@ const policy::ResultRow* FindingFilter::Reevaluate(input::Document document,
   static const policy::ResultRow kPassed;
   arena_.Reset();
   document.root = object;
-  Session::Trial trial = session_.TrialOf(*row.policy);
+  Session::Trial trial = session_.TrialOf(row);
   trial.first_validation = IsNativeRow(row) ? 0 : first_validation;
   const policy::ResultRow* found = nullptr;
   const engine::ManifestResult result = session_.Try(document, trial, arena_);
@@ -86,7 +86,7 @@ bool FindingFilter::CheckVersion1(const input::Document& document, const policy:
   const auto validation_of = [](const policy::ResultRow& one) {
     return IsNativeRow(one) ? 0 : ValidationOf(one);
   };
-  Session::Trial trial = session_.TrialOf(*row.policy);
+  Session::Trial trial = session_.TrialOf(row);
   trial.first_validation = std::max<std::size_t>(validation_of(row), 1) - 1;
   project::Remainder rest(document.root);
   input::Document reduced = document;

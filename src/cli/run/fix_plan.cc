@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "account/effects.h"
+#include "cli/run/assumed_namespace.h"
 #include "cli/run/fix_images.h"
 #include "cli/run/validation_results.h"
 #include "json/json.h"
@@ -89,19 +90,14 @@ class FixPlanner {
 bool DependsOnAssumedNamespace(Session& session, const input::Document& document,
                                const PolicyList& excluded, const doc::Value& fixed,
                                base::Arena& arena) {
-  constexpr std::string_view kOther = "portcullis-other-namespace";
-  if (!document.namespace_name().empty() || session.NamespaceOf(document).empty()) return false;
+  if (!session.AssumesNamespace(document)) return false;
   const auto fixed_in = [&](std::string_view ns) {
     FixPlanner planner(session, document, arena, ns);
     ManifestResult result = planner.Apply(document.root, excluded, false, 0);
     planner.Settle(result, excluded, false);
     return result.object;
   };
-  const doc::Value other = fixed_in(kOther);
-  if (doc::DataEqual(other, fixed)) return false;
-  // A random value differs in every evaluation, so then only a copy of the name is evidence.
-  return doc::DataEqual(fixed_in({}), fixed) ||
-         json::ToString(other).find(kOther) != std::string::npos;
+  return DiffersByNamespace(fixed, fixed_in(kOtherNamespace), [&] { return fixed_in({}); });
 }
 
 std::size_t Occurrences(std::string_view text, std::string_view part) {
@@ -174,8 +170,7 @@ std::optional<ManifestResult> PlanFix(Session& session, const input::Document& d
   if (DependsOnAssumedNamespace(session, document, excluded, result.object, arena)) {
     return report(input::Severity::kError,
                   "the change depends on the namespace, and the manifest has none",
-                  "set metadata.namespace, or supply {{request.namespace}} with "
-                  "--set request.namespace=NAME");
+                  "set metadata.namespace, or pass --default-namespace NAME");
   }
   if (const auto check = world::CheckChangedObject(result.object, session.types());
       !check.refusal.empty()) {

@@ -17,8 +17,12 @@ constexpr std::size_t kMostKinds = 500;    // that are told apart
 constexpr std::size_t kMostPlaces = 3;     // that stand beside the first one
 constexpr std::size_t kMostColumns = 160;  // of a message that stands for many
 
-// The text without what differs from file to file: quoted words, numbers, and words that are paths
-// or names of objects.
+std::string More(std::size_t count, const char* one, const char* many) {
+  return std::to_string(count) + " more " + (count == 1 ? one : many);
+}
+
+}  // namespace
+
 std::string SharedText(const input::Diagnostic& diagnostic) {
   const base::Error& error = diagnostic.error;
   std::string out = diagnostic.severity == Severity::kError ? "e" : "w";
@@ -66,12 +70,6 @@ std::string JoinedLine(std::string_view text) {
   return shown;
 }
 
-std::string More(std::size_t count, const char* one, const char* many) {
-  return std::to_string(count) + " more " + (count == 1 ? one : many);
-}
-
-}  // namespace
-
 bool FoundNotes::CountRepeat(const input::Diagnostic& diagnostic) {
   if (whole_lines_ <= kMostWhole || diagnostic.severity != Severity::kWarning) return false;
   const auto known = repeats_.find(diagnostic.error.message);
@@ -80,19 +78,19 @@ bool FoundNotes::CountRepeat(const input::Diagnostic& diagnostic) {
   return true;
 }
 
-void FoundNotes::Add(const input::Diagnostic& diagnostic, std::string text) {
+void FoundNotes::Add(const input::Diagnostic& diagnostic, const std::string& text, bool is_cause) {
   whole_lines_ += static_cast<std::size_t>(std::ranges::count(text, '\n'));
-  if (whole_lines_ <= kMostWhole) whole_ += text;
+  if (whole_lines_ <= kMostWhole) (is_cause ? whole_causes_ : whole_) += text;
   const bool is_error = diagnostic.severity == Severity::kError;
   std::string shared = SharedText(diagnostic);
   auto known = index_.find(shared);
   if (known == index_.end()) {
-    if (kinds_.size() == kMostKinds) {
+    if (kinds_.size() >= (is_cause ? 2 * kMostKinds : kMostKinds)) {
       ++(is_error ? other_errors_ : other_warnings_);
       return;
     }
     known = index_.emplace(std::move(shared), kinds_.size()).first;
-    kinds_.push_back({diagnostic});
+    kinds_.push_back({diagnostic, is_cause});
   }
   if (!is_error && repeats_.size() < kMostKinds)
     repeats_.try_emplace(diagnostic.error.message, known->second);
@@ -148,11 +146,12 @@ std::string FoundNotes::RestOf(std::size_t begin, bool color) const {
 std::string FoundNotes::Take(std::size_t lines, bool color) {
   FoundNotes taken = std::exchange(*this, FoundNotes());
   if (taken.kinds_.empty()) return {};
-  if (taken.whole_lines_ <= lines && taken.whole_lines_ <= kMostWhole) return taken.whole_;
+  if (taken.whole_lines_ <= lines && taken.whole_lines_ <= kMostWhole)
+    return taken.whole_causes_ + taken.whole_;
   std::vector<Kind>& kinds = taken.kinds_;
   std::ranges::stable_sort(kinds, [](const Kind& a, const Kind& b) {
     if (a.first.severity != b.first.severity) return a.first.severity == Severity::kError;
-    return a.count > b.count;
+    return std::pair(a.is_cause, a.count) > std::pair(b.is_cause, b.count);
   });
   const bool fits = kinds.size() <= lines && taken.other_errors_ + taken.other_warnings_ == 0;
   const std::size_t shown =

@@ -3,13 +3,15 @@
 
 // Errors and warnings about files that nobody named, but a search of folders found. A repository
 // has hundreds of them, and people read ten lines: what fits is shown as it is, of more each kind
-// has one line with its first place and how many there are, errors first.
+// has one line with its first place and how many there are. Errors come first, then the
+// warnings that fail the run.
 //
 // Memory is bounded however many there are. One thread.
 
 #include <cstddef>
 #include <map>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include <unordered_map>
@@ -18,10 +20,16 @@
 
 namespace portcullis::cli {
 
+// The text without what differs from file to file: quoted words, numbers, and words that are paths
+// or names of objects.
+std::string SharedText(const input::Diagnostic& diagnostic);
+// In one line that is cut to a readable length.
+std::string JoinedLine(std::string_view text);
+
 class FoundNotes {
  public:
-  // `text` is how the diagnostic looks by itself.
-  void Add(const input::Diagnostic& diagnostic, std::string text);
+  // `text` is how the diagnostic looks by itself. `is_cause`: it fails the run.
+  void Add(const input::Diagnostic& diagnostic, const std::string& text, bool is_cause);
   // Counts a warning that would only add to a summary line. False if it needs Add.
   bool CountRepeat(const input::Diagnostic& diagnostic);
 
@@ -33,6 +41,7 @@ class FoundNotes {
   // Diagnostics whose texts differ in names and numbers only.
   struct Kind {
     input::Diagnostic first;
+    bool is_cause = false;
     std::size_t count = 0;
     std::vector<std::string> places = {};  // of some errors behind the first
   };
@@ -40,7 +49,8 @@ class FoundNotes {
   // One line for the kinds from `begin` on.
   std::string RestOf(std::size_t begin, bool color) const;
 
-  std::string whole_;  // the texts, as long as there are few
+  std::string whole_causes_;  // the texts, as long as there are few
+  std::string whole_;
   std::size_t whole_lines_ = 0;
   std::vector<Kind> kinds_;
   std::map<std::string, std::size_t> index_;              // by the text that they share

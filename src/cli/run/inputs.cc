@@ -1,6 +1,8 @@
 #include "cli/run/inputs.h"
 
 #include <algorithm>
+#include <filesystem>
+#include <system_error>
 #include <utility>
 
 #include "base/join.h"
@@ -69,6 +71,16 @@ std::vector<input::InputFile> Inputs::Expand(std::span<const std::string> paths,
   }
   std::vector<input::InputFile> files = reader_.Expand(paths, use, problems);
   sink_.Take(problems, &seen);
+  std::erase_if(files, [&](const input::InputFile& file) {
+    const auto is_same = [&path = file.path](const std::string& own) {
+      std::error_code error;
+      return !own.empty() && path.ends_with(std::string_view(own).substr(own.rfind('/') + 1)) &&
+             std::filesystem::equivalent(path, own, error);
+    };
+    if (!file.from_folder || std::ranges::none_of(own_files_, is_same)) return false;
+    record().Add(use, file.path, InputState::kSkipped, "configuration or baseline of this run");
+    return true;
+  });
   return files;
 }
 
@@ -104,7 +116,7 @@ bool Inputs::HasChanged(const project::ChangedFiles& changed) const {
 }
 
 void Inputs::RecordResource(const input::Document& document, InputState state,
-                            std::string_view reason, project::Gap gap) {
+                            std::string_view reason) {
   if (document.role == DocumentRole::kToolConfig) {
     reader_.found().Skip(std::string(document.input),
                          "tool configuration, " + std::string(document.kind));
@@ -116,7 +128,7 @@ void Inputs::RecordResource(const input::Document& document, InputState state,
         !policy_names_.contains(world::KeyOfObject(document, {})))
       unloaded_policies_.push_back(document.Locate({}).ToString());
   }
-  record().Add(InputUse::kResources, document.input, state, reason, gap);
+  record().Add(InputUse::kResources, document.input, state, reason, std::nullopt);
 }
 
 void Inputs::ReportFound(bool lists, bool enforces_policies) {
@@ -167,7 +179,16 @@ std::vector<input::Document> Inputs::ReadAs(std::span<const std::string> paths, 
   });
   std::vector<input::Document> out;
   input::Document document;
-  while (stream->Next(&document)) out.push_back(document);
+  while (stream->Next(&document)) {
+    out.push_back(document);
+    given_namespaces_.emplace(
+        document.role == DocumentRole::kNamespace ? document.name() : document.namespace_name());
+    if (document.role != DocumentRole::kCrd) continue;
+    const Value spec = project::FieldAt(document.root, {"spec"});
+    given_crds_.try_emplace({std::string(spec.StringAt("group")),
+                             std::string(project::FieldAt(spec, {"names"}).StringAt("kind"))},
+                            document.Locate({}));
+  }
   TakeProblems(stream->diagnostics(), nullptr, use);
   streams_.push_back(std::move(stream));
   return out;
@@ -282,6 +303,15 @@ void Inputs::AddCrds(std::span<const std::string> paths) {
   AddAll(paths, DocumentRole::kCrd, "CustomResourceDefinition");
 }
 
+base::SourceSpan Inputs::PlaceOfCrd(const input::Document& object,
+                                    std::string_view preferred) const {
+  const auto given = given_crds_.find(
+      {std::string(schema::ParseApiVersion(object.api_version).group), std::string(object.kind)});
+  if (given != given_crds_.end()) return given->second;
+  const base::SourceSpan* place = crds().Choose(object, preferred).place;
+  return place != nullptr ? *place : base::SourceSpan();
+}
+
 void Inputs::AddNamespaces(std::span<const std::string> paths) {
   AddAll(paths, DocumentRole::kNamespace, "Namespace");
 }
@@ -373,7 +403,10 @@ void Outlook::Watch(provider::Providers providers) {
 
 const provider::Providers& Outlook::From(const input::Document& document) {
   const std::string_view file = document.file;
-  namespaces_.set_named(document.namespace_name());
+  const bool is_assumed =
+      document.namespace_name().empty() && world::DefaultNamespace() != "default";
+  namespaces_.set_named(is_assumed ? world::DefaultNamespace() : document.namespace_name());
+  Prefer({});
   if (view_ != nullptr && viewer_ == file) return seen_;
   std::unique_ptr<world::View> view = builder_.ViewFrom(file);
   if (view == nullptr) return seen_;

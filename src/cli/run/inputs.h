@@ -50,6 +50,13 @@ class Outlook {
   // From no file in particular at first. The answer before this one is used no more.
   const provider::Providers& From(const input::Document& document);
   const provider::Providers& providers() const { return seen_; }
+  // As in world::View. From ends the preference.
+  std::vector<std::string_view> TakeRivals() {
+    return view_ != nullptr ? view_->TakeRivals() : std::vector<std::string_view>();
+  }
+  void Prefer(std::string_view file) {
+    if (view_ != nullptr) view_->Prefer(file);
+  }
   // Look-ups since the last call that could not tell which object is meant.
   std::vector<base::Error> TakeDoubts();
   // BlockingRunner::Prefetch, if registries or services may be contacted.
@@ -78,6 +85,8 @@ class Inputs {
   // passes over.
   Inputs(world::Options options, DiagnosticSink& sink, const project::SearchOptions& search = {});
 
+  // Files of this program, which a search of folders passes over. Before any input is added.
+  void PassOver(std::vector<std::string> files) { own_files_ = std::move(files); }
   // Allows the network access that the flags ask for. Before Build.
   void UseRegistry(const registry::Options& options);
   // Tells the registry client which images the first resources name. Rewinds the stream.
@@ -105,9 +114,9 @@ class Inputs {
                     project::InputUse use = project::InputUse::kResources);
   // Whether one of the files that were read so far has changed, resources excepted.
   bool HasChanged(const project::ChangedFiles& changed) const;
-  // Records what became of a document among the resources.
+  // Records what became of a document among the resources. The caller tells why it is unchecked.
   void RecordResource(const input::Document& document, project::InputState state,
-                      std::string_view reason = {}, project::Gap gap = project::Gap::kVariable);
+                      std::string_view reason = {});
   project::RepositoryReader& reader() { return reader_; }
   project::InputRecord& record() { return reader_.found().record(); }
   // Tells how many files were no manifests, and which with `lists`. Call it when all was read.
@@ -117,6 +126,10 @@ class Inputs {
   std::vector<input::Document> Read(std::span<const std::string> paths);
 
   const world::CrdDefinitions& crds() const { return builder_.crds(); }
+  // Where the CRD of the object's kind is written; nowhere if it has none. See CrdDefinitions.
+  base::SourceSpan PlaceOfCrd(const input::Document& object, std::string_view preferred) const;
+  // Those that are given beside the resources, and the namespaces of other such objects.
+  const std::set<std::string>& given_namespaces() const { return given_namespaces_; }
   const PrivilegedNamespaces& privileged() const { return privileged_; }
   // For what no file of its own holds.
   world::Builder& builder() { return builder_; }
@@ -157,6 +170,9 @@ class Inputs {
   std::vector<std::unique_ptr<const std::string>> texts_;  // under streams
   project::RepositoryReader reader_;
   bool keeps_exceptions_;
+  std::map<std::pair<std::string, std::string>, base::SourceSpan> given_crds_;  // by group and kind
+  std::set<std::string> given_namespaces_;
+  std::vector<std::string> own_files_;
   std::vector<std::pair<input::Document, world::Given>> policy_documents_;
   std::set<std::string> policy_names_;          // kind and name of those documents
   std::vector<std::string> unloaded_policies_;  // locations of other policies among the resources

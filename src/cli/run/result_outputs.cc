@@ -8,6 +8,7 @@
 
 #include "go/time.h"
 #include "input/document_stream.h"
+#include "report/output.h"
 #include "report/writers.h"
 
 namespace portcullis::cli {
@@ -84,7 +85,6 @@ ResultOutputs::ResultOutputs(const Args& args, const input::SecretMask& secrets)
   options.stats = args.stats;
   options.limit = args.limit;
 
-  std::vector<std::unique_ptr<report::Writer>> writers;
   report::WriterOptions shown = options;
   // Then standard output is for manifests, or for a diff.
   const bool is_aside = args.apply.post_renderer || args.apply.dry_run;
@@ -94,7 +94,8 @@ ResultOutputs::ResultOutputs(const Args& args, const input::SecretMask& secrets)
   shown.width = TerminalWidth(descriptor);
   shown.quiet = args.quiet;
   const bool only_objects = args.apply.quiet_headings && args.format == "text";
-  writers.push_back(report::MakeGuardedWriter(
+  options.closes = true;
+  writers_.push_back(report::MakeGuardedWriter(
       args.apply.generate_exceptions
           ? report::MakeExceptionWriter(shown,
                                         go::ParseGoDuration(args.apply.exception_ttl).value_or(0),
@@ -126,18 +127,30 @@ ResultOutputs::ResultOutputs(const Args& args, const input::SecretMask& secrets)
       continue;
     }
     options.out = file->stream();
-    writers.push_back(
+    writers_.push_back(
         report::MakeGuardedWriter(report::MakeWriter(wanted.format, options), secrets));
     files_.push_back(std::move(file));
   }
-  writer_ = writers.size() == 1 ? std::move(writers.front())
-                                : report::MakeCombinedWriter(std::move(writers));
+  if (files_.empty()) return;
+  std::vector<report::Writer*> all;
+  all.reserve(writers_.size());
+  for (const auto& writer : writers_) all.push_back(writer.get());
+  combined_ = report::MakeCombinedWriter(std::move(all));
 }
 
-void ResultOutputs::Commit() {
-  for (const auto& file : files_) {
-    if (auto done = file->Commit(); !done.ok()) problems_.push_back(done.TakeError());
+void ResultOutputs::Finish(const std::function<const report::Summary&()>& summary,
+                           const std::function<void(const base::Error&)>& fail,
+                           const std::function<void()>& before_standard_output) {
+  const base::Error lost(base::ErrorCode::kIo,
+                         "a report is incomplete: a temporary file cannot be read");
+  for (std::size_t i = 0; i < files_.size(); ++i) {
+    writers_[i + 1]->Finish(summary());
+    const auto done = report::Spool::HasLostText() ? lost : files_[i]->Commit();
+    if (!done.ok()) fail(done.error());
   }
+  before_standard_output();
+  writers_.front()->Finish(summary());
+  if (report::Spool::HasLostText()) fail(lost);
 }
 
 }  // namespace portcullis::cli

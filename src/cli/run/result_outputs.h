@@ -5,6 +5,7 @@
 // (`-o text -o sarif=out.sarif`), all from one run. A file takes its place when it is whole. One
 // thread.
 
+#include <functional>
 #include <memory>
 #include <vector>
 
@@ -22,15 +23,19 @@ class ResultOutputs {
   ResultOutputs(const Args& args, const input::SecretMask& secrets);
 
   // Gets everything, guarded for each format.
-  report::Writer* writer() { return writer_.get(); }
+  report::Writer* writer() { return (combined_ != nullptr ? combined_ : writers_.front()).get(); }
   // What is wrong with the files; those that could be opened are written.
   const base::ErrorList& problems() const { return problems_; }
-  // Puts the files in their places, when the writer has finished. Errors are added to problems().
-  void Commit();
+  // Ends each file and puts it in its place, then ends standard output. `summary` is asked anew for
+  // each, so that the later ones show the failures that `fail` has learnt of.
+  void Finish(const std::function<const report::Summary&()>& summary,
+              const std::function<void(const base::Error&)>& fail,
+              const std::function<void()>& before_standard_output);
 
  private:
   std::vector<std::unique_ptr<project::OutputFile>> files_;
-  std::unique_ptr<report::Writer> writer_;
+  std::vector<std::unique_ptr<report::Writer>> writers_;  // standard output, then the files
+  std::unique_ptr<report::Writer> combined_;
   base::ErrorList problems_;
 };
 

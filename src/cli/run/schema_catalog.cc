@@ -17,6 +17,7 @@
 #include "base/join.h"
 #include "doc/edit.h"
 #include "engine/manifest.h"
+#include "go/text.h"
 #include "json/json.h"
 #include "net/guarded_client.h"
 #include "project/config/json_schema.h"
@@ -179,9 +180,14 @@ base::Result<void> CheckLocation(const std::string& location) {
 SchemaSearches KindsWithoutSchema(const schema::TypeTable& types,
                                   input::DocumentStream& resources) {
   std::set<std::pair<std::string, std::string>> kinds;
+  // A catalogue knows no letter case, and would take `HttpRoute` for the `HTTPRoute` of a CRD.
+  std::set<std::pair<std::string_view, std::string>> defined;
+  for (const schema::Kind* kind : types.All())
+    defined.emplace(kind->group, go::ToLower(kind->kind));
   const auto note = [&](std::string_view api_version, std::string_view kind) {
     const std::string_view group = schema::ParseApiVersion(api_version).group;
-    if (group.find('.') != std::string_view::npos && types.PreferredKind(group, kind) == nullptr &&
+    if (group.find('.') != std::string_view::npos &&
+        !defined.contains({group, go::ToLower(kind)}) &&
         input::RoleOf(api_version, kind) != input::DocumentRole::kToolConfig)
       kinds.emplace(api_version, kind);
     return false;

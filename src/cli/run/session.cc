@@ -11,6 +11,7 @@
 #include "cli/args/pod_security.h"
 #include "cli/run/deployment_checks.h"
 #include "cli/run/graph_findings.h"
+#include "cli/run/helm_mark.h"
 #include "cli/run/ordered_work.h"
 #include "cli/run/parallel_read.h"
 #include "cli/run/schema_catalog.h"
@@ -118,17 +119,6 @@ bool IsUnderTest(const input::Document& document, ValidateMode mode) {
          (document.role != input::DocumentRole::kException || mode == ValidateMode::kOnly);
 }
 
-// No policy is about documents of this form: whatever they hold passes.
-base::Error UnreadPayload(const input::Document& document, policy::DocumentForm form) {
-  const char* mode = form == policy::DocumentForm::kAny           ? "JSON"
-                     : form == policy::DocumentForm::kHttpRequest ? "HTTP"
-                                                                  : "Envoy";
-  base::Error error(base::ErrorCode::kNotFound, "no policy reads this payload");
-  error.hint = std::string("it needs a policy with evaluation mode ") + mode;
-  error.span = document.Locate({});
-  return error;
-}
-
 }  // namespace
 
 Session::Session(const Args& args, DiagnosticSink& sink)
@@ -136,6 +126,7 @@ Session::Session(const Args& args, DiagnosticSink& sink)
 
 void Session::Load() {
   const std::vector<ClusterCrd> crds = ReadClusterKinds(args_, sink_);
+  inputs_.PassOver({args_.config_file, args_.apply.baseline});
   inputs_.UseRegistry(args_.registry);
   inputs_.AddPolicies(Concat(args_.policies, args_.exceptions));
   inputs_.AddCrds(args_.crds);
@@ -279,8 +270,11 @@ void Session::EvaluateAll(const Take& take, policy::ExpressionObserver* observer
       if (!PolicyUses::IsAboutOthers(row)) worker.known.NoteResult(*row.policy);
     }
   };
-  ForEachResource(is_watched ? 1 : ThreadCount(args_), evaluate, [&](Visit& visit) {
-    if (silences != nullptr) visit.silences.Replay(*silences);
+  const auto tell = [&](Visit& visit) {
+    if (silences != nullptr) {
+      visit.silences.Replay(*silences);
+      for (const std::unique_ptr<Visit>& other : visit.others) other->silences.Replay(*silences);
+    }
     if (!visit.result) return;
     if (!visit.variables.unresolved.empty()) AccountForVariables(visit);
     AccountForRepairs(visit);
@@ -293,7 +287,10 @@ void Session::EvaluateAll(const Take& take, policy::ExpressionObserver* observer
     CountResource(visit);
     any_rows_ = any_rows_ || !visit.result->answer.rows.empty();
     take(visit.document, *visit.result);
-  });
+  };
+  // `explain` shows one evaluation, and warns of the others.
+  ForEachResource(is_watched ? 1 : ThreadCount(args_), evaluate, tell,
+                  args_.command != Command::kExplain);
   ReportRepairable();
   EvaluatePayloads(take, observer);
 }
@@ -320,7 +317,7 @@ void Session::MakeRequests(const TakeRequest& take) {
 }
 
 void Session::ForEachResource(std::size_t threads, const Work& work,
-                              const std::function<void(Visit&)>& tell) {
+                              const std::function<void(Visit&)>& tell, bool checks_rivals) {
   constexpr std::size_t kAlone = 16;  // fewer are not worth a thread
   Progress progress;
   const project::ChangedFiles* changed = changed_ ? &*changed_ : nullptr;
@@ -333,6 +330,7 @@ void Session::ForEachResource(std::size_t threads, const Work& work,
         Worker& worker = workers[number];
         if (Check(visit, worker)) work(visit, worker);
         AddValidation(visit, worker);
+        if (checks_rivals) CheckWithRivals(visit, worker, work);
         for (base::Error& doubt : worker.outlook.TakeDoubts())
           visit.doubts.push_back(std::move(doubt));
         visit.secrets = worker.secrets.Take();
@@ -341,11 +339,13 @@ void Session::ForEachResource(std::size_t threads, const Work& work,
         inputs_.TakeProblems(visit.before, changed);
         // From here on all texts are about this resource.
         if (hides) *sink_.secrets() = visit.secrets.Take();
+        sink_.About(&visit.document);
         ReportVariables(visit);
         TellProblems(visit);
         current_ = &visit;
         if (visit.is_usable) tell(visit);
         current_ = &idle_;
+        sink_.About(nullptr);
         Record(visit);
         inputs_.ReportDoubts(visit.doubts);
         progress.Step(resources_);
@@ -362,7 +362,11 @@ void Session::ForEachResource(std::size_t threads, const Work& work,
     if (variable_memory->bytes_used() != 0) variable_memory = std::make_shared<base::Arena>();
     std::vector<project::Substituted> variants =
         inputs_.reader().Variants(document, *variable_memory);
-    if (variants.empty()) variants.emplace_back().object = document.root;
+    if (variants.empty()) {
+      variants.emplace_back().object = args_.apply.post_renderer
+                                           ? WithoutHelmMark(document.root, *variable_memory)
+                                           : document.root;
+    }
     if (IsUnderTest(document, validate_mode())) values_.Meet(document.name());
     const bool is_server_side = IsServerSide(args_, document, inputs_.reader());
     for (project::Substituted& variant : variants) {
@@ -413,8 +417,9 @@ bool Session::Check(Visit& visit, Worker& worker) const {
   if (visit.variables.scope != nullptr) {
     for (const Value& secret : visit.variables.scope->secrets) worker.secrets.Learn(secret);
   }
-  visit.is_unchecked = false;
+  visit.is_unchecked = visit.is_privileged = visit.has_foreign_pods = visit.is_excused = false;
   visit.repairer.clear();
+  visit.others.clear();
   ChooseSchemas(visit);
   visit.is_usable = IsUnderTest(visit.document, validate_mode()) &&
                     world::CheckObject(visit.document, *visit.schemas, visit.problems);
@@ -423,6 +428,7 @@ bool Session::Check(Visit& visit, Worker& worker) const {
     world::CheckPodMembers(visit.document, types(), visit.problems);
   }
   if (visit.is_usable) worker.outlook.From(visit.document);
+  worker.outlook.Prefer(visit.definitions);
   return visit.is_usable;
 }
 
@@ -431,22 +437,36 @@ void Session::AddError(base::Error error, Visit& visit) {
   visit.problems.push_back({input::Severity::kError, std::move(error)});
 }
 
-void Session::TellProblems(const Visit& visit) {
-  std::size_t first = 0;
-  sink_.Take(visit.problems, &first);
+void Session::TellProblems(Visit& visit) {
+  for (const input::Diagnostic& problem : visit.problems) {
+    if (problem.severity == input::Severity::kError && sink_.IsExcused(problem)) {
+      visit.is_excused = true;
+    } else {
+      sink_.Add(problem.error, problem.severity);
+    }
+  }
+}
+
+void Session::AddGap(const Visit& visit, project::Gap gap, std::string reason) {
+  record().AddGap(
+      {gap, visit.document.input, report::IdOf(visit.document.root).ToString(), std::move(reason)});
 }
 
 void Session::Record(const Visit& visit) {
   using project::InputState;
-  if (visit.document.role == input::DocumentRole::kException && !visit.is_usable) {
+  if (visit.IsUnchecked()) ++unchecked_objects_;
+  if (!visit.result && IsUnderTest(visit.document, validate_mode())) ++rejected_objects_;
+  if (visit.is_excused) {
+    inputs_.RecordResource(visit.document, InputState::kUnchecked,
+                           "invalid, as the baseline records");
+  } else if (visit.document.role == input::DocumentRole::kException && !visit.is_usable) {
     inputs_.RecordResource(
         visit.document,
         args_.exceptions_within_resources ? InputState::kPolicy : InputState::kSkipped,
         "PolicyException among the resources");
   } else if (!visit.repairer.empty()) {
     inputs_.RecordResource(visit.document, InputState::kUnchecked,
-                           "it may be completed by " + visit.repairer,
-                           project::Gap::kKustomization);
+                           "it may be completed by " + visit.repairer);
   } else if (visit.is_unchecked) {
     inputs_.RecordResource(visit.document, InputState::kUnchecked,
                            visit.variables.unresolved.front().reason);
@@ -479,6 +499,7 @@ Value Session::OldObject(const input::Document& document, input::Diagnostics& pr
 engine::ManifestOptions Session::OptionsFor(std::vector<std::string>* warnings) const {
   engine::ManifestOptions options;
   options.defaulting = args_.defaulting;
+  options.facts.default_namespace = world::DefaultNamespace();
   options.facts.user_info = inputs_.user().user_info;
   options.facts.roles = inputs_.user().roles;
   options.facts.cluster_roles = inputs_.user().cluster_roles;
@@ -496,39 +517,6 @@ engine::ManifestOptions Session::OptionsFor(std::vector<std::string>* warnings) 
   return options;
 }
 
-void Session::EvaluatePayloads(const Take& take, policy::ExpressionObserver* observer) {
-  Outlook& outlook = inputs_.outlook();
-  std::vector<base::Error> unread;
-  for (const auto& [form, payloads] : payloads_) {
-    payload_form_ = form;
-    for (const input::Document& document : payloads.documents()) {
-      arena_.Reset();
-      sink_.HideValuesOfNext(document.root);
-      input::Diagnostics problems;
-      std::size_t first = 0;
-      world::CheckPayload(document, form, problems);
-      sink_.Take(problems, &first);
-      engine::Options options;
-      options.rows = true;
-      options.places = true;
-      options.providers = &outlook.From(document);
-      options.observer = observer;
-      engine::ManifestResult result;
-      result.answer = engine::EvaluateDocument(*snapshot_, form, document.root, options, arena_);
-      result.object = document.root;
-      ++resources_;
-      if (result.answer.rows.empty()) unread.push_back(UnreadPayload(document, form));
-      any_rows_ = any_rows_ || !result.answer.rows.empty();
-      take(document, result);
-      inputs_.ReportDoubts(outlook.TakeDoubts());
-    }
-  }
-  // When nothing at all was checked, that is the result of the run.
-  for (const base::Error& error : unread) {
-    sink_.Add(error, any_rows_ ? input::Severity::kError : input::Severity::kWarning);
-  }
-}
-
 std::string Session::NamespaceOf(const input::Document& document) const {
   if (cluster_ != nullptr) return std::string(document.namespace_name());
   return world::NamespaceOf(document, *snapshot_);
@@ -543,50 +531,6 @@ report::ResourceId Session::IdOf(const input::Document& document) const {
     id.name = std::string(generate->as_string()) + "*";
   }
   return id;
-}
-
-bool CheckInputs(const Args& args) {
-  const auto fail = [](const char* text) {
-    std::fprintf(stderr, "error: %s\n", text);
-    return false;
-  };
-  const auto uses_stdin = [](const std::vector<std::string>& paths) {
-    return std::find(paths.begin(), paths.end(), "-") != paths.end();
-  };
-  if (!args.values_file.empty() && !args.set_values.empty()) {
-    return fail("pass the values either using set flag or values_file flag");
-  }
-  const bool has_resources = args.scan.enabled || args.diff.search || !args.resources.empty() ||
-                             !args.payloads.empty() || !args.http_payloads.empty() ||
-                             !args.envoy_payloads.empty() ||
-                             (!args.old_file.empty() && args.operation == "DELETE");
-  const bool only_validates = args.apply.validate == ValidateMode::kOnly;
-  if (only_validates && !has_resources) {
-    return fail("no manifests given: name files or directories, or - for standard input");
-  }
-  if (args.policies.empty() && !has_resources && args.command != Command::kDiff) {
-    return fail(
-        "nothing to check: pass manifests with -r, such as -r . for this directory; without "
-        "policies, the Pod Security Standards are checked");
-  }
-  if (args.policies.empty() && !PodSecurityOf(args) && !only_validates && !args.scan.enabled) {
-    return fail("no policies given: pass files, directories, or - for standard input");
-  }
-  if (!has_resources) {
-    return fail(args.command == Command::kDiff
-                    ? "no resources given: pass them with -r, or use --search or --cluster"
-                    : "no resources given: pass them with -r, such as -r . for this directory");
-  }
-  if (args.apply.update_baseline && args.apply.baseline.empty()) {
-    return fail("--update-baseline needs --baseline FILE");
-  }
-  if (args.apply.update_baseline && !args.changed_since.empty()) {
-    return fail("--update-baseline cannot be combined with --changed-since");
-  }
-  if (uses_stdin(args.policies) && uses_stdin(args.resources)) {
-    return fail("standard input can hold policies or resources, not both");
-  }
-  return true;
 }
 
 }  // namespace portcullis::cli

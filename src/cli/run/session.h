@@ -9,6 +9,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -31,6 +32,9 @@ namespace portcullis::cli {
 
 // Starts the message of a result that depends on an unknown Flux variable.
 inline constexpr std::string_view kNotChecked = "not checked: ";
+
+// What is said once of violations in a Namespace that enforces `privileged`.
+base::Error PrivilegedWarning();
 
 struct ClusterCrd;
 class LiveCluster;
@@ -57,9 +61,12 @@ class Session {
     int round = 0;                       // each round moves the clock forward
     bool for_output = false;             // the mutated object is needed, not only the rows
     std::string_view default_namespace;  // of an object that names none; empty: as in the run
+    std::string_view definitions;        // see Visit
   };
   // One policy, and those that may mutate the object before it.
   Trial TrialOf(const policy::PolicyInfo& policy);
+  // The same with the definitions that gave this result.
+  Trial TrialOf(const policy::ResultRow& row);
   engine::ManifestResult Try(const input::Document& document, const Trial& trial,
                              base::Arena& arena);
   const project::RuleTerms& TermsOf(const policy::PolicyInfo& policy, std::string_view rule);
@@ -67,6 +74,13 @@ class Session {
   // While `take` runs: the Flux variables of the resource, and the resource before substitution.
   const project::Substituted& variables() const { return current_->variables; }
   input::Document Unsubstituted(input::Document document) const;
+  // Whether its results may be incomplete; and whether its Namespace made warnings of its failures.
+  bool is_unchecked() const { return current_->IsUnchecked(); }
+  bool is_privileged() const { return current_->is_privileged; }
+  // How many of the unchecked entries of the record are objects, and how many objects have an error
+  // that kept them from being evaluated.
+  std::size_t unchecked_objects() const { return unchecked_objects_; }
+  std::size_t rejected_objects() const { return rejected_objects_; }
   project::InputRecord& record() { return inputs_.record(); }
   project::RepositoryReader& reader() { return inputs_.reader(); }
 
@@ -101,6 +115,14 @@ class Session {
   // After Load: the cluster of a scan; null if there is none, or it cannot be reached.
   LiveCluster* cluster() { return cluster_.get(); }
 
+  // While `take` runs: the CRD that gave this validation result; nowhere if there is none.
+  base::SourceSpan PlaceOfCrd(const policy::ResultRow& row) const;
+  const std::set<std::string>& given_namespaces() const { return inputs_.given_namespaces(); }
+  // Whether the object is namespaced, and neither it nor the command line says where it goes.
+  bool AssumesNamespace(const input::Document& document) const {
+    return args_.default_namespace.empty() && document.namespace_name().empty() &&
+           !NamespaceOf(document).empty();
+  }
   // The namespace that a request about the object has.
   std::string NamespaceOf(const input::Document& document) const;
   // As results name the object.
@@ -128,6 +150,9 @@ class Session {
     bool is_server_side = false;
     bool has_distant_namespace = false;  // privileged, but perhaps in another cluster
     bool is_unchecked = false;           // a result may depend on an unresolved variable
+    bool is_privileged = false;
+    bool has_foreign_pods = false;  // that the Pod Security Standards do not see
+    bool is_excused = false;        // it is invalid, and the baseline says so
 
     base::Arena arena;
     bool is_usable = false;  // an object under test
@@ -140,6 +165,17 @@ class Session {
     const engine::Snapshot* snapshot = nullptr;  // with the nearest CRD
     const engine::Snapshot* schemas = nullptr;   // the same, or that of --schemas
     std::string repairer;                        // an unbuilt overlay that may repair it
+
+    // Where equally near files define what the object reads differently: the file whose definitions
+    // count in this visit, all those files, and the visits with the others, which are merged into
+    // it.
+    std::string_view definitions;
+    std::vector<std::string_view> rivals;
+    std::vector<std::unique_ptr<Visit>> others;
+
+    bool IsUnchecked() const {
+      return is_unchecked || is_excused || has_foreign_pods || !repairer.empty();
+    }
   };
 
   // What each thread that evaluates has for itself.
@@ -155,9 +191,11 @@ class Session {
   // `work` for every object under test, on any of the threads, and `tell` in their order on this
   // one.
   void ForEachResource(std::size_t threads, const Work& work,
-                       const std::function<void(Visit&)>& tell);
+                       const std::function<void(Visit&)>& tell, bool checks_rivals = false);
   // Whether the document is a usable object under test.
   bool Check(Visit& visit, Worker& worker) const;
+  void CheckWithRivals(Visit& visit, Worker& worker, const Work& work) const;
+  static void MergeOthers(Visit& visit);
   void AddValidation(Visit& visit, const Worker& worker) const;
   void LoadResources(const std::vector<std::string>& paths, const std::vector<ClusterCrd>& crds);
   void ChooseSchemas(Visit& visit) const;
@@ -166,11 +204,12 @@ class Session {
   void AccountForRepairs(Visit& visit);
   void ReportRepairable();
   void WarnOfMissingNamespace(const Visit& visit);
-  void NoteForeignWorkload(const Visit& visit);
+  void NoteForeignWorkload(Visit& visit);
+  void AddGap(const Visit& visit, project::Gap gap, std::string reason);
   void NoteDistantNamespace(const Visit& visit);
   void NoteCatalogErrors(const Visit& visit);
   static void AddError(base::Error error, Visit& visit);
-  void TellProblems(const Visit& visit);
+  void TellProblems(Visit& visit);
   void CountResource(const Visit& visit);
   void Record(const Visit& visit);
   void ReportVariables(Visit& visit);
@@ -197,6 +236,8 @@ class Session {
   bool is_chosen_ = true;
   base::Arena arena_;  // of payloads
   std::size_t resources_ = 0;
+  std::size_t unchecked_objects_ = 0;
+  std::size_t rejected_objects_ = 0;
   Visit idle_;  // current_ outside of `take`
   const Visit* current_ = &idle_;
   std::optional<policy::DocumentForm> payload_form_;  // while payloads are evaluated

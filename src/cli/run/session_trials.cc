@@ -8,6 +8,7 @@
 #include "cli/run/session.h"
 #include "cli/scan/object_check.h"
 #include "policy/common/kinds.h"
+#include "report/findings.h"
 
 namespace portcullis::cli {
 
@@ -26,6 +27,12 @@ Session::Trial Session::TrialOf(const policy::PolicyInfo& policy) {
   return trial;
 }
 
+Session::Trial Session::TrialOf(const policy::ResultRow& row) {
+  Trial trial = TrialOf(*row.policy);
+  trial.definitions = report::DefinitionsOf(row);
+  return trial;
+}
+
 engine::ManifestResult Session::Try(const input::Document& document, const Trial& trial,
                                     base::Arena& arena) {
   if (cluster_trials_ != nullptr) {
@@ -38,6 +45,7 @@ engine::ManifestResult Session::Try(const input::Document& document, const Trial
   constexpr std::int64_t kRoundNanoseconds = 1'000'000'000;
   Outlook& outlook = inputs_.outlook();
   provider::Providers providers = outlook.From(document);
+  outlook.Prefer(trial.definitions);
   const provider::FixedClock clock(providers.clock->NowNanoseconds() +
                                    (trial.round * kRoundNanoseconds));
   providers.clock = &clock;

@@ -2,6 +2,7 @@
 // (docs/validate.md, docs/schemas.md).
 
 #include <algorithm>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -30,6 +31,14 @@ bool DescribesPods(const doc::Value& value) {
 
 }  // namespace
 
+base::Error PrivilegedWarning() {
+  base::Error warning(base::ErrorCode::kForbidden,
+                      "violations of the baseline Pod Security Standards are only warnings in a "
+                      "Namespace that enforces privileged");
+  warning.hint = "use --pss baseline to fail on them";
+  return warning;
+}
+
 // A CRD among the inputs will replace that of the cluster, so it wins.
 void Session::LoadResources(const std::vector<std::string>& paths,
                             const std::vector<ClusterCrd>& crds) {
@@ -47,7 +56,11 @@ void Session::LoadResources(const std::vector<std::string>& paths,
 
 void Session::ChooseSchemas(Visit& visit) const {
   visit.doubts.clear();
-  const engine::Snapshot* nearest = inputs_.crds().SnapshotFor(visit.document, visit.doubts);
+  world::CrdDefinitions::Choice choice;
+  if (inputs_.crds().has_variants())
+    choice = inputs_.crds().Choose(visit.document, visit.definitions);
+  visit.rivals = std::move(choice.rivals);
+  const engine::Snapshot* nearest = choice.snapshot;
   visit.snapshot = visit.schemas = nearest != nullptr ? nearest : snapshot_.get();
   const auto defines = [&document = visit.document](const engine::Snapshot& snapshot) {
     return snapshot.types->FindKind(document.api_version, document.kind) != nullptr;
@@ -97,11 +110,10 @@ void Session::AddValidation(Visit& visit, const Worker& worker) const {
       !privileged.empty() && !inputs_.privileged().Covers(privileged, visit.document.file);
   if (!privileged.empty() && !visit.has_distant_namespace) {
     ExcusePrivileged(*visit.result, visit.arena);
-    base::Error warning(base::ErrorCode::kForbidden,
-                        "violations of the baseline Pod Security Standards are only warnings in a "
-                        "Namespace that enforces privileged");
-    warning.hint = "use --pss baseline to fail on them";
-    visit.problems.push_back({input::Severity::kWarning, std::move(warning)});
+    visit.is_privileged = true;
+    // `apply` first asks the baseline about the violations.
+    if (args_.command != Command::kApply)
+      visit.problems.push_back({input::Severity::kWarning, PrivilegedWarning()});
   }
   CheckDeployment(deployment, *visit.result, visit.problems, visit.arena);
   AddValidationRows(
@@ -112,20 +124,22 @@ void Session::AddValidation(Visit& visit, const Worker& worker) const {
 
 void Session::AccountForRepairs(Visit& visit) {
   std::string first;  // without the value, which may be a secret
+  std::set<std::string> reasons;
   visit.repairer = WithdrawRepairableErrors(
       [&](const project::InvalidField& field) {
         std::string repairer = inputs_.reader().RepairerOf(visit.document, field);
-        if (!repairer.empty() && first.empty()) {
-          first = visit.document.Locate(field.path).ToString() + ": " +
-                  (field.path.empty() ? "the object" : doc::RenderPath(field.path)) +
-                  (field.is_missing ? " is missing" : " is invalid") + "; it may be completed by " +
-                  repairer;
-        }
+        if (repairer.empty()) return repairer;
+        const std::string reason =
+            (field.path.empty() ? "the object" : doc::RenderPath(field.path)) +
+            (field.is_missing ? " is missing" : " is invalid") + "; it may be completed by " +
+            repairer;
+        if (first.empty()) first = visit.document.Locate(field.path).ToString() + ": " + reason;
+        reasons.insert(reason);
         return repairer;
       },
       *visit.result, visit.arena);
   if (visit.repairer.empty()) return;
-  record().AddGap(project::Gap::kKustomization);
+  for (const std::string& reason : reasons) AddGap(visit, project::Gap::kKustomization, reason);
   repairable_.push_back(std::move(first));
 }
 
@@ -158,7 +172,7 @@ void Session::WarnOfMissingNamespace(const Visit& visit) {
 }
 
 // The standards match only built-in kinds, but a cluster applies them to every Pod.
-void Session::NoteForeignWorkload(const Visit& visit) {
+void Session::NoteForeignWorkload(Visit& visit) {
   const input::Document& document = visit.document;
   if (!PodSecurityOf(args_) || !visit.result->answer.rows.empty() ||
       document.role != input::DocumentRole::kResource ||
@@ -166,6 +180,7 @@ void Session::NoteForeignWorkload(const Visit& visit) {
       schema::TypeTable::Builtin().FindKindOf(document.root) != nullptr ||
       !DescribesPods(project::FieldAt(document.root, {"spec"})))
     return;
+  visit.has_foreign_pods = true;
   inputs_.reader().found().AddUncheckedRelease(
       document, project::InputUse::kResources,
       "the Pod Security Standards are not checked for the Pods of this kind");

@@ -8,6 +8,7 @@
 
 #include "cli/run/session.h"
 #include "cli/run/unknown_values.h"
+#include "project/findings/baseline.h"
 #include "project/gitops/releases.h"
 
 namespace portcullis::cli {
@@ -27,7 +28,7 @@ void Session::ReportVariables(Visit& visit) {
   warning.hint = "it only deploys after substitution; pass the values with --flux-var NAME=VALUE";
   warning.span = visit.document.Locate({});
   sink_.Notice(warning);
-  record().AddGap(project::Gap::kVariable);
+  AddGap(visit, project::Gap::kVariable, warning.message);
 }
 
 bool Session::MayBeRead(Visit& visit) {
@@ -55,8 +56,12 @@ bool Session::MayBeRead(Visit& visit) {
 void Session::AccountForVariables(Visit& visit) {
   visit.is_unchecked = MayBeRead(visit);
   if (!visit.is_unchecked) return;
-  record().AddGap(project::Gap::kVariable);
   const project::Substituted& variables = visit.variables;
+  for (const project::UnresolvedVariable& variable : variables.unresolved) {
+    AddGap(visit, project::Gap::kVariable,
+           project::StablePath(visit.document.root, doc::RenderPath(variable.path)) + ": " +
+               variable.reason);
+  }
   if (!variables.unknown.empty() && WithdrawUnknownResults(*this, visit.document, variables.unknown,
                                                            *visit.result, visit.arena, sink_))
     return;

@@ -132,6 +132,20 @@ bool CannotBeServed(const input::Document& document, const schema::TypeTable& ty
          types.PreferredKind(group, document.kind) != nullptr;
 }
 
+std::string TextForDigest(const doc::Value& object) {
+  base::Arena arena;
+  const doc::Value shown =
+      object.StringAt("kind") != "Secret"
+          ? object
+          : doc::WithoutEntry(arena, doc::WithoutEntry(arena, object, "data"), "stringData");
+  return yaml::ToString(shown, {.sort_keys = true});
+}
+
+std::string ShortDigest(const std::string& text) {
+  constexpr std::size_t kDigits = 12;
+  return std::string(functions::Sha256(text).view().substr(0, kDigits));
+}
+
 }  // namespace
 
 const policy::PolicyInfo& ValidationPolicy() {
@@ -244,19 +258,13 @@ std::string WithdrawRepairableErrors(
 }
 
 std::string ValidationDigest(const policy::ResultRow& row, const doc::Value& object) {
-  constexpr std::size_t kDigits = 12;
-  std::string text = report::WhatIsWrong(row.message);
   const ValidationError kind = report::ValidationErrorOf(row);
-  if (kind == ValidationError::kUndecodable || kind == ValidationError::kRulesSkipped) {
-    base::Arena arena;
-    const doc::Value shown =
-        object.StringAt("kind") != "Secret"
-            ? object
-            : doc::WithoutEntry(arena, doc::WithoutEntry(arena, object, "data"), "stringData");
-    text += yaml::ToString(shown, {.sort_keys = true});
-  }
-  return std::string(functions::Sha256(text).view().substr(0, kDigits));
+  const bool hides =
+      kind == ValidationError::kUndecodable || kind == ValidationError::kRulesSkipped;
+  return ShortDigest(report::WhatIsWrong(row.message) + (hides ? TextForDigest(object) : ""));
 }
+
+std::string ObjectDigest(const doc::Value& object) { return ShortDigest(TextForDigest(object)); }
 
 std::string NewValidationError(const doc::Value& written, const doc::Value& mutated,
                                const schema::TypeTable& types, base::Arena& arena) {
@@ -279,19 +287,28 @@ std::string NewValidationError(const doc::Value& written, const doc::Value& muta
   return NewDecodeError(written, mutated, types);
 }
 
-void ValidationNotes::Add(const input::Document& document, const engine::ManifestResult& result,
-                          bool has_unknown_values) {
+std::optional<project::Gap> ValidationNotes::AddGap(const input::Document& document,
+                                                    const engine::ManifestResult& result,
+                                                    bool has_unknown_values) {
+  using project::Gap;
+  const Coverage reached = result.answer.validation.coverage;
+  if (mode_ == ValidateMode::kOff || document.kind.empty() || reached == Coverage::kFull ||
+      result.answer.object.is_null())
+    return std::nullopt;
+  const auto [gap, reason] = reached == Coverage::kNone ? std::pair(Gap::kSchema, "no schema for ")
+                             : world::IsEncrypted(document.root)
+                                 ? std::pair(Gap::kEncrypted, "encrypted ")
+                                 : std::pair(Gap::kRules, "not all rules are known for ");
+  // Those count only where a check may read them.
+  if (gap == Gap::kRules && has_unknown_values) return std::nullopt;
+  record_.AddGap(
+      {gap, document.input, report::IdOf(document.root).ToString(),
+       std::string(reason).append(document.api_version).append(" ").append(document.kind)});
+  return gap;
+}
+
+void ValidationNotes::Add(const input::Document& document, const engine::ManifestResult& result) {
   if (mode_ == ValidateMode::kOff || document.kind.empty()) return;
-  if (const Coverage reached = result.answer.validation.coverage;
-      reached != Coverage::kFull && !result.answer.object.is_null()) {
-    if (reached == Coverage::kNone) {
-      record_.AddGap(project::Gap::kSchema);
-    } else if (world::IsEncrypted(document.root)) {
-      record_.AddGap(project::Gap::kEncrypted);
-    } else if (!has_unknown_values) {  // those count only where a check may read them
-      record_.AddGap(project::Gap::kRules);
-    }
-  }
   if (mode_ == ValidateMode::kWarn) {
     for (const FieldError& error : result.answer.validation.errors) {
       base::Error note(base::ErrorCode::kInvalid,

@@ -7,6 +7,7 @@
 #include <cstddef>
 #include <functional>
 #include <map>
+#include <optional>
 #include <set>
 #include <span>
 #include <string>
@@ -51,6 +52,9 @@ std::string WithdrawRepairableErrors(
 // running includes the object, so that it can hide no later mistake.
 std::string ValidationDigest(const policy::ResultRow& row, const doc::Value& object);
 
+// The same for a whole object, without the values of a Secret.
+std::string ObjectDigest(const doc::Value& object);
+
 // An error that the `mutated` manifest has and the `written` one does not; empty if there is none.
 std::string NewValidationError(const doc::Value& written, const doc::Value& mutated,
                                const schema::TypeTable& types, base::Arena& arena);
@@ -61,8 +65,10 @@ class ValidationNotes {
   ValidationNotes(ValidateMode mode, DiagnosticSink& sink, project::InputRecord& record)
       : mode_(mode), sink_(sink), record_(record) {}
 
-  void Add(const input::Document& document, const engine::ManifestResult& result,
-           bool has_unknown_values = false);
+  // The class of what validation could not check of the object, if there is any.
+  std::optional<project::Gap> AddGap(const input::Document& document,
+                                     const engine::ManifestResult& result, bool has_unknown_values);
+  void Add(const input::Document& document, const engine::ManifestResult& result);
   // Names the kinds that were not fully validated.
   void Finish();
   // Whether any object had a schema to be checked against.

@@ -1,10 +1,13 @@
 #include "project/config/config.h"
 
+#include <algorithm>
 #include <filesystem>
+#include <optional>
 #include <system_error>
 #include <utility>
 
 #include "doc/fields.h"
+#include "doc/path.h"
 #include "input/document_stream.h"
 #include "project/config/schema_locations.h"
 #include "project/files/search.h"
@@ -21,6 +24,9 @@ constexpr std::string_view kOperations[] = {"CREATE", "UPDATE", "DELETE", "CONNE
 constexpr std::string_view kSeverities[] = {"info", "low", "medium", "high", "critical"};
 constexpr std::string_view kValidateModes[] = {"warn", "strict", "off"};
 constexpr std::string_view kAuthorizers[] = {"allow", "deny", "no-opinion"};
+constexpr std::string_view kOfEnvironments[] = {
+    "resources", "helmValues", "helmSet", "fluxVariables", "kubernetesVersion", "defaultNamespace",
+    "values",    "valuesFile", "params",  "crds",          "namespaces",        "contextFiles"};
 
 constexpr ConfigKey kKeys[] = {
     {"policies", ConfigType::kPaths, "", "Policies and bindings: files, directories or globs."},
@@ -28,6 +34,14 @@ constexpr ConfigKey kKeys[] = {
      "Also check the Pod Security Standards: baseline or restricted, optionally with a version "
      "(restricted:v1.30)."},
     {"resources", ConfigType::kPaths, "--resource", "Manifests: files, directories or globs."},
+    {"environments",
+     ConfigType::kMap,
+     "--environment",
+     "Roots that are checked separately, each with its own settings.",
+     {},
+     kOfEnvironments},
+    {"defaultNamespace", ConfigType::kText, "--default-namespace",
+     "Namespace of objects that name none."},
     {"exclude", ConfigType::kTexts, "--exclude", "Paths to skip, in gitignore syntax."},
     {"gitignore", ConfigType::kOff, "--no-gitignore",
      "Skip files that git ignores (default true)."},
@@ -102,7 +116,7 @@ doc::Field FieldOf(const ConfigKey& key) {
       field.type = doc::FieldType::kInteger;
       break;
     case ConfigType::kMap:
-      field.type = doc::FieldType::kStringMap;
+      field.type = key.members.empty() ? doc::FieldType::kStringMap : doc::FieldType::kAny;
       break;
   }
   return field;
@@ -124,7 +138,7 @@ class ConfigReader {
     while (stream.Next(&document)) {
       if (document.root.is_null()) continue;
       if (++count == 1) {
-        ReadDocument(document);
+        out_.settings = ReadSettings(document, document.root, "", {});
       } else {
         Fail(document, {base::ErrorCode::kTooMany, "the configuration must be a single document"});
       }
@@ -140,11 +154,16 @@ class ConfigReader {
     out_.problems.push_back({input::Severity::kError, std::move(error)});
   }
 
-  void ReadDocument(const input::Document& document) {
+  // `object` stands at `path`, and may have the keys `names`; none: all.
+  std::vector<Setting> ReadSettings(const input::Document& document, const Value& object,
+                                    const std::string& path,
+                                    std::span<const std::string_view> names) {
     std::vector<doc::Field> fields;
-    for (const ConfigKey& key : kKeys) fields.push_back(FieldOf(key));
+    for (const ConfigKey& key : kKeys) {
+      if (names.empty() || std::ranges::count(names, key.name) != 0) fields.push_back(FieldOf(key));
+    }
     doc::FieldFindings found =
-        doc::CheckMembers(document.root, {"", doc::FieldType::kObject, fields}, "");
+        doc::CheckMembers(object, {"", doc::FieldType::kObject, fields}, path);
     for (std::size_t i = 0; i < found.unknown.size(); ++i) {
       const std::string name = WithoutDot(found.unknown[i]);
       base::Error error(base::ErrorCode::kUnknownField, "unknown key \"" + name + "\"", name);
@@ -155,16 +174,40 @@ class ConfigReader {
       error.path = WithoutDot(error.path);
       Fail(document, std::move(error));
     }
-    if (const Value* version = document.root.Find("kubernetesVersion");
-        version != nullptr && version->is_string()) {
-      if (std::string why = KubernetesVersionProblem(std::string(version->as_string()));
-          !why.empty())
-        Fail(document, {base::ErrorCode::kUnsupported, std::move(why), "kubernetesVersion"});
-    }
-    if (!out_.problems.empty()) return;
+    std::vector<Setting> settings;
+    if (!out_.problems.empty() || !object.is_map()) return settings;
     for (const ConfigKey& key : kKeys) {
-      const Value* value = document.root.Find(key.name);
-      if (value != nullptr && !value->is_null()) Add(key, *value);
+      const Value* value = object.Find(key.name);
+      const std::string place = WithoutDot(path + "." + std::string(key.name));
+      if (value == nullptr || (value->is_null() && key.name != "pss")) continue;
+      if (value->is_null()) {
+        Fail(document, {base::ErrorCode::kRequired, "expected baseline or restricted", place});
+      } else if (!key.members.empty()) {
+        ReadEnvironments(document, *value);
+      } else if (std::optional<Setting> setting = SettingOf(key, *value)) {
+        setting->place = document.LocateField(place);
+        std::string why =
+            key.name == "kubernetesVersion" ? KubernetesVersionProblem(setting->values[0]) : "";
+        if (!why.empty()) Fail(document, {base::ErrorCode::kUnsupported, std::move(why), place});
+        settings.push_back(*std::move(setting));
+      }
+    }
+    return settings;
+  }
+
+  void ReadEnvironments(const input::Document& document, const Value& map) {
+    if (!map.is_map())
+      return Fail(document,
+                  {base::ErrorCode::kInvalid, "expected settings by name", "environments"});
+    for (const auto& [key, object] : map.as_map()) {
+      const std::string name(key.as_string());
+      const std::string path = doc::RenderPath(doc::Path{"environments", name});
+      const auto is_odd = [](char c) {
+        return c <= ' ' || c > '~' || c == ',' || c == ':' || c == '#';
+      };
+      if (name.empty() || std::ranges::any_of(name, is_odd))
+        Fail(document, {base::ErrorCode::kInvalid, "expected a name such as prod-eu", path});
+      out_.environments.emplace_back(name, ReadSettings(document, object, path, kOfEnvironments));
     }
   }
 
@@ -172,7 +215,7 @@ class ConfigReader {
     return path.starts_with('.') ? path.substr(1) : path;
   }
 
-  void Add(const ConfigKey& key, const Value& value) {
+  std::optional<Setting> SettingOf(const ConfigKey& key, const Value& value) const {
     Setting setting{&key, {}};
     std::vector<std::string>& values = setting.values;
     switch (key.type) {
@@ -201,7 +244,7 @@ class ConfigReader {
         break;
       case ConfigType::kOn:
       case ConfigType::kOff:
-        if (value.as_bool() != (key.type == ConfigType::kOn)) return;
+        if (value.as_bool() != (key.type == ConfigType::kOn)) return std::nullopt;
         break;
       case ConfigType::kNumber:
         values.push_back(std::to_string(value.as_int()));
@@ -215,7 +258,7 @@ class ConfigReader {
         break;
     }
     const bool is_switch = key.type == ConfigType::kOn || key.type == ConfigType::kOff;
-    if (is_switch || !values.empty()) out_.settings.push_back(std::move(setting));
+    return is_switch || !values.empty() ? std::optional(std::move(setting)) : std::nullopt;
   }
 
   std::string PathOf(std::string_view path) const {

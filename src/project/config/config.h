@@ -12,6 +12,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "doc/fields.h"
@@ -36,7 +37,8 @@ struct ConfigKey {
   ConfigType type;
   std::string_view option;  // empty: the words that belong to no option
   std::string_view description;
-  std::span<const std::string_view> values = {};  // all that there are; none: any
+  std::span<const std::string_view> values = {};   // all that there are; none: any
+  std::span<const std::string_view> members = {};  // kMap: its values are objects with these keys
 };
 
 std::span<const ConfigKey> ConfigKeys();
@@ -46,11 +48,13 @@ doc::Field FieldOf(const ConfigKey& key);
 struct Setting {
   const ConfigKey* key = nullptr;
   std::vector<std::string> values;
+  base::SourceSpan place = {};
 };
 
 struct Config {
   std::string folder;  // to which the file's paths are relative, as seen from the working folder
   std::vector<Setting> settings;
+  std::vector<std::pair<std::string, std::vector<Setting>>> environments;  // by name
   input::Diagnostics problems;  // with their places; any error makes the file useless
 };
 

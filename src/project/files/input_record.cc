@@ -12,9 +12,15 @@
 
 namespace portcullis::project {
 
+void InputRecord::AddGap(const Hole& hole) {
+  gaps_[static_cast<std::size_t>(hole.gap)] = true;
+  if (observer_) observer_(hole);
+}
+
 void InputRecord::Add(InputUse use, std::string_view file, InputState state,
-                      std::string_view reason, Gap gap) {
-  if (state == InputState::kUnchecked) AddGap(gap);
+                      std::string_view reason, std::optional<Gap> gap, bool is_transient) {
+  if (state == InputState::kUnchecked && gap)
+    AddGap({*gap, file, {}, std::string(reason), is_transient});
   std::vector<Entry>& entries = EntriesOf(use, file);
   if (!entries.empty() && entries.back().state == state && entries.back().reason == reason) {
     ++entries.back().count;

@@ -8,9 +8,12 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <unordered_map>
+#include <utility>
 #include <vector>
 
 #include "base/arena.h"
@@ -48,15 +51,25 @@ inline constexpr std::array<std::string_view, 11> kGapNames = {
     "missing-schemas", "missing-rules", "encrypted", "variables",    "kustomizations", "templates",
     "remote-charts",   "releases",      "bases",     "chart-values", "revisions"};
 
+// One thing that was not checked. Baselines store all of it, so the reason must be stable.
+struct Hole {
+  Gap gap;
+  std::string_view file;
+  std::string object;  // Kind/namespace/name; empty if the reason names it
+  std::string reason;
+  bool is_transient = false;  // a tool is missing or a download failed: no baseline takes it
+};
+
 class InputRecord {
  public:
   // The file must have a state by the end of the run.
   void Expect(InputUse use, std::string_view file) { EntriesOf(use, file); }
-  // `gap` counts only for kUnchecked.
+  // `gap` counts only for kUnchecked. Without one, the caller tells the holes with AddGap.
   void Add(InputUse use, std::string_view file, InputState state, std::string_view reason = {},
-           Gap gap = Gap::kRelease);
+           std::optional<Gap> gap = Gap::kRelease, bool is_transient = false);
   // A gap in an input that has another state, or several gaps.
-  void AddGap(Gap gap) { gaps_[static_cast<std::size_t>(gap)] = true; }
+  void AddGap(const Hole& hole);
+  void Observe(std::function<void(const Hole&)> observer) { observer_ = std::move(observer); }
   bool Has(Gap gap) const { return gaps_[static_cast<std::size_t>(gap)]; }
 
   std::size_t Count(InputState state) const;
@@ -77,6 +90,7 @@ class InputRecord {
 
   std::array<std::unordered_map<std::string, std::vector<Entry>>, 3> files_;  // by InputUse
   std::array<bool, kGapNames.size()> gaps_ = {};
+  std::function<void(const Hole&)> observer_;
 };
 
 }  // namespace portcullis::project

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/join.h"
+#include "doc/edit.h"
 #include "doc/fields.h"
 #include "doc/path.h"
 #include "functions/crypto.h"
@@ -16,18 +17,22 @@ namespace {
 
 using doc::Value;
 
+constexpr doc::Field kHole[] = {
+    {"environment", doc::FieldType::kString}, {"path", doc::FieldType::kString, {}, true},
+    {"object", doc::FieldType::kString},      {"class", doc::FieldType::kString},
+    {"digest", doc::FieldType::kString},      {"reason", doc::FieldType::kString, {}, true},
+    {"count", doc::FieldType::kInteger},      {"command", doc::FieldType::kString},
+};
 constexpr doc::Field kFinding[] = {
-    {"policy", doc::FieldType::kString, {}, true},
-    {"rule", doc::FieldType::kString},
-    {"resource", doc::FieldType::kString, {}, true},
-    {"path", doc::FieldType::kString},
-    {"count", doc::FieldType::kInteger},
-    {"digest", doc::FieldType::kString},
-    {"source", doc::FieldType::kString},
-    {"value", doc::FieldType::kString},
-    {"version", doc::FieldType::kInteger},
+    {"environment", doc::FieldType::kString}, {"policy", doc::FieldType::kString, {}, true},
+    {"rule", doc::FieldType::kString},        {"resource", doc::FieldType::kString, {}, true},
+    {"path", doc::FieldType::kString},        {"count", doc::FieldType::kInteger},
+    {"digest", doc::FieldType::kString},      {"source", doc::FieldType::kString},
+    {"value", doc::FieldType::kString},       {"version", doc::FieldType::kInteger},
 };
 constexpr doc::Field kFile[] = {{"findings", doc::FieldType::kObjects, kFinding},
+                                {"unchecked", doc::FieldType::kObjects, kHole},
+                                {"warnings", doc::FieldType::kObjects, kHole},
                                 {"version", doc::FieldType::kInteger}};
 constexpr std::int64_t kBaselineVersion = 2;
 
@@ -68,6 +73,15 @@ void AppendText(std::string& out, std::string_view text) {
 constexpr std::size_t kMaxName = 100;
 
 }  // namespace
+
+std::string BaselineLine(const Value& entry) {
+  std::string out = "- {";
+  for (const auto& [key, value] : entry.as_map()) {
+    out.append(out.ends_with('{') ? "" : ", ").append(key.as_string()).append(": ");
+    value.is_string() ? AppendText(out, value.as_string()) : void(out += json::ToString(value));
+  }
+  return out + "}\n";
+}
 
 std::string FindingId::ToString() const {
   std::string out = policy;
@@ -144,10 +158,17 @@ input::Diagnostics Baseline::Read(const std::string& path) {
     if (version > kBaselineVersion)
       fail({base::ErrorCode::kUnsupported, "the baseline was written by a newer release",
             "version"});
-    const Value* list = doc::Member(document.root, "findings");
-    if (list == nullptr || !list->is_list()) continue;
-    for (const Value& item : list->as_list()) {
+    for (const char* key : {"unchecked", "warnings"}) {
+      for (const Value& item : doc::Items(document.root, key))
+        holes_.push_back(doc::DeepCopy(arena_, item));
+    }
+    for (const Value& item : doc::Items(document.root, "findings")) {
       if (!item.is_map()) continue;
+      const std::string environment(item.StringAt("environment"));
+      if (!environment.empty() && environment != environment_) {
+        other_lines_[environment] += BaselineLine(item);
+        continue;
+      }
       const Value* count = item.Find("count");
       const auto text = [&item](std::string_view key) { return std::string(item.StringAt(key)); };
       const FindingId id{text("policy"), text("rule"),   text("resource"),
@@ -160,6 +181,7 @@ input::Diagnostics Baseline::Read(const std::string& path) {
         counts_[id].known_values.insert(value);
         values_[WithoutIndexes(id)].insert(value);
       }
+      counts_[id].is_shared = environment.empty();
       counts_[id].known +=
           count != nullptr && count->is_int() ? std::max<std::int64_t>(count->as_int(), 0) : 1;
     }
@@ -284,33 +306,33 @@ std::size_t Baseline::untouched() const {
 std::string Baseline::Text() const {
   std::string out = "# Suppressed findings. Written by `portcullis apply --update-baseline`.\n";
   if (has_details_) out += "version: " + std::to_string(kBaselineVersion) + "\n";
-  std::string lines;
+  base::Arena arena;
+  std::map<std::string, std::string> by_environment = other_lines_;
   for (const auto& [id, count] : counts_) {
     const std::int64_t kept = Kept(id, count);
     const std::int64_t number = std::max(count.found, kept);
     if (number == 0) continue;
-    lines += "- {policy: ";
-    AppendText(lines, id.policy);
-    for (const auto& [key, text] :
-         {std::pair{", rule: ", &id.rule}, std::pair{", resource: ", &id.resource},
-          std::pair{", path: ", &id.path}, std::pair{", digest: ", &id.digest}}) {
-      if (text->empty()) continue;
-      lines += key;
-      AppendText(lines, *text);
-    }
-    if (const auto& values = kept == 0 ? count.found_values : count.known_values; !values.empty()) {
-      lines += ", value: ";
-      AppendText(lines, base::Join(values, " "));
-    }
-    if (number > 1) lines += ", count: " + std::to_string(number);
-    if (!id.source.empty()) {
-      lines += ", source: ";
-      AppendText(lines, id.source);
-    }
+    doc::MapBuilder entry;
+    const auto add = [&entry](std::string_view key, std::string_view text) {
+      if (!text.empty() || key == "policy") entry.Set(key, Value::String(text));
+    };
+    const std::string environment = kept != 0 && count.is_shared ? "" : environment_;
+    const std::string values = base::Join(kept == 0 ? count.found_values : count.known_values, " ");
+    add("environment", environment);
+    add("policy", id.policy);
+    add("rule", id.rule);
+    add("resource", id.resource);
+    add("path", id.path);
+    add("digest", id.digest);
+    add("value", values);
+    if (number > 1) entry.Set("count", Value::Int(number));
+    add("source", id.source);
     if (has_details_ && id.source.empty() && coarse_.contains(PolicyAndResource(id)))
-      lines += ", version: 1";
-    lines += "}\n";
+      entry.Set("version", Value::Int(1));
+    by_environment[environment] += BaselineLine(entry.Build(arena));
   }
+  const std::string lines =
+      base::Join(by_environment, "", [](const auto& one) { return one.second; });
   return out + (lines.empty() ? "findings: []\n" : "findings:\n" + lines);
 }
 

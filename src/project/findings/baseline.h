@@ -18,6 +18,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/arena.h"
 #include "base/error.h"
 #include "doc/value.h"
 #include "input/document.h"
@@ -45,15 +46,22 @@ std::string StablePath(const doc::Value& object, std::string_view path);
 // counts without its tag and digest, so that a version update is not a new finding.
 std::string ValueDigest(const doc::Value& object, std::string_view path);
 
+// An entry, whose members are strings and integers, as a line of the file.
+std::string BaselineLine(const doc::Value& entry);
+
 class Baseline {
  public:
   enum class Match : std::uint8_t { kOld, kNew, kOtherValue };
 
-  // `sources` is borrowed.
-  explicit Baseline(BaselineSources& sources) : sources_(sources) {}
+  // `sources` is borrowed. Entries of other environments take no part, and stay in the file.
+  explicit Baseline(BaselineSources& sources, std::string environment = {})
+      : sources_(sources), environment_(std::move(environment)) {}
 
   // Reads a file. What is wrong with it is told with its place, and the rest counts.
   input::Diagnostics Read(const std::string& path);
+
+  // The entries under `unchecked` and `warnings`, which the caller judges and writes.
+  const std::vector<doc::Value>& holes() const { return holes_; }
 
   // Whether one more finding of this kind is an old one. `value` is its ValueDigest, or empty.
   // A detail (violations.h) is not counted, and version 1 entries of its rule tolerate it.
@@ -100,6 +108,7 @@ class Baseline {
     std::int64_t used = 0;     // findings of any source that were charged to the entry
     std::int64_t details = 0;  // of those used
     std::int64_t found_in_version1 = 0;
+    bool is_shared = false;  // by all environments
     std::set<std::string> known_values;
     std::set<std::string> found_values;
   };
@@ -113,6 +122,10 @@ class Baseline {
   FindingId EntryFor(const FindingId& id, const std::string& value) const;
 
   BaselineSources& sources_;
+  std::string environment_;
+  std::map<std::string, std::string> other_lines_;  // by environment
+  base::Arena arena_;
+  std::vector<doc::Value> holes_;
   std::map<FindingId, Count> counts_;
   std::set<FindingId> sourced_;  // policy, resource and source of the file's entries
   std::set<std::string> met_sources_;

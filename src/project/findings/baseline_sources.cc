@@ -59,12 +59,25 @@ std::string BaselineSources::NameOf(const std::string& input) const {
   if (is_rendered) {
     path = RenderedDirectory(path);
   } else if (input == "-" || input == "/dev/stdin" ||
-             !std::filesystem::is_regular_file(path, error)) {
+             !(std::filesystem::is_regular_file(path, error) ||
+               std::filesystem::is_directory(path, error))) {
     return std::string(kStdinSource);
   }
   std::string name = input::WithCloneUrls(path.string());
   if (name == path.string()) name = ResolvedPath(path).lexically_relative(directory_).string();
   return is_rendered ? input::RenderedName(name, {}) : name;
+}
+
+bool BaselineSources::IsCovered(const std::string& source) const {
+  const auto covers = [&](const std::string& input) {
+    const std::filesystem::path path =
+        directory_ / input::LocalPathOf(std::string(input::RenderedSource(source)));
+    std::error_code error;
+    if (source == kStdinSource) return NameOf(input) == source;
+    return !std::filesystem::exists(path, error) ||
+           IsAtOrBelow(ResolvedPath(path), ResolvedPath(input));
+  };
+  return std::ranges::any_of(inputs_, covers);
 }
 
 void BaselineSources::Contents::Read(const std::string& path) {

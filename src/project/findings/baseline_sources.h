@@ -27,6 +27,10 @@ class BaselineSources {
   BaselineSources(const std::string& baseline, std::vector<std::string> inputs);
 
   const std::string& Of(const input::Document& document);
+  // The same for the name of any input, also of a directory.
+  std::string NameOf(const std::string& input) const;
+  // Whether the inputs include the source, or it is gone.
+  bool IsCovered(const std::string& source) const;
   // Whether the source certainly no longer defines the resource (Kind/namespace/name).
   bool IsGone(const std::string& source, const std::string& resource);
   // Whether a manifest outside the inputs may define the resource. The first call searches the
@@ -41,8 +45,6 @@ class BaselineSources {
     std::map<std::string, std::set<std::string>> namespaces;  // by Kind/name
     bool is_complete = true;
   };
-
-  std::string NameOf(const std::string& input) const;
 
   std::filesystem::path directory_;  // of the baseline
   std::vector<std::string> inputs_;

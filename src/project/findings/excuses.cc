@@ -67,16 +67,17 @@ bool Excuses::IsSuppressedInVersion1(const std::string& policy, std::string_view
              {policy, std::string(rule), resource_, StablePath(document_.root, path)});
 }
 
-void Excuses::Finish(input::Diagnostics& problems, base::ErrorList& notes) {
-  if (options_.allow_ignores) {
-    ignores_.Finish();
-    problems.insert(problems.end(), ignores_.problems().begin(), ignores_.problems().end());
-  }
+void Excuses::FinishIgnores(input::Diagnostics& problems) {
+  if (!std::exchange(options_.allow_ignores, false)) return;
+  ignores_.Finish();
+  problems.insert(problems.end(), ignores_.problems().begin(), ignores_.problems().end());
+}
+
+void Excuses::Finish(input::Diagnostics& problems, base::ErrorList& notes,
+                     const std::string& holes) {
+  FinishIgnores(problems);
   if (options_.baseline.empty()) return;
-  if (options_.update_baseline) {
-    WriteBaseline(problems);
-    return;
-  }
+  if (options_.update_baseline) return WriteBaseline(problems, holes);
   if (const std::size_t count = baseline_.tolerated(); count != 0) {
     notes.push_back(OutputError(options_.baseline, "this version 1 baseline hides " +
                                                        std::to_string(count) +
@@ -137,7 +138,7 @@ void Excuses::NoteSources(base::ErrorList& notes) const {
             "give each stream its own baseline";
 }
 
-void Excuses::WriteBaseline(input::Diagnostics& problems) {
+void Excuses::WriteBaseline(input::Diagnostics& problems, const std::string& holes) {
   if (!is_readable_) {
     base::Error kept =
         OutputError(options_.baseline, "the file is not a valid baseline and was not overwritten");
@@ -152,7 +153,7 @@ void Excuses::WriteBaseline(input::Diagnostics& problems) {
         options_.baseline + ": baseline not written (dry run); this run has " + findings;
     return;
   }
-  if (auto written = WriteWhole(options_.baseline, baseline_.Text()); !written.ok()) {
+  if (auto written = WriteWhole(options_.baseline, baseline_.Text() + holes); !written.ok()) {
     problems.push_back({input::Severity::kError, written.TakeError()});
     return;
   }

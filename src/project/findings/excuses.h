@@ -34,6 +34,7 @@ struct ExcuseOptions {
   bool lists = false;                    // name what is only counted otherwise
   bool is_cluster = false;               // the resources come from a cluster
   std::vector<std::string> inputs = {};  // or from these paths
+  std::string environment = {};
 };
 
 class Excuses {
@@ -70,20 +71,23 @@ class Excuses {
   bool IsSuppressedInVersion1(const std::string& policy, std::string_view rule,
                               std::string_view path);
 
-  // Tells which excuses were of no use, and writes the baseline when asked to. What is no problem,
-  // but worth knowing, goes to `notes`.
-  void Finish(input::Diagnostics& problems, base::ErrorList& notes);
+  const std::vector<doc::Value>& holes() const { return baseline_.holes(); }
+  // Tells which inline ignores were of no use, once.
+  void FinishIgnores(input::Diagnostics& problems);
+  // The same for all excuses. Writes the baseline when asked to, with `holes` at its end. What is
+  // no problem, but worth knowing, goes to `notes`.
+  void Finish(input::Diagnostics& problems, base::ErrorList& notes, const std::string& holes = {});
 
   // After Finish: a line about the update of the baseline; empty if there was none.
   const std::string& confirmation() const { return confirmation_; }
 
  private:
   void NoteSources(base::ErrorList& notes) const;
-  void WriteBaseline(input::Diagnostics& problems);
+  void WriteBaseline(input::Diagnostics& problems, const std::string& holes);
 
   ExcuseOptions options_;
   BaselineSources sources_{options_.baseline, options_.inputs};
-  Baseline baseline_{sources_};
+  Baseline baseline_{sources_, options_.environment};
   bool has_unnamed_source_ = false;  // a resource came from a stream or a cluster
   bool is_readable_ = true;          // nobody's policies are replaced by a baseline
   Ignores ignores_;

@@ -12,6 +12,9 @@ const FACETS = {severity: 'Severity', policy: 'Policy', namespace: 'Namespace', 
 const PAGE = 60;     // findings that are added at a time
 const FEW = 8;       // values of a facet that are shown at first
 
+const failed = run.ending.exitStatus !== 0;
+const unchecked = run.ending.uncheckedObjects + run.ending.uncheckedInputs;
+
 const count = (n, one, many) => `${n.toLocaleString('en')} ${n === 1 ? one : many}`;
 
 // An element with a class, and texts and elements in it.
@@ -31,7 +34,7 @@ const findings = read('findings').map((row, order) => {
   return {
     row, order, about: policy, severity, policy: name, result: row.result,
     namespace: row.namespace || '(none)', kind: row.kind || 'payload', file: row.file || '',
-    text: [name, policy.title, row.rule, row.message, row.kind, row.namespace, row.name, row.file, row.path, row.help]
+    text: [name, policy.title, row.rule, row.message, row.kind, row.namespace, row.name, row.file, row.path, row.help, row.environment]
         .join('\n').toLowerCase(),
   };
 });
@@ -123,6 +126,7 @@ function card({row, severity, policy, about}) {
   const title = make('span', '', make('b', '', object));
   if (state.group !== 'policy') title.append('  ', policy);
   if (row.rule) title.append('  ', row.rule);
+  if (row.environment) title.append(make('span', 'tag', row.environment));
   const place = !row.line ? row.file : state.group === 'file' ? `line ${row.line}` : `${row.file}:${row.line}`;
   const tag = [severity === 'unrated' ? '' : severity, row.result === 'fail' ? '' : row.result,
                row.action === 'Deny' || row.action === 'Enforce' ? '' : row.action].filter(Boolean).join(', ');
@@ -173,7 +177,9 @@ function showList(shown) {
   at('list').replaceChildren();
   if (!shown.length) {
     at('list').append(make('p', 'empty', findings.length ? 'No finding matches these filters.'
-        : run.results.pass ? 'Every resource passes every policy that matches it.' : 'Nothing was evaluated.'));
+        : !run.results.pass ? 'Nothing was evaluated.'
+        : failed || unchecked || run.results.ignored ? 'No new findings in what was checked.'
+        : run.about.validates ? 'Every resource is valid.' : 'Every resource passes every policy that matches it.'));
   }
   grow();
 }
@@ -205,23 +211,44 @@ function fromAddress() {
   update(change, true);
 }
 
+function showCauses() {
+  const MOST = 5;  // examples
+  const causes = run.ending.causes.filter((cause) => cause.cause !== 'findings');
+  at('causes').hidden = !causes.length;
+  for (const {message, examples, count: all} of causes) {
+    const shown = examples.slice(0, MOST);
+    if (shown.length && shown.length < all) shown.push(`and ${(all - shown.length).toLocaleString('en')} more`);
+    at('causes').append(make('li', '', message, ...shown.map((example) => make('p', '', example))));
+  }
+  if (run.about.hint) at('causes').append(make('li', 'hint', run.about.hint));
+}
+
 function showHead() {
   const bad = findings.filter((finding) => !['pass', 'skip'].includes(finding.result));
   const files = new Set(bad.map((finding) => finding.file)).size;
-  const verdict = bad.length ? `${count(bad.length, 'finding', 'findings')} in ${count(files, 'file', 'files')}` : 'No findings';
+  const parts = [];
+  if (run.ending.errors) parts.push(count(run.ending.errors, 'input error', 'input errors'));
+  if (bad.length) parts.push(`${count(bad.length, 'finding', 'findings')} in ${count(files, 'file', 'files')}`);
+  const verdict = parts.join(', ') || (failed ? 'The run failed' : unchecked ? 'No findings in what was checked' : 'No findings');
+  document.body.classList.toggle('failed', failed);
+  at('status').textContent = `Exit status ${run.ending.exitStatus}. ${run.about.coverage}.`;
+  showCauses();
   at('verdict').textContent = verdict;
   document.title = `${verdict} · Portcullis`;
   const when = new Date(run.about.time).toLocaleString(undefined, {dateStyle: 'long', timeStyle: 'short'});
-  at('about').textContent = `${count(run.about.resources, 'resource', 'resources')} checked with ` +
-      `${count(run.about.policies, 'policy', 'policies')} by Portcullis ${run.about.version}, ${when}`;
-  const parts = OUTCOMES.filter((outcome) => run.results[outcome]);
-  at('outcomes').setAttribute('aria-label', parts.map((outcome) => `${outcome} ${run.results[outcome]}`).join(', '));
-  for (const outcome of parts) {
+  at('about').textContent = `${count(run.about.resources, 'resource', 'resources')} ` +
+      (run.about.validates ? 'read for validation' : `and ${count(run.about.policies, 'policy', 'policies')} read`) +
+      ` by Portcullis ${run.about.version}, ${when}`;
+  // What could not be read or checked has its share of the bar, which is then never all green.
+  const shares = [...OUTCOMES.map((outcome) => [outcome, outcome, run.results[outcome]]),
+                  ['error', 'input error', run.ending.errors], ['unchecked', 'unchecked input', run.ending.uncheckedInputs]].filter((share) => share[2]);
+  at('outcomes').setAttribute('aria-label', shares.map(([, label, number]) => `${label} ${number}`).join(', '));
+  for (const [outcome, label, number] of shares) {
     const part = make('span', outcome);
-    part.style.flexGrow = run.results[outcome];
+    part.style.flexGrow = number;
     part.style.background = 'currentColor';
     at('outcomes').append(part);
-    at('legend').append(make('li', outcome, make('b', '', run.results[outcome].toLocaleString('en')), make('span', '', ` ${outcome}`)));
+    at('legend').append(make('li', outcome, make('b', '', number.toLocaleString('en')), make('span', '', ` ${label}`)));
   }
   if (run.diagnostics.length) {
     at('notes').hidden = false;

@@ -1,0 +1,166 @@
+// From portcullis.yaml to the words of a command line, once for each of its environments
+// (docs/configuration.md).
+
+#include <algorithm>
+#include <cstdio>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "base/join.h"
+#include "cli/args/args_parts.h"
+#include "project/config/config.h"
+#include "report/output.h"
+#include "report/results.h"
+#include "schema/kubernetes_version.h"
+
+namespace portcullis::cli {
+namespace {
+
+using project::ConfigType;
+using project::Setting;
+
+// Lists add up; a single value, or one of the same name in a map, replaces the shared one.
+std::vector<Setting> WithSettings(std::vector<Setting> shared, const std::vector<Setting>& own) {
+  const auto name_of = [](std::string_view value) { return value.substr(0, value.find('=')); };
+  for (const Setting& setting : own) {
+    const auto known = std::ranges::find(shared, setting.key, &Setting::key);
+    if (known == shared.end()) {
+      shared.push_back(setting);
+      continue;
+    }
+    std::erase_if(known->values, [&](const std::string& value) {
+      if (setting.key->type == ConfigType::kPaths)
+        return std::ranges::count(setting.values, value) != 0;
+      return setting.key->type != ConfigType::kMap ||
+             std::ranges::count(setting.values, name_of(value), name_of) != 0;
+    });
+    known->values.insert(known->values.end(), setting.values.begin(), setting.values.end());
+    known->place = setting.place;
+  }
+  return shared;
+}
+
+bool HasOption(const CLI::App& command, const std::string& name) {
+  const CLI::Option* option = command.get_option_no_throw(name);
+  return option != nullptr && option->count() != 0;
+}
+
+void AddWords(const CLI::App& command, const Parsed& parsed, const std::vector<Setting>& settings,
+              bool only_target, ProjectWords& out) {
+  const auto is_given = [&command](const std::string& name) {
+    // What the command does not have needs no word either.
+    return command.get_option_no_throw(name) == nullptr || HasOption(command, name);
+  };
+  // What the other commands print, and what they count, is not what `apply` does.
+  const bool is_apply = command.get_name() == "apply";
+  for (const Setting& setting : settings) {
+    const std::string option(setting.key->option);
+    const std::string name = option.empty() ? "policies" : option.substr(0, option.find('='));
+    // Both give values, and only one of them can.
+    const bool is_values = name == "--set" || name == "--values-file";
+    // A command without them has other forms.
+    const bool has_form = is_given("--table") || is_given("--policy-report");
+    if (name == "--output" && (has_form || !is_apply)) continue;
+    // `validate` is one of those.
+    if (name == "--strict" && parsed.args.command != Command::kApply) continue;
+    if (name == "--kubernetes-version" && !is_given(name))
+      out.kubernetes = schema::ParseKubernetesVersion(setting.values.front()).value_or(0);
+    if (only_target || name == "--kubernetes-version") continue;
+    // A post-renderer gets its manifests from the program that calls it.
+    if (name == "--resource" && HasOption(command, "--post-renderer")) continue;
+    if (is_given(name) || (is_values && (is_given("--set") || is_given("--values-file")))) continue;
+    if (name == "--exclude") out.has_excludes = true;
+    auto& [words, place] = out.options.emplace_back();
+    place.span = setting.place;
+    place.path = setting.key->name;
+    if (setting.values.empty()) words.push_back(option);
+    for (const std::string& value : setting.values) {
+      if (!option.empty()) words.push_back(option);
+      words.push_back(OneValue(value));
+    }
+    out.words.insert(out.words.end(), words.begin(), words.end());
+  }
+}
+
+// Empty if the command line selects only environments that there are.
+std::string UnknownEnvironment(const Parsed& parsed, const project::Config& config) {
+  std::vector<std::string> names;
+  names.reserve(config.environments.size());
+  for (const auto& environment : config.environments) names.push_back(environment.first);
+  for (const std::string& name : parsed.environments) {
+    if (std::ranges::count(names, name) != 0) continue;
+    return "--environment: there is no environment " + report::PrintableLine(name) +
+           (names.empty() ? "; define `environments` in portcullis.yaml"
+                          : "; portcullis.yaml has " + base::Join(names));
+  }
+  return {};
+}
+
+// Commands that have one world see the roots of all environments.
+std::vector<Setting> WithAllRoots(const project::Config& config) {
+  std::vector<Setting> settings = config.settings;
+  for (const auto& environment : config.environments) {
+    for (const Setting& setting : environment.second) {
+      if (setting.key->name == "resources") settings = WithSettings(std::move(settings), {setting});
+    }
+  }
+  return settings;
+}
+
+}  // namespace
+
+ProjectWords ReadProjectWords(const CLI::App& command, const Parsed& parsed) {
+  ProjectWords out;
+  if (!parsed.no_config) out.file = parsed.config.empty() ? project::FindConfig() : parsed.config;
+  const project::Config config =
+      out.file.empty() ? project::Config() : project::ReadConfig(out.file);
+  out.folder = config.folder;
+  // Other commands, and `check` with paths of its own, take only the target from the project.
+  const Command given = parsed.args.command;
+  const bool only_target =
+      given == Command::kCheck
+          ? !parsed.args.policies.empty()
+          : given != Command::kApply && given != Command::kDiff && given != Command::kExplain;
+  if (only_target && parsed.args.kubernetes != 0) return out;
+  const auto is_about_target = [](const input::Diagnostic& problem) {
+    return problem.error.path == "kubernetesVersion";
+  };
+  if (only_target && !config.problems.empty() &&
+      std::ranges::none_of(config.problems, is_about_target)) {
+    std::fputs("warning: the configuration has errors, so its kubernetesVersion is not used\n",
+               stderr);
+    return out;
+  }
+  for (const input::Diagnostic& problem : config.problems) {
+    out.ok = out.ok && problem.severity != input::Severity::kError;
+    std::fputs(report::DiagnosticText(problem, false).c_str(), stderr);
+  }
+  if (!out.ok) return out;
+  if (const std::string unknown = UnknownEnvironment(parsed, config); !unknown.empty()) {
+    std::fprintf(stderr, "error: %s\n", unknown.c_str());
+    out.ok = false;
+    return out;
+  }
+  if (given != Command::kApply) {
+    AddWords(command, parsed, WithAllRoots(config), only_target, out);
+    return out;
+  }
+  const ProjectWords start = out;
+  AddWords(command, parsed, config.settings, false, out);
+  const Args& args = parsed.args;
+  out.ignores_environments =
+      !config.environments.empty() && parsed.environments.empty() && !args.resources.empty();
+  if (out.ignores_environments) return out;
+  for (const auto& [name, settings] : config.environments) {
+    if (!parsed.environments.empty() && std::ranges::count(parsed.environments, name) == 0)
+      continue;
+    ProjectWords& environment = out.environments.emplace_back(start);
+    environment.environment = name;
+    AddWords(command, parsed, WithSettings(config.settings, settings), false, environment);
+  }
+  return out;
+}
+
+}  // namespace portcullis::cli

@@ -1,0 +1,46 @@
+#ifndef PORTCULLIS_CLI_RUN_ASSUMED_NAMESPACE_H_
+#define PORTCULLIS_CLI_RUN_ASSUMED_NAMESPACE_H_
+
+// An object without a namespace is evaluated in `default`, but may be deployed anywhere. What is
+// written for a cluster must not depend on that guess (docs/fix.md). One thread.
+
+#include <functional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/arena.h"
+#include "cli/run/diagnostics.h"
+#include "cli/run/session.h"
+
+namespace portcullis::cli {
+
+// A namespace that no policy names.
+inline constexpr std::string_view kOtherNamespace = "portcullis-other-namespace";
+
+// Whether the mutated object `other` differs from `assumed` because of its namespace. `again`
+// repeats the evaluation that gave `assumed`.
+bool DiffersByNamespace(const doc::Value& assumed, const doc::Value& other,
+                        const std::function<doc::Value()>& again);
+
+// For --post-renderer. It tries each namespace that policies or lookup data name.
+class AssumedNamespaceCheck {
+ public:
+  // Both are borrowed.
+  AssumedNamespaceCheck(Session& session, DiagnosticSink& sink) : session_(session), sink_(sink) {}
+
+  // Reports an error if another namespace would deny the object or mutate it differently.
+  void Check(const input::Document& document, const engine::ManifestResult& result);
+
+ private:
+  void FindCandidates();
+
+  Session& session_;
+  DiagnosticSink& sink_;
+  std::vector<std::string> candidates_;
+  base::Arena arena_;
+};
+
+}  // namespace portcullis::cli
+
+#endif  // PORTCULLIS_CLI_RUN_ASSUMED_NAMESPACE_H_

@@ -1,0 +1,214 @@
+#include "cli/run/gate.h"
+
+#include <unistd.h>
+#include <algorithm>
+#include <cstdio>
+#include <functional>
+#include <iterator>
+#include <utility>
+
+#include "cli/run/outcome.h"
+#include "cli/run/validation_results.h"
+#include "doc/edit.h"
+#include "report/findings.h"
+
+namespace portcullis::cli {
+namespace {
+
+using project::Gap;
+
+std::string_view NameOfGap(Gap gap) { return project::kGapNames[static_cast<std::size_t>(gap)]; }
+
+}  // namespace
+
+bool CountsWhenStrict(Gap gap, ValidateMode mode) {
+  if (gap == Gap::kSchema || gap == Gap::kRules) return mode >= ValidateMode::kStrict;
+  return gap != Gap::kEncrypted;
+}
+
+Gate::Gate(const Args& args)
+    : args_(args),
+      secrets_(!args.show_secrets),
+      outputs_(args, secrets_),
+      sink_(outputs_.writer(), UseColor(args, STDERR_FILENO), stderr, &secrets_) {
+  if (args.quiet) sink_.ShowErrorsOnly();
+  sink_.ShowDetails(args.verbose);
+  sink_.PutCausesFirst(args.strict);
+  for (const base::Error& problem : outputs_.problems()) sink_.Error(problem);
+  summary_.only_validates = args.apply.validate == ValidateMode::kOnly;
+}
+
+void Gate::Start(KnownHoles& known, project::InputRecord& record) {
+  earlier_.merge(told_);
+  record.Observe([this, &known](const project::Hole& hole) { AddHole(hole, known); });
+  sink_.Start([this, &known](const input::Diagnostic& problem, const input::Document* object) {
+    return Excuses(problem, object, known);
+  });
+}
+
+bool Gate::IsAccepted(Gap gap) const {
+  return std::ranges::count(args_.apply.accept, NameOfGap(gap)) != 0;
+}
+
+bool Gate::IsNamed(Gap gap) const {
+  return std::ranges::count(args_.apply.fail_on, NameOfGap(gap)) != 0;
+}
+
+// After an error the run may have missed anything.
+bool Gate::LooksFor(std::string_view gap) const {
+  const auto index = static_cast<std::size_t>(std::ranges::find(project::kGapNames, gap) -
+                                              project::kGapNames.begin());
+  if (sink_.errors() != 0) return false;
+  if (index == project::kGapNames.size()) return true;
+  const auto known = static_cast<Gap>(index);
+  return CountsWhenStrict(known, args_.apply.validate) && !IsAccepted(known) && !IsNamed(known);
+}
+
+void Gate::AddHole(const project::Hole& hole, KnownHoles& known) {
+  constexpr std::size_t kMostHoles = 3;
+  if (IsAccepted(hole.gap)) return;
+  const bool is_named = IsNamed(hole.gap);
+  if (!is_named && (!CountsWhenStrict(hole.gap, args_.apply.validate) ||
+                    (!args_.strict && args_.apply.baseline.empty())))
+    return;
+  const std::string name(NameOfGap(hole.gap));
+  const std::string reason = secrets_.Masked(hole.reason);
+  const bool can_record = !is_named && !hole.is_transient && !hole.file.empty();
+  if (can_record && known.Covers({std::string(hole.file), hole.object, name, reason})) return;
+  if (!is_named && !args_.strict) return;
+  base::Error example(base::ErrorCode::kUnsupported,
+                      hole.object.empty() ? reason : hole.object + ": " + reason);
+  example.span.file = hole.file;
+  if (args_.environments.size() > 1) {
+    const std::size_t hash = std::hash<std::string>()(example.span.file + '\n' + example.message);
+    if (earlier_.contains(hash)) return;
+    told_.insert(hash);
+  }
+  can_record_ = can_record_ || can_record;
+  report::Cause& cause = unchecked_[static_cast<std::size_t>(hole.gap)];
+  if (++cause.count <= kMostHoles || args_.verbose)
+    cause.examples.push_back(ExampleLine(example, args_.verbose));
+}
+
+bool Gate::Excuses(const input::Diagnostic& problem, const input::Document* object,
+                   KnownHoles& known) {
+  const base::Error& error = problem.error;
+  const bool is_error = problem.severity == input::Severity::kError;
+  // What the machine or the network refused says nothing about the repository.
+  if (error.code == base::ErrorCode::kIo || error.span.file.empty()) return false;
+  HoleEntry entry{error.span.file, {}, {}, error.message};
+  if (entry.reason.find(error.path) == std::string::npos) entry.reason.insert(0, error.path + ": ");
+  if (object != nullptr && (is_error || object->file == error.span.file)) {
+    entry.path = object->input;
+    entry.object = report::IdOf(object->root).ToString();
+    if (is_error) {
+      entry.gap = kInvalidClass;
+      entry.digest = ObjectDigest(object->root);
+    }
+  }
+  if (!known.Covers(std::move(entry))) {
+    can_record_ = can_record_ || (!is_error && args_.strict);
+    return false;
+  }
+  if (args_.apply.show_ignored || args_.verbose) {
+    base::Error shown = error;
+    shown.hint = "ignored: in " + args_.apply.baseline;
+    sink_.Advice(shown);
+  }
+  return true;
+}
+
+bool Gate::IsRepeated(const report::ResourceId& resource, const report::Result& result) {
+  if (args_.environments.size() < 2) return false;
+  std::string key =
+      report::RuleName(result) + '\n' + resource.ToString() + '\n' + result.place.ToString();
+  for (const std::string_view part : {policy::OutcomeName(result.outcome), result.binding,
+                                      result.message, result.path, result.value})
+    key.append("\n").append(part);
+  const std::size_t hash = std::hash<std::string>()(key);
+  if (!earlier_.contains(hash)) {
+    told_.insert(hash);
+    return false;
+  }
+  ++repeated_;
+  return true;
+}
+
+void Gate::Say(std::string line) {
+  if (!args_.quiet && std::ranges::count(said_, line) == 0) said_.push_back(std::move(line));
+}
+
+void Gate::End(const std::string& environment, const project::InputRecord& record,
+               std::size_t objects, bool evaluated_nothing) {
+  const std::size_t unchecked = record.Count(project::InputState::kUnchecked);
+  summary_.unchecked += unchecked;
+  ending_.unchecked_inputs += unchecked - std::min(unchecked, objects);
+  unusable_ += record.Count(project::InputState::kError);
+  evaluated_nothing_ = evaluated_nothing_ || evaluated_nothing;
+  if (evaluated_nothing && !environment.empty()) empty_environments_.push_back(environment);
+  if (const std::size_t count = std::exchange(repeated_, 0); count != 0) {
+    sink_.Advice({base::ErrorCode::kDuplicate, environment + " shares " +
+                                                   report::CountText(count, "finding", "findings") +
+                                                   " with an earlier environment; --environment " +
+                                                   environment + " lists all of its own"});
+  }
+  if (!args_.verbose) return;
+  std::ranges::copy(record.ToDocument(arena_).as_list(), std::back_inserter(inputs_));
+  summary_.inputs = doc::MakeList(arena_, inputs_);
+}
+
+const report::Summary& Gate::Judge() {
+  RunOutcome outcome;
+  outcome.input_errors = sink_.errors() != 0 ? sink_.errors() : unusable_;
+  outcome.error_examples = sink_.error_examples();
+  outcome.failures = summary_.fail + summary_.error;
+  outcome.nothing_evaluated = evaluated_nothing_;
+  outcome.empty_environments = empty_environments_;
+  outcome.warnings = sink_.warnings();
+  outcome.warning_examples = sink_.WarningExamples();
+  outcome.warned = summary_.warn;
+  outcome.passed = summary_.pass;
+  for (std::size_t i = 0; i < unchecked_.size(); ++i) {
+    if (unchecked_[i].count == 0) continue;
+    report::Cause& cause = outcome.unchecked.emplace_back(unchecked_[i]);
+    cause.status = kExitNothing;
+    cause.name = project::kGapNames[i];
+    cause.text =
+        (IsNamed(static_cast<Gap>(i)) ? "--fail-on" : "--strict") +
+        (" fails on " + report::CountText(cause.count, "input that was", "inputs that were")) +
+        " not checked: " + cause.name;
+  }
+  ending_.causes = CausesOf(outcome, args_);
+  ending_.errors = outcome.input_errors;
+  if (can_record_) {
+    ending_.hint =
+        std::string("to accept what is there today and fail on anything new, run once with ") +
+        (args_.apply.baseline.empty() ? "--baseline FILE " : "") + "--update-baseline";
+  }
+  summary_.ending = ending_;
+  return summary_;
+}
+
+int Gate::Finish(std::string_view stream) {
+  // Text ends with the findings or their count, so those alone need no further line.
+  const bool is_text = args_.format == "text" && !args_.apply.generate_exceptions;
+  const auto closing = [&] {
+    const report::Ending& ending = *Judge().ending;
+    return is_text && !ending.has_other_causes() ? "" : report::ClosingLines(ending);
+  };
+  outputs_.Finish([this]() -> const report::Summary& { return Judge(); },
+                  [this](const base::Error& error) { sink_.Error(error); },
+                  [&] { sink_.Finish(closing().empty() ? 0 : 1); });
+  // Nobody installs what was not checked as a whole.
+  if (Judge().ending->status() == kExitClean && !stream.empty())
+    std::fwrite(stream.data(), 1, stream.size(), stdout);
+  if (std::fflush(stdout) != 0 || std::ferror(stdout) != 0) {
+    sink_.Error({base::ErrorCode::kIo, "writing to standard output failed"});
+    std::clearerr(stdout);
+  }
+  for (const std::string& line : said_) std::fprintf(stderr, "%s\n", line.c_str());
+  std::fputs(closing().c_str(), stderr);
+  return summary_.ending->status();
+}
+
+}  // namespace portcullis::cli

@@ -1,0 +1,85 @@
+#ifndef PORTCULLIS_CLI_RUN_GATE_H_
+#define PORTCULLIS_CLI_RUN_GATE_H_
+
+// What all environments of one `apply`, `validate` or `scan` share: the outputs, the counts, and
+// the one ending from which the exit status, the last lines and every format come. One thread.
+
+#include <array>
+#include <cstddef>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/arena.h"
+#include "cli/args/args.h"
+#include "cli/run/diagnostics.h"
+#include "cli/run/known_holes.h"
+#include "cli/run/result_outputs.h"
+#include "input/secrets.h"
+#include "project/files/input_record.h"
+#include "report/results.h"
+
+namespace portcullis::cli {
+
+// Whether --strict fails on the class. No run could check an encrypted object, and `apply` is about
+// schemas only if it is told so.
+bool CountsWhenStrict(project::Gap gap, ValidateMode mode);
+
+class Gate {
+ public:
+  // `args` is borrowed.
+  explicit Gate(const Args& args);
+
+  input::SecretMask& secrets() { return secrets_; }
+  report::Writer& writer() { return *outputs_.writer(); }
+  DiagnosticSink& sink() { return sink_; }
+  report::Summary& summary() { return summary_; }
+
+  // The next environment. `known` and `record` are borrowed until the one after it.
+  void Start(KnownHoles& known, project::InputRecord& record);
+  // Whether the run looks for holes of this class of a baseline.
+  bool LooksFor(std::string_view gap) const;
+  // Whether an earlier environment had this finding.
+  bool IsRepeated(const report::ResourceId& resource, const report::Result& result);
+  void CountObject(bool is_checked) {
+    ++(is_checked ? ending_.checked_objects : ending_.unchecked_objects);
+  }
+  // A line for people, after the warnings.
+  void Say(std::string line);
+  // Ends the environment. `objects`: how many of the unchecked entries of its record are objects.
+  void End(const std::string& environment, const project::InputRecord& record, std::size_t objects,
+           bool evaluated_nothing);
+
+  // Writes the reports and the last lines, and `stream` if all is well. Returns the exit status.
+  int Finish(std::string_view stream);
+
+ private:
+  void AddHole(const project::Hole& hole, KnownHoles& known);
+  bool Excuses(const input::Diagnostic& problem, const input::Document* object, KnownHoles& known);
+  bool IsAccepted(project::Gap gap) const;
+  bool IsNamed(project::Gap gap) const;
+  const report::Summary& Judge();
+
+  const Args& args_;
+  input::SecretMask secrets_;
+  ResultOutputs outputs_;
+  DiagnosticSink sink_;
+  report::Summary summary_;
+  report::Ending ending_;
+  std::array<report::Cause, project::kGapNames.size()> unchecked_;  // that fail the run
+  std::set<std::size_t> told_;     // hashes of this environment's findings and holes
+  std::set<std::size_t> earlier_;  // and of those before it
+  std::size_t repeated_ = 0;       // findings of this environment
+  std::size_t unusable_ = 0;       // inputs in the state `error`
+  bool can_record_ = false;        // a baseline could take a cause
+  bool evaluated_nothing_ = false;
+  std::vector<std::string> empty_environments_;
+  std::vector<std::string> said_;
+  base::Arena arena_;
+  std::vector<doc::Value> inputs_;  // with -v
+};
+
+}  // namespace portcullis::cli
+
+#endif  // PORTCULLIS_CLI_RUN_GATE_H_

@@ -1,0 +1,40 @@
+#ifndef PORTCULLIS_CLI_RUN_HELM_MARK_H_
+#define PORTCULLIS_CLI_RUN_HELM_MARK_H_
+
+// Helm 4 annotates each object for a post-renderer, and removes the annotation afterwards. No
+// cluster sees it, so policies must not, but Helm needs it back. Pure.
+
+#include <string_view>
+
+#include "base/arena.h"
+#include "doc/edit.h"
+#include "doc/path.h"
+#include "doc/value.h"
+
+namespace portcullis::cli {
+
+inline constexpr std::string_view kHelmMark = "postrenderer.helm.sh/postrender-filename";
+
+inline doc::Value WithoutHelmMark(const doc::Value& object, base::Arena& arena) {
+  if (doc::LookupKeys(object, {"metadata", "annotations", kHelmMark}) == nullptr) return object;
+  const doc::Value metadata = *object.Find("metadata");
+  const doc::Value rest = doc::WithoutEntry(arena, *metadata.Find("annotations"), kHelmMark);
+  return doc::WithEntry(arena, object, "metadata",
+                        rest.size() == 0 ? doc::WithoutEntry(arena, metadata, "annotations")
+                                         : doc::WithEntry(arena, metadata, "annotations", rest));
+}
+
+// `object` with the mark of `written`, if both have annotations.
+inline doc::Value WithHelmMark(const doc::Value& object, const doc::Value& written,
+                               base::Arena& arena) {
+  const doc::Value* mark = doc::LookupKeys(written, {"metadata", "annotations", kHelmMark});
+  const doc::Value* annotations = doc::LookupKeys(object, {"metadata", "annotations"});
+  if (mark == nullptr || annotations == nullptr || !annotations->is_map()) return object;
+  return doc::WithEntry(arena, object, "metadata",
+                        doc::WithEntry(arena, *object.Find("metadata"), "annotations",
+                                       doc::WithEntry(arena, *annotations, kHelmMark, *mark)));
+}
+
+}  // namespace portcullis::cli
+
+#endif  // PORTCULLIS_CLI_RUN_HELM_MARK_H_

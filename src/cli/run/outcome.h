@@ -1,0 +1,42 @@
+#ifndef PORTCULLIS_CLI_RUN_OUTCOME_H_
+#define PORTCULLIS_CLI_RUN_OUTCOME_H_
+
+// From what a run came to, to its exit status and the causes of it (docs/cli.md). Pure.
+
+#include <cstddef>
+#include <string>
+#include <vector>
+
+#include "cli/args/args.h"
+#include "report/ending.h"
+
+namespace portcullis::cli {
+
+inline constexpr int kExitClean = 0;
+inline constexpr int kExitFindings = 1;
+inline constexpr int kExitInput = 2;
+inline constexpr int kExitNothing = 3;
+
+// What a run came to, as far as its exit status depends on it.
+struct RunOutcome {
+  std::size_t input_errors = 0;    // problems of inputs and outputs
+  std::size_t failures = 0;        // results that are failures or errors, unmet expectations
+  bool nothing_evaluated = false;  // see status 3
+  std::size_t warnings = 0;        // that count with --strict
+  // Results, for Kyverno's --warn-exit-code and --warn-no-pass.
+  std::size_t warned = 0;
+  std::size_t passed = 0;
+
+  std::vector<std::string> error_examples = {};
+  std::vector<std::string> warning_examples = {};
+  std::vector<std::string> empty_environments = {};  // in which nothing was evaluated
+  std::vector<report::Cause> unchecked = {};         // the classes that fail the run
+};
+
+// In the order of their precedence.
+std::vector<report::Cause> CausesOf(const RunOutcome& outcome, const Args& args);
+int ExitStatus(const RunOutcome& outcome, const Args& args);
+
+}  // namespace portcullis::cli
+
+#endif  // PORTCULLIS_CLI_RUN_OUTCOME_H_

@@ -1,0 +1,58 @@
+// How a Session evaluates documents that are no Kubernetes objects (docs/inputs.md).
+
+#include <string>
+#include <vector>
+
+#include "cli/run/session.h"
+#include "world/object_checks.h"
+
+namespace portcullis::cli {
+namespace {
+
+// No policy is about documents of this form: whatever they hold passes.
+base::Error UnreadPayload(const input::Document& document, policy::DocumentForm form) {
+  const char* mode = form == policy::DocumentForm::kAny           ? "JSON"
+                     : form == policy::DocumentForm::kHttpRequest ? "HTTP"
+                                                                  : "Envoy";
+  base::Error error(base::ErrorCode::kNotFound, "no policy reads this payload");
+  error.hint = std::string("it needs a policy with evaluation mode ") + mode;
+  error.span = document.Locate({});
+  return error;
+}
+
+}  // namespace
+
+void Session::EvaluatePayloads(const Take& take, policy::ExpressionObserver* observer) {
+  Outlook& outlook = inputs_.outlook();
+  std::vector<base::Error> unread;
+  for (const auto& [form, payloads] : payloads_) {
+    payload_form_ = form;
+    for (const input::Document& document : payloads.documents()) {
+      arena_.Reset();
+      sink_.HideValuesOfNext(document.root);
+      input::Diagnostics problems;
+      std::size_t first = 0;
+      world::CheckPayload(document, form, problems);
+      sink_.Take(problems, &first);
+      engine::Options options;
+      options.rows = true;
+      options.places = true;
+      options.providers = &outlook.From(document);
+      options.observer = observer;
+      engine::ManifestResult result;
+      result.answer = engine::EvaluateDocument(*snapshot_, form, document.root, options, arena_);
+      result.object = document.root;
+      ++resources_;
+      if (result.answer.rows.empty()) unread.push_back(UnreadPayload(document, form));
+      any_rows_ = any_rows_ || !result.answer.rows.empty();
+      take(document, result);
+      inputs_.ReportDoubts(outlook.TakeDoubts());
+    }
+  }
+  // When nothing at all was checked, that is the result of the run.
+  for (const base::Error& error : unread) {
+    sink_.Add(error, any_rows_ ? input::Severity::kError : input::Severity::kWarning);
+  }
+}
+
+}  // namespace portcullis::cli

@@ -1,0 +1,61 @@
+// What no parser of options can check.
+
+#include <algorithm>
+#include <cstdio>
+#include <string>
+#include <vector>
+
+#include "cli/args/pod_security.h"
+#include "cli/run/session.h"
+
+namespace portcullis::cli {
+
+bool CheckInputs(const Args& args) {
+  const auto fail = [](const char* text) {
+    std::fprintf(stderr, "error: %s\n", text);
+    return false;
+  };
+  const auto uses_stdin = [](const std::vector<std::string>& paths) {
+    return std::find(paths.begin(), paths.end(), "-") != paths.end();
+  };
+  if (!args.values_file.empty() && !args.set_values.empty()) {
+    return fail("pass the values either using set flag or values_file flag");
+  }
+  const bool has_resources = args.scan.enabled || args.diff.search || !args.resources.empty() ||
+                             !args.payloads.empty() || !args.http_payloads.empty() ||
+                             !args.envoy_payloads.empty() ||
+                             (!args.old_file.empty() && args.operation == "DELETE");
+  if (!has_resources && !args.environment.empty()) {
+    return fail(
+        (args.config_file + ": environment " + args.environment + " has no resources").c_str());
+  }
+  const bool only_validates = args.apply.validate == ValidateMode::kOnly;
+  if (only_validates && !has_resources) {
+    return fail("no manifests given: name files or directories, or - for standard input");
+  }
+  if (args.policies.empty() && !has_resources && args.command != Command::kDiff) {
+    return fail(
+        "nothing to check: pass manifests with -r, such as -r . for this directory; without "
+        "policies, the Pod Security Standards are checked");
+  }
+  if (args.policies.empty() && !PodSecurityOf(args) && !only_validates && !args.scan.enabled) {
+    return fail("no policies given: pass files, directories, or - for standard input");
+  }
+  if (!has_resources) {
+    return fail(args.command == Command::kDiff
+                    ? "no resources given: pass them with -r, or use --search or --cluster"
+                    : "no resources given: pass them with -r, such as -r . for this directory");
+  }
+  if (args.apply.update_baseline && args.apply.baseline.empty()) {
+    return fail("--update-baseline needs --baseline FILE");
+  }
+  if (args.apply.update_baseline && !args.changed_since.empty()) {
+    return fail("--update-baseline cannot be combined with --changed-since");
+  }
+  if (uses_stdin(args.policies) && uses_stdin(args.resources)) {
+    return fail("standard input can hold policies or resources, not both");
+  }
+  return true;
+}
+
+}  // namespace portcullis::cli
