@@ -144,6 +144,12 @@ void FindControllerChanges(const Survey& survey, Findings& findings,
                            " these objects; scan --plan shows the changes",
                        change.object.Describe());
   };
+  sink.hold = [&](const std::string& cause, const background::Hold& hold) {
+    findings.Note("held", cause,
+                  "these objects are out of date under Kyverno. They stay so, and raise an alert; "
+                  "scan --plan --kyverno-compat shows how to update or delete each",
+                  hold.object.ref.Describe());
+  };
   PlanChanges(survey.client, *survey.view, writers, sink);
 
   // Kyverno would delete the same at its next run.

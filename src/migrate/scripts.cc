@@ -4,6 +4,7 @@
 #include <map>
 
 #include "base/join.h"
+#include "base/shell_word.h"
 #include "migrate/stages.h"
 #include "yaml/yaml.h"
 
@@ -18,10 +19,10 @@ Assignments ScriptVariables(const Survey& survey, const Leftovers& leftovers,
   const Kyverno& kyverno = survey.kyverno;
   Assignments out;
   const auto set = [&out](const std::string& name, std::string_view value) {
-    out[name + "=''\n"] = name + "=" + ShellWord(value) + "\n";
+    out[name + "=''\n"] = name + "=" + base::ShellWord(value) + "\n";
   };
   const auto set_list = [&out](const std::string& name, const auto& values) {
-    out[name + "=()\n"] = name + "=(" + base::Join(values, "\n  ", ShellWord) + ")\n";
+    out[name + "=()\n"] = name + "=(" + base::Join(values, "\n  ", base::ShellWord) + ")\n";
   };
   std::vector<std::string> deployments;
   std::vector<std::string> admission;
@@ -68,17 +69,6 @@ std::string WithVariables(std::string_view script, const Assignments& variables)
 }
 
 }  // namespace
-
-std::string ShellWord(std::string_view text) {
-  const auto is_plain = [](char c) {
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
-           Contains("_-./:=,@", {&c, 1});
-  };
-  if (!text.empty() && std::ranges::all_of(text, is_plain)) return std::string(text);
-  std::string out = "'";
-  for (const char c : text) out += c == '\'' ? std::string_view("'\\''") : std::string_view(&c, 1);
-  return out + "'";
-}
 
 std::vector<PlanFile> PlanFiles(const Survey& survey, const ChartValues& values,
                                 const Leftovers& leftovers, const ScriptOptions& options) {

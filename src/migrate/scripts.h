@@ -24,9 +24,6 @@ struct ScriptOptions {
 std::vector<PlanFile> PlanFiles(const Survey& survey, const ChartValues& values,
                                 const Leftovers& leftovers, const ScriptOptions& options);
 
-// The text as one word of a shell command.
-std::string ShellWord(std::string_view text);
-
 }  // namespace portcullis::migrate
 
 #endif  // PORTCULLIS_MIGRATE_SCRIPTS_H_
