@@ -10,10 +10,12 @@
 namespace portcullis::chain {
 namespace {
 
-std::vector<input::InputFile> FilesOf(const std::vector<doc::Value>& documents) {
+std::vector<input::InputFile> FilesOf(const std::vector<doc::Value>& documents,
+                                      base::Arena& arena) {
   std::vector<input::InputFile> out;
   for (const doc::Value& document : documents)
-    out.push_back(input::TextInput(std::to_string(out.size()) + ".json", json::ToString(document)));
+    out.push_back(input::TextInput(std::to_string(out.size()) + ".json",
+                                   arena.CopyString(json::ToString(document))));
   return out;
 }
 
@@ -45,7 +47,8 @@ class Selection final : public webhooks::RequestSetup {
 }  // namespace
 
 World::World(const std::vector<doc::Value>& documents, world::Options options)
-    : stream(FilesOf(documents), {input::kKeepAll}), builder(WholeCluster(std::move(options))) {
+    : stream(FilesOf(documents, texts), {input::kKeepAll}),
+      builder(WholeCluster(std::move(options))) {
   for (input::Document document; stream.Next(&document);) {
     const bool is_object =
         document.kind == "Namespace" || document.kind == "CustomResourceDefinition";

@@ -20,6 +20,7 @@ namespace portcullis::chain {
 struct World {
   World(const std::vector<doc::Value>& documents, world::Options options);
 
+  base::Arena texts;
   input::DocumentStream stream;
   world::Builder builder;
   std::shared_ptr<const engine::Snapshot> snapshot;

@@ -455,6 +455,18 @@ void Session::AddGap(const Visit& visit, project::Gap gap, std::string reason) {
 void Session::Record(const Visit& visit) {
   using project::InputState;
   if (visit.IsUnchecked()) ++unchecked_objects_;
+  if (visit.IsUnconverted()) {
+    for (const policy::PolicyInfo* policy : visit.result->answer.unconverted) {
+      base::Error warning(base::ErrorCode::kUnsupported,
+                          policy->kind + " " + policy->name +
+                              " is not checked: it names a version to which only the conversion "
+                              "webhook of the CRD can convert this object");
+      warning.hint = "write the object in that version, or add its version to the policy";
+      warning.span = visit.document.Locate({});
+      sink_.Notice(warning);
+      AddGap(visit, project::Gap::kRelease, warning.message);
+    }
+  }
   if (!visit.result && IsUnderTest(visit.document, validate_mode())) ++rejected_objects_;
   if (visit.is_excused) {
     inputs_.RecordResource(visit.document, InputState::kUnchecked,
@@ -470,6 +482,8 @@ void Session::Record(const Visit& visit) {
   } else if (visit.is_unchecked) {
     inputs_.RecordResource(visit.document, InputState::kUnchecked,
                            visit.variables.unresolved.front().reason);
+  } else if (visit.IsUnconverted()) {
+    inputs_.RecordResource(visit.document, InputState::kUnchecked, "it needs a conversion webhook");
   } else {
     inputs_.RecordResource(visit.document,
                            visit.is_usable ? InputState::kResource : InputState::kError);

@@ -173,8 +173,9 @@ class Session {
     std::vector<std::string_view> rivals;
     std::vector<std::unique_ptr<Visit>> others;
 
+    bool IsUnconverted() const { return result && !result->answer.unconverted.empty(); }
     bool IsUnchecked() const {
-      return is_unchecked || is_excused || has_foreign_pods || !repairer.empty();
+      return is_unchecked || IsUnconverted() || is_excused || has_foreign_pods || !repairer.empty();
     }
   };
 
