@@ -188,7 +188,11 @@ class Run {
   // True: the mutating phase must run once more.
   bool TakeTurn(const PolicySet::Turn& turn, int pass, TurnState& state) {
     const PolicySet::Member& member = set_.families()[turn.family];
-    if (HasRefused(turn.family) || !FindCandidates(member)) return false;
+    const bool is_rules = turn.stage == MutationStage::kRules;
+    // Kyverno's CLI runs classic rules once.
+    if ((is_rules && pass > 0 && options_.mutates_by_family) || HasRefused(turn.family) ||
+        !FindCandidates(member))
+      return false;
     std::erase_if(candidates_,
                   [&](std::uint32_t number) { return number < turn.first || number > turn.last; });
     if (candidates_.empty() ||
@@ -208,7 +212,6 @@ class Run {
     if (turn.stage == MutationStage::kNative || turn.stage == MutationStage::kWebhooks)
       return again;
     // Classic rules run again only for the changes of others; a MutatingPolicy also for its own.
-    const bool is_rules = turn.stage == MutationStage::kRules;
     state.settled = is_rules ? request_.object : before;
     if (doc::DataEqual(before, request_.object)) return again;
     ends_with_rules_ = is_rules;
