@@ -10,7 +10,7 @@
 namespace portcullis::cli {
 namespace {
 
-std::string IsNamespaceName(const std::string& word) {
+std::string WhyNoNamespace(const std::string& word) {
   return schema::IsDns1123Label(word) ? std::string() : "expected the name of a namespace";
 }
 
@@ -23,11 +23,11 @@ void AddMigrateCheck(CLI::App& migrate, Parsed& parsed) {
   app->add_option("-n,--namespace", args.migrate.ns,
                   "namespace of Portcullis (default: portcullis)")
       ->type_name("NAME")
-      ->check(IsNamespaceName);
+      ->check(WhyNoNamespace);
   app->add_option("--kyverno-namespace", args.migrate.kyverno_namespace,
                   "namespace of Kyverno (default: kyverno)")
       ->type_name("NAME")
-      ->check(IsNamespaceName);
+      ->check(WhyNoNamespace);
   app->add_flag("-q,--quiet", args.quiet, "show no notes");
   app->add_option("--table", args.migrate.table)->group("");
   app->add_option("--mismatches", args.migrate.mismatches)->group("");
@@ -54,11 +54,11 @@ CLI::App* AddMigrateCommand(CLI::App& migrate, const char* name, const char* sum
   app->add_option("-n,--namespace", args.migrate.ns,
                   "namespace of Portcullis (default: where it is installed, or portcullis)")
       ->type_name("NAME")
-      ->check(IsNamespaceName);
+      ->check(WhyNoNamespace);
   app->add_option("--kyverno-namespace", args.migrate.kyverno_namespace,
                   "namespace of Kyverno (default: where it is installed)")
       ->type_name("NAME")
-      ->check(IsNamespaceName);
+      ->check(WhyNoNamespace);
   return app;
 }
 
