@@ -81,7 +81,7 @@ void LoadContainers(const doc::Value& annotations, ExceptionScope& out, FieldErr
                    "tag; anyone can choose a container's name");
   }
   const auto namespaces = CommaSeparated(annotations.StringAt(kNamespacesAnnotation));
-  if (namespaces.empty() && out.tenant.empty())
+  if (namespaces.empty())
     errors.Required(AnnotationPath(kNamespacesAnnotation), "list the containers' namespaces");
   for (const std::string_view name : namespaces) {
     if (!schema::IsDns1123Label(name))
