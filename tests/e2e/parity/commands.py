@@ -35,7 +35,7 @@ def answers(suite: str, engine: Engine, inputs: list[Json], crds: pathlib.Path |
                 yield record
 
 
-def record(directory: pathlib.Path, suite: str, seeds: range, kyverno: pathlib.Path, crds: pathlib.Path) -> None:
+def record(directory: pathlib.Path, suite: str, seeds: list[int], kyverno: pathlib.Path, crds: pathlib.Path) -> None:
     """Adds to the directory. What was answered before an interruption is kept."""
     pairs = records.load(directory, suite)
     known = {item["id"] for item, _ in pairs}

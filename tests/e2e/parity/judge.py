@@ -13,7 +13,7 @@ TABLE = ROOT / "src/differences/table"  # read from disk, so that editing a row 
 def with_rows(inputs: list[list[Mismatch]]) -> list[list[Mismatch]]:
     """The mismatches of each input, each with the first row that covers it."""
     questions = [json.dumps(mismatch.question) + "\n" for found in inputs for mismatch in found]
-    if not questions or not TABLE.is_dir():
+    if not questions:
         return inputs
     done = subprocess.run([PORTCULLIS.program, "migrate", "check", "--mismatches", "-", "--table", TABLE], input="".join(questions), capture_output=True, text=True)
     if done.returncode not in (0, 1) or len(lines := done.stdout.splitlines()) != len(questions):
