@@ -53,6 +53,11 @@ void AddMatch(const Value& match, Scoped& out) {
   for (const std::string_view list : {"any", "all"}) {
     for (const Value& filter : doc::Items(match, list)) AddMatch(filter, out);
   }
+  const auto takes_all = [](const Value& filter) {
+    return doc::Items(FieldOf(filter, "resources"), "operations").empty();
+  };
+  if (out.rule.type != Type::kException && std::ranges::any_of(doc::Items(match, "any"), takes_all))
+    out.operations.clear();
 }
 
 void AddCelControllers(Scoped& out, base::Arena& arena) {

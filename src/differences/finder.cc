@@ -64,6 +64,19 @@ Value StringList(const std::vector<std::string>& texts, base::Arena& arena) {
   return out.Build(arena);
 }
 
+// The messages and warnings of both answers, a line each.
+std::string SaidIn(const Value& mismatch) {
+  std::string out;
+  for (const std::string_view side : {"kyverno", "ours"}) {
+    const Value answer = FieldOf(mismatch, side);
+    out.append(answer.StringAt("message")).append("\n");
+    for (const Value& warning : doc::Items(answer, "warnings")) {
+      if (warning.is_string()) out.append(warning.as_string()).append("\n");
+    }
+  }
+  return out;
+}
+
 Value EvaluateRow(const cel::Program& program, cel::MapActivation& variables, base::Arena& arena) {
   return cel::Evaluate(program, variables, arena, {.track_cost = false}).value;
 }
@@ -84,7 +97,7 @@ base::Result<Finder> Finder::Compile(const Table& table) {
   };
   const auto of_policies = environment({"rule", "rules"});
   const auto of_requests =
-      environment({"rule", "rules", "found", "m", "matched", "changed", "reordered"});
+      environment({"rule", "rules", "found", "m", "matched", "changed", "reordered", "said"});
   Finder out;
   for (const Row& row : table.rows()) {
     if (row.policy.empty()) continue;
@@ -143,10 +156,13 @@ base::Result<Judgement> Finder::Judge(const Value& mismatch, base::Arena& arena)
   AddChanges(theirs, ours, "", changes);
   const Value changed = StringList(changes, arena);
   const bool is_reordered = !changes.empty() && Unordered(theirs) == Unordered(ours);
-  const std::string resource =
-      ResourceOfKind(FieldOf(FieldOf(mismatch, "request"), "object").StringAt("kind"));
+  const Value said = doc::MakeString(arena, SaidIn(mismatch));
+  const Value request = FieldOf(mismatch, "request");
+  const std::string resource = ResourceOfKind(FieldOf(request, "object").StringAt("kind"));
+  const std::string part = resource + "/" + std::string(request.StringAt("subresource"));
   const auto names_resource = [&](const Value& one) {
-    return base::WildcardMatch(one.as_string(), resource);
+    return base::WildcardMatch(one.as_string(), resource) ||
+           base::WildcardMatch(one.as_string(), part);
   };
   for (const Match& match : out.announced) {
     const Compiled& compiled = *std::ranges::find(rows_, match.row, &Compiled::row);
@@ -160,6 +176,7 @@ base::Result<Judgement> Finder::Judge(const Value& mismatch, base::Arena& arena)
     variables.Bind("matched", Value::Bool(std::ranges::any_of(doc::Items(match.rule, "resources"),
                                                               names_resource)));
     variables.Bind("changed", changed);
+    variables.Bind("said", said);
     variables.Bind("reordered", Value::Bool(is_reordered));
     const Value result = EvaluateRow(*compiled.request, variables, arena);
     if (!result.is_bool()) {
