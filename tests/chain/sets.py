@@ -75,7 +75,7 @@ class Draw:
         self.resources = self.random.sample(RESOURCES, self.pick(1, 2, 2, 3))
         self.has_crowd = self.chance(0.1)
         self.namespaces = [*SHOPS] if not self.has_crowd else ["shop", TENANTS[-1], TENANTS[-2]]
-        self.unreachable = []
+        self.unreachable, self.denying = [], ""
         self.letters = string.ascii_lowercase[:self.random.randint(2, 7)]
         mutations = self.pick(0, 0.5, 0.5, 1)
         self.fails = self.pick(0, 0.5, 0.7, 1)
@@ -117,7 +117,9 @@ class Draw:
         if self.chance(0.08):
             spec["webhookConfiguration"] = {"timeoutSeconds": self.pick(2, 5)}
         only_in = self.pick(*EXCLUDED) if self.chance(0.04) and not namespace and all(r and r.namespaced for r, *_ in targets) else None
-        make = self.classic if self.chance(0.5) else self.cel
+        is_valid_in_classic = not namespace or all(not r or r.namespaced for r, *_ in targets)
+        make = self.classic if is_valid_in_classic and self.chance(0.5) else self.cel
+        self.denying += letter * (not mutates)
         policy = make(name, namespace, spec, letter, mutates, targets, only_in)
         if not is_reachable or only_in or namespace in EXCLUDED:
             self.unreachable.append(name)
@@ -180,7 +182,7 @@ class Draw:
         version = self.pick(*resource.versions)
         name = f"object-{number}"
         labels = {"tier": self.pick("web", "db")} | ({"rare": "yes"} if self.chance(0.7) else {})
-        metadata = {"name": name, "labels": labels, "annotations": {"trail": "-", "deny": self.pick("none", self.pick(*self.letters), self.pick(*self.letters))}}
+        metadata = {"name": name, "labels": labels, "annotations": {"trail": "-", "deny": self.pick("none", *self.denying * 3)}}
         if resource.namespaced:
             metadata["namespace"] = self.pick(*self.namespaces)
         operation = self.pick("CREATE", "CREATE", "CREATE", "UPDATE", "DELETE")
