@@ -246,7 +246,7 @@ void Catalog::AddPolicy(const policy::FamilySet& set, std::size_t number,
                             Value::Uint(ContentHash(document))};
   entry.digest = static_cast<std::int64_t>(HashOf(Value::List(identity)));
   entry.resources = webhooks::ResourceRulesOf(info, facts.index.value_or(set.index_entry(number)),
-                                              facts.matchers, *snapshot_->types, unknown);
+                                              *snapshot_->types, unknown);
   entry.rules = facts.rules;
   switch (info.type->verb) {
     case policy::Verb::kVerifyImages:
@@ -297,8 +297,7 @@ void Catalog::AddPolicy(const policy::FamilySet& set, std::size_t number,
     rule.resources =
         !follow_up.index || std::ranges::any_of(set.rule_names(number), is_variant)
             ? entry.resources
-            : webhooks::ResourceRulesOf(info, *follow_up.index, {&follow_up.written, 1},
-                                        *snapshot_->types, unknown);
+            : webhooks::ResourceRulesOf(info, *follow_up.index, *snapshot_->types, unknown);
   }
 }
 

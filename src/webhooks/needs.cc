@@ -9,7 +9,6 @@
 #include "doc/edit.h"
 #include "engine/manifest.h"
 #include "policy/common/kinds.h"
-#include "policy/kyverno/classic/match.h"
 #include "schema/names.h"
 #include "webhooks/merge_rules.h"
 #include "webhooks/recovery.h"
@@ -20,7 +19,6 @@ namespace {
 using doc::Value;
 using match::Rule;
 using policy::IndexEntry;
-using policy::kyverno::classic::KindPattern;
 
 bool IsFalse(const Value* value) {
   return value != nullptr && value->is_bool() && !value->as_bool();
@@ -42,137 +40,55 @@ bool Audits(const Value& spec, const Value& check) {
 
 // ---- classic policies, which name kinds ---------------------------------------------------------
 
-// All `kinds` that the rules of the document match.
-std::vector<KindPattern> PatternsOf(std::span<const Value> rules) {
-  std::vector<KindPattern> out;
-  const auto add = [&](const Value& filter) {
-    const Value* kinds = doc::LookupKeys(filter, {"resources", "kinds"});
-    if (kinds == nullptr || !kinds->is_list()) return;
-    for (const Value& kind : kinds->as_list()) {
-      if (kind.is_string()) out.push_back(KindPattern::Parse(kind.as_string()));
-    }
-  };
-  for (const Value& rule : rules) {
-    const Value* match = doc::Member(rule, "match");
-    if (match == nullptr) continue;
-    add(*match);
-    for (const char* list : {"any", "all"}) {
-      for (const Value& filter : doc::Items(*match, list)) add(filter);
-    }
-  }
-  return out;
+bool IsOfUse(const IndexEntry::KindUse& use, const schema::Kind& kind) {
+  return !kind.plural.empty() && base::WildcardMatch(use.group, kind.group) &&
+         base::WildcardMatch(use.version, kind.version) &&
+         base::WildcardMatch(use.kind.empty() ? use.pattern : use.kind, kind.kind);
 }
 
-class KindRules {
- public:
-  KindRules(const schema::TypeTable& types, std::vector<KindPattern> patterns)
-      : types_(types), patterns_(std::move(patterns)) {}
-
-  // The rules for one use of kinds; what nobody knows goes to `unknown`.
-  void Add(const IndexEntry::KindUse& use, std::vector<Rule>& out,
-           std::vector<std::string>& unknown) const {
-    if (use.kind.empty()) {
-      AddPatterns(use.operations, out, unknown);
-      return;
-    }
-    bool found = false;
-    for (const schema::Kind* kind : types_.KindsNamed(use.kind)) {
-      if (kind->plural.empty()) continue;
-      found = true;
-      for (const schema::Kind* version : types_.Versions(kind->group, kind->kind)) {
-        if (IsNamed(*version)) AddKind(*version, use.operations, out);
-      }
-    }
-    if (found) return;
-    unknown.push_back(use.kind);
-    out.push_back({{"*"},
-                   {"*"},
-                   {{engine::GuessPlural(use.kind), ""}},
-                   {},
-                   use.operations,
-                   match::Scope::kAny});
-  }
-
- private:
-  static bool Matches(const KindPattern& pattern, const schema::Kind& kind) {
-    return base::WildcardMatch(pattern.group, kind.group) &&
-           base::WildcardMatch(pattern.version, kind.version) &&
-           base::WildcardMatch(pattern.kind, kind.kind);
-  }
-
-  // A pattern may name one group or version of a kind. Generated rules are about kinds that no
-  // pattern names.
-  bool IsNamed(const schema::Kind& kind) const {
-    bool mentioned = false;
-    for (const KindPattern& pattern : patterns_) {
-      if (!base::WildcardMatch(pattern.kind, kind.kind)) continue;
-      if (Matches(pattern, kind)) return true;
-      mentioned = true;
-    }
-    return !mentioned;
-  }
-
-  static void AddKind(const schema::Kind& kind, std::uint8_t operations, std::vector<Rule>& out) {
-    const match::Scope scope = kind.namespaced ? match::Scope::kNamespaced : match::Scope::kCluster;
-    out.push_back({{std::string(kind.group)},
-                   {std::string(kind.version)},
-                   {{std::string(kind.plural), ""}},
+// Adds the rules for one use of kinds; what nobody knows goes to `unknown`.
+void AddKindRules(const IndexEntry::KindUse& use, const schema::TypeTable& types,
+                  std::vector<Rule>& out, std::vector<std::string>& unknown) {
+  // The API server knows no partial wildcards. The engine checks the pattern anyway.
+  const auto widened = [](const std::string& part) { return IsWild(part) ? "*" : part; };
+  const std::string& name = use.kind.empty() ? use.pattern : use.kind;
+  const std::string subresource = use.kind.empty() ? widened(use.subresource) : "";
+  const auto add = [&](std::string_view group, std::string_view version,
+                       match::ResourcePattern resource, std::uint8_t operations,
+                       match::Scope scope) {
+    out.push_back({{std::string(group)},
+                   {std::string(version)},
+                   {std::move(resource)},
                    {},
                    operations,
                    scope});
+  };
+  if (name == "*" && use.group == "*")
+    return add("*", "*", {"*", subresource}, use.operations, match::Scope::kAny);
+  const std::size_t known = out.size();
+  for (const schema::Kind* kind : types.All()) {
+    if (!IsOfUse(use, *kind)) continue;
+    const match::Scope scope =
+        kind->namespaced ? match::Scope::kNamespaced : match::Scope::kCluster;
+    add(kind->group, kind->version, {std::string(kind->plural), subresource}, use.operations,
+        scope);
     // Ephemeral containers change the Pod itself.
     constexpr std::uint8_t kUpdate = 1U << static_cast<unsigned>(match::Operation::kUpdate);
-    if (kind.group.empty() && kind.kind == "Pod" && (operations & kUpdate) != 0) {
-      out.push_back({{""}, {"v1"}, {{"pods", "ephemeralcontainers"}}, {}, kUpdate, scope});
-    }
+    if (kind->group.empty() && kind->kind == "Pod" && subresource.empty() &&
+        (use.operations & kUpdate) != 0)
+      add("", "v1", {"pods", "ephemeralcontainers"}, kUpdate, scope);
   }
-
-  // Kinds with wildcards, and parts of objects.
-  void AddPatterns(std::uint8_t operations, std::vector<Rule>& out,
-                   std::vector<std::string>& unknown) const {
-    bool any = false;
-    for (const KindPattern& pattern : patterns_) {
-      if (!IsWild(pattern.kind) && pattern.subresource.empty()) continue;
-      any = true;
-      // The API server knows no partial wildcards. The engine checks the pattern anyway.
-      const auto widened = [](const std::string& part) { return IsWild(part) ? "*" : part; };
-      const std::string subresource = widened(pattern.subresource);
-      if (pattern.kind == "*" && pattern.group == "*") {
-        out.push_back({{"*"}, {"*"}, {{"*", subresource}}, {}, operations, match::Scope::kAny});
-        continue;
-      }
-      const std::size_t known = out.size();
-      for (const schema::Kind* kind : types_.All()) {
-        if (kind->plural.empty() || !Matches(pattern, *kind)) continue;
-        if (pattern.subresource.empty()) {
-          AddKind(*kind, operations, out);
-          continue;
-        }
-        out.push_back({{std::string(kind->group)},
-                       {std::string(kind->version)},
-                       {{std::string(kind->plural), subresource}},
-                       {},
-                       operations,
-                       kind->namespaced ? match::Scope::kNamespaced : match::Scope::kCluster});
-      }
-      if (out.size() != known) continue;
-      unknown.push_back(pattern.kind);
-      if (IsWild(pattern.kind) && IsWild(pattern.group)) continue;  // a guess would be everything
-      out.push_back(
-          {{widened(pattern.group)},
-           {widened(pattern.version)},
-           {{IsWild(pattern.kind) ? "*" : engine::GuessPlural(pattern.kind), subresource}},
-           {},
-           operations,
-           match::Scope::kAny});
-    }
-    // A rule without kinds is about everything.
-    if (!any) out.push_back({{"*"}, {"*"}, {{"*", "*"}}, {}, operations, match::Scope::kAny});
-  }
-
-  const schema::TypeTable& types_;
-  std::vector<KindPattern> patterns_;
-};
+  const auto is_in_group = [&](const schema::Kind* kind) {
+    return base::WildcardMatch(use.group, kind->group);
+  };
+  // The version may be one that is no longer served.
+  if (out.size() != known || std::ranges::any_of(types.KindsNamed(name), is_in_group)) return;
+  unknown.push_back(name);
+  if (IsWild(name) && IsWild(use.group)) return;  // a guess would be everything
+  add(widened(use.group), widened(use.version),
+      {IsWild(name) ? "*" : engine::GuessPlural(name), subresource}, use.operations,
+      match::Scope::kAny);
+}
 
 // ---- all policies -------------------------------------------------------------------------------
 
@@ -204,7 +120,7 @@ class Collector {
     }
     const IndexEntry entry = set.index_entry(number);
     std::vector<std::string> unknown;
-    need.rules = ResourceRulesOf(info, entry, doc::Items(spec, "rules"), types_, unknown);
+    need.rules = ResourceRulesOf(info, entry, types_, unknown);
     for (const std::string& kind : unknown) {
       Warn(info, " matches " + kind + ", an unknown kind: its resource name is guessed",
            "add its CustomResourceDefinition (on the command line with --crd)");
@@ -304,11 +220,10 @@ class Collector {
 }  // namespace
 
 std::vector<Rule> ResourceRulesOf(const policy::PolicyInfo& policy, const IndexEntry& entry,
-                                  std::span<const Value> rules, const schema::TypeTable& types,
+                                  const schema::TypeTable& types,
                                   std::vector<std::string>& unknown) {
   std::vector<Rule> out = entry.rules;
-  const KindRules kinds(types, PatternsOf(rules));
-  for (const IndexEntry::KindUse& use : entry.kinds) kinds.Add(use, out, unknown);
+  for (const IndexEntry::KindUse& use : entry.kinds) AddKindRules(use, types, out, unknown);
   if (!policy.ns.empty()) {
     // A namespaceSelector does not keep cluster-scoped objects away.
     std::erase_if(out, [&](const Rule& rule) {

@@ -48,11 +48,10 @@ bool NeverDenies(const doc::Value& spec);
 // The same for a classic rule.
 bool NeverDenies(const doc::Value& spec, const doc::Value& rule);
 
-// The requests of an index entry as resource rules. `rules` are the classic rules that it was made
-// of. Unknown kinds are guessed, and added to `unknown`.
+// The requests of an index entry as resource rules. Unknown kinds are guessed, and added to
+// `unknown`.
 std::vector<match::Rule> ResourceRulesOf(const policy::PolicyInfo& policy,
                                          const policy::IndexEntry& entry,
-                                         std::span<const doc::Value> rules,
                                          const schema::TypeTable& types,
                                          std::vector<std::string>& unknown);
 
