@@ -225,8 +225,11 @@ class Matcher {
     }
     if (expectation_.has_resources) {
       for (const ResourceSpec& spec : expectation_.specs) {
-        const std::size_t count =
-            AddIf(out, [&](const Subject& subject) { return Names(spec, subject); });
+        // Kyverno does not compare the kind. Here it tells objects of one name apart.
+        std::size_t count = AddIf(out, [&](const Subject& subject) {
+          return Names(spec, subject) && subject.kind == spec.kind;
+        });
+        if (count == 0) count = AddIf(out, [&](const Subject& one) { return Names(spec, one); });
         if (count == 0)
           Note("no resource matches " + spec.kind + " " + spec.name, ".resourceSpecs");
       }
