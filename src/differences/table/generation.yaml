@@ -31,15 +31,74 @@
   directions: [other-object]
   level: attention
 - id: stops-matching
-  about: A synchronized rule stops matching a trigger, because the rule, the labels of the trigger's Namespace or looked-up data have changed
-  what: the generated object is deleted after the announced [grace period](controllers.md#when-generated-objects-are-deleted); Kyverno keeps it, because no request about the trigger arrives
+  about: Without `--kyverno-compat`, a synchronized object is out of date for a cause that Kyverno does not act on
+  what: it is updated, or deleted after the [grace period](controllers.md#when-generated-objects-are-deleted); Kyverno leaves it. With the flag it is [held](controllers.md#what---kyverno-compat-changes)
   reason: The state of the cluster decides
   directions: [other-object]
 - id: unseen-deletions
-  about: A synchronized rule's trigger is deleted by the controllers themselves, or right after an exception for it was created
-  what: the generated object is deleted with it; Kyverno keeps it
-  reason: A watch does not show the request
+  about: A user whom Kyverno's configuration excludes changes or deletes a trigger
+  what: the rule runs, and can delete or overwrite its objects, also with `--kyverno-compat`; Kyverno ignores the request
+  reason: A watch does not show the requester
   directions: [other-object]
+- id: late-sources
+  about: A source that appears after its trigger
+  what: it is cloned; Kyverno has given the trigger up by then
+  reason: The order of a deployment should not matter
+  directions: [other-object]
+  policy: >-
+    rule.type == 'generate' && (rule.family == 'cel' ? rule.lookups.size() > 0 : rule.fields.exists(f, f.key in ['clone', 'cloneList']))
+  request: m.?change.orValue('') == 'created' && m.request.role == 'source' && m.request.operation == 'WRITE'
+- id: created-without-request
+  about: A classic generate rule with `operations`
+  what: missing objects are restored, and `generateExisting` works; in Kyverno only a request with such an operation triggers the rule
+  reason: The rule asks for these objects
+  directions: [other-object]
+  policy: >-
+    rule.type == 'generate' && rule.family == 'classic' && rule.operations.exists(o, o in ['CREATE', 'UPDATE']) &&
+    rule.fields.exists(f, f.key in ['synchronize', 'generateExisting'] && f.value == true)
+  request: >-
+    m.?change.orValue('') == 'created' && (m.request.role != 'trigger' || !('UPDATE' in rule.operations) && m.request.operation == 'WRITE')
+- id: restored-again
+  about: The object of a synchronized GeneratingPolicy is deleted a second time
+  what: it is restored again; Kyverno waits for a change of the trigger or the policy
+  reason: Kyverno loses track of an object that it has restored
+  directions: [other-object]
+  policy: >-
+    rule.type == 'generate' && rule.family == 'cel' && rule.fields.exists(f, f.path == 'evaluation/synchronize/enabled' && f.value == true)
+  request: >-
+    m.?change.orValue('') == 'created' && m.request.operation == 'DELETE' && m.request.role in ['downstream', 'target'] &&
+    m.steps.filter(s, s.operation == 'DELETE' && s.role in ['downstream', 'target']).size() > 1
+- id: updates-of-created-triggers
+  about: A synchronized GeneratingPolicy without the operation UPDATE
+  what: its objects stay when the trigger is updated; Kyverno deletes them at any update
+  reason: An unrelated edit should delete nothing
+  directions: [other-object]
+  policy: >-
+    rule.type == 'generate' && rule.family == 'cel' && rule.operations == ['CREATE'] &&
+    rule.fields.exists(f, f.path == 'evaluation/synchronize/enabled' && f.value == true)
+  request: m.?change.orValue('') == 'kept' && m.request.role == 'trigger' && m.request.operation == 'WRITE'
+- id: triggers-leaving-selectors
+  about: A trigger leaves the `objectSelector` of a GeneratingPolicy
+  what: its objects stay as they are; Kyverno runs the policy once more for that update
+  reason: The trigger no longer matches
+  directions: [other-object]
+  policy: >-
+    rule.type == 'generate' && rule.family == 'cel' && rule.fields.exists(f, f.path.startsWith('matchConstraints/objectSelector/'))
+  request: >-
+    m.?change.orValue('') in ['not updated', 'not created'] && m.request.role == 'trigger' && m.request.operation == 'WRITE' &&
+    rule.spec.matchConstraints.objectSelector.matchLabels.exists(key, value, m.request.object.metadata.labels[?key].orValue('') != value)
+- id: shared-objects
+  about: Several triggers generate one synchronized object, and one of them goes
+  what: the object passes to another trigger; Kyverno deletes it
+  reason: The rule still generates it
+  directions: [other-object]
+  policy: >-
+    rule.type == 'generate' && rule.fields.exists(f, f.path in ['generate/synchronize', 'evaluation/synchronize/enabled'] && f.value == true) &&
+    (rule.family == 'cel' ? rule.lookups.size() > 0 : rule.fields.exists(f, f.path in ['generate', 'generate/foreach'] && type(f.value) == map &&
+    has(f.value.namespace) && !(f.value.namespace + f.value.?name.orValue('')).contains('request.')))
+  request: >-
+    m.?change.orValue('') == 'kept' && m.request.role == 'trigger' &&
+    m.steps.exists(s, s.role == 'trigger' && s.operation == 'WRITE' && s.object.metadata.name != m.request.object.metadata.name)
 - id: skipped-generation
   about: "`generate` with unmet preconditions"
   what: it is skipped, with the reason; Kyverno gives none, and its CLI still prints `foreach` objects

@@ -40,6 +40,7 @@ def mismatches(sequence: Json, kyverno: Json, ours: Json) -> Iterator[Mismatch]:
         if a["outcome"] != b["outcome"]:
             yield Mismatch(f"{a['outcome']}/{b['outcome']}", at, f"{a['message']} | {b['message']}", question | {"direction": direction_of(a, b), "change": ""})
             return
+        only_ours = states[1].keys() - states[0].keys()  # restoring one of these is no new difference
         starts = [left_by_user(state, step, a) for state in states]
         states = [a["object"], b["object"]]
         for name in sorted({*starts[0], *starts[1], *states[0], *states[1]}):
@@ -48,6 +49,6 @@ def mismatches(sequence: Json, kyverno: Json, ours: Json) -> Iterator[Mismatch]:
             # Kyverno can take its own update of a GeneratingPolicy's object for an edit, and undo it until its next write.
             is_late = (change == "overwritten" and step["role"] == "trigger" and latest["policy"]["kind"] == "GeneratingPolicy"
                        and any(later["object"].get(name) == versions[3] for later in kyverno["answers"][at + 1:at + 2]))
-            if change and not is_late:
+            if change and not is_late and not (change == "created" and name in only_ours):
                 detail = f"{step['operation']} {step['role']}: {name} was {versions[2]}, and is {versions[1]} | {versions[3]}"
                 yield Mismatch(change, at, detail, question | {"direction": "other-object", "change": change, "name": name, "before": starts[1]})

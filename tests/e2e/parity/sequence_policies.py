@@ -32,7 +32,7 @@ class Selection:
         self.exclude = {"exclude": {"any": [{"subjects": [{"kind": "User", "name": "nobody"}]}]}} if d.chance(0.1) else {}
 
     def classic(self, **body: Json) -> Json:
-        resources = {"kinds": ["ConfigMap"], "namespaces": [PROD], "names": ["t-b" if self.is_narrow else "t-*"], "operations": self.operations}
+        resources: Json = {"kinds": ["ConfigMap"], "namespaces": [PROD], "names": ["t-b" if self.is_narrow else "t-*"], "operations": self.operations}
         resources |= {"selector": COPY} if self.by == "selector" else {}
         resources |= {"namespaceSelector": {"matchLabels": self.namespace_labels}} if self.namespace_labels else {}
         tests = [{"key": "{{request.object.metadata.labels.copy}}", "operator": "Equals", "value": "yes"}]
