@@ -539,6 +539,7 @@
 - id: golden-changed-items-keep-their-place
   what: A merge that changes some init containers
   why: They run in the order of their list
+  permissive: true
   kind: [kyverno-golden, kyverno-admission]
   data: kyverno-golden
   when: {policies.**.patchStrategicMerge: '*[{*'}

@@ -77,6 +77,14 @@ std::string SaidIn(const Value& mismatch) {
   return out;
 }
 
+// A validation shows only in what is said. The API server's error of a match condition names no
+// policy.
+bool MayBeAbout(std::string_view said, const Value& rule) {
+  return rule.StringAt("type") != "validate" ||
+         said.find(rule.StringAt("policy")) != std::string_view::npos ||
+         said.find("resulted in error") != std::string_view::npos;
+}
+
 Value EvaluateRow(const cel::Program& program, cel::MapActivation& variables, base::Arena& arena) {
   return cel::Evaluate(program, variables, arena, {.track_cost = false}).value;
 }
@@ -96,8 +104,8 @@ base::Result<Finder> Finder::Compile(const Table& table) {
     return out;
   };
   const auto of_policies = environment({"rule", "rules"});
-  const auto of_requests =
-      environment({"rule", "rules", "found", "m", "matched", "changed", "reordered", "said"});
+  const auto of_requests = environment(
+      {"rule", "rules", "found", "m", "matched", "changed", "reordered", "said", "blamed"});
   Finder out;
   for (const Row& row : table.rows()) {
     if (row.policy.empty()) continue;
@@ -173,8 +181,9 @@ base::Result<Judgement> Finder::Judge(const Value& mismatch, base::Arena& arena)
     variables.Bind("rules", rules);
     variables.Bind("found", StringList(match.details, arena));
     variables.Bind("m", mismatch);
-    variables.Bind("matched", Value::Bool(std::ranges::any_of(doc::Items(match.rule, "resources"),
-                                                              names_resource)));
+    const bool matched = std::ranges::any_of(doc::Items(match.rule, "resources"), names_resource);
+    variables.Bind("matched", Value::Bool(matched));
+    variables.Bind("blamed", Value::Bool(matched && MayBeAbout(said.as_string(), match.rule)));
     variables.Bind("changed", changed);
     variables.Bind("said", said);
     variables.Bind("reordered", Value::Bool(is_reordered));

@@ -25,7 +25,17 @@
   reason: They are defined
   directions: [admits-more]
   policy: rule.family == 'classic' && rule.fields.exists(f, f.path.endsWith('foreach/foreach/context'))
-  request: m.request.operation == 'INSTALL'
+  request: m.request.operation == 'INSTALL' && m.request.object == rule.document && said.contains('must match regex')
+- id: label-patterns
+  about: A pattern with a label or annotation that is no string, and both `metadata` and `spec`
+  what: the policy is accepted; Kyverno rejects it or not, at random
+  reason: Kyverno may have stored it, so it must keep working
+  directions: [admits-more]
+  policy: >-
+    rule.family == 'classic' && rule.fields.exists(f, f.path.matches('([pP]attern|Merge)/spec$')) &&
+    rule.fields.exists(f, f.path.matches('([pP]attern|Merge)/metadata$')) &&
+    rule.fields.exists(f, f.path.matches('([pP]attern|Merge)/(spec/template/)?metadata/(labels|annotations)/') && type(f.value) != string)
+  request: m.request.operation == 'INSTALL' && said.contains('supports only string values')
 - id: deprecation-warning
   about: The warning on writing a classic policy
   what: it says that the policy keeps running, and names [`convert`](move-to-cel.md); Kyverno's says that the kind will be removed
@@ -53,7 +63,7 @@
     (r.path == 'oldObject' && 'CREATE' in rule.operations || r.path == 'object' && 'DELETE' in rule.operations ||
     r.path in ['object', 'oldObject'] && '*' in rule.operations))
   request: >-
-    matched && rule.reads.exists(r, r.nullTest && (r.path == 'oldObject' && m.request.operation == 'CREATE' ||
+    blamed && rule.reads.exists(r, r.nullTest && (r.path == 'oldObject' && m.request.operation == 'CREATE' ||
     r.path == 'object' && m.request.operation == 'DELETE'))
 - id: audit-never-denies
   about: An Audit policy with `failurePolicy` Fail, when the server is down or a match condition fails
@@ -110,7 +120,7 @@
   policy: >-
     rule.type == 'validate' && rule.family == 'classic' && (rule.spec.?validate.?failureActionOverrides.orValue([]) +
     rule.document.spec.?validationFailureActionOverrides.orValue([])).exists(o, has(o.namespaceSelector))
-  request: matched
+  request: blamed
   recorded:
     - id: overrides-need-both
       kind: kyverno-admission
@@ -150,6 +160,7 @@
   directions: [admits-more]
   level: attention
   policy: rule.family == 'classic' && rule.type == 'validate' && 'pods/status' in rule.resources && !('pods' in rule.resources)
+  request: m.request.?subresource.orValue('') == 'ephemeralcontainers' && said.contains(rule.policy)
 - id: own-writes-are-mutated
   about: A MutatingPolicy meets an object that the controllers write
   what: it also mutates what these policies write, which Kyverno skips (`skipBackgroundRequests`)

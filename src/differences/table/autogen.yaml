@@ -17,7 +17,7 @@
   policy: >-
     rule.family == 'cel' && rule.controllers && rule.reads.exists(r, !r.at.startsWith('matchConstraints') &&
     r.path.matches('^(object|oldObject)/metadata/(name|generateName|uid|ownerReferences)$'))
-  request: matched && m.request.object.kind != 'Pod'
+  request: blamed && m.request.object.kind != 'Pod'
   recorded:
     - id: autogen-workload-metadata
       kind: autogen
@@ -36,7 +36,7 @@
   directions: [admits-more, denies-more, other-message]
   level: attention
   policy: rule.type != 'mutate' && rule.autogen.missed
-  request: matched && m.request.object.kind != 'Pod'
+  request: blamed && m.request.object.kind != 'Pod'
   recorded:
     - id: autogen-accesses
       kind: autogen
@@ -79,7 +79,7 @@
   directions: [denies-more, other-message]
   level: attention
   policy: rule.kind == 'NamespacedValidatingPolicy' && rule.controllers && size(rule.spec.?matchConditions.orValue([])) == 0
-  request: matched && m.request.object.kind != 'Pod' && m.kyverno.outcome == 'admitted'
+  request: blamed && m.request.object.kind != 'Pod' && m.kyverno.outcome == 'admitted'
 - id: autogen-exceptions
   about: "`object.spec` in a CEL exception"
   what: for a Pod controller, `object.spec` means its Pod template, unless the condition reads `object.kind` or the template; in Kyverno it is the controller's

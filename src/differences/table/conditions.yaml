@@ -7,7 +7,7 @@
     rule.family == 'classic' && rule.reads.exists(r, r.operand && r.whole &&
     r.path.matches('(?i)(port|replicas|User|Group|Groups|Seconds)$')) || rule.family == 'classic' &&
     rule.fields.exists(f, f.path.matches('conditions/(any/|all/)?value$') && type(f.value) in [int, double] && f.value >= 1000000)
-  request: matched
+  request: blamed
   recorded:
     - id: condition-numbers
       kind: conditions
@@ -64,7 +64,7 @@
   directions: [admits-more, denies-more, other-object]
   level: attention
   policy: rule.reads.exists(r, r.path == 'elementIndex' && (r.operand || r.at.matches('conditions/(any/|all/)?key$')))
-  request: matched
+  request: blamed
   recorded:
     - id: golden-element-index
       kind: kyverno-golden
@@ -90,7 +90,7 @@
   policy: >-
     rule.family == 'classic' && rule.fields.exists(f, f.item && type(f.value) == map && type(f.value.?operator.orValue(0)) == string &&
     f.value.operator.endsWith('In') && type(f.value.?value.orValue(0)) == string && f.value.value.matches('^(-?[0-9.]+|true|false|[{][{].*)$'))
-  request: matched
+  request: blamed
   recorded:
     - id: golden-texts-are-sets-of-one
       kind: kyverno-golden
@@ -166,7 +166,7 @@
   directions: [admits-more, denies-more, other-object, other-message]
   level: attention
   policy: "'semver_compare' in rule.calls"
-  request: matched
+  request: matched && said.contains('is not a semantic version')
   recorded:
     - id: jmespath-versions-that-are-none
       kind: jmespath
@@ -180,7 +180,7 @@
   directions: [admits-more, denies-more]
   level: attention
   policy: "'is_external_url' in rule.calls"
-  request: matched
+  request: blamed
 - id: utc
   about: "`time_now`"
   what: it is in UTC; Kyverno uses the local zone

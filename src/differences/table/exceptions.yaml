@@ -16,8 +16,8 @@
   directions: [admits-more, denies-more, other-object, other-message]
   policy: rule.type == 'exception' && rule.family == 'cel' && size(rule.spec.?matchConditions.orValue([])) != 0
   request: >-
-    m.kyverno.?message.orValue('').matches('no such (key|attribute|overload)|index out of bounds') ||
-    m.kyverno.?warnings.orValue([]).exists(w, w.matches('no such (key|attribute|overload)|index out of bounds'))
+    rules.exists(r, r.subject in rule.exempts && (r.type == 'mutate' && r.failurePolicy == 'Ignore' ||
+    said.contains(r.policy) && said.contains(r.type == 'mutate' ? 'failed to evaluate policy' : 'failed to load context')))
   recorded:
     - id: failed-exceptions-are-named
       kind: kyverno-admission

@@ -2,12 +2,14 @@
   about: A merge that changes some init containers
   what: patched init containers keep their order; Kyverno moves them to the front
   reason: They run in the order of their list
-  directions: [other-object]
+  directions: [admits-more, other-object]
   level: attention
   policy: >-
     rule.family == 'classic' && rule.fields.exists(f, f.item && f.path.matches('patchStrategicMerge/.*initContainers$') && type(f.value) == map &&
     (f.value.exists(k, k.startsWith('(') && !(f.value[k] in ['*', '?*'])) || f.path.contains('foreach/') && has(f.value.name)))
-  request: matched && reordered
+  request: >-
+    matched && (reordered || m.request.operation == 'UPDATE' && m.request.object.kind in ['Pod', 'Job'] && m.kyverno.outcome == 'invalid' ||
+    rules.exists(r, r.writes.exists(w, w.byPosition)))
   recorded:
     - id: golden-changed-items-keep-their-place
       kind: [kyverno-golden, kyverno-admission]
@@ -18,13 +20,15 @@
   about: A merge that changes an item of another list, such as `containers` or `env`
   what: patched items of these lists keep their position, and new ones come first; Kyverno moves patched items to the front
   reason: The first container is the default one, and `$(NAME)` in `env` needs an earlier entry
-  directions: [other-object]
+  directions: [admits-more, other-object]
   policy: >-
     rule.fields.filter(f, rule.family == 'classic' && f.item && f.path.contains('patchStrategicMerge/') && type(f.value) == map &&
     f.key in ['containers', 'initContainers', 'env', 'volumes', 'volumeMounts', 'ports', 'imagePullSecrets', 'hostAliases', 'topologySpreadConstraints'] &&
     !(f.value.?name.orValue(f.value[?'(name)'].orValue('')) in ['*', '?*'] && !f.value.exists(k, k.startsWith('(') && k != '(name)') &&
     !rule.fields.exists(g, g.anchor in ['(', '<'] && g.path.startsWith(f.path + '/') && g.path != f.path + '/name'))).map(f, f.key)
-  request: matched && reordered
+  request: >-
+    matched && (reordered || m.request.operation == 'UPDATE' && m.request.object.kind in ['Pod', 'Job'] && m.kyverno.outcome == 'invalid' ||
+    rules.exists(r, r.writes.exists(w, w.byPosition)))
 - id: anchored-items
   about: Several anchored items in one list
   what: all anchored items of a list are patched; Kyverno loses all but the last

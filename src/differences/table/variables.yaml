@@ -105,16 +105,16 @@
   policy: >-
     rule.family == 'classic' && (size(rule.operations) == 0 || 'DELETE' in rule.operations) &&
     rule.fields.exists(f, f.variables && f.path.matches('^validate/(foreach/)*(pattern|anyPattern)'))
-  request: matched && m.request.operation == 'DELETE'
+  request: blamed && m.request.operation == 'DELETE' && said.contains('variable substitution failed')
 - id: unreached-preconditions
-  about: A mutate rule with a missing variable in a precondition that is not reached
-  what: the rule applies; Kyverno substitutes all preconditions again, and denies
+  about: A mutate rule with a missing variable in a precondition that is not reached, or in an unused `context` entry
+  what: the rule applies; Kyverno substitutes the whole rule again, and denies
   reason: Conditions stop at the first that decides, as in other rules
   directions: [admits-more, other-object, other-message]
-  policy: rule.type == 'mutate' && rule.fields.exists(f, f.path == 'preconditions/any' && type(f.value) == list && size(f.value) > 1)
-  request: >-
-    matched && (m.kyverno.?message.orValue('').contains('at path /preconditions/any/') ||
-    m.kyverno.?warnings.orValue([]).exists(w, w.contains('at path /preconditions/any/')) || rule.failurePolicy == 'Ignore')
+  policy: >-
+    rule.type == 'mutate' && rule.family == 'classic' && !has(rule.spec.mutate.foreach) && rule.fields.exists(f,
+    f.path == 'preconditions/any' && type(f.value) == list && size(f.value) > 1 || f.variables && f.path.startsWith('context/'))
+  request: matched && (said.matches('at path /(preconditions/any|context)/') || rule.failurePolicy == 'Ignore')
 - id: unfilled-messages
   about: An unresolved variable in a report's message
   what: the message is shown as written; Kyverno's is empty

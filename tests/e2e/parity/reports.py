@@ -44,7 +44,7 @@ def at_rest(cluster: Cluster, engine: Engine, is_scanned: str) -> list[Json]:
 def answer(reports: list[Json], item: Json) -> Json:
     results = [result for report in reports if [report["scope"].get(key) for key in ("kind", "namespace", "name")] ==
                [item["kind"], item["metadata"]["namespace"], item["metadata"]["name"]] for result in report.get("results", [])]
-    bad = [result.get("message", "") for result in results if result["result"] in ("fail", "error")]
+    bad = [f"{result['policy']}: {result.get('message', '')}" for result in results if result["result"] in ("fail", "error")]
     return {"outcome": "denied" if bad else "admitted", "message": "; ".join(bad),
             "results": sorted(f"{result['policy']} {result.get('rule', '')} {result['result']}" for result in results)}
 
