@@ -246,8 +246,12 @@ void RepositoryReader::Render(const FoundFiles::Sorted& sorted,
     found_.record().Add(use, path, InputState::kSkipped,
                         "replaced by what Flux or Argo CD deploys");
   for (base::Error& error : output.errors) {
-    // Fleet adds a chart's output and other values to what it builds.
-    if (found_.IsInFleetBundle(error.span.file)) {
+    // Fleet adds a chart's output and other values to what it builds. That explains neither a
+    // missing tool nor a failed download.
+    const std::string path = AbsolutePath(error.span.file);
+    if (found_.IsInFleetBundle(error.span.file) && error.code != base::ErrorCode::kNotFound &&
+        !(options_.fetch_charts &&
+          (IsChart(path) || !KustomizeBuild(graph_, path, {}).IsSelfContained()))) {
       output.unchecked.emplace_back(std::move(error), Gap::kRelease);
     } else {
       problems.push_back({input::Severity::kError, std::move(error)});

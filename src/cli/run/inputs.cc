@@ -10,6 +10,7 @@
 #include "input/files.h"
 #include "report/findings.h"
 #include "schema/version_table.h"
+#include "world/lookups.h"
 #include "world/policy_notes.h"
 
 namespace portcullis::cli {
@@ -39,6 +40,11 @@ world::Options WithFiles(world::Options options,
   return options;
 }
 
+project::SearchOptions WithDefaultNamespace(project::SearchOptions search) {
+  search.default_namespace = world::DefaultNamespace();
+  return search;
+}
+
 }  // namespace
 
 base::Result<std::string> ReadText(const std::string& path) {
@@ -50,7 +56,7 @@ base::Result<std::string> ReadText(const input::InputFile& file) { return input:
 
 Inputs::Inputs(world::Options options, DiagnosticSink& sink, const project::SearchOptions& search)
     : sink_(sink),
-      reader_(search),
+      reader_(WithDefaultNamespace(search)),
       keeps_exceptions_(options.exceptions_within_resources),
       builder_(WithFiles(
           std::move(options),

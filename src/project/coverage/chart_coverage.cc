@@ -220,7 +220,9 @@ void RecordOtherValues(const ReleaseRenderer::Output& output, const InputPaths& 
               !file.starts_with(root + "/tests/"));
     };
     std::vector<std::string> phrases;
-    const auto add = [&](const char* start, const std::vector<std::string>& names) {
+    const auto add = [&, &chart = chart](const char* start, const std::vector<std::string>& names) {
+      for (const std::string& name : names)
+        found.record().AddGap({Gap::kChartValues, chart, {}, start + name});
       if (!names.empty()) phrases.push_back(start + base::JoinSome(names, kMostNames));
     };
     std::vector<std::string> idle;

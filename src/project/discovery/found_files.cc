@@ -381,7 +381,7 @@ void FoundFiles::AddChangedBase(const std::string& directory) {
 
 void FoundFiles::AddPartlyRenderedChart(const std::string& chart, const std::string& unused) {
   record_.Add(InputUse::kResources, chart, InputState::kUnchecked,
-              "chart that may deploy more with other values: " + unused, Gap::kChartValues);
+              "chart that may deploy more with other values: " + unused, /*gap=*/std::nullopt);
   partly_rendered_.push_back(chart + ": " + unused);
 }
 

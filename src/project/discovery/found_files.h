@@ -68,7 +68,7 @@ class FoundFiles {
   void AddUnselectedRelease(const input::Document& release);
   // A kustomization that was built only as part of others that change it.
   void AddChangedBase(const std::string& directory);
-  // A rendered chart. `unused` says what its values left out.
+  // A rendered chart. `unused` says what its values left out. The caller records the holes.
   void AddPartlyRenderedChart(const std::string& chart, const std::string& unused);
   // Whether a kustomization is built or counted as unchecked, or whether a built one includes the
   // path without changing it. `path` is absolute, as for the next.

@@ -35,6 +35,7 @@ struct SearchOptions {
   bool gitops = false;  // substitute Flux variables and account for releases
   std::vector<std::string> helm_values = {};     // files, for charts without a release
   std::vector<std::string> helm_set = {};        // KEY=VALUE, for the same charts
+  std::string default_namespace = {};            // of a chart whose release names none
   std::vector<std::string> flux_variables = {};  // NAME=VALUE
   std::vector<std::string> kustomize_flags = {};
   bool fetch_charts = false;  // with `render`: pull remote charts and dependencies

@@ -146,7 +146,6 @@ class PreparedChart {
 
   // Those objects are not checked, because the cluster may well lack the APIs.
   std::string WhatOtherApisAdd(const std::vector<RenderedText>& texts) const {
-    constexpr std::size_t kMostNames = 3;
     std::vector<std::string> unknown;
     for (const std::string& api : features_.apis) {
       if (std::ranges::count(options_.api_versions, api) == 0) unknown.push_back(api);
@@ -156,7 +155,7 @@ class PreparedChart {
     options.api_versions.insert(options.api_versions.end(), unknown.begin(), unknown.end());
     const auto more = RenderWith(options);
     if (more.ok() && DocumentsIn(*more).size() <= DocumentsIn(texts).size()) return {};
-    return "it may deploy more if the cluster serves " + base::JoinSome(unknown, kMostNames) +
+    return "it may deploy more if the cluster serves " + base::Join(unknown) +
            "; use --crd or --from-cluster";
   }
 
@@ -191,7 +190,8 @@ base::Result<Rendering> RenderPlannedChart(ReleasePlan::Chart chart, const std::
   PC_ASSIGN(const std::string copy,
             store.Prepare(chart.directory, defaults, other, /*stands_in=*/true));
   auto rendering = PreparedChart(chart, copy, shown, store).Render(may_lack_apis);
-  if (!rendering.ok()) return directory.TakeError();
+  if (!rendering.ok() && rendering.error().code != base::ErrorCode::kNotFound)
+    return directory.TakeError();
   return rendering;
 }
 

@@ -240,6 +240,7 @@ ReleaseRenderer::Build& ReleaseRenderer::AddChart(ReleasePlan::Chart chart,
     key += '\n';
     for (const std::string& text : list) key.append(1, '\0').append(text);
   }
+  if (helm.ns.empty()) helm.ns = options_.default_namespace;
   if (helm.kube_version.empty()) helm.kube_version = "v" + schema::KubernetesName() + ".0";
   Build build{{}, shown, helm.release, chart.ns, true, chart.directory.empty()};
   build.has_other_values = chart.has_other_values;

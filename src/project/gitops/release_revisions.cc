@@ -145,8 +145,7 @@ std::string WhyOtherRevision(const input::Document& release, GitOpsIndex& index)
       continue;
     if (const std::string other = OtherRevisionOf(one, release, index); !other.empty())
       return "it deploys the revision " + other +
-             ", but the working tree was checked; check that revision out, or use --accept "
-             "revisions";
+             ", but the working tree was checked; check that revision out";
   }
   return {};
 }

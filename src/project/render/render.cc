@@ -98,7 +98,6 @@ base::Result<std::vector<RenderedText>> RenderChart(const std::string& folder,
       "helm", "template", "--include-crds",
       ReleaseName(options.release.empty() ? name : options.release, !options.release.empty()),
       FolderWord(folder)};
-  words.push_back("--namespace=" + (options.ns.empty() ? "default" : options.ns));
   for (const std::string& file : options.values_files) words.push_back("--values=" + file);
   TemporaryDirectory scratch;
   for (const std::string& values : options.values) {
@@ -109,6 +108,7 @@ base::Result<std::vector<RenderedText>> RenderChart(const std::string& folder,
   }
   words.insert(words.end(), options.flags.begin(), options.flags.end());
   if (!options.kube_version.empty()) words.push_back("--kube-version=" + options.kube_version);
+  words.push_back("--namespace=" + (options.ns.empty() ? "default" : options.ns));
   for (const std::string& version : options.api_versions)
     words.push_back("--api-versions=" + version);
   auto text = RunTool(words);
