@@ -132,7 +132,7 @@ void RepositoryReader::ReportMissing(const FoundFiles::Sorted& sorted,
                                      input::Diagnostics& problems) {
   for (const auto& [directory, file] : sorted.missing) {
     if (index_.files().IsOmitted(file)) continue;
-    base::Error error(base::ErrorCode::kNotFound,
+    base::Error error(base::ErrorCode::kInvalid,
                       "the kustomization lists " + ShownPath(file) + ", which does not exist");
     error.span.file = directory;
     problems.push_back({options_.validates ? input::Severity::kError : input::Severity::kWarning,

@@ -113,8 +113,11 @@ std::string ObjectText(const ResourceResults& results, const Result& result) {
 }
 
 std::string MessageWithResource(const ResourceResults& results, const Result& result) {
-  return (IsCheckFinding(result) ? "" : ObjectText(results, result) + ": ") + FullMessage(result) +
-         (result.help.empty() ? "" : "\nhelp: " + result.help);
+  return (IsCheckFinding(result)
+              ? ""
+              : ObjectText(results, result) +
+                    (result.rendered.empty() ? "" : " in " + result.rendered) + ": ") +
+         FullMessage(result) + (result.help.empty() ? "" : "\nhelp: " + result.help);
 }
 
 std::string DiagnosticMessage(const base::Error& error) {

@@ -61,7 +61,9 @@ class ResourceMarkdownWriter : public FileWriter {
       at.file = paths_.Of(at.file);
       results_[is_finding ? static_cast<std::size_t>(Rank(result)) : kRanks].Add(
           "| " + std::string(policy::OutcomeName(result.outcome)) + " | " +
-          MarkdownCell(RuleName(result)) + " | " + MarkdownCell(ObjectText(results, result)) +
+          MarkdownCell(RuleName(result)) + " | " +
+          MarkdownCell(ObjectText(results, result) +
+                       (result.rendered.empty() ? "" : " in " + result.rendered)) +
           " | " + MarkdownCell(at.ToString()) + " | " + MarkdownCell(FullMessage(result)) + " |\n");
     }
     if (results.patched) {

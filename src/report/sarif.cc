@@ -268,7 +268,9 @@ class SarifWriter : public FileWriter {
     Members message;
     std::string text = FullMessage(result);
     if (text.empty()) text = "no message";
-    if (!IsCheckFinding(result)) text.insert(0, ObjectText(results, result) + ": ");
+    if (!IsCheckFinding(result))
+      text.insert(0, ObjectText(results, result) +
+                         (result.rendered.empty() ? "" : " in " + result.rendered) + ": ");
     message.Add("text", arena_.CopyString(Shortened(text, kMaxMessage)));
     out.Add("message", message.Build(arena_));
     base::SourceSpan at = result.place;

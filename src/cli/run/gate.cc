@@ -3,13 +3,16 @@
 #include <unistd.h>
 #include <algorithm>
 #include <cstdio>
+#include <filesystem>
 #include <functional>
 #include <iterator>
+#include <system_error>
 #include <utility>
 
 #include "cli/run/outcome.h"
 #include "cli/run/validation_results.h"
 #include "doc/edit.h"
+#include "input/files.h"
 #include "report/findings.h"
 
 namespace portcullis::cli {
@@ -18,6 +21,18 @@ namespace {
 using project::Gap;
 
 std::string_view NameOfGap(Gap gap) { return project::kGapNames[static_cast<std::size_t>(gap)]; }
+
+// Whether the error says that an input is wrong, rather than that it cannot be read or found, that
+// a tool is missing, or that a download may have failed.
+bool IsMistakeInInput(const base::Error& error, const project::SearchOptions& search) {
+  using Code = base::ErrorCode;
+  constexpr Code kMistakes[] = {Code::kInvalid, Code::kRefused, Code::kRequired, Code::kDuplicate};
+  std::error_code failure;
+  const bool may_download = search.fetch_charts || !search.kustomize_flags.empty();
+  return std::ranges::count(kMistakes, error.code) != 0 &&
+         (std::filesystem::is_regular_file(error.span.file, failure) ||
+          (!may_download && std::filesystem::is_directory(error.span.file, failure)));
+}
 
 }  // namespace
 
@@ -106,13 +121,24 @@ bool Gate::Excuses(const input::Diagnostic& problem, const input::Document* obje
       entry.digest = ObjectDigest(object->root);
     }
   }
+  const bool is_whole_input = is_error && object == nullptr;
+  if (is_whole_input) {
+    if (args_.apply.baseline.empty() || !IsMistakeInInput(error, args_.search)) return false;
+    entry.gap = kInvalidClass;
+    // Nothing checks the file, so any change to it is new.
+    if (std::error_code failure; std::filesystem::is_regular_file(entry.path, failure))
+      entry.digest =
+          ObjectDigest(doc::Value::String(input::ReadWhole({.path = entry.path}).value_or("")));
+  }
   if (!known.Covers(std::move(entry))) {
     can_record_ = can_record_ || (!is_error && args_.strict);
     return false;
   }
-  if (args_.apply.show_ignored || args_.verbose) {
+  if (is_whole_input) ++excused_inputs_;
+  if (is_error || args_.apply.show_ignored || args_.verbose) {
     base::Error shown = error;
-    shown.hint = "ignored: in " + args_.apply.baseline;
+    shown.hint =
+        (is_error ? "not checked; the error is in " : "ignored: in ") + args_.apply.baseline;
     sink_.Advice(shown);
   }
   return true;
@@ -140,10 +166,12 @@ void Gate::Say(std::string line) {
 
 void Gate::End(const std::string& environment, const project::InputRecord& record,
                std::size_t objects, bool evaluated_nothing) {
-  const std::size_t unchecked = record.Count(project::InputState::kUnchecked);
+  const std::size_t excused = std::exchange(excused_inputs_, 0);
+  const std::size_t unchecked = record.Count(project::InputState::kUnchecked) + excused;
   summary_.unchecked += unchecked;
   ending_.unchecked_inputs += unchecked - std::min(unchecked, objects);
-  unusable_ += record.Count(project::InputState::kError);
+  const std::size_t unusable = record.Count(project::InputState::kError);
+  unusable_ += unusable - std::min(unusable, excused);
   evaluated_nothing_ = evaluated_nothing_ || evaluated_nothing;
   if (evaluated_nothing && !environment.empty()) empty_environments_.push_back(environment);
   if (const std::size_t count = std::exchange(repeated_, 0); count != 0) {

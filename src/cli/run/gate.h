@@ -68,11 +68,12 @@ class Gate {
   report::Summary summary_;
   report::Ending ending_;
   std::array<report::Cause, project::kGapNames.size()> unchecked_;  // that fail the run
-  std::set<std::size_t> told_;     // hashes of this environment's findings and holes
-  std::set<std::size_t> earlier_;  // and of those before it
-  std::size_t repeated_ = 0;       // findings of this environment
-  std::size_t unusable_ = 0;       // inputs in the state `error`
-  bool can_record_ = false;        // a baseline could take a cause
+  std::set<std::size_t> told_;      // hashes of this environment's findings and holes
+  std::set<std::size_t> earlier_;   // and of those before it
+  std::size_t repeated_ = 0;        // findings of this environment
+  std::size_t unusable_ = 0;        // inputs in the state `error`
+  std::size_t excused_inputs_ = 0;  // those of this environment that the baseline records
+  bool can_record_ = false;         // a baseline could take a cause
   bool evaluated_nothing_ = false;
   std::vector<std::string> empty_environments_;
   std::vector<std::string> said_;

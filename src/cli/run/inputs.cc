@@ -76,6 +76,11 @@ std::vector<input::InputFile> Inputs::Expand(std::span<const std::string> paths,
     }
   }
   std::vector<input::InputFile> files = reader_.Expand(paths, use, problems);
+  if (use == InputUse::kResources) {
+    std::erase_if(problems, [this](const input::Diagnostic& problem) {
+      return problem.severity == input::Severity::kError && sink_.IsExcused(problem);
+    });
+  }
   sink_.Take(problems, &seen);
   std::erase_if(files, [&](const input::InputFile& file) {
     const auto is_same = [&path = file.path](const std::string& own) {
@@ -102,8 +107,9 @@ void Inputs::TakeProblems(const input::Diagnostics& problems, const project::Cha
       sink_.Add(problem.error,
                 reader_.IsDeployedByFlux(file) ? input::Severity::kError : problem.severity);
     } else if (!reader_.found().Explains(problem.error, use)) {
-      sink_.Add(problem.error, problem.severity);
       const bool is_error = problem.severity == input::Severity::kError;
+      if (!is_error || use != InputUse::kResources || !sink_.IsExcused(problem))
+        sink_.Add(problem.error, problem.severity);
       record().Add(use, file, is_error ? InputState::kError : InputState::kSkipped,
                    is_error ? "" : "not a Kubernetes object");
     }

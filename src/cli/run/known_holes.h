@@ -20,7 +20,7 @@
 
 namespace portcullis::cli {
 
-// The class of an object that `apply` rejects before any policy sees it.
+// The class of what has an error before any policy sees it, such as a chart that does not render.
 inline constexpr std::string_view kInvalidClass = "invalid";
 
 struct HoleEntry {

@@ -27,7 +27,7 @@ base::Result<void> LocateValuesFiles(const ReleasePlan::Chart& chart,
     if (IsFile(path)) {
       files.push_back(path);
     } else if (!chart.may_lack_files) {
-      return base::Error(base::ErrorCode::kNotFound, "the chart has no values file " + file);
+      return base::Error(base::ErrorCode::kInvalid, "the chart has no values file " + file);
     }
   }
   return {};

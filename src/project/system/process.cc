@@ -143,7 +143,7 @@ base::Result<std::string> Spawn(const std::vector<std::string>& words,
                                 const ProgramOptions& options) {
   const std::string& name = words.front();
   const auto fail = [&name](int number) {
-    return base::Error(number == ENOENT ? base::ErrorCode::kNotFound : base::ErrorCode::kIo,
+    return base::Error(number == ENOENT ? base::ErrorCode::kNotFound : base::ErrorCode::kInternal,
                        "cannot run " + name + ": " + std::strerror(number));
   };
   Pipe in;
@@ -181,7 +181,9 @@ base::Result<std::string> Spawn(const std::vector<std::string>& words,
   if (WIFEXITED(status) && WEXITSTATUS(status) == 0) return text;
   problem = LastLine(std::move(problem));
   if (problem.empty()) problem = "it failed with no error message";
-  return base::Error(base::ErrorCode::kIo, name + ": " + problem);
+  // Only kIo means that the program ran and refused its input.
+  return base::Error(WIFEXITED(status) ? base::ErrorCode::kIo : base::ErrorCode::kInternal,
+                     name + ": " + problem);
 }
 
 }  // namespace
