@@ -7,7 +7,7 @@ metadata:
   annotations:
     admissions.enforcer/disabled: "true"
 webhooks:
-- name: validate-ignore-b63dc2c6.portcullis.svc
+- name: validate-ignore.portcullis.svc
   clientConfig:
     service:
       namespace: portcullis

@@ -211,8 +211,8 @@ class Run {
     EndTurn(turn.family);
     if (turn.stage == MutationStage::kNative || turn.stage == MutationStage::kWebhooks)
       return again;
-    // Classic rules run again only for the changes of others; a MutatingPolicy also for its own.
-    state.settled = is_rules ? request_.object : before;
+    // Classic rules run again only for the changes of others.
+    if (is_rules) state.settled = request_.object;
     if (doc::DataEqual(before, request_.object)) return again;
     ends_with_rules_ = is_rules;
     return again || (is_rules && !options_.mutates_by_family);

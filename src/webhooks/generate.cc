@@ -110,12 +110,30 @@ std::vector<HookPart> PartsOf(const HookPlan& plan, const WebhookTarget& target)
   return out;
 }
 
+// Whether a request may meet other mutations of the same kind and namespace in another webhook.
+bool SplitsTenant(const HookPlan& plan, std::span<const HookPlan* const> siblings) {
+  std::set<std::pair<std::string_view, std::string_view>> tenants;
+  for (const PolicyNeed* need : plan.policies) {
+    if (!need->policy->ns.empty()) tenants.emplace(need->policy->ns, need->policy->kind);
+  }
+  const auto is_other_part = [&](const PolicyNeed* need) {
+    return tenants.contains({need->policy->ns, need->policy->kind}) &&
+           std::ranges::count(plan.policies, need) == 0;
+  };
+  return std::ranges::any_of(siblings, [&](const HookPlan* other) {
+    return other != &plan && other->call != Route::Call::kAgain && MayMeet(plan, *other) &&
+           std::ranges::any_of(other->policies, is_other_part);
+  });
+}
+
 // `siblings` are all webhooks of the configuration.
 std::string PathOf(const HookPlan& plan, const HookPart& own,
                    std::span<const HookPlan* const> siblings) {
   const bool fails_open = own.fails_open;
   std::set<std::string> kinds;
   for (const PolicyNeed* need : plan.policies) kinds.insert(go::ToLower(need->policy->kind));
+  if (plan.mutating && plan.call != Route::Call::kAgain && SplitsTenant(plan, siblings))
+    kinds.insert("named");
   const std::string all_kinds = std::string(kKindsPrefix) + base::Join(kinds, ".");
   Route route{.revision = plan.revision, .once = plan.once, .call = plan.call};
   // By the revision, a release that knows no second run would find the policies, and repeat them.
@@ -150,7 +168,7 @@ std::string PathOf(const HookPlan& plan, const HookPart& own,
   if (has_all && !needs_route) return "/admit" + part;
   std::string list;
   for (const std::string& name : names) list += "/" + name;
-  if (list.size() > kMaxNamesInPath && !route.kinds.empty()) {
+  if (list.size() > kMaxNamesInPath && !route.kinds.empty() && !kinds.contains("named")) {
     list.clear();
     for (const PolicyNeed* need : plan.policies) {
       if (need->policy->ns.empty()) list += "/" + NameSegment(need->policy->name);

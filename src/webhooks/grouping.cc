@@ -22,6 +22,7 @@ constexpr std::size_t kMaxFilters = 128;
 constexpr std::size_t kMaxFilterBytes = 4096;
 constexpr std::size_t kMaxTenantHooks = 24;  // for each kind
 constexpr std::size_t kMaxTenantRules = 32;
+constexpr std::size_t kMaxTenantCalls = 4;  // for the mutations of one kind in a namespace
 constexpr std::size_t kMaxSkippedRules = 2000;
 constexpr std::size_t kMaxOwnConditions = 48;  // of the 64 that a webhook may have
 
@@ -57,6 +58,12 @@ void AddToGroup(HookGroups& groups, const HookGroups::key_type& key, const HookP
 }
 
 bool IsOfTenants(const HookPlan& hook) { return !hook.only_in.empty(); }
+
+// For the webhooks of single namespaces.
+bool IsOfSameTenant(const HookPlan& a, const HookPlan& b) {
+  return IsOfTenants(a) && a.only_in == b.only_in &&
+         a.policies.front()->policy->kind == b.policies.front()->policy->kind;
+}
 
 // A path that lacks the name of a cluster-wide mutation cannot select it.
 std::size_t SizeOfNames(const HookPlan& hook) {
@@ -125,15 +132,20 @@ std::vector<HookPlan> Grouping::MutatingHooksOf(std::span<const PolicyNeed> need
   std::ranges::stable_sort(ordered, {}, [](const PolicyNeed* need) {
     return std::tuple(engine::StageOf(*need->policy), std::string_view(need->policy->ns));
   });
+  const auto versions = [&](const HookPlan& hook) {
+    return NamedVersions(hook.rules, types_, /*only_unconvertible=*/true);
+  };
   std::vector<HookPlan> out;
+  std::size_t calls = 0;  // for the kind and namespace of the last policy
   for (const PolicyNeed* need : ordered) {
-    const policy::PolicyInfo* last = out.empty() ? nullptr : out.back().policies.front()->policy;
     HookPlan hook = HookOf(*need, /*mutating=*/true);
-    if (IsOfTenants(hook) && last != nullptr && last->ns == need->policy->ns &&
-        last->kind == need->policy->kind) {
+    if (out.empty() || !IsOfSameTenant(out.back(), hook)) calls = 0;
+    if (calls == kMaxTenantCalls ||
+        (calls != 0 && (!MayMeet(out.back(), hook) || versions(out.back()) == versions(hook)))) {
       Absorb(out.back(), hook);
     } else {
       out.push_back(std::move(hook));
+      ++calls;
     }
   }
   return out;
@@ -268,18 +280,22 @@ std::vector<HookPlan> Grouping::Validating(std::vector<HookPlan> hooks) const {
 std::vector<HookPlan> Grouping::Mutating(std::vector<HookPlan> hooks) const {
   std::vector<HookPlan> out;
   Share(hooks, /*fails_open=*/false, out);
-  std::vector<HookPlan> tenants;
-  for (HookPlan& hook : hooks) {
-    if (!tenants.empty() &&
-        tenants.front().policies.front()->policy->kind != hook.policies.front()->policy->kind)
-      AddTenants(std::exchange(tenants, {}), out);
-    if (IsOfTenants(hook)) {
-      tenants.push_back(std::move(hook));
-    } else {
-      AddInOrder(std::move(hook), out);
+  for (auto hook = hooks.begin(); hook != hooks.end();) {
+    if (!IsOfTenants(*hook)) {
+      AddInOrder(std::move(*hook++), out);
+      continue;
     }
+    // The first webhook of each namespace for this kind, then the second ones, and so on.
+    std::vector<HookPlan> rounds[kMaxTenantCalls];
+    const std::string& kind = hook->policies.front()->policy->kind;
+    for (; hook != hooks.end() && hook->policies.front()->policy->kind == kind; ++hook) {
+      const auto is_free = [&](const std::vector<HookPlan>& round) {
+        return round.empty() || !IsOfSameTenant(round.back(), *hook);
+      };
+      std::ranges::find_if(rounds, is_free)->push_back(std::move(*hook));
+    }
+    for (std::vector<HookPlan>& round : rounds) AddTenants(std::move(round), out);
   }
-  AddTenants(std::move(tenants), out);
   return out;
 }
 

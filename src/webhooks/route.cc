@@ -45,11 +45,14 @@ std::string Route::Segment() const {
 
 bool Route::Selects(const policy::PolicyInfo& policy, std::string_view names) const {
   if (kind != "any" && go::ToLower(policy.kind) != kind) return false;
-  if (!kinds.empty() &&
-      (std::string(kinds) + ".").find("." + go::ToLower(policy.kind) + ".") == std::string::npos)
-    return false;
-  // A request meets the mutations of one kind in a namespace in one webhook.
-  if (names.empty() || ((kind != "any" || !kinds.empty()) && !policy.ns.empty())) return true;
+  const auto lists = [this](const std::string& word) {
+    return (std::string(kinds) + ".").find("." + word + ".") != std::string::npos;
+  };
+  if (!kinds.empty() && !lists(go::ToLower(policy.kind))) return false;
+  // A request meets the mutations of one kind in a namespace in one webhook, unless `kinds` lists
+  // the word `named`.
+  const bool has_all = kinds.empty() ? kind != "any" : !lists("named");
+  if (names.empty() || (has_all && !policy.ns.empty())) return true;
   return HasSegment(names, NameSegment(policy.name));
 }
 

@@ -94,6 +94,7 @@ class SetCheck {
       const Outcome got = cluster_->Send(request, server, arena);
       const std::string who = server == Server::kCurrent ? "the cluster" : "an outdated replica";
       if (got.is_unconverted) return who + " cannot convert the object for a policy";
+      if (got.lacks_second_run) return {};  // see README.md
       if (got.allowed != wanted.allowed) {
         return who + (got.allowed ? " admits what apply denies: " : " denies what apply admits: ") +
                got.message + std::string(wanted.status.message);

@@ -111,6 +111,9 @@ webhooks::HookReply SimulatedCluster::Post(const webhooks::HookCall& call) {
       webhooks::AnswerPost(*served_->snapshot, *endpoint, body, options, arena);
   if (!reply.answer.unconverted.empty() && selection.needs_conversion())
     outcome_.is_unconverted = true;
+  if (!reply.answer.unconverted.empty() && endpoint->route() &&
+      endpoint->route()->call == webhooks::Route::Call::kAgain)
+    outcome_.lacks_second_run = true;
   out.http_status = reply.http_status;
   out.body = reply.body;
   return out;

@@ -33,6 +33,7 @@ struct Outcome {
   int mutating_calls = 0, validating_calls = 0;
   std::int64_t milliseconds = 0;
   bool is_unconverted = false;  // some policy was not evaluated
+  bool lacks_second_run = false;
 };
 
 class SimulatedCluster final : private webhooks::HookServer {

@@ -181,6 +181,7 @@ bool MutatingSet::Mutate(std::span<const std::uint32_t> candidates, int pass,
   const doc::Value original = context.request.object;
   if (!original.is_map()) return false;
   TextList errors{base::ArenaAllocator<std::string_view>(context.arena)};
+  bool has_changed = false;  // also if a later policy undoes it
   for (const std::uint32_t number : candidates) {
     const MutatingPolicy& policy = PolicyAt(policies_, number);
     if (policy.targets.present) continue;
@@ -190,6 +191,7 @@ bool MutatingSet::Mutate(std::span<const std::uint32_t> candidates, int pass,
     context.StartPolicy(policy.info);
     const Evaluation evaluation = EvaluateMutating(policy, original, context);
     if (!evaluation.matched) continue;
+    has_changed = has_changed || !doc::DataEqual(original, context.request.object);
     if (evaluation.outcome == Outcome::kError && policy.fail) {
       errors.push_back(context.arena.Join({"Policy ", policy.info.name, ": ", evaluation.message}));
     }
@@ -198,14 +200,13 @@ bool MutatingSet::Mutate(std::span<const std::uint32_t> candidates, int pass,
   if (!errors.empty() && !OnlyReleasesPod(original, context))
     verdict.denials.push_back(Denial(original, errors));
   context.request.object = WithoutBlockingChange(original, context);
-  const bool changed = !doc::DataEqual(original, context.request.object);
-  if (!changed) {
+  if (doc::DataEqual(original, context.request.object)) {
     context.request.object = original;
   } else if (context.defaulting) {
     context.request.object = apiserver::CompleteMutated(
         context.request.object, context.request.kind, context.types, context.arena);
   }
-  return changed;
+  return has_changed;
 }
 
 void MutatingSet::Evaluate(Phase /*phase*/, std::span<const std::uint32_t> candidates,
