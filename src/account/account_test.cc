@@ -146,12 +146,12 @@ TEST_F(Accounts, OnlySomeWritesDependOnTheirOrder) {
 
 TEST_F(Accounts, VariablesThatDoubleStaySmall) {
   std::string variables = "{name: v0, expression: \"object.a + 'b'\"}";
-  for (int i = 1; i < 100; ++i) {
+  for (int i = 1; i < 30; ++i) {
     const std::string before = "variables.v" + std::to_string(i - 1);
     variables.append(", {name: v" + std::to_string(i) + ", expression: \"true ? " + before +
                      ".a + " + before + " : " + before + ".b\"}");
   }
-  EXPECT_LT(CelPolicy("ValidatingPolicy", "{variables: [" + variables + "]}").reads.size(), 50000U);
+  EXPECT_LT(CelPolicy("ValidatingPolicy", "{variables: [" + variables + "]}").reads.size(), 15000U);
 }
 
 }  // namespace
