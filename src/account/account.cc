@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "account/flow.h"
+#include "base/text.h"
 
 namespace portcullis::account {
 namespace {
@@ -133,7 +134,7 @@ bool IsWithin(std::string_view path, std::string_view parent) {
     if (path.empty()) return false;
     const std::string_view own = take(path);
     const std::string_view other = take(parent);
-    if (own != other && own != kAnyStep && other != kAnyStep) return false;
+    if (!base::WildcardMatch(own, other) && !base::WildcardMatch(other, own)) return false;
   }
   return true;
 }

@@ -144,6 +144,26 @@ TEST_F(Accounts, OnlySomeWritesDependOnTheirOrder) {
   EXPECT_EQ(contested("{env: [{name: a, value: b}]}", "{env: [{name: c, value: d}]}"), Strings{});
 }
 
+TEST_F(Accounts, OnlySomeWritesChangeWhatIsRead) {
+  const auto depends = [&](const std::string& query, const Rule& writer) {
+    const Rule reader = Classic("{preconditions: [{operator: Equals, key: '{{" + query + "}}'}]}");
+    return !DependentPaths(reader, "", writer, "").empty();
+  };
+  const auto patching = [&](const std::string& operation) {
+    return Classic("{mutate: {patchesJson6902: '[{path: /spec/volumes/0, " + operation + "}]'}}");
+  };
+  const std::string paths = "request.object.spec.volumes[].hostPath.path";
+  EXPECT_TRUE(depends(paths, patching("op: add, value: {hostPath: {path: a}}")));
+  EXPECT_FALSE(depends(paths, patching("op: add, value: {emptyDir: {}}")));
+  EXPECT_FALSE(depends(paths, patching("op: remove")));
+  const std::string count = "length(request.object.spec.containers)";
+  EXPECT_TRUE(depends(count, Merging("{spec: {containers: [{name: a, image: b}]}}")));
+  EXPECT_FALSE(depends(count, Merging("{spec: {containers: [{(name): '*', image: b}]}}")));
+  const Rule computed = Merging("{metadata: {labels: {'a-{{request.name}}': b}}}");
+  EXPECT_TRUE(depends("request.object.metadata.labels.\"a-1\"", computed));
+  EXPECT_FALSE(depends("request.object.metadata.labels.team", computed));
+}
+
 TEST_F(Accounts, VariablesThatDoubleStaySmall) {
   std::string variables = "{name: v0, expression: \"object.a + 'b'\"}";
   for (int i = 1; i < 30; ++i) {

@@ -3,6 +3,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "doc/path.h"
+#include "json/json.h"
+
 namespace portcullis::account {
 namespace {
 
@@ -32,7 +35,7 @@ std::vector<std::string> DecidingPaths(const Rule& rule) {
   return out;
 }
 
-// A merge of a constant map is one write for each member, and a JSON Patch replaces all below.
+// Whether one path leads to or below the other.
 bool Touches(const std::string& written, const std::string& path) {
   return IsWithin(path, written) || IsWithin(written, path);
 }
@@ -46,6 +49,35 @@ bool MayBeOneItem(const Write& a, const Write& b) {
   return true;
 }
 
+// Whether a constant has a member at this path, in any item of its lists.
+bool HasMember(const doc::Value& value, std::span<const std::string> steps) {
+  if (steps.empty()) return true;
+  if (value.is_list())
+    return std::ranges::any_of(value.as_list(),
+                               [&](const doc::Value& item) { return HasMember(item, steps); });
+  const doc::Value* member = value.Find(steps[0]);
+  return steps[0].find(kAnyStep) != std::string::npos ||
+         (member != nullptr && HasMember(*member, steps.subspan(1)));
+}
+
+// Whether `write`, which leads to `written`, changes what is read at `path`.
+bool Affects(const Write& write, const std::string& written, const std::string& path,
+             bool is_counted) {
+  if (!Touches(written, path)) return false;
+  const auto depth = [](const std::string& one) { return std::ranges::count(one, '/'); };
+  // A change within items that exist leaves their number alone.
+  if (depth(written) > depth(path))
+    return !is_counted || write.items.empty() || write.items.front().name != kAnyStep;
+  if (depth(written) == depth(path) || !write.is_by_position) return true;
+  // The members of the other items stay as they are.
+  if (write.op == "remove") return false;
+  if (!write.value) return true;
+  base::Arena arena;
+  const std::vector<std::string> steps = doc::ParsePointer("/" + path).value_or({});
+  return HasMember(json::Parse(*write.value, arena).value_or({}),
+                   std::span(steps).subspan(static_cast<std::size_t>(depth(written)) + 1));
+}
+
 void AddOnce(std::vector<std::string>& paths, const std::string& path) {
   if (std::ranges::count(paths, path) == 0) paths.push_back(path);
 }
@@ -57,15 +89,15 @@ Repetition RepetitionOf(const Rule& rule) {
   const auto is_read = [&](const Write& write) {
     return std::ranges::any_of(deciding, std::bind_front(Touches, write.path));
   };
-  // A test of the list's items counts, and so does one of a member that makes the list itself.
   const auto is_blind = [&](const Write& write) {
     return write.is_by_position && write.op != "replace" && !is_read(write);
   };
   if (std::ranges::any_of(rule.writes, is_blind)) return Repetition::kAlways;
+  // A constant cannot grow, even where a condition reads it.
+  const bool feeds_back = std::ranges::any_of(rule.writes, is_read);
   const bool is_settled = std::ranges::all_of(rule.writes, [&](const Write& write) {
-    return write.op == "merge" && IsKnown(write.path) &&
-           (write.value.has_value() || write.is_default ||
-            std::ranges::none_of(rule.writes, is_read));
+    return write.op == "merge" && (!feeds_back || (write.value.has_value() &&
+                                                   write.path.find(kAnyStep) == std::string::npos));
   });
   return is_settled && !rule.IsRandom() && !rule.ReadsClock() ? Repetition::kNever
                                                               : Repetition::kUnknown;
@@ -103,8 +135,10 @@ std::vector<std::string> DependentPaths(const Rule& reader, std::string_view rea
   std::vector<std::string> out;
   for (const std::string& path : DecidingPaths(reader)) {
     const std::string read = Framed(path, reader_frame);
+    const auto entry = reader.reads.find(path);
+    const bool is_counted = entry != reader.reads.end() && entry->second.is_counted;
     const bool is_written = std::ranges::any_of(writer.writes, [&](const Write& write) {
-      return Touches(Framed(write.path, writer_frame), read);
+      return Affects(write, Framed(write.path, writer_frame), read, is_counted);
     });
     if (is_written) AddOnce(out, path);
   }

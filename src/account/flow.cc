@@ -95,7 +95,10 @@ void Flow::Join(const Flow& other) {
 std::string Below(std::string_view path, std::string_view name) {
   std::string out(path);
   if (!out.empty()) out += '/';
-  return out + (IsKnown(name) ? doc::EscapePointerToken(name) : std::string(kAnyStep));
+  out += doc::EscapePointerToken(name);
+  for (std::size_t at = 0; (at = out.find(kUnknown, at)) != out.npos;)
+    out.replace(at, kUnknown.size(), kAnyStep);
+  return out;
 }
 
 void Tracker::Touch(Flow::Entry& entry) const {

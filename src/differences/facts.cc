@@ -97,6 +97,9 @@ void AddRules(const Value& document, std::vector<Scoped>& all, base::Arena& aren
 // Kyverno makes the rules of CEL policies for Pod controllers by replacing text, so here the
 // spelling does count. True: the result still reads the controller where it means the Pod.
 bool IsMissedByKyverno(const Rule& rule) {
+  constexpr std::string_view kOfPod[] = {
+      "object/spec",    "object/metadata/labels",    "object/metadata/annotations",
+      "oldObject/spec", "oldObject/metadata/labels", "oldObject/metadata/annotations"};
   std::string text = json::ToString(rule.document);
   for (const std::string_view moved : {"bject.spec", "bject.metadata"}) {
     for (std::size_t at = text.find(moved); at != text.npos; at = text.find(moved, at + 1))
@@ -105,13 +108,12 @@ bool IsMissedByKyverno(const Rule& rule) {
   base::Arena arena;
   for (const Rule& rewritten : account::RulesOf(json::Parse(text, arena).value_or({}))) {
     for (const auto& [path, read] : rewritten.reads) {
-      const bool is_of_pod = path.ends_with("bject/spec") ||
-                             path.ends_with("bject/metadata/labels") ||
-                             path.ends_with("bject/metadata/annotations");
+      const bool is_of_pod = std::ranges::any_of(
+          kOfPod, [&own = path](std::string_view start) { return account::IsWithin(own, start); });
       const auto is_expression = [](const std::string& place) {
         return !place.starts_with("matchConstraints") && !account::IsMessage(place);
       };
-      if (is_of_pod && !path.starts_with("namespaceObject") &&
+      if (is_of_pod && !read.is_image && rewritten.ReadsWhole(path) &&
           std::ranges::any_of(read.places, is_expression))
         return true;
     }

@@ -171,7 +171,8 @@
   policy: >-
     rule.family == 'cel' && rule.type == 'mutate' && rule.spec.?evaluation.?skipBackgroundRequests.orValue(true) &&
     rule.spec.?evaluation.?admission.?enabled.orValue(true) ?
-    rules.filter(r, r.products.exists(p, p in rule.resources || '*' in rule.resources)).map(r, r.subject) : []
+    rules.filter(r, (r.type == 'generate' || rule.operations.exists(o, o in ['UPDATE', '*'])) &&
+    r.products.exists(p, p in rule.resources || '*' in rule.resources)).map(r, r.subject) : []
 - id: mutation-writes-order
   about: Classic policies that set one field
   what: these classic policies may set the same field. Portcullis runs them by name, and Kyverno in no defined order
