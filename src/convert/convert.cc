@@ -260,9 +260,12 @@ class PolicyConverter {
       for (std::string& kind : KindsWithoutGroup(MapAt(owner, "match"), job))
         out_.kinds_without_group.insert(std::move(kind));
     }
-    for (const std::string& id : job.differences()) {
-      if (id != difference::kWildcardValues || !job.takes_values_literally)
-        out_.differences.insert(differences::Table::BuiltIn().At(id).message);
+    // A note about what stays as it was has no row, and is a sentence already.
+    const std::vector<differences::Row>& rows = differences::Table::BuiltIn().rows();
+    for (const std::string& note : job.differences()) {
+      const auto row = std::ranges::find(rows, note, &differences::Row::id);
+      if (note != difference::kWildcardValues || !job.takes_values_literally)
+        out_.differences.insert(row == rows.end() ? note : row->message);
     }
   }
 
