@@ -26,7 +26,8 @@ constexpr std::string_view kAnyYaml = "*.yaml *.yml *.yaml.gotmpl";
 constexpr OtherTool kOtherTools[] = {
     {kUpdatecli, "updatecli*.y*ml */updatecli.d/*", "", ""},
     {kHelmfile, "helmfile*.y*ml* */helmfile.d/*", "", "chart"},
-    {kHelmfile, kAnyYaml, "releases/chart helmfiles", "chart"},
+    {kHelmfile, kAnyYaml,
+     "releases/chart releases/inherit releases/namespace helmfiles helmDefaults", "chart"},
     {kFleet, "fleet.y*ml", "helm kustomize yaml targetCustomizations", ""},
     {"Skaffold", kAnyYaml,
      "deploy/helm manifests/helm profiles/deploy/helm profiles/manifests/helm",
@@ -122,16 +123,20 @@ struct NamedCharts {
 
   // `NAME: TEXT`, `NAME(...)` and `"NAME" "label" {...}`.
   void Add(const std::vector<SourceToken>& tokens) {
-    for (std::size_t i = 0; i + 2 < tokens.size(); ++i) {
-      gives_values |= IsOneOf(tokens[i].text, kKeysOfValues) && tokens[i + 1].IsSign(":={");
-      std::size_t at = i + (tokens[i + 1].is_string ? 2 : 1);
-      if (!IsOneOf(tokens[i].text, tool.charts)) continue;
-      if (tokens[i + 1].IsSign(":")) charts.push_back({tokens[i + 2].text});
-      if (!tokens[at].IsSign("({")) continue;
-      charts.emplace_back();
-      for (int depth = 1; depth != 0 && ++at < tokens.size();) {
-        depth += tokens[at].IsSign("({") ? 1 : tokens[at].IsSign(")}") ? -1 : 0;
-        if (tokens[at].is_string) charts.back().push_back(tokens[at].text);
+    int depth = 0;  // of brackets within a call or block that names a chart
+    for (std::size_t i = 0; i + 1 < tokens.size(); ++i) {
+      const SourceToken& token = tokens[i];
+      gives_values |= IsOneOf(token.text, kKeysOfValues) && tokens[i + 1].IsSign(":={");
+      if (depth != 0) {
+        depth += static_cast<int>(token.IsSign("({")) - static_cast<int>(token.IsSign(")}"));
+        if (token.is_string) charts.back().push_back(token.text);
+      } else if (i + 2 < tokens.size() && IsOneOf(token.text, tool.charts)) {
+        if (tokens[i + 1].IsSign(":")) charts.push_back({tokens[i + 2].text});
+        if (tokens[i + 1].is_string) ++i;
+        if (!tokens[i + 1].IsSign("({")) continue;
+        charts.emplace_back();
+        depth = 1;
+        ++i;
       }
     }
   }
@@ -175,7 +180,9 @@ bool IsFileOf(const OtherTool& tool, const std::string& file, std::string_view t
 ToolFile ReadToolFile(const std::string& file, std::string_view text) {
   constexpr std::size_t kLargest = 256 << 10;
   ToolFile out{file};
-  if (text.size() > kLargest || FileNameOf(file) == "values.yaml") return out;
+  if (text.size() > kLargest ||
+      (FileNameOf(file).starts_with("values") && input::HasManifestExtension(file)))
+    return out;
   const auto* tool = std::ranges::find_if(
       kOtherTools, [&](const OtherTool& one) { return IsFileOf(one, file, text); });
   if (tool == std::end(kOtherTools) || HoldsNothing(text)) return out;

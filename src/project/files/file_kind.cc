@@ -293,7 +293,8 @@ bool HasTemplateActions(std::string_view text) {
 
 bool HasActionsInComments(std::string_view text) {
   if (text.find("#@") == text.npos && text.find("#{") == text.npos) return false;
-  return AnyLineOfSyntax(text, [text](std::string_view line) {
+  const bool is_manifest = HasObjectMembers(OuterKeys(text), false);
+  return AnyLineOfSyntax(text, [is_manifest](std::string_view line) {
     const std::size_t at = line.starts_with('#') ? 0 : line.find(" #") + 1;
     const std::string_view comment = line.substr(at);
     const std::string_view before = line.substr(0, at);
@@ -304,8 +305,7 @@ bool HasActionsInComments(std::string_view text) {
     if (comment.starts_with("#@"))
       return end != line.npos && comment[end] == (end == 2 ? ' ' : '/');
     return comment.starts_with("#{") && !comment.starts_with("#{}") &&
-           comment.find(':') == line.npos && at != 0 && StandsForValue(line, at) &&
-           HasObjectMembers(OuterKeys(text), false);
+           comment.find(':') == line.npos && at != 0 && StandsForValue(line, at) && is_manifest;
   });
 }
 
