@@ -131,7 +131,7 @@ class LookUps : public testing::Test {
     input::SecretMask secrets;
     const auto endpoint = webhooks::Endpoint::Parse("/admit/validate");
     const Attempt::Inputs inputs{state, generation, *endpoint, nullptr, review,
-                                 arena, secrets,    0,         {}};
+                                 arena, secrets,    0,         {},      nullptr};
     Attempt attempt(inputs);
     const webhooks::Reply reply = attempt.Run(
         R"({"apiVersion":"admission.k8s.io/v1","kind":"AdmissionReview","request":{"uid":"1",
