@@ -54,8 +54,7 @@ def table(form: str, rows: list[Row]) -> str:
         return "| Topic | Note | Background |\n|---|---|---|\n" + "".join(line(row["about"], row["what"], row["reason"]) for row in rows)
     if form == "permissive rows":
         return "| Case | Why |\n|---|---|\n" + "".join(
-            line(row["about"], f"{row['reason']} ([details](differences.md#{row['id']})){rules_comment(row)}")
-            for row in rows if "admits-more" in row["directions"])
+            line(row["about"], row["reason"] + rules_comment(row)) for row in rows if "admits-more" in row["directions"])
     return "| Case | In Portcullis | Why | Effect |\n|---|---|---|---|\n" + "".join(
         line(f'<a id="{row["id"]}"></a>{row["about"]}', sentence(row["what"]), row["reason"], effect(row) + rules_comment(row)) for row in rows)
 

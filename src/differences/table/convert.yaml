@@ -91,6 +91,6 @@
   directions: [other-message]
 - id: convert-literal-values
   about: "`--literal-values`"
-  what: As you asked, a `*` or `?` in an object's own value is now a plain character
-  reason: A rule that denies the verb `delete` no longer denies the verb `*`, so list that too. Policies with a `context` keep their wildcards
+  what: As you asked, a `*` or `?` in an object's own value is now a plain character, so a rule against the verb `delete` admits the verb `*`
+  reason: Check the rules about Roles and added capabilities by hand. Policies with a `context` keep their wildcards
   directions: [admits-more, denies-more]
