@@ -1,26 +1,82 @@
-# Runs the parts of .ci/run in parallel: on pull requests, on main, and before a release.
+# Runs the parts of .ci/run in parallel: on pull requests, on main, and before a release. Other workflows run one command in the same environment.
 name: ci
 on:
   pull_request:
   push:
     branches: [main]
   workflow_call:
+    inputs:
+      command: {type: string, default: ""}
+      cache: {type: string, default: other, description: Commands with the same name here share a compiler cache}
+      minutes: {type: number, default: 90}
 
 permissions:
   contents: read
 
 jobs:
   format:
-    uses: ./.github/workflows/command.yml
-    with: {command: .ci/run format, cache: format}
+    if: ${{ !inputs.command }}
+    runs-on: ubuntu-24.04
+    container: debian:12
+    timeout-minutes: 20
+    steps:
+      - name: Install what the actions need
+        run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git unzip bzip2 zstd
+      - uses: actions/checkout@d23441a48e516b6c34aea4fa41551a30e30af803 # v6.1.0
+        with:
+          fetch-depth: 0 # the linters find new files in the history
+          persist-credentials: false
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: mamba-org/setup-micromamba@add3a49764cedee8ee24e82dfde87f5bc2914462 # v2.0.7; actionlint is installed with it
+        with: {init-shell: none}
+      - run: .ci/run format
   checks:
-    name: ${{ matrix.part }}
     needs: format
+    if: ${{ !failure() && !cancelled() }}
     strategy:
       fail-fast: false
       matrix:
-        part: [test, cluster, sanitized, threads, tidy]
-    uses: ./.github/workflows/command.yml
-    with:
-      command: .ci/run ${{ matrix.part }}
-      cache: ${{ matrix.part }}
+        part: ${{ fromJSON(inputs.command && format('["{0}"]', inputs.cache) || '["test", "cluster", "sanitized", "threads", "tidy"]') }}
+    runs-on: ubuntu-24.04
+    container:
+      image: debian:12
+      # The live suites create network namespaces, and the sanitizers use ptrace and turn off address randomization.
+      options: --init --cap-add SYS_ADMIN --cap-add NET_ADMIN --cap-add SYS_PTRACE --security-opt seccomp=unconfined --shm-size 1g
+    timeout-minutes: ${{ inputs.minutes || 90 }}
+    env:
+      CCACHE_COMPILERCHECK: content
+      CCACHE_MAXSIZE: 1G
+      PORTCULLIS_NO_PCH: "yes"
+    steps:
+      - name: Install what the actions need
+        run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git unzip bzip2 zstd
+      - uses: actions/checkout@d23441a48e516b6c34aea4fa41551a30e30af803 # v6.1.0
+        with:
+          fetch-depth: 0 # the linters find new files in the history
+          persist-credentials: false
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/setup-go@924ae3a1cded613372ab5595356fb5720e22ba16 # v6.5.0
+        with: {go-version: '1.26', cache: false}
+      - uses: mamba-org/setup-micromamba@add3a49764cedee8ee24e82dfde87f5bc2914462 # v2.0.7; the tests install Helm with it
+        with: {init-shell: none}
+      # Only the part `cluster` builds all of these programs, so only it may save them.
+      - uses: actions/cache@0057852bfaa89a56745cba8c7296529d2fc39830 # v4.3.0
+        if: matrix.part == 'cluster' && !inputs.command
+        with: {path: ~/.cache/portcullis/apiserver-*, key: "apiserver-${{ hashFiles('tests/record/build_server') }}"}
+      - uses: actions/cache/restore@0057852bfaa89a56745cba8c7296529d2fc39830 # v4.3.0
+        if: matrix.part != 'cluster' || inputs.command
+        with: {path: ~/.cache/portcullis/apiserver-*, key: "apiserver-${{ hashFiles('tests/record/build_server') }}"}
+      - uses: actions/cache@0057852bfaa89a56745cba8c7296529d2fc39830 # v4.3.0
+        with:
+          path: |
+            ~/.cache/ccache
+            ~/.cache/portcullis/curl-*
+            build/corpus
+          key: compiled-${{ matrix.part }}-${{ github.run_id }}
+          restore-keys: compiled-${{ matrix.part }}-
+      - run: bash -ec "$COMMAND"
+        env:
+          COMMAND: ${{ inputs.command || format('.ci/run {0}', matrix.part) }}
+      - uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2
+        if: failure() && matrix.part == 'fuzz'
+        with: {name: fuzzer-findings, path: build/findings}

@@ -27,7 +27,7 @@ jobs:
           - {name: controllers under ASan, cache: sanitized, command: ./dev e2e asan}
           - {name: controllers under ThreadSanitizer, cache: threads, command: ./dev e2e tsan}
           - {name: fuzzers, cache: fuzz, command: ./dev fuzz all 300}
-    uses: ./.github/workflows/command.yml
+    uses: ./.github/workflows/ci.yml
     with:
       command: ./dev setup && ./dev suites && ${{ matrix.command }}
       cache: ${{ matrix.cache }}

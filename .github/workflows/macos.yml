@@ -11,7 +11,7 @@ permissions:
 
 jobs:
   syntax:
-    uses: ./.github/workflows/command.yml
+    uses: ./.github/workflows/ci.yml
     with:
       command: ./dev setup && apt-get install -y libsimde-dev && tools/check_macos
       cache: macos
