@@ -108,7 +108,9 @@ bool HasKyvernoMetric(std::string_view name) {
   return name == kRequestsMetric || name == kReviewDurationMetric || name == kRuleInfoMetric ||
          name == kChangesMetric ||
          std::ranges::any_of(kKyvernoMetricNames, [name](const MetricNames& names) {
-           return name == names.results || name == names.duration;
+           // Nothing measures how long generating takes.
+           return name == names.results ||
+                  (name == names.duration && names.verb != policy::Verb::kGenerate);
          });
 }
 

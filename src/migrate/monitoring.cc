@@ -26,6 +26,11 @@ bool IsMissingMetric(std::string_view name) {
 struct QueryWords {
   std::vector<std::string_view> names;
   std::vector<std::string_view> strings;
+
+  bool IsAboutKyverno() const {
+    return std::ranges::any_of(names,
+                               [](std::string_view name) { return name.starts_with("kyverno_"); });
+  }
 };
 
 QueryWords SplitQuery(std::string_view query) {
@@ -42,7 +47,12 @@ QueryWords SplitQuery(std::string_view query) {
         end += query[end] == '\\' && first != '`' ? 2U : 1U;
       const std::string_view text = query.substr(at + 1, end - at - 1);
       const bool is_metric = !out.names.empty() && out.names.back() == "__name__";
-      (is_metric ? out.names : out.strings).push_back(text);
+      // Alternatives of a regular expression are names. Any other pattern stays whole.
+      const bool has_names = is_metric && !Contains(text, "(");
+      for (std::size_t from = 0, to = 0; from <= text.size(); from = to + 1) {
+        to = has_names ? std::min(text.find('|', from), text.size()) : text.size();
+        (is_metric ? out.names : out.strings).push_back(text.substr(from, to - from));
+      }
       ++end;
     } else if (Contains(kNameCharacters, {&first, 1})) {
       end = query.find_first_not_of(kNameCharacters, at);
@@ -179,20 +189,25 @@ class MonitoringChooser {
 
   void CheckDashboards(const Value& config_map) {
     std::set<std::string> missing;
+    bool is_about_kyverno = false;
     for (const auto& [name, text] : MapAt(config_map, "data").as_map()) {
       base::Arena arena;
       const Value dashboard =
           text.is_string() ? json::Parse(text.as_string(), arena).value_or(Value()) : Value();
       ForEachMember(dashboard, [&](std::string_view key, const Value& value) {
-        if (key == "expr" && value.is_string())
-          missing.merge(MissingIn(value.as_string(), targets_));
+        if (key != "expr" || !value.is_string()) return;
+        is_about_kyverno = is_about_kyverno || SplitQuery(value.as_string()).IsAboutKyverno();
+        missing.merge(MissingIn(value.as_string(), targets_));
       });
     }
-    if (missing.empty()) return;
-    findings_.Attention(
-        "metric-missing", Describe(config_map),
-        "its dashboard uses " + base::Join(missing) +
-            ", which Portcullis does not have. values.yaml adds the dashboard of Portcullis");
+    if (!missing.empty())
+      findings_.Attention(
+          "metric-missing", Describe(config_map),
+          "its dashboard uses " + base::Join(missing) + ", which Portcullis does not have");
+    if (!is_about_kyverno || NameOf(config_map).starts_with("portcullis")) return;
+    findings_.Note("monitoring-copied", "Dashboards",
+                   "values.yaml puts the dashboard of Portcullis beside them",
+                   Describe(config_map));
     const std::string_view label = LabelsOf(config_map).StringAt("grafana_dashboard");
     dashboard_ = MapOf(arena_, {{"enabled", Value::Bool(true)},
                                 {"namespace", MetadataField(config_map, "namespace")},
@@ -216,11 +231,12 @@ class MonitoringChooser {
 
 std::set<std::string> MissingIn(std::string_view query, const std::set<std::string>& targets) {
   const QueryWords words = SplitQuery(query);
-  const bool is_about_kyverno = std::ranges::any_of(
-      words.names, [](std::string_view name) { return name.starts_with("kyverno_"); });
+  const bool is_about_kyverno = words.IsAboutKyverno();
   std::set<std::string> out;
   for (const std::string_view name : words.names) {
-    if (IsMissingMetric(name)) out.emplace(name);
+    const bool is_pattern = name.find_first_of(".*+?([") != std::string_view::npos;
+    if (IsMissingMetric(name))
+      out.insert((is_pattern ? "any metric like " : "") + std::string(name));
     if (is_about_kyverno && name == "resource_namespace")
       out.emplace("the label resource_namespace");
   }

@@ -70,7 +70,7 @@ if [[ $needs_kyverno == yes ]]; then
 fi
 await uninstall
 if ! grep --quiet '^kyvernoSettings:' "$dir/controllers.yaml"; then
-  { grep --invert-match '^ *updateRequestsFrom:' "$dir/controllers.yaml"; grep --invert-match '^#' "$dir/settings.yaml"; } > "$dir/controllers.new"
+  { grep --invert-match '^ *updateRequestsFrom:' "$dir/controllers.yaml"; cat "$dir/settings.yaml"; } > "$dir/controllers.new"
   mv "$dir/controllers.new" "$dir/controllers.yaml"
 fi
 
