@@ -44,7 +44,8 @@ class GitlabWriter final : public FileWriter {
 
   void Add(const Diagnostic& diagnostic) override {
     const base::Error& error = diagnostic.error;
-    if (error.span.file.empty()) return;  // an issue needs a file; standard error shows the others
+    // An issue needs a file and an open list; standard error shows the others.
+    if (error.span.file.empty() || is_finished_) return;
     const std::string_view severity = diagnostic.severity == Severity::kError ? "major" : "minor";
     AddIssue({"input", DiagnosticMessage(error), severity, error.span}, error.path);
   }
@@ -64,6 +65,7 @@ class GitlabWriter final : public FileWriter {
                std::to_string(ending->status()));
     }
     Print("]\n");
+    is_finished_ = true;
   }
 
  private:
@@ -101,6 +103,7 @@ class GitlabWriter final : public FileWriter {
 
   base::Arena arena_;
   RepositoryPaths paths_;
+  bool is_finished_ = false;
   std::map<std::string, std::size_t> counts_;  // of the issues with each digest
 };
 

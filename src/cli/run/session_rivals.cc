@@ -74,8 +74,10 @@ void Session::MergeOthers(Visit& visit) {
   for (const std::unique_ptr<Visit>& other : visit.others) {
     // The sink tells each problem once.
     visit.problems.insert(visit.problems.end(), other->problems.begin(), other->problems.end());
-    visit.server_warnings.insert(visit.server_warnings.end(), other->server_warnings.begin(),
-                                 other->server_warnings.end());
+    for (const std::string& warning : other->server_warnings) {
+      if (std::ranges::count(visit.server_warnings, warning) == 0)
+        visit.server_warnings.push_back(warning);
+    }
     if (!other->result) continue;
     const engine::Answer& found = other->result->answer;
     views.emplace_back(other->definitions, found.rows);
