@@ -632,6 +632,14 @@
   data: variable-substitution
   when: {data.*: '*\'}
   answer: end
+- id: shallow-variables
+  what: '`{{- x }}`'
+  why: No value is scanned for variables
+  permissive: true
+  kind: substitution
+  data: variable-substitution
+  when: {document: '*{{-*'}
+  answer: A
 - id: values-in-expressions
   what: A variable inside an expression, as in `{{ f('{{ x }}') }}`
   why: A quote in a label would end the policy's string
@@ -656,14 +664,6 @@
   data: variable-substitution
   when: {expect.error: '*Unknown char: *ufffd*'}
   answer: é
-- id: shallow-variables
-  what: '`{{- x }}`'
-  why: No value is scanned for variables
-  permissive: true
-  kind: substitution
-  data: variable-substitution
-  when: {document: '*{{-*'}
-  answer: A
 - id: place-of-anchors
   what: '`{{@}}` below an anchor'
   why: The anchor is no part of the name

@@ -26,6 +26,17 @@
   reason: Data is never code. **Move such templates into the policy**
   directions: [admits-more, denies-more, other-object]
   level: attention
+- id: shallow-variables
+  about: "`{{- x }}`"
+  what: it is `{{ x }}`; in Kyverno it disables the string's other variables, and crashes on non-strings
+  reason: No value is scanned for variables
+  directions: [admits-more, other-object]
+  recorded:
+    - id: shallow-variables
+      kind: substitution
+      data: variable-substitution
+      when: {document: "*{{-*"}
+      answer: "A"
 - id: values-in-expressions
   about: "A variable inside an expression, as in `{{ f('{{ x }}') }}`"
   what: it is one value, and unquoted request data can only be a name, number or literal; Kyverno pastes it into the expression
@@ -53,17 +64,6 @@
       data: variable-substitution
       when: {expect.error: "*Unknown char: *ufffd*"}
       answer: "é"
-- id: shallow-variables
-  about: "`{{- x }}`"
-  what: it is `{{ x }}`; in Kyverno it disables the string's other variables, and crashes on non-strings
-  reason: No value is scanned for variables
-  directions: [admits-more, other-object]
-  recorded:
-    - id: shallow-variables
-      kind: substitution
-      data: variable-substitution
-      when: {document: "*{{-*"}
-      answer: "A"
 - id: place-of-anchors
   about: "`{{@}}` below an anchor"
   what: it is the anchored field; Kyverno has an unknown key error
