@@ -301,6 +301,19 @@ std::string CheckedRule::PathOf(std::string_view member) const {
   return out;
 }
 
+// Whether the pattern finds nothing although the cluster has its kind, so that no CRD is missing:
+// `Scale` is what a subresource holds, and `Pod/scale` is a subresource that Pods lack.
+static bool IsMisnamed(const KindPattern& pattern, const schema::TypeTable& types) {
+  if (pattern.group != "*" || FindKind(pattern, types) != FoundKind::kNothing) return false;
+  for (const schema::Kind* kind : types.All()) {
+    if (!pattern.subresource.empty() && pattern.kind == kind->kind) return true;
+    for (const schema::Subresource& part : kind->subresources()) {
+      if (pattern.kind == part.kind) return true;
+    }
+  }
+  return false;
+}
+
 bool CheckKinds(const CheckedRule& rule, FieldErrors& errors, std::vector<std::string>& warnings) {
   const auto check = [&](const Value& filter, const std::string& path) {
     const std::span<const Value> kinds = KindsOf(filter);
@@ -315,11 +328,18 @@ bool CheckKinds(const CheckedRule& rule, FieldErrors& errors, std::vector<std::s
       const std::string name(kind.as_string());
       const FoundKind found = FindKind(KindPattern::Parse(name), rule.policy.kinds.types());
       if (found == FoundKind::kNothing) {
-        // Its CRD may come later.
-        warnings.push_back(
+        const std::string text =
             "the kind defined in the all match resource is invalid: unable to convert GVK to GVR "
             "for kinds " +
-            name + ", err: resource not found");
+            name;
+        if (std::all_of(kinds.begin(), kinds.end(), [&](const Value& other) {
+              return other.is_string() &&
+                     IsMisnamed(KindPattern::Parse(other.as_string()), rule.policy.kinds.types());
+            })) {
+          errors.Refused(rule.PathOf(path), place + text);
+        } else {  // its CRD may come later
+          warnings.push_back(text + ", err: resource not found");
+        }
         return false;
       }
       if (found == FoundKind::kSubresource && rule.policy.background &&

@@ -319,9 +319,11 @@ TEST(ValidatePolicy, RefusesFiltersThatFindNoKind) {
         PolicyOf(MatchRule("{any: [{resources: {kinds: " + std::string(kinds) + "}}]}", kPattern),
                  "background: false"));
   };
-  EXPECT_EQ(about("[Foo]").text,
+  EXPECT_EQ(about("[Scale]").text,
             "path: spec.rules[0].match.any[0].kinds: the kind defined in the all match resource is "
-            "invalid: unable to convert GVK to GVR for kinds Foo");
+            "invalid: unable to convert GVK to GVR for kinds Scale");
+  EXPECT_EQ(about("[Foo]").text, "");
+  EXPECT_EQ(about("[Foo]").warnings.size(), 1U);
   EXPECT_EQ(about("[Pod/foo]").text.empty(), false);
   EXPECT_EQ(about("[Secret, Foo]").text, "");
   EXPECT_EQ(about("['*/*/StatefulSet']").text, "");
