@@ -56,9 +56,15 @@ const schema::Kind* VersionToConvertTo(const policy::IndexEntry& entry,
   if (!entry.equivalent || context.types == nullptr ||
       (!was_converted && !MayNameAnotherVersion(entry, request)))
     return nullptr;
+  const auto versions =
+      match::EquivalentKinds(*context.types, request.resource.group, request.resource.resource);
+  // Nothing converts a built-in version that is not served. A CRD may be newer than `types`.
+  if (std::ranges::none_of(versions, [&](const schema::Kind* kind) {
+        return kind->custom || kind->version == request.resource.version;
+      }))
+    return nullptr;
   const schema::Kind* first = nullptr;
-  for (const schema::Kind* kind :
-       match::EquivalentKinds(*context.types, request.resource.group, request.resource.resource)) {
+  for (const schema::Kind* kind : versions) {
     const match::GroupVersionResource resource{kind->group, kind->version, kind->plural};
     if (!NamesVersion(entry, request, resource, kind->kind) ||
         (!request.sub_resource.empty() && kind->FindSubresource(request.sub_resource) == nullptr))
