@@ -247,7 +247,7 @@ TEST_F(LookUps, OnlyInOneNamespace) {
 TEST_F(LookUps, WhereOnlyRequestsTellAllThatIsAllowedIsWatched) {
   allowed_ = {"configmaps", "apps/deployments"};
   cluster_.Add(CelPolicy(
-      "resource.List('v1', object.kind == 'Pod' ? 'configmaps' : 'x', 'shop').items.size() == 1"));
+      "resource.List('v1', object.kind.replace('Pod', 'configmaps'), 'shop').items.size() == 1"));
   cluster_.PutConfigMap("a", "1");
   EXPECT_EQ(Ask(), "allowed");
   EXPECT_EQ(cluster_.watched,
