@@ -63,8 +63,16 @@ void AddKindRules(const IndexEntry::KindUse& use, const schema::TypeTable& types
                    operations,
                    scope});
   };
-  if (name == "*" && use.group == "*")
-    return add("*", "*", {"*", subresource}, use.operations, match::Scope::kAny);
+  // Ephemeral containers change the Pod itself.
+  const auto add_ephemeral_containers = [&] {
+    constexpr std::uint8_t kUpdate = 1U << static_cast<unsigned>(match::Operation::kUpdate);
+    if (subresource.empty() && (use.operations & kUpdate) != 0)
+      add("", "v1", {"pods", "ephemeralcontainers"}, kUpdate, match::Scope::kNamespaced);
+  };
+  if (name == "*" && use.group == "*") {
+    add("*", "*", {"*", subresource}, use.operations, match::Scope::kAny);
+    return add_ephemeral_containers();
+  }
   const std::size_t known = out.size();
   for (const schema::Kind* kind : types.All()) {
     if (!IsOfUse(use, *kind)) continue;
@@ -72,11 +80,7 @@ void AddKindRules(const IndexEntry::KindUse& use, const schema::TypeTable& types
         kind->namespaced ? match::Scope::kNamespaced : match::Scope::kCluster;
     add(kind->group, kind->version, {std::string(kind->plural), subresource}, use.operations,
         scope);
-    // Ephemeral containers change the Pod itself.
-    constexpr std::uint8_t kUpdate = 1U << static_cast<unsigned>(match::Operation::kUpdate);
-    if (kind->group.empty() && kind->kind == "Pod" && subresource.empty() &&
-        (use.operations & kUpdate) != 0)
-      add("", "v1", {"pods", "ephemeralcontainers"}, kUpdate, scope);
+    if (kind->group.empty() && kind->kind == "Pod") add_ephemeral_containers();
   }
   const auto is_in_group = [&](const schema::Kind* kind) {
     return base::WildcardMatch(use.group, kind->group);
