@@ -36,6 +36,13 @@
     rule.fields.exists(f, f.path.matches('([pP]attern|Merge)/metadata$')) &&
     rule.fields.exists(f, f.path.matches('([pP]attern|Merge)/(spec/template/)?metadata/(labels|annotations)/') && type(f.value) != string)
   request: m.request.operation == 'INSTALL' && said.contains('supports only string values')
+- id: versions-without-group
+  about: A kind such as `v2/Widget`, with a version and without its group
+  what: the policy is accepted; Kyverno looks for the kind in the core group, and rejects it
+  reason: Kyverno documents the form, and matches it in every group
+  directions: [admits-more]
+  policy: rule.family == 'classic' && rule.kinds.exists(k, k.matches('^v[0-9][a-z0-9]*/[A-Z]') && !k.matches('^v1/(Pod|Service|ConfigMap|Secret|Namespace)$'))
+  request: m.request.operation == 'INSTALL' && m.request.object == rule.document && said.contains('failed to get GVR for kind')
 - id: deprecation-warning
   about: The warning on writing a classic policy
   what: it says that the policy keeps running, and names [`convert`](move-to-cel.md); Kyverno's says that the kind will be removed
@@ -193,6 +200,16 @@
   code: mutation-order
   policy: >-
     rule.competitors.filter(c, rule.family == 'classic' && c.how == 'reads' && c.kind in ['Policy', 'ClusterPolicy']).map(c, c.subject + ' (' + c.field + ')')
+  request: matched
+- id: mutating-policies-order
+  about: MutatingPolicies of which one sets a field that another sets or reads
+  what: these MutatingPolicies may set a field that it sets or reads. Portcullis runs them by name, and Kyverno in no defined order
+  advice: Put both mutations into one policy, in the order that you want
+  reason: The result should not change between requests
+  directions: [admits-more, denies-more, other-object]
+  code: mutation-order
+  policy: >-
+    rule.competitors.filter(c, rule.family == 'cel' && c.kind == rule.kind && (c.how == 'reads' || c.subject > rule.subject)).map(c, c.subject + ' (' + c.field + ')')
   request: matched
 - id: exempt-objects
   about: Cleanup, mutate-existing and `generateExisting` for objects that a resource filter or the webhooks' selectors exempt

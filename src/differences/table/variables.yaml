@@ -48,6 +48,13 @@
       data: variable-substitution
       when: {document: "*{{*{{*}}*}}*"}
       answer: '"'
+- id: values-in-patches
+  about: A variable in `patchesJson6902` whose value has quotes, line breaks or other YAML syntax
+  what: it is one value; Kyverno pastes it into the patch, which mostly fails
+  reason: Users could add operations to a patch
+  directions: [admits-more, other-message]
+  policy: rule.family == 'classic' && rule.fields.exists(f, f.variables && f.path.matches('patchesJson6902/value(/|$)'))
+  request: matched && said.contains('failed to convert patchesJSON6902 to JSON')
 - id: variables-as-written
   about: Nested or quoted braces in an expression, or a variable after a non-ASCII letter
   what: they are evaluated; Kyverno leaves the first as text, and has a syntax error for the second
