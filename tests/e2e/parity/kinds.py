@@ -60,7 +60,7 @@ def narrow(d: Dice, documents: list[Json], tests: list[tuple[str, str, object]])
 
 def versions(d: Dice) -> Json:
     documents = aim(cases.documents(d, WIDGET, fields.of_kind(d, WIDGET), [WIDGET], of_cel=0.45),
-                    lambda: d.few(WIDGET, WIDGET, f"{GROUP}/*/{WIDGET}", *(f"{prefix}{version}/{WIDGET}" for version in VERSIONS for prefix in ("", f"{GROUP}/"))),
+                    lambda: d.few(WIDGET, WIDGET, f"{GROUP}/*/{WIDGET}", *(f"{GROUP}/{version}/{WIDGET}" for version in VERSIONS * 2), f"v2/{WIDGET}"),
                     lambda _: {"apiVersions": d.one(["*"], d.few(*VERSIONS), d.few(*VERSIONS))})
     for constraints in (item["spec"]["matchConstraints"] for item in documents if "matchConstraints" in item["spec"]):
         constraints |= d.maybe(0.4, matchPolicy=d.one("Exact", "Equivalent"))
