@@ -46,9 +46,9 @@
   level: attention
   policy: >-
     rule.type == 'exception' && rule.fields.exists(f, f.path.endsWith('resources/operations') && type(f.value) == list && size(f.value) != 0 &&
-    rules.filter(r, r.subject + '/' + r.name in rule.exemptsRules).map(r, size(r.operations) != 0 ? r.operations :
-    r.type == 'validate' && r.fields.exists(g, g.key == 'deny') ? ['CREATE', 'UPDATE', 'DELETE'] : ['CREATE', 'UPDATE'])
-    .flatten().exists(o, !(o in f.value)) || size(rule.exempts) == 0 && size(rule.operations) != 0 && rule.type == 'exception')
+    (['CREATE', 'UPDATE'] + rules.filter(r, r.subject + '/' + r.name in rule.exemptsRules).map(r,
+    size(r.operations) == 0 && r.type == 'validate' ? r.fields.filter(g, g.key == 'deny' || g.variables).map(g, 'DELETE') : r.operations).flatten())
+    .exists(o, !(o in f.value)))
   request: rule.fields.exists(f, f.path.endsWith('resources/operations') && !f.item && !(m.request.operation in f.value))
 - id: exception-pod-security
   about: An exception with `podSecurity` for another kind of rule
