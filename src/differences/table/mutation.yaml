@@ -38,7 +38,9 @@
   policy: >-
     rule.fields.exists(f, f.path.contains('patchStrategicMerge/') && type(f.value) == list &&
     size(f.value.filter(i, type(i) == map && i.exists(k, k.startsWith('(')))) > 1)
-  request: matched
+  request: >-
+    matched && (m.direction == 'other-object' ? changed.exists(p, rule.fields.exists(f, f.item && p.contains('/' + f.key))) :
+    !('denied' in [m.kyverno.outcome, m.ours.outcome]) || size(rules) > 1 || said.contains('failed to patch'))
   recorded:
     - id: golden-anchored-elements
       kind: kyverno-golden
@@ -53,7 +55,9 @@
   policy: >-
     rule.fields.exists(f, f.item && f.path.contains('patchStrategicMerge/') && rule.fields.exists(g, g.item && g.path.startsWith(f.path + '/') &&
     type(g.value) == map && g.value.exists(k, k.startsWith('('))))
-  request: matched
+  request: >-
+    matched && (m.direction == 'other-object' ? changed.exists(p, rule.fields.exists(f, f.item && p.contains('/' + f.key))) :
+    !('denied' in [m.kyverno.outcome, m.ours.outcome]) || size(rules) > 1 || said.contains('failed to patch'))
 - id: named-anchored-item
   about: An item with a plain `name` and an anchor
   what: the name limits the item to that name, or to the names that its wildcards match; Kyverno patches every item
@@ -62,7 +66,9 @@
   policy: >-
     rule.fields.exists(f, f.item && f.path.contains('patchStrategicMerge/') && type(f.value) == map && has(f.value.name) &&
     rule.fields.exists(g, g.anchor != '' && g.path.startsWith(f.path + '/')))
-  request: matched
+  request: >-
+    matched && (m.direction == 'other-object' ? changed.exists(p, rule.fields.exists(f, f.item && p.contains('/' + f.key))) :
+    !('denied' in [m.kyverno.outcome, m.ours.outcome]) || size(rules) > 1 || said.contains('failed to patch'))
 - id: defaults-of-each-item
   about: "`+( )` in a list item that stands for many"
   what: "`+( )` in a list is resolved for each item; Kyverno resolves it for the first and reuses that"
@@ -73,7 +79,9 @@
     rule.fields.exists(f, f.item && f.path.contains('patchStrategicMerge/') && type(f.value) == map && !has(f.value.name) &&
     (!f.path.contains('foreach/') || f.value[?'(name)'].orValue('*') in ['*', '?*']) &&
     rule.fields.exists(g, g.anchor == '+' && g.path.startsWith(f.path + '/')))
-  request: matched
+  request: >-
+    matched && (m.direction == 'other-object' ? changed.exists(p, rule.fields.exists(f, f.item && p.contains('/' + f.key))) :
+    !('denied' in [m.kyverno.outcome, m.ours.outcome]) || size(rules) > 1 || said.contains('failed to patch'))
   recorded:
     - id: golden-anchors-of-each-element
       kind: kyverno-golden
@@ -89,7 +97,9 @@
   policy: >-
     rule.fields.exists(f, f.item && f.path.contains('patchStrategicMerge/') && type(f.value) == map && f.value.exists(k, k.matches('^[+]?[(]')) &&
     f.key in ['tolerations', 'envFrom', 'rules', 'subjects', 'tls', 'paths', 'matchExpressions', 'nodeSelectorTerms'])
-  request: matched
+  request: >-
+    matched && (m.direction == 'other-object' ? changed.exists(p, rule.fields.exists(f, f.item && p.contains('/' + f.key))) :
+    !('denied' in [m.kyverno.outcome, m.ours.outcome]) || size(rules) > 1 || said.contains('failed to patch'))
 - id: anchored-ports
   about: An anchored item in `ports`
   what: the ports that it selects are patched; Kyverno empties or corrupts the list
@@ -99,7 +109,9 @@
   policy: >-
     rule.fields.exists(f, f.item && f.key == 'ports' && f.path.contains('patchStrategicMerge/') && type(f.value) == map &&
     f.value.exists(k, k.matches('^[+]?[(]')))
-  request: matched
+  request: >-
+    matched && (m.direction == 'other-object' ? changed.exists(p, rule.fields.exists(f, f.item && p.contains('/' + f.key))) :
+    !('denied' in [m.kyverno.outcome, m.ours.outcome]) || size(rules) > 1 || said.contains('failed to patch'))
 - id: ports-without-protocol
   about: A patch for a port without `protocol`
   what: it changes the port of that number; in Kyverno it changes nothing
