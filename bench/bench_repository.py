@@ -49,14 +49,15 @@ def generate(root: pathlib.Path, apps: int) -> None:
     subprocess.run(["git", "init", "-q"], cwd=root, check=True)
 
 
-def cpu(binary: str, words: list[str], root: pathlib.Path) -> float:
-    """The least of five runs, the first of which fills the cache."""
-    times = []
-    for _ in range(5):
+def cpu(words: list[str], runs: list[tuple[str, pathlib.Path]]) -> list[float]:
+    """For each executable and repository, the least of five runs. They take turns, and the first fills the cache."""
+    def once(binary: str, root: pathlib.Path) -> float:
         before = sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2])
         subprocess.run([os.path.abspath(binary), *words], cwd=root, env={**os.environ, "PORTCULLIS_CACHE_DIR": f"{root}.cache"}, capture_output=True, check=True)
-        times.append(sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2]) - before)
-    return min(times)
+        return sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2]) - before
+
+    rounds = [[once(*run) for run in runs] for _ in range(5)]
+    return [min(times) for times in zip(*rounds, strict=True)]
 
 
 def main() -> int:
@@ -72,9 +73,9 @@ def main() -> int:
         generate(small, args.apps)
         generate(large, args.apps * 10)
         for words in COMMANDS[:-1] if args.no_render else COMMANDS:
-            first, second = cpu(args.binary, words, small), cpu(args.binary, words, large)
+            first, second, *other = cpu(words, [(args.binary, small), (args.binary, large)] + [(args.other, small)] * bool(args.other))
             worst = max(worst, second / first)
-            beside = f"  {first / cpu(args.other, words, small):.2f} of the other" if args.other else ""
+            beside = f"  {first / other[0]:.2f} of the other" if other else ""
             print(f"{' '.join(words):40} {first:7.3f} s {second:7.3f} s {second / first:5.1f} times{beside}", flush=True)
     return int(worst > MOST_GROWTH)
 
