@@ -122,7 +122,7 @@ class CelReader {
     }
     // An Object{} in its value is part of this operation, and no merge.
     tracker_.rule.writes.resize(known);
-    tracker_.AddPatchOperation(op, path, std::move(value));
+    tracker_.AddPatchOperation(op, path, value);
     return {};
   }
 

@@ -177,7 +177,7 @@ void Tracker::AddUrl(const Flow& url) {
 }
 
 void Tracker::AddPatchOperation(const Flow& op, const Flow& pointer,
-                                std::optional<std::string> value) {
+                                const std::optional<std::string>& value) {
   const bool has_index =
       std::ranges::count(pointer.reads, "elementIndex", &Flow::Entry::first) != 0;
   for (const std::string& text : pointer.texts) {

@@ -50,7 +50,8 @@ class Tracker {
   static void Relate(const Flow& parts);
   Flow Constant(const doc::Value& value);
   void AddUrl(const Flow& url);
-  void AddPatchOperation(const Flow& op, const Flow& pointer, std::optional<std::string> value);
+  void AddPatchOperation(const Flow& op, const Flow& pointer,
+                         const std::optional<std::string>& value);
 
   Flow Cel(std::string_view text);
   // JMESPath, which may have variables in it. `current` is null at the root.

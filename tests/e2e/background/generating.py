@@ -184,7 +184,8 @@ def test_tenants_stay_in_their_namespace(site, ns):
     becomes("it reads its own namespace", lambda: data_of(site, "reads-b", ns), V2)
     check("both attempts are logged", eventually(lambda: "cannot write ConfigMap default/" in replica.log() and f"reads for ServiceAccount {ns}/a" in replica.log()),
           replica.log()[-2000:])
-    check("neither reaches the API server", not [call for call in replica.proxy.calls if "default/configmaps" in call[1]])
+    foreign = [call for call in replica.proxy.calls if "default/configmaps" in call[1]]
+    check("neither reaches the API server", not foreign, foreign)
 
 
 def test_mutates_once_and_through_subresources(site, ns):
