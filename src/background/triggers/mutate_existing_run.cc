@@ -47,8 +47,8 @@ class MutateExistingRun final : public RuleEvaluation {
       Situation situation = Described();
       situation.result = Situation::Result::kGenerates;
       Value live = object;
-      // The patch may have changed the labels.
-      if (writer_.plan || !writer_.tenant.empty()) {
+      // The patch may have changed the labels. The writer refuses a tenant's other namespaces.
+      if (writer_.tenant.empty() ? writer_.plan != nullptr : target.ref.ns == writer_.tenant) {
         PC_ASSIGN(live, writer_.client.Get(target.ref.Path(), arena));
       }
       situation.owner = !writer_.tenant.empty() && IsOfClusterPolicy(live) && IsOriginal(live)
