@@ -182,7 +182,7 @@ std::string ValueInMessage(std::string_view hole, const cel::Ast& validation) {
   std::string_view inside = go::TrimSpace(hole.substr(2, hole.size() - 4));
   if (inside.starts_with("request.object") || inside.starts_with("request.oldObject"))
     inside.remove_prefix(std::string_view("request.").size());
-  const std::string value = "string(" + std::string(inside) + ")";
+  std::string value = "string(" + std::string(inside) + ")";
   const std::string name(inside.substr(0, inside.find_first_of(".[")));
   for (ExprId id = 1; id < validation.size(); ++id) {
     if (validation.node(id).kind != ExprKind::kComprehension) continue;

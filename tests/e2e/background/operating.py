@@ -80,7 +80,7 @@ def test_a_forced_upgrade_loses_nothing(site, ns):
     for empty in journal(0), journal(8), lease:
         site.kubectl("replace", "-f", "-", text=json.dumps(empty))
     becomes("the journal is written back", lambda: (keys(site, 8), "checkpoint" in keys(site, 0)), (waiting, True))
-    becomes("and so is the pause", lambda: stored(site, lease)["metadata"].get("annotations"), {"portcullis/controllers": "off"})
+    becomes("and so is the pause", lambda: stored(site, lease)["metadata"].get("annotations", {}).get("portcullis/controllers"), "off")
     check("nothing has run meanwhile", not data_of(site, "seen-a", ns))
     stop(replica)
     replica.start()

@@ -113,7 +113,7 @@ class ContainerJudge {
 
   ContainerDecision Decide() {
     const match::AdmissionRequest& request = context_.request;
-    const ContainerDecision real = Evaluate(context_);
+    ContainerDecision real = Evaluate(context_);
     const bool is_update = request.object.is_map() && request.old_object.is_map();
     const auto is_named = [&](const Value& one) { return FirstThatNames(named_, one) != nullptr; };
     if (named_.empty() || (!is_update && !Objects(real.outcome)) ||
