@@ -57,7 +57,8 @@ def test_the_scope_of_kinds_comes_from_the_cluster(site):
     site.replica()
     audit = {"validate": {"failureAction": "Audit", "pattern": {"metadata": {"labels": {"ticket": "?*"}}}}}
     site.expect("a policy can match Kyverno's own kinds", policy("PolicyException", **audit))
-    site.expect("a kind that nobody serves is a mistake", policy("NoSuchKind", **audit), "unable to convert GVK to GVR")
+    warns(site, policy("NoSuchKind", **audit), "unable to convert GVK to GVR")
+    site.expect("what a subresource holds is no kind", policy("Scale", **audit), "unable to convert GVK to GVR")
     target = {"apiVersion": "kyverno.io/v2", "name": "c", "data": {"spec": {}}}
     site.expect("a cluster-scoped kind needs no namespace", policy(generate=target | {"kind": "ClusterCleanupPolicy"}))
     site.expect("a namespaced kind needs one", policy(generate=target | {"kind": "CleanupPolicy"}), "target namespace must be set")
