@@ -17,6 +17,9 @@ from typing import Any
 import yaml
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
+sys.path.append(str(ROOT / "tests/harness"))
+import closing  # noqa: E402
+
 BINARY = os.environ.get("PORTCULLIS", str(ROOT / "build/release/bin/portcullis"))
 SEED = int(os.environ.get("PORTCULLIS_SEED", "1"))
 ROUNDS = int(os.environ.get("PORTCULLIS_ROUNDS", "3"))
@@ -106,5 +109,4 @@ class Scenario(unittest.TestCase):
 def main() -> None:
     result = unittest.main(exit=False, testRunner=unittest.TextTestRunner(stream=sys.stdout, verbosity=0)).result
     failed = len({getattr(test, "test_case", test).id() for test, _ in result.failures + result.errors})
-    print(f"{result.testsRun - failed} passed, {failed} failed")
-    sys.exit(failed != 0)
+    closing.finish(result.testsRun - failed, failed)

@@ -24,7 +24,9 @@ import time
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent.parent
 sys.path.insert(0, str(ROOT / "tests/record"))
+sys.path.append(str(ROOT / "tests/harness"))
 sys.dont_write_bytecode = True
+import closing  # noqa: E402
 import programs  # noqa: E402
 import server  # noqa: E402
 from cluster import ADM, FAMILIES, Cluster  # noqa: E402
@@ -52,8 +54,7 @@ def check(what, good, detail=""):
 
 
 def finish():
-    print(f"{counts['passed']} passed, {counts['failed']} failed")
-    sys.exit(0 if counts["passed"] and not counts["failed"] else 1)
+    closing.finish(counts["passed"], counts["failed"])
 
 
 def leave_out(reason):

@@ -72,7 +72,7 @@ def script(command, **options):
     passed, failed, skipped = (int(count or 0) for count in closing[-1])
     skips = SKIP.findall(output)
     skips += ["no reason given"] * (skipped - len(skips))
-    return Result(passed, max(failed, int(status != 0)), skips, output)
+    return Result(passed, max(failed, int(status != 0)), skips, f"{output}exit status {status}")
 
 
 def googletest(command):
