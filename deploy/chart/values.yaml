@@ -1,21 +1,25 @@
 # A reference (REPOSITORY, REPOSITORY:TAG or REPOSITORY@DIGEST), or a map with any of registry, repository, tag, digest and pullPolicy.
 # A released chart defaults to its own image. In a checkout, the repository defaults to `portcullis` and the tag to the chart's appVersion.
 image:
+# Secrets for pulling that image: [{name: NAME}].
 imagePullSecrets: []
 
-# The HorizontalPodAutoscaler scales between these. Without autoscaling, `replicas` is fixed.
+# The webhook's replicas; with autoscaling, the fewest.
 replicas: 3
+# The most replicas with autoscaling.
 maxReplicas: 10
 autoscaling:
+  # Create a HorizontalPodAutoscaler.
   enabled: true
 podDisruptionBudget:
+  # Create a PodDisruptionBudget.
   enabled: true
 
 crds:
   # Create the policy CRDs, and with controllers.reports the report CRDs, that the cluster lacks. The chart never changes or deletes a CRD.
   install: true
 
-# Policy files by name, in addition to the policies in the cluster: --set-file 'policies.mine\.yaml=mine.yaml'.
+# Policy files by name, in addition to the policies in the cluster: `--set-file 'policies.mine\.yaml=mine.yaml'`.
 policies: {}
 # Resources that policies may look up. The chart grants the RBAC: [configmaps, apps/deployments, secrets@NAMESPACE].
 lookUp: []
@@ -39,137 +43,136 @@ kyvernoSettings: {}
 # Log and count what would be denied or changed, but admit every request unchanged. No controller may be enabled.
 observe: false
 
-# Image verification and image metadata. The NetworkPolicy opens port 443, and the ports that `hosts` names.
 registry:
+  # Contact registries, for image verification and image metadata. The NetworkPolicy opens port 443, and the ports that `hosts` names.
   enabled: true
   hosts: [] # if not empty, the only hosts that may be contacted: [registry.example.com, "*.example.net"]
-  pullSecrets: [] # for all policies, as NAME in the release namespace or NAMESPACE/NAME
+  pullSecrets: [] # pull secrets for all policies, as NAME in the release namespace or NAMESPACE/NAME
   secrets: [] # pull secrets and public keys that policies name. The chart grants the RBAC for both lists
-  secretNamespace: "" # of names without a namespace; if empty, the release namespace
-  providers: [] # amazon, azure, github, google
-  allowInsecure: false
-  cacheTTL: "" # if empty, 60m
-  tufMirror: ""
-  # File contents: --set-file registry.ca=ca.pem
-  ca: ""
-  trustedRoot: ""
-  tufRoot: ""
+  secretNamespace: "" # the namespace of names without a namespace; if empty, the release namespace
+  providers: [] # cloud identities to log in with: amazon, azure, github, google
+  allowInsecure: false # fall back to plain HTTP
+  cacheTTL: "" # how long a verified digest is remembered; if empty, 60m
+  tufMirror: "" # the URL of the TUF repository
+  ca: "" # more CAs, in PEM: `--set-file registry.ca=ca.pem`
+  trustedRoot: "" # the content of a Sigstore trusted_root.json, to use instead of TUF
+  tufRoot: "" # the content of the initial root.json of the TUF repository
 # Hosts that apiCall.service and CEL http may call: [inventory.tools.svc:8443].
 allowHTTP: []
+# Let namespaced policies call those hosts too.
 allowHTTPInNamespacedPolicies: false
 
 # Each controller is off, and has no RBAC, unless it is enabled here. `rules` are RBAC rules for the resources that your policies touch.
 # controller-rbac.yaml lists what else it is granted.
 controllers:
-  reports: {enabled: false, rules: []} # get, list, watch
-  events: {enabled: false}
-  generate: {enabled: false, rules: []} # get, list, watch, create, update, patch, delete
-  mutateExisting: {enabled: false, rules: []} # get, list, watch, update, patch
-  cleanup: {enabled: false, rules: []} # list, delete
-  ttl: {enabled: false, rules: []} # list, watch, delete
-  nativePolicies: {enabled: false}
+  reports: {enabled: false, rules: []} # scan in the background and write reports. Verbs: get, list, watch
+  events: {enabled: false} # write Events
+  generate: {enabled: false, rules: []} # run generate rules. Verbs: get, list, watch, create, update, patch, delete
+  mutateExisting: {enabled: false, rules: []} # mutate existing objects. Verbs: get, list, watch, update, patch
+  cleanup: {enabled: false, rules: []} # run cleanup and deleting policies. Verbs: list, delete
+  ttl: {enabled: false, rules: []} # delete objects by the label cleanup.kyverno.io/ttl. Verbs: list, watch, delete
+  nativePolicies: {enabled: false} # generate native policies from Kyverno policies
   # How long generated objects stay after their source, rule or policy is missing. If empty, 10m.
   deletionGracePeriod: ""
   # Kyverno's namespace. The UpdateRequests that it has left pending there are run and deleted.
   updateRequestsFrom: ""
-  # They only collect triggers, as during a cut-over from Kyverno.
+  # The controllers only collect triggers, as during a cut-over from Kyverno.
   paused: false
-  # Run them in a Deployment and service account of their own, so that the webhook's Pods cannot change your resources.
   deployment:
+    # Run the controllers in a Deployment and service account of their own, so that the webhook's Pods cannot change your resources.
     enabled: false
-    replicas: 1
+    replicas: 1 # the replicas of that Deployment; one of them leads
     resources: {} # if empty, `resources`
 
-# An Indexed Job that runs `portcullis scan` in shards: kubectl create job --from=cronjob/portcullis-scan NAME
 scan:
+  # Create the template of an Indexed Job that runs `portcullis scan` in shards: `kubectl create job --from=cronjob/portcullis-scan NAME`.
   enabled: false
-  schedule: "" # if empty, it runs only on request
-  shards: 4
-  parallelism: 0 # if 0, all shards at once
-  arguments: []
+  schedule: "" # a schedule in cron format; if empty, it runs only on request
+  shards: 4 # the number of parts, each with its own Pod
+  parallelism: 0 # how many shards run at once; if 0, all
+  arguments: [] # more flags for `portcullis scan`
   rules: [] # RBAC for resources that the ClusterRole `view` does not cover
   resources: {} # if empty, `resources`
 
 # Let the ClusterRole `view` read reports and namespaced policies, and `admin` write those policies.
 userRoles: false
 # Bind your own roles to the release's accounts. With `namespace`, an entry is a RoleBinding.
-extraBindings: [] # [{name: admin, roleRef: {kind: ClusterRole, name: admin}, accounts: [portcullis-controllers]}]
+extraBindings: [] # Example: [{name: admin, roleRef: {kind: ClusterRole, name: admin}, accounts: [portcullis-controllers]}]
 
-# Requests that are admitted without evaluation. kube-system and the release namespace are always excluded.
+# Namespaces whose requests are admitted without evaluation. kube-system and the release namespace are always excluded.
 excludeNamespaces: []
 # On OpenShift, also the namespaces of its networking, DNS and control plane, which must be able to start while Portcullis is down.
 excludeOpenShiftNamespaces: true
-excludeGroups: []
-excludeUsernames: []
-excludeRoles: []
-excludeClusterRoles: []
-resourceFilters: [] # ["[Event,*,*]", "[Secret,default,token-*]"]
+excludeGroups: [] # groups whose requests are admitted without evaluation; wildcards are allowed
+excludeUsernames: [] # the same for users
+excludeRoles: [] # the same for holders of Roles, as NAMESPACE:NAME
+excludeClusterRoles: [] # the same for holders of ClusterRoles
+resourceFilters: [] # objects that are admitted without evaluation, as [kind,namespace,name]: ["[Event,*,*]", "[Secret,default,token-*]"]
 
-# More flags for `portcullis serve`. `extraArgs` is another name for it.
+# More flags for `portcullis serve`.
 arguments: []
-extraEnv: []
-extraVolumes: []
-extraVolumeMounts: []
+extraEnv: [] # more environment variables of the container
+extraVolumes: [] # more volumes of the Pods
+extraVolumeMounts: [] # more mounts of the container
 
 # A Secret with tls.crt, tls.key and ca.crt for the Service, for example from cert-manager. If empty, the server issues and renews its own.
 tlsSecret: ""
 
-# The server derives its memory budget from the limit. There is no CPU limit, because throttling would delay API requests.
 resources:
-  requests: {cpu: 100m, memory: 64Mi}
+  requests: {cpu: 100m, memory: 64Mi} # what each replica requests
+  # The server derives its memory budget from the limit. There is no CPU limit, because throttling would delay API requests.
   limits: {memory: 256Mi}
-threads: 2
+threads: 2 # threads that serve requests in each replica
 
-nodeSelector: {}
-tolerations: []
-affinity: {}
+nodeSelector: {} # the Pods' node selector
+tolerations: [] # the Pods' tolerations
+affinity: {} # the Pods' affinity
 topologySpreadConstraints: [] # if empty, replicas prefer different nodes and zones
-priorityClassName: system-cluster-critical
-# A ResourceQuota for that class, if it is a system class. Without one, GKE creates no Pods.
+priorityClassName: system-cluster-critical # the Pods' priority class
 resourceQuota:
+  # Create a ResourceQuota for that class, if it is a system class. It limits nothing. Without one, GKE creates no Pods.
   enabled: true
 
-# If not empty, these replace the defaults, which meet the restricted Pod Security Standard as user 65532.
+# If not empty, it replaces the default, which meets the restricted Pod Security Standard as user 65532.
 podSecurityContext: {}
-securityContext: {}
+securityContext: {} # the same for the container
 
-commonLabels: {}
-podLabels: {}
-podAnnotations: {}
+commonLabels: {} # more labels of the chart's objects
+podLabels: {} # more labels of the Pods
+podAnnotations: {} # annotations of the Pods
 serviceAccount:
-  annotations: {}
+  annotations: {} # annotations of the service account, such as for a cloud identity
 
 # For clusters whose API server cannot reach the Pod network.
 hostNetwork: false
-containerPort: 9443
+containerPort: 9443 # the port of the webhook and the metrics
 service:
-  annotations: {}
+  annotations: {} # annotations of the Service
   ipFamilyPolicy: "" # SingleStack, PreferDualStack or RequireDualStack
-  ipFamilies: []
+  ipFamilies: [] # IPv4, IPv6 or both
 
 networkPolicy:
+  # Create a NetworkPolicy. It allows the webhook's port, and egress to the API server, DNS and what `registry`, `allowHTTP` and a proxy need.
   enabled: true
-  # The ports of the API server's endpoints: kubectl get endpointslice kubernetes -n default
+  # The ports of the API server's endpoints: `kubectl get endpointslice kubernetes -n default`
   apiServerPorts: [443, 6443, 8443]
-  ingressFrom: [] # peers that may connect; if empty, all
-  extraEgress: []
+  ingressFrom: [] # peers that may connect, including the API server and Prometheus; if empty, all
+  extraEgress: [] # more egress rules. They name the target port of a Service
 
-# These two need the CRDs of the Prometheus Operator.
 serviceMonitor:
-  enabled: false
-  labels: {}
-  interval: 30s
+  enabled: false # create monitors for the Prometheus Operator
+  labels: {} # the labels that your Prometheus selects
+  interval: 30s # the time between scrapes
   tlsConfig: {} # if empty, Prometheus trusts ca.crt of the server's Secret
-  relabelings: []
-  metricRelabelings: []
+  relabelings: [] # relabelings of the monitors' targets
+  metricRelabelings: [] # relabelings of the monitors' samples
 prometheusRule:
-  enabled: false
-  labels: {}
-  disabledAlerts: []
-  extraRules: []
-# A ConfigMap with dashboard.json, for the sidecar of Grafana's chart.
+  enabled: false # create a PrometheusRule with alerts.yaml, for the Prometheus Operator
+  labels: {} # the labels that your Prometheus selects
+  disabledAlerts: [] # names of alerts to leave out
+  extraRules: [] # your own rules
 grafanaDashboard:
-  enabled: false
+  enabled: false # create a ConfigMap with dashboard.json, for the sidecar of Grafana's chart
   namespace: "" # if empty, the release namespace
   labels: {} # if empty, grafana_dashboard: "1"
-  annotations: {}
+  annotations: {} # annotations of that ConfigMap

@@ -56,12 +56,14 @@ void PolicyMetrics::AddTo(telemetry::MetricsText& out) const {
                  static_cast<double>(totals.*total));
   };
   add("portcullis_controller_policy_writes_total",
-      "Objects that a policy has created, updated or deleted.", &Totals::writes);
-  add("portcullis_controller_policy_errors_total", "Failures of a policy's background work.",
-      &Totals::errors);
+      "Objects that a policy has created, updated or deleted, by kind, namespace and policy.",
+      &Totals::writes);
+  add("portcullis_controller_policy_errors_total",
+      "Failures of a policy's background work, by kind, namespace and policy.", &Totals::errors);
   out.Begin(
       "portcullis_controller_backlog", "gauge",
-      "Pending and failed triggers, and objects that are unclaimed, held or wait for deletion.");
+      "Pending and failed triggers, and objects that are unclaimed, held or wait for deletion, "
+      "by kind, namespace, policy and state.");
   for (const auto& [key, counts] : backlog_) {
     for (std::size_t i = 0; i < counts.size(); ++i) {
       out.Sample({{"kind", key.kind},

@@ -288,21 +288,24 @@ void Runtime::AddMetrics(telemetry::MetricsText& out) const {
       out.Sample({{"controller", kControllerNames[i]}},
                  static_cast<double>((env_.all_counters[i].*counter).load()));
   };
-  add("portcullis_controller_writes_total", "Objects created, updated or deleted.",
+  add("portcullis_controller_writes_total", "Objects created, updated or deleted, by controller.",
       &Counters::writes);
-  add("portcullis_controller_errors_total", "Failures of background work.", &Counters::errors);
+  add("portcullis_controller_errors_total", "Failures of background work, by controller.",
+      &Counters::errors);
   add("portcullis_controller_dropped_total",
-      "Work dropped after retries, or because a queue was full.", &Counters::dropped);
+      "Work dropped after retries, or because a queue was full, by controller.",
+      &Counters::dropped);
   out.Single("portcullis_controller_leader", "gauge", "Whether this replica runs the controllers.",
              env_.leads() ? 1 : 0);
   out.Single("portcullis_controller_paused", "gauge", "1 if the controllers are paused.",
              env_.shows_pause ? 1 : 0);
   out.Single("portcullis_controller_journal_usage_ratio", "gauge",
-             "How full the fullest Secret for recorded requests or kept triggers is.",
+             "How full the fullest Secret for recorded requests or kept triggers is, from 0 to 1.",
              env_.journal_usage);
   env_.policy_metrics.AddTo(out);
   env_.violations.AddTo(out);
-  out.Single("portcullis_controller_queued", "gauge", "Queued reports and triggers.",
+  out.Single("portcullis_controller_queued", "gauge",
+             "Queued reports and triggers, without failed ones.",
              static_cast<double>(queued_.load()));
   out.Single("portcullis_controller_scan_problems", "gauge",
              "Resources that cannot be scanned, and reports that cannot be read or written.",

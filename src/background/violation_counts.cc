@@ -30,7 +30,7 @@ void ViolationCounts::AddTo(telemetry::MetricsText& out) const {
     }
   }
   out.Begin("portcullis_controller_violations", "gauge",
-            "Objects whose report has a failure of the policy.");
+            "Objects whose report has a failure, by source and policy. Only the leader has it.");
   for (const auto& [policy, count] : counts)
     out.Sample({{"source", policy.first}, {"policy", policy.second}}, count);
 }

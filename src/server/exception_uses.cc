@@ -38,7 +38,8 @@ void ExceptionUses::Count(const policy::ResultRow& row) const {
 
 void ExceptionUses::AddMetrics(telemetry::MetricsText& out) const {
   out.Begin("portcullis_exception_uses_total", "counter",
-            "Admission results in which a PolicyException exempted an object or a part of it.");
+            "Admission results in which a PolicyException exempted an object or a part of it, "
+            "by group, namespace and exception.");
   for (std::size_t group = 0; group < by_group_.size(); ++group) {
     for (const auto& [key, count] : by_group_[group]) {
       const std::size_t name = key.find('/') + 1;

@@ -45,7 +45,7 @@ void Observation::Add(const webhooks::Reply& reply, bool has_verdict, bool is_co
 
 void Observation::AddMetrics(telemetry::MetricsText& out) const {
   out.Begin("portcullis_observed_requests_total", "counter",
-            "Requests that --observe admitted unchanged, by what would have happened.");
+            "Requests that --observe admitted unchanged, by the outcome that they would have had.");
   for (std::size_t i = 0; i < counts_.size(); ++i)
     out.Sample({{"outcome", kObservedNames[i]}}, static_cast<double>(counts_[i].load()));
 }

@@ -68,10 +68,11 @@ std::string ReadyText(const ServerState& state, const Generation* generation, bo
 
 std::string MetricsPage(const ServerState& state, const Generation* generation) {
   telemetry::MetricsText out;
-  out.Begin("portcullis_build_info", "gauge", "The version.");
+  out.Begin("portcullis_build_info", "gauge", "Always 1, with the label version.");
   out.Sample({{"version", PORTCULLIS_VERSION}}, 1);
   if (state.is_webhook) {
-    out.Single("portcullis_webhook_ready", "gauge", "1 if this replica is ready for requests.",
+    out.Single("portcullis_webhook_ready", "gauge",
+               "1 if this replica is ready for requests. The controllers' own Pods lack it.",
                WhyNotReady(state, generation) == nullptr ? 1 : 0);
   }
   out.AddLoops(state.loops);
@@ -80,14 +81,15 @@ std::string MetricsPage(const ServerState& state, const Generation* generation) 
              static_cast<double>(state.exempt_requests.load()));
   if (state.observation) state.observation->AddMetrics(out);
   out.Single("portcullis_mutated_replicasets_total", "counter",
-             "New ReplicaSets with an owner whose Pod template a policy has changed.",
+             "New ReplicaSets with an owner whose Pod template a policy has changed. "
+             "Their Deployment does not recognise them, and creates more.",
              static_cast<double>(state.mutated_replica_sets.load()));
   out.Single("portcullis_turned_away_connections_total", "counter",
              "Connections that were closed because there were too many.",
              static_cast<double>(state.turned_away.load(std::memory_order_relaxed)));
   if (state.cluster) {
     out.Begin("portcullis_access_reviews_total", "counter",
-              "SubjectAccessReviews sent for policies, by result.");
+              "SubjectAccessReviews sent for policies, by answer: decided, forbidden or failed.");
     for (const auto& [answer, label] :
          {std::pair{lookup::AccessAnswer::State::kDecided, "decided"},
           std::pair{lookup::AccessAnswer::State::kForbidden, "forbidden"},
@@ -103,7 +105,9 @@ std::string MetricsPage(const ServerState& state, const Generation* generation) 
                static_cast<double>(generation->number));
     out.Single("portcullis_policies", "gauge", "Policies in force.",
                static_cast<double>(generation->counters.size()));
-    out.Begin("portcullis_broken_policies", "gauge", "Invalid policies, by the fallback in use.");
+    out.Begin(
+        "portcullis_broken_policies", "gauge",
+        "Invalid policies, by what applies instead: old_version, refusal, namesake or nothing.");
     for (const auto& [instead, label] :
          {std::pair{BrokenPolicy::Instead::kOldVersion, "old_version"},
           std::pair{BrokenPolicy::Instead::kRefusal, "refusal"},
@@ -135,7 +139,7 @@ std::string MetricsPage(const ServerState& state, const Generation* generation) 
                "Errors reconciling the webhooks or certificate; see the log.",
                static_cast<double>(registration.troubles.count()));
     out.Begin("portcullis_contested_objects", "gauge",
-              "Objects in which another writer keeps undoing what this replica writes.");
+              "Objects in which another writer keeps undoing what this replica writes, by type.");
     for (std::size_t i = 0; i < controllers::kWriteTypeNames.size(); ++i) {
       out.Sample({{"type", controllers::kWriteTypeNames[i]}},
                  static_cast<double>(

@@ -115,7 +115,8 @@ void MetricsText::AddLoops(const std::vector<std::unique_ptr<LoopCounters>>& loo
     for (const auto& loop : loops) total += member(*loop).value();
     return static_cast<double>(total);
   };
-  Begin("portcullis_admission_requests_total", "counter", "AdmissionReviews that were answered.");
+  Begin("portcullis_admission_requests_total", "counter",
+        "AdmissionReviews that were answered, by operation and allowed.");
   for (std::size_t i = 0; i < LoopCounters::kOperations; ++i) {
     for (std::size_t refused = 0; refused < 2; ++refused) {
       const double count =
@@ -125,8 +126,9 @@ void MetricsText::AddLoops(const std::vector<std::unique_ptr<LoopCounters>>& loo
              count);
     }
   }
-  Begin("portcullis_unanswered_requests_total", "counter",
-        "Requests and connections without a verdict: the caller's failurePolicy decides.");
+  Begin(
+      "portcullis_unanswered_requests_total", "counter",
+      "Requests and connections without a verdict, by reason. The caller's failurePolicy decides.");
   for (std::size_t i = 0; i < kRefusalNames.size(); ++i) {
     Sample({{"reason", kRefusalNames[i]}},
            sum([&](const LoopCounters& loop) -> const Counter& { return loop.refusals[i]; }));
@@ -159,7 +161,8 @@ void MetricsText::AddPolicies(const std::vector<std::shared_ptr<PolicyCounters>>
     return static_cast<double>(total);
   };
   using Cell = PolicyCounters::Cell;
-  Begin("portcullis_policy_results_total", "counter", "Policy evaluation results.");
+  Begin("portcullis_policy_results_total", "counter",
+        "Policy evaluation results, by kind, namespace, policy and result.");
   for (const auto& policy : policies) {
     for (std::size_t i = 0; i < PolicyCounters::kOutcomes; ++i) {
       const double count =
@@ -169,14 +172,16 @@ void MetricsText::AddPolicies(const std::vector<std::shared_ptr<PolicyCounters>>
       Line("", policy->labels_ + "," + LabelText({{"result", outcome}}), count);
     }
   }
-  Begin("portcullis_policy_excepted_total", "counter", "Results that a PolicyException decided.");
+  Begin("portcullis_policy_excepted_total", "counter",
+        "Results that a PolicyException decided, by kind, namespace and policy.");
   for (const auto& policy : policies) {
     const double count =
         sum(*policy, [](const Cell& cell) -> const Counter& { return cell.excepted; });
     if (count != 0) Line("", policy->labels_, count);
   }
   Begin("portcullis_policy_duration_seconds", "summary",
-        "Policy evaluation time, sampled from one in eight requests.");
+        "Policy evaluation time, by kind, namespace and policy. "
+        "It is sampled from one in eight requests, and all costly ones.");
   for (const auto& policy : policies) {
     const double count =
         sum(*policy, [](const Cell& cell) -> const Counter& { return cell.evaluations; });

@@ -34,17 +34,32 @@ enum class InputState : std::uint8_t {
 };
 
 // Why something was not checked. `--fail-on` and `--accept` name these classes.
+// tools/gen_reference.py puts the comments into the manual.
 enum class Gap : std::uint8_t {
+  // A kind without a schema. It fails --strict only in `validate` and with --validate=strict.
   kSchema,
-  kRules,  // of a built-in kind
+  // A built-in kind that gets only some of the API server's checks. It counts as the class above.
+  kRules,
+  // A SOPS-encrypted object. It does not fail --strict.
   kEncrypted,
+  // An unresolved Flux variable.
   kVariable,
+  // An unbuilt kustomization, or an invalid object that something may repair.
   kKustomization,
+  // An unrendered template or Helmfile.
   kTemplate,
+  // A chart or dependency that was not fetched.
   kRemoteChart,
-  kRelease,  // for any other reason
+  // Any other release; an object that only a conversion webhook can convert for a policy; a chart
+  // that needs an API that no known CRD serves; Pods in a custom resource, for the Pod Security
+  // Standards; an empty submodule or a Git LFS pointer.
+  kRelease,
+  // A base that was built only as changed by an overlay, and that no release deploys.
   kBase,
+  // A chart with unused values files, or values from another tool. Without a release, also missing
+  // values and objects that are turned off; single fields that are turned off are not noticed.
   kChartValues,
+  // A release of another git revision.
   kRevision,
 };
 inline constexpr std::array<std::string_view, 11> kGapNames = {
