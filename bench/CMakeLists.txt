@@ -1,4 +1,4 @@
-# Benchmarks: ratios against peers and counts, never part of a test (docs/benchmarks.md).
+# Benchmarks: ratios against peers and counts, never part of a test (README.md).
 find_package(benchmark REQUIRED)
 
 add_executable(pc_bench cel_bench.cc)

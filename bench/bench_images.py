@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The image figures of docs/benchmarks.md: bench_images.py LOAD, where LOAD is the program built from bench/load.cc.
+"""The image figures of bench/README.md: bench_images.py LOAD, where LOAD is the program built from bench/load.cc.
 
 Needs docker-registry, cosign 3 and GNU time on PATH. PORTCULLIS names the binary.
 """

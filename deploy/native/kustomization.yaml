@@ -1,4 +1,4 @@
-# For ../cluster: the server evaluates the native policies of the cluster, too. docs/deploy.md says more.
+# For ../cluster: the server evaluates the native policies of the cluster, too. ../README.md says more.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 resources: [rights.yaml]

@@ -1,5 +1,5 @@
 # What every installation has: the server with the policies of policies/. It is installed with ../cluster or with ../webhooks, which also let
-# API servers ask it. docs/deploy.md goes through it step by step.
+# API servers ask it. ../README.md says more.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: portcullis
