@@ -88,7 +88,7 @@ class Run {
          ++pass) {
       again = false;
       for (std::size_t i = 0; i < turns.size(); ++i) {
-        again = TakeTurn(turns[i], pass, states[i]) || again;
+        again = TakeTurn(turns[i], pass, states[i], states) || again;
         if (Ended()) return;
       }
       if (pass == 0 && again) RunPluginsAgain();
@@ -185,8 +185,18 @@ class Run {
     doc::Value settled;  // a second run would not change this object; null: none is known
   };
 
+  // As the API server does after each webhook. It does not count that as a change by a later one.
+  void AddDefaults(std::span<TurnState> states) {
+    if (doc::DataEqual(defaulted_, request_.object)) return;
+    defaulted_ = apiserver::CompleteMutated(request_.object, request_.kind, types_, context_.arena);
+    for (TurnState& state : states) {
+      if (doc::DataEqual(state.settled, request_.object)) state.settled = defaulted_;
+    }
+    request_.object = defaulted_;
+  }
+
   // True: the mutating phase must run once more.
-  bool TakeTurn(const PolicySet::Turn& turn, int pass, TurnState& state) {
+  bool TakeTurn(const PolicySet::Turn& turn, int pass, TurnState& state, std::span<TurnState> all) {
     const PolicySet::Member& member = set_.families()[turn.family];
     const bool is_rules = turn.stage == MutationStage::kRules;
     // Kyverno's CLI runs classic rules once.
@@ -198,10 +208,7 @@ class Run {
     if (candidates_.empty() ||
         (!state.settled.is_null() && doc::DataEqual(state.settled, request_.object)))
       return false;
-    if (options_.defaults_between_families && !doc::DataEqual(defaulted_, request_.object)) {
-      defaulted_ = request_.object =
-          apiserver::CompleteMutated(request_.object, request_.kind, types_, context_.arena);
-    }
+    if (options_.defaults_between_families) AddDefaults(all);
     const doc::Value before = request_.object;
     bool again = false;
     InTheirVersions(member, [&](std::span<const std::uint32_t> policies) {
