@@ -6,6 +6,7 @@
 #include <set>
 
 #include "doc/edit.h"
+#include "doc/path.h"
 #include "json/json.h"
 #include "provider/providers.h"
 #include "webhooks/dispatch.h"
@@ -27,6 +28,7 @@ struct Probe {
   std::string_view user;
   std::string_view user_group;
   std::string_view taint = {};  // that the request removes from a Node
+  Value pod_template = {};
 };
 
 constexpr std::string_view kAccounts = "system:serviceaccounts";
@@ -34,6 +36,7 @@ constexpr std::string_view kNodes = "system:nodes";
 constexpr std::string_view kReplicas = "system:serviceaccount:kube-system:replicaset-controller";
 constexpr std::string_view kEndpoints =
     "system:serviceaccount:kube-system:endpointslice-controller";
+constexpr std::string_view kDaemons = "system:serviceaccount:kube-system:daemon-set-controller";
 
 using enum match::Operation;
 
@@ -88,7 +91,8 @@ class NamedNamespaces final : public provider::Namespaces {
 };
 
 Value ObjectOf(const Probe& probe, const match::AdmissionRequest& request, base::Arena& arena) {
-  doc::MapBuilder metadata;
+  const Value* written = doc::Member(probe.pod_template, "metadata");
+  doc::MapBuilder metadata(written != nullptr && written->is_map() ? *written : Value::EmptyMap());
   metadata.Set("name", Value::String(request.name));
   if (!request.ns.empty()) metadata.Set("namespace", Value::String(request.ns));
   doc::MapBuilder object;
@@ -96,6 +100,7 @@ Value ObjectOf(const Probe& probe, const match::AdmissionRequest& request, base:
              doc::MakeString(arena, match::ApiVersionString(probe.group, probe.version)));
   object.Set("kind", Value::String(probe.kind));
   object.Set("metadata", metadata.Build(arena));
+  if (const Value* spec = doc::Member(probe.pod_template, "spec")) object.Set("spec", *spec);
   return object.Build(arena);
 }
 
@@ -151,12 +156,34 @@ std::string FixOf(const Hook& hook, const Probe& probe) {
          std::string(probe.resource) + "'";
 }
 
+std::vector<Probe> ProbesFor(std::span<const Value> daemon_sets, base::Arena& arena) {
+  std::vector<Probe> out(std::begin(kProbes), std::end(kProbes));
+  for (const Value& set : daemon_sets) {
+    const Value* metadata = doc::Member(set, "metadata");
+    const Value* pod = doc::LookupKeys(set, {"spec", "template"});
+    const Value* on_host = doc::LookupKeys(set, {"spec", "template", "spec", "hostNetwork"});
+    if (metadata == nullptr || on_host == nullptr || !on_host->is_bool() || !on_host->as_bool() ||
+        pod->Find("spec")->StringAt("priorityClassName") != "system-node-critical")
+      continue;
+    const std::string_view name = metadata->StringAt("name");
+    const std::string_view written = metadata->StringAt("namespace");
+    const std::string_view ns = written.empty() ? "default" : written;
+    const std::string_view effect =
+        arena.Join({"new nodes cannot start the node-critical DaemonSet ", ns, "/", name});
+    out.push_back(
+        {effect, kCreate, "", "v1", "pods", "Pod", "", ns, name, kDaemons, kAccounts, {}, *pod});
+  }
+  return out;
+}
+
 }  // namespace
 
-std::vector<Lockout> FindLockouts(const Hook& hook, const schema::TypeTable& types) {
+std::vector<Lockout> FindLockouts(const Hook& hook, const schema::TypeTable& types,
+                                  std::span<const Value> daemon_sets) {
+  base::Arena arena;
   std::vector<Lockout> out;
   std::set<std::string> fixes;
-  for (const Probe& probe : kProbes) {
+  for (const Probe& probe : ProbesFor(daemon_sets, arena)) {
     if (probe.ns == kOwn && hook.service_namespace.empty()) continue;
     if (!IsAsked(hook, probe, types)) continue;
     Lockout lockout{std::string(probe.effect), FixOf(hook, probe)};

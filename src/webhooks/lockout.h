@@ -3,6 +3,7 @@
 
 // Which parts of a cluster stand still while a webhook is down that must be asked.
 
+#include <span>
 #include <string>
 #include <vector>
 
@@ -16,8 +17,10 @@ struct Lockout {
   std::string fix;
 };
 
-// As if the hook failed closed, whatever its failurePolicy. Pure.
-std::vector<Lockout> FindLockouts(const Hook& hook, const schema::TypeTable& types);
+// As if the hook failed closed, whatever its failurePolicy. Of `daemon_sets`, a node needs those
+// that are node-critical and use its network, as network plug-ins do. Pure.
+std::vector<Lockout> FindLockouts(const Hook& hook, const schema::TypeTable& types,
+                                  std::span<const doc::Value> daemon_sets);
 
 }  // namespace portcullis::webhooks
 

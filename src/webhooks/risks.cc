@@ -64,8 +64,9 @@ std::string DayOf(std::int64_t seconds) { return go::FormatRfc3339({seconds, 0})
 
 class Finder {
  public:
-  Finder(std::span<const Hook> hooks, const schema::TypeTable& types, std::int64_t now)
-      : hooks_(hooks), types_(types), now_(now) {}
+  Finder(std::span<const Hook> hooks, const schema::TypeTable& types, std::int64_t now,
+         std::span<const doc::Value> daemon_sets)
+      : hooks_(hooks), types_(types), now_(now), daemon_sets_(daemon_sets) {}
 
   std::vector<Risk> Run() {
     for (at_ = 0; at_ < hooks_.size(); ++at_) {
@@ -124,7 +125,7 @@ class Finder {
   }
 
   void FindLockoutsOf(const Hook& hook) {
-    const std::vector<Lockout> lockouts = FindLockouts(hook, types_);
+    const std::vector<Lockout> lockouts = FindLockouts(hook, types_, daemon_sets_);
     if (hook.core.fail) {
       for (const Lockout& lockout : lockouts) {
         Add(true, "", "locks the cluster out while it is down: " + lockout.effect, lockout.fix);
@@ -239,6 +240,7 @@ class Finder {
   std::span<const Hook> hooks_;
   const schema::TypeTable& types_;
   std::int64_t now_;
+  std::span<const doc::Value> daemon_sets_;
   std::size_t at_ = 0;
   std::map<std::string, std::size_t> bundles_;  // by Service: the first hook with one
   std::vector<Risk> out_;
@@ -273,8 +275,8 @@ bool IsCovered(const Rule& rule, const Rule& by) {
 }
 
 std::vector<Risk> FindRisks(std::span<const Hook> hooks, const schema::TypeTable& types,
-                            std::int64_t now) {
-  return Finder(hooks, types, now).Run();
+                            std::int64_t now, std::span<const doc::Value> daemon_sets) {
+  return Finder(hooks, types, now, daemon_sets).Run();
 }
 
 }  // namespace portcullis::webhooks

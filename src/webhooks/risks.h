@@ -26,9 +26,10 @@ struct Risk {
   std::string fix;
 };
 
-// `now` is in seconds since 1970. Risks come in the order of the hooks.
+// `now` is in seconds since 1970. Risks come in the order of the hooks. For `daemon_sets`, see
+// FindLockouts.
 std::vector<Risk> FindRisks(std::span<const Hook> hooks, const schema::TypeTable& types,
-                            std::int64_t now);
+                            std::int64_t now, std::span<const doc::Value> daemon_sets = {});
 
 // Whether some request may match both rules.
 bool Overlap(const match::Rule& a, const match::Rule& b);

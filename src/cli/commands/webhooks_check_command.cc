@@ -31,7 +31,7 @@ class WebhooksCheckRun {
     CheckResources();
     constexpr std::int64_t kSecond = 1'000'000'000;
     for (const webhooks::Risk& risk :
-         webhooks::FindRisks(hooks_, *snapshot_->types, RunTime(args_) / kSecond)) {
+         webhooks::FindRisks(hooks_, *snapshot_->types, RunTime(args_) / kSecond, daemon_sets_)) {
       const input::Document& document = documents_[risk.hook];
       // Someone else fills the bundle in.
       if (risk.path.ends_with("caBundle") && IsInjected(document)) continue;
@@ -49,6 +49,10 @@ class WebhooksCheckRun {
 
  private:
   void Load(const input::Document& document) {
+    if (document.api_version == "apps/v1" && document.kind == "DaemonSet") {
+      daemon_sets_.push_back(document.root);
+      return;
+    }
     if (!webhooks::IsConfiguration(document.api_version, document.kind)) {
       base::Error note(base::ErrorCode::kUnsupported, std::string(document.kind) + " " +
                                                           std::string(document.name()) +
@@ -119,6 +123,7 @@ class WebhooksCheckRun {
   Inputs inputs_;
   std::shared_ptr<const engine::Snapshot> snapshot_;
   std::vector<webhooks::Hook> hooks_;
+  std::vector<doc::Value> daemon_sets_;
   std::vector<input::Document> documents_;  // of each hook
   std::size_t count_ = 0;                   // configurations
   std::size_t risks_ = 0;                   // that are errors
