@@ -110,14 +110,14 @@ std::vector<HookPart> PartsOf(const HookPlan& plan, const WebhookTarget& target)
   return out;
 }
 
-// Whether a request may meet other mutations of the same kind and namespace in another webhook.
+// Whether one of its requests may meet namespaced mutations of one of its kinds in another webhook.
 bool SplitsTenant(const HookPlan& plan, std::span<const HookPlan* const> siblings) {
-  std::set<std::pair<std::string_view, std::string_view>> tenants;
-  for (const PolicyNeed* need : plan.policies) {
-    if (!need->policy->ns.empty()) tenants.emplace(need->policy->ns, need->policy->kind);
-  }
+  std::set<std::string_view> kinds;
+  for (const PolicyNeed* need : plan.policies) kinds.insert(need->policy->kind);
   const auto is_other_part = [&](const PolicyNeed* need) {
-    return tenants.contains({need->policy->ns, need->policy->kind}) &&
+    const std::string& ns = need->policy->ns;
+    return !ns.empty() && kinds.contains(need->policy->kind) && !plan.not_in.contains(ns) &&
+           (plan.only_in.empty() || plan.only_in.contains(ns)) &&
            std::ranges::count(plan.policies, need) == 0;
   };
   return std::ranges::any_of(siblings, [&](const HookPlan* other) {
