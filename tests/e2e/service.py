@@ -14,9 +14,19 @@ class Service:
         self.replicas, self.endpoints, self.turn, self.running = replicas, list(replicas), 0, True
         self.port = port or stage.free_port()
         self.connections = {replica.port: 0 for replica in replicas}
+        self.sockets = []
         self.listener = socket.create_server(("127.0.0.1", self.port), backlog=64)
         for work in (self.accept, self.probe):
             threading.Thread(target=work, daemon=True).start()
+
+    def lead_to(self, replica):
+        """From now on only that one answers."""
+        self.replicas = [replica]
+        stage.wait_for(lambda: self.endpoints == [replica])
+        while self.sockets:
+            with contextlib.suppress(OSError):
+                self.sockets.pop().shutdown(socket.SHUT_RDWR)
+        stage.time.sleep(0.05)  # for the client to notice
 
     def probe(self):
         while self.running:
@@ -35,7 +45,8 @@ class Service:
                 except OSError:  # as a refused connection looks through kube-proxy
                     client.close()
                     continue
-                self.connections[chosen.port] += 1
+                self.connections[chosen.port] = self.connections.get(chosen.port, 0) + 1
+                self.sockets.append(client)
                 for a, b in ((client, backend), (backend, client)):
                     threading.Thread(target=self.forward, args=(a, b), daemon=True).start()
 

@@ -25,7 +25,7 @@ def eventually(condition, seconds=None):
 class Replica(stage.Webhook):
     """Reaches the API server through `proxy`, or directly if that is None."""
 
-    def __init__(self, site, port, options, proxy):
+    def __init__(self, site, port, options, proxy, binary=None):
         self.folder = site.folder / f"replica-{len(site.webhooks)}"
         self.folder.mkdir()
         shutil.copy(f"{site.work}/pki/ca.crt", self.folder)
@@ -35,7 +35,7 @@ class Replica(stage.Webhook):
             config["clusters"][0]["cluster"] = {"server": f"https://127.0.0.1:{proxy.server_port}", "certificate-authority": "ca.crt",
                                                 "tls-server-name": "localhost"}
         (self.folder / "config").write_text(json.dumps(config))
-        self.command = [stage.BINARY, "serve", f"--kubeconfig={self.folder}/config", f"--listen=127.0.0.1:{port}", "--threads=2",
+        self.command = [binary or stage.BINARY, "serve", f"--kubeconfig={self.folder}/config", f"--listen=127.0.0.1:{port}", "--threads=2",
                         f"--register=portcullis/portcullis:{site.port}", *options]
         site.webhooks.append(self)
         self.start()
@@ -68,10 +68,10 @@ class Site(stage.Stage):
         self.kubectl("wait", "--for=condition=Established", "crd", "--all")
         self.api.discover()
 
-    def replica(self, *options, asked=True, proxy=None, direct=False, memory="256MiB"):
+    def replica(self, *options, asked=True, proxy=None, direct=False, memory="256MiB", binary=None):
         """`asked`: the Service leads to it."""
         proxy = None if direct else proxy or FaultProxy(self.work)
-        return Replica(self, self.port if asked else stage.free_port(), [f"--memory-limit={memory}", *options], proxy)
+        return Replica(self, self.port if asked else stage.free_port(), [f"--memory-limit={memory}", *options], proxy, binary)
 
     def put(self, *objects):
         for o in objects:
