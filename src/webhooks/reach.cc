@@ -23,6 +23,44 @@ using Patterns = std::vector<std::string>;  // empty: any
 
 constexpr std::string_view kNamespaceNameLabel = "kubernetes.io/metadata.name";
 
+constexpr unsigned BitOf(match::Operation operation) {
+  return 1U << static_cast<unsigned>(operation);
+}
+
+// The operations in which admission sees the requests for these subresources. An empty name stands
+// for the resource itself.
+unsigned OperationsOf(const schema::Kind& kind, const std::string& subresources) {
+  using enum match::Operation;
+  const auto of_verbs = [](unsigned verbs) {
+    return ((verbs & schema::kVerbCreate) != 0 ? BitOf(kCreate) : 0) |
+           ((verbs & schema::kVerbUpdate) != 0 ? BitOf(kUpdate) : 0) |
+           ((verbs & schema::kVerbDelete) != 0 ? BitOf(kDelete) : 0);
+  };
+  unsigned out = base::WildcardMatch(subresources, "") ? of_verbs(kind.verbs) : 0;
+  for (const schema::Subresource& one : kind.subresources()) {
+    // The body of a connection is its options, such as PodExecOptions.
+    if (base::WildcardMatch(subresources, one.name))
+      out |= one.kind.ends_with("Options") ? BitOf(kConnect) : of_verbs(one.verbs);
+  }
+  return out;
+}
+
+// Why no request for these subresources has one of `wanted`; empty if one has.
+std::string OfOperations(const schema::Kind& kind, const std::string& subresources,
+                         unsigned wanted) {
+  const unsigned found = OperationsOf(kind, subresources);
+  if ((found & wanted) != 0) return {};
+  const std::string name =
+      std::string(kind.plural) + (subresources.empty() ? "" : "/" + subresources);
+  if (found == 0) return "no request writes " + name;
+  std::vector<std::string> names;
+  for (std::size_t i = 0; i < match::kOperationCount; ++i) {
+    const auto operation = static_cast<match::Operation>(i);
+    if ((found & BitOf(operation)) != 0) names.emplace_back(match::OperationName(operation));
+  }
+  return "requests for " + name + " have the operation " + base::Join(names, " or ");
+}
+
 // The requests of one resource rule or classic filter.
 struct Selected {
   // `kind` is a pattern of kinds, or with `by_resource` of their plural names.
@@ -30,7 +68,8 @@ struct Selected {
   bool by_resource = false;
   match::Scope scope = match::Scope::kAny;
   Patterns namespaces, names;
-  bool only_deletes = false;
+  unsigned operations = ~0U;  // of BitOf
+  bool is_exact = false;      // matchPolicy
 };
 
 // The names to which a namespaceSelector limits a policy.
@@ -59,7 +98,8 @@ Selected OfResourceRule(const Value& written, const Value& constraints) {
   out.scope = rule.scope;
   out.names = rule.resource_names;
   out.namespaces = NamesSelectedBy(doc::Member(constraints, "namespaceSelector"));
-  out.only_deletes = rule.operations == 1U << static_cast<unsigned>(match::Operation::kDelete);
+  out.operations = rule.operations;
+  out.is_exact = constraints.StringAt("matchPolicy") == "Exact";
   if (rule.groups.size() * rule.versions.size() * rule.resources.size() > kMaxKinds) return out;
   for (const std::string& group : rule.groups) {
     for (const std::string& version : rule.versions) {
@@ -77,7 +117,8 @@ Selected OfFilter(const classic::Filter& filter, const Value& written) {
   out.namespaces = filter.namespaces;
   if (out.namespaces.empty())
     out.namespaces = NamesSelectedBy(doc::LookupKeys(written, {"resources", "namespaceSelector"}));
-  out.only_deletes = filter.operations == std::vector{match::Operation::kDelete};
+  if (!filter.operations.empty()) out.operations = 0;
+  for (const match::Operation operation : filter.operations) out.operations |= BitOf(operation);
   return out;
 }
 
@@ -111,7 +152,8 @@ class ReachFinder {
         excluded_(ExcludedNamespaces(installation.target)) {}
 
   std::string OfSelected(const Selected& selected, bool mutates) const {
-    if (mutates && selected.only_deletes) return "a DELETE has no object to mutate";
+    if (mutates && selected.operations == BitOf(match::Operation::kDelete))
+      return "a DELETE has no object to mutate";
     Obstacles kinds;
     for (const classic::KindPattern& pattern : selected.kinds) {
       if (!kinds.Add(OfPattern(pattern, selected))) break;
@@ -139,15 +181,23 @@ class ReachFinder {
  private:
   std::string OfPattern(const classic::KindPattern& pattern, const Selected& selected) const {
     Obstacles served;
+    bool is_known = installation_.knows_all_kinds;
     for (const schema::Kind* kind : installation_.types.All()) {
-      if (base::WildcardMatch(pattern.kind, selected.by_resource ? kind->plural : kind->kind) &&
-          base::WildcardMatch(pattern.group, kind->group) &&
-          base::WildcardMatch(pattern.version, kind->version) &&
-          !served.Add(OfKind(*kind, pattern.subresource, selected)))
-        return {};
+      if (!base::WildcardMatch(pattern.kind, selected.by_resource ? kind->plural : kind->kind) ||
+          !base::WildcardMatch(pattern.group, kind->group))
+        continue;
+      // Loading a classic rule already reports a version that does not exist.
+      is_known = is_known || (selected.by_resource && pattern.group == kind->group &&
+                              pattern.kind == kind->plural);
+      // Requests are also converted to a version that its CRD no longer serves.
+      const bool has_version =
+          base::WildcardMatch(pattern.version, kind->version) ||
+          (!selected.is_exact &&
+           installation_.types.FindDeclared(kind->group, pattern.version, kind->kind) != nullptr);
+      if (has_version && !served.Add(OfKind(*kind, pattern.subresource, selected))) return {};
     }
     if (std::string why = served.Text(); !why.empty()) return why;
-    if (!installation_.knows_all_kinds) return ns_.empty() ? std::string() : OfNamespace(ns_);
+    if (!is_known) return ns_.empty() ? std::string() : OfNamespace(ns_);
     const std::string version = pattern.version == "*" ? "" : " in version " + pattern.version;
     return "the cluster does not serve " +
            match::GroupResourceString(pattern.group == "*" ? "" : pattern.group, pattern.kind) +
@@ -169,7 +219,9 @@ class ReachFinder {
       return resource + " are not in a namespace";
     if (kind.namespaced && selected.scope == match::Scope::kCluster)
       return resource + " are not cluster-scoped";
-    if (is_native_) return {};
+    if (std::string why = OfOperations(kind, subresource, selected.operations);
+        !why.empty() || is_native_)
+      return why;
     const bool is_namespace = kind.group.empty() && kind.kind == "Namespace";
     Patterns namespaces = kind.namespaced || is_namespace ? selected.namespaces : Patterns();
     if (!ns_.empty()) namespaces = {std::string(ns_)};

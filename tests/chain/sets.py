@@ -38,6 +38,10 @@ UNREACHABLE = [Resource("admissionregistration.k8s.io", ("v1",), "ValidatingWebh
                Resource(GROUP, ("v1",), "Missing", is_reachable=False)]
 
 
+def occurs(part, operations):
+    return bool({"": {"CREATE", "UPDATE", "DELETE"}, "status": {"UPDATE"}}.get(part, set()) & set(operations))
+
+
 def definition(resource, conversion=None):
     schema = {"openAPIV3Schema": {"type": "object", "properties": {"status": {"type": "object", "x-kubernetes-preserve-unknown-fields": True}}}}
     versions = [{"name": name, "served": True, "storage": name == "v1", "schema": schema, "subresources": {"status": {}}} for name in resource.versions]
@@ -96,10 +100,14 @@ class Draw:
             resource = self.pick(*UNREACHABLE) if self.chance(0.04) else self.pick(*self.resources)
             operations = self.pick(["CREATE"], ["CREATE", "UPDATE"], ["CREATE", "UPDATE"], ["CREATE", "UPDATE", "DELETE"], ["UPDATE"])
             part = "status" if resource in (WIDGET, GADGET) and self.chance(0.2) else ""
-            out.append((resource, self.pick("*", *resource.versions, *resource.versions), part, ["UPDATE"] if part else operations))
+            if part and (self.chance(0.9) or "UPDATE" not in operations):
+                operations = ["UPDATE"]
+            if self.chance(0.03):  # what no request has
+                part, operations = self.pick(("status", ["CREATE"]), ("statu", ["UPDATE"]), ("", ["CONNECT"]))
+            out.append((resource, self.pick("*", *resource.versions, *resource.versions), part, operations))
         if self.chance(0.12):
             out = [(None, "*", "", ["CREATE", "UPDATE"])]
-        return out, any(not r or (r.is_reachable and (r.namespaced or not namespace)) for r, *_ in out)
+        return out, any(not r or (r.is_reachable and (r.namespaced or not namespace) and occurs(part, operations)) for r, _, part, operations in out)
 
     def condition(self):
         return {"name": "c", "expression": self.pick(
@@ -117,7 +125,7 @@ class Draw:
         if self.chance(0.08):
             spec["webhookConfiguration"] = {"timeoutSeconds": self.pick(2, 5)}
         only_in = self.pick(*EXCLUDED) if self.chance(0.04) and not namespace and all(r and r.namespaced for r, *_ in targets) else None
-        is_valid_in_classic = not namespace or all(not r or r.namespaced for r, *_ in targets)
+        is_valid_in_classic = all((not namespace or not r or r.namespaced) and occurs(part, operations) for r, _, part, operations in targets)
         make = self.classic if is_valid_in_classic and self.chance(0.5) else self.cel
         self.denying += letter * (not mutates)
         policy = make(name, namespace, spec, letter, mutates, targets, only_in)
