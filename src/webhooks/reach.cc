@@ -13,6 +13,7 @@
 #include "policy/common/kinds.h"
 #include "policy/kyverno/classic/match.h"
 #include "webhooks/dispatch.h"
+#include "webhooks/risks.h"
 
 namespace portcullis::webhooks {
 namespace {
@@ -108,6 +109,15 @@ Selected OfResourceRule(const Value& written, const Value& constraints) {
     }
   }
   return out;
+}
+
+bool IsExcluded(const Value& written, const Value& constraints) {
+  const match::Rule rule = match::Rule::FromValue(written);
+  return std::ranges::any_of(
+      doc::Items(constraints, "excludeResourceRules"), [&](const Value& one) {
+        const match::Rule exclusion = match::Rule::FromValue(one);
+        return exclusion.resource_names.empty() && IsCovered(rule, exclusion);
+      });
 }
 
 Selected OfFilter(const classic::Filter& filter, const Value& written) {
@@ -288,8 +298,10 @@ Reach ReachOf(const Value& policy, const Installation& installation) {
   Obstacles whole;
   if (const Value* constraints = doc::Member(*spec, "matchConstraints")) {
     for (const Value& rule : doc::Items(*constraints, "resourceRules")) {
-      if (!whole.Add(finder.OfSelected(OfResourceRule(rule, *constraints),
-                                       kind->verb == policy::Verb::kMutate)))
+      if (!whole.Add(IsExcluded(rule, *constraints)
+                         ? "its excludeResourceRules cover its rule"
+                         : finder.OfSelected(OfResourceRule(rule, *constraints),
+                                             kind->verb == policy::Verb::kMutate)))
         break;
     }
   }
