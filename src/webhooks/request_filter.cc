@@ -41,9 +41,9 @@ std::vector<std::vector<std::string>> FilterParts(std::string_view text) {
 
 bool RequestFilter::Resource::Matches(const match::AdmissionRequest& request,
                                       const Value& object) const {
-  const Value* metadata = doc::Member(object, "metadata");
-  if (metadata == nullptr) return false;
-  const std::string_view own_name = metadata->StringAt("name");
+  if (object.is_null()) return false;
+  const Value* metadata = doc::Member(object, "metadata");  // the options of a connection have none
+  const std::string_view own_name = metadata == nullptr ? request.name : metadata->StringAt("name");
   const bool is_kind = base::WildcardMatch(kind.group, request.kind.group) &&
                        base::WildcardMatch(kind.version, request.kind.version) &&
                        base::WildcardMatch(kind.kind, request.kind.kind) &&
@@ -54,7 +54,8 @@ bool RequestFilter::Resource::Matches(const match::AdmissionRequest& request,
       base::WildcardMatch(ns, own_name)) {
     return true;
   }
-  return base::WildcardMatch(ns, metadata->StringAt("namespace")) &&
+  return base::WildcardMatch(ns,
+                             metadata == nullptr ? request.ns : metadata->StringAt("namespace")) &&
          base::WildcardMatch(name, own_name);
 }
 

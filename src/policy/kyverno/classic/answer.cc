@@ -167,8 +167,9 @@ std::string_view WebhookAnswer::Text() {
   };
   base::Scratch text;
   yaml::Write(policies.Build(arena), &*text, {.last_plain = 0xFFFF});
-  return arena.Join({"\n\nresource ", request.kind.kind, "/", member("namespace"), "/",
-                     member("name"), " was blocked due to the following policies \n\n", *text});
+  const std::string_view ns = metadata == nullptr ? request.ns : member("namespace");
+  return arena.Join({"\n\nresource ", request.kind.kind, "/", ns, "/", member("name"),
+                     " was blocked due to the following policies \n\n", *text});
 }
 
 }  // namespace portcullis::policy::kyverno::classic

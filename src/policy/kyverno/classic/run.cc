@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <optional>
 
+#include "doc/edit.h"
+#include "doc/path.h"
 #include "pattern/operators.h"
 #include "policy/kyverno/classic/shown_checks.h"
 #include "policy/kyverno/classic/shown_variables.h"
@@ -29,6 +31,20 @@ match::GroupVersionKind ParentKind(const RequestContext& context) {
   return {kind->group, kind->version, kind->kind};
 }
 
+// The object that filters look at. The body of a subresource, such as PodExecOptions, need not name
+// the namespace of its request.
+Value MatchedObject(const RequestContext& context) {
+  const match::AdmissionRequest& request = context.request;
+  const Value& object = request.object.is_null() ? request.old_object : request.object;
+  if (request.sub_resource.empty() || request.ns.empty() || request.kind.kind == "Namespace" ||
+      !MetadataText(object, "namespace").empty())
+    return object;
+  return doc::SetAt(context.arena, object.is_map() ? object : Value::EmptyMap(),
+                    doc::Path{"metadata", "namespace"}, Value::String(request.ns),
+                    {.create_parents = true})
+      .value_or(object);
+}
+
 bool Applies(const ActionOverride& entry, std::string_view ns, const RequestContext& request) {
   const bool named =
       entry.namespaces.empty() ||
@@ -46,9 +62,8 @@ bool Applies(const ActionOverride& entry, std::string_view ns, const RequestCont
 const ActionOverride* FindOverride(const std::vector<ActionOverride>& overrides,
                                    const RequestContext& request) {
   if (overrides.empty()) return nullptr;
-  const match::AdmissionRequest& it = request.request;
-  const std::string_view ns =
-      MetadataText(it.object.is_null() ? it.old_object : it.object, "namespace");
+  const Value object = MatchedObject(request);
+  const std::string_view ns = MetadataText(object, "namespace");
   const auto found =
       std::find_if(overrides.begin(), overrides.end(),
                    [&](const ActionOverride& entry) { return Applies(entry, ns, request); });
@@ -95,7 +110,7 @@ Subject SubjectOf(const RequestContext& context, const Requester& requester) {
   Subject out;
   out.kind = ParentKind(context);
   out.subresource = request.sub_resource;
-  out.object = request.object.is_null() ? request.old_object : request.object;
+  out.object = MatchedObject(context);
   out.operation = request.operation;
   out.requester = &requester;
   out.namespaces = context.providers.namespaces;
@@ -178,7 +193,7 @@ void PolicyRun::EvaluateRules(RuleKind kind, RuleAnswers& out,
         // Later rules see what this one made; one that failed leaves nothing behind.
         const bool failed = result.outcome == Outcome::kError || result.object.is_null();
         context_.ReplaceObject(failed ? before : result.object);
-        subject.object = request_.request.object;
+        subject.object = MatchedObject(request_);
       }
       out.push_back({rule.get(), result});
       applied = applied || result.outcome == Outcome::kPass || result.outcome == Outcome::kFail;
@@ -202,7 +217,7 @@ bool PolicyRun::IsConcerned() {
   if (conditions.state == ConditionsResult::State::kFalse) {
     why = "its webhookConfiguration.matchConditions are not met";
   } else if (!policy_.info.ns.empty() &&
-             !(is_inside(request.object) && is_inside(request.old_object))) {
+             !(is_inside(MatchedObject(request_)) && is_inside(request.old_object))) {
     why = "it applies only to its own namespace";
   }
   if (!why.empty() && IsWondered()) {
