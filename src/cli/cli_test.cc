@@ -2,10 +2,12 @@
 
 #include <gtest/gtest.h>
 
+#include <sstream>
+
 #include "base/arena.h"
 #include "cel/check/environments.h"
 #include "cel/eval/program.h"
-#include "cli/args/args_parts.h"
+#include "cli/declarations/declarations.h"
 #include "cli/run/explain_tree.h"
 #include "cli/run/mutated_output.h"
 #include "json/json.h"
@@ -33,12 +35,47 @@ TEST(ChangesTest, ListsWhatWasAddedChangedAndRemoved) {
 
 TEST(ProjectConfigTest, EveryKeyHasItsOption) {
   Parsed parsed;
-  const std::unique_ptr<CLI::App> app = MakeApp(parsed);
-  const CLI::App* apply = app->get_subcommand("apply");
+  Command program(About{});
+  DeclareApply(program, parsed);
+  const Command& apply = program.commands.front();
   for (const project::ConfigKey& key : project::ConfigKeys()) {
     const std::string option(key.option.empty() ? "policies" : key.option);
-    EXPECT_NE(apply->get_option_no_throw(option.substr(0, option.find('='))), nullptr) << key.name;
+    EXPECT_NE(apply.Find(option.substr(0, option.find('='))), nullptr) << key.name;
   }
+}
+
+void ExpectWhole(const Command& command) {
+  SCOPED_TRACE(command.path);
+  for (const Command& inner : command.commands) ExpectWhole(inner);
+  if (!command.commands.empty() || command.name == "help") return;
+  EXPECT_NE(command.run, nullptr);
+  EXPECT_EQ(command.examples.size(), 2U);
+  std::vector<std::string> named(command.common.begin(), command.common.end());
+  for (const Flag& flag : command.flags) {
+    if (!flag.needs.empty()) named.emplace_back(flag.needs);
+    named.insert(named.end(), flag.excludes.begin(), flag.excludes.end());
+    if (!flag.names.empty()) {
+      EXPECT_EQ(flag.value.empty(), flag.is_switch()) << flag.names.front();
+    }
+    EXPECT_TRUE(flag.is_list() || !flag.value.ends_with("...")) << flag.help;
+  }
+  for (const std::string_view example : command.examples) {
+    const std::size_t start = example.find(command.path);
+    ASSERT_NE(start, std::string_view::npos) << example;
+    std::istringstream words{std::string(example.substr(start))};
+    for (std::string word; words >> word && word != "|";) {
+      if (word.size() > 1 && word.starts_with('-')) named.push_back(word);
+    }
+  }
+  for (const std::string& name : named) EXPECT_NE(command.Find(name), nullptr) << name;
+}
+
+TEST(DeclarationsTest, EveryCommandIsWholeAndNamesOnlyItsOwnFlags) {
+  Parsed parsed;
+  Command program(About{});
+  DeclareProgram(program, parsed);
+  ASSERT_FALSE(program.commands.empty());
+  ExpectWhole(program);
 }
 
 TEST(ExplainTreeTest, ShowsValuesAndWhatWasNotEvaluated) {

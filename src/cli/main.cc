@@ -9,8 +9,9 @@
 #include <string>
 
 #include <algorithm>
-#include "cli/args/args.h"
+#include "cli/args/parser.h"
 #include "cli/commands/commands.h"
+#include "cli/declarations/declarations.h"
 #include "report/output.h"
 #include "schema/kubernetes_version.h"
 #include "world/lookups.h"
@@ -39,7 +40,7 @@ void HoldStandardStreams() {
 
 // Replaces git URLs with the paths of their clones.
 base::Result<void> FetchGitSources(Args& args, project::GitSources& sources) {
-  if (args.command == Command::kDone || args.command == Command::kServe) return {};
+  if (!args.clones) return {};
   if (args.apply.fix && !args.apply.dry_run &&
       std::ranges::any_of(args.resources, project::IsGitUrl))
     return base::Error(base::ErrorCode::kInvalid,
@@ -57,24 +58,9 @@ base::Result<void> FetchGitSources(Args& args, project::GitSources& sources) {
 
 }  // namespace
 
-int RunVersion(const Args& args) {
-  const std::string newest = schema::KubernetesName(schema::kNewestKubernetes);
-  if (args.format == "json") {
-    std::printf("{\"version\": \"" PORTCULLIS_VERSION "\", \"kubernetes\": \"%s\"}\n",
-                newest.c_str());
-  } else if (args.format == "yaml") {
-    std::printf("version: " PORTCULLIS_VERSION "\nkubernetes: \"%s\"\n", newest.c_str());
-  } else {
-    std::printf("portcullis " PORTCULLIS_VERSION " (Kubernetes %s)\nVersion: " PORTCULLIS_VERSION
-                "\n",
-                newest.c_str());
-  }
-  return kExitClean;
-}
-
 int Main(int argc, char** argv) {
   HoldStandardStreams();
-  Args args = ParseArgs(argc, argv);
+  Args args = ParseArgs(argc, argv, DeclareProgram);
   if (args.kubernetes != 0) schema::SetTargetKubernetes(args.kubernetes);
   if (!args.default_namespace.empty()) world::SetDefaultNamespace(args.default_namespace);
   project::GitSources sources(args.git);
@@ -86,107 +72,7 @@ int Main(int argc, char** argv) {
   if (!args.output_path.empty() || !args.result_files.empty() || args.apply.fix) {
     std::signal(SIGPIPE, SIG_IGN);
   }
-  // A file beyond the size limit is a failed write like any other.
-  if (args.command == Command::kApply) std::signal(SIGXFSZ, SIG_IGN);
-  int status = args.status;
-  switch (args.command) {
-    case Command::kDone:
-      break;
-    case Command::kApply:
-      status = RunApply(args);
-      break;
-    case Command::kScanPlan:
-      status = RunScanPlan(args);
-      break;
-    case Command::kScanCompare:
-      status = RunScanCompare(args);
-      break;
-    case Command::kMigrateCheck:
-      status = RunMigrateCheck(args);
-      break;
-    case Command::kMigratePlan:
-      status = RunMigratePlan(args);
-      break;
-    case Command::kMigrateStatus:
-      status = RunMigrateStatus(args);
-      break;
-    case Command::kTest:
-      status = RunTest(args);
-      break;
-    case Command::kCelEval:
-      status = RunCelEval(args);
-      break;
-    case Command::kCelCheck:
-      status = RunCelCheck(args);
-      break;
-    case Command::kCelFunctions:
-      status = RunCelFunctions(args);
-      break;
-    case Command::kJmespathQuery:
-      status = RunJmespathQuery(args);
-      break;
-    case Command::kJmespathParse:
-      status = RunJmespathParse(args);
-      break;
-    case Command::kJmespathFunction:
-      status = RunJmespathFunction(args);
-      break;
-    case Command::kConvert:
-      status = RunConvert(args);
-      break;
-    case Command::kAutogen:
-      status = RunAutogen(args);
-      break;
-    case Command::kCrds:
-      status = RunCrds(args);
-      break;
-    case Command::kSchema:
-      status = RunSchema(args);
-      break;
-    case Command::kPss:
-      status = RunPss(args);
-      break;
-    case Command::kCheck:
-      status = RunCheck(args);
-      break;
-    case Command::kCreate:
-      status = RunCreate(args);
-      break;
-    case Command::kDiff:
-      status = RunDiff(args);
-      break;
-    case Command::kExplain:
-      status = RunExplain(args);
-      break;
-    case Command::kReview:
-      status = RunReview(args);
-      break;
-    case Command::kWebhooksRoute:
-      status = RunWebhooksRoute(args);
-      break;
-    case Command::kServe:
-      status = RunServe(args);
-      break;
-    case Command::kWebhooksCheck:
-      status = RunWebhooksCheck(args);
-      break;
-    case Command::kWebhooksGenerate:
-      status = RunWebhooksGenerate(args);
-      break;
-    case Command::kWebhooksRemove:
-      status = RunWebhooksRemove(args);
-      break;
-    case Command::kTriggersList:
-    case Command::kTriggersRetry:
-      status = RunTriggers(args);
-      break;
-    case Command::kVersion:
-      status = RunVersion(args);
-      break;
-    case Command::kCompletion:
-      std::fputs(CompletionScript(args.shell).c_str(), stdout);
-      break;
-  }
+  int status = args.run != nullptr ? args.run(args) : args.status;
   // A reader that went away (`| head`) or a full disk must not look like success.
   if (std::fflush(stdout) != 0 || std::ferror(stdout) != 0) {
     std::fputs("error: writing to standard output failed\n", stderr);

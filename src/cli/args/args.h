@@ -1,7 +1,7 @@
 #ifndef PORTCULLIS_CLI_ARGS_ARGS_H_
 #define PORTCULLIS_CLI_ARGS_ARGS_H_
 
-// The command line as plain values. CLI11 appears in the files args*.cc and completion.cc only.
+// The command line as plain values.
 
 #include <cstddef>
 #include <cstdint>
@@ -16,42 +16,6 @@
 #include "registry/options.h"
 
 namespace portcullis::cli {
-
-enum class Command : std::uint8_t {
-  kDone,  // help or an error was printed: leave with `status`
-  kApply,
-  kTest,
-  kCelEval,
-  kCelCheck,
-  kCelFunctions,
-  kJmespathQuery,
-  kJmespathParse,
-  kJmespathFunction,
-  kCheck,
-  kDiff,
-  kExplain,
-  kAutogen,
-  kConvert,
-  kPss,
-  kCrds,
-  kSchema,
-  kReview,
-  kWebhooksRoute,
-  kServe,
-  kWebhooksCheck,
-  kWebhooksGenerate,
-  kWebhooksRemove,
-  kVersion,
-  kCompletion,
-  kCreate,
-  kScanPlan,
-  kScanCompare,
-  kMigrateCheck,
-  kMigratePlan,
-  kMigrateStatus,
-  kTriggersList,
-  kTriggersRetry,
-};
 
 // Of `serve`; texts of durations are as Go writes them: 500ms, 1m30s.
 struct ServeArgs {
@@ -91,23 +55,39 @@ struct ServeArgs {
   std::size_t max_connections = 10'000;
 };
 
-enum class ColorMode : std::uint8_t { kAuto, kAlways, kNever };
-
 // Results of `apply` in a file.
 struct ResultFile {
   std::string format;
   std::string path;
 };
 
-// The API server's own validation: `apply --validate`, or kOnly for `validate`.
-enum class ValidateMode : std::uint8_t { kOff, kWarn, kStrict, kOnly };
+// What becomes of the API server's own validation: nothing, warnings, or failures.
+enum class ValidateMode : std::uint8_t { kOff, kWarn, kStrict };
+
+// How a command uses the evaluation that several share (cli/run). That code asks for these
+// properties, and never which command runs.
+struct Evaluation {
+  bool has_policies = true;  // false: it needs none, and the results are about validity alone
+  bool assumes_pss = false;  // without policies, it checks the baseline Pod Security Standards
+  // Each document gets a verdict on its validity, also an exception, a CRD or an undecodable one.
+  bool judges_documents = false;
+  bool old_means_update = false;  // a manifest that has an old object is an UPDATE
+  bool needs_bindings = false;    // as in a cluster, a native policy without one does nothing
+  bool weighs_exceptions = true;  // if it sees a whole cluster
+  bool checks_rivals = true;      // evaluates with each of several equally near definitions
+  bool has_gate = false;          // its findings go to a Gate, which asks the baseline
+  const char* baseline_scope = "apply";  // stored with its unchecked inputs and warnings
+  const char* unread_hint = nullptr;     // for a manifest among the policies, if not the usual one
+  const char* no_resources =
+      "no resources given: pass them with -r, such as -r . for this directory";
+};
 
 struct ApplyArgs {
   bool all_violations = false;
   bool generate_exceptions = false;
   bool exempts_containers = false;  // the generated exceptions
   std::string exception_ttl = "720h";
-  ValidateMode validate = ValidateMode::kWarn;
+  ValidateMode validate = ValidateMode::kOff;
   bool server_side = false;  // all manifests are deployed with server-side apply
   bool audit_warn = false;
   bool show_passes = false;
@@ -154,7 +134,6 @@ struct MigrateArgs {
   std::string step;  // empty: the next one
   std::string wait = "0s";
   bool lists_sources = false;
-  // Of `check`, for the authors of the table of differences.
   std::string table;
   std::string mismatches;
   bool shows_rules = false;
@@ -174,7 +153,7 @@ struct DiffArgs {
   bool search = false;
   bool one_operation = false;  // --operation was given
   std::string counterexamples;
-  std::uint64_t seed = 1;
+  std::size_t seed = 1;
   std::size_t max_objects = 0;  // 0: the default of the search
 };
 
@@ -229,8 +208,10 @@ struct WebhooksArgs {
 
 // Options that several commands share, followed by the options of each command.
 struct Args {
-  Command command = Command::kDone;
-  int status = 0;
+  int (*run)(const Args&) = nullptr;  // null: help or an error was printed
+  int status = 0;                     // then
+  Evaluation evaluation;
+  bool clones = true;  // git URLs among the paths
 
   // apply, check, explain
   std::vector<std::string> policies;
@@ -272,7 +253,7 @@ struct Args {
   std::vector<std::string> only;         // policies whose results count; empty: all
   std::string output_path;               // Kyverno's -o PATH: file or folder for mutated objects
   std::size_t threads = 0;               // also `test`; 0: one for each processor
-  ColorMode color = ColorMode::kAuto;
+  std::string color = "auto";            // or always, never
   registry::Options registry;
   project::GitOptions git;        // for URLs among the paths
   project::SearchOptions search;  // of folders
@@ -310,10 +291,6 @@ struct Args {
   std::string shell;
 };
 
-// Never returns an unfinished command: on a usage error it prints to standard error and gives
-// kDone with status 2.
-Args ParseArgs(int argc, char** argv);
-
 // The time that policies see and reports carry, in nanoseconds since 1970: --now, else the clock of
 // the machine.
 std::int64_t RunTime(const Args& args);
@@ -327,9 +304,6 @@ bool UseColor(const Args& args, int descriptor);
 // Columns of the terminal (COLUMNS, else what it says itself); 0 for files and pipes, in which no
 // line is wrapped.
 std::size_t TerminalWidth(int descriptor);
-
-// The shell completion script for bash, zsh or fish, from the same command table.
-std::string CompletionScript(const std::string& shell);
 
 }  // namespace portcullis::cli
 

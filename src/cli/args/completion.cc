@@ -1,17 +1,14 @@
-// Scripts that complete command lines, made from the table of commands. Each finds out which
+// Scripts that complete command lines, made from the declarations. Each finds out which
 // command the words so far name, and then offers what may follow: commands, options with their
 // help, and the values of an option. Where none of these fit, the shell offers files.
 
-#include <CLI/CLI.hpp>
 #include <map>
-#include <memory>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "base/join.h"
-#include "cli/args/args.h"
-#include "cli/args/args_parts.h"
+#include "cli/args/parser.h"
 
 namespace portcullis::cli {
 namespace {
@@ -21,20 +18,10 @@ struct Choice {
   std::string help;
 };
 
-// An option with all of its names.
 struct OptionChoice {
-  std::vector<std::string> long_names;   // without dashes
-  std::vector<std::string> short_names;  // the same
-  std::string help;
+  const Flag& flag;
   std::vector<std::string> values;  // empty: any
-  bool has_value = false;
-
-  std::vector<std::string> Words() const {
-    std::vector<std::string> out;
-    for (const std::string& name : short_names) out.push_back("-" + name);
-    for (const std::string& name : long_names) out.push_back("--" + name);
-    return out;
-  }
+  bool takes_files;
 };
 
 // What may follow a command.
@@ -50,49 +37,23 @@ std::string Quoted(std::string_view text) {
   return out + "'";
 }
 
-std::vector<std::string> FormatsAt(const std::string& path) {
-  static const std::map<std::string, Command> kCommands = {
-      {"apply", Command::kApply},
-      {"scan", Command::kApply},
-      {"validate", Command::kApply},
-      {"check", Command::kCheck},
-      {"webhooks check", Command::kWebhooksCheck},
-      {"crds", Command::kCrds},
-      {"schema", Command::kSchema},
-      {"test", Command::kTest},
-      {"review", Command::kReview},
-      {"cel functions", Command::kCelFunctions},
-      {"jp query", Command::kJmespathQuery},
-      {"jp parse", Command::kJmespathParse},
-      {"jp function", Command::kJmespathFunction},
-  };
-  const auto known = kCommands.find(path);
-  return FormatsOf(known == kCommands.end() ? Command::kExplain : known->second);
-}
-
-void Collect(const CLI::App& app, const std::string& path, std::vector<Place>& places) {
+void Collect(const Command& command, const std::string& path, std::vector<Place>& places) {
   Place place{path, {}, {}};
-  const std::vector<const CLI::App*> commands =
-      app.get_subcommands([](const CLI::App*) { return true; });
-  for (const CLI::App* command : commands) {
-    place.words.push_back({command->get_name(), command->get_description()});
-  }
-  for (const CLI::Option* option : app.get_options()) {
-    if (option->get_positional()) {
-      for (const std::string& value : ValuesOf(*option)) place.words.push_back({value, {}});
-    } else if (!option->get_group().empty()) {
-      OptionChoice choice{option->get_lnames(), option->get_snames(), option->get_description(),
-                          ValuesOf(*option), option->get_items_expected_max() > 0};
-      if (option->check_lname("output")) choice.values = FormatsAt(path);
-      place.options.push_back(std::move(choice));
+  for (const Command& inner : command.commands)
+    place.words.push_back({std::string(inner.name), std::string(inner.summary)});
+  for (const Flag& flag : command.flags) {
+    if (flag.names.empty()) {
+      for (const std::string& value : flag.choices) place.words.push_back({value, {}});
+    } else if (&flag == command.Find("--output")) {
+      place.options.push_back({flag, command.formats, true});
+    } else if (flag.group != kHiddenGroup) {
+      place.options.push_back({flag, flag.choices, flag.choices.empty()});
     }
   }
   places.push_back(std::move(place));
-  for (const CLI::App* command : commands) {
+  for (const Command& inner : command.commands) {
     // Behind `help` come the commands, as at the beginning.
-    if (path.empty() && command->get_name() == "help") continue;
-    Collect(*command, path.empty() ? command->get_name() : path + " " + command->get_name(),
-            places);
+    if (inner.name != "help") Collect(inner, inner.path.substr(inner.path.find(' ') + 1), places);
   }
 }
 
@@ -115,7 +76,7 @@ std::string ValueBranches(const std::vector<Place>& places, std::string_view bef
   for (const Place& place : places) {
     for (const OptionChoice& option : place.options) {
       if (option.values.empty()) continue;
-      for (const std::string& word : option.Words()) {
+      for (const std::string& word : option.flag.names) {
         options[base::Join(option.values, " ")].push_back('"' + place.path + " " + word + '"');
       }
     }
@@ -149,7 +110,9 @@ std::string ForBash(const std::vector<Place>& places) {
   for (const Place& place : places) {
     std::vector<std::string> options;
     for (const OptionChoice& option : place.options) {
-      for (const std::string& name : option.long_names) options.push_back("--" + name);
+      for (const std::string& name : option.flag.names) {
+        if (name.starts_with("--")) options.push_back(name);
+      }
     }
     branches += "    \"" + place.path + "\") words=\"" +
                 base::Join(place.words, " ", &Choice::word) + "\" options=\"" +
@@ -187,8 +150,9 @@ std::string ForZsh(const std::vector<Place>& places) {
     }
     branches += ")\n      options=(";
     for (const OptionChoice& option : place.options) {
-      for (const std::string& name : option.long_names) {
-        branches += "\n        " + Quoted("--" + name + ":" + option.help);
+      for (const std::string& name : option.flag.names) {
+        if (name.starts_with("--"))
+          branches += "\n        " + Quoted(name + ":" + option.flag.help);
       }
     }
     branches += ") ;;\n";
@@ -246,13 +210,11 @@ std::string ForFish(const std::vector<Place>& places) {
     }
     for (const OptionChoice& option : place.options) {
       out += start;
-      for (const std::string& name : option.short_names) out += " -s " + name;
-      for (const std::string& name : option.long_names) out += " -l " + name;
-      // Behind -o may also stand a file.
-      const bool has_files = option.values.empty() || option.long_names.front() == "output";
-      if (option.has_value) out += has_files ? " -r" : " -x";
+      for (const std::string& name : option.flag.names)
+        out += name.starts_with("--") ? " -l " + name.substr(2) : " -s " + name.substr(1);
+      if (!option.flag.is_switch()) out += option.takes_files ? " -r" : " -x";
       if (!option.values.empty()) out += " -a " + Quoted(base::Join(option.values, " "));
-      out += " -d " + Quoted(option.help) + "\n";
+      out += " -d " + Quoted(option.flag.help) + "\n";
     }
   }
   return out;
@@ -260,11 +222,9 @@ std::string ForFish(const std::vector<Place>& places) {
 
 }  // namespace
 
-std::string CompletionScript(const std::string& shell) {
-  Parsed parsed;
-  const std::unique_ptr<CLI::App> app = MakeApp(parsed);
+std::string CompletionScript(const Command& program, const std::string& shell) {
   std::vector<Place> places;
-  Collect(*app, {}, places);
+  Collect(program, {}, places);
   if (shell == "fish") return ForFish(places);
   return shell == "zsh" ? ForZsh(places) : ForBash(places);
 }

@@ -34,12 +34,9 @@ base::Result<podsecurity::PolicyQuestion> ParsePodSecurity(std::string_view word
 }
 
 std::optional<podsecurity::PolicyQuestion> PodSecurityOf(const Args& args) {
-  if (args.apply.validate == ValidateMode::kOnly) return std::nullopt;
   if (args.pss.empty()) {
-    const bool is_asked = args.policies.empty() && !args.resources.empty() &&
-                          (args.command == Command::kApply || args.command == Command::kExplain ||
-                           (args.command == Command::kDiff && !args.diff.since.empty()));
-    if (!is_asked) return std::nullopt;
+    if (!args.evaluation.assumes_pss || !args.policies.empty() || args.resources.empty())
+      return std::nullopt;
     return podsecurity::PolicyQuestion{.version = LatestStandards()};
   }
   // The word was checked when it was read.

@@ -28,10 +28,9 @@ using doc::Value;
 
 // For people who come from ClusterPolicies.
 constexpr const char* kNoNativeForm =
-    "error: only policies.kyverno.io policies can be converted to native ones: ClusterPolicy rules "
-    "use patterns and JMESPath, and the API server evaluates only CEL\n"
-    "    Rewrite the rules as a ValidatingPolicy first. `portcullis cel functions` lists the "
-    "available functions, and `portcullis diff OLD NEW -r MANIFESTS` compares the verdicts.\n"
+    "error: autogen --target native takes only policies.kyverno.io policies\n"
+    "    `portcullis convert --to native` converts a ClusterPolicy or Policy. Without --to, it "
+    "writes it as a ValidatingPolicy.\n"
     "    For the Pod Security Standards, `portcullis pss` prints native policies.\n";
 
 std::string TitleOf(const input::Document& document) {
@@ -97,12 +96,15 @@ class AutogenRun {
       } else if (document.role == input::DocumentRole::kException) {
         exceptions.push_back(document.root);
       } else {
-        has_classic = has_classic || (kind != nullptr && kind->has_rules);
+        const bool is_classic = kind != nullptr && kind->has_rules;
+        has_classic = has_classic || is_classic;
         Warn(document,
              std::string(document.kind) + " " + std::string(document.name()) +
-                 (args_.autogen.target == "native"
-                      ? " is skipped: only policies.kyverno.io policies have a native form"
-                      : " is skipped: autogen applies only to Kyverno policies"));
+                 (args_.autogen.target != "native"
+                      ? " is skipped: autogen applies only to Kyverno policies"
+                  : is_classic
+                      ? " is skipped: `portcullis convert --to native` converts it"
+                      : " is skipped: only policies.kyverno.io policies have a native form"));
       }
     }
     seen = 0;

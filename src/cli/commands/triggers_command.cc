@@ -69,7 +69,8 @@ base::Result<void> RequestRetry(background::ClusterClient& client, const std::st
   return {};
 }
 
-base::Result<int> RunTriggersIn(const Args& args, const webhooks::WebhookTarget& target) {
+base::Result<int> RunTriggersIn(const Args& args, const webhooks::WebhookTarget& target,
+                                bool retries) {
   const std::string& ns = target.service_namespace;
   PC_ASSIGN(kube::ApiServer server, FindApiServer(args.serve.kubeconfig, args.serve.context));
   telemetry::Log log(STDERR_FILENO, telemetry::LogFormat::kText);
@@ -90,7 +91,7 @@ base::Result<int> RunTriggersIn(const Args& args, const webhooks::WebhookTarget&
       background::NowSeconds() - renewed > kLongestSilence)
     std::fputs("warning: no replica runs the controllers, so the backlog may be out of date\n",
                stderr);
-  if (args.command == Command::kTriggersRetry) {
+  if (retries) {
     PC_TRY(RequestRetry(client, path));
     return int{kExitClean};
   }
@@ -99,18 +100,21 @@ base::Result<int> RunTriggersIn(const Args& args, const webhooks::WebhookTarget&
   return PrintBacklog(args, backlog) ? int{kExitFindings} : int{kExitClean};
 }
 
-}  // namespace
-
-int RunTriggers(const Args& args) {
+int RunTriggers(const Args& args, bool retries) {
   webhooks::WebhookTarget target;
   if (!webhooks::ReadService(args.service, target)) {
     std::fputs("error: --service: NAMESPACE/NAME is expected\n", stderr);
     return kExitInput;
   }
-  const base::Result<int> status = RunTriggersIn(args, target);
+  const base::Result<int> status = RunTriggersIn(args, target, retries);
   if (status.ok()) return *status;
   std::fprintf(stderr, "error: %s\n", status.error().message.c_str());
   return kExitInput;
 }
+
+}  // namespace
+
+int RunTriggersList(const Args& args) { return RunTriggers(args, /*retries=*/false); }
+int RunTriggersRetry(const Args& args) { return RunTriggers(args, /*retries=*/true); }
 
 }  // namespace portcullis::cli

@@ -50,7 +50,7 @@ Gate::Gate(const Args& args)
   sink_.ShowDetails(args.verbose);
   sink_.PutCausesFirst(args.strict);
   for (const base::Error& problem : outputs_.problems()) sink_.Error(problem);
-  summary_.only_validates = args.apply.validate == ValidateMode::kOnly;
+  summary_.only_validates = !args.evaluation.has_policies;
 }
 
 void Gate::Start(KnownHoles& known, project::InputRecord& record) {

@@ -60,7 +60,7 @@ std::string HoleLine(const HoleEntry& hole, const std::string& environment,
 
 KnownHoles::KnownHoles(const Args& args)
     : args_(args),
-      own_(args.environment, args.apply.validate == ValidateMode::kOnly ? "validate" : "apply"),
+      own_(args.environment, args.evaluation.baseline_scope),
       sources_(args.apply.baseline, AllInputsOf(args)) {
   if (args.apply.baseline.empty()) return;
   const std::string folder =

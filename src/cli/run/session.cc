@@ -53,17 +53,15 @@ class Progress {
 world::Options OptionsOf(const Args& args) {
   using Answer = provider::AuthorizationDecision::Answer;
   world::Options out;
-  if (args.command == Command::kDiff)
-    out.unread_hint = "pass manifests with -r, or leave it out of the policies with --exclude";
-  // A webhook says what a cluster would: there a policy without a binding does nothing.
-  out.unbound_deny = args.command != Command::kReview && !args.scan.cluster_policies;
+  if (args.evaluation.unread_hint != nullptr) out.unread_hint = args.evaluation.unread_hint;
+  out.unbound_deny = !args.evaluation.needs_bindings && !args.scan.cluster_policies;
   out.exceptions_within_resources = args.exceptions_within_resources;
   const ScanArgs& scan = args.scan;
   const bool sees_all = scan.enabled && scan.namespaces.empty() && scan.names.empty() &&
                         scan.selector.empty() && !scan.cluster_scoped_only;
   out.exceptions = {args.serve.exception_namespaces, args.serve.self_service_exceptions,
-                    /*weighs=*/sees_all && args.command != Command::kDiff};
-  out.validates_crds = args.apply.validate == ValidateMode::kOnly;
+                    /*weighs=*/sees_all && args.evaluation.weighs_exceptions};
+  out.validates_crds = args.evaluation.judges_documents;
   out.clock = std::make_shared<provider::FixedClock>(RunTime(args));
   if (!args.authorizer.empty()) {
     out.authorizer = args.authorizer == "allow"  ? Answer::kAllow
@@ -113,10 +111,10 @@ std::vector<std::string> Concat(const std::vector<std::string>& a,
   return out;
 }
 
-// Files of tools and exceptions are no objects under test. `validate` checks exceptions too.
-bool IsUnderTest(const input::Document& document, ValidateMode mode) {
+// Files of tools are no objects under test, and usually exceptions are none.
+bool IsUnderTest(const input::Document& document, const Args& args) {
   return document.role != input::DocumentRole::kToolConfig &&
-         (document.role != input::DocumentRole::kException || mode == ValidateMode::kOnly);
+         (document.role != input::DocumentRole::kException || args.evaluation.judges_documents);
 }
 
 }  // namespace
@@ -163,7 +161,7 @@ void Session::Load() {
   values_.WarnUnknownPolicies(set(), sink_);
   inputs_.LoadOldObjects(args_.old_file);
   if (!args_.old_file.empty() && args_.values_file.empty() && args_.operation == "CREATE" &&
-      validate_mode() != ValidateMode::kOnly) {
+      !args_.evaluation.old_means_update) {
     base::Error unused(base::ErrorCode::kInvalid, "--old: a CREATE has no old object");
     unused.hint = "pass --operation UPDATE";
     sink_.Warning(unused);
@@ -248,7 +246,7 @@ void Session::EvaluateAll(const Take& take, policy::ExpressionObserver* observer
     const Value old_object = OldObject(visit.document, visit.problems);
     worker.secrets.Learn(old_object);
     options.validate = validate_mode() != ValidateMode::kOff;
-    if (validate_mode() == ValidateMode::kOnly && old_object.is_map()) {
+    if (args_.evaluation.old_means_update && old_object.is_map()) {
       options.facts.operation = match::Operation::kUpdate;
     }
     options.providers = &worker.outlook.providers();
@@ -288,9 +286,8 @@ void Session::EvaluateAll(const Take& take, policy::ExpressionObserver* observer
     any_rows_ = any_rows_ || !visit.result->answer.rows.empty();
     take(visit.document, *visit.result);
   };
-  // `explain` shows one evaluation, and warns of the others.
   ForEachResource(is_watched ? 1 : ThreadCount(args_), evaluate, tell,
-                  args_.command != Command::kExplain);
+                  args_.evaluation.checks_rivals);
   ReportRepairable();
   EvaluatePayloads(take, observer);
 }
@@ -367,11 +364,11 @@ void Session::ForEachResource(std::size_t threads, const Work& work,
                                            ? WithoutHelmMark(document.root, *variable_memory)
                                            : document.root;
     }
-    if (IsUnderTest(document, validate_mode())) values_.Meet(document.name());
+    if (IsUnderTest(document, args_)) values_.Meet(document.name());
     const bool is_server_side = IsServerSide(args_, document, inputs_.reader());
     for (project::Substituted& variant : variants) {
       const auto has_changed = [&](const std::string& file) { return changed->Contains(file); };
-      if (IsUnderTest(document, validate_mode()) && !IsChosen(document.file) &&
+      if (IsUnderTest(document, args_) && !IsChosen(document.file) &&
           !HasLostPath(inputs_.reader(), document, *changed) &&
           (variant.scope == nullptr || std::ranges::none_of(variant.scope->files, has_changed))) {
         // An unchanged release still decides how the changed files deploy.
@@ -401,7 +398,7 @@ void Session::ForEachResource(std::size_t threads, const Work& work,
   if (changed == nullptr || args_.verbose ||
       ((args_.strict || !args_.apply.fail_on.empty()) &&
        record().Count(project::InputState::kUnchecked) != 0))
-    inputs_.ReportFound(args_.verbose, validate_mode() != ValidateMode::kOnly);
+    inputs_.ReportFound(args_.verbose, args_.evaluation.has_policies);
   values_.WarnUnmetResources(sink_);
 }
 
@@ -421,7 +418,7 @@ bool Session::Check(Visit& visit, Worker& worker) const {
   visit.repairer.clear();
   visit.others.clear();
   ChooseSchemas(visit);
-  visit.is_usable = IsUnderTest(visit.document, validate_mode()) &&
+  visit.is_usable = IsUnderTest(visit.document, args_) &&
                     world::CheckObject(visit.document, *visit.schemas, visit.problems);
   // The standards look at whatever lies in a repository, fragments of Pods among it.
   if (visit.is_usable && PodSecurityOf(args_)) {
@@ -467,7 +464,7 @@ void Session::Record(const Visit& visit) {
       AddGap(visit, project::Gap::kRelease, warning.message);
     }
   }
-  if (!visit.result && IsUnderTest(visit.document, validate_mode())) ++rejected_objects_;
+  if (!visit.result && IsUnderTest(visit.document, args_)) ++rejected_objects_;
   if (visit.is_excused) {
     inputs_.RecordResource(visit.document, InputState::kUnchecked,
                            "invalid, as the baseline records");

@@ -95,9 +95,7 @@ class Session {
   // Where the policies are written.
   world::PolicySources& policies() { return inputs_.builder().policies(); }
   const engine::PolicySet& set() const { return *snapshot_->policies; }
-  ValidateMode validate_mode() const {
-    return args_.command == Command::kApply ? args_.apply.validate : ValidateMode::kOff;
-  }
+  ValidateMode validate_mode() const { return args_.apply.validate; }
   std::size_t resources() const { return resources_; }
   // The files with the objects under test.
   const std::vector<input::InputFile>& resource_files() const { return stream_->files(); }
@@ -197,6 +195,7 @@ class Session {
   bool Check(Visit& visit, Worker& worker) const;
   void CheckWithRivals(Visit& visit, Worker& worker, const Work& work) const;
   static void MergeOthers(Visit& visit);
+  void AddDocumentErrors(Visit& visit) const;
   void AddValidation(Visit& visit, const Worker& worker) const;
   void LoadResources(const std::vector<std::string>& paths, const std::vector<ClusterCrd>& crds);
   void ChooseSchemas(Visit& visit) const;

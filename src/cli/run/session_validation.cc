@@ -83,20 +83,23 @@ void Session::ValidateWithCatalog(Visit& visit, const doc::Value& old_object,
   if (checked.ok()) visit.result->answer.validation = checked->answer.validation;
 }
 
-void Session::AddValidation(Visit& visit, const Worker& worker) const {
-  // For `validate`, an object that the server cannot decode is invalid like any other.
-  if (validate_mode() == ValidateMode::kOnly && !visit.is_usable && !visit.problems.empty()) {
+// An object that the server cannot decode is invalid like any other, and so is a CRD with errors.
+void Session::AddDocumentErrors(Visit& visit) const {
+  if (!visit.is_usable && !visit.problems.empty()) {
     visit.is_usable = true;
     visit.result.emplace();
   }
-  if (!visit.result) return;
-  if (validate_mode() == ValidateMode::kOnly && visit.is_usable && visit.problems.empty() &&
-      visit.result->answer.validation.errors.empty()) {
-    for (base::Error& error : inputs_.crds().ErrorsOf(visit.document)) {
-      error.message.insert(0, error.path + ": ");
-      visit.problems.push_back({input::Severity::kError, std::move(error)});
-    }
+  if (!visit.result || !visit.problems.empty() || !visit.result->answer.validation.errors.empty())
+    return;
+  for (base::Error& error : inputs_.crds().ErrorsOf(visit.document)) {
+    error.message.insert(0, error.path + ": ");
+    visit.problems.push_back({input::Severity::kError, std::move(error)});
   }
+}
+
+void Session::AddValidation(Visit& visit, const Worker& worker) const {
+  if (args_.evaluation.judges_documents) AddDocumentErrors(visit);
+  if (!visit.result) return;
   const Deployment deployment{visit.document,
                               types(),
                               worker.outlook.providers().namespaces,
@@ -111,14 +114,13 @@ void Session::AddValidation(Visit& visit, const Worker& worker) const {
   if (!privileged.empty() && !visit.has_distant_namespace) {
     ExcusePrivileged(*visit.result, visit.arena);
     visit.is_privileged = true;
-    // `apply` first asks the baseline about the violations.
-    if (args_.command != Command::kApply)
+    // A gate first asks the baseline about the violations.
+    if (!args_.evaluation.has_gate)
       visit.problems.push_back({input::Severity::kWarning, PrivilegedWarning()});
   }
   CheckDeployment(deployment, *visit.result, visit.problems, visit.arena);
   AddValidationRows(
-      validate_mode(),
-      {visit.document, visit.problems, visit.server_warnings, visit.variables.unknown},
+      args_, {visit.document, visit.problems, visit.server_warnings, visit.variables.unknown},
       *visit.schemas->types, *visit.result, visit.arena);
 }
 

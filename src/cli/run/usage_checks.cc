@@ -29,23 +29,16 @@ bool CheckInputs(const Args& args) {
     return fail(
         (args.config_file + ": environment " + args.environment + " has no resources").c_str());
   }
-  const bool only_validates = args.apply.validate == ValidateMode::kOnly;
-  if (only_validates && !has_resources) {
-    return fail("no manifests given: name files or directories, or - for standard input");
-  }
-  if (args.policies.empty() && !has_resources && args.command != Command::kDiff) {
+  if (args.policies.empty() && !has_resources && args.evaluation.assumes_pss) {
     return fail(
         "nothing to check: pass manifests with -r, such as -r . for this directory; without "
         "policies, the Pod Security Standards are checked");
   }
-  if (args.policies.empty() && !PodSecurityOf(args) && !only_validates && !args.scan.enabled) {
+  if (args.policies.empty() && !PodSecurityOf(args) && args.evaluation.has_policies &&
+      !args.scan.enabled) {
     return fail("no policies given: pass files, directories, or - for standard input");
   }
-  if (!has_resources) {
-    return fail(args.command == Command::kDiff
-                    ? "no resources given: pass them with -r, or use --search or --cluster"
-                    : "no resources given: pass them with -r, such as -r . for this directory");
-  }
+  if (!has_resources) return fail(args.evaluation.no_resources);
   if (args.apply.update_baseline && args.apply.baseline.empty()) {
     return fail("--update-baseline needs --baseline FILE");
   }

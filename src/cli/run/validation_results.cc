@@ -158,11 +158,11 @@ const policy::PolicyInfo& ValidationPolicy() {
   return info;
 }
 
-void AddValidationRows(ValidateMode mode, const ManifestFindings& findings,
+void AddValidationRows(const Args& args, const ManifestFindings& findings,
                        const schema::TypeTable& types, engine::ManifestResult& result,
                        base::Arena& arena) {
   DropUncertainErrors(findings, result.answer.validation, arena);
-  if (mode != ValidateMode::kStrict && mode != ValidateMode::kOnly) return;
+  if (args.apply.validate != ValidateMode::kStrict) return;
   const input::Document& document = findings.document;
   base::ArenaVector<policy::ResultRow> rows(result.answer.rows.begin(), result.answer.rows.end(),
                                             base::ArenaAllocator<policy::ResultRow>(arena));
@@ -180,7 +180,7 @@ void AddValidationRows(ValidateMode mode, const ManifestFindings& findings,
   std::erase_if(findings.problems, [&](const input::Diagnostic& problem) {
     const base::Error& error = problem.error;
     const bool rejected = problem.severity == input::Severity::kError
-                              ? mode == ValidateMode::kOnly
+                              ? args.evaluation.judges_documents
                               : error.code == base::ErrorCode::kNotFound &&
                                     (error.path == "kind" || error.path == "apiVersion") &&
                                     CannotBeServed(document, types);
@@ -205,7 +205,7 @@ void AddValidationRows(ValidateMode mode, const ManifestFindings& findings,
     const std::string rejection = NewDecodeError(document.root, result.object, types);
     if (!rejection.empty()) add(policy::Outcome::kFail, "after mutation: " + rejection, "");
   }
-  if (mode == ValidateMode::kOnly && rows.empty()) {
+  if (args.evaluation.judges_documents && rows.empty()) {
     const Coverage coverage = result.answer.validation.coverage;
     if (coverage == Coverage::kFull) {
       add(policy::Outcome::kPass, "", "");

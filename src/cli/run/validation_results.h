@@ -37,8 +37,9 @@ struct ManifestFindings {
 
 // Drops the errors that depend on encrypted or unknown values. Then, if the mode makes them count,
 // appends a failure to `result` for each reason why `kubectl apply` would be rejected, and removes
-// those reasons from `findings`. `validate` also gets a pass or a skip. Thread-safe.
-void AddValidationRows(ValidateMode mode, const ManifestFindings& findings,
+// those reasons from `findings`. With `judges_documents`, a valid one gets a pass or a skip.
+// Thread-safe.
+void AddValidationRows(const Args& args, const ManifestFindings& findings,
                        const schema::TypeTable& types, engine::ManifestResult& result,
                        base::Arena& arena);
 

@@ -231,7 +231,7 @@ std::shared_ptr<const engine::Snapshot> LiveCluster::Load(Inputs& inputs) {
   inputs.ReportFound(args_.verbose);
   if (args_.scan.cluster_policies && view_.catalog->policies().empty() && sink_.errors() == 0)
     sink_.Advice({base::ErrorCode::kNotFound,
-                  args_.command == Command::kApply
+                  args_.evaluation.has_gate
                       ? "the cluster has no policies; pass local ones, or --pss baseline"
                       : "the cluster has no policies"});
   return snapshot;

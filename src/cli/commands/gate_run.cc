@@ -1,8 +1,9 @@
-// `apply`: every policy on every resource, as a stream: memory does not grow with the number of
-// resources (docs/cli.md).
+// The run of `apply`, `validate` and `scan`: every check on every resource, as a stream. Memory
+// does not grow with the number of resources.
 
 #include <unistd.h>
 #include <algorithm>
+#include <csignal>
 #include <cstdint>
 #include <deque>
 #include <functional>
@@ -103,7 +104,7 @@ class ApplyRun {
     }
     if (args_.apply.validate >= ValidateMode::kStrict) excuses_.Have(ValidationPolicy().name);
     CheckOnly();
-    summary_.is_loaded = sink_.errors() == 0 && !args_.scan.enabled;
+    summary_.is_loaded = sink_.errors() == 0 && session_.cluster() == nullptr;
     summary_.policies = std::max(summary_.policies, session_.set().policy_count());
     const bool explains = !args_.apply.why.empty() && ChooseExplained();
     session_.EvaluateAll([this](const input::Document& document,
@@ -131,9 +132,9 @@ class ApplyRun {
       }
     }
     std::string reason;
-    if (session_.resources() != 0 && !IsPartial() && !OnlyValidates()) {
+    if (session_.resources() != 0 && !IsPartial()) {
       reason = uses_.WarnUnused(session_.set(), session_.policies(),
-                                !args_.resources.empty() || args_.scan.enabled, sink_);
+                                !args_.resources.empty() || session_.cluster() != nullptr, sink_);
       if (!session_.has_user()) uses_.WarnOfUsers(session_.set(), session_.policies(), sink_);
     }
     validation_.Finish();
@@ -327,10 +328,12 @@ class ApplyRun {
 
   // The Secrets of a cluster are not in files that the reader of the output already has.
   doc::Value ForOutput(const doc::Value& object) {
-    return args_.scan.enabled ? secrets_.MaskObject(object, arena_) : object;
+    return session_.cluster() != nullptr ? secrets_.MaskObject(object, arena_) : object;
   }
 
-  bool OnlyValidates() const { return args_.apply.validate == ValidateMode::kOnly; }
+  bool LacksPolicies() const {
+    return args_.evaluation.has_policies && session_.set().policy_count() == 0;
+  }
 
   void Write(const input::Document& document, report::ResourceResults& out) {
     if (out.results.empty() && !out.patched && out.produced.empty()) return;
@@ -493,16 +496,16 @@ class ApplyRun {
       sink_.Warning(empty);
     }
     if (args_.allow_empty || (args_.scan.enabled && (IsPartial() || sink_.errors() != 0))) return;
+    const bool has_policies = session_.set().policy_count() != 0;
     if (session_.is_narrowed()) {
       if (!uses_.empty() || validation_.checked_any()) return;
       sink_.Advice({base::ErrorCode::kNotFound,
-                    (OnlyValidates() ? "no manifest with a schema has changed since "
-                                     : "no manifest that a policy matches has changed since ") +
+                    (has_policies ? "no manifest that a policy matches has changed since "
+                                  : "no manifest with a schema has changed since ") +
                         args_.changed_since});
       return;
     }
-    const bool has_policies = session_.set().policy_count() != 0;
-    if (!has_policies && !OnlyValidates()) {
+    if (LacksPolicies()) {
       sink_.Advice({base::ErrorCode::kNotFound,
                     "no policy was evaluated (--allow-empty makes this exit 0)"});
     }
@@ -522,9 +525,8 @@ class ApplyRun {
   }
 
   bool CheckedAny() const {
-    const bool validates = OnlyValidates() || (args_.apply.validate == ValidateMode::kStrict &&
-                                               session_.set().policy_count() != 0);
-    return (validates && validation_.checked_any()) || (!OnlyValidates() && !uses_.empty());
+    const bool validates = args_.apply.validate == ValidateMode::kStrict && !LacksPolicies();
+    return (validates && validation_.checked_any()) || !uses_.empty();
   }
   bool EvaluatedNothing() { return !CheckedAny() && !IsPartial(); }
 
@@ -554,7 +556,9 @@ class ApplyRun {
 
 }  // namespace
 
-int RunApply(const Args& args) {
+int RunGate(const Args& args) {
+  // A file beyond the size limit is a failed write like any other.
+  std::signal(SIGXFSZ, SIG_IGN);
   const std::span<const Args> environments =
       args.environments.empty() ? std::span(&args, 1) : std::span(args.environments);
   if (!std::ranges::all_of(environments, CheckInputs)) return kExitInput;

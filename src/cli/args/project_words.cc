@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "base/join.h"
-#include "cli/args/args_parts.h"
+#include "cli/args/parser.h"
 #include "project/config/config.h"
 #include "report/output.h"
 #include "report/results.h"
@@ -42,34 +42,24 @@ std::vector<Setting> WithSettings(std::vector<Setting> shared, const std::vector
   return shared;
 }
 
-bool HasOption(const CLI::App& command, const std::string& name) {
-  const CLI::Option* option = command.get_option_no_throw(name);
-  return option != nullptr && option->count() != 0;
-}
-
-void AddWords(const CLI::App& command, const Parsed& parsed, const std::vector<Setting>& settings,
-              bool only_target, ProjectWords& out) {
+void AddWords(const Command& command, const std::vector<Setting>& settings, ProjectWords& out) {
   const auto is_given = [&command](const std::string& name) {
     // What the command does not have needs no word either.
-    return command.get_option_no_throw(name) == nullptr || HasOption(command, name);
+    return command.Find(name) == nullptr || command.IsGiven(name);
   };
-  // What the other commands print, and what they count, is not what `apply` does.
-  const bool is_apply = command.get_name() == "apply";
   for (const Setting& setting : settings) {
     const std::string option(setting.key->option);
     const std::string name = option.empty() ? "policies" : option.substr(0, option.find('='));
     // Both give values, and only one of them can.
     const bool is_values = name == "--set" || name == "--values-file";
-    // A command without them has other forms.
     const bool has_form = is_given("--table") || is_given("--policy-report");
-    if (name == "--output" && (has_form || !is_apply)) continue;
-    // `validate` is one of those.
-    if (name == "--strict" && parsed.args.command != Command::kApply) continue;
+    if (name == "--output" && (has_form || command.config < ConfigUse::kOutputs)) continue;
+    if (name == "--strict" && command.config < ConfigUse::kEnvironments) continue;
     if (name == "--kubernetes-version" && !is_given(name))
       out.kubernetes = schema::ParseKubernetesVersion(setting.values.front()).value_or(0);
-    if (only_target || name == "--kubernetes-version") continue;
+    if (command.config == ConfigUse::kVersion || name == "--kubernetes-version") continue;
     // A post-renderer gets its manifests from the program that calls it.
-    if (name == "--resource" && HasOption(command, "--post-renderer")) continue;
+    if (name == "--resource" && command.IsGiven("--post-renderer")) continue;
     if (is_given(name) || (is_values && (is_given("--set") || is_given("--values-file")))) continue;
     if (name == "--exclude") out.has_excludes = true;
     auto& [words, place] = out.options.emplace_back();
@@ -111,18 +101,13 @@ std::vector<Setting> WithAllRoots(const project::Config& config) {
 
 }  // namespace
 
-ProjectWords ReadProjectWords(const CLI::App& command, const Parsed& parsed) {
+ProjectWords ReadProjectWords(const Command& command, const Parsed& parsed) {
   ProjectWords out;
   if (!parsed.no_config) out.file = parsed.config.empty() ? project::FindConfig() : parsed.config;
   const project::Config config =
       out.file.empty() ? project::Config() : project::ReadConfig(out.file);
   out.folder = config.folder;
-  // Other commands, and `check` with paths of its own, take only the target from the project.
-  const Command given = parsed.args.command;
-  const bool only_target =
-      given == Command::kCheck
-          ? !parsed.args.policies.empty()
-          : given != Command::kApply && given != Command::kDiff && given != Command::kExplain;
+  const bool only_target = command.config == ConfigUse::kVersion;
   if (only_target && parsed.args.kubernetes != 0) return out;
   const auto is_about_target = [](const input::Diagnostic& problem) {
     return problem.error.path == "kubernetesVersion";
@@ -143,12 +128,12 @@ ProjectWords ReadProjectWords(const CLI::App& command, const Parsed& parsed) {
     out.ok = false;
     return out;
   }
-  if (given != Command::kApply) {
-    AddWords(command, parsed, WithAllRoots(config), only_target, out);
+  if (command.config < ConfigUse::kEnvironments) {
+    AddWords(command, WithAllRoots(config), out);
     return out;
   }
   const ProjectWords start = out;
-  AddWords(command, parsed, config.settings, false, out);
+  AddWords(command, config.settings, out);
   const Args& args = parsed.args;
   out.ignores_environments =
       !config.environments.empty() && parsed.environments.empty() && !args.resources.empty();
@@ -158,7 +143,7 @@ ProjectWords ReadProjectWords(const CLI::App& command, const Parsed& parsed) {
       continue;
     ProjectWords& environment = out.environments.emplace_back(start);
     environment.environment = name;
-    AddWords(command, parsed, WithSettings(config.settings, settings), false, environment);
+    AddWords(command, WithSettings(config.settings, settings), environment);
   }
   return out;
 }

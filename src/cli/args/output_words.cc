@@ -9,8 +9,7 @@
 
 #include "base/join.h"
 #include "base/text.h"
-#include "cli/args/args_parts.h"
-#include "report/results.h"
+#include "cli/args/parser.h"
 
 namespace portcullis::cli {
 namespace {
@@ -35,44 +34,28 @@ std::string_view FormatOfFile(const std::string& path) {
 }
 
 // Why a word is neither a format nor a path; empty if it is a path.
-std::string WordProblem(Command command, const std::string& word,
-                        const std::vector<std::string>& formats) {
+std::string WordProblem(const Command& command, const std::string& word) {
   const bool is_path = word.find('/') != std::string::npos || word.find('.') != std::string::npos;
-  const std::string_view near = base::ClosestName(word, formats);
+  const std::string_view near = base::ClosestName(word, command.formats);
   if (!is_path && !near.empty()) {
     return "unknown output format \"" + word + "\": did you mean " + std::string(near) +
            "? (for a directory of that name, use ./" + word + ")";
   }
-  if (command == Command::kApply) return {};
-  return "unknown output format \"" + word + "\": expected one of " + base::Join(formats);
+  if (command.outputs == OutputUse::kObjects) return {};
+  return "unknown output format \"" + word + "\": expected one of " + base::Join(command.formats);
 }
 
 }  // namespace
 
-std::vector<std::string> FormatsOf(Command command) {
-  if (command == Command::kTest) return {"table", "text", "json", "yaml", "markdown", "junit"};
-  if (command == Command::kJmespathQuery || command == Command::kJmespathParse ||
-      command == Command::kJmespathFunction) {
-    return {"text", "json"};
-  }
-  if (command == Command::kCelFunctions) return {"text", "json", "markdown"};
-  if (command == Command::kReview) return {"json", "yaml"};
-  if (command == Command::kCrds) return {"yaml", "json"};
-  if (command == Command::kSchema) return {"json", "yaml"};
-  if (command == Command::kCheck || command == Command::kWebhooksCheck)
-    return {"text", "json", "yaml", "sarif", "github", "gitlab"};
-  if (command != Command::kApply) return {"text", "json", "yaml"};
-  return {report::FormatNames().begin(), report::FormatNames().end()};
-}
-
-std::string SettleOutputs(Parsed& parsed) {
+std::string SettleOutputs(const Command& command, Parsed& parsed) {
   Args& args = parsed.args;
-  const std::vector<std::string> formats = FormatsOf(args.command);
+  const std::vector<std::string>& formats = command.formats;
   const auto is_format = [&](std::string_view word) {
     return std::ranges::find(formats, word) != formats.end();
   };
-  if (args.command == Command::kReview || args.command == Command::kSchema)
-    args.format = formats.front();
+  if (!formats.empty()) args.format = formats.front();
+  if (parsed.table) args.format = "table";
+  if (parsed.policy_report) args.format = "report";
   bool has_shown = false;  // something that goes to standard output
   for (const std::string& word : parsed.outputs) {
     const std::size_t equals = word.find('=');
@@ -87,7 +70,7 @@ std::string SettleOutputs(Parsed& parsed) {
       has_shown = true;
       continue;
     }
-    if (args.command == Command::kApply) {
+    if (command.outputs != OutputUse::kFormat) {
       if (is_format(before)) {
         args.result_files.push_back({before, path});
         continue;
@@ -101,12 +84,7 @@ std::string SettleOutputs(Parsed& parsed) {
         continue;
       }
     }
-    if (std::string problem = WordProblem(args.command, word, formats); !problem.empty()) {
-      return problem;
-    }
-    if (args.apply.validate == ValidateMode::kOnly) {
-      return "unknown output format \"" + word + "\": expected one of " + base::Join(formats);
-    }
+    if (std::string problem = WordProblem(command, word); !problem.empty()) return problem;
     if (!args.output_path.empty() && args.output_path != word) {
       return "-o " + args.output_path + " and -o " + word +
              " are both destinations for mutated objects: pass only one";

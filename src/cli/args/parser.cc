@@ -1,0 +1,340 @@
+#include "cli/args/parser.h"
+
+#include <CLI/CLI.hpp>
+#include <algorithm>
+#include <cstdio>
+#include <filesystem>
+#include <iterator>
+#include <type_traits>
+
+#include "base/join.h"
+#include "base/text.h"
+#include "report/results.h"
+
+namespace portcullis::cli {
+namespace {
+
+// CLI11 takes the brackets off a word like `[a, b]` and cuts it into its parts. A blank behind such
+// words keeps them whole; WithoutMarks takes it away again.
+bool IsBracketed(std::string_view word) { return word.starts_with('[') && word.ends_with(']'); }
+
+// In the place of a comma in the name of a file, for a comma parts the values of an option.
+constexpr char kCommaInName = '\x1F';
+std::string WithMarkedCommas(std::string word) {
+  const std::size_t equals = word.starts_with('-') ? word.find('=') : std::string::npos;
+  const std::size_t start = equals == std::string::npos ? 0 : equals + 1;
+  std::error_code error;
+  if (word.find(',', start) != std::string::npos &&
+      std::filesystem::exists(word.substr(start), error)) {
+    std::replace(word.begin() + static_cast<std::ptrdiff_t>(start), word.end(), ',', kCommaInName);
+  }
+  return word;
+}
+
+std::string WithoutMarks(std::string word) {
+  std::ranges::replace(word, kCommaInName, ',');
+  const std::string_view front(word.data(), word.empty() ? 0 : word.size() - 1);
+  if (word.ends_with(' ') && IsBracketed(front)) word.pop_back();
+  return word;
+}
+
+// How many words a klog flag takes; 0 for other words. Kyverno accepts them on every command. They
+// are ignored, because diagnostics always go to standard error.
+int LoggingFlagWords(std::string_view word) {
+  constexpr std::string_view kSwitches[] = {"--add_dir_header",
+                                            "--alsologtostderr",
+                                            "--logtostderr",
+                                            "--one_output",
+                                            "--skip_headers",
+                                            "--skip_log_headers",
+                                            "--legacy_stderr_threshold_behavior"};
+  constexpr std::string_view kWithValue[] = {"--log_backtrace_at", "--log_dir",
+                                             "--log_file",         "--log_file_max_size",
+                                             "--stderrthreshold",  "--alsologtostderrthreshold",
+                                             "--vmodule"};
+  const std::string_view name = word.substr(0, word.find('='));
+  if (std::ranges::find(kSwitches, name) != std::end(kSwitches)) return 1;
+  if (std::ranges::find(kWithValue, name) == std::end(kWithValue)) return 0;
+  return name == word ? 2 : 1;
+}
+
+// Without Kyverno's `-v 4` and `--v=4`, the level of a log: `*verbose` tells that there was one
+// above 0, or a `-v` alone.
+std::vector<std::string> Words(int argc, char** argv, bool* verbose) {
+  const auto is_number = [](std::string_view text) {
+    return !text.empty() && text.find_first_not_of("0123456789") == std::string_view::npos;
+  };
+  std::vector<std::string> out;
+  for (int i = 1, plain_from = argc; i < argc; ++i) {
+    const std::string_view word = argv[i];
+    if (word == "--") plain_from = i;
+    const std::string blank(IsBracketed(word) ? 1 : 0, ' ');
+    if (i >= plain_from) {
+      out.push_back(std::string(word) + blank);
+      continue;
+    }
+    const std::string_view name = word.substr(0, word.find('='));
+    if (const int skipped = LoggingFlagWords(word); skipped != 0) {
+      i += skipped - 1;
+    } else if (name != "-v" && name != "--v") {
+      out.push_back(WithMarkedCommas(std::string(word)) + blank);
+    } else {
+      const bool has_next = name == word && i + 1 < argc && is_number(argv[i + 1]);
+      const std::string_view level = has_next ? argv[++i] : word.substr(name.size());
+      *verbose = level != "0" && level != "=0";
+    }
+  }
+  return out;
+}
+
+// `-r=FILE` and `-t=true`, which Go's flags allow, as CLI11 reads them, and in its order: the first
+// word last.
+std::vector<std::string> ForParser(const Command& command, const std::vector<std::string>& words) {
+  std::vector<std::string> out;
+  bool is_plain = false;
+  for (const std::string& word : words) {
+    is_plain = is_plain || word == "--";
+    const bool is_short = !is_plain && word.size() > 2 && word[0] == '-' && word[2] == '=';
+    const Flag* flag = is_short ? command.Find(word.substr(0, 2)) : nullptr;
+    if (flag == nullptr) {
+      out.push_back(word);
+    } else if (!flag->is_switch()) {
+      out.push_back(word.substr(0, 2) + word.substr(3));
+    } else if (word.substr(3) != "false") {
+      out.push_back(word.substr(0, 2));
+    }
+  }
+  std::ranges::reverse(out);
+  return out;
+}
+
+CLI::Option* AddToParser(CLI::App& app, const Flag& flag) {
+  const std::string names = flag.argument +
+                            (flag.argument.empty() || flag.names.empty() ? "" : ",") +
+                            base::Join(flag.names, ",");
+  const auto add = [&]<typename Target>(const Target& target) {
+    if constexpr (std::is_same_v<Target, bool*>) {
+      return app.add_flag(names, *target);
+    } else if constexpr (std::is_same_v<Target, std::function<void()>>) {
+      return app.add_flag_callback(names, target);
+    } else if constexpr (std::is_pointer_v<Target>) {
+      return app.add_option(names, *target);
+    } else {
+      return app.add_option_function<std::string>(names, target);
+    }
+  };
+  CLI::Option* option = std::visit(add, flag.target);
+  if (flag.is_switch()) return option;
+  option->required(flag.is_required);
+  // One value behind a flag, as Go's flags have it: `apply a.yaml -r pod.yaml b.yaml` names two
+  // policies. A flag that takes several is repeated, or has them with commas.
+  if (flag.argument.empty()) option->allow_extra_args(false);
+  if (flag.value.ends_with("...")) option->delimiter(',');
+  if (flag.value == "SIZE") option->transform(CLI::AsSizeValue(false));
+  if (flag.takes_last) option->take_last();
+  if (flag.joiner != '\0') option->join(flag.joiner);
+  if (!flag.choices.empty()) option->check(CLI::IsMember(flag.choices));
+  if (flag.range) option->check(CLI::Range(flag.range->first, flag.range->second));
+  if (flag.check) option->check(flag.check);
+  return option->transform(WithoutMarks);
+}
+
+std::string Suggestion(const std::string& word, const std::vector<std::string>& known) {
+  const std::string_view near = base::ClosestName(word, known);
+  return near.empty() ? "" : ": did you mean " + std::string(near) + "?";
+}
+
+std::string UnknownOption(const Command& command, std::string word) {
+  word.resize(std::min(word.find('='), word.size()));
+  std::vector<std::string> names;
+  for (const Flag& flag : command.flags) {
+    for (const std::string& name : flag.names) {
+      if (flag.group != kHiddenGroup && name.starts_with("--")) names.push_back(name);
+    }
+  }
+  return "unknown option " + word + Suggestion(word, names) + "\nRun `" + command.path +
+         " --help` for all options.";
+}
+
+// One reading of a command line, with all commands declared anew.
+class Reading {
+ public:
+  enum class End : std::uint8_t { kRun, kDone, kUnknownWord, kRefused };
+
+  explicit Reading(Declare declare) { declare(program_, parsed); }
+
+  // `added` are the words of the configuration. With kDone, help or the version was printed.
+  End Read(std::vector<std::string> words, const std::vector<std::string>& added = {}) {
+    if (const End end = FindCommand(words); end != End::kRun) return end;
+    words.insert(words.begin(), added.begin(), added.end());
+    return ReadFlags(words);
+  }
+  const Command& command() const { return *command_; }
+
+  Parsed parsed;
+  std::string problem;
+
+ private:
+  End ShowHelp(bool is_brief) const {
+    std::fputs(HelpText(*command_, is_brief).c_str(), stdout);
+    return End::kDone;
+  }
+
+  End Unknown(std::string text) {
+    problem = std::move(text);
+    return End::kUnknownWord;
+  }
+
+  // Takes the words that name the command away.
+  End FindCommand(std::vector<std::string>& words) {
+    std::string help;  // the word that asks for it
+    for (; !command_->commands.empty(); words.erase(words.begin())) {
+      const bool is_first = command_ == &program_;
+      std::vector<std::string> names;
+      for (const Command& known : command_->commands) names.emplace_back(known.name);
+      if (words.empty()) {
+        if (is_first || !help.empty()) return ShowHelp(false);
+        return Unknown("`" + command_->path + "` needs a subcommand: " + base::Join(names));
+      }
+      const std::string& word = words.front();
+      const auto named = std::ranges::find(command_->commands, word, &Command::name);
+      if (word == "-h" || word == "--help" || (is_first && word == "help")) {
+        help = word;
+      } else if (is_first && word == "--version") {
+        std::puts("portcullis " PORTCULLIS_VERSION);
+        return End::kDone;
+      } else if (word.starts_with('-')) {
+        return Unknown(UnknownOption(*command_, word));
+      } else if (named != command_->commands.end()) {
+        command_ = &*named;
+      } else {
+        const std::string near = Suggestion(word, names);
+        return Unknown(
+            "unknown command \"" + (command_->path + " " + word).substr(program_.path.size() + 1) +
+            "\"" + (near.empty() && !is_first ? ": expected one of " + base::Join(names) : near));
+      }
+    }
+    return help.empty() ? End::kRun : ShowHelp(help == "-h");
+  }
+
+  End ReadFlags(const std::vector<std::string>& words) {
+    CLI::App app;
+    std::vector<std::pair<Flag*, CLI::Option*>> options;
+    for (Flag& flag : command_->flags) {
+      if (&flag != &command_->flags.front()) options.emplace_back(&flag, AddToParser(app, flag));
+    }
+    for (const auto& [flag, option] : options) {
+      if (!flag->needs.empty()) option->needs(std::string(flag->needs));
+      for (const std::string_view other : flag->excludes) option->excludes(std::string(other));
+    }
+    try {
+      app.parse(ForParser(*command_, words));
+    } catch (const CLI::Success&) {
+      return ShowHelp(std::ranges::count(words, "--help") == 0);
+    } catch (const CLI::ParseError& error) {
+      if (error.get_exit_code() == static_cast<int>(CLI::ExitCodes::ExtrasError)) {
+        for (const std::string& word : app.remaining()) {
+          if (word.starts_with('-')) return Unknown(UnknownOption(*command_, word));
+        }
+      }
+      problem = error.what();
+      return End::kRefused;
+    }
+    for (const auto& [flag, option] : options) flag->is_given = option->count() != 0;
+    parsed.args.run = command_->run;
+    if (command_->finish) command_->finish();
+    return End::kRun;
+  }
+
+  Command program_{About{}};
+  Command* command_ = &program_;
+};
+
+// Turns the remaining words into values. Returns why they contradict each other, or nothing.
+std::string SettleWords(const Command& command, Parsed& parsed) {
+  Args& args = parsed.args;
+  args.defaulting = parsed.defaulting == "on";
+  args.report_as_json = parsed.report_format == "json";
+  if (!parsed.refused.empty()) return parsed.refused;
+  if (!args.search.render && (!args.search.helm_values.empty() || !args.search.helm_set.empty() ||
+                              !args.search.kustomize_flags.empty()))
+    return "--helm-values, --helm-set and --kustomize-flag need --render";
+  if (args.search.fetch_charts && !args.search.render) return "--fetch-charts needs --render";
+  return SettleOutputs(command, parsed);
+}
+
+// The command line alone was accepted, so an error lies in the configuration. It is printed.
+bool ParseWithProject(const std::vector<std::string>& words, const ProjectWords& project,
+                      Declare declare, Parsed& parsed) {
+  Reading whole(declare);
+  if (whole.Read(words, project.words) == Reading::End::kRun) {
+    parsed = std::move(whole.parsed);
+    return true;
+  }
+  base::Error error(base::ErrorCode::kInvalid, whole.problem);
+  error.span.file = project.file;
+  for (const auto& [option, place] : project.options) {
+    Reading one(declare);
+    if (one.Read(words, option) == Reading::End::kRun) continue;
+    if (one.problem.starts_with(option.front() + ": "))
+      one.problem.erase(0, option.front().size() + 2);
+    error = place;
+    error.message = place.path + ": " + one.problem;
+    break;
+  }
+  std::fputs(
+      report::DiagnosticText(report::Printable({input::Severity::kError, error}), false).c_str(),
+      stderr);
+  return false;
+}
+
+}  // namespace
+
+std::string OneValue(std::string value) {
+  if (IsBracketed(value)) value += ' ';
+  std::ranges::replace(value, ',', kCommaInName);
+  return value;
+}
+
+Args ParseArgs(int argc, char** argv, Declare declare) {
+  bool verbose = false;
+  const std::vector<std::string> words = Words(argc, argv, &verbose);
+  Reading given(declare);
+  const Reading::End end = given.Read(words);
+  const Command& command = given.command();
+  Args nothing;
+  if (end == Reading::End::kDone) return nothing;
+  nothing.status = 2;
+  if (end != Reading::End::kRun) {
+    std::fprintf(stderr, "error: %s\n", given.problem.c_str());
+    if (end == Reading::End::kRefused)
+      std::fprintf(stderr, "Run `%s --help` for the commands and options.\n", command.path.c_str());
+    return nothing;
+  }
+  // The configuration describes a repository, not a cluster.
+  const bool reads_config = command.config != ConfigUse::kNothing && !command.IsGiven("--cluster");
+  const ProjectWords project =
+      reads_config ? ReadProjectWords(command, given.parsed) : ProjectWords();
+  const auto complete = [&](const ProjectWords& added, Args& out) {
+    Parsed whole = given.parsed;
+    if (!added.words.empty() && !ParseWithProject(words, added, declare, whole)) return false;
+    if (added.kubernetes != 0) whole.args.kubernetes = added.kubernetes;
+    whole.args.config_file = added.file;
+    if (added.has_excludes) whole.args.search.exclude_folder = added.folder;
+    whole.args.environment = added.environment;
+    whole.args.ignores_environments = added.ignores_environments;
+    whole.args.verbose = whole.args.verbose || verbose;
+    const std::string problem = SettleWords(command, whole);
+    if (!problem.empty()) std::fprintf(stderr, "error: %s\n", problem.c_str());
+    out = std::move(whole.args);
+    return problem.empty();
+  };
+  Args args;
+  if (!project.ok || !complete(project, args)) return nothing;
+  for (const ProjectWords& environment : project.environments) {
+    if (!complete(environment, args.environments.emplace_back())) return nothing;
+  }
+  return args;
+}
+
+}  // namespace portcullis::cli

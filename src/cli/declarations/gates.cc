@@ -1,0 +1,329 @@
+// `apply`, `validate` and `scan`, whose findings decide whether a pipeline goes on.
+
+#include <charconv>
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "cli/commands/commands.h"
+#include "cli/declarations/declarations.h"
+#include "cli/declarations/shared_flags.h"
+#include "go/time.h"
+#include "project/files/input_record.h"
+#include "report/results.h"
+
+namespace portcullis::cli {
+namespace {
+
+void AddReports(Command& command, Parsed& parsed, OutputUse use) {
+  AddOutput(command, parsed, {report::FormatNames().begin(), report::FormatNames().end()},
+            std::string(". FORMAT=FILE, or a file ending in .json, .sarif, .html, .md, .xml or "
+                        ".txt, also writes a report (repeatable)") +
+                (use == OutputUse::kObjects
+                     ? ". Any other value is a file or directory for mutated and generated objects"
+                     : ""));
+  command.outputs = use;
+}
+
+// Which results of policies count, and how they are shown.
+void AddPolicyResults(Command& command, Parsed& parsed) {
+  Args& args = parsed.args;
+  ApplyArgs& apply = args.apply;
+  AddReports(command, parsed, OutputUse::kObjects);
+  const FlagGroup results = command.Group(kResultsGroup);
+  results.Add("--stats", &args.stats, "start with finding counts per policy");
+  results.Add("--limit N", &args.limit,
+              "maximum number of findings to list, most severe first (0: counts only)");
+  results.Add("-q,--quiet", &args.quiet,
+              "print one line per finding. There is no summary, and no warning about inputs");
+  results
+      .Add("--severity LEVEL", &args.severity,
+           "minimum policy severity to report (policies default to medium)")
+      .OneOf({"critical", "high", "medium", "low", "info"});
+  results.Add("--only POLICY...", &args.only, "report only these policies (wildcards allowed)");
+  results.Add("--show-passes", &apply.show_passes, "list passing results too");
+  results.Add("--why POLICY...", &apply.why,
+              "explain these policies' verdicts, or why they did not match, on standard error");
+  results.Add("--all-violations", &apply.all_violations,
+              "report every violation of a rule in an object, not only the first");
+  results.Add("--generate-exceptions", &apply.generate_exceptions,
+              "print a PolicyException for each failure instead of the results");
+  results
+      .Add("--exempt-containers", &apply.exempts_containers,
+           "make each of those exceptions exempt only the failing container")
+      .Needs("--generate-exceptions");
+  results
+      .Add("--generated-exception-ttl DURATION", &apply.exception_ttl,
+           "lifetime of those exceptions; 0 for none")
+      .Check([](const std::string& word) {
+        return go::ParseGoDuration(word).ok() ? "" : "expected a duration such as 48h";
+      });
+
+  const FlagGroup kyverno = command.Group(kKyvernoGroup);
+  kyverno.Add("-t,--table", &parsed.table, "same as -o table");
+  kyverno.Add("-p,--policy-report", &parsed.policy_report, "same as -o report");
+  kyverno.Add("--output-format yaml|json", &parsed.report_format, "format of that report");
+  kyverno.Add("--detailed-results", &args.detailed_results, "include messages in the table");
+  kyverno.Add("--warn-exit-code N", &apply.warn_exit_code,
+              "exit status when there are warnings but no failures");
+  kyverno.Add("--warn-no-pass", &apply.warn_no_pass,
+              "also use --warn-exit-code when nothing passed");
+
+  const FlagGroup failure = command.Group(kFailureGroup);
+  failure.Add("--strict", &args.strict,
+              "exit 3 on unchecked input and on warnings, such as a policy that matched nothing. "
+              "Skipped files that are no manifests do not count");
+  failure.Add("--allow-empty", &args.allow_empty, "succeed when there is nothing to evaluate");
+  failure.Add("--audit-warn", &apply.audit_warn, "report Audit and Warn violations as warnings");
+  failure.Add(
+      "--warnings-as-errors",
+      [&apply] {
+        if (apply.warn_exit_code == 0) apply.warn_exit_code = 1;
+      },
+      "exit 1 if any result is a warning");
+}
+
+void AddBaseline(Command& command, ApplyArgs& apply) {
+  const FlagGroup flags = command.Group(kProjectGroup);
+  flags.Add("--baseline FILE", &apply.baseline,
+            "file of known findings, unchecked inputs and warnings");
+  flags.Add("--update-baseline", &apply.update_baseline, "write the current ones to the baseline");
+  flags.Add("--allow-ignores", &apply.allow_ignores,
+            "honour ignore comments and annotations in manifests");
+  flags.Add("--show-ignored", &apply.show_ignored, "list suppressed findings");
+}
+
+// For the commands that check a repository.
+void AddRepository(Command& command, Parsed& parsed, ConfigUse use) {
+  Args& args = parsed.args;
+  AddConfig(command, parsed, use);
+  const FlagGroup flags = command.Group(kProjectGroup);
+  flags.Add("--environment NAME...", &parsed.environments,
+            "check only these environments of portcullis.yaml");
+  AddBaseline(command, args.apply);
+  flags.Add("--schemas LOCATION", &args.apply.schemas,
+            "JSON Schemas for kinds without a CRD: a directory, a URL, a kubeconform template, "
+            "crds-catalog or flux-schema (repeatable)");
+  flags.Add("--from-cluster", &args.apply.from_cluster,
+            "take the Kubernetes version and the CRDs from the current cluster");
+  flags.Add("--changed-since REVISION", &args.changed_since,
+            "evaluate only files that have changed since this git revision");
+  const std::vector<std::string> classes(project::kGapNames.begin(), project::kGapNames.end());
+  const FlagGroup failure = command.Group(kFailureGroup);
+  failure
+      .Add("--fail-on CLASS...", &args.apply.fail_on, "exit 3 on these classes of unchecked input")
+      .OneOf(classes);
+  failure
+      .Add("--accept CLASS...", &args.apply.accept,
+           "with --strict: allow these of the same classes")
+      .choices = classes;
+  command.Group(kRequestsGroup)
+      .Add("--server-side", &args.apply.server_side,
+           "reject repeated list entries, as server-side apply does (implied for Flux)");
+  AddThreads(command.Group(), args);
+}
+
+bool ParseShard(std::string_view text, ScanArgs& scan) {
+  const auto read = [](std::string_view part, std::uint32_t& out) {
+    const auto [end, error] = std::from_chars(part.begin(), part.end(), out);
+    return error == std::errc() && end == part.end();
+  };
+  const std::size_t slash = text.find('/');
+  return slash != std::string_view::npos && read(text.substr(0, slash), scan.shard) &&
+         read(text.substr(slash + 1), scan.shards) && scan.shard < scan.shards;
+}
+
+}  // namespace
+
+void DeclareApply(Command& program, Parsed& parsed) {
+  Args& args = parsed.args;
+  Command& command = program.Add(
+      {.name = "apply",
+       .summary = "Evaluate policies against manifests",
+       .run = RunGate,
+       .statuses =
+           {"no result is fail or error", "a result is fail or error",
+            "invalid usage, input or output (valid inputs are still evaluated, and 2 wins over 1)",
+            "no policy matched a resource, or --strict or --fail-on met a warning"},
+       .examples = {"portcullis apply policies/ -r deploy/",
+                    "helm template web | portcullis apply policies/ -r -"},
+       .common = {"--resource", "--pss", "--exception", "--render", "--output", "--why", "--strict",
+                  "--baseline", "--update-baseline", "--fix"}});
+  const FlagGroup inputs = command.Group(kInputsGroup);
+  inputs.Add(
+      "policies", &args.policies,
+      "policies and bindings: files, directories, globs or - (default: from portcullis.yaml)");
+  AddPodSecurity(command, args, " (default without policies: baseline)");
+  AddEvaluation(command, parsed);
+  inputs.Add("--json PATH...", &args.payloads, "JSON or YAML payloads for policies in JSON mode");
+  inputs.Add("--http-payload PATH...", &args.http_payloads, "requests for policies in HTTP mode");
+  inputs.Add("--envoy-payload PATH...", &args.envoy_payloads,
+             "requests for policies in Envoy mode");
+  command.Group(kRequestsGroup)
+      .Add("--validate warn|strict|off", &parsed.validate,
+           "objects that the API server would reject get a warning, fail, or are not noticed");
+  AddPolicyResults(command, parsed);
+  const FlagGroup mutations = command.Group("Mutations");
+  mutations
+      .Add("--fix", &args.apply.fix, "write mutations back to the manifests, preserving formatting")
+      .Excludes({"--generate-exceptions"});
+  mutations.Add("--dry-run", &args.apply.dry_run, "print a diff instead of writing files")
+      .Needs("--fix");
+  mutations
+      .Add("--post-renderer", &args.apply.post_renderer,
+           "print all manifests with mutations applied, or nothing if a policy denies one; reads "
+           "standard input unless -r is given")
+      .Excludes({"--fix", "--generate-exceptions"});
+  AddClusterFlag(command, args);
+  AddRepository(command, parsed, ConfigUse::kOutputs);
+  const FlagGroup kyverno = command.Group(kKyvernoGroup);
+  kyverno.Add("-i,--stdin", &args.apply.quiet_headings, "print mutated and generated objects only");
+  kyverno.Add("--continue-on-fail,--continue-on-error,--show-performance", &parsed.ignored_flag,
+              "ignored: evaluation always continues");
+  kyverno
+      .Add("--concurrent N", &parsed.ignored_word,
+           "ignored: a cluster is listed one page at a time")
+      .TakeLast();
+  command.finish = [&] {
+    args.evaluation = {.assumes_pss = true, .has_gate = true};
+    FinishClusterFlag(command, parsed);
+    // The API server has accepted the objects of a cluster.
+    if (args.scan.enabled) {
+      command.Refuse({"--operation"}, " cannot be combined with --cluster", parsed);
+    } else if (parsed.validate != "off") {
+      args.apply.validate =
+          parsed.validate == "strict" ? ValidateMode::kStrict : ValidateMode::kWarn;
+    }
+    if (!args.apply.post_renderer) return;
+    args.search.gitops = false;  // the output goes to the cluster without substitution
+    if (args.resources.empty()) args.resources.emplace_back("-");
+    // What a cluster would take must not stop an installation.
+    args.apply.audit_warn = true;
+    args.allow_empty = true;
+  };
+}
+
+void DeclareValidate(Command& program, Parsed& parsed) {
+  Args& args = parsed.args;
+  Command& command = program.Add(
+      {.name = "validate",
+       .summary = "Check that the API server would accept manifests",
+       .run = RunGate,
+       .statuses = {"no object is invalid", "an object is invalid",
+                    "invalid usage, or an input cannot be read",
+                    "nothing could be validated, or --strict or --fail-on met a warning"},
+       .examples = {"portcullis validate deploy/ --kubernetes-version 1.34",
+                    "portcullis validate . --render --strict"},
+       .common = {"--crd", "--schemas", "--kubernetes-version", "--render", "--output", "--strict",
+                  "--baseline", "--update-baseline"}});
+  const FlagGroup inputs = command.Group(kInputsGroup);
+  inputs.Add("manifests,-r,--resource PATH", &args.resources,
+             "files, directories, globs, - for standard input");
+  inputs.Add("--crd PATH...", &args.crds, "CRDs, in addition to those among the manifests");
+  const FlagGroup requests = command.Group(kRequestsGroup);
+  requests.Add("--old PATH", &args.old_file,
+               "existing objects; a manifest of the same kind and name is checked as an update");
+  AddDefaultNamespace(requests, args);
+  AddKubernetesVersion(command, args, kRequestsGroup);
+  AddReports(command, parsed, OutputUse::kReportFiles);
+  const FlagGroup results = command.Group(kResultsGroup);
+  results.Add("-q,--quiet", &args.quiet, "one line for each error, and no summary");
+  results.Add("--limit N", &args.limit, "list at most this many errors");
+  results.Add("--show-passes", &args.apply.show_passes, "list valid objects too");
+  results.Add("--show-secrets", &args.show_secrets, "do not mask the values of Secrets");
+  const FlagGroup failure = command.Group(kFailureGroup);
+  failure.Add("--strict", &args.strict,
+              "exit 3 on unchecked input and on warnings, such as a kind without a schema. Skipped "
+              "files that are no manifests do not count");
+  failure.Add("--allow-empty", &args.allow_empty, "exit 0 when nothing could be validated");
+  AddSearch(command, args);
+  AddRepository(command, parsed, ConfigUse::kEnvironments);
+  AddKubeconfig(command.Group(kProjectGroup), args, "--from-cluster");
+  command.finish = [&] {
+    args.evaluation = {
+        .has_policies = false,
+        .judges_documents = true,
+        .old_means_update = true,
+        .has_gate = true,
+        .baseline_scope = "validate",
+        .no_resources = "no manifests given: name files or directories, or - for standard input"};
+    args.apply.validate = ValidateMode::kStrict;
+    args.search.validates = true;
+  };
+}
+
+void DeclareScan(Command& program, Parsed& parsed) {
+  Args& args = parsed.args;
+  Command& command =
+      program.Add({.name = "scan",
+                   .summary = "Evaluate policies against a cluster's objects, read-only",
+                   .run = RunGate,
+                   .statuses = {"no result is fail or error",
+                                "a result is fail or error, --plan found a change, or "
+                                "--compare-reports found a difference",
+                                "invalid usage or input, or a part of the cluster cannot be read",
+                                "no policy matched an object, or --strict met a warning"},
+                   .examples = {"portcullis scan policies/ -n shop",
+                                "portcullis scan --pss restricted -o report.html"},
+                   .common = {"--pss", "--context", "--namespace", "--selector", "--output",
+                              "--stats", "--only", "--baseline", "--plan"}});
+  const FlagGroup inputs = command.Group(kInputsGroup);
+  inputs.Add("policies", &args.policies,
+             "local policies: files, directories, globs or - (default: the cluster's policies)");
+  AddPodSecurity(command, args);
+  AddExceptions(inputs, args);
+  AddClusterSelection(command, args);
+  const FlagGroup cluster = command.Group(kClusterGroup);
+  cluster.Add("-A,--all-namespaces", &parsed.ignored_flag, "read all namespaces (the default)")
+      .Excludes({"--namespace"});
+  cluster.Add("-l,--selector SELECTOR", &args.scan.selector, "label selector, as for kubectl");
+  const auto set_shard = [&parsed](const std::string& text) {
+    if (!ParseShard(text, parsed.args.scan))
+      parsed.refused = "--shard: expected I/N with I from 0 to N-1, such as 0/4";
+  };
+  cluster.Add("--shard I/N", set_shard, "evaluate part I of N; I starts at 0");
+  cluster
+      .Add("--shard-by object|namespace", &args.scan.shard_by,
+           "object splits evenly; namespace also splits the list requests")
+      .Needs("--shard");
+  cluster.Add("--kyverno-compat", &args.serve.kyverno_compat,
+              "follow the ConfigMap kyverno/kyverno, as serve does with this flag");
+  const FlagGroup migration = command.Group("Migration");
+  migration.Add("--plan", &args.scan.plan,
+                "show what the controllers would create, update and delete");
+  migration
+      .Add("--controllers NAME...", &args.serve.controllers,
+           "controllers to plan for (default: all)")
+      .Needs("--plan");
+  migration
+      .Add("--exclude-namespaces NAMESPACE...", &args.excluded_namespaces,
+           "namespaces that serve excludes, besides kube-system and kube-node-lease")
+      .Needs("--plan");
+  migration
+      .Add("--compare-reports", &args.scan.compare_reports,
+           "list results that differ from the cluster's PolicyReports")
+      .Excludes({"--plan"});
+  AddPolicyResults(command, parsed);
+  const FlagGroup results = command.Group(kResultsGroup);
+  results.Add("--show-secrets", &args.show_secrets, "show Secret values instead of ***");
+  results.Add("-v,--verbose", &args.verbose, "list every diagnostic, and the count of each kind");
+  AddBaseline(command, args.apply);
+  AddGit(command, args);
+  AddRegistry(command, args.registry);
+  command.finish = [&] {
+    args.scan.enabled = true;
+    FinishClusterSelection(parsed);
+    args.evaluation.has_gate = !args.scan.plan && !args.scan.compare_reports;
+    if (args.evaluation.has_gate) return;
+    args.run = args.scan.plan ? RunScanPlan : RunScanCompare;
+    command.formats = {"text", "json", "yaml"};
+    command.outputs = OutputUse::kFormat;
+    command.Refuse({"--pss", "--selector", "--table", "--policy-report", "--stats", "--limit",
+                    "--severity", "--only", "--why", "--baseline", "--update-baseline",
+                    "--allow-ignores", "--generate-exceptions", "--audit-warn", "--warn-exit-code"},
+                   " cannot be combined with --plan or --compare-reports", parsed);
+  };
+}
+
+}  // namespace portcullis::cli

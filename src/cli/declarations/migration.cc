@@ -1,0 +1,186 @@
+// `migrate` and `convert`, which lead away from Kyverno and its classic policies.
+
+#include <algorithm>
+#include <string>
+#include <vector>
+
+#include "cli/commands/commands.h"
+#include "cli/declarations/declarations.h"
+#include "cli/declarations/shared_flags.h"
+
+namespace portcullis::cli {
+namespace {
+
+// The defaults complete the descriptions.
+void AddEngineNamespaces(FlagGroup flags, MigrateArgs& migrate, const std::string& ours,
+                         const std::string& theirs) {
+  flags.Add("-n,--namespace NAME", &migrate.ns, "namespace of Portcullis (default: " + ours + ")")
+      .Check(NamespaceProblem);
+  flags
+      .Add("--kyverno-namespace NAME", &migrate.kyverno_namespace,
+           "namespace of Kyverno (default: " + theirs + ")")
+      .Check(NamespaceProblem);
+}
+
+void AddMigratedCluster(FlagGroup flags, Args& args) {
+  AddKubeconfig(flags, args);
+  AddEngineNamespaces(flags, args.migrate, "where it is installed, or portcullis",
+                      "where it is installed");
+}
+
+void DeclareMigrateCheck(Command& migrate, Parsed& parsed) {
+  Args& args = parsed.args;
+  Command& command = migrate.Add(
+      {.name = "check",
+       .summary = "List what would behave differently for policy files, without a cluster",
+       .run = RunMigrateCheck,
+       .statuses = {"nothing needs attention", "something does", "invalid usage or input",
+                    "there are no policies or exceptions"},
+       .examples = {"portcullis migrate check policies/",
+                    "portcullis migrate check charts/policies --render -q"},
+       .common = {"--crd", "--quiet", "--render", "--namespace", "--kyverno-namespace",
+                  "--output"}});
+  const FlagGroup flags = command.Group();
+  flags.Add("policies", &args.policies, kPathsHelp);
+  flags.Add("--crd PATH...", &args.crds, "CustomResourceDefinitions");
+  AddEngineNamespaces(flags, args.migrate, "portcullis", "kyverno");
+  AddKubernetesVersion(command, args);
+  AddOutput(command, parsed);
+  command.Group(kResultsGroup).Add("-q,--quiet", &args.quiet, "show no notes");
+  AddSearch(command, args);
+  // For the authors of the table of differences.
+  const FlagGroup hidden = command.Group(kHiddenGroup);
+  hidden.Add("--table PATH", &args.migrate.table, "");
+  hidden.Add("--mismatches PATH", &args.migrate.mismatches, "");
+  hidden.Add("--rules", &args.migrate.shows_rules, "");
+  command.finish = [&] {
+    if (args.policies.empty() && args.migrate.mismatches.empty())
+      parsed.refused = "no policies given: pass files, directories, or - for standard input";
+  };
+}
+
+void DeclareMigratePlan(Command& migrate, Parsed& parsed) {
+  Args& args = parsed.args;
+  Command& command = migrate.Add(
+      {.name = "plan",
+       .summary = "List what would behave differently, and write values and scripts",
+       .run = RunMigratePlan,
+       .statuses = {"nothing needs attention", "something does",
+                    "something could not be read, or Kyverno is not installed"},
+       .examples = {"portcullis migrate plan",
+                    "portcullis migrate plan -o migration --image example.com/portcullis:0.1.0"},
+       .common = {"--output", "--image", "--chart", "--context", "--namespace", "--registry",
+                  "--quiet"}});
+  const FlagGroup flags = command.Group();
+  AddMigratedCluster(flags, args);
+  flags.Add("--image NAME", &args.migrate.image,
+            "image of Portcullis; needed until it is installed");
+  flags.Add(
+      "--chart PATH", &args.migrate.chart,
+      "the Helm chart to check and install: a directory, an archive, or oci://ADDRESS:VERSION");
+  AddOutput(command, parsed, {"text", "json", "yaml"},
+            "; or the directory for Helm values and scripts, without which none are written "
+            "(repeatable)");
+  command.Group(kResultsGroup).Add("-q,--quiet", &args.quiet, "show no progress and no notes");
+  AddRegistry(command, args.registry);
+  command.finish = [&] {
+    std::erase_if(parsed.outputs, [&](const std::string& word) {
+      if (std::ranges::count(command.formats, word) != 0) return false;
+      if (!args.migrate.directory.empty() || word.empty())
+        parsed.refused = "-o takes one directory";
+      args.migrate.directory = word;
+      return true;
+    });
+    WarnOfFormatAsPath(args.migrate.directory, "directory");
+  };
+}
+
+void DeclareMigrateStatus(Command& migrate, Parsed& parsed) {
+  Args& args = parsed.args;
+  Command& command = migrate.Add(
+      {.name = "status",
+       .summary = "Show which engine does what, and whether the next step is safe",
+       .run = RunMigrateStatus,
+       .statuses = {"the step is safe", "it is not, or something is wrong",
+                    "the cluster could not be read"},
+       .examples = {"portcullis migrate status",
+                    "portcullis migrate status --before enforce --plan migration --wait 5m"},
+       .common = {"--before", "--plan", "--wait", "--context", "--namespace", "--output"}});
+  const FlagGroup flags = command.Group();
+  AddMigratedCluster(flags, args);
+  flags
+      .Add("--before STEP", &args.migrate.step,
+           "check this step instead of the next one; enforce, stop-kyverno and start-controllers "
+           "are the parts of cut-over.sh")
+      .OneOf({"observe", "enforce", "stop-kyverno", "start-controllers", "uninstall", "roll-back",
+              "start-kyverno-controllers", "remove-from-git"});
+  flags.Add("--plan DIR", &args.migrate.directory,
+            "also check the files and the kept objects of the plan in this directory");
+  flags.Add("--unlabeled-sources", &args.migrate.lists_sources,
+            "only list the clone sources that Kyverno would not follow after a rollback");
+  flags.Add("--wait DURATION", &args.migrate.wait, "how long to wait until the step is safe");
+  AddOutput(command, parsed);
+}
+
+}  // namespace
+
+void DeclareMigrate(Command& program, Parsed& parsed) {
+  Command& migrate = program.Add(
+      {.name = "migrate",
+       .summary = "Plan and check a migration from Kyverno, read-only",
+       .note =
+           "`migrate plan -o DIR` writes the scripts that change the cluster. Run observe.sh, "
+           "cut-over.sh and uninstall.sh in that order. Until the last, rollback.sh goes back."});
+  DeclareMigrateCheck(migrate, parsed);
+  DeclareMigratePlan(migrate, parsed);
+  DeclareMigrateStatus(migrate, parsed);
+}
+
+void DeclareConvert(Command& program, Parsed& parsed) {
+  Args& args = parsed.args;
+  ConvertArgs& convert = args.convert;
+  Command& command = program.Add(
+      {.name = "convert",
+       .summary = "Convert ClusterPolicy, Policy and cleanup policies to CEL",
+       .run = RunConvert,
+       .statuses = {"everything was converted",
+                    "a policy, exception or test could not be converted", "invalid input"},
+       .examples = {"portcullis convert policies/ -o converted/",
+                    "portcullis convert policy.yaml --to native"},
+       .common = {"--to", "--output", "--force", "--drafts", "--crd", "--cluster",
+                  "--kubernetes-version"}});
+  const FlagGroup flags = command.Group();
+  flags.Add("policies", &args.policies,
+            "files, directories, globs or -, with exceptions and tests");
+  flags.Add("--to kyverno|native", &convert.target,
+            "kyverno gives ValidatingPolicy and its relatives; native gives Kubernetes' own "
+            "admission policies");
+  flags.Add("-o,--output DIR", &convert.directory, "write to this directory, with the tests");
+  flags.Add("--force", &convert.replaces, "replace files in that directory").Needs("--output");
+  flags.Add("--deny-existing-violations", &convert.denies_existing_violations,
+            "also deny updates of objects that already violate a rule");
+  flags.Add("--keep-init-order", &convert.keeps_init_order,
+            "also convert merges after which Kyverno reorders init containers");
+  flags.Add("--literal-values", &convert.takes_values_literally,
+            "take * and ? in an object's values for plain characters in AnyIn and its relatives");
+  flags.Add("--drafts", &convert.shows_drafts,
+            "print the unchecked translation of each declined policy, as a comment");
+  flags.Add("--exclude-namespaces NAMESPACE...", &args.excluded_namespaces,
+            "with --to native: namespaces to exempt, besides those of the installation");
+  flags.Add("--exception-namespace NAMESPACE...", &args.serve.exception_namespaces,
+            "with --to native: namespaces whose exceptions are built in, or * (default: all in "
+            "files, and those that the installation honours in a cluster)");
+  flags.Add("--crd PATH...", &args.crds, "CustomResourceDefinitions");
+  flags.Add("--seed N", &args.diff.seed, "seed of the search that checks each result");
+  flags
+      .Add("--max-objects N", &args.diff.max_objects,
+           "objects to try for each policy (default: 1500)")
+      .Range(1, 200'000);
+  AddKubernetesVersion(command, args);
+  const FlagGroup cluster = command.Group(kClusterGroup);
+  cluster.Add("-c,--cluster", &args.scan.enabled, "convert the policies of a cluster");
+  AddKubeconfig(cluster, args, "--cluster");
+  command.finish = [&] { WarnOfFormatAsPath(convert.directory, "directory"); };
+}
+
+}  // namespace portcullis::cli

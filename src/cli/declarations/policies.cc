@@ -1,0 +1,205 @@
+// The commands for the authors of policies.
+
+#include "cli/commands/commands.h"
+#include "cli/declarations/declarations.h"
+#include "cli/declarations/shared_flags.h"
+
+namespace portcullis::cli {
+
+void DeclareExplain(Command& program, Parsed& parsed) {
+  Args& args = parsed.args;
+  Command& command = program.Add(
+      {.name = "explain",
+       .summary = "Show how each verdict was reached",
+       .run = RunExplain,
+       .statuses = {"no result is fail or error", "a result is fail or error",
+                    "invalid usage or input", "no policy matched a resource"},
+       .examples = {"portcullis explain policy.yaml -r pod.yaml",
+                    "portcullis explain policy.yaml -r new.yaml --operation UPDATE --old old.yaml"},
+       .common = {"--resource", "--pss", "--exception", "--params", "--userinfo", "--operation",
+                  "--old", "--output"}});
+  command.Group().Add("policies", &args.policies,
+                      "files, directories, globs or - (default: from portcullis.yaml)");
+  AddPodSecurity(command, args, " (default without policies: baseline)");
+  AddEvaluation(command, parsed);
+  AddConfig(command, parsed, ConfigUse::kInputs);
+  AddOutput(command, parsed);
+  // It shows one evaluation, and warns of the others.
+  command.finish = [&] { args.evaluation = {.assumes_pss = true, .checks_rivals = false}; };
+}
+
+void DeclareCheck(Command& program, Parsed& parsed) {
+  Args& args = parsed.args;
+  Command& command = program.Add(
+      {.name = "check",
+       .summary = "Check policies without evaluating them",
+       .run = RunCheck,
+       .statuses = {"no errors", "--strict met a warning",
+                    "a policy has an error, or invalid usage",
+                    "there are no policies or exceptions"},
+       .examples = {"portcullis check policies/", "portcullis check policies/ --strict -o github"},
+       .common = {"--crd", "--strict", "--kubernetes-version", "--render", "--exclude",
+                  "--output"}});
+  const FlagGroup flags = command.Group();
+  flags.Add("policies", &args.policies,
+            "files, directories, globs or - (default: from portcullis.yaml)");
+  AddCrds(flags, args);
+  flags.Add("--strict", &args.strict, "treat warnings as errors");
+  AddNow(flags, args, "time for the expiry of exceptions");
+  flags.Add("--static-manifests", &args.static_manifests,
+            "check each directory as an API server's staticManifestsDir");
+  AddKubernetesVersion(command, args);
+  AddOutput(command, parsed, {"text", "json", "yaml", "sarif", "github", "gitlab"});
+  AddSearch(command, args);
+  AddConfig(command, parsed, ConfigUse::kInputs);
+  command.finish = [&] {
+    if (args.policies.empty()) {
+      parsed.refused = "no policies given: pass files, directories, or - for standard input";
+    } else {
+      command.config = ConfigUse::kVersion;
+    }
+  };
+}
+
+void DeclareTest(Command& program, Parsed& parsed) {
+  Args& args = parsed.args;
+  Command& command = program.Add(
+      {.name = "test",
+       .summary = "Run policy tests",
+       .run = RunTest,
+       .statuses = {"all test cases pass", "a test case fails",
+                    "invalid usage, or an invalid test or input", "there are no test cases"},
+       .examples = {"portcullis test policies/", "portcullis test . --strict --coverage"},
+       .common = {"--test-case-selector", "--fail-only", "--coverage", "--strict",
+                  "--kubernetes-version", "--registry", "--output"}});
+  const FlagGroup flags = command.Group();
+  flags.Add("dirs", &args.test.paths, "directories or test files (default: current directory)");
+  flags.Add("-f,--file-name NAME", &args.test.file_name, "test file name");
+  flags.Add("-t,--test-case-selector SELECTOR", &args.test.case_selector,
+            "run only matching cases");
+  AddSelfService(flags, args);
+  flags
+      .Add("--exception-namespace NAMESPACE...", &args.serve.exception_namespaces,
+           "namespaces whose PolicyExceptions are not self-service")
+      .Needs("--self-service-exceptions");
+  flags.Add("--strict", &args.strict, "fail test cases that check nothing");
+  flags.Add("--allow-empty", &args.allow_empty, "succeed when there is nothing to test");
+  AddNow(flags, args);
+  AddKubernetesVersion(command, args);
+  AddThreads(flags, args);
+  AddOutput(command, parsed, {"table", "text", "json", "yaml", "markdown", "junit"}, {},
+            "-o,--output,--output-format");
+  const FlagGroup results = command.Group(kResultsGroup);
+  results.Add("--coverage", &args.test.coverage, "list the validations that no test makes fail");
+  results.Add("--fail-only", &args.test.fail_only, "show only failures");
+  AddShowSecrets(results, args);
+  results.Add("-v,--verbose", &args.verbose, "list everything that is otherwise summarized");
+  AddRegistry(command, args.registry);
+  AddGit(command, args);
+  const FlagGroup kyverno = command.Group(kKyvernoGroup);
+  kyverno.Add("--detailed-results", &args.detailed_results, "include messages in the table");
+  kyverno.Add("--require-tests", &args.test.require_tests, "fail if no test file is found");
+}
+
+void DeclareDiff(Command& program, Parsed& parsed) {
+  Args& args = parsed.args;
+  Command& command = program.Add(
+      {.name = "diff",
+       .summary = "Show which decisions change between two sets of policies",
+       .run = RunDiff,
+       .statuses = {"no decision changes", "a decision changes, for better or worse",
+                    "invalid usage or input",
+                    "no policy matched a resource, or a resource could not be compared"},
+       .examples = {"portcullis diff main:policies/ policies/ -r deploy/",
+                    "portcullis diff old.yaml new.yaml --search"},
+       .common = {"--resource", "--since", "--cluster", "--search", "--counterexamples", "--render",
+                  "--output"}});
+  const FlagGroup sides = command.Group("The two sides");
+  sides.Add("policies", &args.policies, "old and new policies; REVISION:PATH reads from git");
+  sides.Add("--old-resource,--old-resources PATH...", &args.diff.old_resources,
+            "manifests for the old policies (default: same as -r)");
+  sides.Add("--since REVISION", &args.diff.since,
+            "compare with the same policies and manifests at this git revision");
+  sides
+      .Add("--old-now TIME", &args.diff.old_now,
+           "time seen by the old policies (default: same as --now)")
+      .Check(TimeProblem);
+  AddPodSecurity(command, args);
+  AddEvaluation(command, parsed);
+  AddClusterFlag(command, args);
+  const FlagGroup search = command.Group("Search");
+  search.Add("--search", &args.diff.search, "generate objects that the sides treat differently")
+      .Excludes({"--cluster", "--old-resource", "--old", "--defaulting"});
+  search
+      .Add("--counterexamples FILE", &args.diff.counterexamples, "write them to this file as YAML")
+      .Needs("--search");
+  search.Add("--seed N", &args.diff.seed, "seed of the search").Needs("--search");
+  search.Add("--max-objects N", &args.diff.max_objects, "objects to try (default: 3000)")
+      .Range(1, 200'000)
+      .Needs("--search");
+  AddConfig(command, parsed, ConfigUse::kInputs);
+  command.Group().Add("--allow-empty", &args.allow_empty,
+                      "succeed when there is nothing to compare");
+  AddOutput(command, parsed);
+  command.finish = [&] {
+    args.evaluation = {
+        .assumes_pss = !args.diff.since.empty(),
+        .weighs_exceptions = false,
+        .unread_hint = "pass manifests with -r, or leave it out of the policies with --exclude",
+        .no_resources = "no resources given: pass them with -r, or use --search or --cluster"};
+    args.diff.one_operation = command.IsGiven("--operation");
+    FinishClusterFlag(command, parsed);
+    if (args.scan.enabled && args.operation != "CREATE" && args.operation != "UPDATE")
+      parsed.refused = "--operation must be CREATE or UPDATE with --cluster";
+    if (args.diff.search && args.operation == "CONNECT")
+      parsed.refused = "--search tries CREATE, UPDATE or DELETE, not CONNECT";
+  };
+}
+
+void DeclareAutogen(Command& program, Parsed& parsed) {
+  Args& args = parsed.args;
+  Command& command = program.Add(
+      {.name = "autogen",
+       .summary = "Show the Pod controller rules generated from Kyverno policies",
+       .run = RunAutogen,
+       .statuses = {"success", "a policy cannot be rewritten without changing its meaning",
+                    "invalid usage or input", "there are no policies"},
+       .examples = {"portcullis autogen policy.yaml",
+                    "portcullis autogen validating-policy.yaml --target native"}});
+  const FlagGroup flags = command.Group();
+  flags.Add("policies", &args.policies, kPathsHelp).Required();
+  flags.Add("--target controllers|native", &args.autogen.target,
+            "native prints policies.kyverno.io policies as native ones; for classic policies, use "
+            "`convert --to native`");
+  AddKubernetesVersion(command, args);
+  AddOutput(command, parsed);
+}
+
+void DeclarePss(Command& program, Parsed& parsed) {
+  Command& command =
+      program.Add({.name = "pss",
+                   .summary = "Print the Pod Security Standards as native policies",
+                   .run = RunPss,
+                   .statuses = kPlainStatuses,
+                   .examples = {"portcullis pss baseline",
+                                "portcullis pss restricted:v1.30 > restricted.yaml"}});
+  command.Group()
+      .Add("level", &parsed.args.pss, "baseline or restricted, optionally with a version")
+      .Check(PodSecurityProblem);
+  AddKubernetesVersion(command, parsed.args);
+}
+
+void DeclareSchema(Command& program, Parsed& parsed) {
+  Command& command = program.Add(
+      {.name = "schema",
+       .summary = "Print a JSON Schema for editors",
+       .run = RunSchema,
+       .statuses = kPlainStatuses,
+       .examples = {"portcullis schema", "portcullis schema policy > policy.schema.json"}});
+  command.Group().Add("kind", &parsed.args.schema_name,
+                      "policy, exception, test, values, user-info, config, or one kind such as "
+                      "ValidatingPolicy (default: list the names)");
+  AddOutput(command, parsed, {"json", "yaml"});
+}
+
+}  // namespace portcullis::cli
