@@ -85,7 +85,9 @@ def described_values(node: yaml.MappingNode, lines: list[str], prefix: str = "")
 
 def chart_values() -> str:
     text = (ROOT / "deploy/chart/values.yaml").read_text()
-    rows = list(described_values(yaml.compose(text), text.splitlines()))
+    values = yaml.compose(text)
+    assert isinstance(values, yaml.MappingNode)
+    rows = list(described_values(values, text.splitlines()))
     schema = json.loads((ROOT / "deploy/chart/values.schema.json").read_text())["properties"]
     others = [name for name in schema if name not in yaml.safe_load(text)]
     require((name for name in others if "description" not in schema[name]), "no description in deploy/chart/values.schema.json")
