@@ -3,13 +3,8 @@
 #include <algorithm>
 #include <filesystem>
 #include <map>
-#include <set>
-#include <span>
-#include <string>
-#include <string_view>
 #include <system_error>
 #include <utility>
-#include <vector>
 
 #include "base/join.h"
 #include "go/text.h"
@@ -21,6 +16,7 @@
 #include "project/gitops/release_revisions.h"
 #include "project/gitops/release_sources.h"
 #include "project/graph/build.h"
+#include "project/system/output_file.h"
 
 namespace portcullis::project {
 namespace {
@@ -47,9 +43,7 @@ bool MayRedirectChildren(const input::Document& release, std::span<const Outside
 std::vector<std::string> EmptySubmodulesOf(const std::string& repository) {
   std::vector<std::string> empty;
   const std::string text = FileText(repository + "/.gitmodules");
-  for (std::string_view rest = text; !rest.empty();) {
-    const std::string_view line = rest.substr(0, rest.find('\n'));
-    rest.remove_prefix(std::min(line.size() + 1, rest.size()));
+  for (const std::string_view line : Split(text, '\n')) {
     const std::size_t equals = line.find('=');
     if (equals == std::string_view::npos || go::TrimSpace(line.substr(0, equals)) != "path")
       continue;
@@ -153,8 +147,9 @@ void RepositoryReader::RecordHidden(std::span<const std::string> paths,
       };
       if (found_.IsReplaced(file) || std::ranges::any_of(files, is_same)) continue;
       found_.AddUncheckedRelease(
-          hidden.file, hidden.file, InputUse::kResources,
-          "a release deploys this file, but a search omits hidden names; add it to the inputs");
+          hidden.file, InputUse::kResources,
+          {Gap::kRelease, "hidden",
+           "a release deploys this file, but a search omits hidden names; add it to the inputs"});
     }
   }
 }
@@ -167,8 +162,9 @@ void RepositoryReader::RecordEmptySubmodules(const InputPaths& inputs) {
           !(inputs.Contains(path) || !index_.DeployersOf(path).empty()))
         continue;
       found_.AddUncheckedRelease(
-          ShownPath(path), ShownPath(path), InputUse::kResources,
-          "this submodule is not checked out; use --exclude, or: git submodule update --init");
+          ShownPath(path), InputUse::kResources,
+          {Gap::kRelease, "submodule",
+           "this submodule is not checked out; use --exclude, or: git submodule update --init"});
     }
   }
 }
@@ -252,18 +248,18 @@ void RepositoryReader::Render(const FoundFiles::Sorted& sorted,
     if (found_.IsInFleetBundle(error.span.file) && error.code != base::ErrorCode::kNotFound &&
         !(options_.fetch_charts &&
           (IsChart(path) || !KustomizeBuild(graph_, path, {}).IsSelfContained()))) {
-      output.unchecked.emplace_back(std::move(error), Gap::kRelease);
+      output.unchecked.push_back({error.span.file, {Gap::kRelease, "unrendered", error.message}});
     } else {
       problems.push_back({input::Severity::kError, std::move(error)});
     }
   }
-  for (const auto& [error, gap] : output.unchecked) {
+  for (const auto& [source, reason] : output.unchecked) {
     // Policies that are not loaded would let everything pass.
-    const bool is_failure = gap != Gap::kRelease || error.code != base::ErrorCode::kUnsupported;
-    if (use == InputUse::kPolicies && is_failure) {
-      problems.push_back({input::Severity::kError, error});
+    if (use == InputUse::kPolicies &&
+        (reason.gap != Gap::kRelease || reason.code.starts_with("unrendered"))) {
+      problems.push_back({input::Severity::kError, OutputError(source, reason.text)});
     } else {
-      found_.AddUncheckedRelease(error.span.file, error.span.file, use, error.message, gap);
+      found_.AddUncheckedRelease(source, use, reason);
     }
   }
   if (use != InputUse::kPolicies) return;
@@ -337,29 +333,39 @@ bool RepositoryReader::GetsNoNamespace(const input::Document& document) {
          RepairerOf(document, {doc::Path{"metadata", "namespace"}, /*is_missing=*/true}).empty();
 }
 
-// Apart from its remote charts.
-std::string RepositoryReader::WhyUnchecked(const input::Document& release,
-                                           const ReleasePlan& plan) {
+// All reasons, so that one that a baseline accepts hides no other.
+std::vector<HoleReason> RepositoryReader::WhyUnchecked(const input::Document& release) {
+  const ReleasePlan plan = PlanRelease(release, index_);
+  std::vector<HoleReason> reasons;
+  const auto add = [&](const std::string& code, const std::string& text) {
+    reasons.push_back({Gap::kRelease, code, text});
+  };
   if (!options_.render && std::ranges::any_of(plan.paths, &ReleasePlan::Path::changes_objects))
-    return "it patches its manifests or sets their namespace; use --render";
-  if (!options_.render && !plan.charts.empty()) return "its chart is local; use --render";
-  if (!plan.unchecked.empty()) return plan.unchecked;
-  if (plan.has_remote_chart && plan.paths.empty() && plan.charts.empty()) return {};
-  for (const OutsideChange& change : index_.ChangesTo(release)) {
+    add("edits", "it patches its manifests or sets their namespace; use --render");
+  if (!options_.render && !plan.charts.empty())
+    add("local-chart", "its chart is local; use --render");
+  std::ranges::copy(plan.unchecked, std::back_inserter(reasons));
+  if (plan.remote_charts.empty() || !plan.paths.empty() || !plan.charts.empty()) {
     // An outside release that patches an input is recorded itself.
-    if (change.is_by_release) continue;
-    return "it is patched by " + ShownPath(change.file) +
-           ", which was not applied; add that directory to the resources and use --render";
+    const std::vector<OutsideChange> changes = index_.ChangesTo(release);
+    const auto change = std::ranges::find(changes, false, &OutsideChange::is_by_release);
+    if (change != changes.end())
+      add("patched",
+          "it is patched by " + ShownPath(change->file) +
+              ", which was not applied; add that directory to the resources and use --render");
   }
   for (const ReleasePlan::Path& path : plan.paths) {
     if (path.changes_objects() || bases_.contains(path.source)) continue;  // it was built whole
-    const std::string part = FirstUncheckedPart(path.source, index_, found_);
+    const std::filesystem::path part = FirstUncheckedPart(path.source, index_, found_);
     if (part.empty()) continue;
-    return "it also deploys " + ShownPath(part) +
-           (found_.IsReplaced(part) ? ", which was only checked as part of an overlay"
-                                    : ", which is not among the inputs");
+    add("part:" + part.lexically_relative(path.source).string(),
+        "it also deploys " + ShownPath(part) +
+            (found_.IsReplaced(part) ? ", which was only checked as part of an overlay"
+                                     : ", which is not among the inputs"));
   }
-  return {};
+  std::ranges::move(WhyOtherRevision(release, index_), std::back_inserter(reasons));
+  std::ranges::copy(plan.remote_charts, std::back_inserter(reasons));
+  return reasons;
 }
 
 bool RepositoryReader::NoteUncheckedRelease(const input::Document& document, InputUse use,
@@ -373,24 +379,9 @@ bool RepositoryReader::NoteUncheckedRelease(const input::Document& document, Inp
                              [&](const std::string& part) { return changed->Contains(part); }))
       return false;
   }
-  const ReleasePlan plan = PlanRelease(document, index_);
-  const std::pair<Gap, std::string> holes[] = {
-      {Gap::kRelease, WhyUnchecked(document, plan)},
-      {Gap::kRevision, WhyOtherRevision(document, index_)},
-      {Gap::kRemoteChart, !plan.has_remote_chart
-                              ? ""
-                              : std::string("its chart is not in this repository") +
-                                    (plan.can_fetch ? "; use --render --fetch-charts" : "")}};
-  bool is_unchecked = false;
-  for (const auto& [gap, reason] : holes) {
-    if (reason.empty()) continue;
-    if (std::exchange(is_unchecked, true)) {
-      found_.record().AddGap({gap, document.input, std::string(document.name()), reason});
-    } else {
-      found_.AddUncheckedRelease(document, use, reason, gap);
-    }
-  }
-  return is_unchecked;
+  const std::vector<HoleReason> reasons = WhyUnchecked(document);
+  if (!reasons.empty()) found_.AddUncheckedRelease(document, use, reasons);
+  return !reasons.empty();
 }
 
 }  // namespace portcullis::project

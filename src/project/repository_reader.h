@@ -87,7 +87,7 @@ class RepositoryReader {
   void ReportObstacles(input::Diagnostics& problems);
   void RecordChangedBases(const FoundFiles::Sorted& sorted,
                           const std::vector<input::InputFile>& files);
-  std::string WhyUnchecked(const input::Document& release, const ReleasePlan& plan);
+  std::vector<HoleReason> WhyUnchecked(const input::Document& release);
 
   SearchOptions options_;
   SearchFilter filter_;

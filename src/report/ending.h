@@ -35,6 +35,10 @@ struct Ending {
   int status() const { return causes.empty() ? 0 : causes.front().status; }
   // Whether the results alone do not show the exit status.
   bool has_other_causes() const;
+  // Whether they do, and nothing is unchecked.
+  bool is_shown_by_results() const {
+    return !has_other_causes() && unchecked_objects + unchecked_inputs == 0;
+  }
   // {"exitStatus": 3, "errors": 0, ...} without the causes.
   std::vector<std::pair<std::string_view, std::size_t>> Counts() const;
 };

@@ -38,7 +38,7 @@ class GitlabWriter final : public FileWriter {
                                    std::string(result.policy_path) + '\n' +
                                    std::string(result.path);
       AddIssue({RuleId(result), MessageWithResource(results, result), GitlabSeverity(result), at},
-               identity);
+               identity, result.rendered);
     }
   }
 
@@ -55,8 +55,7 @@ class GitlabWriter final : public FileWriter {
   // The format has nothing but issues, so the ending is one if the others do not show it.
   void Finish(const Summary& summary) override {
     const std::optional<Ending>& ending = summary.ending;
-    if (ending &&
-        (ending->has_other_causes() || ending->unchecked_objects + ending->unchecked_inputs != 0)) {
+    if (ending && !ending->is_shown_by_results()) {
       const std::string causes = ending->status() == 0 ? "exit status 0\n" : ClosingLines(*ending);
       AddIssue({"input",
                 causes + CoverageText(*ending),
@@ -76,14 +75,15 @@ class GitlabWriter final : public FileWriter {
     base::SourceSpan place;
   };
 
-  void AddIssue(const Issue& issue, const std::string& identity) {
+  // A finding in the output of Kustomize is known by that output, wherever its field comes from.
+  void AddIssue(const Issue& issue, const std::string& identity, const std::string& rendered = {}) {
     constexpr std::size_t kMaxDescription = 4'000;
     constexpr std::size_t kDigits = 32;
     const base::SourceSpan at =
         issue.place.file == "." ? issue.place : paths_.Existing(issue.place);
-    const std::string digest(functions::Sha256(issue.check + '\n' + at.file + '\n' + identity)
-                                 .view()
-                                 .substr(0, kDigits));
+    const std::string file = rendered.empty() ? at.file : paths_.Existing({rendered, 0, 0}).file;
+    const std::string digest(
+        functions::Sha256(issue.check + '\n' + file + '\n' + identity).view().substr(0, kDigits));
     const bool is_first = counts_.empty();
     Members lines;
     lines.Add("begin", doc::Value::Int(std::max<std::uint32_t>(at.line, 1)));

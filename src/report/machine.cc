@@ -106,10 +106,10 @@ Value ResultDocument(base::Arena& arena, const ResourceId& id, const Result& res
   for (const auto& [name, text] : result.properties) properties.Add(name, text);
   if (!result.ignored.empty()) properties.Add("ignored", result.ignored);
   if (!result.environment.empty()) properties.Add("environment", result.environment);
+  if (!result.rendered.empty()) properties.Add("rendered", result.rendered);
   out.Add("properties", properties.Build(arena));
   if (!result.value.empty()) out.Add("value", result.value);
   out.Add("location", LocationDocument(arena, result.place, result.path));
-  if (!result.rendered.empty()) out.Add("rendered", result.rendered);
   out.Add("policyLocation", LocationDocument(arena, result.policy_place, result.policy_path));
   return out.Build(arena);
 }
@@ -169,12 +169,12 @@ class ResourceMachineWriter : public FileWriter {
     if (summary.inputs.is_list())
       Print(yaml_ ? "inputs:\n" + yaml::ToString(summary.inputs, {.indent = 2})
                   : ",\n \"inputs\": " + JsonText(summary.inputs));
-    if (summary.ending) {
-      const Value run = EndingDocument(arena_, *summary.ending);
-      Print(yaml_ ? "run:\n" + yaml::ToString(run, {.indent = 2})
-                  : ",\n \"run\": " + JsonText(run));
+    // The released schema has room for new members only here.
+    Value counts = SummaryDocument(arena_, summary);
+    if (summary.ending && !summary.ending->is_shown_by_results()) {
+      for (const auto& [name, count] : summary.ending->Counts())
+        counts = doc::WithEntry(arena_, counts, name, Value::Int(static_cast<std::int64_t>(count)));
     }
-    const Value counts = SummaryDocument(arena_, summary);
     std::string text;
     if (yaml_) {
       text = "summary:\n";

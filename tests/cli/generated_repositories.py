@@ -20,6 +20,7 @@ SYSTEM = {"namespace": "flux-system"}
 COMPONENT = {"apiVersion": "kustomize.config.k8s.io/v1alpha1", "kind": "Component"}
 WORDS = ("orders", "dispatch", "web-patch", "helm", "chart", "kind", "templates", "release")
 COMMENTS = ("kind: Deployment", "helm install a chart: --set a=b", "type: library", "dependencies:", "patch.yaml", "apiVersion: v1")
+COMMENT_MARKS = ("#", "#@")
 TEMPLATE = """apiVersion: v1
 kind: Pod
 metadata:
@@ -60,6 +61,7 @@ class Repository:
             app(f"app{number}")
         if has_holes:
             self.holes("old", lambda _: True)
+            self.partly_checked()
         self.holes("new", lambda kind: self.site(kind, 3))
 
     def spelled(self, options: list[Any]) -> Any:
@@ -76,7 +78,7 @@ class Repository:
         options: Object = {"quoted": {"default_style": '"'}, "flow": {"default_flow_style": True}}.get(style, {})
         text = yaml.safe_dump(document, sort_keys=style != "block", width=999, **options)
         text = text.replace('!!bool "true"', "true").replace('!!bool "false"', "false")
-        return "".join(f"# {self.spelled(list(COMMENTS))}\n" for _ in range(3)) + text if style == "comments" else text
+        return "".join(f"{self.spelled(list(COMMENT_MARKS))} {self.spelled(list(COMMENTS))} (a note)\n" for _ in range(3)) + text if style == "comments" else text
 
     def put(self, path: str, document: Any) -> None:
         self.files[path] = document if isinstance(document, str) else self.text(document)
@@ -175,15 +177,34 @@ class Repository:
             self.put(file, obj("argoproj.io/v1alpha1", "Application", name, metadata=SYSTEM, spec={"source": source, "destination": {"namespace": "shop"}}))
 
     def holes(self, name: str, is_wanted: Callable[[str], bool]) -> None:
-        """What deploys something that no run can render."""
+        """What deploys something that no run can render. The second app is always a chart."""
         remote = {"source": {"repoURL": "https://charts.example", "chart": "redis"}}
         for kind, document in (("remote chart", obj("argoproj.io/v1alpha1", "Application", name, metadata=SYSTEM, spec=remote)),
                                ("generator", obj("argoproj.io/v1alpha1", "ApplicationSet", name, metadata=SYSTEM, spec={"generators": []})),
                                ("helmfile", {"releases": [{"name": name, "chart": "example/redis"}]}),
-                               ("ytt", YTT.replace("NAME", name))):
-            file = f"other/{self.name(name + '-' + kind.split()[0])}"
+                               ("ytt", YTT.replace("NAME", name)),
+                               ("script", f"helm upgrade --install {name} charts/app1 --set debug=true\n")):
+            file = f"other/{name}.sh" if kind == "script" else f"other/{self.name(name + '-' + kind.split()[0])}"
             if is_wanted(kind):
                 self.put(file, document)
+
+    def partly_checked(self) -> None:
+        """Holes that a baseline accepts, and that must hide no mistake in or beside them."""
+        dependency = {"name": "redis", "version": "1.0.0", "repository": "https://charts.example"}
+        self.put("charts/cached/Chart.yaml", {"apiVersion": "v2", "name": "cached", "version": "1.0.0", "dependencies": [dependency]})
+        self.put("charts/cached/values.yaml", {"debug": self.site("partly: chart with a remote dependency")})
+        self.put("charts/cached/templates/pod.yaml", TEMPLATE.replace("NAME", "cached"))
+        self.put("other/filled.yaml", YTT.replace("NAME", "filled") + "  hostIPC: true\n" * self.site("partly: ytt template", file="other/filled.yaml"))
+        for language, first in ("ytt", YTT), ("Jinja", TEMPLATE):
+            second = yaml.safe_dump(shop_pod(language.lower())) + "  hostPID: false\n  hostPID: true\n" * self.site(f"partly: repeated key in a {language} template", 3)
+            self.put(f"other/two-{language}.yaml", first.replace("NAME", "first") + "---\n" + second)
+        template = {"spec": shop_pod("rolling", self.site("partly: Pods of a custom resource", 3))["spec"]}
+        self.put(f"other/{self.name('rolling')}", obj("argoproj.io/v1alpha1", "Rollout", "rolling", spec={"template": template}))
+        self.put("charts/tuned/Chart.yaml", {"apiVersion": "v2", "name": "tuned", "version": "1.0.0"})
+        self.put("charts/tuned/values.yaml", {"debug": False})
+        self.put("charts/tuned/templates/pod.yaml", TEMPLATE.replace("NAME", "tuned"))
+        helm = {"parameters": [{"name": "commit", "value": "$ARGOCD_APP_REVISION"}], "valueFiles": ["valeus.yaml" if self.site("partly: second fault of a release", 3) else "values.yaml"]}
+        self.put(f"cluster/{self.name('tuned')}", obj("argoproj.io/v1alpha1", "Application", "tuned", metadata=SYSTEM, spec={"source": {"repoURL": URL, "path": "charts/tuned", "helm": helm}}))
 
     def write(self, root: pathlib.Path) -> None:
         for path, text in self.files.items():

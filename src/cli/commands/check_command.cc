@@ -115,7 +115,14 @@ class CheckCheckRun {
         args_.strict ? sink_.warnings() + inputs_.record().Count(project::InputState::kUnchecked)
                      : 0;
     outcome.nothing_evaluated = count_ + exceptions_ == 0;
-    return ExitStatus(outcome, args_);
+    // Text has ended with the number of errors.
+    if (args_.format == "text" && outcome.input_errors != 0 && outcome.failures == 0)
+      return kExitInput;
+    outcome.error_examples = sink_.error_examples();
+    outcome.failure = "warning or unchecked input, with --strict";
+    outcome.several_failures = "warnings or unchecked inputs, with --strict";
+    outcome.nothing = "no policy was found";
+    return Conclude(outcome, args_, /*shows_failures=*/false);
   }
 
  private:

@@ -133,7 +133,14 @@ class DiffRun {
     RunOutcome outcome = args_.diff.search ? SearchDifferences(args_, old_side, new_side)
                                            : Compare(old_side, new_side);
     outcome.input_errors += old_side.sink().errors() + new_side.sink().errors();
-    return ExitStatus(outcome, args_);
+    for (DiffSide* side : {&old_side, &new_side}) {
+      side->sink().Finish();
+      for (const std::string& example : side->sink().error_examples())
+        outcome.error_examples.push_back(revisions_.Shown(example));
+    }
+    outcome.failure = "difference";
+    outcome.several_failures = "differences";
+    return Conclude(outcome, args_, args_.format == "text");
   }
 
  private:
@@ -170,6 +177,9 @@ class DiffRun {
     RunOutcome outcome;
     outcome.failures = diff.decisions.size() + diff.workloads.size();
     outcome.nothing_evaluated = diff.rows == 0 || !diff.undecided.empty();
+    if (!diff.undecided.empty())
+      outcome.nothing =
+          report::CountText(diff.undecided.size(), "object was", "objects were") + " not compared";
     return outcome;
   }
 

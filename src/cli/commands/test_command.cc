@@ -287,7 +287,11 @@ class TestRun {
     outcome.input_errors = sink_.errors();
     outcome.failures = summary_.failed;  // with --strict also rows that compare nothing
     outcome.nothing_evaluated = summary_.passed == 0;
-    return ExitStatus(outcome, args_);
+    outcome.error_examples = sink_.error_examples();
+    outcome.failure = "test failed";
+    outcome.several_failures = "tests failed";
+    outcome.nothing = "no test passed";
+    return Conclude(outcome, args_, args_.format == "text" || args_.format == "table");
   }
 
   const Args& args_;

@@ -9,6 +9,7 @@
 #include "doc/edit.h"
 #include "engine/manifest.h"
 #include "input/document_stream.h"
+#include "project/files/file_kind.h"
 #include "project/system/output_file.h"
 
 namespace portcullis::cli {
@@ -299,6 +300,9 @@ std::string FileChanges::Stream(std::span<const input::InputFile> files, base::E
       }
       changed = std::move(made).value();
     }
+    if (input.spool == nullptr && !input.kustomized && !input.text &&
+        project::HasActionsInComments(changed))
+      continue;
     if (input.spool == nullptr) changed = OnlyManifests(input.path, changed);
     if (changed.empty()) continue;
     if (!out.empty()) {

@@ -140,6 +140,8 @@ std::optional<ManifestResult> PlanFix(Session& session, const input::Document& d
                   "the file is encrypted with SOPS, and any edit would break its MAC",
                   "make the change with `sops edit`");
   }
+  if (session.reader().found().HasActions(document.input))
+    return report(input::Severity::kWarning, "the file is a template", "edit it manually");
   FixPlanner planner(session, document, arena);
   PolicyList excluded = PoliciesThatMustNotPin(first.answer.rows, session.policies());
   ManifestResult result = first;

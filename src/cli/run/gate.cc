@@ -12,7 +12,7 @@
 #include "cli/run/outcome.h"
 #include "cli/run/validation_results.h"
 #include "doc/edit.h"
-#include "input/files.h"
+#include "project/system/paths.h"
 #include "report/findings.h"
 
 namespace portcullis::cli {
@@ -81,15 +81,26 @@ bool Gate::LooksFor(std::string_view gap) const {
 
 void Gate::AddHole(const project::Hole& hole, KnownHoles& known) {
   constexpr std::size_t kMostHoles = 3;
-  if (IsAccepted(hole.gap)) return;
-  const bool is_named = IsNamed(hole.gap);
-  if (!is_named && (!CountsWhenStrict(hole.gap, args_.apply.validate) ||
+  const Gap gap = hole.reason.gap;
+  if (IsAccepted(gap)) return;
+  const bool is_named = IsNamed(gap);
+  if (!is_named && (!CountsWhenStrict(gap, args_.apply.validate) ||
                     (!args_.strict && args_.apply.baseline.empty())))
     return;
-  const std::string name(NameOfGap(hole.gap));
-  const std::string reason = secrets_.Masked(hole.reason);
-  const bool can_record = !is_named && !hole.is_transient && !hole.file.empty();
-  if (can_record && known.Covers({std::string(hole.file), hole.object, name, reason})) return;
+  std::string reason = secrets_.Masked(hole.reason.text);
+  const bool can_record = !is_named && !hole.file.empty();
+  if (can_record && !args_.apply.baseline.empty()) {
+    const auto match = known.Covers({std::string(hole.file),
+                                     hole.object,
+                                     std::string(NameOfGap(gap)),
+                                     secrets_.Masked(hole.reason.code),
+                                     {},
+                                     hole.unread.is_map() ? FieldsDigest(hole.unread) : ""},
+                                    reason);
+    if (match == KnownHoles::Match::kOld) return;
+    if (match == KnownHoles::Match::kOtherValue)
+      reason.insert(0, "its fields are not those that the baseline accepts: ");
+  }
   if (!is_named && !args_.strict) return;
   base::Error example(base::ErrorCode::kUnsupported,
                       hole.object.empty() ? reason : hole.object + ": " + reason);
@@ -100,9 +111,35 @@ void Gate::AddHole(const project::Hole& hole, KnownHoles& known) {
     told_.insert(hash);
   }
   can_record_ = can_record_ || can_record;
-  report::Cause& cause = unchecked_[static_cast<std::size_t>(hole.gap)];
+  report::Cause& cause = unchecked_[static_cast<std::size_t>(gap)];
   if (++cause.count <= kMostHoles || args_.verbose)
     cause.examples.push_back(ExampleLine(example, args_.verbose));
+}
+
+bool Gate::IsRecorded(const input::Diagnostic& problem, const input::Document* object,
+                      KnownHoles& known) const {
+  if (args_.apply.baseline.empty()) return false;
+  const base::Error& error = problem.error;
+  HoleEntry entry{error.span.file, {}, std::string(kInvalidClass), CodeName(error.code)};
+  // Nothing checks what is invalid, so any change to it is new.
+  if (problem.severity != input::Severity::kError) {
+    entry = known.EntryOf(error, object);
+  } else if (object != nullptr) {
+    entry.path = object->input;
+    entry.object = report::IdOf(object->root).ToString();
+    entry.digest = ObjectDigest(object->root);
+  } else if (project::IsFile(entry.path)) {
+    entry.digest = ObjectDigest(doc::Value::String(project::FileText(entry.path)));
+  }
+  const bool has_path = error.message.find(error.path) != std::string::npos;
+  const std::string reason = (has_path ? "" : error.path + ": ") + error.message;
+  bool is_recorded = known.Covers(entry, reason) == KnownHoles::Match::kOld;
+  // The YAML reader tells all repeated keys of a document in one problem, a line for each.
+  const auto lines =
+      error.code == base::ErrorCode::kDuplicate ? std::ranges::count(reason, '\n') : 0;
+  for (auto more = lines; more > 1; --more)
+    is_recorded = known.Covers(entry, reason) == KnownHoles::Match::kOld;
+  return is_recorded;
 }
 
 bool Gate::Excuses(const input::Diagnostic& problem, const input::Document* object,
@@ -111,26 +148,9 @@ bool Gate::Excuses(const input::Diagnostic& problem, const input::Document* obje
   const bool is_error = problem.severity == input::Severity::kError;
   // What the machine or the network refused says nothing about the repository.
   if (error.code == base::ErrorCode::kIo || error.span.file.empty()) return false;
-  HoleEntry entry{error.span.file, {}, {}, error.message};
-  if (entry.reason.find(error.path) == std::string::npos) entry.reason.insert(0, error.path + ": ");
-  if (object != nullptr && (is_error || object->file == error.span.file)) {
-    entry.path = object->input;
-    entry.object = report::IdOf(object->root).ToString();
-    if (is_error) {
-      entry.gap = kInvalidClass;
-      entry.digest = ObjectDigest(object->root);
-    }
-  }
   const bool is_whole_input = is_error && object == nullptr;
-  if (is_whole_input) {
-    if (args_.apply.baseline.empty() || !IsMistakeInInput(error, args_.search)) return false;
-    entry.gap = kInvalidClass;
-    // Nothing checks the file, so any change to it is new.
-    if (std::error_code failure; std::filesystem::is_regular_file(entry.path, failure))
-      entry.digest =
-          ObjectDigest(doc::Value::String(input::ReadWhole({.path = entry.path}).value_or("")));
-  }
-  if (!known.Covers(std::move(entry))) {
+  if (is_whole_input && !IsMistakeInInput(error, args_.search)) return false;
+  if (!IsRecorded(problem, object, known)) {
     can_record_ = can_record_ || (!is_error && args_.strict);
     return false;
   }

@@ -56,6 +56,8 @@ class Gate {
 
  private:
   void AddHole(const project::Hole& hole, KnownHoles& known);
+  bool IsRecorded(const input::Diagnostic& problem, const input::Document* object,
+                  KnownHoles& known) const;
   bool Excuses(const input::Diagnostic& problem, const input::Document* object, KnownHoles& known);
   bool IsAccepted(project::Gap gap) const;
   bool IsNamed(project::Gap gap) const;

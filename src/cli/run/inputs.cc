@@ -140,7 +140,7 @@ void Inputs::RecordResource(const input::Document& document, InputState state,
         !policy_names_.contains(world::KeyOfObject(document, {})))
       unloaded_policies_.push_back(document.Locate({}).ToString());
   }
-  record().Add(InputUse::kResources, document.input, state, reason, std::nullopt);
+  record().Add(InputUse::kResources, document.input, state, reason);
 }
 
 void Inputs::ReportFound(bool lists, bool enforces_policies) {

@@ -1,18 +1,16 @@
 #include "cli/run/known_holes.h"
 
 #include <algorithm>
-#include <filesystem>
-#include <system_error>
 #include <vector>
 
 #include "base/arena.h"
 #include "base/join.h"
-#include "base/text.h"
+#include "cli/run/found_notes.h"
 #include "doc/edit.h"
-#include "input/files.h"
+#include "doc/path.h"
+#include "input/document_stream.h"
 #include "input/source_names.h"
-#include "project/files/search.h"
-#include "project/findings/baseline.h"
+#include "project/system/paths.h"
 #include "report/findings.h"
 
 namespace portcullis::cli {
@@ -26,20 +24,38 @@ std::vector<std::string> AllInputsOf(const Args& args) {
   return inputs;
 }
 
-// `web.yaml:3:1:` without its line and column.
-std::string_view WithoutPosition(std::string_view word) {
-  const std::size_t colon = word.find(':');
-  if (colon == std::string_view::npos ||
-      word.find_first_not_of(":0123456789", colon) != std::string_view::npos)
-    return word;
-  const std::string_view name = word.substr(0, colon);
-  const bool is_place = name == "-" || input::kRenderedMark.ends_with(name) ||
-                        input::HasManifestExtension(name) || name.ends_with(".tpl");
-  return is_place ? name : word;
+// The innermost field that begins at or before the place.
+doc::Path FieldAtPlace(const input::Document& object, const base::SourceSpan& place) {
+  const auto position = [](const base::SourceSpan& span) {
+    return std::pair(span.line, span.column);
+  };
+  doc::Path path;
+  auto begin = position(object.Locate(path));
+  for (const doc::Value* value = &object.root; value->is_map() || value->is_list();) {
+    if (begin >= position(place)) break;
+    doc::Path best;
+    for (std::size_t i = 0; i < value->size(); ++i) {
+      path.push_back(value->is_map()
+                         ? doc::PathStep(std::string(value->as_map()[i].key.as_string()))
+                         : doc::PathStep(static_cast<std::int64_t>(i)));
+      if (const auto at = position(object.Locate(path)); at > begin && at <= position(place)) {
+        begin = at;
+        best = path;
+      } else if (at == begin && best.empty()) {
+        best = path;
+      }
+      path.pop_back();
+    }
+    if (best.empty()) break;
+    path = std::move(best);
+    value = doc::Lookup(object.root, path);
+  }
+  return path;
 }
 
-std::string HoleLine(const HoleEntry& hole, const std::string& environment,
-                     const std::string& command, std::int64_t count) {
+std::string HoleLine(const HoleEntry& hole, const std::string& reason,
+                     const std::string& environment, const std::string& command,
+                     std::int64_t count) {
   doc::MapBuilder entry;
   const auto add = [&entry](std::string_view key, std::string_view text) {
     if (!text.empty()) entry.Set(key, doc::Value::String(text));
@@ -48,26 +64,36 @@ std::string HoleLine(const HoleEntry& hole, const std::string& environment,
   add("path", hole.path);
   add("object", hole.object);
   add("class", hole.gap);
-  add("reason", hole.reason);
+  add("code", hole.code);
+  add("field", hole.field);
   add("digest", hole.digest);
   if (count > 1) entry.Set("count", doc::Value::Int(count));
   add("command", command);
+  add("reason", reason);
   base::Arena arena;
   return project::BaselineLine(entry.Build(arena));
 }
 
 }  // namespace
 
+std::string CodeName(base::ErrorCode code) {
+  using enum base::ErrorCode;
+  constexpr std::pair<base::ErrorCode, const char*> kNames[] = {
+      {kSyntax, "syntax"},           {kInvalid, "invalid"},
+      {kRequired, "required"},       {kDuplicate, "duplicate"},
+      {kUnsupported, "unsupported"}, {kForbidden, "forbidden"},
+      {kTooMany, "too-many"},        {kUnknownField, "unknown-field"},
+      {kNotFound, "not-found"},      {kResourceLimit, "limit"}};
+  for (const auto& [known, name] : kNames) {
+    if (known == code) return name;
+  }
+  return "refused";
+}
+
 KnownHoles::KnownHoles(const Args& args)
     : args_(args),
       own_(args.environment, args.evaluation.baseline_scope),
-      sources_(args.apply.baseline, AllInputsOf(args)) {
-  if (args.apply.baseline.empty()) return;
-  const std::string folder =
-      std::filesystem::path(project::AbsolutePath(args.apply.baseline)).parent_path().string();
-  root_ = project::RepositoryOf(folder);
-  if (root_.empty()) root_ = folder;
-}
+      sources_(args.apply.baseline, AllInputsOf(args)) {}
 
 void KnownHoles::Read(std::span<const doc::Value> entries) {
   for (const doc::Value& entry : entries) {
@@ -75,53 +101,72 @@ void KnownHoles::Read(std::span<const doc::Value> entries) {
     const auto text = [&entry](std::string_view key) { return std::string(entry.StringAt(key)); };
     const doc::Value* count = entry.Find("count");
     constexpr std::int64_t kMostAlike = 1'000'000'000;
-    const HoleEntry hole{text("path"), text("object"), text("class"), text("reason"),
-                         text("digest")};
-    holes_[hole].known[{text("environment"), text("command")}] +=
+    Counts& counts = holes_[{text("path"), text("object"), text("class"), text("code"),
+                             text("field"), text("digest")}];
+    counts.reason = text("reason");
+    counts.known[{text("environment"), text("command")}] +=
         count != nullptr && count->is_int()
             ? std::clamp<std::int64_t>(count->as_int(), 0, kMostAlike)
             : 1;
   }
 }
 
-std::string KnownHoles::StableReason(std::string_view reason, bool has_bare_paths) const {
-  namespace fs = std::filesystem;
-  constexpr std::string_view kSeparators = " \n,;'\"";
-  std::string out;
-  while (!reason.empty()) {
-    const std::size_t end = std::min(reason.find_first_of(kSeparators), reason.size());
-    std::string word(WithoutPosition(reason.substr(0, end)));
-    if (word.ends_with(':')) word.pop_back();
-    if (out.ends_with("line ") && !word.empty() && std::ranges::all_of(word, base::IsDigit))
-      word = "N";
-    const bool looks_like_path = word.find('/', 1) != std::string::npos || word == "." ||
-                                 word == ".." || input::HasManifestExtension(word);
-    if (std::error_code error; looks_like_path ? fs::exists(word, error)
-                                               : has_bare_paths && fs::is_directory(word, error)) {
-      const std::string url = input::WithCloneUrls(word);
-      word = url != word ? url
-                         : fs::path(project::AbsolutePath(word)).lexically_relative(root_).string();
+const input::Document* KnownHoles::ObjectAt(const base::SourceSpan& place) {
+  if (place.line == 0 || !project::IsFile(place.file)) return nullptr;
+  if (std::exchange(parsed_, place.file) != place.file) {
+    objects_.clear();
+    arena_.Reset();
+    input::DocumentStream stream({{.path = place.file, .may_repeat_keys = true}},
+                                 {.arena = &arena_});
+    for (input::Document object; stream.Next(&object);) {
+      object.file = object.input = parsed_;  // other names die with the stream
+      objects_.push_back(object);
     }
-    out.append(word).append(reason.substr(0, end).ends_with(':') ? ":" : "");
-    if (end != reason.size()) out += reason[end] == '\n' ? ' ' : reason[end];
-    reason.remove_prefix(std::min(end + 1, reason.size()));
   }
-  return out;
+  const auto after = std::ranges::upper_bound(
+      objects_, place.line, {},
+      [](const input::Document& object) { return object.Locate({}).line; });
+  return after == objects_.begin() ? nullptr : &after[-1];
 }
 
-bool KnownHoles::Covers(HoleEntry hole) {
-  if (args_.apply.baseline.empty() || hole.path.empty()) return false;
+HoleEntry KnownHoles::EntryOf(const base::Error& warning, const input::Document* object) {
+  HoleEntry entry{warning.span.file, {}, {}, CodeName(warning.code), warning.path};
+  if (object == nullptr || object->file != warning.span.file) object = ObjectAt(warning.span);
+  if (object == nullptr) {
+    // Its path will be that of the whole chart.
+    if (const auto source = input::RenderedSource(entry.path);
+        source != entry.path && project::IsFile(std::string(source)))
+      entry.object = project::FileNameOf(source);
+    return entry;
+  }
+  const std::string field =
+      warning.path.empty() ? doc::RenderPath(FieldAtPlace(*object, warning.span)) : warning.path;
+  entry.path = object->input;
+  entry.object = report::IdOf(object->root).ToString();
+  entry.field = project::StablePath(object->root, field);
+  entry.digest = project::ValueDigest(object->root, field);
+  return entry;
+}
+
+KnownHoles::Match KnownHoles::Covers(HoleEntry hole, const std::string& reason) {
+  if (args_.apply.baseline.empty() || hole.path.empty()) return Match::kNew;
   if (last_.first != hole.path) last_ = {hole.path, sources_.NameOf(hole.path)};
   hole.path = last_.second;
-  // A word such as `base` may name a directory here, or only be spelled like one.
-  const std::string reason = hole.reason.empty() ? hole.gap : hole.reason;
-  hole.reason = StableReason(reason, false);
-  if (!holes_.contains(hole)) hole.reason = StableReason(reason, true);
   Counts& counts = holes_[hole];
+  if (counts.reason.empty()) counts.reason = JoinedLine(reason);
   ++counts.found;
-  return args_.apply.update_baseline || std::ranges::any_of(counts.known, [&](const auto& known) {
-           return Applies(known.first) && counts.found <= known.second;
-         });
+  if (args_.apply.update_baseline || std::ranges::any_of(counts.known, [&](const auto& known) {
+        return Applies(known.first) && counts.found <= known.second;
+      }))
+    return Match::kOld;
+  if (!counts.known.empty()) return Match::kNew;
+  hole.digest.clear();
+  for (auto other = holes_.lower_bound(hole); other != holes_.end(); ++other) {
+    hole.digest = other->first.digest;
+    if (other->first != hole) break;
+    if (!other->second.known.empty()) return Match::kOtherValue;
+  }
+  return Match::kNew;
 }
 
 // `apply` and `validate` share a file, and meet different holes.
@@ -150,7 +195,8 @@ std::string KnownHoles::Text(const LooksFor& looks_for) const {
     }
     if (counts.found != 0) scopes[own_] = counts.found;
     for (const auto& [scope, count] : scopes)
-      (hole.gap.empty() ? warnings : unchecked) += HoleLine(hole, scope.first, scope.second, count);
+      (hole.gap.empty() ? warnings : unchecked) +=
+          HoleLine(hole, counts.reason, scope.first, scope.second, count);
   }
   return (unchecked.empty() ? "" : "unchecked:\n" + unchecked) +
          (warnings.empty() ? "" : "warnings:\n" + warnings);

@@ -2,8 +2,8 @@
 #define PORTCULLIS_CLI_RUN_KNOWN_HOLES_H_
 
 // The part of a baseline that lists unchecked inputs and warnings, so that only new ones fail
-// `--strict` (docs/baselines.md). An entry is known by its path, object and reason, and never by a
-// line or by the working directory. One thread.
+// `--strict` (docs/baselines.md). An entry is never known by a message, a line or the working
+// directory. One thread.
 
 #include <cstddef>
 #include <cstdint>
@@ -13,22 +13,28 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
+#include "base/arena.h"
 #include "cli/args/args.h"
 #include "doc/value.h"
-#include "project/findings/baseline_sources.h"
+#include "project/findings/baseline.h"
 
 namespace portcullis::cli {
 
 // The class of what has an error before any policy sees it, such as a chart that does not render.
 inline constexpr std::string_view kInvalidClass = "invalid";
 
+// What a baseline stores for the code of a problem.
+std::string CodeName(base::ErrorCode code);
+
 struct HoleEntry {
   std::string path;
   std::string object;
   std::string gap;  // a class of unchecked input; empty for a warning
-  std::string reason;
-  std::string digest = {};  // of an invalid object
+  std::string code;
+  std::string field = {};
+  std::string digest = {};  // last, so that entries that differ only in it are neighbours
 
   auto operator<=>(const HoleEntry&) const = default;
 };
@@ -39,8 +45,12 @@ class KnownHoles {
   explicit KnownHoles(const Args& args);
 
   void Read(std::span<const doc::Value> entries);
-  // Whether the baseline lists one more such hole, or is about to. `hole.path` names an input.
-  bool Covers(HoleEntry hole);
+  // Whether the baseline lists one more such hole, or is about to. `hole.path` names an input, and
+  // `reason` is for people.
+  using Match = project::Baseline::Match;
+  Match Covers(HoleEntry hole, const std::string& reason);
+  // The entry for a warning. `object` is the one that is being checked, or null.
+  HoleEntry EntryOf(const base::Error& warning, const input::Document* object);
 
   // Whether this run would have found a hole of the class, if there were one.
   using LooksFor = std::function<bool(std::string_view gap)>;
@@ -56,9 +66,10 @@ class KnownHoles {
   struct Counts {
     std::map<Scope, std::int64_t> known;
     std::int64_t found = 0;
+    std::string reason;
   };
 
-  std::string StableReason(std::string_view reason, bool has_bare_paths) const;
+  const input::Document* ObjectAt(const base::SourceSpan& place);
   bool Applies(const Scope& scope) const {
     return scope.first.empty() || scope.first == own_.first;
   }
@@ -67,9 +78,11 @@ class KnownHoles {
   const Args& args_;
   Scope own_;
   project::BaselineSources sources_;
-  std::string root_;                          // to which the paths in reasons are relative
   std::pair<std::string, std::string> last_;  // an input and its path in the file
   std::map<HoleEntry, Counts> holes_;
+  std::string parsed_;  // the last file that ObjectAt has read
+  base::Arena arena_;
+  std::vector<input::Document> objects_;
 };
 
 }  // namespace portcullis::cli

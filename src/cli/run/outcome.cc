@@ -1,5 +1,7 @@
 #include "cli/run/outcome.h"
 
+#include <cstdio>
+
 #include "base/join.h"
 #include "report/findings.h"
 
@@ -13,12 +15,13 @@ std::vector<report::Cause> CausesOf(const RunOutcome& outcome, const Args& args)
                       outcome.error_examples});
   }
   if (const std::size_t count = outcome.failures; count != 0)
-    causes.push_back({kExitFindings, "findings", count, CountText(count, "finding", "findings")});
+    causes.push_back({kExitFindings, "findings", count,
+                      CountText(count, outcome.failure, outcome.several_failures)});
   // After an error that is no cause of its own.
   if (outcome.nothing_evaluated && !args.allow_empty && outcome.input_errors == 0) {
     const std::string where = base::Join(outcome.empty_environments);
     causes.push_back({kExitNothing, "nothing-checked", 1,
-                      "nothing was checked" + (where.empty() ? "" : " in " + where) +
+                      outcome.nothing + (where.empty() ? "" : " in " + where) +
                           " (--allow-empty accepts that)"});
   }
   if (const std::size_t count = outcome.warnings; count != 0 && args.strict) {
@@ -41,6 +44,15 @@ std::vector<report::Cause> CausesOf(const RunOutcome& outcome, const Args& args)
 int ExitStatus(const RunOutcome& outcome, const Args& args) {
   const std::vector<report::Cause> causes = CausesOf(outcome, args);
   return causes.empty() ? kExitClean : causes.front().status;
+}
+
+int Conclude(const RunOutcome& outcome, const Args& args, bool shows_failures) {
+  report::Ending ending;
+  ending.causes = CausesOf(outcome, args);
+  if (shows_failures && !ending.has_other_causes()) return ending.status();
+  std::fflush(stdout);
+  std::fputs(report::ClosingLines(ending).c_str(), stderr);
+  return ending.status();
 }
 
 }  // namespace portcullis::cli

@@ -1,7 +1,7 @@
 #ifndef PORTCULLIS_CLI_RUN_OUTCOME_H_
 #define PORTCULLIS_CLI_RUN_OUTCOME_H_
 
-// From what a run came to, to its exit status and the causes of it (docs/cli.md). Pure.
+// From what a run came to, to its exit status and the causes of it (docs/cli.md).
 
 #include <cstddef>
 #include <string>
@@ -27,6 +27,9 @@ struct RunOutcome {
   std::size_t warned = 0;
   std::size_t passed = 0;
 
+  const char* failure = "finding";  // one of them, and several
+  const char* several_failures = "findings";
+  std::string nothing = "nothing was checked";
   std::vector<std::string> error_examples = {};
   std::vector<std::string> warning_examples = {};
   std::vector<std::string> empty_environments = {};  // in which nothing was evaluated
@@ -36,6 +39,9 @@ struct RunOutcome {
 // In the order of their precedence.
 std::vector<report::Cause> CausesOf(const RunOutcome& outcome, const Args& args);
 int ExitStatus(const RunOutcome& outcome, const Args& args);
+// Names the causes on standard error, and returns the exit status. With `shows_failures`, the
+// output has ended with those, so they alone need no further line.
+int Conclude(const RunOutcome& outcome, const Args& args, bool shows_failures);
 
 }  // namespace portcullis::cli
 

@@ -71,6 +71,13 @@ world::Options OptionsOf(const Args& args) {
   return out;
 }
 
+// Who fails on remote charts asks for whole ones.
+project::SearchOptions SearchOf(const Args& args) {
+  project::SearchOptions search = args.search;
+  search.whole_charts = std::ranges::count(args.apply.fail_on, "remote-charts") != 0;
+  return search;
+}
+
 // Shows warnings of the API server (`unknown field "spec.foo"`) with their places.
 void ReportServerWarnings(const input::Document& document, const std::vector<std::string>& texts,
                           DiagnosticSink& sink) {
@@ -120,7 +127,7 @@ bool IsUnderTest(const input::Document& document, const Args& args) {
 }  // namespace
 
 Session::Session(const Args& args, DiagnosticSink& sink)
-    : args_(args), sink_(sink), inputs_(OptionsOf(args), sink, args.search) {}
+    : args_(args), sink_(sink), inputs_(OptionsOf(args), sink, SearchOf(args)) {}
 
 void Session::Load() {
   const std::vector<ClusterCrd> crds = ReadClusterKinds(args_, sink_);
@@ -444,9 +451,9 @@ void Session::TellProblems(Visit& visit) {
   }
 }
 
-void Session::AddGap(const Visit& visit, project::Gap gap, std::string reason) {
+void Session::AddGap(const Visit& visit, project::HoleReason reason) {
   record().AddGap(
-      {gap, visit.document.input, report::IdOf(visit.document.root).ToString(), std::move(reason)});
+      {std::move(reason), visit.document.input, report::IdOf(visit.document.root).ToString()});
 }
 
 void Session::Record(const Visit& visit) {
@@ -461,7 +468,7 @@ void Session::Record(const Visit& visit) {
       warning.hint = "write the object in that version, or add its version to the policy";
       warning.span = visit.document.Locate({});
       sink_.Notice(warning);
-      AddGap(visit, project::Gap::kRelease, warning.message);
+      AddGap(visit, {project::Gap::kRelease, "conversion:" + policy->name, warning.message});
     }
   }
   if (!visit.result && IsUnderTest(visit.document, args_)) ++rejected_objects_;

@@ -205,7 +205,7 @@ class Session {
   void ReportRepairable();
   void WarnOfMissingNamespace(const Visit& visit);
   void NoteForeignWorkload(Visit& visit);
-  void AddGap(const Visit& visit, project::Gap gap, std::string reason);
+  void AddGap(const Visit& visit, project::HoleReason reason);
   void NoteDistantNamespace(const Visit& visit);
   void NoteCatalogErrors(const Visit& visit);
   static void AddError(base::Error error, Visit& visit);

@@ -2,7 +2,7 @@
 // (docs/validate.md, docs/schemas.md).
 
 #include <algorithm>
-#include <set>
+#include <map>
 #include <string>
 #include <utility>
 #include <vector>
@@ -13,6 +13,7 @@
 #include "cli/run/session.h"
 #include "cli/run/validation_results.h"
 #include "cli/scan/cluster_kinds.h"
+#include "project/findings/baseline.h"
 #include "report/findings.h"
 #include "report/validation_errors.h"
 
@@ -27,6 +28,24 @@ bool DescribesPods(const doc::Value& value) {
                   (key == "securityContext" && member.value.is_map()) ||
                   DescribesPods(member.value);
          });
+}
+
+// An action of a template reads as null, so a policy's finding at or below a null says nothing.
+void SkipTemplatedFields(const input::Document& document, engine::ManifestResult& result,
+                         base::Arena& arena) {
+  base::ArenaVector<policy::ResultRow> rows(result.answer.rows.begin(), result.answer.rows.end(),
+                                            base::ArenaAllocator<policy::ResultRow>(arena));
+  for (policy::ResultRow& row : rows) {
+    if (!report::IsFinding(row.outcome) || row.policy == &ValidationPolicy()) continue;
+    for (doc::Path path = doc::ParsePath(row.path).value_or({}); !path.empty(); path.pop_back()) {
+      const doc::Value* value = doc::Lookup(document.written, path);
+      if (value == nullptr || !value->is_null()) continue;
+      row.outcome = policy::Outcome::kSkip;
+      row.message = "not checked: a template fills in this field";
+      result.answer.allowed = true;
+    }
+  }
+  result.answer.rows = {rows.data(), rows.size()};
 }
 
 }  // namespace
@@ -125,8 +144,10 @@ void Session::AddValidation(Visit& visit, const Worker& worker) const {
 }
 
 void Session::AccountForRepairs(Visit& visit) {
-  std::string first;  // without the value, which may be a secret
-  std::set<std::string> reasons;
+  std::string first;                           // without the value, which may be a secret
+  std::map<std::string, std::string> reasons;  // by code
+  if (inputs_.reader().found().HasActions(visit.document.input))
+    SkipTemplatedFields(visit.document, *visit.result, visit.arena);
   visit.repairer = WithdrawRepairableErrors(
       [&](const project::InvalidField& field) {
         std::string repairer = inputs_.reader().RepairerOf(visit.document, field);
@@ -136,12 +157,15 @@ void Session::AccountForRepairs(Visit& visit) {
             (field.is_missing ? " is missing" : " is invalid") + "; it may be completed by " +
             repairer;
         if (first.empty()) first = visit.document.Locate(field.path).ToString() + ": " + reason;
-        reasons.insert(reason);
+        reasons.emplace((field.is_missing ? "missing:" : "invalid:") +
+                            project::StablePath(visit.document.root, doc::RenderPath(field.path)),
+                        reason);
         return repairer;
       },
       *visit.result, visit.arena);
   if (visit.repairer.empty()) return;
-  for (const std::string& reason : reasons) AddGap(visit, project::Gap::kKustomization, reason);
+  for (const auto& [code, reason] : reasons)
+    AddGap(visit, {project::Gap::kKustomization, code, reason});
   repairable_.push_back(std::move(first));
 }
 
@@ -185,7 +209,9 @@ void Session::NoteForeignWorkload(Visit& visit) {
   visit.has_foreign_pods = true;
   inputs_.reader().found().AddUncheckedRelease(
       document, project::InputUse::kResources,
-      "the Pod Security Standards are not checked for the Pods of this kind");
+      {{project::Gap::kRelease, "pods",
+        "the Pod Security Standards are not checked for the Pods of this kind"}},
+      document.root);
 }
 
 void Session::NoteDistantNamespace(const Visit& visit) {

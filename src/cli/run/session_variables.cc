@@ -28,7 +28,7 @@ void Session::ReportVariables(Visit& visit) {
   warning.hint = "it only deploys after substitution; pass the values with --flux-var NAME=VALUE";
   warning.span = visit.document.Locate({});
   sink_.Notice(warning);
-  AddGap(visit, project::Gap::kVariable, warning.message);
+  AddGap(visit, {project::Gap::kVariable, "no-post-build", warning.message});
 }
 
 bool Session::MayBeRead(Visit& visit) {
@@ -58,9 +58,13 @@ void Session::AccountForVariables(Visit& visit) {
   if (!visit.is_unchecked) return;
   const project::Substituted& variables = visit.variables;
   for (const project::UnresolvedVariable& variable : variables.unresolved) {
-    AddGap(visit, project::Gap::kVariable,
-           project::StablePath(visit.document.root, doc::RenderPath(variable.path)) + ": " +
-               variable.reason);
+    const std::string field =
+        project::StablePath(visit.document.root, doc::RenderPath(variable.path));
+    const auto unknown =
+        std::ranges::find(variables.unknown, variable.path, &project::UnknownField::path);
+    const std::string code =
+        unknown == variables.unknown.end() ? "uncertain" : "unknown:" + unknown->variable;
+    AddGap(visit, {project::Gap::kVariable, code + " at " + field, field + ": " + variable.reason});
   }
   if (!variables.unknown.empty() && WithdrawUnknownResults(*this, visit.document, variables.unknown,
                                                            *visit.result, visit.arena, sink_))

@@ -1,6 +1,7 @@
 #include "cli/run/validation_results.h"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "base/join.h"
@@ -146,6 +147,21 @@ std::string ShortDigest(const std::string& text) {
   return std::string(functions::Sha256(text).view().substr(0, kDigits));
 }
 
+// The items of a list share one path.
+void AddFields(const doc::Value& value, const std::string& path, std::set<std::string>& fields) {
+  if (path == "/metadata/labels" || path == "/metadata/annotations") return;
+  fields.insert(path + (value.is_string()   ? " string"
+                        : value.is_number() ? " number"
+                        : value.is_bool()   ? " boolean"
+                                            : ""));
+  if (value.is_list()) {
+    for (const doc::Value& item : value.as_list()) AddFields(item, path + "[]", fields);
+  } else if (value.is_map()) {
+    for (const auto& [key, member] : value.as_map())
+      AddFields(member, path + "/" + std::string(key.as_string()), fields);
+  }
+}
+
 }  // namespace
 
 const policy::PolicyInfo& ValidationPolicy() {
@@ -266,6 +282,12 @@ std::string ValidationDigest(const policy::ResultRow& row, const doc::Value& obj
 
 std::string ObjectDigest(const doc::Value& object) { return ShortDigest(TextForDigest(object)); }
 
+std::string FieldsDigest(const doc::Value& object) {
+  std::set<std::string> fields;
+  AddFields(object, "", fields);
+  return ShortDigest(base::Join(fields, "\n"));
+}
+
 std::string NewValidationError(const doc::Value& written, const doc::Value& mutated,
                                const schema::TypeTable& types, base::Arena& arena) {
   const auto errors_of = [&](const doc::Value& object) {
@@ -301,9 +323,11 @@ std::optional<project::Gap> ValidationNotes::AddGap(const input::Document& docum
                                  : std::pair(Gap::kRules, "not all rules are known for ");
   // Those count only where a check may read them.
   if (gap == Gap::kRules && has_unknown_values) return std::nullopt;
-  record_.AddGap(
-      {gap, document.input, report::IdOf(document.root).ToString(),
-       std::string(reason).append(document.api_version).append(" ").append(document.kind)});
+  const std::string version(document.api_version);
+  record_.AddGap({{gap, version, reason + version + " " + std::string(document.kind)},
+                  document.input,
+                  report::IdOf(document.root).ToString(),
+                  gap == Gap::kSchema ? document.root : doc::Value()});
   return gap;
 }
 

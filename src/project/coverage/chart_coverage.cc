@@ -20,6 +20,10 @@ namespace fs = std::filesystem;
 using RenderedSources = std::map<std::string, std::string_view>;
 // The outermost keys of YAML files that hold no object, by absolute path.
 using ValuesFiles = std::map<std::string, std::vector<std::string>>;
+struct IdleTemplates {
+  std::vector<std::string> whole;
+  std::vector<std::string> partly;
+};
 
 // The files below `part` of the chart, relative to the chart.
 std::vector<std::string> ChartFilesIn(const std::string& chart, const std::string& part) {
@@ -41,12 +45,12 @@ bool HasIdleObjects(const std::string& file, std::string_view output) {
 // by its name or alias. `shown` is the same, relative to the top chart.
 void FindIdleTemplates(Graph& graph, const std::string& chart, const std::string& output,
                        const std::string& shown, const RenderedSources& rendered,
-                       std::vector<std::string>& idle) {
+                       IdleTemplates& idle) {
   for (const std::string& file : ChartFilesIn(chart, "/templates")) {
     const auto text = rendered.find(AbsolutePath(output + "/" + file));
     const std::string_view given = text == rendered.end() ? "" : text->second;
     if (!file.ends_with("NOTES.txt") && HasIdleObjects(chart + "/" + file, given))
-      idle.push_back((given.empty() ? "" : "a part of ") + shown + file);
+      (given.empty() ? idle.whole : idle.partly).push_back(shown + file);
   }
   std::map<std::string, std::string, std::less<>> directories;  // by the name of the subchart
   for (const std::string& entry : VisibleEntriesOf(chart + "/charts")) {
@@ -65,7 +69,7 @@ void FindIdleTemplates(Graph& graph, const std::string& chart, const std::string
       subcharts[alias] = local->second;
     } else if (!dependency.StringAt("condition").empty() &&
                (first == rendered.end() || !first->first.starts_with(prefix))) {
-      idle.push_back(shown + "charts/" + alias);
+      idle.whole.push_back(shown + "charts/" + alias);
     }
   }
   for (const auto& [alias, directory] : subcharts)
@@ -185,9 +189,7 @@ std::vector<ToolFile> InstallersAround(const InputPaths& resources, GitOpsIndex&
 std::multiset<std::string_view> KindsInTemplate(std::string_view text) {
   constexpr std::string_view kKey = "kind:";
   std::multiset<std::string_view> kinds;
-  while (!text.empty()) {
-    std::string_view line = text.substr(0, text.find('\n'));
-    text.remove_prefix(std::min(line.size() + 1, text.size()));
+  for (std::string_view line : Split(text, '\n')) {
     if (!line.starts_with(kKey) || line.find("{{") != std::string_view::npos) continue;
     line.remove_prefix(std::min(line.find_first_not_of(" \"'", kKey.size()), line.size()));
     kinds.insert(line.substr(0, line.find_first_of(" \"'\r")));
@@ -208,6 +210,11 @@ void RecordOtherValues(const ReleaseRenderer::Output& output, const InputPaths& 
   const std::vector<ToolFile> installers = InstallersAround(resources, index);
   for (const auto& [chart, use] : output.local_charts) {
     const std::string root = AbsolutePath(chart);
+    // Its values may configure the dependency, and the defaults of that may complete its objects.
+    if (use.lacks_dependency) {
+      repairs.AddValues(root, "a dependency that was not fetched");
+      continue;
+    }
     const auto is_wanted = [&](const std::string& file) {
       return resources.Overlaps(root) || resources.Contains(file);
     };
@@ -220,22 +227,26 @@ void RecordOtherValues(const ReleaseRenderer::Output& output, const InputPaths& 
               !file.starts_with(root + "/tests/"));
     };
     std::vector<std::string> phrases;
-    const auto add = [&, &chart = chart](const char* start, const std::vector<std::string>& names) {
+    const auto add = [&, &chart = chart](const char* code, const char* start,
+                                         const std::vector<std::string>& names) {
       for (const std::string& name : names)
-        found.record().AddGap({Gap::kChartValues, chart, {}, start + name});
+        found.record().AddGap({{Gap::kChartValues, code + name, start + name}, chart});
       if (!names.empty()) phrases.push_back(start + base::JoinSome(names, kMostNames));
     };
-    std::vector<std::string> idle;
+    IdleTemplates idle;
     if (!use.has_release) FindIdleTemplates(index.graph(), root, root, "", rendered, idle);
-    add("no object from ", idle);
+    add("idle:", "no object from ", idle.whole);
+    add("partly-idle:", "no object from a part of ", idle.partly);
     const std::vector<std::string> unused = ValuesFilesOf(chart, loose, counts);
-    add(use.has_release ? "no release uses " : "not used: ", unused);
+    add("values-file:", use.has_release ? "no release uses " : "not used: ", unused);
     std::vector<std::string> tools;
-    for (const ToolFile& installer : installers) {
-      if (installer.configured.contains(root) && is_wanted(installer.file))
-        tools.push_back(ShownPath(installer.file));
+    for (const auto& [file, tool, configured, has_remote_chart] : installers) {
+      if (!configured.contains(root) && !configured.contains(JoinPath(root, "../*"))) continue;
+      if (!is_wanted(file)) continue;
+      phrases.push_back("it gets values from " + tools.emplace_back(ShownPath(file)));
+      const std::string code = "tool:" + fs::path(file).lexically_relative(root).string();
+      found.record().AddGap({{Gap::kChartValues, code, phrases.back()}, chart});
     }
-    add("it gets values from ", tools);
     if (!use.has_release && use.values_files.empty() && index.options().helm_set.empty() &&
         !(tools.empty() && unused.empty()))
       repairs.AddValues(root,

@@ -160,7 +160,8 @@ class OutsideSearch {
       RecordRevision(document, sources);
       if (!AnyIn(changed_, sources)) continue;
       if (AnyIn(missed_, sources)) {
-        found_.AddUncheckedRelease(document, InputUse::kResources, Reason(release));
+        found_.AddUncheckedRelease(document, InputUse::kResources,
+                                   {{Gap::kRelease, "outside", Reason(release)}});
       } else if (!found_.IsReplaced(release.object.path)) {
         found_.AddUnselectedRelease(document);
       }
@@ -184,11 +185,12 @@ class OutsideSearch {
       from.input = shown;
       if (!AnyIn(missed_, SourcesOfTemplate(from, text, index_))) continue;
       found_.AddUncheckedRelease(
-          shown, shown, InputUse::kResources,
-          is_template ? "this template may deploy the resources with changes that were "
-                        "not applied; add its chart to the resources and use --render"
-                      : "it may deploy the resources, but cannot be parsed; add it to the "
-                        "resources to see why");
+          shown, InputUse::kResources,
+          {Gap::kRelease, "outside",
+           is_template ? "this template may deploy the resources with changes that were "
+                         "not applied; add its chart to the resources and use --render"
+                       : "it may deploy the resources, but cannot be parsed; add it to the "
+                         "resources to see why"});
     }
   }
 
@@ -218,11 +220,10 @@ class OutsideSearch {
 
   // Whatever it deploys from another revision may differ from the resources.
   void RecordRevision(const input::Document& release, std::vector<ReleaseSource> sources) {
-    const std::string reason = WhyOtherRevision(release, index_);
-    if (reason.empty()) return;
+    const std::vector<HoleReason> reasons = WhyOtherRevision(release, index_);
+    if (reasons.empty()) return;
     for (ReleaseSource& source : sources) source.effects.changes_objects = true;
-    if (AnyIn(missed_, sources))
-      found_.AddUncheckedRelease(release, InputUse::kResources, reason, Gap::kRevision);
+    if (AnyIn(missed_, sources)) found_.AddUncheckedRelease(release, InputUse::kResources, reasons);
   }
 
   // A patch can give a release variables for the releases that it deploys.

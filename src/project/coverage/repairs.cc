@@ -19,6 +19,7 @@ using doc::Value;
 
 // Among the members of an overlay if a patch gives its release a `postBuild`.
 constexpr const char* kAddedVariables = "postBuild";
+constexpr const char* kTemplateProgram = "the program that fills in this template";
 
 // An object that has nothing but `value`, at a JSON pointer.
 Value NestedAt(std::string_view pointer, Value value, base::Arena& arena) {
@@ -265,12 +266,14 @@ void Repairs::AddPatchedReleases(const Overlay& overlay,
 std::string Repairs::Find(const input::Document& object, const InvalidField& field) {
   if (IsNamedAsTemplate(object.input) && !IsRendered(object.input) &&
       HoldsFluxVariable(field, object) && index_.DeployersOf(SourcePath(object.input)).empty())
-    return "the program that fills in this template";
+    return kTemplateProgram;
   if (object.input == "-") return {};
   const std::string path = SourcePath(object.input);
   // Other values may fill in what the defaults leave empty.
   const auto values = values_.find(index_.graph().ChartAround(path.substr(0, path.rfind('/'))));
   const Value* value = doc::Lookup(object.root, field.path);
+  if (found_.HasActions(object.input) && (value == nullptr || value->is_null()))
+    return kTemplateProgram;
   if (values != values_.end() && (value == nullptr ? field.is_missing : IsEmptyField(*value)))
     return values->second;
   // What a release or Helm has rendered is final, but a kustomization may be a base.

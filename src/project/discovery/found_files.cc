@@ -3,13 +3,6 @@
 #include <algorithm>
 #include <cstddef>
 #include <filesystem>
-#include <map>
-#include <set>
-#include <span>
-#include <string>
-#include <string_view>
-#include <utility>
-#include <vector>
 
 #include "base/join.h"
 #include "input/template_names.h"
@@ -82,9 +75,14 @@ const std::string& FoundFiles::FolderOf(const std::string& path) {
   return absolute_.emplace(parent, AbsolutePath(ParentOf(path))).first->second;
 }
 
+void FoundFiles::AddUnchecked(InputUse use, const std::string& file, const HoleReason& reason) {
+  record_.Add(use, file, InputState::kUnchecked, reason.text);
+  record_.AddGap({reason, file});
+}
+
 void FoundFiles::AddTemplate(const std::string& path, InputUse use) {
   templates_.insert(path);
-  record_.Add(use, path, InputState::kUnchecked, "template that was not rendered", Gap::kTemplate);
+  AddUnchecked(use, path, {Gap::kTemplate, "template", "template that was not rendered"});
 }
 
 // Returns the paths that the chosen kustomizations include. Only those may be removed.
@@ -175,15 +173,16 @@ void FoundFiles::RecordUnbuilt(std::span<const input::InputFile> files,
     if (download == downloading_.end()) {
       kustomizations_.insert(shown);
       if (!is_complete || use == InputUse::kResources)
-        record_.Add(use, shown, InputState::kUnchecked, reason, Gap::kKustomization);
+        AddUnchecked(use, shown, {Gap::kKustomization, "unbuilt", reason});
     } else if (use == InputUse::kPolicies) {
       // Policies that are not loaded would let everything pass.
       sorted.problems.push_back({input::Severity::kError,
                                  Note("these policies were not built", download->second, shown)});
       record_.Add(use, shown, InputState::kError);
     } else {
-      record_.Add(use, shown, InputState::kUnchecked, reason + ": " + download->second,
-                  Gap::kKustomization);
+      const HoleReason why{Gap::kKustomization, "download", reason + ": " + download->second};
+      AddUnchecked(use, shown, why);
+      for (std::size_t i = 1; i < kustomization->urls.size(); ++i) record_.AddGap({why, shown});
     }
   }
 }
@@ -239,13 +238,13 @@ bool FoundFiles::TakeToolFile(const input::InputFile& file, const std::string& p
   if ((read.tool == kUpdatecli && file.from_folder) || (is_deployer && use == InputUse::kLookups)) {
     Skip(file.path, std::string(read.tool) + " configuration", use);
   } else if (read.tool == kHelmfile) {
-    AddUncheckedRelease(file.path, file.path, use,
-                        "a Helmfile is not rendered; use: helmfile template -f " +
-                            Quoted(file.path) + " | " + std::string(kPipeToApply),
-                        Gap::kTemplate);
+    AddUncheckedRelease(file.path, use,
+                        {Gap::kTemplate, "helmfile",
+                         "a Helmfile is not rendered; use: helmfile template -f " +
+                             Quoted(file.path) + " | " + std::string(kPipeToApply)});
   } else if (read.tool == kFleet) {
     fleet_bundles_.push_back(FolderOf(file.path) + "/");
-    AddUncheckedRelease(file.path, file.path, use, "a Fleet bundle is not rendered");
+    AddUncheckedRelease(file.path, use, {Gap::kRelease, "fleet", "a Fleet bundle is not rendered"});
   } else if (is_template) {
     if (use != InputUse::kLookups && MayGiveManifests(text)) AddTemplate(file.path, use);
   } else if (!HasActionsInComments(text)) {
@@ -258,6 +257,8 @@ bool FoundFiles::TakeToolFile(const input::InputFile& file, const std::string& p
     record_.Add(use, file.path, InputState::kError);
   } else {
     AddTemplate(file.path, use);
+    with_actions_.insert(file.path);
+    return false;
   }
   return true;
 }
@@ -325,16 +326,23 @@ bool FoundFiles::IsInFleetBundle(const std::string& path) const {
 
 bool FoundFiles::Explains(const base::Error& problem, InputUse use) {
   const std::string& path = problem.span.file;
-  if (problem.code == base::ErrorCode::kIo || problem.code == base::ErrorCode::kResourceLimit ||
-      !found_[static_cast<std::size_t>(use)].contains(path)) {
+  if (problem.code == base::ErrorCode::kIo || problem.code == base::ErrorCode::kResourceLimit)
     return false;
+  // The other documents of a template are checked, so each that is not is a hole of its own.
+  if (HasActions(path) ? problem.code != base::ErrorCode::kSyntax
+                       : templates_.contains(path) && judged_.contains({use, path})) {
+    record_.AddGap(
+        {{Gap::kTemplate, "document", "a document of this template cannot be read"}, path});
+    return true;
   }
+  if (!found_[static_cast<std::size_t>(use)].contains(path)) return false;
   const auto [known, is_new] = judged_.try_emplace({use, path}, false);
   if (!is_new) return known->second;
   const auto text = input::ReadWhole({.path = path});
   if (!text.ok() || (use == InputUse::kPolicies && LooksLikePolicy(*text))) return false;
   if (text->starts_with("version https://git-lfs.")) {
-    AddUncheckedRelease(path, path, use, "this is a pointer of Git LFS; use: git lfs pull");
+    AddUncheckedRelease(path, use,
+                        {Gap::kRelease, "lfs", "this is a pointer of Git LFS; use: git lfs pull"});
     return known->second = true;
   }
   // What a kustomization lists as a resource must be a manifest.
@@ -352,36 +360,43 @@ void FoundFiles::Skip(const std::string& path, const std::string& description, I
 }
 
 void FoundFiles::AddUncheckedRelease(const input::Document& release, InputUse use,
-                                     const std::string& reason, Gap gap) {
-  const std::string text =
-      std::string(release.kind) + " " + std::string(release.name()) + ": " + reason;
-  AddUncheckedRelease(release.input, release.Locate({}).ToString(), use, text, gap);
+                                     const std::vector<HoleReason>& reasons,
+                                     const doc::Value& unread) {
+  const std::string kind(release.kind);
+  const std::string name(release.name());
+  const std::string ns(release.namespace_name());
+  const std::string text = kind + " " + name + ": " + ForCommand(reasons.front().text);
+  record_.Add(use, release.input, InputState::kUnchecked, text);
+  releases_.push_back(release.Locate({}).ToString() + ": " + text);
+  examples_.try_emplace(reasons.front().gap, releases_.back());
+  const std::string id = kind + "/" + (ns.empty() ? "" : ns + "/") + name;
+  for (const auto& [gap, code, why] : reasons)
+    record_.AddGap({{gap, code, ForCommand(why)}, release.input, id, unread});
 }
 
-void FoundFiles::AddUncheckedRelease(std::string_view file, const std::string& location,
-                                     InputUse use, const std::string& reason, Gap gap) {
-  record_.Add(use, file, InputState::kUnchecked, ForCommand(reason), gap);
-  releases_.push_back(location + ": " + ForCommand(reason));
-  examples_.try_emplace(gap, releases_.back());
+void FoundFiles::AddUncheckedRelease(const std::string& file, InputUse use, HoleReason reason) {
+  reason.text = ForCommand(std::move(reason.text));
+  AddUnchecked(use, file, reason);
+  examples_.try_emplace(reason.gap, releases_.emplace_back(file + ": " + reason.text));
 }
 
 void FoundFiles::AddRemoteInstaller(const std::string& file) {
   AddUncheckedRelease(
-      file, file, InputUse::kResources,
-      "it seems to install a chart that is not in this repository; use: helm template ... | " +
-          std::string(kPipeToApply),
-      Gap::kRemoteChart);
+      file, InputUse::kResources,
+      {Gap::kRemoteChart, "installer",
+       "it seems to install a chart that is not in this repository; use: helm template ... | " +
+           std::string(kPipeToApply)});
 }
 
 void FoundFiles::AddChangedBase(const std::string& directory) {
-  record_.Add(InputUse::kResources, directory, InputState::kUnchecked,
-              "base that was built only as changed by an overlay", Gap::kBase);
+  AddUnchecked(InputUse::kResources, directory,
+               {Gap::kBase, "base", "base that was built only as changed by an overlay"});
   changed_bases_.push_back(directory);
 }
 
 void FoundFiles::AddPartlyRenderedChart(const std::string& chart, const std::string& unused) {
   record_.Add(InputUse::kResources, chart, InputState::kUnchecked,
-              "chart that may deploy more with other values: " + unused, /*gap=*/std::nullopt);
+              "chart that may deploy more with other values: " + unused);
   partly_rendered_.push_back(chart + ": " + unused);
 }
 

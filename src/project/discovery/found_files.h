@@ -58,10 +58,10 @@ class FoundFiles {
   // Records a file that holds no Kubernetes object.
   void Skip(const std::string& path, const std::string& description,
             InputUse use = InputUse::kResources);
-  void AddUncheckedRelease(const input::Document& release, InputUse use, const std::string& reason,
-                           Gap gap = Gap::kRelease);
-  void AddUncheckedRelease(std::string_view file, const std::string& location, InputUse use,
-                           const std::string& reason, Gap gap = Gap::kRelease);
+  // The release counts once, however many reasons there are.
+  void AddUncheckedRelease(const input::Document& release, InputUse use,
+                           const std::vector<HoleReason>& reasons, const doc::Value& unread = {});
+  void AddUncheckedRelease(const std::string& file, InputUse use, HoleReason reason);
   // The file of another tool that installs a remote chart.
   void AddRemoteInstaller(const std::string& file);
   // A release outside the inputs that gives way to one among them.
@@ -75,6 +75,8 @@ class FoundFiles {
   bool IsAccountedFor(const std::string& path) const { return accounted_.contains(path); }
   // Whether a built kustomization includes the path.
   bool IsReplaced(const std::string& path) const { return replaced_.contains(path); }
+  // Whether the file is a template that is read as it is, because its actions are comments.
+  bool HasActions(std::string_view path) const { return with_actions_.contains(path); }
   // Whether the file lies anywhere in the directory of a chart that Sort has seen.
   bool IsInChart(std::string_view path) const;
   // The same for the directory of a fleet.yaml.
@@ -97,6 +99,7 @@ class FoundFiles {
                     Sorted& sorted);
   void SkipNamed(const input::InputFile& file, const std::string& description, InputUse use,
                  Sorted& sorted);
+  void AddUnchecked(InputUse use, const std::string& file, const HoleReason& reason);
   void AddTemplate(const std::string& path, InputUse use);
 
   Graph& graph_;
@@ -109,6 +112,7 @@ class FoundFiles {
   std::set<std::string> accounted_;
   std::set<std::string> replaced_;
   std::set<std::string> templates_;
+  PathSet with_actions_;
   std::set<std::string> charts_;                    // as the user would write them
   std::set<std::string> kustomizations_;            // unbuilt ones that change or add objects
   std::map<std::string, std::string> downloading_;  // unbuilt for that: absolute directory, reason

@@ -23,6 +23,7 @@ struct OtherTool {
 };
 
 constexpr std::string_view kAnyYaml = "*.yaml *.yml *.yaml.gotmpl";
+constexpr std::string_view kShell = "shell";
 constexpr OtherTool kOtherTools[] = {
     {kUpdatecli, "updatecli*.y*ml */updatecli.d/*", "", ""},
     {kHelmfile, "helmfile*.y*ml* */helmfile.d/*", "", "chart"},
@@ -36,7 +37,10 @@ constexpr OtherTool kOtherTools[] = {
     {"Garden", "garden.y*ml *.garden.y*ml", "", "chart"},
     {"Ansible", kAnyYaml, "kubernetes.core.helm tasks/kubernetes.core.helm", "chart_ref"},
     {"Terraform", "*.tf *.tofu", "", "helm_release"},
-    {"Tilt", "Tiltfile", "", "helm helm_remote helm_resource"}};
+    {"Tilt", "Tiltfile", "", "helm helm_remote helm_resource"},
+    {kShell,
+     "*.sh *.bash Makefile *.mk justfile Taskfile.y*ml .gitlab-ci.yml */.github/workflows/*", "",
+     ""}};
 
 // With which those tools give a chart values.
 constexpr std::string_view kKeysOfValues =
@@ -147,15 +151,47 @@ struct NamedCharts {
 };
 
 // A tool is run from the directory of its file, or from one above it.
-std::string ChartNamedIn(const std::string& file, std::string_view name) {
+std::string ChartNamedIn(const std::string& file, std::string_view name,
+                         const char* mark = "Chart.yaml") {
   name.remove_prefix(name.rfind('}') + 1);  // a variable may stand before it
   if (name.starts_with('/')) name.remove_prefix(1);
   for (std::filesystem::path at = file;
        !name.empty() && at.has_relative_path() && !Exists(at / ".git");) {
     at = at.parent_path();
-    if (IsFile(at / name / "Chart.yaml")) return AbsolutePath(JoinPath(at, name));
+    if (Exists(at / name / mark)) return AbsolutePath(JoinPath(at, name));
   }
   return {};
+}
+
+// The charts that a script names, if it has a Helm command that installs with values. Variables
+// hide which of them that command is for.
+std::set<std::string> ChartsOfScript(const std::string& file, std::string text) {
+  std::erase_if(text, [](char c) { return c == '"' || c == '\''; });
+  std::vector<std::string_view> words = {""};
+  for (const SourceToken& token : SourceTokensOf(text)) words.push_back(token.text);
+  words.insert(words.end(), {";", ""});
+  const auto among = [](std::string_view some) {
+    return [some](std::string_view word) { return IsOneOf(word, some); };
+  };
+  bool gives_values = false;
+  for (auto at = words.begin(); at != words.end(); ++at) {
+    if (!IsOneOf(FileNameOf(*at), "helm HELM")) continue;
+    const auto end = std::find_if(at + 1, words.end(), among("helm HELM | ; &"));
+    const auto command = std::find_if(at, end, among("install upgrade template lint package"));
+    gives_values |= (IsOneOf(*command, "install upgrade") || end[1] == "kubectl") &&
+                    std::any_of(at, end, [](auto flag) {
+                      return flag.starts_with("--set") || flag == "--values" || flag == "-f";
+                    });
+  }
+  std::set<std::string> charts;
+  for (std::size_t i = 1; gives_values && i + 1 < words.size(); ++i) {
+    const auto word =
+        words[i].substr(words[i - 1] == "$" ? std::min(words[i].find('/'), words[i].size()) : 0);
+    const bool is_open = word.ends_with('/') && IsOneOf(words[i + 1], "$ *");
+    const std::string found = ChartNamedIn(file, word, is_open ? "" : "Chart.yaml");
+    if (!found.empty()) charts.insert(is_open ? JoinPath(found, "*") : found);
+  }
+  return charts;
 }
 
 bool IsFileOf(const OtherTool& tool, const std::string& file, std::string_view text) {
@@ -191,6 +227,7 @@ ToolFile ReadToolFile(const std::string& file, std::string_view text) {
       KindOfFile(file, text).role != FileKind::Role::kOther)
     return out;
   out.tool = tool->name;
+  if (tool->name == kShell) return {file, kShell, ChartsOfScript(file, std::string(text))};
   NamedCharts named{*tool};
   base::Arena arena;
   if (input::HasManifestExtension(file) && !HasTemplateActions(text)) {
@@ -229,7 +266,9 @@ std::vector<ToolFile> ChartInstallersIn(const std::string& path, bool with_yaml,
     const std::string& entry = at->path().native();
     std::error_code ignored;
     const bool is_directory = at->is_directory(ignored);
-    if (FileNameOf(entry).starts_with('.') || filter.LeavesOut(entry, is_directory)) {
+    const std::string_view name = FileNameOf(entry);
+    if ((name.starts_with('.') && !(with_yaml && IsOneOf(name, ".github .gitlab-ci.yml"))) ||
+        filter.LeavesOut(entry, is_directory)) {
       at.disable_recursion_pending();
     } else if (!is_directory) {
       add(entry);

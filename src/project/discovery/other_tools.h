@@ -16,7 +16,7 @@ namespace portcullis::project {
 struct ToolFile {
   std::string file;
   std::string_view tool = {};             // empty: it is of none in the table
-  std::set<std::string> configured = {};  // the directories of charts that it may give values
+  std::set<std::string> configured = {};  // the charts that it may give values: DIR or PARENT/*
   bool has_remote_chart = false;
 };
 

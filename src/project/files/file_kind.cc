@@ -4,6 +4,7 @@
 #include <span>
 
 #include "base/text.h"
+#include "project/system/paths.h"
 #include "yaml/yaml.h"
 
 namespace portcullis::project {
@@ -18,16 +19,6 @@ constexpr const char* kNotText = "binary file";
 bool IsKeyCharacter(char c) {
   return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || base::IsDigit(c) || c == '_' ||
          c == '-' || c == '.' || c == '$' || c == '/';
-}
-
-// Calls `use` for each line without its line feed.
-template <typename Use>
-void ForEachLine(std::string_view text, const Use& use) {
-  for (std::size_t at = 0; at < text.size();) {
-    const std::size_t end = std::min(text.find('\n', at), text.size());
-    use(text.substr(at, end - at));
-    at = end + 1;
-  }
 }
 
 // The key of `key: value`, of `"key": value` and of `'key': value` at the start of `text`; empty if
@@ -57,13 +48,12 @@ void AddBlockKeys(std::string_view text, std::vector<std::string>& keys) {
   std::size_t margin = kUnknown;
   std::size_t item_margin = kUnknown;
   std::string_view parent;  // the last outermost key, whose list may be written without indentation
-  ForEachLine(text, [&](std::string_view line) {
+  for (const std::string_view line : Split(text, '\n')) {
     if (line.starts_with("---")) parent = {};
     std::size_t start = line.find_first_not_of(kBlanks);
     if (start == std::string_view::npos || line[start] == '#' || line.starts_with("---") ||
-        line.substr(start).starts_with("{{") || line.substr(start).starts_with("{%")) {
-      return;
-    }
+        line.substr(start).starts_with("{{") || line.substr(start).starts_with("{%"))
+      continue;
     if (margin == kUnknown) margin = start;
     if (start == margin && line.substr(start).starts_with("- ")) {
       start = std::min(line.find_first_not_of(kBlanks, start + 1), line.size());
@@ -71,13 +61,12 @@ void AddBlockKeys(std::string_view text, std::vector<std::string>& keys) {
     } else if (start == margin) {
       parent = KeyAt(line.substr(start));
     } else if (start != item_margin) {
-      return;
+      continue;
     }
-    if (start != margin && !parent.empty() && parent != "items") return;
-    if (const std::string_view key = KeyAt(line.substr(start)); !key.empty()) {
+    if (start != margin && !parent.empty() && parent != "items") continue;
+    if (const std::string_view key = KeyAt(line.substr(start)); !key.empty())
       keys.emplace_back(key);
-    }
-  });
+  }
 }
 
 // Keys of JSON and flow-style YAML, also with comments.
@@ -168,17 +157,16 @@ template <typename Fits>
 bool AnyLineOfSyntax(std::string_view text, const Fits& fits) {
   constexpr std::size_t kOutside = ~std::size_t{0};
   std::size_t scalar = kOutside;  // indentation of the key whose literal text is going on
-  bool found = false;
-  ForEachLine(text, [&](std::string_view line) {
+  for (const std::string_view line : Split(text, '\n')) {
     const std::size_t start = line.find_first_not_of(kBlanks);
-    if (found || start == line.npos || (scalar != kOutside && start > scalar)) return;
-    found = fits(line.substr(start));
+    if (start == line.npos || (scalar != kOutside && start > scalar)) continue;
+    if (fits(line.substr(start))) return true;
     const std::size_t end = line.find_last_not_of(" \t\r+-0123456789");
     const bool opens = line[start] != '#' && end != 0 && end != line.npos &&
                        (line[end] == '|' || line[end] == '>');
     scalar = opens ? start : kOutside;
-  });
-  return found;
+  }
+  return false;
 }
 
 // Whether a key or a value would begin there.
@@ -256,13 +244,12 @@ bool LooksLikePolicy(std::string_view text) {
       "ClusterPolicy",          "CleanupPolicy",    "AdmissionPolicy",
       "AdmissionPolicyBinding", "ValidatingPolicy", "MutatingPolicy",
       "GeneratingPolicy",       "DeletingPolicy",   "PolicyException"};
-  bool found = false;
   // Block YAML names policies in references too, so only its outermost keys count.
   const bool is_nested =
       text.find("\nitems:") != std::string_view::npos ||
       (!text.starts_with("apiVersion") && text.find("\napiVersion") == std::string_view::npos &&
        HasObjectMembers(OuterKeys(text), true));
-  ForEachLine(text, [&](std::string_view line) {
+  return std::ranges::any_of(Split(text, '\n'), [&](std::string_view line) {
     line = line.substr(0, line.find('#'));
     const auto value_of = [&](std::string_view key) {
       const std::size_t at = line.find(key);
@@ -273,12 +260,10 @@ bool LooksLikePolicy(std::string_view text) {
     };
     const std::string_view version = value_of("apiVersion");
     const std::string_view kind = value_of("kind");
-    found = found || version.starts_with("kyverno.io/") ||
-            version.starts_with("policies.kyverno.io/") ||
-            std::ranges::any_of(kEndings,
-                                [kind](std::string_view ending) { return kind.ends_with(ending); });
+    return version.starts_with("kyverno.io/") || version.starts_with("policies.kyverno.io/") ||
+           std::ranges::any_of(kEndings,
+                               [kind](std::string_view ending) { return kind.ends_with(ending); });
   });
-  return found;
 }
 
 bool HoldsNothing(std::string_view text) { return WithoutHead(text).empty(); }
@@ -300,10 +285,11 @@ bool HasActionsInComments(std::string_view text) {
     const std::string_view before = line.substr(0, at);
     if (std::ranges::count(before, '"') % 2 != 0 || std::ranges::count(before, '\'') % 2 != 0)
       return false;
-    // Code, or an annotation such as `#@overlay/match`.
+    // Code has an effect in place of a value, or where it opens a block.
+    if (comment.starts_with("#@ "))
+      return StandsForValue(line, at) || line[line.find_last_not_of(kBlanks)] == ':';
     const std::size_t end = comment.find_first_not_of("#@abcdefghijklmnopqrstuvwxyz");
-    if (comment.starts_with("#@"))
-      return end != line.npos && comment[end] == (end == 2 ? ' ' : '/');
+    if (comment.starts_with("#@")) return end != line.npos && comment[end] == '/';  // #@data/values
     return comment.starts_with("#{") && !comment.starts_with("#{}") &&
            comment.find(':') == line.npos && at != 0 && StandsForValue(line, at) && is_manifest;
   });

@@ -1,8 +1,9 @@
 #include "project/files/ignore_rules.h"
 
 #include <fnmatch.h>
-#include <algorithm>
 #include <span>
+
+#include "project/system/paths.h"
 
 namespace portcullis::project {
 namespace {
@@ -10,13 +11,8 @@ namespace {
 constexpr std::string_view kAnyFolders = "**";
 
 std::vector<std::string> SplitPath(std::string_view path) {
-  std::vector<std::string> out;
-  for (std::size_t at = 0; at <= path.size();) {
-    const std::size_t end = std::min(path.find('/', at), path.size());
-    if (end != at) out.emplace_back(path.substr(at, end - at));
-    at = end + 1;
-  }
-  return out;
+  const std::vector<std::string_view> segments = Split(path, '/');
+  return {segments.begin(), segments.end()};
 }
 
 // A glob over segments. Only the last `**` is ever tried again, as with `*` in a text: the time is
@@ -55,13 +51,8 @@ std::string_view WithoutTrailingBlanks(std::string_view line) {
 
 void IgnoreRules::AddText(std::string_view text) {
   if (text.starts_with("\xEF\xBB\xBF")) text.remove_prefix(3);
-  for (std::size_t at = 0; at < text.size();) {
-    const std::size_t end = std::min(text.find('\n', at), text.size());
-    std::string_view line = text.substr(at, end - at);
-    if (line.ends_with('\r')) line.remove_suffix(1);
-    AddLine(line);
-    at = end + 1;
-  }
+  for (const std::string_view line : Split(text, '\n'))
+    AddLine(line.substr(0, line.size() - (line.ends_with('\r') ? 1 : 0)));
 }
 
 void IgnoreRules::AddLine(std::string_view line) {

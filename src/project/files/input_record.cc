@@ -1,11 +1,6 @@
 #include "project/files/input_record.h"
 
 #include <algorithm>
-#include <cstddef>
-#include <cstdint>
-#include <string>
-#include <string_view>
-#include <vector>
 
 #include "doc/edit.h"
 #include "input/source_names.h"
@@ -13,14 +8,12 @@
 namespace portcullis::project {
 
 void InputRecord::AddGap(const Hole& hole) {
-  gaps_[static_cast<std::size_t>(hole.gap)] = true;
+  gaps_[static_cast<std::size_t>(hole.reason.gap)] = true;
   if (observer_) observer_(hole);
 }
 
 void InputRecord::Add(InputUse use, std::string_view file, InputState state,
-                      std::string_view reason, std::optional<Gap> gap, bool is_transient) {
-  if (state == InputState::kUnchecked && gap)
-    AddGap({*gap, file, {}, std::string(reason), is_transient});
+                      std::string_view reason) {
   std::vector<Entry>& entries = EntriesOf(use, file);
   if (!entries.empty() && entries.back().state == state && entries.back().reason == reason) {
     ++entries.back().count;

@@ -9,7 +9,6 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
-#include <optional>
 #include <string>
 #include <string_view>
 #include <unordered_map>
@@ -66,23 +65,27 @@ inline constexpr std::array<std::string_view, 11> kGapNames = {
     "missing-schemas", "missing-rules", "encrypted", "variables",    "kustomizations", "templates",
     "remote-charts",   "releases",      "bases",     "chart-values", "revisions"};
 
-// One thing that was not checked. Baselines store all of it, so the reason must be stable.
-struct Hole {
+struct HoleReason {
   Gap gap;
+  // Baselines store it, so it never changes, and holds no path from the working directory.
+  std::string code;
+  std::string text;  // for people
+};
+
+// One thing that was not checked.
+struct Hole {
+  HoleReason reason;
   std::string_view file;
-  std::string object;  // Kind/namespace/name; empty if the reason names it
-  std::string reason;
-  bool is_transient = false;  // a tool is missing or a download failed: no baseline takes it
+  std::string object = {};  // Kind/namespace/name
+  doc::Value unread = {};   // the object, if nothing has looked at its fields
 };
 
 class InputRecord {
  public:
   // The file must have a state by the end of the run.
   void Expect(InputUse use, std::string_view file) { EntriesOf(use, file); }
-  // `gap` counts only for kUnchecked. Without one, the caller tells the holes with AddGap.
-  void Add(InputUse use, std::string_view file, InputState state, std::string_view reason = {},
-           std::optional<Gap> gap = Gap::kRelease, bool is_transient = false);
-  // A gap in an input that has another state, or several gaps.
+  // For kUnchecked, the caller also tells each hole with AddGap.
+  void Add(InputUse use, std::string_view file, InputState state, std::string_view reason = {});
   void AddGap(const Hole& hole);
   void Observe(std::function<void(const Hole&)> observer) { observer_ = std::move(observer); }
   bool Has(Gap gap) const { return gaps_[static_cast<std::size_t>(gap)]; }

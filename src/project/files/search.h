@@ -12,7 +12,6 @@
 // Each .gitignore file is read once. One thread.
 
 #include <cstdint>
-#include <functional>
 #include <map>
 #include <memory>
 #include <set>
@@ -39,6 +38,7 @@ struct SearchOptions {
   std::vector<std::string> flux_variables = {};  // NAME=VALUE
   std::vector<std::string> kustomize_flags = {};
   bool fetch_charts = false;  // with `render`: pull remote charts and dependencies
+  bool whole_charts = false;  // a chart that lacks a dependency gives no objects
   bool cache = true;          // see cache.h
   bool validates = false;     // the command is `validate`
 };

@@ -10,6 +10,7 @@
 #include "functions/crypto.h"
 #include "input/document_stream.h"
 #include "json/json.h"
+#include "project/system/paths.h"
 #include "yaml/yaml.h"
 
 namespace portcullis::project {
@@ -20,7 +21,8 @@ using doc::Value;
 constexpr doc::Field kHole[] = {
     {"environment", doc::FieldType::kString}, {"path", doc::FieldType::kString, {}, true},
     {"object", doc::FieldType::kString},      {"class", doc::FieldType::kString},
-    {"digest", doc::FieldType::kString},      {"reason", doc::FieldType::kString, {}, true},
+    {"digest", doc::FieldType::kString},      {"reason", doc::FieldType::kString},
+    {"code", doc::FieldType::kString},        {"field", doc::FieldType::kString},
     {"count", doc::FieldType::kInteger},      {"command", doc::FieldType::kString},
 };
 constexpr doc::Field kFinding[] = {
@@ -175,11 +177,9 @@ input::Diagnostics Baseline::Read(const std::string& path) {
                          text("path"),   text("digest"), text("source")};
       if (!id.source.empty()) sourced_.insert(WithSource(PolicyAndResource(id), id.source));
       if (VersionOf(item, version) < kBaselineVersion) coarse_.insert(PolicyAndResource(id));
-      for (std::string_view rest = item.StringAt("value"); !rest.empty();) {
-        const std::string value(rest.substr(0, rest.find(' ')));
-        rest.remove_prefix(std::min(value.size() + 1, rest.size()));
-        counts_[id].known_values.insert(value);
-        values_[WithoutIndexes(id)].insert(value);
+      for (const std::string_view value : Split(item.StringAt("value"), ' ')) {
+        counts_[id].known_values.emplace(value);
+        values_[WithoutIndexes(id)].emplace(value);
       }
       counts_[id].is_shared = environment.empty();
       counts_[id].known +=

@@ -2,11 +2,7 @@
 
 #include <algorithm>
 #include <cstddef>
-#include <filesystem>
-#include <string>
 #include <system_error>
-#include <utility>
-#include <vector>
 
 #include "doc/path.h"
 #include "input/document_stream.h"
@@ -18,11 +14,7 @@ namespace portcullis::project {
 namespace {
 
 std::filesystem::path ResolvedPath(const std::filesystem::path& path) {
-  std::error_code error;
-  const std::filesystem::path absolute = std::filesystem::absolute(path, error);
-  const std::filesystem::path resolved = std::filesystem::weakly_canonical(absolute, error);
-  const std::filesystem::path out = error ? absolute.lexically_normal() : resolved;
-  return out.has_filename() ? out : out.parent_path();
+  return JoinPath(AbsolutePath(path), "");
 }
 
 bool IsAtOrBelow(const std::filesystem::path& path, const std::filesystem::path& directory) {
@@ -31,10 +23,9 @@ bool IsAtOrBelow(const std::filesystem::path& path, const std::filesystem::path&
 
 // Objects may move between the templates of a chart, so the chart is their source.
 std::filesystem::path RenderedDirectory(const std::filesystem::path& path) {
-  std::error_code error;
-  if (std::filesystem::is_directory(path, error)) return path;
+  if (IsDirectory(path)) return path;
   for (auto at = path.parent_path(); at.has_relative_path(); at = at.parent_path()) {
-    if (std::filesystem::exists(at / "Chart.yaml", error)) return at;
+    if (Exists(at / "Chart.yaml")) return at;
   }
   return path;
 }
@@ -55,12 +46,9 @@ const std::string& BaselineSources::Of(const input::Document& document) {
 std::string BaselineSources::NameOf(const std::string& input) const {
   const bool is_rendered = input.ends_with(input::kRenderedMark);
   std::filesystem::path path = input::RenderedSource(input);
-  std::error_code error;
   if (is_rendered) {
     path = RenderedDirectory(path);
-  } else if (input == "-" || input == "/dev/stdin" ||
-             !(std::filesystem::is_regular_file(path, error) ||
-               std::filesystem::is_directory(path, error))) {
+  } else if (input == "-" || input == "/dev/stdin" || !(IsFile(path) || IsDirectory(path))) {
     return std::string(kStdinSource);
   }
   std::string name = input::WithCloneUrls(path.string());
@@ -72,10 +60,8 @@ bool BaselineSources::IsCovered(const std::string& source) const {
   const auto covers = [&](const std::string& input) {
     const std::filesystem::path path =
         directory_ / input::LocalPathOf(std::string(input::RenderedSource(source)));
-    std::error_code error;
     if (source == kStdinSource) return NameOf(input) == source;
-    return !std::filesystem::exists(path, error) ||
-           IsAtOrBelow(ResolvedPath(path), ResolvedPath(input));
+    return !Exists(path) || IsAtOrBelow(ResolvedPath(path), ResolvedPath(input));
   };
   return std::ranges::any_of(inputs_, covers);
 }

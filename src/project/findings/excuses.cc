@@ -1,18 +1,16 @@
 #include "project/findings/excuses.h"
 
-#include <filesystem>
-#include <system_error>
 #include <utility>
 
 #include "base/join.h"
 #include "project/system/output_file.h"
+#include "project/system/paths.h"
 
 namespace portcullis::project {
 
 void Excuses::Load(input::Diagnostics& problems) {
   if (options_.baseline.empty()) return;
-  std::error_code error;
-  if (!std::filesystem::exists(options_.baseline, error)) {
+  if (!Exists(options_.baseline)) {
     if (options_.update_baseline) return;
     base::Error missing = OutputError(options_.baseline, "baseline file not found");
     missing.hint = "create it with --update-baseline";
@@ -21,9 +19,7 @@ void Excuses::Load(input::Diagnostics& problems) {
   }
   input::Diagnostics found = baseline_.Read(options_.baseline);
   is_readable_ = found.empty();
-  for (input::Diagnostic& problem : found) {
-    problems.push_back(std::move(problem));
-  }
+  problems.insert(problems.end(), found.begin(), found.end());
 }
 
 void Excuses::Start(const input::Document& document, std::string resource) {
@@ -111,9 +107,7 @@ void Excuses::Finish(input::Diagnostics& problems, base::ErrorList& notes,
                                             : " baseline findings no longer occur") +
                       ": --update-baseline removes " + (outdated.size() == 1 ? "it" : "them") +
                       (options_.lists ? "" : " (-v lists them)"));
-  for (const FindingId& id : outdated) {
-    if (options_.lists) note.hint += (note.hint.empty() ? "" : "\n    ") + id.ToString();
-  }
+  if (options_.lists) note.hint = base::Join(outdated, "\n    ", &FindingId::ToString);
   notes.push_back(std::move(note));
 }
 

@@ -13,7 +13,6 @@
 //
 // Resources come one after the other. One thread.
 
-#include <cstddef>
 #include <set>
 #include <string>
 #include <string_view>

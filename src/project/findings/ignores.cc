@@ -5,8 +5,10 @@
 #include <optional>
 #include <utility>
 
+#include "base/join.h"
 #include "base/text.h"
 #include "doc/path.h"
+#include "project/system/paths.h"
 
 namespace portcullis::project {
 namespace {
@@ -73,12 +75,8 @@ void Ignores::Add(std::string_view text, std::uint32_t line, base::SourceSpan pl
   Ignore ignore;
   ignore.line = line;
   ignore.place = std::move(place);
-  for (std::string_view names = text.substr(0, because); !names.empty();) {
-    const std::size_t comma = std::min(names.find(','), names.size());
-    if (const std::string_view name = Trimmed(names.substr(0, comma)); !name.empty()) {
-      ignore.policies.emplace_back(name);
-    }
-    names.remove_prefix(std::min(comma + 1, names.size()));
+  for (const std::string_view name : Split(text.substr(0, because), ',')) {
+    if (!Trimmed(name).empty()) ignore.policies.emplace_back(Trimmed(name));
   }
   if (because != std::string_view::npos) {
     ignore.reason = Trimmed(text.substr(because + kBecause.size()));
@@ -143,13 +141,9 @@ void Ignores::ReadComments(const input::Document& document, std::string_view tex
 void Ignores::ReadAnnotation(const input::Document& document) {
   const doc::Value* annotations = doc::LookupKeys(document.root, {"metadata", "annotations"});
   if (annotations == nullptr || !annotations->is_map()) return;
-  std::string_view rest = annotations->StringAt(kAnnotation);
   const doc::PathStep path[] = {"metadata", "annotations", std::string(kAnnotation)};
-  while (!rest.empty()) {
-    const std::size_t end = std::min(rest.find('\n'), rest.size());
-    const std::string_view line = Trimmed(rest.substr(0, end));
-    if (!line.empty()) Add(line, 0, document.Locate(path), annotations_);
-    rest.remove_prefix(std::min(end + 1, rest.size()));
+  for (const std::string_view line : Split(annotations->StringAt(kAnnotation), '\n')) {
+    if (!Trimmed(line).empty()) Add(Trimmed(line), 0, document.Locate(path), annotations_);
   }
 }
 
@@ -164,9 +158,7 @@ void Ignores::WarnUnused(std::vector<Ignore>& ignores) {
       });
     };
     if (!policies_.empty() && !std::ranges::all_of(ignore.policies, takes_part)) continue;
-    std::string names;
-    for (const std::string& name : ignore.policies) names += (names.empty() ? "" : ", ") + name;
-    Warn("unused ignore: " + names + " has no finding here",
+    Warn("unused ignore: " + base::Join(ignore.policies) + " has no finding here",
          "remove it, or move it to the field that the policy reports", ignore.place);
   }
   ignores.clear();

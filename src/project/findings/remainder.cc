@@ -1,6 +1,5 @@
 #include "project/findings/remainder.h"
 
-#include <algorithm>
 #include <utility>
 
 #include "doc/edit.h"

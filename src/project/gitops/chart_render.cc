@@ -1,10 +1,8 @@
 #include "project/gitops/chart_render.h"
 
 #include <algorithm>
-#include <cstddef>
 #include <optional>
 #include <set>
-#include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
@@ -105,14 +103,16 @@ class PreparedChart {
     PC_ASSIGN(directory_, EditChart(directory_, Edits(), scratch_));
     Rendering out;
     PC_ASSIGN(out.texts, RenderWith(options_));
-    if (may_lack_apis) out.unchecked = WhatOtherApisAdd(out.texts);
+    out.lacks_dependency = lacks_dependency_;
+    if (may_lack_apis && !lacks_dependency_) out.unchecked = WhatOtherApisAdd(out.texts);
     if (!features_.tells_upgrades || !chart_.is_upgraded) return out;
     HelmOptions upgrade = options_;
     upgrade.flags.emplace_back("--is-upgrade");
     if (const auto texts = RenderWith(upgrade); texts.ok()) {
       out.upgraded = NewDocuments(*texts, out.texts);
     } else {
-      out.unchecked = "an upgrade cannot be rendered: " + texts.error().message;
+      out.unchecked.push_back(
+          {Gap::kRelease, "upgrade", "an upgrade cannot be rendered: " + texts.error().message});
     }
     return out;
   }
@@ -128,16 +128,17 @@ class PreparedChart {
     return edits;
   }
 
-  base::Result<std::vector<RenderedText>> RenderWith(const HelmOptions& options) const {
+  base::Result<std::vector<RenderedText>> RenderWith(const HelmOptions& options) {
     auto texts = RenderChart(directory_, options, shown_);
     if (!texts.ok() && texts.error().code == base::ErrorCode::kIo)
       return base::Error(base::ErrorCode::kRefused, texts.error().message);
     if (!texts.ok()) return texts;
-    std::string all;
-    for (const RenderedText& text : *texts) all += text.text;
-    if (all.find(ChartStore::kStandInMark) != std::string::npos)
-      return base::Error(base::ErrorCode::kRefused, "it needs a dependency");
+    const auto stands_in = [](const RenderedText& text) {
+      return text.text.find(ChartStore::kStandInMark) != std::string::npos;
+    };
+    lacks_dependency_ |= std::erase_if(*texts, stands_in) != 0;
     if (chart_.post_renderers.empty() || texts->empty()) return texts;
+    std::string all = base::Join(*texts, "", [](const RenderedText& text) { return text.text; });
     for (const std::string& edits : chart_.post_renderers) {
       PC_ASSIGN(all, PostRender(graph_, all, edits, chart_.post_renders_hooks));
     }
@@ -145,7 +146,7 @@ class PreparedChart {
   }
 
   // Those objects are not checked, because the cluster may well lack the APIs.
-  std::string WhatOtherApisAdd(const std::vector<RenderedText>& texts) const {
+  std::vector<HoleReason> WhatOtherApisAdd(const std::vector<RenderedText>& texts) {
     std::vector<std::string> unknown;
     for (const std::string& api : features_.apis) {
       if (std::ranges::count(options_.api_versions, api) == 0) unknown.push_back(api);
@@ -155,8 +156,9 @@ class PreparedChart {
     options.api_versions.insert(options.api_versions.end(), unknown.begin(), unknown.end());
     const auto more = RenderWith(options);
     if (more.ok() && DocumentsIn(*more).size() <= DocumentsIn(texts).size()) return {};
-    return "it may deploy more if the cluster serves " + base::Join(unknown) +
-           "; use --crd or --from-cluster";
+    const std::string apis = base::Join(unknown);
+    return {{Gap::kRelease, "apis:" + apis,
+             "it may deploy more if the cluster serves " + apis + "; use --crd or --from-cluster"}};
   }
 
   Graph& graph_;
@@ -166,6 +168,7 @@ class PreparedChart {
   ChartFeatures features_;
   HelmOptions options_;
   TemporaryDirectory scratch_;
+  bool lacks_dependency_ = false;
 };
 
 }  // namespace
@@ -185,13 +188,23 @@ base::Result<Rendering> RenderPlannedChart(ReleasePlan::Chart chart, const std::
   auto directory = store.Prepare(chart.directory, defaults, scratch);
   if (directory.ok()) return PreparedChart(chart, *directory, shown, store).Render(may_lack_apis);
   if (directory.error().code != base::ErrorCode::kUnsupported) return directory.TakeError();
-  // A dependency that the values turn off need not be fetched.
+  // The values may turn the dependency off, and the chart's own templates may not need it.
   TemporaryDirectory other;
   PC_ASSIGN(const std::string copy,
             store.Prepare(chart.directory, defaults, other, /*stands_in=*/true));
   auto rendering = PreparedChart(chart, copy, shown, store).Render(may_lack_apis);
-  if (!rendering.ok() && rendering.error().code != base::ErrorCode::kNotFound)
-    return directory.TakeError();
+  if (rendering.ok() ? !rendering->lacks_dependency
+                     : rendering.error().code == base::ErrorCode::kNotFound)
+    return rendering;
+  std::string code = rendering.ok() ? "dependencies" : "unrendered";
+  for (const doc::Value& one : store.graph().ChartIn(chart.directory)->dependencies)
+    code.append(":").append(one.StringAt("name"));
+  std::string text = directory.error().message;
+  if (!rendering.ok()) {
+    text += ". Without it: " + rendering.error().message;
+    rendering = Rendering{.texts = {}, .lacks_dependency = true};
+  }
+  rendering->unchecked = {{Gap::kRemoteChart, code, text}};
   return rendering;
 }
 

@@ -13,9 +13,8 @@
 
 namespace portcullis::project {
 
-// The texts are named after `shown`. The error is kRefused if Helm rejects the chart or its values,
-// and kUnsupported if a dependency is not fetched. With `may_lack_apis`, the cluster may serve more
-// than the chart's options list.
+// The texts are named after `shown`. The error is kRefused if Helm rejects the chart or its values.
+// With `may_lack_apis`, the cluster may serve more than the chart's options list.
 base::Result<Rendering> RenderPlannedChart(ReleasePlan::Chart chart, const std::string& shown,
                                            bool may_lack_apis, ChartStore& store);
 

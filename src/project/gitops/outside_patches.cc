@@ -2,11 +2,8 @@
 
 #include <algorithm>
 #include <cstddef>
-#include <span>
-#include <string>
 #include <string_view>
 #include <utility>
-#include <vector>
 
 #include "doc/edit.h"
 #include "json/json.h"
@@ -64,9 +61,7 @@ bool IsMergedPostBuild(const PatchFields& patch, const PatchedField& field,
 }
 
 doc::Value MapWith(std::string_view key, const doc::Value& value, base::Arena& arena) {
-  doc::MapBuilder map;
-  map.Set(key, value);
-  return map.Build(arena);
+  return doc::WithEntry(arena, doc::Value::EmptyMap(), key, value);
 }
 
 // The part of a Flux Kustomization's spec that `field`, one of `changes`, may put into effect.

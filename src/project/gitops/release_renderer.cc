@@ -4,12 +4,7 @@
 #include <array>
 #include <filesystem>
 #include <iterator>
-#include <map>
 #include <optional>
-#include <set>
-#include <string>
-#include <utility>
-#include <vector>
 
 #include "base/processors.h"
 #include "input/document_stream.h"
@@ -35,6 +30,10 @@ bool AsksForValues(std::string_view error) {
       std::array{"execution error at (", ": missing propert", "nil pointer", "untyped nil",
                  "invalid value; expected", "; got interface {}"},
       [error](const char* words) { return error.find(words) != error.npos; });
+}
+
+std::string AsDeployedBy(const std::string& release, const std::string& text) {
+  return release.empty() ? text : "as deployed by " + release + ": " + text;
 }
 
 }  // namespace
@@ -325,43 +324,44 @@ ReleaseRenderer::Output ReleaseRenderer::Assemble(const Round& round) {
       AddFailure(build, rendering.error(), output);
       continue;
     }
-    if (!rendering->unchecked.empty())
-      output.unchecked.emplace_back(
-          Located(build, {base::ErrorCode::kUnsupported, rendering->unchecked}), Gap::kRelease);
+    for (const HoleReason& reason : rendering->unchecked) AddUnchecked(build, reason, output);
+    if (rendering->lacks_dependency && options_.whole_charts) continue;
     if (build.is_chart && !build.is_remote) {
       ChartUse& use = output.local_charts[build.source];
       use.has_release = !build.release.empty();
+      use.lacks_dependency &= rendering->lacks_dependency;
       for (const std::string& file : build.values_files)
         use.values_files.insert(AbsolutePath(file));
     }
-    if (rendering->texts.empty()) output.empty_charts.push_back(build.source);
+    if (rendering->texts.empty() && !rendering->lacks_dependency)
+      output.empty_charts.push_back(build.source);
     AddTexts(build, rendering->texts, label, output);
     AddTexts(build, rendering->upgraded, label.empty() ? "upgrade" : label + " upgrade", output);
   }
   return output;
 }
 
-base::Error ReleaseRenderer::Located(const Build& build, base::Error error) {
-  error.span = {build.source, 0, 0};
-  if (!build.release.empty()) error.message.insert(0, "as deployed by " + build.release + ": ");
-  return error;
+void ReleaseRenderer::AddUnchecked(const Build& build, HoleReason reason, Output& output) {
+  if (!build.release.empty()) reason.code += " in " + build.release;
+  reason.text = AsDeployedBy(build.release, reason.text);
+  output.unchecked.emplace_back(build.source, std::move(reason));
 }
 
 // A failure is no error if it may come from something that only this run lacks.
-void ReleaseRenderer::AddFailure(const Build& build, const base::Error& failure,
-                                 Output& output) const {
-  base::Error error = Located(build, failure);
+void ReleaseRenderer::AddFailure(const Build& build, base::Error error, Output& output) const {
   const bool is_refused = error.code == base::ErrorCode::kRefused;
   if (is_refused && build.release.empty() && options_.helm_values.empty() &&
       options_.helm_set.empty() && AsksForValues(error.message)) {
-    error.message.insert(0, "it needs values; use --helm-values: ");
-    output.unchecked.emplace_back(std::move(error), Gap::kChartValues);
+    AddUnchecked(
+        build,
+        {Gap::kChartValues, "unrendered", "it needs values; use --helm-values: " + error.message},
+        output);
   } else if (is_refused && (!build.unknown.empty() || build.has_other_values)) {
-    output.unchecked.emplace_back(std::move(error),
-                                  build.has_other_values ? Gap::kRelease : Gap::kVariable);
-  } else if (build.is_chart && error.code == base::ErrorCode::kUnsupported) {
-    output.unchecked.emplace_back(std::move(error), Gap::kRemoteChart);
+    const Gap gap = build.has_other_values ? Gap::kRelease : Gap::kVariable;
+    AddUnchecked(build, {gap, "unrendered", error.message}, output);
   } else {
+    error.span = {build.source, 0, 0};
+    error.message = AsDeployedBy(build.release, error.message);
     output.errors.push_back(std::move(error));
   }
 }

@@ -48,6 +48,7 @@ class ReleaseRenderer {
   // How a chart of the repository was rendered.
   struct ChartUse {
     bool has_release = false;
+    bool lacks_dependency = true;        // in every rendering
     std::set<std::string> values_files;  // absolute
   };
   struct Output {
@@ -57,7 +58,7 @@ class ReleaseRenderer {
     std::map<std::string, ChartUse> local_charts;              // by directory, as shown to the user
     std::vector<std::vector<input::InputFile>> installations;  // what each run of Helm gave
     base::ErrorList errors;
-    std::vector<std::pair<base::Error, Gap>> unchecked;  // charts that may deploy more than `files`
+    std::vector<std::pair<std::string, HoleReason>> unchecked;  // sources that may deploy more
   };
   // Builds the kustomizations of `sorted`. Its charts get their default values, unless a release
   // installs them. `written` are the files before they were sorted. Adds the output to the index.
@@ -102,8 +103,8 @@ class ReleaseRenderer {
   void PostponeChildren(Round& round) const;
   void RunBuilds(const Round& round);
   Output Assemble(const Round& round);
-  static base::Error Located(const Build& build, base::Error error);
-  void AddFailure(const Build& build, const base::Error& failure, Output& output) const;
+  static void AddUnchecked(const Build& build, HoleReason reason, Output& output);
+  void AddFailure(const Build& build, base::Error error, Output& output) const;
   void AddTexts(const Build& build, const std::vector<RenderedText>& texts,
                 const std::string& label, Output& output);
 

@@ -139,13 +139,14 @@ bool HasVariable(std::string_view path) {
 
 }  // namespace
 
-std::string WhyOtherRevision(const input::Document& release, GitOpsIndex& index) {
+std::vector<HoleReason> WhyOtherRevision(const input::Document& release, GitOpsIndex& index) {
   for (const GitPath& one : GitPathFinder(release, index).Find()) {
     if (index.LocalDirectory(release, one.url, HasVariable(one.path) ? "." : one.path).empty())
       continue;
     if (const std::string other = OtherRevisionOf(one, release, index); !other.empty())
-      return "it deploys the revision " + other +
-             ", but the working tree was checked; check that revision out";
+      return {{Gap::kRevision, "revision",
+               "it deploys the revision " + other +
+                   ", but the working tree was checked; check that revision out"}};
   }
   return {};
 }

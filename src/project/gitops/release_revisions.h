@@ -9,12 +9,13 @@
 #include <string>
 #include <vector>
 
+#include "project/files/input_record.h"
 #include "project/gitops/gitops_index.h"
 
 namespace portcullis::project {
 
 // Why the working tree is not what the release deploys; empty if it is.
-std::string WhyOtherRevision(const input::Document& release, GitOpsIndex& index);
+std::vector<HoleReason> WhyOtherRevision(const input::Document& release, GitOpsIndex& index);
 
 struct MissingPath {
   doc::Path field;

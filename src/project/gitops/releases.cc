@@ -2,12 +2,7 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <optional>
-#include <set>
-#include <string>
-#include <string_view>
 #include <utility>
-#include <vector>
 
 #include "functions/crypto.h"
 #include "input/document_stream.h"
@@ -106,10 +101,11 @@ class ReleasePlanner {
   ReleasePlan Plan() {
     if (!IsUnsupportedRelease(release_.api_version, release_.kind)) CheckFields(release_);
     if (IsOpenShiftTemplate(release_.api_version, release_.kind)) {
-      Unchecked("its objects are not processed; use: oc process --local -o yaml -f FILE | " +
-                std::string(kPipeToApply));
+      Unchecked("kind",
+                "its objects are not processed; use: oc process --local -o yaml -f FILE | " +
+                    std::string(kPipeToApply));
     } else if (IsUnsupportedRelease(release_.api_version, release_.kind)) {
-      Unchecked("this kind is not rendered");
+      Unchecked("kind", "this kind is not rendered");
     } else if (release_.kind == "HelmRelease") {
       AddHelmRelease();
     } else if (release_.kind == "Kustomization") {
@@ -117,7 +113,7 @@ class ReleasePlanner {
     } else if (release_.kind == "FluxInstance") {
       AddFluxInstance();
     } else if (release_.kind == "ApplicationSet") {
-      Unchecked("its generators are not evaluated");
+      Unchecked("kind", "its generators are not evaluated");
     } else {
       for (const Value& source : ArgoSources(spec_)) AddArgoSource(source);
     }
@@ -130,7 +126,7 @@ class ReleasePlanner {
     const auto is_forbidden = [this](const std::string& directory, const std::string& edits) {
       std::string reason =
           KustomizeBuild(index_.graph(), directory, edits).ForbiddenDownload(index_.options());
-      return !reason.empty() && !Unchecked(std::move(reason));
+      return !reason.empty() && !Unchecked("download", std::move(reason));
     };
     std::erase_if(plan_.paths, [&](const ReleasePlan::Path& path) {
       return is_forbidden(path.source, path.edits);
@@ -141,17 +137,18 @@ class ReleasePlanner {
     }
   }
 
-  bool Unchecked(std::string reason) {
-    if (plan_.unchecked.empty()) plan_.unchecked = std::move(reason);
+  bool Unchecked(std::string code, std::string text) {
+    plan_.unchecked.push_back({Gap::kRelease, std::move(code), std::move(text)});
     return false;
   }
 
   void CheckFields(const input::Document& object) {
     const std::string field = UnmodelledField(object.root);
     if (field.empty()) return;
-    Unchecked(&object == &release_ ? "its field " + field + " is not applied"
-                                   : "the field " + field + " of its " + std::string(object.kind) +
-                                         " is not applied");
+    Unchecked("field:" + field, &object == &release_
+                                    ? "its field " + field + " is not applied"
+                                    : "the field " + field + " of its " + std::string(object.kind) +
+                                          " is not applied");
   }
 
   // The directory of a Flux source, if that is this repository.
@@ -168,15 +165,17 @@ class ReleasePlanner {
   // Whether a remote chart is to be planned. `can_fetch`: it is in a chart repository or registry.
   bool Fetches(bool can_fetch) {
     if (can_fetch && index_.options().fetch_charts) return true;
-    plan_.has_remote_chart = true;
-    plan_.can_fetch = plan_.can_fetch || can_fetch;
+    const std::string hint = can_fetch ? "; use --render --fetch-charts" : "";
+    plan_.remote_charts.push_back(
+        {Gap::kRemoteChart, "chart", "its chart is not in this repository" + hint});
     return false;
   }
 
   bool RequireInputs(const std::string& directory) {
-    if (directory.empty()) return Unchecked("its path is not in this repository");
+    if (directory.empty()) return Unchecked("foreign-path", "its path is not in this repository");
     if (index_.HasInputIn(directory)) return true;
-    return Unchecked(index_.files().inputs().Contains(directory)
+    return Unchecked("unread-path",
+                     index_.files().inputs().Contains(directory)
                          ? "no manifest was read from its path, which is empty, hidden or "
                            "excluded, or holds only patches"
                          : "its path is not among the inputs");
@@ -185,20 +184,21 @@ class ReleasePlanner {
   void AddFluxKustomization() {
     const std::string_view path = spec_.StringAt("path", ".");
     if (path.find("${") != std::string_view::npos) {
-      Unchecked("its path has a variable without a value; pass --flux-var NAME=VALUE");
+      Unchecked("path-variable",
+                "its path has a variable without a value; pass --flux-var NAME=VALUE");
       return;
     }
     const std::string directory = FluxDirectory(release_, FieldAt(spec_, {"sourceRef"}), path);
     if (!RequireInputs(directory)) return;
     if (MovesWholeRepository(spec_.StringAt("path"), spec_)) {
-      Unchecked("it deploys a whole repository to one namespace");
+      Unchecked("whole-repository", "it deploys a whole repository to one namespace");
       return;
     }
     plan_.paths.push_back(
         {directory, FluxEdits(spec_), {}, index_.graph().PartsOf(directory, spec_)});
     if (plan_.paths.back().edits.find("${") != std::string::npos &&
         doc::Member(spec_, "postBuild") == nullptr)
-      Unchecked("it patches its manifests with a variable that has no value");
+      Unchecked("patch-variable", "it patches its manifests with a variable that has no value");
   }
 
   void AddFluxInstance() {
@@ -212,11 +212,13 @@ class ReleasePlanner {
   bool AddValuesFile(std::string_view url, const std::filesystem::path& path, bool optional,
                      std::vector<std::string>& files) {
     if (index_.LocalDirectory(release_, url, ".").empty() && !url.empty())
-      return Unchecked("its values file " + path.string() + " is in another repository");
+      return Unchecked("values-file:" + path.string(),
+                       "its values file " + path.string() + " is in another repository");
     const std::string directory = index_.LocalDirectory(release_, url, path.parent_path().string());
     const std::string file = directory + "/" + path.filename().string();
     if (directory.empty() || !IsFile(file)) {
-      return optional || Unchecked("its values file " + path.string() + " was not found");
+      return optional || Unchecked("values-file:" + path.string(),
+                                   "its values file " + path.string() + " was not found");
     }
     files.push_back(file);
     return true;
@@ -226,7 +228,8 @@ class ReleasePlanner {
   bool AddPackagedFile(const std::filesystem::path& path, std::vector<std::string>& files) {
     files.push_back(path.relative_path().lexically_normal().string());
     return !files.back().starts_with("..") ||
-           Unchecked("its values file " + path.string() + " is outside the chart");
+           Unchecked("values-file:" + path.string(),
+                     "its values file " + path.string() + " is outside the chart");
   }
 
   bool AddValuesFrom(const Value& reference, FluxValues& values) {
@@ -239,10 +242,11 @@ class ReleasePlanner {
     const std::string key(reference.StringAt("valuesKey", "values.yaml"));
     if (source != nullptr && optional && !data.contains(key)) return true;
     if (!data[key]) {
-      Unchecked(subject + " are missing, ambiguous, patched or encrypted");
+      Unchecked("values-from:" + name, subject + " are missing, ambiguous, patched or encrypted");
       return source == nullptr && optional;
     }
-    return values.Add(reference, *data[key]) || Unchecked(subject + " cannot be parsed");
+    return values.Add(reference, *data[key]) ||
+           Unchecked("values-from:" + name, subject + " cannot be parsed");
   }
 
   const input::Document* FindSource(const Value& reference, const input::Document& from) {
@@ -250,7 +254,7 @@ class ReleasePlanner {
     const std::string name(reference.StringAt("name"));
     const auto* source = index_.Find(kind, name, from, reference.StringAt("namespace"));
     if (source == nullptr) {
-      Unchecked("its " + kind + " " + name + " is missing, ambiguous or patched");
+      Unchecked("source:" + name, "its " + kind + " " + name + " is missing, ambiguous or patched");
       return nullptr;
     }
     CheckFields(source->document);
@@ -263,15 +267,16 @@ class ReleasePlanner {
     constexpr std::string_view kChartLayer = "application/vnd.cncf.helm.chart.content.v1.tar+gzip";
     if (doc::Member(spec, "verify") != nullptr)
       Unchecked(
+          "field:verify",
           "the field verify of its source is not applied: the chart's signature is not checked");
     if (FieldAt(spec, {"layerSelector"}).StringAt("mediaType", kChartLayer) != kChartLayer)
-      Unchecked("the field layerSelector of its source is not applied");
+      Unchecked("field:layerSelector", "the field layerSelector of its source is not applied");
   }
 
   bool SetRemote(ChartReference remote, ReleasePlan::Chart& chart) {
     chart.remote = std::move(remote);
-    return chart.remote.IsValid() ||
-           Unchecked("its chart " + chart.remote.ToString() + " has a variable or no usable URL");
+    return chart.remote.IsValid() || Unchecked("chart-url", "its chart " + chart.remote.ToString() +
+                                                                " has a variable or no usable URL");
   }
 
   bool LocateOciChart(const Value& reference, ReleasePlan::Chart& chart) {
@@ -315,7 +320,8 @@ class ReleasePlanner {
       chart.build_metadata += chart.build_metadata.empty() ? "1" : ".1";
     chart.may_lack_files = IsTrue(FieldAt(spec, {"ignoreMissingValuesFiles"}));
     return std::ranges::all_of(doc::Items(spec, "valuesFiles"), [&](const Value& file) {
-      if (!file.is_string()) return Unchecked("its valuesFiles are not all names");
+      if (!file.is_string())
+        return Unchecked("field:valuesFiles", "its valuesFiles are not all names");
       if (!chart.default_values) chart.default_values.emplace();
       return chart.directory.empty()
                  ? AddPackagedFile(file.as_string(), *chart.default_values)
@@ -363,7 +369,7 @@ class ReleasePlanner {
   bool AddArgoValuesFile(const Value& source, const std::string& file, ReleasePlan::Chart& chart) {
     std::vector<std::string>& files = chart.options.values_files;
     if (file.find("://") != std::string::npos || file.find_first_of("*?[{") != std::string::npos)
-      return Unchecked("its values file " + file + " is a URL or a pattern");
+      return Unchecked("values-file:" + file, "its values file " + file + " is a URL or a pattern");
     for (const Value& other : doc::Items(spec_, "sources")) {
       const std::string prefix = "$" + std::string(other.StringAt("ref")) + "/";
       if (file.starts_with(prefix))
@@ -416,7 +422,9 @@ class ReleasePlanner {
       ns.clear();
     std::string unsupported;
     plan_.paths.push_back({directory, ArgoEdits(options, unsupported), std::move(ns), parts});
-    if (!unsupported.empty()) Unchecked("its field kustomize." + unsupported + " is not applied");
+    if (!unsupported.empty())
+      Unchecked("field:kustomize." + unsupported,
+                "its field kustomize." + unsupported + " is not applied");
   }
 
   void AddArgoDirectory(const Value& source, const std::string& directory) {
@@ -427,11 +435,12 @@ class ReleasePlanner {
     } else if (tool == ArgoTool::kKustomize && HasKustomization(directory)) {
       if (RequireInputs(directory)) AddArgoKustomization(source, directory, ns);
     } else if (tool != ArgoTool::kDirectory) {
-      Unchecked("its fields helm, kustomize and directory do not fit the files at its path");
+      Unchecked("other-tool",
+                "its fields helm, kustomize and directory do not fit the files at its path");
     } else if (RequireInputs(directory)) {
       for (const std::string& file : ArgoFilesIn(source, directory)) {
         if (file.ends_with(".jsonnet")) {
-          Unchecked("its Jsonnet files are not evaluated");
+          Unchecked("jsonnet", "its Jsonnet files are not evaluated");
         } else {
           plan_.paths.push_back({file, {}, LacksNamespace(file) ? ns : "", {file}});
         }
@@ -441,7 +450,8 @@ class ReleasePlanner {
 
   void AddArgoSource(const Value& written) {
     const std::optional<Value> expanded = WithArgoVariables(release_.root, written, arena_);
-    if (!expanded) Unchecked("it uses $ARGOCD_APP_REVISION, which only Argo CD knows");
+    if (!expanded)
+      Unchecked("argo-revision", "it uses $ARGOCD_APP_REVISION, which only Argo CD knows");
     const Value source = expanded.value_or(written);
     const std::string_view url = source.StringAt("repoURL");
     const std::string_view path = source.StringAt("path");
@@ -456,12 +466,9 @@ class ReleasePlanner {
     }
     if (path.empty() && !source.StringAt("ref").empty()) return;  // it only provides values files
     const std::string directory = index_.LocalDirectory(release_, url, path);
-    if (directory.empty()) {
-      RequireInputs(directory);
-      return;
-    }
+    if (directory.empty() && !RequireInputs(directory)) return;
     if (HasArgoOverrides(directory, release_.name()))
-      Unchecked("its overrides in .argocd-source files are not applied");
+      Unchecked("argo-overrides", "its overrides in .argocd-source files are not applied");
     AddArgoDirectory(source, directory);
   }
 

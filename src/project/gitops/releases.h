@@ -10,6 +10,7 @@
 #include <string_view>
 #include <vector>
 
+#include "project/files/input_record.h"
 #include "project/gitops/gitops_index.h"
 #include "project/render/charts.h"
 #include "project/render/render.h"
@@ -42,11 +43,10 @@ struct ReleasePlan {
 
     bool changes_objects() const { return !edits.empty() || !ns.empty(); }
   };
-  std::vector<Chart> charts;  // to render
-  std::string unchecked;      // why the charts and the inputs do not cover what it deploys
+  std::vector<Chart> charts;          // to render
+  std::vector<HoleReason> unchecked;  // why the charts and the inputs do not cover what it deploys
   std::vector<Path> paths = {};
-  bool has_remote_chart = false;  // that is not fetched, and so not among `charts`
-  bool can_fetch = false;         // --fetch-charts may find it
+  std::vector<HoleReason> remote_charts = {};  // that are not fetched, and so not among `charts`
 };
 
 ReleasePlan PlanRelease(const input::Document& release, GitOpsIndex& index);

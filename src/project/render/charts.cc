@@ -4,11 +4,7 @@
 #include <chrono>
 #include <cstdlib>
 #include <filesystem>
-#include <mutex>
-#include <optional>
 #include <set>
-#include <string>
-#include <string_view>
 #include <system_error>
 #include <utility>
 #include <vector>
@@ -213,10 +209,8 @@ base::Result<void> ChartStore::CopyWithDependencies(const std::string& chart,
   if (!added.empty()) {
     std::string kept;
     const std::string rules = FileText(copy + "/.helmignore");
-    for (std::size_t at = 0; at < rules.size();) {
-      const std::string line = rules.substr(at, rules.find('\n', at) - at);
-      at += line.size() + 1;
-      if (!line.starts_with("charts") && !line.starts_with("/charts")) kept += line + "\n";
+    for (const std::string_view line : Split(rules, '\n')) {
+      if (!line.starts_with("charts") && !line.starts_with("/charts")) (kept += line) += '\n';
     }
     PC_TRY(WriteWhole(copy + "/.helmignore", kept));
   }

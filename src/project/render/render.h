@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "base/error.h"
+#include "project/files/input_record.h"
 
 namespace portcullis::project {
 
@@ -26,7 +27,8 @@ struct RenderedText {
 struct Rendering {
   std::vector<RenderedText> texts;
   std::vector<RenderedText> upgraded = {};  // the objects that an upgrade adds or changes
-  std::string unchecked = {};               // why it may deploy more
+  std::vector<HoleReason> unchecked = {};   // why it may deploy more
+  bool lacks_dependency = false;
 };
 
 // Later values override earlier ones, in the order of these fields.

@@ -49,6 +49,15 @@ std::string JoinPath(const std::string& directory, std::string_view name) {
   return (path.has_filename() ? path : path.parent_path()).string();
 }
 
+std::vector<std::string_view> Split(std::string_view text, char separator) {
+  std::vector<std::string_view> parts;
+  for (std::size_t at = 0, end = 0; at < text.size(); at = end + 1) {
+    end = std::min(text.find(separator, at), text.size());
+    if (end != at) parts.push_back(text.substr(at, end - at));
+  }
+  return parts;
+}
+
 bool HasAtOrBelow(const PathSet& paths, const std::string& path) {
   const std::string below = path.ends_with('/') ? path : path + "/";
   const auto first = paths.lower_bound(below);

@@ -26,6 +26,9 @@ inline std::string_view FileNameOf(std::string_view path) {
   return path.substr(path.rfind('/') + 1);
 }
 
+// The parts between the separators that are not empty.
+std::vector<std::string_view> Split(std::string_view text, char separator);
+
 using PathSet = std::set<std::string, std::less<>>;
 // Whether it has the path, or one below it.
 bool HasAtOrBelow(const PathSet& paths, const std::string& path);
