@@ -175,7 +175,8 @@ class Stage(Cluster):
         """Returns when the server has these kinds."""
         for definition in definitions:
             self.must_create(definition, also=[409])
-        wanted = {(d["spec"]["group"] + "/v1", d["spec"]["names"]["kind"]) for d in definitions}
+        wanted = {(f"{d['spec']['group']}/{version['name']}", d["spec"]["names"]["kind"])
+                  for d in definitions for version in d["spec"]["versions"] if version["served"]}
 
         def known():
             self.api.discover()
