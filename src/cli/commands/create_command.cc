@@ -3,6 +3,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <cstdio>
+#include <filesystem>
 #include <map>
 #include <span>
 #include <string>
@@ -13,6 +14,7 @@
 #include "base/join.h"
 #include "cli/commands/commands.h"
 #include "cli/commands/create_parts.h"
+#include "cli/run/inputs.h"
 #include "doc/edit.h"
 #include "go/text.h"
 #include "go/unix_time.h"
@@ -332,14 +334,29 @@ class Scaffold {
   std::string error_;
 };
 
+// Only a document of the same kind is replaced. Recorded results never replace reviewed ones.
+base::Result<void> CheckReplaceable(const std::string& path, const Value& document, bool records) {
+  if (std::error_code error; !std::filesystem::is_regular_file(path, error)) return {};
+  PC_ASSIGN(const std::string text, ReadText(path));
+  base::Arena arena;
+  const Value old = yaml::Parse(text, arena).value_or({});
+  const bool is_same_kind = old.is_map() && old.StringAt("kind") == document.StringAt("kind");
+  if (go::IsBlank(text) || (is_same_kind && (!records || doc::Items(old, "results").empty())))
+    return {};
+  return project::OutputError(path, "the file exists already");
+}
+
 base::Result<void> WriteScaffold(const Args& all) {
   const CreateArgs& args = all.create;
   if (args.kind == "policy") return WriteExamplePolicy(args);
   Scaffold scaffold(args, RunTime(all));
   PC_ASSIGN(Value document, scaffold.Build());
   base::Arena arena;
-  if (args.kind == "test" && document.Find("results") == nullptr &&
-      document.Find("policies") != nullptr && document.Find("resources") != nullptr) {
+  const bool records = args.kind == "test" && document.Find("results") == nullptr &&
+                       document.Find("policies") != nullptr &&
+                       document.Find("resources") != nullptr;
+  PC_TRY(CheckReplaceable(args.output, document, records));
+  if (records) {
     PC_ASSIGN(document, WithCurrentResults(document, all, arena));
   }
   const std::string text = yaml::ToString(document);

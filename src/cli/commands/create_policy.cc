@@ -59,6 +59,7 @@ spec:
     resourceRules:
       - {apiGroups: [""], apiVersions: [v1], operations: [CREATE, UPDATE], resources: [pods]}
   variables:
+    # Ephemeral containers (kubectl debug) need a second policy, for pods/ephemeralcontainers.
     - name: containers
       expression: object.spec.containers + object.spec.?initContainers.orValue([])
     - name: foreign

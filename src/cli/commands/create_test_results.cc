@@ -123,6 +123,11 @@ class ResultRecorder {
         result.kind = subject.kind;
         result.result = policy::OutcomeName(rule.outcome);
         result.old = old;
+        if (rule.outcome == policy::Outcome::kError) {
+          sink_.Warning({base::ErrorCode::kInvalid, "the result of " + result.policy + " for " +
+                                                        subject.kind + " " + subject.name +
+                                                        " is an error: " + rule.message});
+        }
         if (rule.mutates && rule.outcome == policy::Outcome::kPass)
           result.patched = file("patched-", response.object);
         for (const Value& object : rule.generated) result.generated = file("generated-", object);
