@@ -1,6 +1,7 @@
 #include "policy/kyverno/classic/set.h"
 
 #include <algorithm>
+#include <optional>
 
 #include "apiserver/convert.h"
 #include "policy/kyverno/classic/answer.h"
@@ -155,15 +156,26 @@ void ClassicSet::Evaluate(Phase phase, std::span<const std::uint32_t> candidates
   WebhookAnswer webhook(context, verdict);
   const auto run = [&](const Policy& policy, RuleKind kind) {
     RuleAnswers answers{base::ArenaAllocator<RuleAnswer>(context.arena)};
+    std::optional<Action> side;
     const auto is_asked = [&](const Rule& rule) {
+      if (side && ActionOf(policy, rule, context) != *side) return false;
       return context.reconciling == nullptr || policy.apply_one || rule.computed.generated ||
              context.reconciling->rule.empty() || context.reconciling->rule == rule.name;
     };
-    if (kind == RuleKind::kValidate && NeedsRepeatedValidation(policy) && !IsScopeCheck(context)) {
-      ValidateRepeatedly(policy, variables, context, answers, is_asked);
-    } else {
+    const auto evaluate = [&] {
+      if (kind == RuleKind::kValidate && NeedsRepeatedValidation(policy) && !IsScopeCheck(context))
+        return ValidateRepeatedly(policy, variables, context, answers, is_asked);
       PolicyRun(policy, variables, context).Evaluate(kind, answers, is_asked);
+    };
+    // Kyverno's webhook splits a policy by action (pkg/policycache/cache.go), so an Audit rule
+    // never keeps an Enforce rule from running.
+    if (kind == RuleKind::kValidate && policy.apply_one &&
+        context.purpose != Purpose::kBackground) {
+      side = Action::kEnforce;
+      evaluate();
+      side = Action::kAudit;
     }
+    evaluate();
     for (const RuleAnswer& answer : answers) {
       const Action action = ActionOf(policy, *answer.rule, context);
       AddRow(policy, answer, action, context.arena, verdict);
