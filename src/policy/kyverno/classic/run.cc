@@ -140,7 +140,12 @@ void PolicyRun::Evaluate(RuleKind kind, RuleAnswers& out,
                          absl::FunctionRef<bool(const Rule&)> only) {
   if (!IsConcerned()) return;
   const Value written = request_.request.object;
-  if (const Value given = context_.GivenObject(policy_.info); given.bits() != written.bits()) {
+  Value given = context_.GivenObject(policy_.info);
+  // Patterns see the namespace too.
+  if (kind == RuleKind::kValidate && request_.request.operation == match::Operation::kConnect &&
+      written.is_map())
+    given = MatchedObject(request_);
+  if (given.bits() != written.bits()) {
     context_.ReplaceObject(given);
     EvaluateRules(kind, out, only);
     // What a rule made of it stays.
