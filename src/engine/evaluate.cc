@@ -18,6 +18,7 @@
 #include "engine/validate_object.h"
 #include "engine/versions.h"
 #include "policy/common/status.h"
+#include "policy/common/webhook_conditions.h"
 
 namespace portcullis::engine {
 namespace {
@@ -137,6 +138,28 @@ class Run {
 
   void VerifyImages() { RunPhase(policy::Phase::kVerifyImages); }
   void Validate() { RunPhase(policy::Phase::kValidate); }
+
+  // Whether a webhook carries a policy's conditions depends on the other policies of the cluster.
+  // So an error that only the API server would meet is a warning, and no denial.
+  void WarnOfConditions() {
+    if (!options_.places || options_.part != Part::kAll || options_.mutates_by_family ||
+        options_.purpose == policy::Purpose::kBackground || verdict_.refuses())
+      return;
+    const bool has_changed = !doc::DataEqual(original_, mutated_);
+    for (const PolicySet::Member& member : set_.families()) {
+      const auto* conditions = dynamic_cast<const policy::WebhookConditions*>(&*member.set);
+      if (conditions == nullptr || !FindCandidates(member)) continue;
+      std::erase_if(candidates_, [&](std::uint32_t number) {
+        const policy::PolicyInfo& info = member.set->info(number);
+        return info.fails_open || !info.ns.empty() ||
+               (info.exceptions.empty() && !(has_changed && member.set->mutates()));
+      });
+      InTheirVersions(member, [&](std::span<const std::uint32_t> policies) {
+        for (const std::uint32_t number : policies) WarnOfError(*conditions, member, number);
+      });
+    }
+  }
+
   void FollowUp() {
     // Cleanup is about the stored object, whose age a manifest may give.
     const doc::Value* created = doc::LookupKeys(original_, {"metadata", "creationTimestamp"});
@@ -223,6 +246,21 @@ class Run {
     if (doc::DataEqual(before, request_.object)) return again;
     ends_with_rules_ = is_rules;
     return again || (is_rules && !options_.mutates_by_family);
+  }
+
+  void WarnOfError(const policy::WebhookConditions& conditions, const PolicySet::Member& member,
+                   std::uint32_t number) {
+    context_.StartPolicy(member.set->info(number));
+    context_.ForgetRequestValue();
+    const std::string_view error = conditions.ConditionsError(number, context_);
+    if (error.empty()) return;
+    policy::ResultRow& row = verdict_.rows.emplace_back();
+    row.policy = &member.set->info(number);
+    row.outcome = policy::Outcome::kWarn;
+    row.message = context_.arena.Join(
+        {"the API server may deny this object: it evaluates the match conditions itself, before "
+         "exceptions and again after mutations, and they fail: ",
+         error});
   }
 
   // Null: the policy sees the request as it is.
@@ -398,6 +436,7 @@ Answer Evaluate(const Snapshot& snapshot, const match::AdmissionRequest& request
   run.CheckObject();
   run.VerifyImages();
   run.Validate();
+  run.WarnOfConditions();
   run.FollowUp();
   return run.Finish();
 }

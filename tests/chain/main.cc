@@ -51,8 +51,17 @@ std::string Marks(const Value& object) {
          json::ToString(*metadata->Find("annotations"), {.sort_keys = true});
 }
 
+// Whether `apply` has warned of the error with which the API server's own conditions deny.
+bool IsAnnounced(const Outcome& got, const engine::Answer& wanted) {
+  return got.message.find("is forbidden: expression") != std::string::npos &&
+         std::ranges::any_of(wanted.rows, [](const policy::ResultRow& row) {
+           return row.outcome == policy::Outcome::kWarn &&
+                  row.message.starts_with("the API server may deny");
+         });
+}
+
 struct Totals {
-  long requests = 0, denied = 0, mutated = 0, blocked = 0, unreachable = 0;
+  long requests = 0, denied = 0, mutated = 0, blocked = 0, unreachable = 0, announced = 0;
   long mutating_calls = 0, validating_calls = 0;
 };
 
@@ -89,12 +98,18 @@ class SetCheck {
 
  private:
   std::string CheckDecision(const match::AdmissionRequest& request, base::Arena& arena) {
-    const engine::Answer wanted = engine::Evaluate(*offline_->snapshot, request, {}, arena);
+    engine::Options as_apply;
+    as_apply.rows = as_apply.places = true;
+    const engine::Answer wanted = engine::Evaluate(*offline_->snapshot, request, as_apply, arena);
     for (const Server server : {Server::kOutdated, Server::kCurrent}) {
       const Outcome got = cluster_->Send(request, server, arena);
       const std::string who = server == Server::kCurrent ? "the cluster" : "an outdated replica";
       if (got.is_unconverted) return who + " cannot convert the object for a policy";
       if (got.lacks_second_run) return {};  // see README.md
+      if (!got.allowed && wanted.allowed && IsAnnounced(got, wanted)) {
+        ++totals_.announced;
+        return {};
+      }
       if (got.allowed != wanted.allowed) {
         return who + (got.allowed ? " admits what apply denies: " : " denies what apply admits: ") +
                got.message + std::string(wanted.status.message);
@@ -188,8 +203,9 @@ int main() {
   }
   std::printf(
       "%ld requests: %ld denied, %ld mutated, %ld blocked by an outage; %ld mutating and %ld "
-      "validating calls; %ld unreachable policies\n%ld passed, %ld failed\n",
+      "validating calls; %ld unreachable policies; %ld denials by conditions that apply warns of\n"
+      "%ld passed, %ld failed\n",
       totals.requests, totals.denied, totals.mutated, totals.blocked, totals.mutating_calls,
-      totals.validating_calls, totals.unreachable, passed, failed);
+      totals.validating_calls, totals.unreachable, totals.announced, passed, failed);
   return failed == 0 && totals.denied > 0 && totals.mutated > 0 ? 0 : 1;
 }

@@ -75,7 +75,7 @@ class Draw:
     """One set. Each policy has a letter, by which a request can make it deny, and which its mutation leaves in the object."""
 
     def __init__(self, seed):
-        self.random = random.Random(seed)
+        self.random, self.removals = random.Random(seed), random.Random(f"removals {seed}")
         self.resources = self.random.sample(RESOURCES, self.pick(1, 2, 2, 3))
         self.has_crowd = self.chance(0.1)
         self.namespaces = [*SHOPS] if not self.has_crowd else ["shop", TENANTS[-1], TENANTS[-2]]
@@ -92,6 +92,10 @@ class Draw:
 
     def chance(self, share):
         return self.random.random() < share
+
+    def removes(self):
+        """Whether a mutation also removes the label that a condition needs."""
+        return self.removals.random() < 0.1
 
     def targets(self, namespace):
         """Each is a resource or None for all, a version, a subresource and operations."""
@@ -158,6 +162,9 @@ class Draw:
         if "trail" not in path and self.chance(0.3):
             spec["reinvocationPolicy"] = "IfNeeded"
         spec["mutations"] = [{"patchType": "JSONPatch", "jsonPatch": {"expression": f"[JSONPatch{{op: 'add', path: '/metadata/{path}', value: {value}}}]"}}]
+        if self.removes():
+            spec["mutations"].append({"patchType": "JSONPatch", "jsonPatch": {
+                "expression": "has(object.metadata.labels.rare) ? [JSONPatch{op: 'remove', path: '/metadata/labels/rare'}] : []"}})
         return document(prefix + "MutatingPolicy", name, namespace, spec)
 
     def classic(self, name, namespace, spec, letter, mutates, targets, only_in):
@@ -181,7 +188,9 @@ class Draw:
         else:
             rule["validate"] = {"failureAction": self.pick("Enforce", "Enforce", "Audit"), "message": f"{name} says no", "allowExistingViolations": False,
                                 "pattern": {"metadata": {"annotations": {"deny": f"!{letter}"}}}}
-        policy = document("Policy" if namespace else "ClusterPolicy", name, namespace, spec | {"background": False, "rules": [rule]})
+        removal = {"name": "s", "match": rule["match"], "mutate": {"patchesJson6902": "[{op: remove, path: /metadata/labels/rare}]"}}
+        rules = [rule, removal] if mutates and self.removes() else [rule]
+        policy = document("Policy" if namespace else "ClusterPolicy", name, namespace, spec | {"background": False, "rules": rules})
         policy["metadata"]["annotations"] = {"pod-policies.kyverno.io/autogen-controllers": "none"}
         return policy
 

@@ -417,6 +417,18 @@ std::string_view OneLine(std::string_view text, base::Arena& arena) {
 
 }  // namespace
 
+std::string_view KindSet::ConditionsError(std::uint32_t policy, RequestContext& context) const {
+  const PolicyCommon& rule = *policies_[policy];
+  const bool can_deny = rule.deny || rule.info.type->verb == Verb::kMutate;
+  if (!can_deny || !rule.admission || rule.match_conditions.empty()) return {};
+  if (!MatchConstraints(rule.constraints, context).matched) return {};
+  Activation activation(rule, context);
+  activation.BindExceptions({}, {});
+  activation.BindVariables();
+  const ConditionsResult result = activation.EvaluateConditions(rule.match_conditions);
+  return result.state == ConditionsResult::State::kError ? result.error : std::string_view();
+}
+
 void WebhookAnswer::Add(const PolicyCommon& policy, const Evaluation& evaluation) {
   const bool failed = evaluation.outcome == Outcome::kFail;
   if (!failed && evaluation.outcome != Outcome::kError) return;

@@ -34,6 +34,7 @@
 #include "policy/common/context.h"
 #include "policy/common/family.h"
 #include "policy/common/verdict.h"
+#include "policy/common/webhook_conditions.h"
 #include "policy/kyverno/cel/exceptions.h"
 #include "policy/kyverno/cel/policy.h"
 
@@ -163,7 +164,7 @@ void AddRow(const PolicyCommon& policy, const PolicyInfo& info, const Evaluation
 IndexEntry IndexEntryOf(const PolicyCommon& policy);
 
 // The policies of one kind in the order of their evaluation.
-class KindSet : public FamilySet {
+class KindSet : public FamilySet, public WebhookConditions {
  public:
   KindSet(PolicyList policies, Phase phase);
 
@@ -174,6 +175,7 @@ class KindSet : public FamilySet {
   }
   bool takes_part(Phase phase) const override { return phase == phase_ && !policies_.empty(); }
   std::span<const base::Error> notes() const override { return notes_; }
+  std::string_view ConditionsError(std::uint32_t policy, RequestContext& context) const override;
   // To be called before the set is shared.
   void TakeNotes(base::ErrorList notes) { notes_ = std::move(notes); }
 

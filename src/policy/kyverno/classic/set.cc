@@ -111,6 +111,19 @@ bool ClassicSet::Mutate(std::span<const std::uint32_t> candidates, int pass,
   return false;
 }
 
+std::string_view ClassicSet::ConditionsError(std::uint32_t policy, RequestContext& context) const {
+  const Policy& own = *policies_[policy];
+  const ConditionsResult result = own.request_conditions.Evaluate(context);
+  if (!own.admission || result.state != ConditionsResult::State::kError) return {};
+  const Requester anyone;
+  const Subject subject = SubjectOf(context, anyone);
+  // Its other rules meet the same error when they run.
+  const auto is_asked = [&](const auto& rule) {
+    return rule->kind == RuleKind::kMutate && rule->match.NamesRequest(subject);
+  };
+  return std::ranges::any_of(own.rules, is_asked) ? result.error : std::string_view();
+}
+
 bool ClassicSet::MutateFirst(std::span<const std::uint32_t> candidates, Context& variables,
                              RequestContext& context, Verdict& verdict) const {
   const bool only_releases_pod = OnlyReleasesPod(context.request.object, context);

@@ -8,12 +8,13 @@
 #include <vector>
 
 #include "policy/common/family.h"
+#include "policy/common/webhook_conditions.h"
 #include "policy/kyverno/classic/policy.h"
 #include "policy/kyverno/classic/run.h"
 
 namespace portcullis::policy::kyverno::classic {
 
-class ClassicSet final : public FamilySet {
+class ClassicSet final : public FamilySet, public WebhookConditions {
  public:
   // Takes policies in the order of their evaluation.
   ClassicSet(std::vector<std::unique_ptr<Policy>> policies, base::ErrorList notes);
@@ -30,6 +31,7 @@ class ClassicSet final : public FamilySet {
               RequestContext& context, Verdict& verdict) const override;
   void Evaluate(Phase phase, std::span<const std::uint32_t> candidates, RequestContext& context,
                 Verdict& verdict) const override;
+  std::string_view ConditionsError(std::uint32_t policy, RequestContext& context) const override;
 
  private:
   // The first run of the mutate rules. False: the request is refused.
