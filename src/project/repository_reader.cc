@@ -100,7 +100,7 @@ std::vector<input::InputFile> RepositoryReader::Expand(std::span<const std::stri
     RecordRemoteInstallers(inputs, filter_, found_);
     RecordChangedBases(sorted, files);
     ReportRepeats(inputs, files, problems);
-    if (options_.validates) ReportObstacles(problems);
+    ReportObstacles(problems);
   }
   for (const input::InputFile& file : files) found_.record().Expect(use, file.path);
   for (const input::Diagnostic& problem : problems) {
@@ -308,6 +308,25 @@ std::vector<MissingPath> RepositoryReader::MissingPathsOf(const input::Document&
   return missing;
 }
 
+void RepositoryReader::AddIncludedFiles(ChangedFiles& changed) {
+  std::set<std::string> parts;
+  for (const std::string& file : changed.files()) {
+    if (IsKustomizationName(file) || FileNameOf(file) == "Chart.yaml")
+      graph_.CollectParts(FolderOf(file), parts);
+  }
+  const auto has_changed = [&](const auto& file) { return changed.Contains(file.path); };
+  for (const std::string& directory : graph_.Kustomizations()) {
+    if (std::ranges::any_of(graph_.KustomizationIn(directory)->files, has_changed))
+      graph_.CollectParts(directory, parts);
+  }
+  for (const GitOpsIndex::Object& release : index_.Releases()) {
+    if (!has_changed(release)) continue;
+    for (const ReleaseSource& source : SourcesOf(release.document, {}, {}, index_))
+      graph_.CollectParts(source.path, parts);
+  }
+  changed.files().insert(parts.begin(), parts.end());
+}
+
 bool RepositoryReader::HasChanged(std::string_view input, const ChangedFiles& changed) {
   const std::string path = SourcePath(input);
   if (!IsRendered(input)) return changed.Contains(path);
@@ -323,13 +342,13 @@ bool RepositoryReader::IsAppliedServerSide(const input::Document& document) {
       return option.is_string() && option.as_string() == "ServerSideApply=true";
     });
   };
-  return IsDeployedByFlux(document) ||
+  return IsDeployedByFlux(document.input) ||
          (options_.gitops &&
           std::ranges::any_of(index_.DeployersOf(SourcePath(document.input)), has_option));
 }
 
 bool RepositoryReader::GetsNoNamespace(const input::Document& document) {
-  return document.namespace_name().empty() && IsDeployedByFlux(document) &&
+  return document.namespace_name().empty() && IsDeployedByFlux(document.input) &&
          RepairerOf(document, {doc::Path{"metadata", "namespace"}, /*is_missing=*/true}).empty();
 }
 

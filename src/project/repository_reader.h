@@ -33,9 +33,6 @@ class RepositoryReader {
 
   // The document with its Flux variables substituted; empty if it has none.
   std::vector<Substituted> Variants(const input::Document& document, base::Arena& arena);
-  bool IsDeployedByFlux(const input::Document& document) {
-    return IsDeployedByFlux(document.input);
-  }
   bool IsDeployedByFlux(std::string_view input) {
     return options_.gitops && variables_.Deploys(input);
   }
@@ -58,6 +55,8 @@ class RepositoryReader {
   std::optional<base::SourceSpan> OriginOf(const input::Document& document, std::string_view path) {
     return context_.origins.Locate(document, doc::ParsePath(path).value_or({}));
   }
+  // Adds to the changes all that a changed or deleted kustomization, chart or release includes.
+  void AddIncludedFiles(ChangedFiles& changed);
   // Whether the input has changed, or a file that it is rendered from.
   bool HasChanged(std::string_view input, const ChangedFiles& changed);
 

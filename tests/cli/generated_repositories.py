@@ -59,6 +59,7 @@ class Repository:
         apps: list[Callable[[str], None]] = [self.kustomize_app, self.chart_app, self.random.choice([self.plain_app, self.kustomize_app, self.chart_app])]
         for number, app in enumerate(apps):
             app(f"app{number}")
+        self.redirected_app()
         if has_holes:
             self.holes("old", lambda _: True)
             self.partly_checked()
@@ -73,7 +74,8 @@ class Repository:
     def text(self, document: Any) -> str:
         document = json.loads(json.dumps(document))
         style = self.spelled(["block", "quoted", "flow", "json", "comments"])
-        if style == "json":
+        # Kustomize reads a patch that begins with a bracket as JSON.
+        if style == "json" or (style == "flow" and isinstance(document, list)):
             return json.dumps(document, indent=self.spelled([None, 1])) + "\n"
         options: Object = {"quoted": {"default_style": '"'}, "flow": {"default_flow_style": True}}.get(style, {})
         text = yaml.safe_dump(document, sort_keys=style != "block", width=999, **options)
@@ -113,10 +115,10 @@ class Repository:
     def path(self, path: str, file: str) -> str:
         return path + "x" if self.site("mistyped path", file=file) else path
 
-    def deploy(self, name: str, path: str, tools: list[str]) -> None:
+    def deploy(self, name: str, path: str, tools: list[str]) -> str:
         tool, file = self.random.choice(tools), f"cluster/{self.name(name)}"
         if tool == "none":
-            return
+            return tool
         edits = {"patches": self.patches(name, tool, file)} if "patching" in tool else {}
         if "flux" in tool:
             spec = {"path": "./" + self.path(path, file), "sourceRef": SOURCE, **edits}
@@ -124,11 +126,24 @@ class Repository:
         else:
             source = {"repoURL": URL, "path": self.path(path, file), **({"kustomize": edits} if edits else {})}
             self.put(file, obj("argoproj.io/v1alpha1", "Application", name, metadata=SYSTEM, spec={"source": source, "destination": {"namespace": "shop"}}))
+        return tool
+
+    def redirected_app(self) -> None:
+        """Its mistakes change no manifest, but only what deploys one."""
+        self.put("apps/late/first/pod.yaml", shop_pod("late"))
+        self.put("apps/late/second/pod.yaml", {**shop_pod("late"), "metadata": {"name": "later"}})
+        path = "./apps/late/" + ("second" if self.site("indirectly: release of an object without a namespace", 3) else "first")
+        self.put("cluster/late.yaml", obj("kustomize.toolkit.fluxcd.io/v1", "Kustomization", "late", metadata=SYSTEM, spec={"path": path, "sourceRef": SOURCE}))
+        self.put("apps/tamed/pod.yaml", shop_pod("tamed", is_bad=True))
+        if not self.site("indirectly: deleted kustomization", file="apps/tamed/pod.yaml"):
+            patch = {"target": {"kind": "Pod"}, "patch": self.text([{"op": "remove", "path": "/spec/hostPID"}])}
+            self.put(self.kustomization_in("apps/tamed"), {"resources": ["pod.yaml"], "patches": [patch]})
 
     def plain_app(self, name: str) -> None:
         for stem in name, name + "-more":
             self.manifest(f"apps/{name}", stem, "plain manifest")
-        self.deploy(name, f"apps/{name}", ["none", "flux", "patching flux", "argo"])
+        if self.deploy(name, f"apps/{name}", ["none", "flux", "patching flux", "argo"]) == "flux" and self.site("repeated object", 3):
+            self.put(f"apps/{name}/again.yaml", shop_pod(name))
 
     def kustomize_app(self, name: str) -> None:
         top = f"apps/{name}/base"
@@ -158,6 +173,9 @@ class Repository:
         self.put(f"{chart}/Chart.yaml", metadata)
         self.put(f"{inner}/values.yaml", {"debug": self.site("default values")})
         self.put(f"{inner}/templates/{self.name('pod')}", TEMPLATE.replace("NAME", name).replace("{{ .Values.debug }}", "true" if self.site("template") else "{{ .Values.debug }}"))
+        for ending in "yaml", "json":
+            if self.site(f"unused values in {ending}", 3):
+                self.put(f"{chart}/values-stage.{ending}", json.dumps({"debug": True}))
         self.put("charts/library/Chart.yaml", {"apiVersion": "v2", "name": "library", "version": "1.0.0", "type": "library"})
         self.put("charts/library/templates/part.yaml", '{{ define "a" }}b{{ end }}\n')
 
@@ -200,6 +218,10 @@ class Repository:
             self.put(f"other/two-{language}.yaml", first.replace("NAME", "first") + "---\n" + second)
         template = {"spec": shop_pod("rolling", self.site("partly: Pods of a custom resource", 3))["spec"]}
         self.put(f"other/{self.name('rolling')}", obj("argoproj.io/v1alpha1", "Rollout", "rolling", spec={"template": template}))
+        volume = {"name": "logs", "hostPath": {"path": "/" if self.site("partly: value of an accepted finding", file="other/logs.yaml") else "/var/log"}}
+        self.put("other/logs.yaml", {**pod(volumes=[volume]), "metadata": {"name": "logs", "namespace": "shop"}})
+        self.put("broken/kustomization.yaml", {"resources": ["pod.yaml", "gone-too.yaml" if self.site("partly: second error of a build", 2) else "gone.yaml"]})
+        self.put("broken/pod.yaml", shop_pod("broken", self.site("partly: manifest in a failing build", 2)))
         self.put("charts/tuned/Chart.yaml", {"apiVersion": "v2", "name": "tuned", "version": "1.0.0"})
         self.put("charts/tuned/values.yaml", {"debug": False})
         self.put("charts/tuned/templates/pod.yaml", TEMPLATE.replace("NAME", "tuned"))

@@ -1,11 +1,13 @@
 #include "cli/run/assumed_namespace.h"
 
 #include <algorithm>
+#include <charconv>
 #include <initializer_list>
 #include <set>
 #include <tuple>
 #include <utility>
 
+#include "base/text.h"
 #include "json/json.h"
 #include "report/findings.h"
 #include "search/reads.h"
@@ -28,15 +30,81 @@ const search::Read& ReadAt(const search::Read& root, std::initializer_list<const
   return *at;
 }
 
-// Names that fit a constant, which may be a wildcard or a regular expression: `prod-*` gives
-// `prod-x`, and `^(a|b)$` gives `a` and `b`.
-void AddNamesLike(std::string_view constant, std::set<std::string>& names) {
-  std::string name;
-  for (const char c : std::string(constant) + "|") {
-    if (c == '*' || c == '?' || c == '+') name += 'x';
-    if ((c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '-') name += c;
-    if (c == '|') names.insert(std::exchange(name, {}));
+using Names = std::set<std::string>;
+
+bool IsNameCharacter(char c) { return (c >= 'a' && c <= 'z') || base::IsDigit(c); }
+
+Names TakeAlternatives(std::string_view& pattern, int depth);
+
+// Removes the text up to and including `end`, and returns it.
+std::string_view TakeThrough(std::string_view& pattern, char end) {
+  const std::string_view taken = pattern.substr(0, pattern.find(end));
+  pattern.remove_prefix(std::min(taken.size() + 1, pattern.size()));
+  return taken;
+}
+
+// One character, class or group of the pattern.
+Names TakeAtom(std::string_view& pattern, int depth) {
+  constexpr int kMaxDepth = 16;
+  const char first = pattern.front();
+  pattern.remove_prefix(1);
+  if (first == '(' && depth < kMaxDepth) {
+    if (pattern.starts_with('?'))  // `(?:` and `(?i)`
+      pattern.remove_prefix(std::min(pattern.find_first_of(":)"), pattern.size()));
+    Names group = TakeAlternatives(pattern, depth + 1);
+    TakeThrough(pattern, ')');
+    return group;
   }
+  if (first == '[') {
+    const std::string_view members = TakeThrough(pattern, ']');
+    const auto* member = std::ranges::find_if(members, IsNameCharacter);
+    if (members.starts_with('^') || members.starts_with('\\')) return {"x", "0"};
+    return {member == members.end() ? "-" : std::string(1, *member)};
+  }
+  if (first == '\\' && !pattern.empty()) {
+    const char escaped = pattern.front();
+    pattern.remove_prefix(1);
+    return {escaped == 'd' ? "0" : escaped == '-' ? "-" : "x"};
+  }
+  if (first == '*' || first == '?' || first == '.') return {"x"};
+  return {IsNameCharacter(first) || first == '-' ? std::string(1, first) : ""};
+}
+
+// Names that fit a wildcard or a regular expression: `prod-*` gives `prod-x`, and
+// `^(a|b)-[0-9]{2}$` gives `a-00` and `b-00`. The pattern is read up to an unopened `)`.
+Names TakeAlternatives(std::string_view& pattern, int depth) {
+  constexpr std::size_t kMostNames = 64;
+  constexpr std::size_t kLongestName = 63;
+  Names all;
+  Names current = {""};
+  while (!pattern.empty() && !pattern.starts_with(')')) {
+    if (pattern.starts_with('|')) {
+      pattern.remove_prefix(1);
+      all.merge(std::exchange(current, {""}));
+      continue;
+    }
+    // After a plain character, `*` and `?` are wildcards.
+    const bool is_plain = std::string_view("([\\.").find(pattern.front()) == pattern.npos;
+    const Names atom = TakeAtom(pattern, depth);
+    std::size_t times = 1;
+    if (pattern.starts_with('{')) {
+      const std::string_view count = TakeThrough(pattern, '}').substr(1);
+      std::from_chars(count.data(), count.data() + count.size(), times);
+    } else if (!is_plain && (pattern.starts_with('*') || pattern.starts_with('?'))) {
+      pattern.remove_prefix(1);
+    }
+    Names longer;
+    for (const std::string& part : atom) {
+      std::string repeated;
+      for (std::size_t i = 0; i < std::min(times, kLongestName); ++i) repeated += part;
+      for (const std::string& start : current) {
+        if (longer.size() < kMostNames) longer.insert((start + repeated).substr(0, kLongestName));
+      }
+    }
+    current = std::move(longer);
+  }
+  all.merge(current);
+  return all;
 }
 
 bool IsDenial(const policy::ResultRow& row) {
@@ -63,7 +131,8 @@ void AssumedNamespaceCheck::FindCandidates() {
   for (const search::Read* read :
        {&ReadAt(reads.root(), {"object", "metadata", "namespace"}), &ReadAt(metadata, {"name"}),
         &ReadAt(metadata, {"labels", kNameLabel})}) {
-    for (const std::string& constant : read->constants) AddNamesLike(constant, names);
+    for (std::string_view constant : read->constants) names.merge(TakeAlternatives(constant, 0));
+    if (read->is_counted) names.insert({"x", std::string(63, 'x')});
   }
   names.erase("");
   candidates_.emplace_back(kOtherNamespace);

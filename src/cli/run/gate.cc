@@ -6,12 +6,15 @@
 #include <filesystem>
 #include <functional>
 #include <iterator>
+#include <set>
 #include <system_error>
 #include <utility>
 
+#include "base/join.h"
 #include "cli/run/outcome.h"
 #include "cli/run/validation_results.h"
 #include "doc/edit.h"
+#include "project/graph/build.h"
 #include "project/system/paths.h"
 #include "report/findings.h"
 
@@ -32,6 +35,26 @@ bool IsMistakeInInput(const base::Error& error, const project::SearchOptions& se
   return std::ranges::count(kMistakes, error.code) != 0 &&
          (std::filesystem::is_regular_file(error.span.file, failure) ||
           (!may_download && std::filesystem::is_directory(error.span.file, failure)));
+}
+
+// The text of a file, or of all that a chart or kustomization is built from.
+std::string TextOfInput(const std::string& path) {
+  const std::string root = project::AbsolutePath(path);
+  project::Graph graph;
+  std::set<std::string> files = {root};
+  if (graph.ChartIn(root) != nullptr) {
+    const std::vector<std::string> templates = project::VisibleFilesBelow(root + "/templates");
+    files = {templates.begin(), templates.end()};
+    files.insert({root + "/Chart.yaml", root + "/values.yaml"});
+  } else if (project::HasKustomization(root)) {
+    files = project::KustomizeBuild(graph, root, {}).paths();
+  }
+  // In the order of their texts, which does not depend on where the checkout lies.
+  std::multiset<std::string> texts;
+  for (const std::string& file : files) {
+    if (project::IsFile(file)) texts.insert(project::FileText(file));
+  }
+  return base::Join(texts, "\n---\n");
 }
 
 }  // namespace
@@ -128,8 +151,8 @@ bool Gate::IsRecorded(const input::Diagnostic& problem, const input::Document* o
     entry.path = object->input;
     entry.object = report::IdOf(object->root).ToString();
     entry.digest = ObjectDigest(object->root);
-  } else if (project::IsFile(entry.path)) {
-    entry.digest = ObjectDigest(doc::Value::String(project::FileText(entry.path)));
+  } else {
+    entry.digest = ObjectDigest(doc::Value::String(TextOfInput(entry.path)));
   }
   const bool has_path = error.message.find(error.path) != std::string::npos;
   const std::string reason = (has_path ? "" : error.path + ": ") + error.message;

@@ -152,6 +152,12 @@ KnownHoles::Match KnownHoles::Covers(HoleEntry hole, const std::string& reason) 
   if (args_.apply.baseline.empty() || hole.path.empty()) return Match::kNew;
   if (last_.first != hole.path) last_ = {hole.path, sources_.NameOf(hole.path)};
   hole.path = last_.second;
+  // An entry without a digest accepts any, until the file is updated.
+  if (!args_.apply.update_baseline && !IsKnown(hole)) {
+    HoleEntry coarse = hole;
+    coarse.digest.clear();
+    if (IsKnown(coarse)) hole = std::move(coarse);
+  }
   Counts& counts = holes_[hole];
   if (counts.reason.empty()) counts.reason = JoinedLine(reason);
   ++counts.found;

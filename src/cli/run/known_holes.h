@@ -70,6 +70,9 @@ class KnownHoles {
   };
 
   const input::Document* ObjectAt(const base::SourceSpan& place);
+  bool IsKnown(const HoleEntry& hole) const {
+    return holes_.contains(hole) && !holes_.at(hole).known.empty();
+  }
   bool Applies(const Scope& scope) const {
     return scope.first.empty() || scope.first == own_.first;
   }

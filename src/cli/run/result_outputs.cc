@@ -8,22 +8,32 @@
 
 #include "go/time.h"
 #include "input/document_stream.h"
+#include "project/files/file_kind.h"
+#include "project/files/search.h"
+#include "project/graph/kustomization.h"
+#include "project/system/paths.h"
 #include "report/output.h"
 #include "report/writers.h"
 
 namespace portcullis::cli {
 namespace {
 
-// An input that an output would replace; empty if there is none.
-std::string InputAt(const std::string& path, const Args& args) {
+std::vector<std::string> InputPathsOf(const Args& args) {
   std::vector<std::string> inputs = {args.old_file, args.values_file, args.userinfo,
                                      args.apply.baseline, args.config_file};
-  for (const auto* list : {&args.policies, &args.resources, &args.exceptions, &args.params,
-                           &args.crds, &args.namespaces, &args.context_files, &args.targets,
-                           &args.payloads, &args.http_payloads, &args.envoy_payloads}) {
+  for (const auto* list :
+       {&args.policies, &args.resources, &args.exceptions, &args.params, &args.crds,
+        &args.namespaces, &args.context_files, &args.targets, &args.payloads, &args.http_payloads,
+        &args.envoy_payloads, &args.search.helm_values}) {
     inputs.insert(inputs.end(), list->begin(), list->end());
   }
-  for (const std::string& input : inputs) {
+  std::erase(inputs, "");
+  return inputs;
+}
+
+// An input that an output would replace; empty if there is none.
+std::string InputAt(const std::string& path, const Args& args) {
+  for (const std::string& input : InputPathsOf(args)) {
     std::error_code error;
     if (std::filesystem::equivalent(path, input, error) && !error) return input;
   }
@@ -58,19 +68,38 @@ bool IsResultDocument(const std::string& path) {
   return false;
 }
 
-// Whether the file holds an object that somebody wrote. Reports are objects, too, and may be
-// renewed.
-bool HoldsManifest(const std::string& path) {
+// Whether the run may read the file as values, a patch, a template or the like.
+bool IsDataOfInputs(const std::string& path, const Args& args) {
+  const std::string file = project::AbsolutePath(path);
+  project::InputPaths inputs;
+  inputs.Add(InputPathsOf(args));
+  if (!(input::HasManifestExtension(file) || project::IsKustomizationName(file)) ||
+      !inputs.Contains(file))
+    return false;
+  const std::string text = project::FileText(file);
+  const auto has_items = [](const input::Document& one) {
+    return one.root.is_list() && one.root.size() != 0;
+  };
+  base::Arena arena;
+  return !project::OuterKeys(text).empty() || project::HasTemplateActions(text) ||
+         std::ranges::any_of(project::ReadValues({.path = file}, arena), has_items);
+}
+
+// Whether the file holds an object that somebody wrote, or a part of one. Reports are objects, too,
+// and may be renewed.
+bool HoldsManifest(const std::string& path, const Args& args) {
   std::error_code error;
   if (!std::filesystem::is_regular_file(path, error) || IsResultDocument(path)) return false;
   std::vector<input::InputFile> files;
   files.push_back({.path = path});
   input::DocumentStream stream(std::move(files), {.keep_limit = 0});
   input::Document document;
+  bool is_report = false;
   while (stream.Next(&document)) {
-    if (!document.kind.ends_with("Report")) return true;
+    is_report = document.kind.ends_with("Report");
+    if (!is_report) return true;
   }
-  return false;
+  return !is_report && IsDataOfInputs(path, args);
 }
 
 }  // namespace
@@ -114,7 +143,7 @@ ResultOutputs::ResultOutputs(const Args& args, const input::SecretMask& secrets)
       problems_.push_back(std::move(error));
       continue;
     }
-    if (HoldsManifest(wanted.path)) {
+    if (HoldsManifest(wanted.path, args)) {
       base::Error error =
           project::OutputError(wanted.path, "the file contains a manifest and was not overwritten");
       error.hint = "choose another file for the results";

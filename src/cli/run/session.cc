@@ -165,6 +165,7 @@ void Session::Load() {
   snapshot_ = cluster_ != nullptr ? cluster_->Load(inputs_) : inputs_.Build();
   catalog_ = LoadSchemas(args_, *snapshot_, *stream_, sink_);
   if (changed_ && HasChangedLookUps()) changed_.reset();
+  if (changed_) inputs_.reader().AddIncludedFiles(*changed_);
   values_.WarnUnknownPolicies(set(), sink_);
   inputs_.LoadOldObjects(args_.old_file);
   if (!args_.old_file.empty() && args_.values_file.empty() && args_.operation == "CREATE" &&

@@ -79,7 +79,8 @@ void FindIdleTemplates(Graph& graph, const std::string& chart, const std::string
 
 void AddValuesFile(const std::string& path, ValuesFiles& files) {
   const std::string name = fs::path(path).filename().string();
-  if (!input::HasManifestExtension(name) || name.ends_with(".json") || IsKustomizationName(name))
+  if (!input::HasManifestExtension(name) || name.ends_with(".schema.json") ||
+      IsKustomizationName(name))
     return;
   std::vector<std::string> keys = OuterKeys(FileText(path));
   if (!keys.empty() && std::ranges::count(keys, "apiVersion") == 0)

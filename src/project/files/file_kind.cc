@@ -177,7 +177,7 @@ bool StandsForValue(std::string_view line, std::size_t at) {
 }
 
 struct KnownFile {
-  std::string_view key;   // that it has at the outermost level; empty: any
+  std::string_view keys;  // of which it has one at the outermost level; empty: any
   std::string_view name;  // with which the name of the file begins; empty: any
   std::string_view description;
 };
@@ -189,18 +189,13 @@ constexpr KnownFile kKnownFiles[] = {
     {"", "portcullis", kOwnFile},
     {"findings", "", kOwnFile},
     {"", "package-lock.", "package lock file"},
-    {"openapi", "", "OpenAPI document"},
-    {"swagger", "", "OpenAPI document"},
+    {"openapi swagger", "", "OpenAPI document"},
     {"$schema", "", "JSON schema, or data that has one"},
     {"compilerOptions", "", "compiler configuration"},
-    {"dependencies", "", "package metadata"},
-    {"devDependencies", "", "package metadata"},
+    {"dependencies devDependencies", "", "package metadata"},
     {"services", "", "compose file"},
-    {"jobs", "", "workflow"},
-    {"stages", "", "workflow"},
-    {"steps", "", "workflow"},
+    {"jobs stages steps", "", "workflow"},
     {"repos", "", "pre-commit configuration"},
-    {"annotations", "artifacthub", "package metadata"},
     {"", "artifacthub", "package metadata"},
     {"", "artifact-hub", "package metadata"},
     {"entries", "", "chart repository index"},
@@ -211,9 +206,8 @@ std::string Describe(std::string_view path, std::span<const std::string> keys) {
   const std::string_view name = path.substr(path.rfind('/') + 1);
   for (const KnownFile& file : kKnownFiles) {
     if (!name.starts_with(file.name)) continue;
-    if (file.key.empty() || std::ranges::find(keys, file.key) != keys.end()) {
+    if (file.keys.empty() || std::ranges::find_first_of(keys, Split(file.keys, ' ')) != keys.end())
       return std::string(file.description);
-    }
   }
   return keys.empty() ? kNotAMapping : kNotAnObject;
 }

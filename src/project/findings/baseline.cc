@@ -74,6 +74,11 @@ void AppendText(std::string& out, std::string_view text) {
 // Longer texts in lists are known by their places.
 constexpr std::size_t kMaxName = 100;
 
+std::string ScalarText(std::string_view key, const Value& value) {
+  std::string text = value.is_string() ? std::string(value.as_string()) : json::ToString(value);
+  return key == "image" ? text.substr(0, text.find_first_of(":@", text.rfind('/') + 1)) : text;
+}
+
 }  // namespace
 
 std::string BaselineLine(const Value& entry) {
@@ -127,12 +132,16 @@ std::string ValueDigest(const Value& object, std::string_view path) {
   constexpr std::size_t kDigits = 12;
   const doc::Path steps = doc::ParsePath(path).value_or({});
   const Value* value = doc::Lookup(object, steps);
-  if (steps.empty() || value == nullptr || !(value->is_string() || value->is_number()) ||
-      object.StringAt("kind") == "Secret")
-    return {};
-  std::string text = value->is_string() ? std::string(value->as_string()) : json::ToString(*value);
-  if (steps.back().key == "image")
-    text = text.substr(0, text.find_first_of(":@", text.rfind('/') + 1));
+  if (steps.empty() || value == nullptr || object.StringAt("kind") == "Secret") return {};
+  std::set<std::string> parts;
+  if (value->is_string() || value->is_number()) parts.insert(ScalarText(steps.back().key, *value));
+  for (std::size_t i = 0; value->is_map() && i < value->size(); ++i) {
+    const auto& [key, member] = value->as_map()[i];
+    if (member.is_map() || member.is_list() || steps.front().key == "metadata") return {};
+    parts.insert(std::string(key.as_string()) + ": " + ScalarText(key.as_string(), member));
+  }
+  if (parts.empty()) return {};
+  const std::string text = base::Join(parts, "\n");
   return std::string(functions::Sha256(text).view().substr(0, kDigits));
 }
 

@@ -42,8 +42,8 @@ struct FindingId {
 // `spec.containers[app].image`. The order of containers says nothing.
 std::string StablePath(const doc::Value& object, std::string_view path);
 
-// A digest of the string or number at `path`; empty for other values, and for Secrets. An image
-// counts without its tag and digest, so that a version update is not a new finding.
+// A digest of the string, number or flat map (such as a hostPath) at `path`; empty for other values
+// and for Secrets. An image counts without tag and digest, so that a new version is no new finding.
 std::string ValueDigest(const doc::Value& object, std::string_view path);
 
 // An entry, whose members are strings and integers, as a line of the file.

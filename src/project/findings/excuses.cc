@@ -74,28 +74,23 @@ void Excuses::Finish(input::Diagnostics& problems, base::ErrorList& notes,
   FinishIgnores(problems);
   if (options_.baseline.empty()) return;
   if (options_.update_baseline) return WriteBaseline(problems, holes);
+  const auto loose = [&](const std::string& what, const std::string& how = "") {
+    notes.push_back(OutputError(options_.baseline, "some baseline entries suppress " + what));
+    notes.back().hint = "rewrite the file with --update-baseline " + how + "to make it stricter";
+  };
   if (const std::size_t count = baseline_.tolerated(); count != 0) {
-    notes.push_back(OutputError(options_.baseline, "this version 1 baseline hides " +
-                                                       std::to_string(count) +
-                                                       (count == 1 ? " violation" : " violations") +
-                                                       " that it does not list"));
+    const std::string hidden = std::to_string(count) + (count == 1 ? " violation" : " violations");
+    notes.push_back(OutputError(
+        options_.baseline, "this version 1 baseline hides " + hidden + " that it does not list"));
     notes.back().hint =
         "rewrite it with --update-baseline to make it stricter: any later violation then fails the "
         "run";
   } else if (baseline_.without_value() != 0) {
-    notes.push_back(
-        OutputError(options_.baseline, "some baseline entries suppress any value of their field"));
-    notes.back().hint = "rewrite the file with --update-baseline to make it stricter";
+    loose("any value of their field");
   } else if (baseline_.without_source() != 0) {
-    notes.push_back(
-        OutputError(options_.baseline, "some baseline entries suppress their finding in any file"));
-    notes.back().hint = "rewrite the file with --update-baseline on all inputs to make it stricter";
+    loose("their finding in any file", "on all inputs ");
   }
-  if (baseline_.without_digest() != 0) {
-    notes.push_back(OutputError(
-        options_.baseline, "some baseline entries suppress any validation error of their field"));
-    notes.back().hint = "rewrite the file with --update-baseline to make it stricter";
-  }
+  if (baseline_.without_digest() != 0) loose("any validation error of their field");
   NoteSources(notes);
   notes.insert(notes.end(), changed_values_.begin(), changed_values_.end());
   const std::vector<FindingId> outdated = baseline_.Outdated();
@@ -151,14 +146,11 @@ void Excuses::WriteBaseline(input::Diagnostics& problems, const std::string& hol
     problems.push_back({input::Severity::kError, written.TakeError()});
     return;
   }
-  base::Error note = OutputError(options_.baseline, "baseline written, with " + findings);
+  confirmation_ = options_.baseline + ": baseline written, with " + findings;
   if (const std::size_t others = baseline_.untouched(); others != 0) {
-    note.message += " from this run, and " + std::to_string(others) +
-                    " kept for resources or policies outside it";
-    note.hint = "remove the file first to start over";
+    confirmation_ += " from this run, and " + std::to_string(others) + " kept for resources or " +
+                     "policies outside it; remove the file first to start over";
   }
-  confirmation_ =
-      options_.baseline + ": " + note.message + (note.hint.empty() ? "" : "; " + note.hint);
   if (has_unnamed_source_) {
     confirmation_ += options_.is_cluster ? "; give each cluster its own baseline"
                                          : "; give each stream its own baseline";

@@ -115,11 +115,8 @@ std::vector<ChangedFiles::OldFile> ChangedFiles::Before(
   for (const std::string& old : old_files_) {
     const std::string name = old.substr(repository_.size() + 1);
     const std::string file = AbsolutePath(old);
-    const bool is_below = std::ranges::any_of(paths, [&file](const std::string& path) {
-      const std::string folder = AbsolutePath(path);
-      return file == folder || file.starts_with(folder.ends_with('/') ? folder : folder + "/");
-    });
-    if (!is_below || !input::HasManifestExtension(name)) continue;
+    const auto holds = [&](const auto& path) { return HasAtOrBelow({file}, AbsolutePath(path)); };
+    if (std::ranges::none_of(paths, holds) || !input::HasManifestExtension(name)) continue;
     auto text = RunGit(repository_, {"show", commit_ + ":" + name});
     if (text.ok()) out.push_back({file, std::move(text).value()});
   }

@@ -33,7 +33,7 @@ class ChangedFiles {
   };
   // Those with manifests that lie at or below one of the paths. What git does not give is left out.
   std::vector<OldFile> Before(const std::vector<std::string>& paths) const;
-  bool empty() const { return files_.empty(); }
+  PathSet& files() { return files_; }  // absolute
 
  private:
   PathSet files_;

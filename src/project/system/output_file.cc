@@ -10,11 +10,7 @@
 
 namespace portcullis::project {
 
-namespace {
-
 namespace fs = std::filesystem;
-
-}  // namespace
 
 base::Error OutputError(const std::string& path, std::string message, int code) {
   if (code != 0) message += std::string(": ") + std::strerror(code);
