@@ -308,8 +308,8 @@ std::vector<MissingPath> RepositoryReader::MissingPathsOf(const input::Document&
   return missing;
 }
 
-void RepositoryReader::AddIncludedFiles(ChangedFiles& changed) {
-  std::set<std::string> parts;
+PathSet RepositoryReader::AddIncludedFiles(ChangedFiles& changed) {
+  std::set<std::string> parts, deployed;
   for (const std::string& file : changed.files()) {
     if (IsKustomizationName(file) || FileNameOf(file) == "Chart.yaml")
       graph_.CollectParts(FolderOf(file), parts);
@@ -322,9 +322,11 @@ void RepositoryReader::AddIncludedFiles(ChangedFiles& changed) {
   for (const GitOpsIndex::Object& release : index_.Releases()) {
     if (!has_changed(release)) continue;
     for (const ReleaseSource& source : SourcesOf(release.document, {}, {}, index_))
-      graph_.CollectParts(source.path, parts);
+      graph_.CollectParts(source.path, deployed);
   }
   changed.files().insert(parts.begin(), parts.end());
+  std::erase_if(deployed, [&](const auto& path) { return !changed.files().insert(path).second; });
+  return {deployed.begin(), deployed.end()};
 }
 
 bool RepositoryReader::HasChanged(std::string_view input, const ChangedFiles& changed) {

@@ -56,7 +56,8 @@ class RepositoryReader {
     return context_.origins.Locate(document, doc::ParsePath(path).value_or({}));
   }
   // Adds to the changes all that a changed or deleted kustomization, chart or release includes.
-  void AddIncludedFiles(ChangedFiles& changed);
+  // Returns what only the releases have added.
+  PathSet AddIncludedFiles(ChangedFiles& changed);
   // Whether the input has changed, or a file that it is rendered from.
   bool HasChanged(std::string_view input, const ChangedFiles& changed);
 

@@ -165,7 +165,7 @@ void Session::Load() {
   snapshot_ = cluster_ != nullptr ? cluster_->Load(inputs_) : inputs_.Build();
   catalog_ = LoadSchemas(args_, *snapshot_, *stream_, sink_);
   if (changed_ && HasChangedLookUps()) changed_.reset();
-  if (changed_) inputs_.reader().AddIncludedFiles(*changed_);
+  if (changed_) redeployed_ = inputs_.reader().AddIncludedFiles(*changed_);
   values_.WarnUnknownPolicies(set(), sink_);
   inputs_.LoadOldObjects(args_.old_file);
   if (!args_.old_file.empty() && args_.values_file.empty() && args_.operation == "CREATE" &&
@@ -376,7 +376,12 @@ void Session::ForEachResource(std::size_t threads, const Work& work,
     const bool is_server_side = IsServerSide(args_, document, inputs_.reader());
     for (project::Substituted& variant : variants) {
       const auto has_changed = [&](const std::string& file) { return changed->Contains(file); };
-      if (IsUnderTest(document, args_) && !IsChosen(document.file) &&
+      // A changed release does not affect the variants that other releases deploy.
+      const bool follows_its_scope = !redeployed_.empty() && variant.scope != nullptr &&
+                                     !variant.scope->files.empty() &&
+                                     !project::IsRendered(document.file) &&
+                                     redeployed_.contains(project::SourcePath(document.file));
+      if (IsUnderTest(document, args_) && (follows_its_scope || !IsChosen(document.file)) &&
           !HasLostPath(inputs_.reader(), document, *changed) &&
           (variant.scope == nullptr || std::ranges::none_of(variant.scope->files, has_changed))) {
         // An unchanged release still decides how the changed files deploy.

@@ -232,7 +232,8 @@ class Session {
   std::shared_ptr<LiveCluster> cluster_;
   std::shared_ptr<ObjectCheck> cluster_trials_;  // for Try
   std::optional<project::ChangedFiles> changed_;
-  std::string asked_file_;  // the last one that IsChosen was asked about, and its answer
+  project::PathSet redeployed_;  // those of them that changed only through a release
+  std::string asked_file_;       // the last one that IsChosen was asked about, and its answer
   bool is_chosen_ = true;
   base::Arena arena_;  // of payloads
   std::size_t resources_ = 0;
