@@ -4,8 +4,10 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "background/catalog.h"
+#include "background/excluded_users.h"
 #include "background/reports/results.h"
 #include "background/triggers/checkpoint.h"
 #include "background/triggers/downstream.h"
@@ -88,6 +90,92 @@ TEST_F(Background, NamespacedGeneratingPoliciesDeleteNothing) {
   EXPECT_EQ(of("NamespacedGeneratingPolicy").with_trigger, Deletes::kNever);
   EXPECT_EQ(of("NamespacedGeneratingPolicy").after_update, Deletes::kNever);
   EXPECT_TRUE(of("NamespacedGeneratingPolicy").orphans);
+}
+
+TEST_F(Background, OrphaningIsNoEditOfARule) {
+  const auto classic = [&](const std::string& more) {
+    return Rule(R"("generate":{)" + more + R"("synchronize":true})");
+  };
+  const auto cel = [&](const std::string& more) {
+    return ReadTriggerRules(
+               Json(R"({"kind":"GeneratingPolicy","metadata":{"name":"p"},"spec":{"evaluation":{)" +
+                    more + R"("synchronize":{"enabled":true}}}})"))
+        .at(0);
+  };
+  const std::string flag = R"("orphanDownstreamOnPolicyDelete":)";
+  const std::vector<TriggerRule> families[] = {
+      {classic(""), classic(flag + "false,"), classic(flag + "true,")},
+      {cel(""), cel(flag + R"({"enabled":false},)"), cel(flag + R"({"enabled":true},)")}};
+  for (const std::vector<TriggerRule>& versions : families) {
+    for (const TriggerRule& rule : versions) {
+      for (const TriggerRule& other : versions) EXPECT_TRUE(rule.WorksAs(other.digest));
+      EXPECT_FALSE(rule.WorksAs(classic(R"("name":"n",)").digest));
+      EXPECT_FALSE(rule.WorksAs(cel(R"("generateExisting":{"enabled":true},)").digest));
+    }
+  }
+}
+
+TEST_F(Background, OnlyPreconditionsOnTheTriggerAreSteady) {
+  const auto is_unsteady = [&](const std::string& query) {
+    return Rule(R"("generate":{"synchronize":true,"name":"{{random('a')}}{{request.operation}}"},
+        "context":[{"name":"copy","variable":{"jmesPath":"request.object.data"}}],
+        "preconditions":{"all":[{"operator":"Equals","value":"a","key":"{{)" +
+                query + R"(}}"}]})")
+        .has_unsteady_conditions;
+  };
+  for (const std::string query : {"request.object.metadata.labels.a || ''", "request.namespace",
+                                  "length(request.object.spec.containers[?name == 'a'])"})
+    EXPECT_FALSE(is_unsteady(query)) << query;
+  for (const std::string query : {"request.operation || 'BACKGROUND'", "request.userInfo.username",
+                                  "serviceAccountName", "request.oldObject.data", "copy", "copy.a",
+                                  "images.containers.a.tag", "time_now()", "to_string(request)"})
+    EXPECT_TRUE(is_unsteady(query)) << query;
+}
+
+TEST_F(Background, KubeletsWriteOnlyTheirOwnObjects) {
+  const auto may_be = [&](const std::string& config, const std::string& plural,
+                          const std::string& object = "{}") {
+    webhooks::RequestFilter filter;
+    filter.AddConfig(Json(config));
+    return MayBeOfExcludedUser({.catalog = {}, .filter = &filter}, {"", "v1", plural, ""},
+                               Json(object));
+  };
+  const std::string kubelets = R"({"excludeGroups":"system:nodes","excludeUsernames":"!ann"})";
+  EXPECT_FALSE(may_be("{}", "nodes"));
+  EXPECT_FALSE(may_be(kubelets, "secrets"));
+  EXPECT_FALSE(may_be(kubelets, "pods"));
+  EXPECT_TRUE(may_be(kubelets, "nodes"));
+  for (const std::string pod :
+       {"null", R"({"metadata":{"annotations":{"kubernetes.io/config.mirror":"a"}}})",
+        R"({"status":{"conditions":[{"reason":"EvictionByEvictionAPI"}]}})"})
+    EXPECT_TRUE(may_be(kubelets, "pods", pod)) << pod;
+  for (const std::string key : {"Usernames", "Groups", "Roles", "ClusterRoles"})
+    EXPECT_TRUE(may_be(R"({"exclude)" + key + R"(":"a"})", "secrets")) << key;
+}
+
+TEST_F(Background, MatchConditionsCountOnlyForWhatTheyMayExempt) {
+  const auto may_be = [&](const std::string& expression, const std::string& plural) {
+    const webhooks::RequestFilter filter;
+    PolicyView view{.catalog = {}, .filter = &filter};
+    view.selectors.conditions = Json(R"([{"name":"c","expression":")" + expression + R"("}])");
+    return MayBeOfExcludedUser(view, {"", "v1", plural, ""},
+                               Json(R"({"metadata":{"name":"a","namespace":"shop"}})"));
+  };
+  for (const std::string spares_secrets :
+       {"!(request.resource.group == '' && request.resource.resource == 'nodes')",
+        "!('system:nodes' in request.userInfo.groups)",
+        "!request.userInfo.username.startsWith('system:node:')"}) {
+    EXPECT_FALSE(may_be(spares_secrets, "secrets")) << spares_secrets;
+    EXPECT_TRUE(may_be(spares_secrets, "nodes")) << spares_secrets;
+  }
+  EXPECT_FALSE(may_be("request.namespace != 'lab'", "secrets"));
+  for (const std::string unknown :
+       {"request.userInfo.username != 'ann'", "'system:nodes' in request.userInfo.groups",
+        "request.?userInfo.username.orValue('') != 'ann'", "size(request.userInfo.groups) < 3",
+        "request.operation != 'DELETE'", "request.options.fieldManager != 'helm'",
+        "oldObject == null || oldObject.metadata.name == 'a'", "request.namespace != 'shop'",
+        "!authorizer.path('/a').check('get').allowed()", "("})
+    EXPECT_TRUE(may_be(unknown, "secrets")) << unknown;
 }
 
 TEST_F(Background, AnApiThatIsDownDiffersFromOneThatIsGone) {

@@ -4,10 +4,13 @@
 #include <array>
 #include <span>
 
+#include "account/account.h"
 #include "background/cluster/objects.h"
 #include "policy/kyverno/cel/facts.h"
 #include "policy/kyverno/classic/facts.h"
 #include "policy/kyverno/classic/match.h"
+#include "policy/kyverno/classic/policy.h"
+#include "report/findings.h"
 
 namespace portcullis::background {
 namespace {
@@ -42,6 +45,63 @@ Deletes DeletesOfClassicRule(const Value& rule, const Value& spec, Operation ope
              : Deletes::kSometimes;
 }
 
+// Checkpoints have the digest of a rule as it is written, with the flag that matters only when the
+// rule is removed.
+std::vector<std::int64_t> EqualDigests(const policy::FollowUp& follow_up, bool is_classic) {
+  constexpr std::string_view kFlag = "orphanDownstreamOnPolicyDelete";
+  base::Arena arena;
+  const Value holder = is_classic ? follow_up.written : follow_up.definition;
+  const std::string_view section = is_classic ? "generate" : "evaluation";
+  std::vector<Value> sections = {doc::WithoutEntry(arena, MapAt(holder, section), kFlag)};
+  for (const Value& flag : {Value::Bool(false), Value::Bool(true)})
+    sections.push_back(doc::WithEntry(arena, sections[0], kFlag,
+                                      is_classic ? flag : MapOf(arena, {{"enabled", flag}})));
+  std::vector<std::int64_t> out;
+  for (const Value& one : sections) {
+    Value definition = doc::WithEntry(arena, holder, section, one);
+    if (is_classic) {
+      std::vector<Value> parts(follow_up.definition.as_list().begin(),
+                               follow_up.definition.as_list().end());
+      parts[0] = definition;
+      definition = doc::MakeList(arena, parts);
+    }
+    out.push_back(static_cast<std::int64_t>(HashOf(definition)));
+  }
+  return out;
+}
+
+std::int64_t TargetDigest(const Value& generate) {
+  std::vector<Value> parts;
+  for (const std::string_view field :
+       {"apiVersion", "kind", "namespace", "name", "clone", "cloneList"})
+    parts.push_back(FieldAt(generate, {field}));
+  return static_cast<std::int64_t>(HashOf(Value::List(parts)));
+}
+
+// Kyverno keeps the context and `images` of the new trigger when it turns to the old one, so each
+// entry counts as a lookup.
+bool HasUnsteadyConditions(const Value& rule) {
+  base::Arena arena;
+  doc::ListBuilder lookups;
+  for (const Value& entry : doc::Items(rule, "context")) {
+    const std::string_view name = entry.StringAt("name");
+    lookups.Add(
+        MapOf(arena, {{"name", name.substr(0, name.find('.'))}, {"apiCall", Value::EmptyMap()}}));
+  }
+  const account::Rule conditions = account::ClassicRule(
+      Value::EmptyMap(), MapOf(arena, {{"context", lookups.Build(arena)},
+                                       {"preconditions", FieldAt(rule, {"preconditions"})}}));
+  const auto is_steady = [](const auto& entry) {
+    const auto& [path, read] = entry;
+    if (path == "lookup") return read.places.size() == 1;  // only its definition
+    if (path == "request") return !read.is_operand && !read.is_indexed;
+    return (path.substr(0, path.find('/')) == "object" && !read.is_image) ||
+           path == "request/namespace" || path == "request/name";
+  };
+  return conditions.ReadsClock() || conditions.IsRandom() ||
+         !std::ranges::all_of(conditions.reads, is_steady);
+}
+
 TriggerRule TriggerRuleOf(const policy::FollowUp& follow_up, const Value& document) {
   const policy::PolicyKind& kind = *policy::FindPolicyKind(document.StringAt("kind"));
   const std::string_view ns =
@@ -50,6 +110,7 @@ TriggerRule TriggerRuleOf(const policy::FollowUp& follow_up, const Value& docume
   static_cast<policy::FollowUpRule&>(out) = follow_up.rule;
   out.id = RuleId(kind.name, ns, MetadataField(document, "name"), out.name);
   out.digest = static_cast<std::int64_t>(HashOf(follow_up.definition));
+  if (out.generates) out.equal_digests = EqualDigests(follow_up, kind.has_rules);
   out.match_digest = static_cast<std::int64_t>(HashOf(follow_up.match));
   // Kyverno looks for the downstreams of a NamespacedGeneratingPolicy under a name that their
   // labels do not have, so it deletes none.
@@ -61,6 +122,8 @@ TriggerRule TriggerRuleOf(const policy::FollowUp& follow_up, const Value& docume
     const Value spec = MapAt(document, "spec");
     out.with_trigger = DeletesOfClassicRule(follow_up.written, spec, Operation::kDelete);
     out.after_update = DeletesOfClassicRule(follow_up.written, spec, Operation::kUpdate);
+    out.target_digest = TargetDigest(MapAt(follow_up.written, "generate"));
+    out.has_unsteady_conditions = out.synchronizes && HasUnsteadyConditions(follow_up.written);
     out.has_loops = !doc::Items(MapAt(follow_up.written, "generate"), "foreach").empty();
     for (const std::string_view block : {"match", "exclude"}) {
       using policy::kyverno::classic::Filter;
@@ -84,11 +147,12 @@ bool DeniesViolations(const policy::PolicyKind& kind, const Value& spec) {
   if (!kind.has_rules) {
     const std::span<const Value> actions = doc::Items(spec, "validationActions");
     return actions.empty() || std::ranges::any_of(actions, [](const Value& action) {
-             return action.is_string() && action.as_string() == "Deny";
+             return action.is_string() && report::Refuses(action.as_string());
            });
   }
   const auto enforces = [](std::string_view action) {
-    return action == "Enforce" || action == "enforce";
+    namespace classic = policy::kyverno::classic;
+    return classic::ParseAction(action) == classic::Action::kEnforce;
   };
   return enforces(spec.StringAt("validationFailureAction")) ||
          std::ranges::any_of(doc::Items(spec, "rules"), [&](const Value& rule) {
@@ -96,13 +160,12 @@ bool DeniesViolations(const policy::PolicyKind& kind, const Value& spec) {
          });
 }
 
-// Whether Kyverno runs the rules of a classic policy without a request. One rule that needs the
-// requester prevents that for all (pkg/validation/policy/background.go).
-bool RunsInBackground(const policy::PolicyFacts& facts) {
+// One rule that needs the requester does so for all (pkg/validation/policy/background.go).
+bool NeedsRequests(const policy::PolicyFacts& facts) {
   namespace classic = policy::kyverno::classic;
   const bool has_targets = std::ranges::any_of(
       facts.rules, [](const auto& rule) { return rule.second == RuleType::kMutateExisting; });
-  return std::ranges::none_of(facts.matchers, [&](const Value& rule) {
+  return std::ranges::any_of(facts.matchers, [&](const Value& rule) {
     const auto names_users = [&](std::string_view block) {
       const classic::Block compiled = classic::Block::Compile(MapAt(rule, block));
       return std::ranges::any_of(compiled.filters(), &classic::Filter::names_users);
@@ -142,6 +205,10 @@ bool PolicyEntry::Has(RuleType wanted) const {
 bool PolicyEntry::Scans(RuleType wanted) const {
   return allows_scans && (wanted == RuleType::kValidate || wanted == RuleType::kVerifyImages ||
                           (wanted == RuleType::kMutate && !info->type->has_rules));
+}
+
+bool TriggerRule::WorksAs(std::int64_t other) const {
+  return other == digest || std::ranges::count(equal_digests, other) != 0;
 }
 
 bool TriggerRule::MatchesEvents() const {
@@ -190,7 +257,13 @@ std::vector<TriggerRule> ReadTriggerRules(const Value& policy) {
   return out;
 }
 
-Catalog::Catalog(world::Builder& builder, std::shared_ptr<const engine::Snapshot> snapshot)
+bool RunsInBackground(const Value& policy) {
+  base::Arena arena;
+  return !NeedsRequests(policy::kyverno::classic::FactsOf(policy, arena));
+}
+
+Catalog::Catalog(world::Builder& builder, std::shared_ptr<const engine::Snapshot> snapshot,
+                 bool spares_users)
     : snapshot_(std::move(snapshot)), files_(builder.context()) {
   for (const engine::PolicySet::Member& member : snapshot_->policies->families()) {
     for (std::size_t i = 0; i < member.set->size(); ++i) {
@@ -201,6 +274,8 @@ Catalog::Catalog(world::Builder& builder, std::shared_ptr<const engine::Snapshot
         param_kinds_.emplace(param.api_version, param.kind);
     }
   }
+  for (TriggerRule& rule : rules_)
+    rule.reads_requester = rule.reads_requester || (spares_users && !rule.generates);
   const auto key_of = [](const Value& document) {
     return std::string(MetadataField(document, "namespace"))
         .append("/")
@@ -209,9 +284,11 @@ Catalog::Catalog(world::Builder& builder, std::shared_ptr<const engine::Snapshot
   for (const Value& document : builder.policies().Attached(/*with_tenants=*/true)) {
     const Value spec = MapAt(document, "spec");
     // Annotations name containers, and a label may end a self-service exception.
-    const Value written[] = {MapAt(document, "metadata"), spec};
+    const std::string key = key_of(document);
+    const Value written[] = {Value::String(key), LabelsOf(document),
+                             FieldAt(document, {"metadata", "annotations"}), spec};
     attached_digest_ += HashOf(Value::List(written));
-    exception_uids_[key_of(document)] = MetadataField(document, "uid");
+    exception_uids_[key] = MetadataField(document, "uid");
     if (const std::int64_t expiry = SecondsOf(spec.StringAt("expiresAt")))
       expiries_.push_back(expiry);
   }
@@ -280,7 +357,7 @@ void Catalog::AddPolicy(const policy::FamilySet& set, std::size_t number,
 
   const bool is_classic = info.type->has_rules;
   const bool runs_in_background =
-      !facts.follow_ups.empty() && (!is_classic || RunsInBackground(facts));
+      !facts.follow_ups.empty() && (!is_classic || !NeedsRequests(facts));
   for (const policy::FollowUp& follow_up : facts.follow_ups) {
     TriggerRule& rule = rules_.emplace_back(TriggerRuleOf(follow_up, document));
     rule.policy = &entry;

@@ -60,7 +60,10 @@ struct TriggerRule : policy::FollowUpRule {
   const PolicyEntry* policy = nullptr;
   std::string id;  // RuleId
   std::int64_t digest = 0;
+  // What `digest` is for each spelling and value of orphanDownstreamOnPolicyDelete.
+  std::vector<std::int64_t> equal_digests;
   std::int64_t match_digest = 0;
+  std::int64_t target_digest = 0;       // of the kind, name and source in a classic `generate`
   std::uint64_t exceptions_digest = 0;  // of the classic exceptions that name its policy
   std::vector<match::Rule> resources;
   Deletes with_trigger = Deletes::kAlways;
@@ -68,12 +71,17 @@ struct TriggerRule : policy::FollowUpRule {
   bool has_loops = false;  // Kyverno keeps what an element of `foreach` has generated
   // It can stop selecting a trigger without deleting its downstreams, as through a Namespace label.
   bool can_lose_triggers_unseen = false;
+  // Its preconditions read more than the trigger. When they turn false, Kyverno deletes only if
+  // they hold for the old trigger in that same request (pkg/engine/background.go).
+  bool has_unsteady_conditions = false;
   Situation::Refresh refresh = Situation::Refresh::kNone;  // only set in a Catalog
 
   // Whether a watch tells all that the rule needs to know about creations and updates.
   bool follows_watch() const {
     return on_requests && on_create && !reads_requester && !reads_old_object;
   }
+  // Whether the version with this digest does the same for each trigger.
+  bool WorksAs(std::int64_t other) const;
   // Whether it matches DELETE or a subresource. No stored object stands for such a request, so
   // none can show that a downstream is obsolete.
   bool MatchesEvents() const;
@@ -92,11 +100,15 @@ std::string RuleId(std::string_view kind, std::string_view ns, std::string_view 
 // The rules of any version of a policy, also of one that is rejected. They lack `policy` and
 // `resources`, and those of a CEL policy count as reading the whole request.
 std::vector<TriggerRule> ReadTriggerRules(const doc::Value& policy);
+// Whether Kyverno runs the rules of a classic policy without a request.
+bool RunsInBackground(const doc::Value& policy);
 
 class Catalog {
  public:
-  // `snapshot` is what `builder` has built; the builder is not kept.
-  Catalog(world::Builder& builder, std::shared_ptr<const engine::Snapshot> snapshot);
+  // `snapshot` is what `builder` has built; the builder is not kept. `spares_users`: the requests
+  // of some users must mutate no targets, so mutate-existing rules need them recorded.
+  Catalog(world::Builder& builder, std::shared_ptr<const engine::Snapshot> snapshot,
+          bool spares_users = false);
   Catalog(const Catalog&) = delete;
   Catalog& operator=(const Catalog&) = delete;
 

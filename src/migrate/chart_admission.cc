@@ -6,6 +6,7 @@
 
 #include "engine/manifest.h"
 #include "match/match_resources.h"
+#include "report/findings.h"
 #include "yaml/yaml.h"
 
 namespace portcullis::migrate {
@@ -71,9 +72,7 @@ base::Result<void> CheckChartObject(background::Evaluator& evaluator, const Valu
   if (answer.allowed) return {};
   bool is_told = false;
   for (const policy::ResultRow& row : answer.rows) {
-    if (row.outcome != policy::Outcome::kFail ||
-        (row.action != "Enforce" && !IsAmong(row.action, "Deny")))
-      continue;
+    if (row.outcome != policy::Outcome::kFail || !report::Refuses(row.action)) continue;
     is_told = true;
     const std::string& ns = row.policy->ns;
     findings.Attention("chart-denied",

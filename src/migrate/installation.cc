@@ -69,6 +69,14 @@ base::Result<Kyverno> ReadKyverno(background::ClusterClient& client, const std::
     out.ns = MetadataField(deployment.object, "namespace");
     place = deployment;
   }
+  if (ns.empty()) return out;
+  // An account that may read only this namespace finds no object of theirs either.
+  const base::Result<void> listed =
+      ListAll(client, "apps", "deployments", {.label_selector = selector}, [&](const Value& one) {
+        if (MetadataField(one, "namespace") != ns && Deployment{one}.program().is_kyverno())
+          out.other_namespaces.emplace(MetadataField(one, "namespace"));
+      });
+  if (!listed.ok() && listed.error().code != base::ErrorCode::kForbidden) return listed.error();
   return out;
 }
 
@@ -215,6 +223,7 @@ bool Kyverno::Owns(const Value& object) const {
   };
   const std::string release = Release();
   return (!release.empty() || !ours.StringAt(kVersionLabel).empty()) &&
+         !other_namespaces.contains(MetadataField(object, "namespace")) &&
          agrees("app.kubernetes.io/instance") && agrees("app.kubernetes.io/part-of") &&
          agrees(kVersionLabel) &&
          (AnnotationOf(object, kReleaseAnnotation) == release ||

@@ -7,6 +7,7 @@
 #include <array>
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -74,6 +75,7 @@ std::string_view ComponentName(Component component);
 struct Kyverno {
   std::string ns;  // empty: it is not installed
   std::array<std::optional<Deployment>, kComponents.size()> deployments;
+  std::set<std::string, std::less<>> other_namespaces;  // in which another Kyverno runs
 
   const std::optional<Deployment>& operator[](Component component) const {
     return deployments[static_cast<std::size_t>(component)];
@@ -92,7 +94,7 @@ struct Kyverno {
   // A label selector for at least the objects that it owns.
   std::string Selector() const;
   // Whether the object came with Kyverno's chart or manifest. Users give their own ClusterRoles
-  // Kyverno's labels too, but not its version and release.
+  // Kyverno's labels too, but not its version and release. Another installation has all of these.
   bool Owns(const Value& object) const;
 };
 

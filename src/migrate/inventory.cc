@@ -125,8 +125,6 @@ void AccountForObjects(const Survey& survey, const Leftovers& leftovers, Finding
       continue;
     const auto account = [&](const Value& listed) {
       const std::string_view ns = MetadataField(listed, "namespace");
-      // A controller in another namespace belongs to another installation.
-      if (resource->kind == "Deployment" && ns != kyverno.ns) return true;
       const std::string entry = LeftoverEntry(ns, name, NameOf(listed));
       if ((!kyverno.Owns(listed) && !is_in_release(listed)) || in_use.contains(entry) ||
           !doc::Items(MapAt(listed, "metadata"), "ownerReferences").empty() ||

@@ -114,17 +114,18 @@ void TellWhatStays(const Survey& survey, Findings& findings) {
     const std::string_view own = MetadataField(document, "namespace");
     if (own == ns) keep(Describe(document));
     if (!own.empty()) continue;
-    std::ranges::for_each(account::OutsideOf(document).secrets, keep_secret);
+    for (const account::Rule& rule : account::RulesOf(document)) {
+      std::ranges::for_each(rule.outside.secrets, keep_secret);
+      if ((rule.calls.contains("resource.get") || rule.calls.contains("resource.list")) &&
+          rule.constants.contains(ns))
+        keep("the objects that " + Describe(document) + " reads");
+    }
     ForEachMember(MapAt(document, "spec"), [&](std::string_view key, const Value& value) {
       if (const Value clone = MapAt(value, "clone"); clone.StringAt("namespace") == ns)
         keep_named(std::string(value.StringAt("kind")), clone.StringAt("name"));
       if (key == "configMap" && value.StringAt("namespace") == ns)
         keep_named("ConfigMap", value.StringAt("name"));
-      const bool reads_there = key == "expression" && value.is_string() &&
-                               Contains(value.as_string(), "resource.") &&
-                               (Contains(value.as_string(), "'" + ns + "'") ||
-                                Contains(value.as_string(), '"' + ns + '"'));
-      if (reads_there || (key == "cloneList" && value.StringAt("namespace") == ns))
+      if (key == "cloneList" && value.StringAt("namespace") == ns)
         keep("the objects that " + Describe(document) + " reads");
     });
   }

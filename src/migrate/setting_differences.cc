@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "background/excluded_users.h"
 #include "go/text.h"
 #include "migrate/differences.h"
 
@@ -86,17 +87,13 @@ void CheckFlags(const Survey& survey, Findings& findings) {
                          "Kyverno has its own; put those of private registries and services into "
                          "the value registry.ca");
   }
-  for (const std::string key :
-       {"excludeUsernames", "excludeGroups", "excludeRoles", "excludeClusterRoles"}) {
-    const std::string_view excluded = MapAt(survey.config, "data").StringAt(key);
-    if (excluded.empty() || excluded == "system:nodes") continue;
-    for (const background::TriggerRule& rule : survey.catalog().rules()) {
-      if (rule.follows_watch())
-        findings.Attention("setting", key,
-                           "a watch does not show the requester, so the objects of excluded users "
-                           "will trigger these policies",
-                           rule.policy->Describe());
-    }
+  const bool excludes_users =
+      survey.view->filter != nullptr &&
+      background::ExcludesUsers(*survey.view->filter, survey.view->selectors.conditions);
+  for (const background::TriggerRule& rule : survey.catalog().rules()) {
+    if (excludes_users && rule.generates && (rule.synchronizes || rule.follows_watch()))
+      AddDifference("unseen-deletions", "ConfigMap " + kyverno.ns + "/" + kyverno.ConfigMapName(),
+                    rule.policy->Describe(), findings);
   }
   if (survey.config.is_null())
     findings.Note("setting", "ConfigMap " + kyverno.ns + "/" + kyverno.ConfigMapName(),
@@ -168,7 +165,7 @@ void CheckAccounts(const Survey& survey, Findings& findings) {
     // Generated native policies follow their source.
     if (!doc::Items(MapAt(document, "metadata"), "ownerReferences").empty() &&
         LabelsOf(document).StringAt(background::kManagedByLabel) == "kyverno" &&
-        Contains(document.StringAt("kind"), "Admission"))
+        document.StringAt("apiVersion").starts_with("admissionregistration.k8s.io/"))
       continue;
     FindNamedAccounts(document, identities, findings);
   }

@@ -8,6 +8,7 @@
 #include <system_error>
 #include <utility>
 
+#include "background/excluded_users.h"
 #include "base/platform.h"
 #include "doc/edit.h"
 #include "engine/policy_set.h"
@@ -413,7 +414,11 @@ bool PolicyFolder::Build(const std::vector<Document>& documents, const ClusterOb
     loaded.diagnostics.push_back(
         {input::Severity::kWarning, base::Error(base::ErrorCode::kNotFound, std::move(problem))});
   }
-  loaded.catalog = std::make_shared<background::Catalog>(builder, loaded.snapshot);
+  loaded.catalog = std::make_shared<background::Catalog>(
+      builder, loaded.snapshot,
+      options_.kyverno_compat &&
+          background::ExcludesUsers(loaded.settings->filter(),
+                                    loaded.settings->Completed({}).filter.conditions));
   loaded.idle = loaded.catalog->Idle(options_.controllers);
   // --look-up does not apply to them.
   std::erase_if(wanted_.refused, [&](const lookup::Unreadable& item) {

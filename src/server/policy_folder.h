@@ -102,6 +102,7 @@ struct FolderOptions {
   bool cached_look_ups = false;
   webhooks::RequestFilter filter = {};
   controllers::Selection controllers = {};
+  bool kyverno_compat = false;
 };
 
 class PolicyFolder {

@@ -289,7 +289,8 @@ base::Result<void> Server::Run() {
                                              .target = options_.service,
                                              .cached_look_ups = options_.cached_look_ups,
                                              .filter = options_.filter,
-                                             .controllers = options_.controllers},
+                                             .controllers = options_.controllers,
+                                             .kyverno_compat = options_.kyverno_compat},
                                             cluster_ == nullptr ? nullptr : &cluster_->source()),
                                on_loaded);
   ResumeAccepting();

@@ -60,7 +60,8 @@ base::Result<Checkpoint> Checkpoint::Parse(std::string_view text) {
                                               FlagAt(rule, {"clonesList"}),
                                               std::string(rule.StringAt("uid")),
                                               FlagAt(rule, {"removed"}),
-                                              ReadPairings(MapAt(rule, "paired"))};
+                                              ReadPairings(MapAt(rule, "paired")),
+                                              IntegerAt(rule, {"targetDigest"})};
   }
   for (const auto& [name, mark] : MapAt(root, "handled").as_map())
     out.handled[std::string(name.as_string())] = moment(mark);
@@ -75,16 +76,19 @@ std::string Checkpoint::ToJson() const {
   };
   doc::MapBuilder records;
   for (const auto& [id, rule] : rules) {
-    records.Set(id, MapOf(arena, {{"apiVersion", rule.api_version},
-                                  {"uid", rule.policy_uid},
-                                  {"since", moment(rule.since)},
-                                  {"resourceVersion", Value::Int(rule.version)},
-                                  {"digest", Value::Int(rule.digest)},
-                                  {"matchDigest", Value::Int(rule.match_digest)},
-                                  {"deletes", Value::Bool(rule.deletes)},
-                                  {"clonesList", Value::Bool(rule.clones_list)},
-                                  {"removed", rule.is_removed ? Value::Bool(true) : Value()},
-                                  {"paired", PairingsValue(rule.paired, arena)}}));
+    records.Set(id,
+                MapOf(arena, {{"apiVersion", rule.api_version},
+                              {"uid", rule.policy_uid},
+                              {"since", moment(rule.since)},
+                              {"resourceVersion", Value::Int(rule.version)},
+                              {"digest", Value::Int(rule.digest)},
+                              {"matchDigest", Value::Int(rule.match_digest)},
+                              {"targetDigest",
+                               rule.target_digest == 0 ? Value() : Value::Int(rule.target_digest)},
+                              {"deletes", Value::Bool(rule.deletes)},
+                              {"clonesList", Value::Bool(rule.clones_list)},
+                              {"removed", rule.is_removed ? Value::Bool(true) : Value()},
+                              {"paired", PairingsValue(rule.paired, arena)}}));
   }
   doc::MapBuilder marks;
   for (const auto& [name, mark] : handled) marks.Set(name, moment(mark));

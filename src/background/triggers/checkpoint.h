@@ -26,6 +26,7 @@ struct RuleRecord {
   // The API server has confirmed that the rule is gone, and the settings above are its last ones.
   bool is_removed = false;
   std::map<std::string, Pairing> paired = {};  // by ApiResource::name
+  std::int64_t target_digest = 0;              // that its downstreams were made with; 0: not known
 
   bool operator==(const RuleRecord&) const = default;
 };

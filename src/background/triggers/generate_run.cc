@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "background/triggers/rule_evaluation.h"
+#include "background/triggers/rule_life.h"
 #include "background/triggers/rule_lookups.h"
 #include "go/url.h"
 
@@ -37,7 +38,7 @@ class GenerateRun final : public RuleEvaluation {
     situation.event = Situation::Event::kGone;
     situation.result = Result::kNoMatch;
     situation.matches_every_request = rule_.with_trigger == Deletes::kAlways;
-    PC_ASSIGN(situation.heed, HeedOfDeletion(trigger, stored, owner_.trigger_uid));
+    PC_TRY(DescribeDeletion(trigger, stored, owner_.trigger_uid, situation));
     PC_TRY(SettleUnwanted(situation));
     out_.unpairs =
         out_.obsolete.empty() && (!situation.matches_every_request || !out_.held.empty());
@@ -57,6 +58,9 @@ class GenerateRun final : public RuleEvaluation {
     WriteProduced();
     Situation situation = Described();
     situation.result = is_repeated && keeps_values_ ? Result::kUnknown : ResultOfRun(has_failed);
+    // A result shows that `match` still holds, so the preconditions have turned false.
+    if (!out_.matched && !out_.findings.empty() && rule_.has_unsteady_conditions)
+      situation.may_miss_trigger = true;
     PC_TRY(SettleUnwanted(situation));
     out_.is_conclusive =
         situation.result != Result::kUnknown && !out_.error && !(keeps_values_ && out_.matched);
@@ -107,9 +111,7 @@ class GenerateRun final : public RuleEvaluation {
     const bool is_edited = Has(kDrifted) || (known != nullptr && OwnerOf(live) != owner_);
     if (!view_.kyverno_compat) return is_edited ? History::kEdited : History::kInStep;
     if (const auto held = task_.held.find(uid); held != task_.held.end())
-      return held->second == Reason::kSourceMissing ? History::kHeldWithoutSource
-             : held->second == Reason::kOtherName   ? History::kHeldUnderOldName
-                                                    : History::kHeld;
+      return held->second == Reason::kSourceMissing ? History::kHeldWithoutSource : History::kHeld;
     if (known != nullptr && task_.is_behind && !known->is_confirmed) return History::kUnseen;
     if (IsGenerated(source) || (known != nullptr && known->is_untracked))
       return History::kUntracked;
@@ -119,6 +121,35 @@ class GenerateRun final : public RuleEvaluation {
                              (!source.is_null() && LastWriteOf(source).by_others >= task_.since));
     if (is_edited || is_edited_since_start) return History::kEdited;
     return task_.is_behind ? History::kBehind : History::kInStep;
+  }
+
+  // Sets `is_detached` and `may_miss_object`. `source` is null if it is not known.
+  base::Result<void> AddDoubts(const ObjectRef& ref, const Value& live, Value source,
+                               Situation& situation) {
+    if (!view_.kyverno_compat || !rule_.synchronizes) return {};
+    situation.is_detached = task_.detached.contains(std::string(MetadataField(live, "uid")));
+    if (rule_.name.empty()) return {};
+    // The clone stands for a source that is gone.
+    if (const std::string_view ns = GenerateLabel(live, "source-namespace");
+        source.is_null() && !ns.empty())
+      source = WithMetadata(live, "namespace", Value::String(ns), arena_);
+    for (const Value& object : {live, source}) {
+      if (object.is_null() || situation.may_miss_object) continue;
+      PC_ASSIGN(situation.may_miss_object, MayBeMissed(*ref.resource, object));
+    }
+    // Such an edit may have removed the labels by which Kyverno finds it again.
+    if (situation.may_miss_object && OwnerOf(live) != owner_) situation.is_detached = true;
+    return {};
+  }
+
+  // Whether the removed rule that has generated the object would delete it.
+  bool WouldGoWithItsRule(const Value& live) const {
+    const std::string id = OwnerOf(live).rule;
+    if (task_.removed_rules == nullptr || !task_.removed_rules->contains(id)) return false;
+    Remnant remnant;
+    remnant.is_clone = !GenerateLabel(live, "source-uid").empty();
+    return FateOfRemnant(id, task_.removed_rules->at(id), remnant, view_.kyverno_compat).action ==
+           Action::kDelete;
   }
 
   // A classic rule in Kyverno takes such a source for a downstream, and does not follow it.
@@ -292,6 +323,7 @@ class GenerateRun final : public RuleEvaluation {
     PC_ASSIGN(situation.owner, OwnershipOfWanted(ref, live, produced.object));
     PC_ASSIGN(situation.source, SourceOfWanted(ref, live, wanted));
     situation.history = IsReleased(live) ? History::kReleased : HistoryOf(live, source);
+    PC_TRY(AddDoubts(ref, live, source, situation));
     // The watch of downstreams may not have shown this one yet.
     const bool has_values =
         rule_.is_volatile &&
@@ -345,6 +377,7 @@ class GenerateRun final : public RuleEvaluation {
         PC_TRY(writer_.Update(ref, live, Relabelled(live, wanted, arena_),
                               {.reason = options.reason}, arena_));
         has_written = out_.has_taken_over = true;
+        if (decision.is_in_doubt && !WouldGoWithItsRule(live)) out_.detached[object.uid] = true;
         out_.falls_behind = out_.falls_behind || (!IsFresh() && !rule_.on_existing);
         break;
       case Action::kOverwrite: {
@@ -356,6 +389,7 @@ class GenerateRun final : public RuleEvaluation {
           PC_ASSIGN(current, writer_.Update(ref, live, WithoutRelease(live, arena_), {}, arena_));
         }
         PC_ASSIGN(has_written, Synchronize(writer_, ref, current, wanted, options, arena_));
+        if (situation.is_detached) out_.detached[object.uid] = false;
         break;
       }
       case Action::kHoldUpdate: {
@@ -396,6 +430,7 @@ class GenerateRun final : public RuleEvaluation {
       situation.owner = OwnershipOfUnwanted(known, live);
       PC_ASSIGN(situation.source, SourceOfUnwanted(known.ref, live, of_run.event));
       situation.history = HistoryOf(live, {});
+      PC_TRY(AddDoubts(known.ref, live, {}, situation));
       if (of_run.event != Situation::Event::kGone && HasNewerNamespace(live)) {
         if (of_run.result == Result::kNoMatch) situation.result = Result::kNoMatchByNamespace;
         if (of_run.result == Result::kNoMatchByTime) situation.result = Result::kNoMatchByLookup;

@@ -13,7 +13,8 @@ std::string KubectlFor(std::string_view verb, const ObjectRef& object) {
 }  // namespace
 
 std::string DetailOf(const Hold& hold) {
-  return std::string(Explain(hold.decision.reason)) + "; Kyverno would not " +
+  return std::string(Explain(hold.decision.reason)) +
+         (hold.decision.is_in_doubt ? "; Kyverno might not " : "; Kyverno would not ") +
          (hold.decision.action == Action::kHoldDeletion ? "delete it" : "update it");
 }
 
@@ -23,6 +24,14 @@ std::string CommandFor(const Hold& hold) {
   if (hold.decision.action == Action::kHoldDeletion) return DeleteCommand(hold.object.ref);
   return KubectlFor("annotate", hold.object.ref) + " " + std::string(kOverwriteAnnotation) +
          "=true" + (hold.is_watched ? "" : " && portcullis triggers retry");
+}
+
+void Announce(telemetry::Log& log, const std::string& policy, const Hold& hold) {
+  log.Write(telemetry::Level::kWarning, "an object is held",
+            {{"object", hold.object.ref.Describe()},
+             {"policy", policy},
+             {"reason", DetailOf(hold)},
+             {"command", CommandFor(hold)}});
 }
 
 std::map<std::string, Reason> HeldObjects::DeletionsOf(const Owner& owner) const {
@@ -58,11 +67,7 @@ void HeldObjects::Learn(const PolicyEntry& policy, const Owner& owner, const Rul
     settled.erase(key.second);
     const auto known = entries_.find(key);
     if (known == entries_.end() || known->second.hold.decision != hold.decision)
-      env_.log.Write(telemetry::Level::kWarning, "an object is held",
-                     {{"object", hold.object.ref.Describe()},
-                      {"policy", policy.Describe()},
-                      {"reason", DetailOf(hold)},
-                      {"command", CommandFor(hold)}});
+      Announce(env_.log, policy.Describe(), hold);
     End(key);
     entries_[key] = {owner, hold};
     by_owner_[owner].insert(key.second);

@@ -52,6 +52,7 @@ std::string DetailOf(const Hold& hold);
 // The command that deletes the object, or lets the controllers update it.
 std::string CommandFor(const Hold& hold);
 std::string DeleteCommand(const ObjectRef& object);
+void Announce(telemetry::Log& log, const std::string& policy, const Hold& hold);
 
 }  // namespace portcullis::background
 

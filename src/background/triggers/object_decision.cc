@@ -13,7 +13,11 @@ bool IsAnyOf(T value, Rest... rest) {
 // Paths in comments are those of Kyverno 1.19, below pkg/.
 class Decider : private Situation {
  public:
-  explicit Decider(const Situation& situation) : Situation(situation) {}
+  explicit Decider(const Situation& situation) : Situation(situation) {
+    if (may_miss_trigger && heed == Heed::kRequest) heed = Heed::kNo;
+    // Kyverno learns of these changes from a watch (background/gpol/dynamic_watcher.go).
+    if (IsCel()) may_miss_object = false;
+  }
 
   Decision Run() const {
     if (result == Result::kUnknown) return {};
@@ -31,10 +35,11 @@ class Decider : private Situation {
     }
     if (IsAnyOf(own.action, Action::kDelete, Action::kDeleteAfterGrace, Action::kHandOver))
       return KyvernoWouldDelete() ? own : Decision{Action::kHoldDeletion, own.reason};
-    // Kyverno takes its labels off when the rule is edited, so it must outlive the trigger
-    // (policy/generate.go, unlabelDownstream).
+    if (own.action == Action::kRelabel)
+      return {own.action, own.reason,
+              IsCel() || heed == Heed::kNo || (heed != Heed::kRequest && refresh != Refresh::kAll)};
     const bool is_unlabelled = IsAnyOf(own.reason, Reason::kOtherName, Reason::kOtherSource) &&
-                               (rule_change != RuleChange::kNone || IsHeld());
+                               (is_detached || rule_change == RuleChange::kIntroduced || IsHeld());
     if (is_unlabelled || (own.reason == Reason::kUnclaimed && IsHeld()))
       return {Action::kHoldDeletion, is_unlabelled ? Reason::kOtherName : Reason::kTriggerDeleted};
     return own;
@@ -47,8 +52,7 @@ class Decider : private Situation {
   }
   bool HasPeriod() const { return IsAnyOf(history, History::kInGrace, History::kGraceOver); }
   bool IsHeld() const {
-    return IsAnyOf(history, History::kUnseen, History::kHeld, History::kHeldWithoutSource,
-                   History::kHeldUnderOldName);
+    return IsAnyOf(history, History::kUnseen, History::kHeld, History::kHeldWithoutSource);
   }
   bool IsByTrigger() const { return IsAnyOf(event, Event::kChanged, Event::kRequested); }
   bool Matches() const { return IsAnyOf(result, Result::kOthers, Result::kOthersByLookup); }
@@ -77,9 +81,10 @@ class Decider : private Situation {
   Decision OfTarget() const {
     if (result != Result::kGenerates) return {};
     if (owner == Owner::kForeign) return {Action::kLeave, Reason::kOfClusterPolicy};
-    if (kyverno_compat && heed == Heed::kNo && history != History::kReleased)
-      return {Action::kHoldUpdate, Reason::kNeedsRequest};
-    return Overwrite();
+    if (!kyverno_compat || history == History::kReleased) return Overwrite();
+    if (may_miss_trigger && rule_change == RuleChange::kNone)
+      return {Action::kHoldUpdate, Reason::kMayBeMissed};
+    return heed == Heed::kNo ? Decision{Action::kHoldUpdate, Reason::kNeedsRequest} : Overwrite();
   }
 
   Decision OfRemovedRule() const {
@@ -87,7 +92,8 @@ class Decider : private Situation {
     if (source != Source::kNone && !(kyverno_compat && form == Form::kCloneList))
       return {Action::kLeave, Reason::kKeptByRule};
     // Kyverno deletes what a GeneratingPolicy has in its memory (background/gpol).
-    if (kyverno_compat && IsCel() && IsHeld()) return {Action::kLeave, Reason::kUntracked};
+    if (kyverno_compat && (is_detached || (IsCel() && IsHeld())))
+      return {Action::kHoldDeletion, Reason::kRuleRemoved};
     return {history == History::kGraceOver ? Action::kDelete : Action::kDeleteAfterGrace,
             Reason::kRuleRemoved};
   }
@@ -100,7 +106,8 @@ class Decider : private Situation {
     const bool is_requested = event == Event::kRequested;
     // Kyverno rewrites what a GeneratingPolicy has made whenever it runs (cel/libs/context.go).
     const bool is_rewritten =
-        kyverno_compat && IsCel() && IsOwn() && (is_requested || rule_change != RuleChange::kNone);
+        kyverno_compat && IsCel() && IsOwn() &&
+        ((is_requested && !may_miss_trigger) || rule_change != RuleChange::kNone);
     if (upkeep != Upkeep::kSynchronized && !(upkeep == Upkeep::kOnRequest && is_requested) &&
         !is_rewritten)
       return {Action::kLeave, Reason::kNotSynchronized};
@@ -148,9 +155,9 @@ class Decider : private Situation {
 
   // Kyverno deletes a clone at the request that deletes its source, and never looks again.
   bool KyvernoSawSourceGo() const {
-    return HasPeriod() || (rule_change != RuleChange::kIntroduced &&
-                           !IsAnyOf(history, History::kUnseen, History::kUntracked,
-                                    History::kHeldWithoutSource, History::kHeldUnderOldName));
+    return HasPeriod() ||
+           (rule_change != RuleChange::kIntroduced && !may_miss_object &&
+            !IsAnyOf(history, History::kUnseen, History::kUntracked, History::kHeldWithoutSource));
   }
 
   std::optional<Reason> WhyKyvernoWouldNotOverwrite() const {
@@ -159,11 +166,11 @@ class Decider : private Situation {
     };
     if (history == History::kReleased) return std::nullopt;
     // A GeneratingPolicy writes only what has the labels of its trigger (cel/libs/context.go).
-    if (!IsOwn()) {
+    if (!IsOwn() || is_detached) {
       const bool is_run =
           heed == Heed::kRequest ||
           (heed != Heed::kNo && refresh == Refresh::kAll && rule_change != RuleChange::kNone);
-      return unless(!IsCel() && is_run, Reason::kOfAnotherTrigger);
+      return unless(!IsCel() && is_run, IsOwn() ? Reason::kDetached : Reason::kOfAnotherTrigger);
     }
     if (heed == Heed::kRequest) return std::nullopt;
     // It would have deleted the clone of the source that was replaced.
@@ -180,6 +187,9 @@ class Decider : private Situation {
     if (rule_change != RuleChange::kNone && is_refreshed && !is_taken_as_it_is) return std::nullopt;
     if (history == History::kUntracked) return Reason::kUntracked;
     if (source == Source::kOther) return Reason::kOtherSource;
+    // What it has missed, it makes up for when it refreshes the rule, every hour.
+    if (!is_refreshed && (may_miss_object || (may_miss_trigger && history != History::kEdited)))
+      return Reason::kMayBeMissed;
     if (history == History::kEdited) return std::nullopt;
     // Only an edit that the watch has missed can have made the difference.
     return unless(rule_change == RuleChange::kNone && (is_refreshed || source != Source::kNone) &&
@@ -190,9 +200,10 @@ class Decider : private Situation {
   // For an object that would be deleted without `kyverno_compat`.
   bool KyvernoWouldDelete() const {
     if (HasPeriod()) return true;  // this was decided when the period began
+    if (is_detached) return false;
     if (source == Source::kMissing && (event != Event::kGone || IsCel()))
       return KyvernoSawSourceGo();
-    if (history == History::kHeldUnderOldName || !matches_every_request) return false;
+    if (!matches_every_request || (may_miss_trigger && event != Event::kNone)) return false;
     // A classic rule finds its objects by their labels, so an earlier hold does not matter.
     if (event == Event::kGone)
       return heed != Heed::kNo && (!IsHeld() || (heed == Heed::kRequest && !IsCel()));
@@ -208,7 +219,16 @@ class Decider : private Situation {
 
 }  // namespace
 
-Decision Decide(const Situation& situation) { return Decider(situation).Run(); }
+Decision Decide(const Situation& situation) {
+  Decision out = Decider(situation).Run();
+  if (IsAnyOf(out.action, Action::kHoldUpdate, Action::kHoldDeletion) &&
+      (situation.may_miss_trigger || situation.may_miss_object)) {
+    Situation heard = situation;
+    heard.may_miss_trigger = heard.may_miss_object = false;
+    out.is_in_doubt = Decider(heard).Run().action != out.action;
+  }
+  return out;
+}
 
 std::string_view Explain(Reason reason) {
   switch (reason) {
@@ -264,6 +284,11 @@ std::string_view Explain(Reason reason) {
              "triggers it";
     case Reason::kUntracked:
       return "it is out of date, and was restored before or is the clone of a generated object";
+    case Reason::kMayBeMissed:
+      return "it is out of date, perhaps through a request that filters or excluded users exempt";
+    case Reason::kDetached:
+      return "it is out of date, and its rule has taken it over or has had another target or "
+             "source";
   }
   return "nothing is known about it";
 }

@@ -93,7 +93,6 @@ struct Situation {
     kUntracked,  // Kyverno would notice neither an edit nor the loss of its source
     kHeld,       // its deletion is held
     kHeldWithoutSource,
-    kHeldUnderOldName,
     kReleased,  // it has kOverwriteAnnotation
     kCount
   };
@@ -116,6 +115,15 @@ struct Situation {
 
   Owner owner = Owner::kForeign;
   History history = History::kInStep;
+
+  // The rest matter only with `kyverno_compat`. Each can only turn an action into a hold.
+  // Kyverno may not act on a change of the trigger: an excluded user may have made it, the trigger
+  // is exempt, or the preconditions read more than the trigger.
+  bool may_miss_trigger = false;
+  // The same for a change of the object or its source.
+  bool may_miss_object = false;
+  // Under Kyverno its labels would not name this rule, until the rule writes it again.
+  bool is_detached = false;
 };
 
 enum class Action : std::uint8_t {
@@ -158,12 +166,16 @@ enum class Reason : std::uint8_t {
   kOtherSource,
   kNeedsRequest,
   kUntracked,
+  kMayBeMissed,
+  kDetached,
   kCount
 };
 
 struct Decision {
   Action action = Action::kLeave;
   Reason reason = Reason::kNoEvidence;
+  // Kyverno may or may not do what is held, or would not have taken the object over.
+  bool is_in_doubt = false;
 
   bool operator==(const Decision&) const = default;
 };

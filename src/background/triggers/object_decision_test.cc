@@ -35,9 +35,9 @@ bool Step(T& field) {
 }
 
 bool Advance(Situation& s) {
-  // A new field of Situation fails to compile here.
-  auto& [compat, form, upkeep, change, refresh, every, event, result, heed, source, owner,
-         history] = s;
+  // A new field of Situation fails to compile here. BrokenByDoubts goes through the last three.
+  auto& [compat, form, upkeep, change, refresh, every, event, result, heed, source, owner, history,
+         trigger, object, detached] = s;
   return Step(form) || Step(upkeep) || Step(change) || Step(refresh) || Step(every) ||
          Step(event) || Step(result) || Step(heed) || Step(source) || Step(owner) || Step(history);
 }
@@ -133,7 +133,6 @@ const char* BrokenInCompat(const Situation& s, Decision own, Decision d) {
   if (Removes(d.action) && s.upkeep != Upkeep::kRemoved) {
     if (d != own) return "the flag adds no deletion, except with a removed cloneList rule";
     if (HasPeriod(s)) return nullptr;
-    if (s.history == History::kHeldUnderOldName) return "what Kyverno has unlabelled stays";
     if (s.source == Source::kMissing) return nullptr;
     if (s.event == Event::kGone)
       return s.heed == Heed::kNo ? "an object outlives a trigger that Kyverno ignores" : nullptr;
@@ -144,6 +143,56 @@ const char* BrokenInCompat(const Situation& s, Decision own, Decision d) {
   const bool is_dropped = (Removes(own.action) || own.action == Action::kOverwrite) && d != own;
   if (is_dropped && !Holds(d.action) && d.action != Action::kYield && s.upkeep != Upkeep::kRemoved)
     return "what the flag prevents is listed";
+  return nullptr;
+}
+
+bool Harms(Action action) { return Removes(action) || action == Action::kOverwrite; }
+
+// `sure` is the decision without any doubt.
+const char* BrokenByDoubt(const Situation& s, Decision sure, Decision d) {
+  if (!Harms(d.action))
+    return Harms(sure.action) && d.action == Action::kLeave && s.upkeep != Upkeep::kNone
+               ? "what a doubt prevents is listed"
+               : nullptr;
+  if (d.action != sure.action) return "a doubt adds no action";
+  if (s.history == History::kReleased && d.action == Action::kOverwrite) return nullptr;
+  const bool is_classic = s.form != Form::kCel;
+  const bool is_by_rule = s.rule_change != RuleChange::kNone;
+  const bool is_requested = s.heed == Heed::kRequest && !s.may_miss_trigger;
+  if (s.form == Form::kTargets)
+    return s.may_miss_trigger && !is_by_rule ? "an excluded user mutates no target" : nullptr;
+  if (s.upkeep == Upkeep::kRemoved)
+    return s.is_detached ? "a detached object outlives its rule" : nullptr;
+  if (Removes(d.action)) {
+    if (HasPeriod(s)) return nullptr;
+    if (s.is_detached) return "a detached object is not deleted";
+    if (s.source == Source::kMissing && (s.event != Event::kGone || !is_classic))
+      return s.may_miss_object && is_classic ? "a source may have gone unnoticed" : nullptr;
+    return s.may_miss_trigger && s.event != Event::kNone ? "a change may have been ignored"
+                                                         : nullptr;
+  }
+  if (s.is_detached &&
+      !(is_classic && (is_requested || (is_by_rule && s.refresh == Refresh::kAll))))
+    return "only a run for its trigger overwrites a detached object";
+  if (is_requested || is_by_rule || (s.source == Source::kMissing && HasPeriod(s))) return nullptr;
+  const bool is_refreshed =
+      s.refresh == Refresh::kAll ||
+      (s.refresh == Refresh::kWithObjects && (!is_classic || s.source == Source::kNone));
+  if (is_refreshed) return nullptr;
+  if (s.may_miss_object && is_classic) return "an edit may have been ignored";
+  return s.may_miss_trigger && s.history != History::kEdited && s.source != Source::kMissing
+             ? "a change of the trigger may have been ignored"
+             : nullptr;
+}
+
+const char* BrokenByDoubts(Situation s, Decision sure, unsigned& reasons) {
+  // Where nothing would happen, all three at once must do.
+  if (!Harms(sure.action)) s.may_miss_object = s.is_detached = true;
+  while (Step(s.may_miss_trigger) || Step(s.may_miss_object) || Step(s.is_detached)) {
+    const Decision d = Decide(s);
+    reasons |= 1U << static_cast<unsigned>(d.reason);
+    if (const char* broken = BrokenByDoubt(s, sure, d)) return broken;
+  }
   return nullptr;
 }
 
@@ -161,12 +210,13 @@ TEST(ObjectDecision, InvariantsHoldInEverySituation) {
     const char* broken = Broken(s, own);
     if (broken == nullptr) broken = Broken(compat, limited);
     if (broken == nullptr) broken = BrokenInCompat(compat, own, limited);
+    if (broken == nullptr) broken = BrokenByDoubts(compat, limited, reasons);
     if (broken != nullptr) FAIL() << broken << ": " << Shown(s);
     actions |= 1U << static_cast<unsigned>(limited.action);
     reasons |= 1U << static_cast<unsigned>(limited.reason);
     ++count;
   } while (Advance(s));
-  EXPECT_EQ(count, 20'908'800U);
+  EXPECT_EQ(count, 19'008'000U);
   // No invariant holds only because its outcome never occurs.
   EXPECT_EQ(actions, (2U << static_cast<unsigned>(Action::kHoldDeletion)) - 1);
   EXPECT_EQ(reasons, (1U << static_cast<unsigned>(Reason::kCount)) - 1);
@@ -253,6 +303,23 @@ TEST(ObjectDecision, DocumentedCases) {
              s.result = RuleResult::kNoMatch;
            });
   }
+  expect("an excluded user may have deleted the trigger", kDelete, kHoldDeletion, [](Situation& s) {
+    s.event = Event::kGone;
+    s.may_miss_trigger = true;
+  });
+  expect("or edited a clone", kOverwrite, kHoldUpdate, [](Situation& s) {
+    s.history = History::kEdited;
+    s.source = Source::kPresent;
+    s.may_miss_object = true;
+  });
+  expect("or an object that Kyverno refreshes", kOverwrite, kOverwrite, [](Situation& s) {
+    s.history = History::kEdited;
+    s.may_miss_object = true;
+  });
+  expect("a renamed rule has taken it over", kDelete, kHoldDeletion, [](Situation& s) {
+    s.event = Event::kGone;
+    s.is_detached = true;
+  });
   expect("an element leaves a loop", kLeave, kLeave, [](Situation& s) {
     s.form = Form::kLoop;
     s.event = Event::kRequested;

@@ -3,6 +3,7 @@
 #include <cstddef>
 #include <utility>
 
+#include "json/json.h"
 #include "webhooks/route.h"
 
 namespace portcullis::background {
@@ -21,6 +22,10 @@ std::string OwedKey(const Owner& owner) {
 
 std::string BehindKey(const Owner& owner) {
   return OriginKey({owner.rule + "\nbehind", owner.trigger_uid});
+}
+
+std::string DetachedKey(const Owner& owner) {
+  return OriginKey({owner.rule + "\ndetached", owner.trigger_uid});
 }
 
 std::size_t OriginShard(const std::string& key) {
@@ -70,6 +75,30 @@ void Origins::SetBehind(const Owner& owner, bool is_behind) {
   Save(key, [] {});
 }
 
+std::set<std::string> Origins::DetachedOf(const Owner& owner) const {
+  std::set<std::string> out;
+  const auto found = entries_.empty() ? entries_.end() : entries_.find(DetachedKey(owner));
+  if (found == entries_.end()) return out;
+  base::Arena arena;
+  const doc::Value entry = json::Parse(found->second, arena).value_or(doc::Value());
+  for (const doc::Value& uid : doc::Items(entry, "uids")) {
+    if (uid.is_string()) out.emplace(uid.as_string());
+  }
+  return out;
+}
+
+void Origins::SetDetached(const Owner& owner, const std::string& uid, bool is_detached) {
+  std::set<std::string> uids = DetachedOf(owner);
+  if (is_detached ? !uids.insert(uid).second : uids.erase(uid) == 0) return;
+  const std::string key = DetachedKey(owner);
+  base::Arena arena;
+  doc::ListBuilder list;
+  for (const std::string& one : uids) list.Add(doc::Value::String(one));
+  entries_[key] = json::ToString(MapOf(arena, {{"uids", list.Build(arena)}}));
+  if (uids.empty()) entries_.erase(key);
+  Save(key, [] {});
+}
+
 // Removes the key from the journal if it has no entry.
 void Origins::Save(const std::string& key, std::function<void()> done) {
   journal_.Set(OriginShard(key), key, entries_.contains(key) ? PackEntry(entries_.at(key)) : "",
@@ -85,8 +114,10 @@ void Origins::Save(const std::string& key, std::function<void()> done) {
 void Origins::Tidy(const std::vector<std::string>& rules,
                    const std::function<bool(const Owner&)>& exists) {
   std::map<std::string, std::string> ids;
-  for (const std::string& id : rules)
-    ids[OriginKey({id, {}})] = ids[OwedKey({id, {}})] = ids[BehindKey({id, {}})] = id;
+  for (const std::string& id : rules) {
+    for (const auto key_of : {&OriginKey, &OwedKey, &BehindKey, &DetachedKey})
+      ids[key_of({id, {}})] = id;
+  }
   const std::set<std::string> unused_before = std::exchange(unused_, {});
   for (const auto& [key, origin] : entries_) {
     const std::size_t uid = key.find('.') + 1;

@@ -35,6 +35,10 @@ class Origins {
   bool IsBehind(const Owner& owner) const;
   void SetBehind(const Owner& owner, bool is_behind);
 
+  // The UIDs of the trigger's downstreams for which Situation::is_detached holds.
+  std::set<std::string> DetachedOf(const Owner& owner) const;
+  void SetDetached(const Owner& owner, const std::string& uid, bool is_detached);
+
   // Called about once a minute. Forgets the entries of other rules, and of triggers for which
   // `exists` is false.
   void Tidy(const std::vector<std::string>& rules, const std::function<bool(const Owner&)>& exists);

@@ -15,7 +15,7 @@ constexpr std::uint64_t kSlowRemovalRetry = 60'000;
 bool HasTwin(const Catalog& catalog, const std::string& id, const RuleRecord& record) {
   const PolicyKey removed = PolicyKey::OfRule(id);
   return std::ranges::any_of(catalog.rules(), [&](const TriggerRule& rule) {
-    return rule.digest == record.digest && rule.policy->info->kind == removed.kind &&
+    return rule.WorksAs(record.digest) && rule.policy->info->kind == removed.kind &&
            rule.policy->info->ns == removed.ns;
   });
 }
@@ -24,13 +24,14 @@ bool HasTwin(const Catalog& catalog, const std::string& id, const RuleRecord& re
 
 RemovedRules::RemovedRules(Environment& env, std::map<std::string, RuleRecord>& records,
                            const GeneratedObjects& generated, const HeldObjects& held,
-                           Callbacks callbacks)
+                           const std::optional<Origins>& origins, Callbacks callbacks)
     : env_(env),
       records_(records),
       generated_(generated),
       held_(held),
+      origins_(origins),
       callbacks_(std::move(callbacks)),
-      confirmed_(std::make_shared<std::set<std::string>>()),
+      confirmed_(std::make_shared<RemovedRuleSet>()),
       jobs_(env),
       queue_(env.loop(), 4, [] { return true; }, std::bind_front(&RemovedRules::Reconcile, this)) {}
 
@@ -49,7 +50,7 @@ void RemovedRules::End(const std::string& id, bool is_gone) {
     record->second.digest = record->second.match_digest = 0;  // it begins anew
   }
   if (!confirmed_->contains(id)) return;
-  auto others = std::make_shared<std::set<std::string>>(*confirmed_);
+  auto others = std::make_shared<RemovedRuleSet>(*confirmed_);
   others->erase(id);
   confirmed_ = std::move(others);
 }
@@ -146,13 +147,14 @@ void RemovedRules::BeginGracePeriod(const std::string& id, const RuleRecord& rec
                                     Removal& removal) {
   removal.since = uv_now(env_.loop());
   removal.end = EndOfGracePeriod(env_);
-  auto all = std::make_shared<std::set<std::string>>(*confirmed_);
-  all->insert(id);
+  auto all = std::make_shared<RemovedRuleSet>(*confirmed_);
+  all->insert_or_assign(id, record);
   confirmed_ = std::move(all);
   callbacks_.changed();
   std::size_t count = 0;
   for (const auto& [uid, one] : RemnantsOf(id))
-    count += GoesWithRule(id, record, one, env_.view->kyverno_compat) ? 1 : 0;
+    count +=
+        FateOfRemnant(id, record, one, env_.view->kyverno_compat).action == Action::kDelete ? 1 : 0;
   if (count == 0 || env_.grace() == 0) return;
   env_.log.Write(telemetry::Level::kWarning,
                  "the downstreams of a removed rule will be deleted unless a rule takes them over",
@@ -162,7 +164,10 @@ void RemovedRules::BeginGracePeriod(const std::string& id, const RuleRecord& rec
 std::map<std::string, Remnant> RemovedRules::RemnantsOf(const std::string& id) const {
   std::map<std::string, Remnant> out;
   generated_.ForEach(id, [&](const Owner& owner, const Downstream& one) {
-    out[one.uid] = {one, held_.DeletionsOf(owner).contains(one.uid)};
+    // An earlier leader may have held it.
+    const bool is_unseen = origins_->IsBehind(owner) && !one.is_confirmed;
+    out[one.uid] = {one, is_unseen || held_.DeletionsOf(owner).contains(one.uid),
+                    origins_->DetachedOf(owner).contains(one.uid)};
   });
   return out;
 }
@@ -233,8 +238,12 @@ void RemovedRules::List(Backlog& out) const {
         std::string(Explain(Reason::kRuleRemoved)) + "; " +
         (removal.problem.empty() ? "it is deleted after " + removal.end : removal.problem);
     for (const auto& [uid, one] : RemnantsOf(item.first)) {
-      if (GoesWithRule(item.first, record->second, one, env_.view->kyverno_compat))
+      const Hold fate{one,
+                      FateOfRemnant(item.first, record->second, one, env_.view->kyverno_compat)};
+      if (fate.decision.action == Action::kDelete)
         out.Add(BacklogState::kDeleting, item.first, one.ref, detail);
+      if (fate.decision.action == Action::kHoldDeletion && !held_.Has(item.first, one.ref))
+        out.Add(BacklogState::kHeld, item.first, one.ref, DetailOf(fate), CommandFor(fate));
     }
   }
 }

@@ -19,6 +19,7 @@
 #include "background/triggers/checkpoint.h"
 #include "background/triggers/generated_objects.h"
 #include "background/triggers/held_objects.h"
+#include "background/triggers/origins.h"
 #include "background/triggers/rule_life.h"
 
 namespace portcullis::background {
@@ -35,7 +36,8 @@ class RemovedRules {
 
   // The references are borrowed. `records` are those of the checkpoint.
   RemovedRules(Environment& env, std::map<std::string, RuleRecord>& records,
-               const GeneratedObjects& generated, const HeldObjects& held, Callbacks callbacks);
+               const GeneratedObjects& generated, const HeldObjects& held,
+               const std::optional<Origins>& origins, Callbacks callbacks);
 
   void OnUnloaded(const std::string& id);
   void OnLoaded(const std::string& id);
@@ -45,8 +47,8 @@ class RemovedRules {
   // Called about once a minute, so that the history of a policy can be read when it is deleted.
   void NoteVersions();
 
-  // The rules that are in their grace period. Never null.
-  const std::shared_ptr<const std::set<std::string>>& confirmed() const { return confirmed_; }
+  // Never null.
+  const std::shared_ptr<const RemovedRuleSet>& confirmed() const { return confirmed_; }
   // The number of rules that are not just waiting.
   std::size_t busy() const;
   void List(Backlog& out) const;
@@ -76,10 +78,11 @@ class RemovedRules {
   std::map<std::string, RuleRecord>& records_;
   const GeneratedObjects& generated_;
   const HeldObjects& held_;
+  const std::optional<Origins>& origins_;  // it is there before any rule is unloaded
   const Callbacks callbacks_;
   // A job may end after its rule has come back, so it holds its entry weakly.
   std::map<std::string, std::shared_ptr<Removal>> removals_;
-  std::shared_ptr<const std::set<std::string>> confirmed_;
+  std::shared_ptr<const RemovedRuleSet> confirmed_;
   // By policy kind: resourceVersions from the last two calls of NoteVersions, the older first.
   std::map<std::string, std::array<std::int64_t, 2>> policy_versions_;
   Jobs jobs_;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "background/excluded_users.h"
 #include "engine/review.h"
 #include "json/json.h"
 
@@ -23,7 +24,11 @@ base::Result<void> RuleEvaluation::Run(const ObjectRef& trigger, const Value& ob
     is_exempt_ = is_exempt && (view_.own_namespace.empty() || request.ns != view_.own_namespace);
     out_.unpairs = is_exempt_;
     if (is_exempt_ && std::ranges::count(view_.excluded_namespaces, request.ns) != 0) return {};
+    may_miss_trigger_ = view_.kyverno_compat &&
+                        (is_exempt_ || MayBeOfExcludedUser(view_, *trigger.resource, object));
     PC_ASSIGN(heed_, HeedOf(trigger, object));
+    // Only this leader will know whether a rule has deleted such a trigger.
+    out_.falls_behind = !task_.downstreams.empty() && !GenerateLabel(object, "policy-name").empty();
   }
   PC_ASSIGN(const bool is_known, Evaluate(trigger, object));
   out_.unpairs = is_exempt_ || (is_excepted_ && rule_.exceptions_digest != 0);
@@ -74,13 +79,18 @@ Situation RuleEvaluation::Described() const {
               : Has(kTriggerChanged) ? Situation::Event::kChanged
                                      : Situation::Event::kNone;
   out.heed = heed_;
+  out.may_miss_trigger = may_miss_trigger_;
   return out;
 }
 
 base::Result<Situation::Heed> RuleEvaluation::HeedOf(const ObjectRef& trigger,
                                                      const Value& object) {
   using enum Situation::Heed;
-  const bool is_requested = Has(kCreated | kUpdated) && !is_exempt_;
+  // Kyverno's controllers ask the resource filters too (pkg/engine/internal/match.go).
+  if (is_exempt_ && view_.filter != nullptr &&
+      view_.filter->ExemptsResource(RequestFor(*trigger.resource, object)))
+    return kNo;
+  const bool is_requested = Has(kCreated | kUpdated) && !is_exempt_ && !may_miss_trigger_;
   // Other rules overwrite only for the operation that has happened.
   const bool may_differ = rule_.generates ? rule_.synchronizes : Has(kExisting);
   if (!view_.kyverno_compat || rule_.name.empty() || !may_differ)
@@ -98,36 +108,47 @@ base::Result<Situation::Heed> RuleEvaluation::HeedOf(const ObjectRef& trigger,
     PC_ASSIGN(const bool is_applied, applies(operation));
     if (is_applied) return kRequest;
   }
-  if (!rule_.generates && rule_.refresh == Situation::Refresh::kNone) return kNo;
+  if (!rule_.generates && rule_.refresh != Situation::Refresh::kAll) return kNo;
   // Without a request Kyverno has no operation. CONNECT stands for that: no stored object gets one.
   PC_ASSIGN(const bool is_applied, applies(Operation::kConnect));
   return is_applied ? kWithoutRequest : kNo;
 }
 
-base::Result<Situation::Heed> RuleEvaluation::HeedOfDeletion(const ObjectRef& trigger,
-                                                             const Value& stored,
-                                                             const std::string& uid) {
+base::Result<bool> RuleEvaluation::MayBeMissed(const ApiResource& resource, const Value& object) {
+  if (MayBeOfExcludedUser(view_, resource, object)) return true;
+  const match::AdmissionRequest request = RequestFor(resource, object, Operation::kUpdate);
+  if (object.is_null() || (!request.ns.empty() && request.ns == view_.own_namespace)) return false;
+  return evaluator_.IsExempt(request);
+}
+
+base::Result<void> RuleEvaluation::DescribeDeletion(const ObjectRef& trigger, const Value& stored,
+                                                    const std::string& uid, Situation& situation) {
   using enum Situation::Heed;
-  if (!view_.kyverno_compat) return kRequest;
-  if (rule_.skips_own_requests && writer_.own != nullptr && writer_.own->HasDeleted(uid))
-    return kNo;
+  situation.heed = kRequest;
+  if (!view_.kyverno_compat || Has(kDeletedUnderKyverno)) return {};
   Value last = stored;
   if (last.is_null() && !task_.last_state.empty()) {
     PC_ASSIGN(last, json::Parse(task_.last_state, arena_));
   }
+  PC_ASSIGN(situation.may_miss_trigger, MayBeMissed(*trigger.resource, last));
+  situation.heed = kNo;
+  if (rule_.skips_own_requests && writer_.own != nullptr && writer_.own->HasDeleted(uid)) return {};
   // No leader saw it go, so nobody can tell whether the rule still selected it.
-  if (last.is_null())
-    return rule_.exceptions_digest != 0 || rule_.can_lose_triggers_unseen || Has(kRedefined)
-               ? kNo
-               : kWithoutRequest;
+  if (last.is_null()) {
+    if (rule_.exceptions_digest == 0 && !rule_.can_lose_triggers_unseen && !Has(kRedefined))
+      situation.heed = kWithoutRequest;
+    return {};
+  }
+  // A classic rule looks for such a trigger in vain (pkg/background/common/resource.go).
+  if (!rule_.name.empty() && stored.is_null() && !GenerateLabel(last, "policy-name").empty())
+    return {};
   const match::AdmissionRequest request = RequestFor(
       *trigger.resource, last, rule_.on_create ? Operation::kCreate : Operation::kUpdate);
-  PC_ASSIGN(const bool is_exempt, evaluator_.IsExempt(request));
-  if (is_exempt && (view_.own_namespace.empty() || request.ns != view_.own_namespace)) return kNo;
   PC_ASSIGN(const bool is_selected, Selects(request));
-  if (!is_selected) return kNo;
+  if (!is_selected) return {};
   PC_ASSIGN(const bool is_excepted, IsExcepted(request));
-  return is_excepted ? kNo : kRequest;
+  if (!is_excepted) situation.heed = kRequest;
+  return {};
 }
 
 // A transient failure wins, because it is retried for longer.

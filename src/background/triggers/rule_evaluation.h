@@ -54,8 +54,11 @@ class RuleEvaluation {
   }
   // The rule and what has happened to the trigger. The caller adds the result and the object.
   Situation Described() const;
-  base::Result<Situation::Heed> HeedOfDeletion(const ObjectRef& trigger, const doc::Value& stored,
-                                               const std::string& uid);
+  // Sets `heed` and `may_miss_trigger`.
+  base::Result<void> DescribeDeletion(const ObjectRef& trigger, const doc::Value& stored,
+                                      const std::string& uid, Situation& situation);
+  // Whether Kyverno may ignore a request about the object; it is null if only its kind is known.
+  base::Result<bool> MayBeMissed(const ApiResource& resource, const doc::Value& object);
   base::Result<void> EvaluateRequest();
   void WriteProduced();
   void Written(const doc::Value& object);
@@ -88,6 +91,7 @@ class RuleEvaluation {
   void NoteFailure(const base::Error& error);
 
   Situation::Heed heed_ = Situation::Heed::kRequest;
+  bool may_miss_trigger_ = false;
 };
 
 std::unique_ptr<RuleEvaluation> NewGenerateRun(const RuleEvaluation::Inputs& inputs);

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "background/policy_metrics.h"
+#include "background/triggers/held_objects.h"
 #include "background/triggers/rule_run.h"
 #include "schema/names.h"
 
@@ -69,13 +70,17 @@ Situation AfterRemoval(const std::string& id, const RuleRecord& record, const Re
   out.owner = remnant.is_source ? Situation::Owner::kSource : Situation::Owner::kOwn;
   out.history =
       remnant.is_held && name.empty() ? Situation::History::kHeld : Situation::History::kGraceOver;
+  out.is_detached = remnant.is_detached;
   return out;
 }
 
 // Adds what only the object and its trigger can tell, and deletes it if that is the decision.
-base::Result<void> SettleRemnant(const Writer& writer, const ObjectRef& ref, const Value& object,
-                                 const Remnant& known, Situation situation) {
-  if (Decide(situation).action != Action::kDelete) return {};
+base::Result<void> SettleRemnant(const Writer& writer, const std::string& id, const ObjectRef& ref,
+                                 const Value& object, const Remnant& known, Situation situation) {
+  const Decision at_most = Decide(situation);
+  if (at_most.action == Action::kHoldDeletion && writer.log != nullptr)
+    Announce(*writer.log, PolicyKey::OfRule(id).Describe(), {{ref, known.uid}, at_most});
+  if (at_most.action != Action::kDelete) return {};
   if (!known.is_confirmed && !IsOriginal(object)) {
     situation.owner = Situation::Owner::kCopy;
   } else if (!known.is_paired) {
@@ -136,9 +141,9 @@ base::Result<std::optional<RuleRecord>> LastSettings(ClusterClient& client, cons
   return std::optional(std::move(record));
 }
 
-bool GoesWithRule(const std::string& id, const RuleRecord& record, const Remnant& remnant,
-                  bool kyverno_compat) {
-  return Decide(AfterRemoval(id, record, remnant, kyverno_compat)).action == Action::kDelete;
+Decision FateOfRemnant(const std::string& id, const RuleRecord& record, const Remnant& remnant,
+                       bool kyverno_compat) {
+  return Decide(AfterRemoval(id, record, remnant, kyverno_compat));
 }
 
 base::Result<bool> DeleteWithRule(const Writer& writer, const PolicyView& view,
@@ -154,6 +159,8 @@ base::Result<bool> DeleteWithRule(const Writer& writer, const PolicyView& view,
 
   const std::string selector = std::string(kPolicyNameLabel) + "=" + ref.name;
   const ListOptions options{.ns = ref.ns, .label_selector = selector, .metadata_only = true};
+  // Kyverno takes no notice of the edit (policy/policy_controller.go, updatePolicy).
+  const bool is_unnoticed = !policy.is_null() && !RunsInBackground(policy);
   std::optional<base::Error> failure;
   for (const ResourcePtr& watched : generated) {
     const ResourcePtr resource = client.resources()->Served(*watched);
@@ -167,8 +174,9 @@ base::Result<bool> DeleteWithRule(const Writer& writer, const PolicyView& view,
       const auto seen = known.find(std::string(MetadataField(object, "uid")));
       Remnant remnant = seen == known.end() ? Remnant() : seen->second;
       remnant.is_clone = !GenerateLabel(object, "source-uid").empty();
+      remnant.is_detached = remnant.is_detached || is_unnoticed;
       const base::Result<void> deleted =
-          SettleRemnant(writer, ObjectRef::Of(resource, object), object, remnant,
+          SettleRemnant(writer, id, ObjectRef::Of(resource, object), object, remnant,
                         AfterRemoval(id, record, remnant, view.kyverno_compat));
       if (!deleted.ok()) failure = deleted.error();
       return !writer.may_write || writer.may_write();

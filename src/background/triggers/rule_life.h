@@ -32,12 +32,13 @@ base::Result<std::optional<RuleRecord>> LastSettings(ClusterClient& client, cons
 
 // A downstream of a removed rule.
 struct Remnant : Downstream {
-  bool is_held = false;  // its deletion was held before
+  bool is_held = false;      // its deletion was held before
+  bool is_detached = false;  // see Situation
 };
 
-// Whether it is deleted after the grace period, as far as the watch can tell.
-bool GoesWithRule(const std::string& id, const RuleRecord& record, const Remnant& remnant,
-                  bool kyverno_compat);
+// What becomes of it after the grace period, as far as the watch can tell.
+Decision FateOfRemnant(const std::string& id, const RuleRecord& record, const Remnant& remnant,
+                       bool kyverno_compat);
 
 // Deletes the downstreams of a removed rule. `known` has those that the watch shows, by UID. False:
 // the policy has the rule again. Fails with kNotFound if its CRD is gone.

@@ -16,6 +16,7 @@
 
 #include "background/cluster/objects.h"
 #include "background/reports/results.h"
+#include "background/triggers/checkpoint.h"
 #include "background/triggers/downstream.h"
 #include "background/triggers/object_decision.h"
 
@@ -36,8 +37,12 @@ enum Cause : unsigned {
   kTriggerChanged = 256,  // with kRedefined
   // For any generate rule: a removed rule has downstreams of this trigger.
   kInherits = 512,
-  kIntroduced = 1024,  // a synchronized rule sees the trigger for the first time
+  kIntroduced = 1024,           // a synchronized rule sees the trigger for the first time
+  kDeletedUnderKyverno = 2048,  // an UpdateRequest says so
 };
+
+// The rules that are in their grace period, by RuleId.
+using RemovedRuleSet = std::map<std::string, RuleRecord>;
 
 struct RuleTask {
   const TriggerRule* rule = nullptr;
@@ -48,15 +53,16 @@ struct RuleTask {
   std::string origin = {};   // the one that triggered it last
   // UIDs of triggers that seem to be gone. Others may take their downstreams over.
   std::shared_ptr<const std::set<std::string>> lost_triggers = {};
-  // IDs of the rules that are in their grace period. Others may take their downstreams over.
-  std::shared_ptr<const std::set<std::string>> removed_rules = {};
+  // Others may take their downstreams over.
+  std::shared_ptr<const RemovedRuleSet> removed_rules = {};
   bool has_grace_period = false;
   // By UID, the downstreams that are in their grace period: whether it is over.
   std::map<std::string, bool> obsolete = {};
   bool is_origin_inherited = false;  // from a removed rule
   // By ObjectRef::Key: the UID of another trigger that generates the same downstream.
   std::map<std::string, std::string> heirs = {};
-  // The next five matter only with --kyverno-compat.
+  // The next six matter only with --kyverno-compat.
+  std::set<std::string> detached = {};      // see Origins
   std::map<std::string, Reason> held = {};  // by UID, the downstreams whose deletion is held
   bool is_behind = false;                   // see Origins
   std::int64_t since = 0;                   // seconds; both the rule and the journal existed then
@@ -87,6 +93,7 @@ struct RuleOutcome {
   bool is_conclusive = false;  // `held` is complete
   bool falls_behind = false;   // the downstreams stay, but were not brought up to date
   std::vector<Hold> held;
+  std::map<std::string, bool> detached;  // by UID, the objects that now are, or no longer are
   // Downstreams whose deletion must wait, each with a literal that says why it is due.
   std::vector<std::pair<Downstream, std::string_view>> obsolete;
   Subject trigger;

@@ -73,7 +73,7 @@ TriggerController::TriggerController(Environment& env, ReportQueue& reports)
       triggers_(env, std::bind_front(&TriggerController::OnTrigger, this), [this] { SweepNew(); }),
       generated_(env, checkpoint_.rules, std::bind_front(&TriggerController::OnGenerated, this),
                  [this] { SweepNew(); }),
-      removed_(env, checkpoint_.rules, generated_, held_,
+      removed_(env, checkpoint_.rules, generated_, held_, origins_,
                {std::bind_front(&TriggerController::ObstacleToDeletion, this),
                 [this] {
                   save_.StartWithin(0);
@@ -216,7 +216,8 @@ void TriggerController::ReconcileRule(const std::string& id,
   jobs_.Run([id, fresh](Environment& env) { return WrittenAt(env.client, id, fresh); },
             [this, id, done, state, fresh, digest = rule.digest](const base::Result<Moment>& at) {
               if (!at.ok()) env_.Fail(Controller::kGenerate, id, at.error());
-              if (!at.ok() || state->rule == nullptr) return done({true});
+              if (!at.ok() || state->rule == nullptr || state->rule->digest != digest)
+                return done({true});
               RuleRecord& record = checkpoint_.rules[id];
               const RuleRecord old = std::exchange(record, fresh);
               record.paired = old.paired;
@@ -225,18 +226,21 @@ void TriggerController::ReconcileRule(const std::string& id,
               const bool is_known = old.since != Moment() && old.policy_uid == fresh.policy_uid;
               record.since = is_known && old.match_digest == fresh.match_digest ? old.since : *at;
               record.digest = is_known ? old.digest : 0;
+              record.target_digest = is_known ? old.target_digest : 0;
               record.version = at->version;
               if (record.digest == digest && state->digest == 0) record = old;
-              // `record.digest` is the version that all triggers have seen, `state->digest` the one
-              // that this leader had before, and `digest` the new one.
-              state->is_new = record.digest != digest || state->digest != 0;
-              state->is_redefined = state->is_new && (record.digest != 0 || state->digest != 0);
-              state->digest = digest;
-              state->since = record.since;
-              state->watched_since = std::max(record.since.seconds, checkpoint_.start);
-              state->written = *at;
-              state->swept.clear();
-              queue_->OnRuleChanged(id);
+              // `record.digest` is the version that all triggers have seen, `before` the one that
+              // this leader had, and `digest` the new one.
+              const std::int64_t before = std::exchange(state->digest, digest);
+              if (!state->rule->WorksAs(before)) {
+                state->is_new = !state->rule->WorksAs(record.digest) || before != 0;
+                state->is_redefined = state->is_new && (record.digest != 0 || before != 0);
+                state->since = record.since;
+                state->watched_since = std::max(record.since.seconds, checkpoint_.start);
+                state->written = *at;
+                state->swept.clear();
+                queue_->OnRuleChanged(id);
+              }
               save_.StartWithin(0);
               SweepNew();
               done({});
@@ -245,7 +249,7 @@ void TriggerController::ReconcileRule(const std::string& id,
 
 void TriggerController::OfferInheritance(const std::shared_ptr<RuleState>& state) {
   if (!state->rule->generates) return;
-  for (const std::string& removed : *removed_.confirmed()) {
+  for (const auto& [removed, record] : *removed_.confirmed()) {
     for (const std::string& uid : generated_.TriggersOf(removed)) {
       ObjectRef trigger;
       const auto is_its_resource = [&](const std::string& path) {
@@ -284,6 +288,7 @@ void TriggerController::SweepNew() {
     if (state->digest != state->rule->digest || state->swept.size() == state->resources.size() ||
         (state->rule->synchronizes && !generated_.is_synced()))
       continue;
+    NoteTarget(*state->rule);
     for (const auto& [path, resource] : state->resources) {
       if (!triggers_.IsSynced(path) || !state->swept.insert(path).second) continue;
       FindLostTriggers(state);
@@ -292,6 +297,17 @@ void TriggerController::SweepNew() {
       OfferInheritance(state);
     }
   }
+}
+
+// Kyverno takes its labels off the objects of a rule that gets another target or source
+// (pkg/policy/generate.go, unlabelDownstream).
+void TriggerController::NoteTarget(const TriggerRule& rule) {
+  const std::int64_t before =
+      std::exchange(checkpoint_.rules[rule.id].target_digest, rule.target_digest);
+  if (before == 0 || before == rule.target_digest || !env_.view->kyverno_compat) return;
+  generated_.ForEach(rule.id, [this](const Owner& owner, const Downstream& object) {
+    origins_->SetDetached(owner, object.uid, true);
+  });
 }
 
 void TriggerController::FindLostTriggers(const std::shared_ptr<RuleState>& state) {
@@ -336,7 +352,9 @@ void TriggerController::Sweep(const std::shared_ptr<RuleState>& state, const std
   triggers_.ForEach(path, [&](const ObjectRef& ref, const Trigger& trigger) {
     if (!IsInScope(rule, ref)) return;
     TriggerQueue::Item item{state};
-    if (!is_resync && (!resumes || trigger.created.version > mark->version))
+    // The last leader may have handled the change before it held an object.
+    const bool may_end_hold = resumes && origins_->IsBehind({state->id, trigger.uid});
+    if (!is_resync && !may_end_hold && (!resumes || trigger.created.version > mark->version))
       item.causes = ChangesSince(trigger, rule, floor);
     if (item.causes != 0)
       item.event = {std::max(floor.seconds, trigger.created.seconds), trigger.created.version};
@@ -513,7 +531,7 @@ void TriggerController::Publish() {
       return checkpoint_.rules.contains(owner.rule) && generated_.Shows(object);
     const TriggerRule& rule = *state->second->rule;
     if (rule.synchronizes) return generated_.Shows(object);
-    return !rule.generates && rule.on_existing && triggers_.Find(owner.trigger_uid) != nullptr;
+    return !rule.generates && triggers_.Find(owner.trigger_uid) != nullptr;
   });
   held_.List(backlog);
   const std::set<std::string> named = std::exchange(unclaimed_, {});

@@ -62,6 +62,7 @@ class TriggerController {
   // Null: the checkpoint has nothing on the resource.
   const Moment* HandledUpTo(const ApiResource& resource) const;
   void SweepNew();
+  void NoteTarget(const TriggerRule& rule);
   void Sweep(const std::shared_ptr<RuleState>& state, const std::string& path, bool is_resync);
   void FindLostTriggers(const std::shared_ptr<RuleState>& state);
   void OnTrigger(const TriggerWatches::Change& change);

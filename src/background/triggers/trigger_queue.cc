@@ -295,6 +295,7 @@ RuleTask TriggerQueue::TaskFor(const std::string& uid, const Item& item,
   task.obsolete = parts_.grace_periods.Of(owner);
   task.held = parts_.held.DeletionsOf(owner);
   task.is_behind = parts_.origins.IsBehind(owner);
+  task.detached = parts_.origins.DetachedOf(owner);
   task.since = active.watched_since;
   task.last_state = item.last_state;
   task.is_trigger_watched = known != nullptr;
@@ -309,7 +310,7 @@ RuleTask TriggerQueue::TaskFor(const std::string& uid, const Item& item,
   if (const std::string* origin = parts_.origins.RequestOf(owner)) task.origin = *origin;
   if (!task.origin.empty() || (item.causes & kInherits) == 0 || active.rule->follows_watch())
     return task;
-  for (const std::string& removed : *parts_.removed_rules) {
+  for (const auto& [removed, record] : *parts_.removed_rules) {
     if (const std::string* origin = parts_.origins.RequestOf({removed, uid});
         origin != nullptr && parts_.generated.Has({removed, uid})) {
       task.origin = *origin;
@@ -410,6 +411,8 @@ void TriggerQueue::Learn(const Run& run, const RuleTask& task, const RuleOutcome
           run.view->kyverno_compat && (outcome.falls_behind || !outcome.held.empty());
       is_behind || outcome.is_conclusive)
     parts_.origins.SetBehind(owner, is_behind);
+  for (const auto& [uid, is_detached] : outcome.detached)
+    parts_.origins.SetDetached(owner, uid, is_detached);
   parts_.generated.Learn(owner, outcome);
   if (outcome.unpairs) {
     parts_.generated.Unpair(owner);

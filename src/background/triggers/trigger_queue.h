@@ -72,7 +72,7 @@ class TriggerQueue {
     GracePeriods& grace_periods;
     HeldObjects& held;
     // RemovedRules::confirmed
-    const std::shared_ptr<const std::set<std::string>>& removed_rules;
+    const std::shared_ptr<const RemovedRuleSet>& removed_rules;
   };
 
   TriggerQueue(Environment& env, const Parts& parts);

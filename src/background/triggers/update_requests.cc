@@ -112,7 +112,7 @@ base::Result<std::vector<RequestedWork>> WorkOfRequest(ClusterClient& client,
     out.push_back(
         {rule.id, ref, uid, request.operation == Operation::kCreate ? kCreated : kUpdated});
   } else if (rule.synchronizes) {
-    out.push_back({rule.id, ref, uid, kResync, {}, true});
+    out.push_back({rule.id, ref, uid, kResync | kDeletedUnderKyverno, {}, true});
   }
   return out;
 }

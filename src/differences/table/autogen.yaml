@@ -43,6 +43,15 @@
       data: autogen
       when: {policy.spec: "*bject*"}
       answer: "accesses are parsed"
+- id: autogen-mutation-conditions
+  about: "`object.metadata.?labels` or `object.?spec` in a MutatingPolicy for Pods"
+  what: for Pod controllers it reads the Pod template; Kyverno reads the controller itself
+  reason: The spelling of an access should not change its meaning
+  directions: [admits-more, denies-more, other-object]
+  policy: >-
+    rule.family == 'cel' && rule.type == 'mutate' && rule.controllers && rule.fields.exists(f, f.key == 'expression' &&
+    f.value.matches('bject([.]metadata)?([.][?]|[[])[?"\']*(spec|metadata|labels|annotations)'))
+  request: matched && m.request.object.kind != 'Pod'
 - id: autogen-refused
   about: A CEL expression that only sometimes refers to the Pod
   what: an expression cannot be rewritten for Pod controllers, so only their Pods are checked

@@ -166,7 +166,9 @@
   directions: [admits-more, denies-more, other-object, other-message]
   level: attention
   policy: "'semver_compare' in rule.calls"
-  request: matched && said.contains('is not a semantic version')
+  request: >-
+    matched && (said.contains('is not a semantic version') || blamed && rule.fields.exists(f, f.key == 'variable' && has(f.value.default) &&
+    f.value.?jmesPath.orValue('').contains('semver_compare')))
   recorded:
     - id: jmespath-versions-that-are-none
       kind: jmespath

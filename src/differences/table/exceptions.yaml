@@ -24,6 +24,16 @@
       data: kyverno-admission
       when: {exceptions.**.key: "*request.object*"}
       answer: "its conditions cannot be evaluated"
+- id: exempt-before-conditions
+  about: A match condition fails for an object that an exception covers
+  what: the object is exempt; with Kyverno the API server denies it
+  reason: The policy does not apply to it
+  directions: [admits-more, other-message]
+  policy: >-
+    rule.family == 'cel' && rule.failurePolicy == 'Fail' && rule.type != 'exception' && size(rule.spec.?matchConditions.orValue([])) != 0 &&
+    rules.exists(r, rule.subject in r.exempts)
+  request: >-
+    matched && rule.spec.matchConditions.exists(c, m.kyverno.?message.orValue('').contains("expression '" + c.expression + "' resulted in error"))
 - id: faulty-exceptions-stop
   about: A [faulty exception](exceptions.md#when-an-exception-is-faulty) for a policy that generates, mutates existing objects or deletes
   what: it stops the policy for that object, with an error; Kyverno often ignores it

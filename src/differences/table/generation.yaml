@@ -36,10 +36,15 @@
   reason: The state of the cluster decides
   directions: [other-object]
 - id: unseen-deletions
-  about: A user whom Kyverno's configuration excludes changes or deletes a trigger
-  what: the rule runs, and can delete or overwrite its objects, also with `--kyverno-compat`; Kyverno ignores the request
+  about: Kyverno's configuration excludes users other than the kubelets
+  what: >-
+    their changes generate objects too. With `--kyverno-compat`, deletions, and updates of classic clones without `generateExisting`,
+    are [held](controller-reference.md#what---kyverno-compat-holds), whoever has caused them
+  advice: Move the exclusions into your policies before the cut-over
   reason: A watch does not show the requester
   directions: [other-object]
+  level: attention
+  code: setting
 - id: late-sources
   about: A source that appears after its trigger
   what: it is cloned; Kyverno has given the trigger up by then
@@ -58,6 +63,26 @@
     rule.fields.exists(f, f.key in ['synchronize', 'generateExisting'] && f.value == true)
   request: >-
     m.?change.orValue('') == 'created' && (m.request.role != 'trigger' || !('UPDATE' in rule.operations) && m.request.operation == 'WRITE')
+- id: existing-triggers-at-once
+  about: A synchronized GeneratingPolicy with `generateExisting`
+  what: existing triggers get their objects at once; Kyverno can wait for its hourly refresh
+  reason: The policy asks for these objects
+  directions: [other-object]
+  policy: >-
+    rule.type == 'generate' && rule.family == 'cel' &&
+    ['synchronize', 'generateExisting'].all(name, rule.fields.exists(f, f.path == 'evaluation/' + name + '/enabled' && f.value == true))
+  request: >-
+    m.?change.orValue('') == 'created' && m.request.operation == 'WRITE' &&
+    (m.request.role == 'policy' || m.request.role == 'trigger' && rule.operations == ['CREATE'])
+- id: clones-outlive-rules
+  about: A synchronized classic `clone` rule is deleted
+  what: its clones stay; Kyverno deletes them
+  reason: Kyverno's own conformance suites expect them to stay
+  directions: [other-object]
+  policy: >-
+    rule.type == 'generate' && rule.fields.exists(f, f.key == 'clone' && f.path.startsWith('generate/')) &&
+    rule.spec.generate.?synchronize.orValue(false) == true && rule.spec.generate.?orphanDownstreamOnPolicyDelete.orValue(false) != true
+  request: m.?change.orValue('') == 'kept' && m.request.role == 'policy' && m.request.operation == 'DELETE'
 - id: restored-again
   about: The object of a synchronized GeneratingPolicy is deleted a second time
   what: it is restored again; Kyverno waits for a change of the trigger or the policy
@@ -88,8 +113,8 @@
     m.?change.orValue('') in ['not updated', 'not created'] && m.request.role == 'trigger' && m.request.operation == 'WRITE' &&
     rule.spec.matchConstraints.objectSelector.matchLabels.exists(key, value, m.request.object.metadata.labels[?key].orValue('') != value)
 - id: shared-objects
-  about: Several triggers generate one synchronized object, and one of them goes
-  what: the object passes to another trigger; Kyverno deletes it
+  about: Several triggers generate one synchronized object
+  what: it stays with the trigger that changed last, and passes to another when that goes; Kyverno takes any trigger's content, and deletes it
   reason: The rule still generates it
   directions: [other-object]
   policy: >-
@@ -97,8 +122,8 @@
     (rule.family == 'cel' ? rule.lookups.size() > 0 : rule.fields.exists(f, f.path in ['generate', 'generate/foreach'] && type(f.value) == map &&
     has(f.value.namespace) && !(f.value.namespace + f.value.?name.orValue('')).contains('request.')))
   request: >-
-    m.?change.orValue('') == 'kept' && m.request.role == 'trigger' &&
-    m.steps.exists(s, s.role == 'trigger' && s.operation == 'WRITE' && s.object.metadata.name != m.request.object.metadata.name)
+    [m.?change.orValue(''), m.request.role] in [['kept', 'trigger'], ['other content', 'policy']] &&
+    m.steps.exists(s, m.steps.exists(t, s.role == 'trigger' && t.role == 'trigger' && s.operation == 'WRITE' && s.object.metadata.name != t.object.metadata.name))
 - id: skipped-generation
   about: "`generate` with unmet preconditions"
   what: it is skipped, with the reason; Kyverno gives none, and its CLI still prints `foreach` objects

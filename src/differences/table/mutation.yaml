@@ -175,6 +175,24 @@
       data: kyverno-golden
       when: {policies.**.mutate: "*", expect.results.*.result: error}
       answer: ["fail (", "pass ("]
+- id: reinvoked-patches
+  about: "A MutatingPolicy with `reinvocationPolicy: IfNeeded` whose patch removes, moves or inserts"
+  what: it runs a second time, so it may remove or insert twice, or fail after another webhook; Kyverno ignores the field
+  advice: Remove `reinvocationPolicy`, or test whether the patch is needed
+  reason: As for a MutatingAdmissionPolicy, which Kyverno can generate from it
+  directions: [admits-more, denies-more, other-object]
+  level: attention
+  policy: >-
+    rule.family == 'cel' && rule.type == 'mutate' && rule.spec.?reinvocationPolicy.orValue('') == 'IfNeeded' &&
+    rule.writes.exists(w, w.op in ['remove', 'move'] || w.op == 'add' && w.byPosition)
+  request: matched && !said.contains('Unable to remove')
+- id: reinvoked-mutations
+  about: "A MutatingPolicy with `reinvocationPolicy: IfNeeded`"
+  what: it runs again once the object has changed; Kyverno ignores the field
+  reason: The field asks for that
+  directions: [admits-more, denies-more, other-object]
+  policy: rule.family == 'cel' && rule.type == 'mutate' && rule.spec.?reinvocationPolicy.orValue('') == 'IfNeeded'
+  request: matched && rules.exists(r, r.writes.exists(w, rule.reads.exists(x, x.path == w.path)))
 - id: duplicate-items
   about: An ApplyConfiguration with two items of one name
   what: it is an error of the policy; Kyverno writes an invalid object

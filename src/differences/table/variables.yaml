@@ -113,6 +113,15 @@
     rule.family == 'classic' && (size(rule.operations) == 0 || 'DELETE' in rule.operations) &&
     rule.fields.exists(f, f.variables && f.path.matches('^validate/(foreach/)*(pattern|anyPattern)'))
   request: blamed && m.request.operation == 'DELETE' && said.contains('variable substitution failed')
+- id: images-on-delete
+  about: "`images` on DELETE"
+  what: it has the images of the deleted object; in Kyverno it is missing, so the rule fails or takes a default
+  reason: "`request.object` is that object too"
+  directions: [admits-more, denies-more, other-message]
+  policy: >-
+    rule.family == 'classic' && rule.type == 'validate' && (size(rule.operations) == 0 || 'DELETE' in rule.operations) &&
+    rule.reads.exists(r, r.path == 'object/spec/ephemeralContainers/image' && !r.at.contains('attern'))
+  request: blamed && m.request.operation == 'DELETE'
 - id: unreached-preconditions
   about: A mutate rule with a missing variable in a precondition that is not reached, or in an unused `context` entry
   what: the rule applies; Kyverno substitutes the whole rule again, and denies

@@ -40,6 +40,24 @@ def test_takes_over_without_rewriting(site, ns):
     check("another's object is neither overwritten nor deleted", data_of(site, "p-taken", ns) == V2)
 
 
+def test_orphaning_draws_no_new_values(site, ns):
+    replica, random = start(site), {"password": "{{ random('[a-z]{16}') }}"}
+    names = ["watched", "unwatched"]
+    site.enact(*(generates(name, ns, random) for name in names))
+    site.put(account("a", ns))
+    assert eventually(lambda: all(data_of(site, name + "-a", ns) for name in names))
+    settle(replica)
+    before, loaded = [data_of(site, name + "-a", ns) for name in names], replica.generation()
+    site.patch(generates(names[0], ns), generates(names[0], ns, random, orphanDownstreamOnPolicyDelete=True))
+    assert eventually(lambda: replica.generation() > loaded)
+    settle(replica)
+    stop(replica)
+    site.patch(generates(names[1], ns), generates(names[1], ns, random, orphanDownstreamOnPolicyDelete=True))
+    replica.start()
+    settle(replica)
+    check("whether or not a leader sees the edit", [data_of(site, name + "-a", ns) for name in names] == before)
+
+
 def test_restart_neither_misses_nor_repeats(site, ns):
     replica = start(site)
     claim = {"spec": {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}}}

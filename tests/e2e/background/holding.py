@@ -5,9 +5,9 @@ import shlex
 import subprocess
 
 import stage
-from background.common import TRIGGER_NAME, account, backlog, becomes, data_of, generates, generating, rule_policy, settle, start, stop, stored, triggers_command, writes
+from background.common import GRACE, LABEL, TRIGGER_NAME, account, backlog, becomes, data_of, generates, generating, rule_policy, settle, start, stop, stored, triggers_command, writes
 from safety.installation import eventually
-from safety.objects import thing
+from safety.objects import RBAC, thing
 from stage import check
 
 COMPAT = "--kyverno-compat"
@@ -117,3 +117,82 @@ def test_targets_that_kyverno_leaves(site, ns):
     check("that target is not written", not writes(replica, "/configmaps/named"))
     follow_advice(site, held(site)["named"])
     becomes("until the command allows it", lambda: (data_of(site, "named", ns), held(site)), (V2, {}))
+
+
+def test_changes_of_excluded_users(site, ns):
+    config = thing("ConfigMap", "settings", ns, data={"excludeUsernames": "ann"})
+    site.put(config, thing("ConfigMap", "source", ns, data=V1), *(thing("ConfigMap", "target-" + name, ns, data=V1) for name in ("ann", "bob")))
+    site.must_create(thing("ClusterRoleBinding", ns, version=RBAC + "/v1", roleRef={"kind": "ClusterRole", "name": "cluster-admin"}, subjects=[{"kind": "User", "name": "ann"}]))
+    replica = start(site, COMPAT, f"--kyverno-config={ns}/settings")
+    data, usual = {"v": "{{request.object.metadata.labels.v}}"}, {"names": ["changed", "deleted", "edited"]}
+    site.enact(generates("p", ns, data, usual), generates("clone", ns, match={"names": ["edited"]}, clone={"namespace": ns, "name": "source"}),
+               rule_policy("m", ns, {"names": ["ann", "bob"]}, mutate={"patchStrategicMerge": {"data": V2}, "targets": [
+                   {"apiVersion": "v1", "kind": "ConfigMap", "name": "target-" + TRIGGER_NAME, "namespace": ns}]}))
+    site.put(*(account(name, ns, v="1") for name in usual["names"]))
+    names, refreshed = ["clone-edited", "p-deleted"], ["p-changed", "p-edited"]
+    becomes("all generate", lambda: [data_of(site, name, ns) for name in names + refreshed], [V1] * 4)
+    settle(replica)
+    site.patch(account("changed", ns), account("changed", ns, v="2"))
+    site.remove(account("deleted", ns))
+    for name in ("p-edited", "source"):
+        site.patch(thing("ConfigMap", name, ns), {"data": EDITED})
+    becomes("what Kyverno refreshes every hour stays synchronized", lambda: [data_of(site, name, ns) for name in refreshed], [V2, V1])
+    becomes("what else an excluded user may have done is held", lambda: sorted(held(site)), names)
+    check("as a doubt", all("Kyverno might not" in item["detail"] for item in held(site).values()), held(site))
+    site.kubectl("--as=ann", "-n", ns, "create", "serviceaccount", "ann")
+    site.put(account("bob", ns))
+    becomes("another user's request mutates its target", lambda: data_of(site, "target-bob", ns), V2)
+    site.patch(config, {"data": {"excludeUsernames": ""}})
+    restart(replica)
+    check("the excluded user's does not", data_of(site, "target-ann", ns) == V1)
+    becomes("the holds outlast the leader", lambda: (sorted(held(site)), [data_of(site, name, ns) for name in names]), (names, [V1, V1]))
+
+
+def test_changes_that_kyverno_misses(site, ns):
+    def unless_label(name, *more):
+        tests = [{"key": "{{request.object.metadata.labels.stop || ''}}", "operator": "Equals", "value": ""}, *more]
+        return generates(name, ns, V1, rule={"preconditions": {"all": tests}})
+
+    site.put(thing("ConfigMap", "settings", ns, data={"resourceFilters": "[ConfigMap,*,source]"}), thing("ConfigMap", "source", ns, data=V1))
+    start(site, COMPAT, f"--kyverno-config={ns}/settings")
+    operation = {"key": "{{request.operation || 'BACKGROUND'}}", "operator": "Equals", "value": "CREATE"}
+    site.enact(unless_label("plain"), unless_label("created", operation), generates("clone", ns, clone={"namespace": ns, "name": "source"}),
+               generates("requested", ns, V1, rule={"preconditions": {"all": [operation | {"operator": "NotEquals", "value": "BACKGROUND"}]}}))
+    site.put(account("a", ns))
+    names = ["clone-a", "created-a", "requested-a"]
+    becomes("all generate", lambda: [data_of(site, name, ns) for name in [*names, "plain-a"]], [V1] * 4)
+    site.patch(account("a", ns), account("a", ns, stop="yes"))
+    becomes("a condition on the trigger deletes", lambda: data_of(site, "plain-a", ns), None)
+    settle(site.webhooks[-1])
+    for name in ("source", "requested-a"):
+        site.patch(thing("ConfigMap", name, ns), {"data": EDITED})
+    becomes("conditions on the operation and a filtered source are held", lambda: (sorted(held(site)), [data_of(site, name, ns) for name in names]), (names, [V1, V1, EDITED]))
+
+
+def test_objects_that_kyverno_would_not_find(site, ns):
+    replica = start(site, COMPAT, GRACE + "3s")
+    old = [generates("old-kept", ns, V1, name="kept-" + TRIGGER_NAME, orphanDownstreamOnPolicyDelete=True), generates("old-going", ns, V1, name="going-" + TRIGGER_NAME)]
+    moved = generates("moved", ns, V1, {"names": ["a"]})
+    site.enact(*old, moved)
+    site.put(account("a", ns), account("b", ns))
+    names = ["going-a", "going-b", "kept-a", "kept-b"]
+    becomes("all generate", lambda: [data_of(site, name, ns) for name in [*names, "moved-a"]], [V1] * 5)
+    stage.time.sleep(1)  # timestamps have whole seconds, and the triggers must be older than the new policies
+    site.enact(generates("kept", ns, V1), generates("going", ns, V1))
+    for policy in old:
+        site.remove(policy)
+    site.patch(moved, generates("moved", ns, V1, {"names": ["a"]}, name="elsewhere"))
+    becomes("the new names take them over", lambda: [stored(site, thing("ConfigMap", name, ns))["metadata"]["labels"][LABEL + "policy-name"] for name in names],
+            ["going", "going", "kept", "kept"])
+    becomes("the former target is held", lambda: list(held(site)), ["moved-a"])
+    site.patch(account("b", ns), account("b", ns, unrelated="label"))
+    settle(replica)
+    stop(replica)
+    site.remove(moved)
+    replica.start()
+    becomes("a removed rule deletes its present target", lambda: data_of(site, "elsewhere", ns), None)
+    settle(replica)
+    check("but not its former one", data_of(site, "moved-a", ns) == V1)
+    site.remove(account("a", ns))
+    site.remove(account("b", ns))
+    becomes("an orphan stays, unless the new rule has run for its trigger", lambda: (list(held(site)), [data_of(site, name, ns) for name in names]), (["kept-a"], [None, None, V1, None]))

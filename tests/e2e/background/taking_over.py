@@ -151,11 +151,10 @@ def test_a_converted_policy(site, ns):
         return [(uid_of(site, o), (stored(site, o) or {}).get("data")) for o in made]
 
     text = subprocess.run([stage.BINARY, "convert", "-", "--max-objects=20"], input=yaml.safe_dump_all(classics), capture_output=True, text=True, check=True).stdout
+    before = identities()
     for policy in classics:
         policy["spec"]["rules"][0]["generate"]["orphanDownstreamOnPolicyDelete"] = True
         site.patch(policy, {"spec": policy["spec"]})
-    settle(site.webhooks[-1], quiet=2)  # like any edit of a synchronized rule, that one draws new random values
-    before = identities()
     for policy in classics:
         site.remove(policy)
     for command in re.findall(r"^# \d\. kubectl (.*)", text, re.MULTILINE):

@@ -191,6 +191,9 @@ bool MutatingSet::Mutate(std::span<const std::uint32_t> candidates, int pass,
     context.StartPolicy(policy.info);
     const Evaluation evaluation = EvaluateMutating(policy, original, context);
     if (!evaluation.matched) continue;
+    // Kyverno has no second run, so one must not deny because a patch, such as `remove`, is done.
+    if (pass > 0 && evaluation.outcome == Outcome::kError && !evaluation.expression.empty())
+      continue;
     has_changed = has_changed || !doc::DataEqual(original, context.request.object);
     if (evaluation.outcome == Outcome::kError && policy.fail) {
       errors.push_back(context.arena.Join({"Policy ", policy.info.name, ": ", evaluation.message}));

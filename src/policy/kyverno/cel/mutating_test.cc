@@ -157,6 +157,12 @@ TEST_F(KyvernoMutating, AChangeRunsPoliciesAgainThatAskForIt) {
   EXPECT_EQ(RunOn(), "p '' pass: success\n");
   EXPECT_NE(ObjectText().find(R"("n":"ii")"), std::string::npos) << ObjectText();
 
+  loader_ = NewLoader();
+  ASSERT_EQ(AddMutating("  reinvocationPolicy: IfNeeded\n" +
+                        JsonPatch("[JSONPatch{op: 'remove', path: '/data/k'}]")),
+            "");
+  EXPECT_EQ(RunOn(), "p '' pass: success\n") << "only the second run fails";
+
   // `a` sees what `b` made after it.
   loader_ = NewLoader();
   const std::string copy =

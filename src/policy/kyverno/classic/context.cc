@@ -306,7 +306,10 @@ Value Context::MakeRequest() {
     if (!text.empty()) add(name, TextOf(text));
   };
   const bool deletes = request.operation == match::Operation::kDelete;
-  add("operation", TextOf(match::OperationName(request.operation)));
+  // The controllers ask with CONNECT what Kyverno does without a request, and so without one.
+  const bool has_operation = request_.reconciling == nullptr || !request.sub_resource.empty() ||
+                             request.operation != match::Operation::kConnect;
+  add("operation", TextOf(has_operation ? match::OperationName(request.operation) : ""));
   if (!HasUser(request)) {
     // What Kyverno knows of an object that nobody submits.
     add("namespace", TextOf(request.ns));

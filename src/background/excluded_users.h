@@ -1,0 +1,21 @@
+#ifndef PORTCULLIS_BACKGROUND_EXCLUDED_USERS_H_
+#define PORTCULLIS_BACKGROUND_EXCLUDED_USERS_H_
+
+// Kyverno ignores the requests of excluded users, and those that fail the webhooks' match
+// conditions. A watch shows neither the user nor the request. Pure functions.
+
+#include "background/evaluator.h"
+
+namespace portcullis::background {
+
+// Whether a request about any object may be exempt because of its user. `conditions` are the
+// webhooks' match conditions. The kubelets, which Kyverno's chart excludes, do not count.
+bool ExcludesUsers(const webhooks::RequestFilter& filter, const doc::Value& conditions);
+
+// Whether such a request may have written or deleted the object, which is null if it is unknown.
+bool MayBeOfExcludedUser(const PolicyView& view, const ApiResource& resource,
+                         const doc::Value& object);
+
+}  // namespace portcullis::background
+
+#endif  // PORTCULLIS_BACKGROUND_EXCLUDED_USERS_H_
