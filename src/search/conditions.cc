@@ -1,6 +1,9 @@
 #include "search/conditions.h"
 
+#include <algorithm>
+
 #include "cel/eval/evaluator.h"
+#include "doc/path.h"
 
 namespace portcullis::search {
 namespace {
@@ -23,6 +26,14 @@ void CollectConditions(const cel::Ast& ast, cel::ExprId id, bool is_condition,
   bool decides = is_call && expr.name == "_?_:_";
   for (const cel::Child& child : ast.children(expr))
     CollectConditions(ast, child.expr, std::exchange(decides, false) || is_logic, out);
+}
+
+// Whether the expression at this place of a policy decides something, and does not make a value.
+bool IsCondition(std::string_view path) {
+  const doc::Path steps = doc::ParsePath(path).value_or({});
+  return std::ranges::none_of(steps, [](const doc::PathStep& step) {
+    return step.key == "variables" || step.key == "mutations" || step.key == "generate";
+  });
 }
 
 // The same text for every item of a list, and for every Pod controller.
@@ -61,10 +72,7 @@ void ConditionLog::Observe(const policy::ObservedExpression& expression,
   const auto [known, is_new] = programs_.try_emplace(expression.program);
   if (is_new) {
     std::vector<cel::ExprId> parts;
-    const bool decides = expression.path.find("variables[") == std::string::npos &&
-                         expression.path.find("mutations[") == std::string::npos &&
-                         expression.path.find("generate[") == std::string::npos;
-    CollectConditions(ast, ast.root, decides, parts);
+    CollectConditions(ast, ast.root, IsCondition(expression.path), parts);
     for (std::size_t i = 0; i < parts.size(); ++i) {
       const std::string key = std::to_string(i) + "/" + std::to_string(parts.size());
       known->second.emplace_back(parts[i], NumberOf(*expression.policy, expression.path, key,

@@ -11,6 +11,7 @@
 #include "cli/commands/static_manifests.h"
 #include "cli/run/exception_expiry.h"
 #include "cli/run/inputs.h"
+#include "guide/cel_trees.h"
 #include "guide/error_help.h"
 #include "policy/native/validating/type_check.h"
 #include "webhooks/dispatch.h"
@@ -28,11 +29,13 @@ bool IsNameChar(char c) {
   return c == '_' || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9');
 }
 
-// Whether some text of `value` reads `variables.name`.
+// Whether some expression or template of `value` reads `variables.name`.
 bool Reads(const Value& value, const std::string& name) {
   if (value.is_string()) {
     const std::string wanted = "variables." + name;
     const std::string_view text = value.as_string();
+    if (cel::Ast ast; guide::ParseAnyCel(text, ast))
+      return guide::FindPath(ast, wanted) != cel::kNoExpr;
     for (std::size_t at = text.find(wanted); at != std::string_view::npos;
          at = text.find(wanted, at + 1)) {
       const std::size_t end = at + wanted.size();

@@ -9,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include "account/account.h"
 #include "autogen/classic.h"
 #include "autogen/failing_conditions.h"
 #include "autogen/generate.h"
@@ -89,7 +90,7 @@ class NativeBuilder : protected policy::kyverno::DocumentLiterals {
 
   void AddCondition(std::string name, std::string_view expression) {
     // The API server compiles it, but does not give match conditions the Namespace.
-    if (expression.find("namespaceObject") != std::string_view::npos)
+    if (std::ranges::count(account::PathsOfCel(expression), "namespaceObject") != 0)
       Refuse("namespaceObject in a match condition");
     for (std::size_t i = conditions_.size(); !condition_names_.insert(name).second; ++i)
       name = "condition-" + std::to_string(i);

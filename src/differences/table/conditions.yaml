@@ -167,8 +167,7 @@
   level: attention
   policy: "'semver_compare' in rule.calls"
   request: >-
-    matched && (said.contains('is not a semantic version') || blamed && rule.fields.exists(f, f.key == 'variable' && has(f.value.default) &&
-    f.value.?jmesPath.orValue('').contains('semver_compare')))
+    matched && (said.contains('is not a semantic version') || blamed && rule.fields.exists(f, f.key == 'variable' && has(f.value.default)))
   recorded:
     - id: jmespath-versions-that-are-none
       kind: jmespath

@@ -119,8 +119,8 @@
   directions: [other-object]
   policy: >-
     rule.type == 'generate' && rule.fields.exists(f, f.path in ['generate/synchronize', 'evaluation/synchronize/enabled'] && f.value == true) &&
-    (rule.family == 'cel' ? rule.lookups.size() > 0 : rule.fields.exists(f, f.path in ['generate', 'generate/foreach'] && type(f.value) == map &&
-    has(f.value.namespace) && !(f.value.namespace + f.value.?name.orValue('')).contains('request.')))
+    (rule.family == 'cel' ? rule.lookups.size() > 0 : rule.fields.exists(f, f.path.matches('^generate/(foreach/)?namespace$')) &&
+    !rule.reads.exists(r, r.at.matches('^generate/(foreach/)?name(space)?$') && (r.path.startsWith('object/metadata/') || r.path.startsWith('request/'))))
   request: >-
     [m.?change.orValue(''), m.request.role] in [['kept', 'trigger'], ['other content', 'policy']] &&
     m.steps.exists(s, m.steps.exists(t, s.role == 'trigger' && t.role == 'trigger' && s.operation == 'WRITE' && s.object.metadata.name != t.object.metadata.name))
