@@ -67,7 +67,7 @@ def length(args: argparse.Namespace, _: pathlib.Path) -> bool:
             twin = args.library.joinpath(f"{area}-{suffix}", *rest)
             if not twin.exists() or not size(twin.read_text()):
                 continue
-            made = run(args.portcullis, "convert", policy, "--deny-existing-violations", "--max-objects=1")
+            made = run(args.portcullis, "convert", policy, "--deny-existing-violations", "--literal-values", "--max-objects=1")
             if made.returncode == 0:
                 ratios.append([size(made.stdout, without) / size(twin.read_text()) for without in ((), SKIPS)])
                 if args.verbose:

@@ -144,6 +144,10 @@ class Translation {
     if (IsSet({"evaluation", "admission", "enabled"}, false)) {
       Refuse("evaluation.admission is off, and native policies work at admission only");
     }
+    if (SparesControllers(policy_)) {
+      Refuse("a native policy ignores the annotation " + std::string(kSparesControllers) +
+             "; convert the classic policy with --to native");
+    }
     if (mutating_) {
       if (IsSet({"evaluation", "mutateExisting", "enabled"}, true) ||
           spec_->Find("targetMatchConstraints") != nullptr) {

@@ -130,6 +130,10 @@ std::string EqualExceptText(std::string_view path, std::string_view keys) {
 
 }  // namespace
 
+bool SparesControllers(const doc::Value& policy) {
+  return ValueAt(policy, {"metadata", "annotations"}).StringAt(kSparesControllers) == "true";
+}
+
 Effect MutationEffectOf(const Variant& variant) {
   // Kyverno replaces text, so the spelling decides.
   const auto fails_in_kyverno = [](const Note& note) {

@@ -31,6 +31,11 @@ struct GeneratedRule {
   bool covers_deployments = true;
 };
 
+// With this annotation set to "true", a CEL policy that names Pod controllers itself skips what a
+// generated rule does. Kyverno ignores it, and its generated rules skip nothing either.
+inline constexpr std::string_view kSparesControllers = "portcullis/spare-controllers";
+bool SparesControllers(const doc::Value& policy);
+
 // Of a MutatingPolicy: kMutates if Kyverno's rewriting gives a rule that works, and else
 // kMutatesChanges (docs/spec/kyverno-cel-policies.md 9.6).
 GeneratedRule::Effect MutationEffectOf(const Variant& variant);

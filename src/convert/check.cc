@@ -6,6 +6,7 @@
 #include "base/join.h"
 #include "base/text.h"
 #include "convert/rules/documents.h"
+#include "differences/finder.h"
 #include "engine/manifest.h"
 #include "json/json.h"
 #include "search/search.h"
@@ -79,6 +80,11 @@ class KnownDifferences {
     // An object without a schema may have a type or lack a field that no real one does.
     if ((is_guess || example.operation == match::Operation::kDelete) && has_error(after) &&
         !before.objections.empty() && was_denied == is_denied)
+      return true;
+    // A check that can tell Pods from controllers does not believe every owner reference.
+    if (has_controllers_ && !is_native_ && request.kind.kind == "ReplicaSet" &&
+        autogen::HasController(example.object) && before.objections.empty() &&
+        after.effects.empty() && before.effects.empty())
       return true;
     // An update that releases a ReplicaSet and changes its template is mutated.
     const bool releases = request.kind.kind == "ReplicaSet" && before.effects.empty() &&
@@ -218,6 +224,27 @@ CheckResult CheckConversion(const LoadedPolicies& original, const LoadedPolicies
     const std::string& message = example.after.objections[0].message;
     if (const std::size_t at = message.rfind(kWords); at != std::string::npos)
       out.absent_field = message.substr(at + kWords.size());
+  }
+  return out;
+}
+
+std::set<std::string> DifferencesFromKyverno(std::span<const doc::Value> originals,
+                                             std::span<const doc::Value> converted,
+                                             base::Arena& arena) {
+  static const differences::Finder kFinder =
+      differences::Finder::Compile(differences::Table::BuiltIn()).value();
+  // The converter has a more exact note for these.
+  std::set<std::string_view> left_out = {"list-order", "init-container-order"};
+  if (std::ranges::any_of(converted, autogen::SparesControllers)) left_out.insert("workload-skips");
+  // What is true of the conversion too is up to the engine that runs it.
+  for (const differences::Match& match : kFinder.Find(converted, arena).value_or({}))
+    left_out.insert(match.row->id);
+  std::set<std::string> out;
+  for (const differences::Match& match : kFinder.Find(originals, arena).value_or({})) {
+    const std::string_view type = match.rule.StringAt("type");
+    if (type == "generate" || type == "verifyImages" || left_out.contains(match.row->id)) continue;
+    out.insert("Unlike in Kyverno's classic engine (" + match.row->subject + "), " +
+               match.row->message);
   }
   return out;
 }

@@ -49,6 +49,12 @@ struct CheckResult {
 CheckResult CheckConversion(const LoadedPolicies& original, const LoadedPolicies& converted,
                             const Drafts& drafts, const Options& options, bool tries_updates);
 
+// A conversion does what Portcullis' classic engine does, wherever it runs. So this gives a note
+// for each row of the table of differences that is about `originals`: a policy and its exceptions.
+std::set<std::string> DifferencesFromKyverno(std::span<const doc::Value> originals,
+                                             std::span<const doc::Value> converted,
+                                             base::Arena& arena);
+
 }  // namespace portcullis::convert
 
 #endif  // PORTCULLIS_CONVERT_CHECK_H_

@@ -6,6 +6,7 @@
 
 #include "account/account.h"
 #include "autogen/native.h"
+#include "autogen/skips.h"
 #include "base/shorten.h"
 #include "base/text.h"
 #include "convert/check.h"
@@ -17,6 +18,7 @@
 #include "differences/facts.h"
 #include "differences/table.h"
 #include "json/json.h"
+#include "schema/kubernetes_version.h"
 #include "world/policy_sources.h"
 
 namespace portcullis::convert {
@@ -267,6 +269,9 @@ class PolicyConverter {
       if (note != difference::kWildcardValues || !job.takes_values_literally)
         out_.differences.insert(row == rows.end() ? note : row->message);
     }
+    std::vector<Value> originals{policy_.root};
+    for (const input::Document& exception : exceptions_) originals.push_back(exception.root);
+    out_.differences.merge(DifferencesFromKyverno(originals, made_, arena_));
   }
 
   bool Decline(base::Error reason, const input::Document& where) {
@@ -283,6 +288,7 @@ class PolicyConverter {
     drafts_ = DraftsOf(source, job);
     if (job.refusal()) return Decline(*job.refusal(), policy_);
     NameDrafts(drafts_, source);
+    made_.clear();
     out_.text.clear();
     out_.exceptions.clear();
     out_.policies.clear();
@@ -343,8 +349,16 @@ class PolicyConverter {
                         {"metadata", MetadataFor(source.document, draft.name,
                                                  !source.is_native && !source.ns.empty(), arena_)},
                         {"spec", draft.spec}})};
+    if (draft.spares_controllers) {
+      const doc::Path path{"metadata", "annotations"};
+      const Value annotations =
+          doc::WithEntry(arena_, MapAt(MapAt(objects[0], "metadata"), "annotations"),
+                         autogen::kSparesControllers, Value::String("true"));
+      objects[0] = doc::SetAt(arena_, objects[0], path, annotations).value();
+    }
     if (source.is_native && !MakeNative(draft, exemptions, objects)) return false;
     if (has_exemptions_) AddExemptions(draft, source, job, objects);
+    made_.push_back(objects[0]);
     out_.text += "---\n";
     for (const std::string& note : draft.notes) {
       out_.text += "# " + OneLine(note) + "\n";
@@ -370,8 +384,7 @@ class PolicyConverter {
   }
 
   // The policy and its binding, under the policy's own name.
-  bool MakeNative(const Draft& draft, const std::vector<Value>& exemptions,
-                  std::vector<Value>& objects) {
+  bool MakeNative(Draft& draft, const std::vector<Value>& exemptions, std::vector<Value>& objects) {
     const Value metadata = MapAt(objects[0], "metadata");
     const autogen::NativeForm form = autogen::ToNative(objects[0], exemptions, arena_).front();
     if (!form.refusals.empty() || draft.looks_up) {
@@ -398,6 +411,15 @@ class PolicyConverter {
         doc::WithEntry(arena_, policy, "metadata", metadata),
         doc::WithEntry(arena_, binding, "metadata",
                        Object(arena_, {{"name", name}, {"labels", ValueIn(metadata, "labels")}}))};
+    constexpr int kStableMutations = 36;
+    if (draft.kind == "MutatingPolicy" && schema::TargetKubernetes() < kStableMutations) {
+      for (Value& object : objects)
+        object = doc::WithEntry(arena_, object, "apiVersion",
+                                Value::String("admissionregistration.k8s.io/v1beta1"));
+      draft.notes.emplace_back(
+          "The API server needs the feature gate MutatingAdmissionPolicy, and the runtime "
+          "configuration admissionregistration.k8s.io/v1beta1=true.");
+    }
     return true;
   }
 
@@ -441,6 +463,7 @@ class PolicyConverter {
   std::vector<input::Document> crds_;
   base::Arena arena_;
   Drafts drafts_;
+  std::vector<Value> made_;  // the policies of `drafts_`
   bool has_exemptions_ = false;
   Conversion out_;
 };
@@ -478,8 +501,9 @@ Conversion Convert(const input::Document& policy, std::span<const input::Documen
   if (is_implied)
     out.notes.push_back("metadata.namespace is set to " + OneLine(ns) + ", where it generates.");
   for (base::Error& problem : out.problems) {
+    // Lookups, and the checks of a policy, depend on its namespace.
     if (LacksNamespace(policy) && problem.hint.empty() &&
-        problem.message.find(" namespace") != std::string::npos)
+        (out.state == Conversion::State::kInvalid || HasContext(policy.root)))
       problem.hint = "metadata.namespace is missing, so " + ns + " was assumed";
   }
   return out;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "account/account.h"
 #include "convert/check.h"
 #include "convert/rules/documents.h"
 #include "convert/yaml_text.h"
@@ -72,6 +73,15 @@ class TestConverter {
     return text;
   }
 
+  bool ReadsNamespace() const {
+    const LoadedPolicies loaded(TextOf(test_), {});
+    return std::ranges::any_of(loaded.documents(), [](const Value& document) {
+      return std::ranges::any_of(account::RulesOf(document), [](const account::Rule& rule) {
+        return rule.reads.contains("namespaceObject");
+      });
+    });
+  }
+
   // The Namespaces of the test's resources, with the labels that its values give them.
   static std::string NamespacesText(const TestToConvert& test, base::Arena& arena) {
     std::map<std::string_view, Value> labels;
@@ -94,8 +104,7 @@ class TestConverter {
                             !ValueIn(test_.values, "namespaceSelector").is_null() ||
                             test_.test.Find("clusterResources") != nullptr ||
                             test_.test.Find("context") != nullptr;
-    if (gives_some || TextOf(test_).find("namespaceObject") == std::string::npos)
-      return ValueIn(test_.values, "namespaces");
+    if (gives_some || !ReadsNamespace()) return ValueIn(test_.values, "namespaces");
     std::set<std::string_view> names;
     for (const Value& resource : test_.resources) {
       if (resource.StringAt("kind") == "Namespace") return {};

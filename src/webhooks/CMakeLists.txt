@@ -1,1 +1,1 @@
-pc_library(webhooks DEPS pc_engine)
+pc_library(webhooks DEPS pc_engine pc_account)

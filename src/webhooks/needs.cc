@@ -5,6 +5,7 @@
 #include <string>
 #include <utility>
 
+#include "account/account.h"
 #include "base/text.h"
 #include "doc/edit.h"
 #include "engine/manifest.h"
@@ -130,7 +131,8 @@ class Collector {
            "add its CustomResourceDefinition (on the command line with --crd)");
     }
     SetFilters(spec, entry, need);
-    if (info.rejudges_updates) need.filter.conditions = {};
+    if (info.rejudges_updates && MayTellUpdates(need.filter.conditions))
+      need.filter.conditions = {};
     needs_.push_back(std::move(need));
   }
 
@@ -142,6 +144,20 @@ class Collector {
     note.span = info.span;
     note.hint = std::move(hint);
     notes_.push_back({input::Severity::kWarning, std::move(note)});
+  }
+
+  // Whether a match condition could hold for a creation, and not for an update of that object.
+  static bool MayTellUpdates(const Value& conditions) {
+    const auto is_common = [](const std::string& path) {
+      constexpr std::string_view kCommon[] = {"object", "request/userInfo", "request/namespace",
+                                              "request/kind", "request/resource"};
+      return path == "request" ||
+             std::ranges::any_of(kCommon, [&](auto one) { return account::IsWithin(path, one); });
+    };
+    return conditions.is_list() && std::ranges::any_of(conditions.as_list(), [&](const Value& one) {
+             return !std::ranges::all_of(account::PathsOfCel(one.StringAt("expression")),
+                                         is_common);
+           });
   }
 
   static void SetParts(const policy::PolicyInfo& info, const Value& spec, PolicyNeed& need) {

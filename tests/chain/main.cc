@@ -62,6 +62,7 @@ bool IsAnnounced(const Outcome& got, const engine::Answer& wanted) {
 
 struct Totals {
   long requests = 0, denied = 0, mutated = 0, blocked = 0, unreachable = 0, announced = 0;
+  long exempt = 0;
   long mutating_calls = 0, validating_calls = 0;
 };
 
@@ -75,6 +76,8 @@ class SetCheck {
     has_crowd_ = !crowd.empty();
     const Documents objects = With(ItemsOf(common, "objects"), {*common.Find("converted")});
     cluster_.emplace(objects, With(policies_, crowd), target_, known);
+    if (const Documents exceptions = ItemsOf(set, "exceptions"); !exceptions.empty())
+      with_exceptions_.emplace(objects, With(With(policies_, crowd), exceptions), target_, known);
     // The simulated conversion webhook changes nothing but the version.
     offline_.emplace(
         With(With(ItemsOf(common, "objects"), {*common.Find("unconverted")}), policies_),
@@ -86,11 +89,17 @@ class SetCheck {
   // The first rule that is broken, or an empty text.
   std::string Run() {
     if (!cluster_->problem().empty()) return "rejected: " + cluster_->problem();
+    if (with_exceptions_ && !with_exceptions_->problem().empty())
+      return "rejected: " + with_exceptions_->problem();
+    if (with_exceptions_ &&
+        with_exceptions_->routing().configurations() != cluster_->routing().configurations())
+      return "a tenant's exception changes a webhook configuration";
     for (const Value& written : doc::Items(set_, "requests")) {
       base::Arena arena;
       const match::AdmissionRequest request = *engine::ReadRequest(written);
       std::string problem = CheckDecision(request, arena);
       if (problem.empty()) problem = CheckOutage(request, arena);
+      if (problem.empty()) problem = CheckSelfService(request, ItemsOf(written, "exempt"), arena);
       if (!problem.empty()) return problem + "\n  " + json::ToString(written);
     }
     return CheckReach();
@@ -131,6 +140,24 @@ class SetCheck {
                " denies alone, and not beside the others";
     }
     return {};
+  }
+
+  std::string CheckSelfService(const match::AdmissionRequest& request, const Documents& exempt,
+                               base::Arena& arena) {
+    if (!with_exceptions_) return {};
+    const Outcome got = with_exceptions_->Send(request, Server::kCurrent, arena);
+    const Outcome without = cluster_->Send(request, Server::kCurrent, arena);
+    if (without.allowed && (!got.allowed || Marks(got.object) != Marks(without.object)))
+      return "a tenant's exception denies a request, or changes its mutations";
+    if (without.allowed || !got.allowed || got.lacks_second_run) return {};
+    ++totals_.exempt;
+    engine::Options others;
+    others.only = [&](const policy::PolicyInfo& policy) {
+      return std::ranges::count(exempt, policy.name, &Value::as_string) == 0;
+    };
+    return engine::Evaluate(*offline_->snapshot, request, others, arena).allowed
+               ? ""
+               : "a tenant's exception exempts what is not the tenant's to exempt";
   }
 
   std::string CheckOutage(const match::AdmissionRequest& request, base::Arena& arena) {
@@ -176,7 +203,7 @@ class SetCheck {
   const Documents policies_;
   webhooks::WebhookTarget target_;
   bool has_crowd_ = false;
-  std::optional<SimulatedCluster> cluster_;
+  std::optional<SimulatedCluster> cluster_, with_exceptions_;
   std::optional<World> offline_;
   std::deque<SimulatedCluster> alone_;
 };
@@ -203,9 +230,9 @@ int main() {
   }
   std::printf(
       "%ld requests: %ld denied, %ld mutated, %ld blocked by an outage; %ld mutating and %ld "
-      "validating calls; %ld unreachable policies; %ld denials by conditions that apply warns of\n"
-      "%ld passed, %ld failed\n",
+      "validating calls; %ld unreachable policies; %ld denials by conditions that apply warns of; "
+      "%ld exempt\n%ld passed, %ld failed\n",
       totals.requests, totals.denied, totals.mutated, totals.blocked, totals.mutating_calls,
-      totals.validating_calls, totals.unreachable, totals.announced, passed, failed);
+      totals.validating_calls, totals.unreachable, totals.announced, totals.exempt, passed, failed);
   return failed == 0 && totals.denied > 0 && totals.mutated > 0 ? 0 : 1;
 }

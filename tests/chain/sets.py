@@ -86,6 +86,7 @@ class Draw:
         self.policies = [self.policy(letter, self.chance(mutations)) for letter in self.letters]
         self.requests = [self.request(i) for i in range(10)]
         self.compat = self.chance(0.3)
+        self.exceptions = [one for policy in self.policies for one in self.self_service(policy)] if self.chance(0.4) else []
 
     def pick(self, *choices):
         return self.random.choice(choices)
@@ -193,6 +194,28 @@ class Draw:
         policy = document("Policy" if namespace else "ClusterPolicy", name, namespace, spec | {"background": False, "rules": rules})
         policy["metadata"]["annotations"] = {"pod-policies.kyverno.io/autogen-controllers": "none"}
         return policy
+
+    def self_service(self, policy):
+        """Tenants ask to be exempt from the policy, whether or not it lets them. Each request lists the policies that must not judge it."""
+        metadata, terms = policy["metadata"], self.pick("true", "true", "true", "1h", "false", None)
+        if terms:
+            metadata["annotations"] = metadata.get("annotations", {}) | {"portcullis/self-service-exceptions": terms}
+        for namespace in self.random.sample(self.namespaces, self.pick(1, 2)):
+            if "rules" in policy["spec"]:
+                name = "/".join(filter(None, (metadata.get("namespace"), metadata["name"])))
+                spec = {"exceptions": [{"policyName": name, "ruleNames": ["*"]}], "match": {"any": [{"resources": {"kinds": ["*", "*/*"]}}]}}
+            else:
+                spec = {"policyRefs": [{"name": metadata["name"], "kind": policy["kind"]}]}
+            made = document("PolicyException", metadata["name"], namespace, spec) | ({"apiVersion": "kyverno.io/v2"} if "match" in spec else {})
+            if self.chance(0.2):  # no Pod has this container
+                made["metadata"]["annotations"] = {"portcullis/containers": "mesh.example/proxy", "portcullis/namespaces": namespace}
+                reference, key = (spec["exceptions"][0], "policyName") if "match" in spec else (spec["policyRefs"][0], "name")
+                reference[key] = "containers:" + reference[key]
+            elif terms == "true" and metadata["name"][-1] in self.denying:
+                for request in self.requests:
+                    if request["namespace"] == namespace and request["kind"]["kind"] != "Namespace":
+                        request.setdefault("exempt", []).append(metadata["name"])
+            yield made
 
     def request(self, number):
         resource = self.pick(*self.resources)

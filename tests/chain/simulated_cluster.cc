@@ -65,6 +65,7 @@ SimulatedCluster::SimulatedCluster(const std::vector<doc::Value>& objects,
   documents.insert(documents.end(), policies.begin(), policies.end());
   world::Options options;
   options.known = &known;
+  options.exceptions.self_service = true;
   served_.emplace(documents, options);
   input::Diagnostics notes;
   current_.emplace(served_->builder, *served_->snapshot, target, notes);

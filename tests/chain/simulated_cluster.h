@@ -52,6 +52,7 @@ class SimulatedCluster final : private webhooks::HookServer {
   Outcome Send(const match::AdmissionRequest& request, Server server, base::Arena& arena);
 
   World& served() { return *served_; }
+  const server::Routing& routing() const { return *current_; }
   // Why a policy or a configuration was rejected; empty if none was.
   const std::string& problem() const { return problem_; }
 

@@ -58,6 +58,7 @@ class ConvertRun {
     MarkDeclined();
     if (!args_.convert.directory.empty()) {
       for (const input::Document& test : inputs_.tests()) ConvertTestFile(test);
+      CopyKustomizations();
       output_.Write(args_.convert.directory, inputs_, args_.convert.replaces, sink_);
     }
     sink_.Finish();
@@ -179,6 +180,38 @@ class ConvertRun {
     }
   }
 
+  // One that only lists converted files still holds. A patch of a classic policy would not apply.
+  void CopyKustomizations() {
+    std::vector<Path> files = inputs_.kustomizations();
+    std::ranges::sort(files, std::greater(), [](const Path& file) { return file.native().size(); });
+    for (const Path& file : files) {
+      const Path place = inputs_.PlaceOf(file);
+      const base::Result<std::string> text = ReadText(file.string());
+      const doc::Value root =
+          text.ok() ? yaml::Parse(arena_.CopyString(*text), arena_).value_or({}) : doc::Value();
+      const auto is_written = [&](const doc::Value& name) {
+        const Path listed = place.parent_path() / (name.is_string() ? name.as_string() : "");
+        return output_.Has(listed.lexically_normal()) ||
+               output_.Has((listed / file.filename()).lexically_normal());
+      };
+      const auto only_lists = [](const doc::MapEntry& entry) {
+        constexpr std::string_view kKeys[] = {"apiVersion", "kind", "resources", "namespace"};
+        return entry.key.is_string() && std::ranges::count(kKeys, entry.key.as_string()) != 0;
+      };
+      const auto resources = doc::Items(root, "resources");
+      if (std::ranges::none_of(resources, is_written)) continue;
+      if (std::ranges::all_of(resources, is_written) &&
+          std::ranges::all_of(root.as_map(), only_lists)) {
+        output_.Set(place, *text);
+        continue;
+      }
+      sink_.Advice({base::ErrorCode::kUnsupported,
+                    file.string() +
+                        " is not copied, because it does more than list converted files. If it "
+                        "patches a policy, convert the output of `kustomize build`"});
+    }
+  }
+
   // Copies a file that a test names, and gives its path from the converted test.
   doc::Value Carried(const input::Document& test, const doc::Value& name) {
     if (!name.is_string() || name.size() == 0) return name;
@@ -216,6 +249,25 @@ class ConvertRun {
     return out.Build(arena_);
   }
 
+  // `root` without the results for a declined policy, and without its file if nothing of that is
+  // written.
+  doc::Value WithoutPolicy(const input::Document& test, const doc::Value& root,
+                           const input::Document& policy) {
+    doc::ListBuilder files;
+    for (const doc::Value& name : doc::Items(root, "policies")) {
+      const Path file = Path(test.input).parent_path() / (name.is_string() ? name.as_string() : "");
+      if (Resolved(file) != Resolved(policy.input) || output_.Has(inputs_.PlaceOf(policy)))
+        files.Add(name);
+    }
+    doc::ListBuilder results;
+    for (const doc::Value& result : doc::Items(root, "results")) {
+      const std::string_view name = result.StringAt("policy");
+      if (name != policy.name() && name != KeyOf(policy)) results.Add(result);
+    }
+    return doc::WithEntry(arena_, doc::WithEntry(arena_, root, "policies", files.Build(arena_)),
+                          "results", results.Build(arena_));
+  }
+
   void ConvertTestFile(const input::Document& test) {
     const auto names_file_of = [&](std::string_view list, const input::Document& document) {
       return std::ranges::any_of(doc::Items(test.root, list), [&](const doc::Value& name) {
@@ -223,23 +275,29 @@ class ConvertRun {
                                        Resolved(document.input);
       });
     };
-    const auto decline = [&](base::Error reason) {
+    const auto decline = [&](const std::string& subject, base::Error reason) {
       reason.span = world::LocateText(test, reason.path);
-      Decline("the test", std::move(reason));
+      Decline(subject, std::move(reason));
     };
     convert::TestToConvert wanted{test.root, {}, {}, {}, {}};
     for (std::size_t i = 0; i < conversions_.size(); ++i) {
       const input::Document& policy = inputs_.policies()[i];
       if (!names_file_of("policies", policy)) continue;
-      if (conversions_[i].state != Conversion::State::kConverted)
-        return decline({base::ErrorCode::kUnsupported,
-                        "its policy " + KeyOf(policy) + " was declined, so keep the classic test",
-                        "policies"});
+      if (conversions_[i].state != Conversion::State::kConverted) {
+        decline("a part of the test",
+                {base::ErrorCode::kUnsupported,
+                 "its policy " + KeyOf(policy) + " was declined, so keep the classic test for that",
+                 "policies"});
+        wanted.test = WithoutPolicy(test, wanted.test, policy);
+        continue;
+      }
       wanted.policies[KeyOf(policy)] = &conversions_[i];
       if (!doc::Items(test.root, "exceptions").empty())
         wanted.exceptions += base::Join(conversions_[i].exceptions, "");
     }
-    if (wanted.policies.empty()) return;
+    if (wanted.policies.empty() ||
+        doc::Items(wanted.test, "results").size() + doc::Items(wanted.test, "checks").size() == 0)
+      return;
     const Path directory = Path(test.input).parent_path();
     for (const doc::Value& name : doc::Items(test.root, "resources")) {
       if (!name.is_string()) continue;
@@ -253,7 +311,7 @@ class ConvertRun {
         wanted.values = values.root;
     }
     base::Result<doc::Value> converted = convert::ConvertTest(wanted, options_, arena_);
-    if (!converted.ok()) return decline(converted.TakeError());
+    if (!converted.ok()) return decline("the test", converted.TakeError());
     ++tests_;
     Emit(test, "---\n" + yaml::ToString(WithFilesCarried(test, *converted)));
   }

@@ -116,6 +116,7 @@ void ConvertInputs::AddFile(const input::InputFile& input) {
     if (root_.empty()) root_ = resolved.parent_path();
     while (!LiesIn(resolved, root_) && root_.has_relative_path()) root_ = root_.parent_path();
   }
+  if (file.stem() == "kustomization") kustomizations_.push_back(file);
   const auto mentions = [&](std::string_view word) {
     return text->find(word) != std::string::npos;
   };

@@ -14,6 +14,7 @@
 #include "autogen/failing_conditions.h"
 #include "autogen/generate.h"
 #include "autogen/native.h"
+#include "autogen/skips.h"
 #include "base/join.h"
 #include "base/text.h"
 #include "controllers/classic_kinds.h"
@@ -76,6 +77,7 @@ class NativeBuilder : protected policy::kyverno::DocumentLiterals {
     std::vector<policy::LoadReport::Note> notes;
     if (policy::kyverno::SelfService::Load(policy, notes).is_allowed)
       Refuse("self-service exceptions");
+    if (autogen::SparesControllers(policy)) Refuse(autogen::kSparesControllers);
   }
 
   void Refuse(std::string_view what) {

@@ -176,10 +176,11 @@ class QueryTranslator {
     }
     const auto tree = jmespath::syntax::Parse(text);
     if (!tree.ok()) return Decline("the expression is put together at run time, or is invalid");
-    const Cases root = WithMembers("the variables", [this](const Expr& key) {
-      return key->op == Op::kString ? scope_.Find(key->text, in_braces_)
-                                    : Decline("the name of a variable is computed");
-    });
+    const Cases root = WithMembers(
+        "all variables (`@` means that, except as `{{ @ }}` in a patch)", [this](const Expr& key) {
+          return key->op == Op::kString ? scope_.Find(key->text, in_braces_)
+                                        : Decline("the name of a variable is computed");
+        });
     Exprs unusable;
     for (const Cases& hole : holes_) unusable.push_back(WhenUnusable(hole));
     return Choose(Or(unusable), Always(State::kFatal),

@@ -85,29 +85,33 @@ class GuardWriter {
   std::map<std::uint32_t, std::string> insertions_;  // by offset
 };
 
-// Where the string or comment that starts at `at` ends.
-std::size_t EndOfText(std::string_view source, std::size_t at) {
-  if (source[at] == '/') return std::min(source.find('\n', at), source.size());
-  const std::string three(3, source[at]);
-  const std::string quote = source.substr(at).starts_with(three) ? three : three.substr(2);
-  const bool is_raw = at != 0 && (source[at - 1] == 'r' || source[at - 1] == 'R');
-  at += quote.size();
-  while (at < source.size() && !source.substr(at).starts_with(quote))
-    at += !is_raw && source[at] == '\\' ? 2U : 1U;
-  return std::min(at + quote.size(), source.size());
-}
-
 }  // namespace
 
-std::string WithCodeChanged(std::string_view expression,
-                            const std::function<std::string(std::string)>& change) {
-  std::string out;
-  for (std::size_t at = 0; at < expression.size();) {
-    const std::size_t start = std::min(
-        {expression.find_first_of("'\"", at), expression.find("//", at), expression.size()});
-    out += change(std::string(expression.substr(at, start - at)));
-    at = start == expression.size() ? start : EndOfText(expression, start);
-    out += expression.substr(start, at - start);
+std::string WithReferencesChanged(const std::string& expression,
+                                  const std::function<void(Reference&)>& change) {
+  cel::Ast ast;
+  cel::Issues issues;
+  if (!cel::Parse(expression, {.two_variable_macros = true}, ast, issues)) return expression;
+  std::map<cel::ExprId, std::string_view> fields;
+  for (cel::ExprId id = 1; id < ast.size(); ++id) {
+    if (const cel::Expr& e = ast.node(id); e.kind == cel::ExprKind::kSelect)
+      fields[e.target] = e.name;
+  }
+  std::map<std::uint32_t, cel::ExprId, std::greater<>> names;  // from the end of the text
+  for (cel::ExprId id = 1; id < ast.size(); ++id) {
+    if (const cel::Expr& e = ast.node(id); e.kind == cel::ExprKind::kIdent && e.begin != e.end)
+      names.emplace(e.begin, id);
+  }
+  std::string out = expression;
+  for (const auto& [begin, id] : names) {
+    const cel::Expr& name = ast.node(id);
+    const std::string_view field = fields[id];
+    Reference reference{std::string(name.name), std::string(field)};
+    change(reference);
+    if (reference.field != field)
+      out.replace(out.find(field, name.end), field.size(), reference.field);
+    if (reference.name != name.name)
+      out.replace(out.find(name.name, begin), name.name.size(), reference.name);
   }
   return out;
 }

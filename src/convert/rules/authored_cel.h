@@ -16,9 +16,15 @@ namespace portcullis::convert {
 //   object.spec.rules.all(r, f(r))   becomes   has(object.spec.rules) && object.spec.rules.all(...)
 std::string WithGuards(const std::string& expression, const std::set<std::string>& fields);
 
-// Applies `change` to each stretch of an expression between its strings and comments.
-std::string WithCodeChanged(std::string_view expression,
-                            const std::function<std::string(std::string)>& change);
+// A name in an expression, with the field that is selected from it: `object.spec`, or `params`.
+struct Reference {
+  std::string name;
+  std::string field;  // empty if none is, or only an optional one
+};
+
+// The expression with each reference as `change` leaves it. Everything else stays as it is written.
+std::string WithReferencesChanged(const std::string& expression,
+                                  const std::function<void(Reference&)>& change);
 
 }  // namespace portcullis::convert
 

@@ -23,10 +23,11 @@ TEST_F(AuthoredCel, AGuardOfTheAuthorCountsHoweverItIsSpelled) {
 }
 
 TEST_F(AuthoredCel, StringsAndCommentsAreNoCode) {
-  const auto marked = [](const std::string& code) {
-    return code.empty() ? code : "<" + code + ">";
+  const auto marked = [](Reference& reference) {
+    if (reference.name == "a") reference = {"x.y", reference.field.empty() ? "" : "c"};
   };
-  EXPECT_EQ(WithCodeChanged("a + 'b\\'c' + \"d\" // e", marked), "<a + >'b\\'c'< + >\"d\"< >// e");
+  EXPECT_EQ(WithReferencesChanged("has((a) . b) && 'µa.b' + z.a.b + ab.b == a.?b // a.b", marked),
+            "has((x.y) . c) && 'µa.b' + z.a.b + ab.b == x.y.?b // a.b");
 }
 
 }  // namespace

@@ -1,6 +1,7 @@
 #include <algorithm>
 
 #include "convert/language/patterns.h"
+#include "convert/rules/configuration.h"
 #include "convert/rules/patches.h"
 #include "convert/tree/simplify.h"
 #include "doc/edit.h"
@@ -64,6 +65,7 @@ struct Site {
   Cases value;  // a value, or null if there is none
   Expr path;
   MergePlace place;
+  std::string type = "Object";  // in an ApplyConfiguration
 
   Expr is_present() const { return When(value, State::kValue); }
   bool EndsWith(std::string_view steps) const {
@@ -76,6 +78,7 @@ struct Resolved {
   Expr applies = Bool(true);
   Expr fails_globally = Bool(false);  // because of a global anchor
   PatchSteps steps;
+  Expr configuration = nullptr;  // null: it sets nothing
 
   void Then(const Resolved& next) {
     fails_globally = Or(fails_globally, And(applies, next.fails_globally));
@@ -97,16 +100,26 @@ class MergeTranslator {
         job_.Decline("the patch does not fit the type of a field");
       return patch.is_map() ? ResolveMap(patch, site) : ResolveList(patch, site);
     }
-    return {.steps = {{Scalar(patch, site)}}};
+    return Scalar(patch, site);
   }
 
   const Exprs& errors() const { return errors_; }
   Moved moved() const { return moved_; }
   Moved moved_others() const { return moved_others_; }
   bool adds_in_list() const { return adds_in_list_; }
+  bool is_configuration() const { return is_configuration_; }
 
  private:
-  Expr Scalar(const Value& patch, const Site& site) {
+  // Notes whether an ApplyConfiguration can do what was just translated.
+  void Configurable(bool can) { is_configuration_ = is_configuration_ && can; }
+
+  // In a loop, it can only set the fields of the element itself.
+  void Sets(const Site& site, const Cases& value) {
+    Configurable(FitsField(ShapeOf(site.value), value) &&
+                 (items_ != 0 || target_.elements.empty()));
+  }
+
+  Resolved Scalar(const Value& patch, const Site& site) {
     const Shape old = ShapeOf(site.value);
     const Cases current = Each(site.value, [](const Case& one) {
       return one.state == State::kValue ? Always(one.value, one.shape) : Always(State::kMissing);
@@ -127,8 +140,11 @@ class MergeTranslator {
                  ? Spliced({one})
                  : Choose(site.is_present(), Spliced({one}), Always(one.value, one.shape));
     });
-    return If(When(value, State::kNull), OnlyIf(site.is_present(), Operation("remove", site.path)),
-              Operation("add", site.path, ValueOf(value)));
+    Sets(site, value);
+    return {.steps = {{If(When(value, State::kNull),
+                          OnlyIf(site.is_present(), Operation("remove", site.path)),
+                          Operation("add", site.path, ValueOf(value)))}},
+            .configuration = ValueOf(value)};
   }
 
   // The value that the patch gives where there is none. Null: nothing.
@@ -181,7 +197,7 @@ class MergeTranslator {
   Site MemberOf(const Site& site, std::string_view name) const {
     const Expr key = ValueOf(scope_.FillText(name));
     return {OrNull(Then(site.value, [&](const Case& one) { return Member(one, key); })),
-            Below(site.path, key), site.place.Member(name)};
+            Below(site.path, key), site.place.Member(name), site.type + "." + std::string(name)};
   }
 
   Expr Holds(const Value& wanted, const Site& site) const {
@@ -210,6 +226,8 @@ class MergeTranslator {
       out.steps = {
           {.operations = OnlyIf(Not(member.is_present()), Operation("add", member.path, value)),
            .keeps_first = true}};
+      Sets(member, scope_.Fill(entry.value));
+      out.configuration = If(member.is_present(), ValueOf(member.value), value);
     }
     if (DependsOnElement(ValueOf(scope_.FillText(key.key)))) {
       for (PatchStep& step : out.steps) step.depends_on_order = false;
@@ -233,13 +251,36 @@ class MergeTranslator {
     // Removing from a missing map leaves an empty one, except for the object's annotations.
     if (Creates(patch) && !(only_removes && Is(site.path, Op::kString, "/metadata/annotations")))
       out.steps.push_back({OnlyIf(Not(site.is_present()), Operation("add", site.path, Map({})))});
+    Exprs fields;
     for (const doc::MapEntry& entry : patch.as_map()) {
       const pattern::AnchoredKey key = KeyOf(entry);
       const bool only_asks = (key.anchor == Anchor::kCondition || key.anchor == Anchor::kGlobal) &&
                              !HasAnchor(entry.value, {Anchor::kAddIfMissing});
-      if (!only_asks && key.key != identity) out.Then(ResolveEntry(entry, site));
+      if (only_asks || key.key == identity) continue;
+      const Resolved member = ResolveEntry(entry, site);
+      out.Then(member);
+      if (member.configuration != nullptr)
+        fields.insert(fields.end(), {ValueOf(scope_.FillText(key.key)), member.configuration});
     }
+    if (!fields.empty())
+      out.configuration = ConfigurationOf(ShapeOf(site.value), site.type, fields);
+    Configurable(fields.empty() ? !Creates(patch) : out.configuration != nullptr);
     return out;
+  }
+
+  // The configuration of a list, if `one` changes the containers for which `is_changed` holds.
+  void ConfigureItems(const Element& each, const Expr& is_changed, const Resolved& one,
+                      const Site& list, Resolved& out) {
+    if (one.configuration == nullptr) return;
+    Exprs fields = one.configuration->args;
+    Configurable(out.configuration == nullptr &&
+                 (list.EndsWith("/spec/containers") || list.EndsWith("/spec/initContainers")));
+    const Expr& item = each.item.value;
+    const Expr name = Select(item, "name", false, Type::kString);
+    fields.insert(fields.begin(), {Text("name"), name});
+    const Expr changed = Loop("filter", each.list, item, is_changed);
+    out.configuration =
+        OptionalField(list.is_present(), Loop("map", changed, item, Struct(list.type, fields)));
   }
 
   Resolved ResolveInItem(const Value& patch, const Site& site, std::string_view identity = {}) {
@@ -262,7 +303,7 @@ class MergeTranslator {
   }
 
   static Site SiteOf(const Element& element, const Site& list) {
-    return {{element.item}, Below(list.path, element.index), list.place.Item()};
+    return {{element.item}, Below(list.path, element.index), list.place.Item(), list.type};
   }
 
   // Whether an item of the object has the keys of the patch's item.
@@ -302,6 +343,7 @@ class MergeTranslator {
     if (const Element* own = guards ? nullptr : ElementNamed(item, list.value)) {
       const Resolved one = ResolveInItem(item, SiteOf(*own, site), "name");
       NoteMove(item, site, own->item, one.applies, Moved::kElement);
+      ConfigureItems(*own, And(own->applies, one.applies), one, site, out);
       for (const PatchStep& step : one.steps)
         out.steps.push_back(
             {.operations = OnlyIf(one.applies, step.operations), .depends_on_order = false});
@@ -309,12 +351,17 @@ class MergeTranslator {
     }
     const Element each{list.value, ItemOf(list), NewLocal("i", Type::kInt)};
     const Expr is_meant = is_named ? HasKeys(item, each.item, keys) : Bool(true);
-    const Resolved one = ResolveInItem(item, SiteOf(each, site), is_named ? keys[0] : "");
+    Resolved one = ResolveInItem(item, SiteOf(each, site), is_named ? keys[0] : "");
+    // Every container has a name.
+    if (site.EndsWith("ontainers"))
+      one.applies = Simplify(one.applies, Not(Equal(Select(each.item.value, "name"), Text(""))));
+    const bool was_configuration = is_configuration_;
     const auto some = [&](const Expr& test) {
       return Loop("exists", list.value, each.item.value, And(is_meant, test));
     };
     const Resolved alone =
         ResolveInItem(item, {Always(State::kNull), site.path, site.place.Item()});
+    is_configuration_ = was_configuration;
     const Expr is_new = Not(some(Bool(true)));
     const bool is_decisive = IsTrue(alone.fails_globally) &&
                              Same(Simplify(one.fails_globally), Simplify(Not(one.applies)));
@@ -323,6 +370,8 @@ class MergeTranslator {
                                         And(some(one.fails_globally), Not(some(one.applies))));
     out.Then({Not(fails), fails, {}});
     if (guards) return Bool(false);
+    Configurable(!is_named && target_.elements.empty());
+    ConfigureItems(each, one.applies, one, site, out);
     Expr operations = List({});
     for (const PatchStep& step : one.steps) operations = Plus(operations, step.operations);
     Expr is_changed = And(is_meant, one.applies);
@@ -347,7 +396,9 @@ class MergeTranslator {
     const Case list{Bool(true), State::kValue, ValueOf(site.value, List({})),
                     Shape::OfList(ShapeOf(site.value).Item())};
     const bool is_keyed = site.place.list == MergePlace::List::kByKeys;
+    Configurable(patch.size() != 0);
     if (!is_keyed && !HasAnyAnchor(patch)) {
+      Configurable(false);
       Expr items = Fresh(patch);
       if (site.place.list == MergePlace::List::kUnion) {
         const Expr x = NewLocal("x");
@@ -386,6 +437,7 @@ class MergeTranslator {
   Moved moved_ = Moved::kNoneOrAll;
   Moved moved_others_ = Moved::kNoneOrAll;
   bool adds_in_list_ = false;
+  bool is_configuration_ = true;
   int items_ = 0;  // of lists, around the current place
 };
 
@@ -403,6 +455,8 @@ Patch TranslateMerge(const Value& written, const PatchTarget& target, const Scop
             translator.moved(),
             translator.moved_others(),
             translator.adds_in_list()};
+  if (translator.is_configuration()) out.configuration = resolved.configuration;
+  out.applies = resolved.applies;
   for (PatchStep& step : resolved.steps) {
     step.operations = OnlyIf(Simplify(resolved.applies), step.operations);
     out.steps.push_back(std::move(step));

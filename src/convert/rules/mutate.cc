@@ -7,6 +7,7 @@
 #include "convert/language/conditions.h"
 #include "convert/language/text_tests.h"
 #include "convert/rules/checks.h"
+#include "convert/rules/configuration.h"
 #include "convert/rules/documents.h"
 #include "convert/rules/loops.h"
 #include "convert/rules/patches.h"
@@ -50,7 +51,7 @@ Patch PatchOf(const Value& owner, const PatchTarget& target, const Scope& scope)
 
 Patch LoopPatch(const Value& loop, PatchTarget target, const Scope& outer) {
   const ForEachLoop each = LoopOf(loop, outer);
-  const Element element{each.list, each.item, each.index};
+  const Element element{each.list, each.item, each.index, each.applies};
   target.elements.push_back(element);
   const Patch inner = PatchOf(loop, target, each.scope);
   const std::string_view order = loop.StringAt("order");
@@ -58,6 +59,10 @@ Patch LoopPatch(const Value& loop, PatchTarget target, const Scope& outer) {
       order.empty() ? loop.Find("patchStrategicMerge") != nullptr : order == "Descending";
   Patch out{{}, Or(each.error, each.ForSome(inner.error))};
   out.adds_in_list = inner.adds_in_list;
+  if (inner.configuration != nullptr && IsClosed(inner.configuration) && IsClosed(inner.applies)) {
+    out.configuration = inner.configuration;
+    out.applies = inner.applies;
+  }
   // Moving each to the front restores their order, if the last one goes first.
   for (Moved Patch::* const list : {&Patch::moved, &Patch::moved_others}) {
     if (inner.*list == Moved::kSome ||
@@ -135,7 +140,8 @@ class MutationWriter {
 
   int stage() const { return static_cast<int>(mutations_.size()); }
 
-  void Add(const Value& mutate, Expr guard, const Setting& setting) {
+  // `changed` are the resources of the objects that it changes.
+  void Add(const Value& mutate, Expr guard, const Selection& changed, const Setting& setting) {
     const Job::Place place(job_, "mutate");
     const auto loops = doc::Items(mutate, "foreach");
     if (loops.size() > 1 && !IsTrue(guard)) guard = Variable("applies", guard, stage());
@@ -155,18 +161,33 @@ class MutationWriter {
         job_.Decline(
             "Kyverno moves the init containers that this merge changes to the front, and the new "
             "policy would not; pass --keep-init-order if they are to run as they are written");
-      const Value expression =
-          writer_.Write(OnlyIf(guard, FailingIf(patch.error, Concatenation(patch.steps))));
-      if (expression.as_string() == "[]") job_.Decline("the mutation never changes anything");
-      mutations_.push_back(Object(
-          job_.arena(), {{"patchType", Value::String("JSONPatch")},
-                         {"jsonPatch", Object(job_.arena(), {{"expression", expression}})}}));
+      Write(patch, guard, changed);
     }
   }
 
   Value Take() { return doc::MakeList(job_.arena(), mutations_); }
 
  private:
+  void Write(const Patch& patch, const Expr& guard, const Selection& changed) {
+    const Expr operations = OnlyIf(guard, FailingIf(patch.error, Concatenation(patch.steps)));
+    if (Same(Tidy(operations), List({}))) job_.Decline("the mutation never changes anything");
+    Expr configuration =
+        TakesConfigurations(changed.resources, job_.types()) ? patch.configuration : nullptr;
+    if (configuration != nullptr && changed.has_controllers())
+      configuration = ForPodOrTemplate(configuration, stage());
+    if (configuration == nullptr) return Append("JSONPatch", "jsonPatch", operations);
+    const Expr nothing = Struct("Object", {});
+    Append("ApplyConfiguration", "applyConfiguration",
+           If(guard, FailingIf(patch.error, If(patch.applies, configuration, nothing)), nothing));
+  }
+
+  void Append(std::string_view type, std::string_view field, const Expr& expression) {
+    mutations_.push_back(
+        Object(job_.arena(),
+               {{"patchType", Value::String(type)},
+                {field, Object(job_.arena(), {{"expression", writer_.Write(expression)}})}}));
+  }
+
   SpecWriter& writer_;
   const Source& source_;
   Job& job_;
@@ -228,11 +249,9 @@ void ConvertMutate(const std::vector<Rule>& written, const Source& source, Job& 
   };
   // Earlier mutations can change the labels and annotations by which a later rule selects.
   const bool selects_once =
-      rules.size() == 1 ||
-      (same_in_all("match") && same_in_all("exclude") &&
-       !Contains(Literal(Object(job.arena(), {{"match", ValueIn(rules[0].body, "match")},
-                                              {"exclude", ValueIn(rules[0].body, "exclude")}})),
-                 [](const Expr& e) { return e->text == "selector" || e->text == "annotations"; }));
+      rules.size() == 1 || (same_in_all("match") && same_in_all("exclude") &&
+                            !SelectsByMetadata(MapAt(rules[0].body, "match")) &&
+                            !SelectsByMetadata(MapAt(rules[0].body, "exclude")));
   SpecWriter writer(joint, source, job);
   MutationWriter mutations(writer, source, job);
   Expr shared = Bool(true);
@@ -254,7 +273,7 @@ void ConvertMutate(const std::vector<Rule>& written, const Source& source, Job& 
     if (rules.size() == 1 && IsTrue(shared) && !pins_context)
       guard = writer.Require("preconditions", guard);
     guard = If(selects_once ? shared : when.selected(), guard, Bool(false));
-    mutations.Add(MapAt(rule.body, "mutate"), guard, [&](int stage) {
+    mutations.Add(MapAt(rule.body, "mutate"), guard, rule.selection, [&](int stage) {
       // The entries of `context` keep the value that they had when they were first read.
       const Scope now =
           scope.WithRequest(ScopeOf(rule, source, job, View::kRequest, stage).request());
@@ -321,7 +340,7 @@ void ConvertMutateExisting(const Rule& written, const Source& source, Job& job, 
     if (const Expr test = AsGuard(is_target); !IsTrue(test))
       conditions.push_back(writer.Named("target", writer.Write(test, Type::kBool)));
     MutationWriter mutations(writer, source, job);
-    mutations.Add(mutate, Bool(true), [&](int /*stage*/) {
+    mutations.Add(mutate, Bool(true), changed, [&](int /*stage*/) {
       return std::pair(PatchTarget{object, Text(""), PlaceOf(changed.resources[0], arena), {}},
                        scope);
     });

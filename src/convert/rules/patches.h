@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_CONVERT_RULES_PATCHES_H_
 #define PORTCULLIS_CONVERT_RULES_PATCHES_H_
 
-// Both forms of a classic mutation as JSON patches in CEL. An ApplyConfiguration cannot do the
-// same: it refuses atomic lists and kinds without a schema, and puts new items last.
+// Both forms of a classic mutation as JSON patches in CEL, and a merge also as an
+// ApplyConfiguration where that does the same (configuration.h).
 
 #include <vector>
 
@@ -30,6 +30,9 @@ struct Patch {
   Moved moved = Moved::kNoneOrAll;         // of the init containers
   Moved moved_others = Moved::kNoneOrAll;  // of the containers, or of their `env`
   bool adds_in_list = false;               // an item of a list has `+( )`
+  // The same as an ApplyConfiguration, which counts where `applies`. Null if there is none.
+  Expr configuration = nullptr;
+  Expr applies = Bool(true);
 };
 
 // An element of an enclosing `foreach`.
@@ -37,6 +40,7 @@ struct Element {
   Expr list;
   Case item;
   Expr index;
+  Expr applies = Bool(true);  // the preconditions of the loop
 };
 
 // The object that is changed.

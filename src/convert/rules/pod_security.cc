@@ -4,6 +4,7 @@
 #include <set>
 
 #include "convert/language/text_tests.h"
+#include "convert/rules/authored_cel.h"
 #include "convert/rules/checks.h"
 #include "convert/rules/documents.h"
 #include "podsecurity/policies.h"
@@ -60,11 +61,9 @@ class ControlVariables {
  public:
   ControlVariables(const Value& spec, View view) : view_(view) {
     for (const Value& variable : doc::Items(spec, "variables")) {
-      std::string text(variable.StringAt("expression"));
-      // Kyverno takes the annotations of a CronJob from its Job template.
-      text = ReplacedAll(text, "?jobTemplate.?spec.?template.?metadata", "?jobTemplate.?metadata");
-      if (view == View::kOldObject) text = ReplacedAll(text, "(object)", "(oldObject)");
-      Set(std::string(variable.StringAt("name")), Bound(text));
+      const std::string name(variable.StringAt("name"));
+      Set(name, name == "annotations" ? Annotations()
+                                      : Bound(std::string(variable.StringAt("expression"))));
     }
   }
 
@@ -81,18 +80,37 @@ class ControlVariables {
     variables_["settings"] = Variable(NameOf("settings" + suffix), Plus(own, containers->second));
   }
 
-  // The text with its variables under their present names.
-  Expr Bound(std::string text) const {
+  // The expression for this state of the object, with its variables under their present names.
+  Expr Bound(const std::string& expression) const {
     Exprs used;
-    for (const auto& [name, variable] : variables_) {
-      if (text.find("variables." + name) == std::string::npos) continue;
-      text = ReplacedAll(text, "variables." + name, "variables." + variable->text);
-      used.push_back(variable);
-    }
+    const std::string text = WithReferencesChanged(expression, [&](Reference& reference) {
+      if (reference.name == "object") reference.name = Subject()->text;
+      if (reference.name != "variables") return;
+      used.push_back(variables_.at(reference.field));
+      reference.field = used.back()->text;
+    });
     return Verbatim(text, used);
   }
 
+  static bool IsAboutContainers(const std::string& expression) {
+    bool found = false;
+    WithReferencesChanged(expression, [&](const Reference& reference) {
+      found = found || (reference.name == "variables" &&
+                        (reference.field == "containers" || reference.field == "settings"));
+    });
+    return found;
+  }
+
  private:
+  Expr Subject() const { return Name(view_ == View::kOldObject ? "oldObject" : "object"); }
+  // Kyverno takes those of a CronJob from its Job template.
+  Expr Annotations() const {
+    const Expr object = Call("dyn", {Subject()});
+    const Expr spec = Select(object, "spec", true);
+    const Expr owner =
+        OrValue(Select(spec, "jobTemplate", true), OrValue(Select(spec, "template", true), object));
+    return OrValue(Select(Select(owner, "metadata", true), "annotations", true), Map({}));
+  }
   std::string NameOf(std::string name) const {
     if (view_ != View::kOldObject) return name;
     name[0] = static_cast<char>(name[0] - 'a' + 'A');
@@ -136,9 +154,7 @@ std::vector<Check> PodSecurityChecks(const Value& settings, View view, Job& job)
       variables.Exclude(images, covers_pod, "Checked" + std::to_string(++excluded));
     for (const Value& validation : doc::Items(MapAt(policy, "spec"), "validations")) {
       const std::string text(validation.StringAt("expression"));
-      const bool is_about_pod = text.find("variables.containers.all") == std::string::npos &&
-                                text.find("variables.settings.all") == std::string::npos;
-      if (covers_pod && is_about_pod) continue;
+      if (covers_pod && !ControlVariables::IsAboutContainers(text)) continue;
       out.push_back({Not(variables.Bound(text)), Bool(false), nullptr,
                      std::string(validation.StringAt("message"))});
     }

@@ -61,8 +61,7 @@ Selection SelectionOf(const autogen::ComputedRule& computed, Job& job) {
     }
   }
   out.operations = {"CREATE", "UPDATE"};
-  const bool names_delete = Contains(Literal(MapAt(rule, "match")),
-                                     [](const Expr& e) { return Is(e, Op::kString, "DELETE"); });
+  const bool names_delete = NamesOperation(MapAt(rule, "match"), "DELETE");
   const bool follows =
       rule.Find("generate") != nullptr || MapAt(rule, "mutate").Find("targets") != nullptr;
   if (rule.Find("validate") != nullptr || (follows && names_delete))
@@ -73,6 +72,8 @@ Selection SelectionOf(const autogen::ComputedRule& computed, Job& job) {
         return r.subresource == "*" || (part != nullptr && part->kind.ends_with("Options"));
       }))
     out.operations.emplace_back("CONNECT");
+  if (out.Has("CONNECT") && std::ranges::all_of(out.resources, IsStreaming, &Resource::subresource))
+    out.operations = {"CONNECT"};
   return out;
 }
 
@@ -253,7 +254,9 @@ Rule Narrowed(Rule rule, const Source& source, Job& job,
                   [](const Resource& r) { return r.subresource == "ephemeralcontainers"; });
   }
   if (rule.selection.operations.empty() || rule.selection.resources.empty())
-    job.Decline("the rule never has an effect");
+    job.Decline(
+        "the rule never has an effect: for each operation that it matches, its exclude or its "
+        "preconditions rule out every request, or it has nothing to check");
   return rule;
 }
 

@@ -50,7 +50,8 @@ struct Draft {
   std::vector<std::string> notes;  // what its reader must know
   bool looks_up = false;           // it reads other objects, or a registry
   std::string name;
-  bool leaves_unpinned = false;  // the images that the classic rule skips, but pins
+  bool leaves_unpinned = false;     // the images that the classic rule skips, but pins
+  bool spares_controllers = false;  // it needs autogen::kSparesControllers
 };
 using Drafts = std::vector<Draft>;
 

@@ -29,11 +29,6 @@ Filters FiltersOf(const Value& block) {
   return {{block}, false};
 }
 
-bool IsStreaming(std::string_view subresource) {
-  return subresource == "exec" || subresource == "attach" || subresource == "portforward" ||
-         subresource == "proxy";
-}
-
 Resource ResourceFor(const KindPattern& pattern, const schema::Kind& kind,
                      const schema::TypeTable& types) {
   Resource out;
@@ -252,6 +247,24 @@ class FilterTranslator {
 };
 
 }  // namespace
+
+bool IsStreaming(std::string_view subresource) {
+  return subresource == "exec" || subresource == "attach" || subresource == "portforward" ||
+         subresource == "proxy";
+}
+
+bool NamesOperation(const Value& block, std::string_view operation) {
+  return std::ranges::any_of(FiltersOf(block).all, [&](const Value& filter) {
+    return std::ranges::count(TextsIn(MapAt(filter, "resources"), "operations"), operation) != 0;
+  });
+}
+
+bool SelectsByMetadata(const Value& block) {
+  return std::ranges::any_of(FiltersOf(block).all, [](const Value& filter) {
+    const Value resources = MapAt(filter, "resources");
+    return resources.Find("selector") != nullptr || resources.Find("annotations") != nullptr;
+  });
+}
 
 bool Selection::Has(std::string_view operation) const {
   return std::ranges::count(operations, operation) != 0;

@@ -38,6 +38,12 @@ std::vector<Resource> ResourcesOf(std::string_view kind, Job& job);
 // Those of a `match` block.
 std::vector<Resource> ResourcesOf(const doc::Value& match, Job& job);
 
+// Whether a filter of the block lists the operation.
+bool NamesOperation(const doc::Value& block, std::string_view operation);
+// Whether a filter of the block selects by the object's labels or annotations.
+bool SelectsByMetadata(const doc::Value& block);
+// `exec` and the other subresources that are only connected to.
+bool IsStreaming(std::string_view subresource);
 // The known kinds that `match` names without a group. In a classic policy such a name also means
 // every custom kind that has it. Those that are known are noted in `job`.
 std::vector<std::string> KindsWithoutGroup(const doc::Value& match, Job& job);

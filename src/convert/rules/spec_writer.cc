@@ -35,6 +35,47 @@ Expr Inlined(const Expr& e) {
   return e->op == Op::kVariable ? Inlined(e->args[0]) : MapArgs(e, Inlined);
 }
 
+// The variables for the object, each before those that it uses.
+constexpr std::string_view kSubjects[] = {"pod", "oldPod", "resource"};
+
+Expr InlinedExceptSubjects(const Expr& e) {
+  if (e->op != Op::kVariable) return MapArgs(e, InlinedExceptSubjects);
+  return std::ranges::count(kSubjects, e->text) != 0 ? e : InlinedExceptSubjects(e->args[0]);
+}
+
+// A match condition has no variables. `[value].all(name, ...)` names what it needs several times.
+Expr WithSubjectsBound(const Expr& condition) {
+  Exprs parts{condition};  // and then the values of the locals
+  Exprs locals;
+  for (const std::string_view name : kSubjects) {
+    Expr subject;
+    for (const Expr& part : parts) {
+      Contains(part, [&](const Expr& x) {
+        if (Is(x, Op::kVariable, name)) subject = x;
+        return subject != nullptr;
+      });
+    }
+    if (subject == nullptr) continue;
+    std::size_t uses = 0;
+    for (const Expr& part : parts) uses += Count(part, subject);
+    const Expr by = uses > 1 ? NewLocal(name == "resource" ? "o" : name, Type::kAny, Name("object"))
+                             : subject->args[0];
+    for (Expr& part : parts) part = Replace(part, subject, by);
+    if (uses < 2) continue;
+    locals.push_back(by);
+    parts.push_back(subject->args[0]);
+  }
+  Expr out = Inlined(parts[0]);
+  for (std::size_t i = 0; i < locals.size(); ++i) {
+    Node loop;  // Loop() would put the value back
+    loop.op = Op::kLoop;
+    loop.text = "all";
+    loop.args = {List({parts[i + 1]}), locals[i], out};
+    out = MakeNode(std::move(loop));
+  }
+  return out;
+}
+
 bool Names(const Expr& e, std::string_view name) {
   return Contains(e, [&](const Expr& x) { return Is(x, Op::kName, name); });
 }
@@ -47,6 +88,12 @@ bool NeedsEngine(const Expr& e) {
          });
 }
 
+bool NeedsListLibrary(const Expr& e) {
+  constexpr std::string_view kMethods[] = {"flatten", "reverse",  "sort",
+                                           "sortBy",  "distinct", "slice"};
+  return e->op == Op::kMethod && std::ranges::count(kMethods, e->text) != 0;
+}
+
 bool ReadsVersion(const Expr& e) {
   if (e->op == Op::kVerbatim) {
     return std::ranges::any_of(account::PathsOfCel(e->text), [](const std::string& path) {
@@ -56,7 +103,7 @@ bool ReadsVersion(const Expr& e) {
   }
   return e->op == Op::kSelect &&
          (Is(e->args[1], Op::kString, "apiVersion")
-              ? e->args[0]->op != Op::kLocal
+              ? e->args[0]->op != Op::kLocal || e->args[0]->range == Name("object")->key
               : Is(e->args[1], Op::kString, "version") && Names(e, "request"));
 }
 
@@ -110,6 +157,8 @@ Value SpecWriter::Printed(const Expr& e, Type type) {
                        (x->text.starts_with("resource.") || x->text.starts_with("image.") ||
                         x->text.starts_with("globalContext."));
               });
+  if (source_.is_native && Contains(e, NeedsListLibrary))
+    Note("It needs Kubernetes 1.35 or later, whose CEL can sort and flatten lists.");
   reads_version_ = reads_version_ || Contains(e, ReadsVersion);
   // The type checker knows nothing about fields of the object.
   const bool is_untyped = e->op == Op::kSelect || e->op == Op::kOrValue || e->op == Op::kIndex ||
@@ -152,7 +201,9 @@ Expr SpecWriter::Require(std::string_view name, const Expr& condition) {
 }
 
 void SpecWriter::RequireOfEngine(std::string_view name, const Expr& condition) {
-  conditions_.push_back(Named(name, WriteInline(condition, Type::kBool)));
+  conditions_.push_back(Named(
+      name,
+      Printed(WithSubjectsBound(Prepare(InlinedExceptSubjects(Prepare(condition)))), Type::kBool)));
 }
 
 Expr SpecWriter::RequireSelection(const Applicability& when) {
@@ -160,7 +211,7 @@ Expr SpecWriter::RequireSelection(const Applicability& when) {
   return And(matches, Require("not-excluded", Not(when.is_excluded)));
 }
 
-void SpecWriter::SkipControllerRequests(const Rule& rule, autogen::GeneratedRule::Effect effect,
+bool SpecWriter::SkipControllerRequests(const Rule& rule, autogen::GeneratedRule::Effect effect,
                                         bool can_block) {
   using Effect = autogen::GeneratedRule::Effect;
   const auto has = [&](std::string_view kind) {
@@ -168,13 +219,15 @@ void SpecWriter::SkipControllerRequests(const Rule& rule, autogen::GeneratedRule
       return r.kind == kind && (r.is_controller || !rule.suffix.empty());
     });
   };
-  if (!selection_.has_controllers() && rule.suffix.empty()) return;
+  if (!selection_.has_controllers() && rule.suffix.empty()) return false;
   const policy::Reads& reads = source_.reads;
   const autogen::GeneratedRule generated{
       .group = autogen::Group::kDefaults,
       .effect = effect,
       .sees_every_pod = !reads.requester && !(reads.kind && effect == Effect::kChecks),
       .covers_deployments = has("Deployment")};
+  spares_controllers_ = !source_.is_native && generated.sees_every_pod;
+  if (spares_controllers_) return false;
   for (const autogen::SkipCondition& skip : autogen::SkipConditions(generated)) {
     Expr condition = Verbatim(skip.expression);
     if (skip.name == "not-an-owned-replicaset") {
@@ -191,6 +244,7 @@ void SpecWriter::SkipControllerRequests(const Rule& rule, autogen::GeneratedRule
     }
     conditions_.push_back(Named(skip.name, Printed(condition, Type::kAny)));
   }
+  return true;
 }
 
 void SpecWriter::SkipPodReleases() {
@@ -259,6 +313,7 @@ void SpecWriter::Note(std::string text) {
 Draft SpecWriter::MakeDraft(std::string kind, std::string suffix, std::vector<Rule> rules,
                             const Value& spec) const {
   Draft out{std::move(kind), std::move(suffix), std::move(rules), spec, notes_, looks_up_, {}};
+  out.spares_controllers = spares_controllers_;
   if (looks_up_) job_.Differs(difference::kLookups);
   for (const Resource& resource : selection_.resources) {
     if (reads_version_ && resource.known != nullptr && resource.version == "*")

@@ -35,8 +35,9 @@ class SpecWriter {
   void RequireOfEngine(std::string_view name, const Expr& condition);
   // Requires `match` and `exclude`, and gives what is left as a guard.
   Expr RequireSelection(const Applicability& when);
-  // Leaves alone the requests for controllers that Portcullis spares from generated rules.
-  void SkipControllerRequests(const Rule& rule, autogen::GeneratedRule::Effect effect,
+  // Leaves alone the requests for controllers that Portcullis spares from generated rules: by an
+  // annotation if that can say it, and else by match conditions. True in the second case.
+  bool SkipControllerRequests(const Rule& rule, autogen::GeneratedRule::Effect effect,
                               bool can_block);
 
   // An update that only releases a Pod would fail if a mutation changed its spec. The webhook sees
@@ -64,6 +65,7 @@ class SpecWriter {
   Job& job_;
   bool looks_up_ = false;
   bool reads_version_ = false;
+  bool spares_controllers_ = false;
   std::vector<std::string> notes_;
   std::vector<doc::Value> conditions_;
   std::vector<doc::Value> variables_;

@@ -3,13 +3,14 @@
 #include <algorithm>
 #include <utility>
 
+#include "account/account.h"
 #include "convert/rules/authored_cel.h"
 #include "convert/rules/checks.h"
 #include "convert/rules/documents.h"
 #include "convert/rules/spec_writer.h"
+#include "convert/rules/tolerance.h"
 #include "convert/tree/print.h"
 #include "convert/tree/simplify.h"
-#include "go/regex.h"
 
 namespace portcullis::convert {
 namespace {
@@ -48,11 +49,10 @@ class ValidateConverter {
       if (!IsTrue(guard)) guard = Variable("applies", guard);
       const SpecWriter::Members body = doc::Member(validate_, "cel") != nullptr
                                            ? CelBody(writer, guard, preconditions.error)
-                                           : Body(writer, guard, preconditions);
-      writer.SkipControllerRequests(rule_, autogen::GeneratedRule::Effect::kChecks,
-                                    action.enforces && !Tolerates());
-      if (!action.enforces && rule_.selection.Has("UPDATE") &&
-          (rule_.selection.has_controllers() || !rule_.suffix.empty()))
+                                           : Body(writer, guard, when);
+      const bool has_conditions = writer.SkipControllerRequests(
+          rule_, autogen::GeneratedRule::Effect::kChecks, action.enforces && !Tolerates());
+      if (has_conditions && !action.enforces && rule_.selection.Has("UPDATE"))
         job_.Differs(difference::kScaleDown);
       SpecWriter::Members head = writer.Settings(true);
       head.insert(head.begin(),
@@ -68,8 +68,8 @@ class ValidateConverter {
 
  private:
   bool NamesDelete() const {
-    return Contains(Literal(rule_.body),
-                    [](const Expr& e) { return Is(e, Op::kString, "DELETE"); });
+    return NamesOperation(MapAt(rule_.body, "match"), "DELETE") ||
+           account::ClassicRule(source_.document, rule_.body).reads.contains("request/operation");
   }
 
   bool Tolerates() const {
@@ -80,13 +80,16 @@ class ValidateConverter {
   }
 
   // Whether the request updates an object that the rule already failed.
-  Expr ViolatedBefore() const {
+  // Where it can, it makes `checks` share their expressions with that.
+  Expr ViolatedBefore(const Applicability& when, std::vector<Check>& checks) const {
     if (!Tolerates()) return Bool(false);
     const Scope old = ScopeOf(rule_, source_, job_, View::kOldObject);
-    const Expr fails = FailsFirst(ChecksFor(validate_, old, View::kOldObject));
+    std::vector<Check> before = ChecksFor(validate_, old, View::kOldObject);
+    const Expr updates = Equal(scope_.request().operation, Text("UPDATE"));
+    ShareChecks(rule_.selection, updates, checks, before);
+    const Expr selected = ApplicabilityOf(rule_, source_, old, View::kOldObject).selected();
     const Expr violated =
-        Simplify(And({Equal(scope_.request().operation, Text("UPDATE")),
-                      ApplicabilityOf(rule_, source_, old, View::kOldObject).selected(), fails}));
+        Simplify(And({updates, Simplify(selected, when.selected()), FailsFirst(before)}));
     return IsFalse(violated) ? violated : Variable("violatedBefore", violated);
   }
 
@@ -94,11 +97,12 @@ class ValidateConverter {
     return doc::MakeString(arena_, text.empty() ? "rule " + rule_.name + " failed" : text);
   }
 
-  SpecWriter::Members Body(SpecWriter& writer, const Expr& guard, const Verdict& preconditions) {
-    const Expr tolerated = ViolatedBefore();
+  SpecWriter::Members Body(SpecWriter& writer, const Expr& guard, const Applicability& when) {
+    const Verdict& preconditions = when.preconditions;
     const Expr is_reached = Or(preconditions.holds, preconditions.error);
     std::vector<Value> validations;
-    const std::vector<Check> checks = ChecksFor(validate_, scope_, View::kRequest);
+    std::vector<Check> checks = ChecksFor(validate_, scope_, View::kRequest);
+    const Expr tolerated = ViolatedBefore(when, checks);
     // Where a failure and an error can meet, the first decides.
     const bool can_meet = std::ranges::any_of(checks, [&](const Check& check) {
       return check.fails_first != nullptr || (checks.size() > 1 && !IsFalse(check.error));
@@ -156,34 +160,22 @@ class ValidateConverter {
     return name;
   }
 
-  // The author's CEL. For controllers, Kyverno replaces the paths into the Pod as text.
+  // The author's CEL. For controllers, the paths into the Pod lead into the template.
   Expr Authored(std::string_view written, bool may_use_variables) const {
-    std::string text(written);
     Exprs used;
-    const auto replace = [&](const std::function<std::string(std::string)>& change) {
-      const std::string before = std::exchange(text, WithCodeChanged(text, change));
-      return text != before;
-    };
-    for (const std::string object : {"object", "oldObject"}) {
-      if (!rule_.selection.has_controllers()) break;
-      const Expr pod =
-          PodOf(Name(object), FreeName(object == "object" ? "podTemplate" : "oldPodTemplate"));
-      const std::string by = Print(may_use_variables ? pod : pod->args[0]);
-      const bool is_used = replace([&](std::string code) {
-        for (const std::string field : {".spec", ".metadata"})
-          code = ReplacedAll(code, object + field, "\x01" + field);
-        return ReplacedAll(code, "\x01", by);
-      });
-      if (is_used && may_use_variables) used.push_back(pod);
-    }
-    const auto with_variable = [&](const std::string& code) {
-      static const auto kParams = go::Regex::Compile(R"((^|[^\w.])params\b)").value();
-      const std::string by = "${1}" + Print(parameters_);
-      std::string replaced;
-      kParams->ReplaceAll(code, by, true, (code.size() + 1) * by.size(), replaced);
-      return replaced;
-    };
-    if (parameters_ != nullptr && replace(with_variable)) used.push_back(parameters_);
+    std::string text = WithReferencesChanged(std::string(written), [&](Reference& reference) {
+      const bool is_old = reference.name == "oldObject";
+      if (reference.name == "params" && parameters_ != nullptr) {
+        used.push_back(parameters_);
+        reference.name = Print(parameters_);
+      } else if (rule_.selection.has_controllers() && (is_old || reference.name == "object") &&
+                 (reference.field == "spec" || reference.field == "metadata")) {
+        const Expr pod =
+            PodOf(Name(reference.name), FreeName(is_old ? "oldPodTemplate" : "podTemplate"));
+        if (may_use_variables) used.push_back(pod);
+        reference.name = Print(may_use_variables ? pod : pod->args[0]);
+      }
+    });
     while (text.ends_with('\n')) text.pop_back();
     return Verbatim(text, used);
   }

@@ -4,6 +4,7 @@
 
 #include "base/text.h"
 #include "convert/tree/expr.h"
+#include "convert/tree/print.h"
 #include "go/regex.h"
 #include "schema/quantity.h"
 
@@ -100,6 +101,14 @@ Expr FoldEmptiness(std::string_view op, const Expr& a, const Expr& b) {
   return Plain(Op::kBinary, some ? "!=" : "==", {a, Int(0)}, Type::kBool);
 }
 
+// `'a' in map` is `has(map.a)`, by which other guards are known.
+Expr HasKey(const Expr& map, const Expr& key) {
+  if (map->type != Type::kMap || (map->op != Op::kSelect && map->op != Op::kLocal) ||
+      key->op != Op::kString || !IsIdentifier(key->text))
+    return nullptr;
+  return Has(Select(map, key, true));
+}
+
 Expr FoldIn(const Expr& item, const Expr& list) {
   if (list->op == Op::kList && (list->args.size() < 2 || IsConstant(item))) {
     Exprs tests;
@@ -107,6 +116,7 @@ Expr FoldIn(const Expr& item, const Expr& list) {
     return Or(tests);
   }
   if (IsEmptyConstant(list)) return Bool(false);
+  if (Expr has = HasKey(list, item)) return has;
   if (list->op == Op::kLoop || Is(list, Op::kMethod, "sort") || Is(list, Op::kMethod, "flatten"))
     return Exists(list, ItemName(list), [&](const Expr& x) { return Equal(x, item); });
   return nullptr;
@@ -156,7 +166,8 @@ Expr FoldQuantifier(std::string_view macro, const Expr& range, const Expr& local
     for (const std::size_t side : {0U, 1U}) {
       const Expr& other = body->args[1 - side];
       if (!Same(body->args[side], local) || Count(other, local) != 0) continue;
-      const Expr in = Plain(Op::kBinary, "in", {other, range}, Type::kBool);
+      Expr in = HasKey(range, other);
+      if (in == nullptr) in = Plain(Op::kBinary, "in", {other, range}, Type::kBool);
       return is_all ? Not(in) : in;
     }
   }
@@ -224,7 +235,8 @@ Expr Method(const Expr& receiver, std::string_view function, Exprs args, Type ty
     if (receiver->op == Op::kString) return count(base::CountCodePoints(receiver->text));
     if (receiver->op == Op::kList) return count(receiver->args.size());
     if (receiver->op == Op::kMap) return count(receiver->args.size() / 2);
-    if (Is(receiver, Op::kLoop, "map") || Is(receiver, Op::kMethod, "sort"))
+    if (Is(receiver, Op::kLoop, "map") || Is(receiver, Op::kMethod, "sort") ||
+        Is(receiver, Op::kMethod, "sortBy"))
       return Size(receiver->args[0]);
   }
   if (IsEmptyConstant(receiver) && (function == "flatten" || function == "sort")) return List({});

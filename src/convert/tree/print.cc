@@ -60,7 +60,15 @@ std::string Indented(std::string_view text) {
 // Whether the type checker knows nothing about it, as about everything in the object.
 bool IsDynamic(const Expr& e) {
   if (e->op == Op::kSelect || e->op == Op::kVariable) return IsDynamic(e->args[0]);
+  if (e->op == Op::kIf) return IsDynamic(e->args[1]) && IsDynamic(e->args[2]);
   return Is(e, Op::kName, "object") || Is(e, Op::kName, "oldObject") || Is(e, Op::kCall, "dyn");
+}
+
+// Structs and optional fields must not be wrapped in dyn().
+bool KeepsItsType(const Expr& e) {
+  return e->op == Op::kStruct ||
+         (e->op == Op::kIf && (KeepsItsType(e->args[1]) || KeepsItsType(e->args[2]))) ||
+         Is(e, Op::kCall, "optional.of");
 }
 
 // Whether the type checker takes all for values of one type.
@@ -203,7 +211,8 @@ class Printer {
       return !IsDynamic(x) && !Is(x, Op::kIndex, "") && x->op != Op::kVerbatim;
     };
     const bool differ = (e->type == Type::kAny || e->type == Type::kMap) && is_typed(e->args[1]) &&
-                        is_typed(e->args[2]) && e->args[1]->op != Op::kStruct;
+                        is_typed(e->args[2]) && !KeepsItsType(e->args[1]) &&
+                        !KeepsItsType(e->args[2]);
     NotePresent(e->args[0]);
     const std::string then = Write(differ ? Call("dyn", {e->args[1]}) : e->args[1], kOrLevel);
     present_.resize(known);

@@ -20,6 +20,12 @@ bool LiesBelow(const Expr& path, const Expr& prefix) {
 
 bool IsAbsence(const Expr& e) { return e->op == Op::kNot && e->args[0]->op == Op::kHas; }
 
+bool SaysTheSame(const Expr& a, const Expr& b) {
+  return Same(a, b) || (a->op == Op::kBinary && Is(b, Op::kBinary, a->text) &&
+                        (a->text == "==" || a->text == "!=") && Same(a->args[0], b->args[1]) &&
+                        Same(a->args[1], b->args[0]));
+}
+
 // What is known at a place in an expression.
 class Facts {
  public:
@@ -35,6 +41,10 @@ class Facts {
   Facts Inside(const Expr& loop) const {
     Facts out = *this;
     for (Expr range = loop->args[0];; range = range->args[0]) {
+      // A list that has an item is there.
+      if (range->loops == 0) out = out.With(Binary("!=", Size(range), Int(0)));
+      if (range->op == Op::kOrValue && Same(range->args[1], List({})))
+        out = out.With(Has(range->args[0]));
       for (const auto& [fact, opposite] : facts_) {
         if (Is(fact, Op::kLoop, "all") && Same(fact->args[0], range))
           out = out.With(Replace(fact->args[2], fact->args[1], loop->args[1]));
@@ -48,8 +58,8 @@ class Facts {
   Expr Decide(const Expr& e) const {
     WorkLimit::Spend(1 + (facts_.size() / 8));
     for (const auto& [fact, opposite] : facts_) {
-      if (Same(fact, e)) return Bool(true);
-      if (Same(opposite, e)) return Bool(false);
+      if (SaysTheSame(fact, e)) return Bool(true);
+      if (SaysTheSame(opposite, e)) return Bool(false);
       if (Is(fact, Op::kLoop, "exists") && e->op == Op::kBinary &&
           (e->text == "==" || e->text == "!=") && Same(e->args[1], Int(0)) &&
           Same(e->args[0], Size(fact->args[0])))

@@ -72,12 +72,25 @@ void ExplainSilence(const PolicyCommon& policy, RequestContext& context) {
   context.silences->Note(policy.info, SilenceOf(closest.about), closest.text);
 }
 
-bool SkipsVariant(const PolicyCommon& policy, const PolicyCommon& variant,
-                  RequestContext& context) {
-  autogen::GeneratedRule rule = variant.generated;
-  if (context.reconciling != nullptr && !policy.info.type->validates())
-    rule.effect = autogen::GeneratedRule::Effect::kMutatesStored;
+bool SkipsAs(autogen::GeneratedRule rule, const PolicyCommon& policy, RequestContext& context) {
+  using Generated = autogen::GeneratedRule::Effect;
+  if (context.reconciling != nullptr && !policy.info.type->validates() &&
+      rule.effect != Generated::kTriggers)
+    rule.effect = Generated::kMutatesStored;
   return SkipsGeneratedRule(rule, policy.info, context);
+}
+
+// Whether a policy that names Pod controllers itself skips the request as a generated rule would.
+bool SparesController(const PolicyCommon& policy, RequestContext& context) {
+  const std::string_view kind = context.request.kind.kind;
+  if (!policy.spares_controllers || kind == "Pod") return false;
+  autogen::GeneratedRule rule = policy.generated;
+  if (kind == "CronJob") rule.group = autogen::Group::kCronJobs;
+  return SkipsAs(rule, policy, context);
+}
+
+bool AllowsSelfService(const PolicyCommon& policy) {
+  return policy.self_service.is_allowed && policy.info.type->verb == Verb::kValidate;
 }
 
 const PolicyCommon* FindApplicable(const PolicyCommon& policy, RequestContext& context,
@@ -96,11 +109,11 @@ const PolicyCommon* FindApplicable(const PolicyCommon& policy, RequestContext& c
     }
     return result.matched && result.error.empty();
   };
-  if (matches(policy)) return &policy;
+  if (matches(policy)) return SparesController(policy, context) ? nullptr : &policy;
   for (const auto& variant : policy.variants) {
     if (out.matched) return nullptr;
     if (!matches(*variant)) continue;
-    if (SkipsVariant(policy, *variant, context)) return nullptr;
+    if (SkipsAs(variant->generated, policy, context)) return nullptr;
     if (variant->compile_error.empty()) return variant.get();
     out.Set(Outcome::kError, "evaluation", {"failed to compile policy: ", variant->compile_error});
   }
@@ -140,7 +153,8 @@ Grants AskExceptions(const PolicyCommon& policy, std::span<const Attached> excep
                          .mode = policy.mode == Mode::kJson ? "JSON" : "Kubernetes",
                          .explain = context.explain_failures,
                          .now_ns = cel::NowOf(&context),
-                         .request = &context.request,
+                         .context = &context,
+                         .policy = &policy,
                          .terms = policy.self_service,
                          .with_variables = with_variables ? &*with_variables : nullptr};
   return kyverno::Evaluate(exceptions, rules, activation, context.arena);
@@ -246,6 +260,10 @@ KindSet::KindSet(PolicyList policies, Phase phase) : policies_(std::move(policie
           info.exception_reads |= ReadsOf(control.expression);
       }
     }
+    if (AllowsSelfService(*policy)) {
+      IndexEntry entry = IndexEntryOf(*policy);
+      info.rejudges_updates = AddPodUpdates(entry) || info.rejudges_updates;
+    }
   }
 }
 
@@ -259,7 +277,9 @@ IndexEntry IndexEntryOf(const PolicyCommon& policy) {
     out.rules.insert(out.rules.end(), variant->constraints.rules.begin(),
                      variant->constraints.rules.end());
   }
-  if (policy.info.rejudges_updates) AddUpdates(out);
+  const auto is_trusted = [](const Attached& one) { return one.exception->scope.tenant.empty(); };
+  if (std::ranges::any_of(policy.container_exceptions, is_trusted)) AddUpdates(out);
+  if (AllowsSelfService(policy)) AddPodUpdates(out);
   return out;
 }
 

@@ -12,6 +12,8 @@
 #include "cel/syntax/lexer.h"
 #include "go/text.h"
 #include "go/time.h"
+#include "policy/kyverno/cel/evaluate.h"
+#include "policy/kyverno/common/tenant_budget.h"
 
 namespace portcullis::policy::kyverno {
 namespace {
@@ -413,6 +415,19 @@ Attempt Try(const Attached& attached, const GrantRules& rules, PolicyActivation&
   return Attempt::kGranted;
 }
 
+// The same for a tenant's exception, which sees the request and nothing of the policy.
+Attempt TryWithin(TenantBudget& budget, const Attached& attached, GrantRules rules,
+                  std::string_view& text, std::string_view& reason) {
+  rules.with_variables = nullptr;
+  Attempt result = Attempt::kError;
+  const bool is_answered = budget.Run(*rules.context, [&](RequestContext& own) {
+    Activation activation(*rules.policy, own);
+    result = Try(attached, rules, activation, own.arena, text, reason);
+  });
+  text = is_answered ? rules.context->arena.CopyString(text) : kTenantBudgetSpent;
+  return is_answered ? result : Attempt::kError;
+}
+
 // Notes why an exception has no effect, or not the one that it asks for.
 void Withhold(const PolicyException& exception, Attempt result, std::string_view text,
               const GrantRules& rules, base::Arena& arena, Grants& out) {
@@ -435,17 +450,15 @@ Grants Evaluate(std::span<const Attached> exceptions, const GrantRules& rules,
                 PolicyActivation& activation, base::Arena& arena) {
   Grants out(arena);
   std::int64_t best_priority = 0;
+  TenantBudget budget;
   for (const Attached& attached : exceptions) {
     const PolicyException& exception = *attached.exception;
-    if (rules.request != nullptr && !exception.scope.Covers(*rules.request)) continue;
+    if (rules.context != nullptr && !exception.scope.Covers(rules.context->request)) continue;
     std::string_view text;
     std::string_view reason;
-    const TenantWork work(exception.scope);
-    Attempt result = Try(attached, rules, activation, arena, text, reason);
-    if (work.is_exceeded()) {
-      result = Attempt::kError;
-      text = kTenantWorkExceeded;
-    }
+    const Attempt result = exception.scope.tenant.empty()
+                               ? Try(attached, rules, activation, arena, text, reason)
+                               : TryWithin(budget, attached, rules, text, reason);
     if (result != Attempt::kGranted) {
       if (result == Attempt::kWithheld && out.control_message.empty()) out.control_reason = reason;
       Withhold(exception, result, text, rules, arena, out);

@@ -117,14 +117,17 @@ enum class Effect : std::uint8_t {
   kWrites,  // it generates, changes or deletes stored objects: the exception stops it
 };
 
+struct PolicyCommon;
+
 // How a policy uses its exceptions.
 struct GrantRules {
   Effect effect = Effect::kAdmits;
   ExceptionLists read = {};
-  std::string_view mode = "Kubernetes";              // as `evaluationMode` names it
-  bool explain = false;                              // fill Grants::withheld
-  std::int64_t now_ns = 0;                           // since 1970: what expired then grants nothing
-  const match::AdmissionRequest* request = nullptr;  // null: it is within every scope
+  std::string_view mode = "Kubernetes";  // as `evaluationMode` names it
+  bool explain = false;                  // fill Grants::withheld
+  std::int64_t now_ns = 0;               // since 1970: what expired then grants nothing
+  RequestContext* context = nullptr;     // null: the request is within every scope
+  const PolicyCommon* policy = nullptr;  // needed for the exceptions of tenants
   SelfService terms = {};
   // What `validations` see, if that is more than match conditions do: the policy's variables.
   PolicyActivation* with_variables = nullptr;

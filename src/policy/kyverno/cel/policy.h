@@ -71,7 +71,8 @@ struct PolicyCommon {
   std::vector<std::shared_ptr<PolicyCommon>> variants;
   std::string variant;
   std::optional<autogen::Group> group;  // of a variant: where the Pod template is
-  autogen::GeneratedRule generated;     // of a variant: what it skips
+  bool spares_controllers = false;      // see autogen::kSparesControllers
+  autogen::GeneratedRule generated;     // of such a policy, or of a variant: what it skips
   bool move_patch_paths = false;        // of a variant: paths of patches are for a Pod
   std::string compile_error;  // of a variant that does not compile: every match is an error
 };

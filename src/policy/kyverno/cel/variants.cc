@@ -37,11 +37,32 @@ std::unique_ptr<PolicyCommon> CompileVariant(const KindLoader& loader, const doc
   return out;
 }
 
+void LoadSparing(const KindLoader& loader, const doc::Value& object, PolicyCommon& policy) {
+  using Generated = autogen::GeneratedRule::Effect;
+  const bool mutates = loader.verb() == Verb::kMutate;
+  policy.spares_controllers =
+      autogen::SparesControllers(object) &&
+      (mutates || loader.verb() == Verb::kValidate || loader.verb() == Verb::kVerifyImages);
+  const bool has_targets = doc::LookupKeys(object, {"spec", "targetMatchConstraints"}) != nullptr;
+  match::AdmissionRequest deployment;
+  deployment.resource = {"apps", "v1", "deployments"};
+  deployment.ns = "default";
+  deployment.operation = match::Operation::kCreate;
+  policy.generated = {
+      .effect = !mutates      ? Generated::kChecks
+                : has_targets ? Generated::kTriggers
+                              : Generated::kMutates,
+      .covers_deployments = std::ranges::any_of(policy.constraints.rules, [&](const auto& rule) {
+        return rule.MatchesResource(deployment, deployment.resource);
+      })};
+}
+
 }  // namespace
 
 void AddVariants(const KindLoader& loader, const doc::Value& object, base::Arena& arena,
                  PolicyCommon& policy, std::vector<std::string>& warnings) {
   if (policy.mode != Mode::kKubernetes) return;
+  LoadSparing(loader, object, policy);
   autogen::Generated generated = autogen::Generate(object, arena);
   for (std::string& text : generated.warnings) warnings.push_back(std::move(text));
   for (const autogen::Refusal& refusal : generated.refusals) {

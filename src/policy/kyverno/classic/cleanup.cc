@@ -140,7 +140,9 @@ class CleanupRun {
     using State = ExceptionAnswer::State;
     const ExceptedRule rule{{}, {}, true, false};
     for (const auto& exception : policy_.exceptions) {
-      const ExceptionAnswer answer = Ask(*exception, rule, SubjectOf(request_, kNobody), context_);
+      TenantBudget unused;
+      const ExceptionAnswer answer =
+          Ask(*exception, rule, SubjectOf(request_, kNobody), context_, unused);
       if (answer.state == State::kNotMatched) continue;
       return StoppedBy(*exception,
                        answer.state == State::kApplies

@@ -1,7 +1,6 @@
 #include "policy/kyverno/classic/exceptions.h"
 
 #include <algorithm>
-#include <optional>
 
 #include "base/join.h"
 #include "cel/kyverno/values.h"
@@ -114,19 +113,10 @@ std::string_view NamespaceError(const Exception& exception, const Subject& subje
   return arena.Join({"its namespaceSelector cannot be evaluated: ", found.error});
 }
 
-}  // namespace
-
-ExceptionAnswer Ask(const Exception& exception, const ExceptedRule& rule, const Subject& subject,
-                    Context& context, bool explains) {
+ExceptionAnswer AskInScope(const Exception& exception, const ExceptedRule& rule,
+                           const Subject& subject, Context& context, bool explains) {
   using State = ExceptionAnswer::State;
   base::Arena& arena = context.arena();
-  if (!exception.scope.Covers(context.request().request)) return {State::kNotMatched};
-  if (!exception.scope.tenant.empty()) {
-    std::string_view why = WhyNotAttached(exception.scope, rule.validates, rule.terms);
-    if (why.empty())
-      why = rule.terms.WhyNot(exception.scope, cel::NowOf(&context.request()), arena);
-    if (!why.empty()) return {State::kNotMatched, why};
-  }
   if (exception.has_match) {
     if (const std::string_view error = NamespaceError(exception, subject, arena); !error.empty())
       return {State::kError, error};
@@ -147,13 +137,7 @@ ExceptionAnswer Ask(const Exception& exception, const ExceptedRule& rule, const 
   }
   if (!exception.problem.empty())
     return {State::kUnusable, arena.Join({"it is invalid: ", exception.problem})};
-  // A tenant does not see the rule's context, which may hold lookups.
-  std::optional<Context> confined;
-  if (!exception.scope.tenant.empty()) confined.emplace(context.request());
-  const TenantWork work(exception.scope);
-  const ConditionsAnswer holds =
-      exception.conditions.Evaluate(confined ? *confined : context, arena);
-  if (work.is_exceeded()) return {State::kError, kTenantWorkExceeded};
+  const ConditionsAnswer holds = exception.conditions.Evaluate(context, arena);
   if (!holds.error.empty())
     return {State::kError, arena.Join({"its conditions cannot be evaluated: ", holds.error})};
   if (!holds.holds) {
@@ -165,6 +149,28 @@ ExceptionAnswer Ask(const Exception& exception, const ExceptedRule& rule, const 
   return {};
 }
 
+}  // namespace
+
+ExceptionAnswer Ask(const Exception& exception, const ExceptedRule& rule, const Subject& subject,
+                    Context& context, TenantBudget& budget, bool explains) {
+  using State = ExceptionAnswer::State;
+  if (!exception.scope.Covers(context.request().request)) return {State::kNotMatched};
+  if (exception.scope.tenant.empty())
+    return AskInScope(exception, rule, subject, context, explains);
+  std::string_view why = WhyNotAttached(exception.scope, rule.validates, rule.terms);
+  if (why.empty())
+    why = rule.terms.WhyNot(exception.scope, cel::NowOf(&context.request()), context.arena());
+  if (!why.empty()) return {State::kNotMatched, why};
+  ExceptionAnswer answer;
+  const bool is_answered = budget.Run(context.request(), [&](RequestContext& own) {
+    // A tenant does not see the rule's context, which may hold lookups.
+    Context confined(own);
+    answer = AskInScope(exception, rule, subject, confined, explains);
+  });
+  if (!is_answered) return {State::kError, kTenantBudgetSpent};
+  return {answer.state, context.arena().CopyString(answer.why)};
+}
+
 std::string_view StoppedBy(const Exception& exception, std::string_view why, base::Arena& arena) {
   return arena.Join({"stopped by PolicyException ", exception.Key(), ": ", why});
 }
@@ -174,6 +180,7 @@ TextList WithheldExceptions(std::span<const std::shared_ptr<const Exception>> ex
                             const Subject& subject, Context& context) {
   base::Arena& arena = context.arena();
   TextList out{base::ArenaAllocator<std::string_view>(arena)};
+  TenantBudget budget;
   for (const auto& exception : exceptions) {
     if (!exception->scope.Covers(context.request().request)) continue;
     const auto say = [&](std::initializer_list<std::string_view> why) {
@@ -187,7 +194,7 @@ TextList WithheldExceptions(std::span<const std::shared_ptr<const Exception>> ex
            rule.name});
       continue;
     }
-    const ExceptionAnswer answer = Ask(*exception, rule, subject, context, true);
+    const ExceptionAnswer answer = Ask(*exception, rule, subject, context, budget, true);
     if (answer.state != ExceptionAnswer::State::kApplies) say({answer.why});
   }
   return out;

@@ -21,6 +21,7 @@
 #include "policy/kyverno/classic/context.h"
 #include "policy/kyverno/classic/match.h"
 #include "policy/kyverno/common/exception_scope.h"
+#include "policy/kyverno/common/tenant_budget.h"
 
 namespace portcullis::policy::kyverno::classic {
 
@@ -68,14 +69,15 @@ struct ExceptedRule {
   SelfService terms = {};  // of its policy
 };
 
-// Whether one exception, which names the rule, applies to the request.
+// Whether one exception, which names the rule, applies to the request. All exceptions of the rule
+// share one `budget`.
 struct ExceptionAnswer {
   enum class State : std::uint8_t { kApplies, kNotMatched, kUnusable, kError };
   State state = State::kApplies;
   std::string_view why = {};  // of kNotMatched only if `explains`
 };
 ExceptionAnswer Ask(const Exception& exception, const ExceptedRule& rule, const Subject& subject,
-                    Context& context, bool explains = false);
+                    Context& context, TenantBudget& budget, bool explains = false);
 
 // The error of a rule that writes, for an answer that is kUnusable or kError.
 std::string_view StoppedBy(const Exception& exception, std::string_view why, base::Arena& arena);

@@ -348,9 +348,10 @@ bool PolicyRun::Excuse(RuleRun& run, const Subject& subject, RuleResults& out, T
   const ExceptedRule rule = AsExcepted(run.rule);
   base::ArenaVector<const Exception*> applicable{base::ArenaAllocator<const Exception*>(arena)};
   std::optional<RuleResult> stop;
+  TenantBudget budget;
   for (const auto& exception : policy_.exceptions) {
     if (!exception->Names(rule.policy, rule.name)) continue;
-    const ExceptionAnswer answer = Ask(*exception, rule, subject, context_);
+    const ExceptionAnswer answer = Ask(*exception, rule, subject, context_, budget);
     if (answer.state == State::kApplies) {
       applicable.push_back(exception.get());
     } else if (answer.state != State::kNotMatched && rule.writes && !stop) {

@@ -71,8 +71,9 @@ class RepeatedValidation {
     const ExceptedRule rule{.policy = key_, .name = rule_.name, .terms = policy_.self_service};
     const bool explains = request.explain_failures && !std::exchange(has_asked_, true);
     ExceptionScopes granted;
+    TenantBudget budget;
     for (const Exception* exception : exceptions_) {
-      const ExceptionAnswer answer = Ask(*exception, rule, subject, variables, explains);
+      const ExceptionAnswer answer = Ask(*exception, rule, subject, variables, budget, explains);
       if (answer.state == ExceptionAnswer::State::kApplies) {
         granted.push_back(&exception->scope);
       } else if (explains && !answer.why.empty()) {

@@ -207,9 +207,4 @@ std::string_view WhyNotAttached(const ExceptionScope& scope, bool validates,
   return "the policy does not allow self-service exceptions";
 }
 
-bool TenantWork::Allows(std::uint64_t units) {
-  is_exceeded_ = is_exceeded_ || units > base::kLongestTenantCall;
-  return !is_exceeded_ && (outer_ == nullptr || outer_->Allows(units));
-}
-
 }  // namespace portcullis::policy::kyverno

@@ -12,7 +12,6 @@
 #include <vector>
 
 #include "base/arena.h"
-#include "base/work_meter.h"
 #include "doc/value.h"
 #include "match/request.h"
 #include "policy/common/family.h"
@@ -80,32 +79,6 @@ struct SelfService {
 // Why an exception has no effect on a policy at all; empty if it may have one.
 std::string_view WhyNotAttached(const ExceptionScope& scope, bool validates,
                                 const SelfService& terms);
-
-inline constexpr std::string_view kTenantWorkExceeded = "a function call takes too long";
-
-// While it lives, no single function call of a tenant's exception may take longer than one of a
-// namespaced policy.
-class TenantWork final : private base::WorkMeter {
- public:
-  explicit TenantWork(const ExceptionScope& scope) : outer_(current) {
-    if (!scope.tenant.empty()) current = this;
-  }
-  ~TenantWork() { current = outer_; }
-  TenantWork(const TenantWork&) = delete;
-  TenantWork& operator=(const TenantWork&) = delete;
-
-  // The values that were computed meanwhile mean nothing.
-  bool is_exceeded() const { return is_exceeded_; }
-
- private:
-  bool Allows(std::uint64_t units) override;
-  bool has_refused() const override {
-    return is_exceeded_ || (outer_ != nullptr && outer_->has_refused());
-  }
-
-  base::WorkMeter* outer_;
-  bool is_exceeded_ = false;
-};
 
 }  // namespace portcullis::policy::kyverno
 

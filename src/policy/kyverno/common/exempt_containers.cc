@@ -15,6 +15,8 @@ namespace {
 
 using doc::Value;
 
+constexpr std::uint8_t kCreates = 1U << static_cast<unsigned>(match::Operation::kCreate);
+constexpr std::uint8_t kUpdates = 1U << static_cast<unsigned>(match::Operation::kUpdate);
 constexpr std::string_view kListsOfContainers[] = {"initContainers", "containers",
                                                    "ephemeralContainers"};
 
@@ -290,14 +292,38 @@ ContainerDecision DecideWithoutContainers(RequestContext& context,
 }
 
 void AddUpdates(IndexEntry& entry) {
-  constexpr std::uint8_t kCreates = 1U << static_cast<unsigned>(match::Operation::kCreate);
-  constexpr std::uint8_t kUpdates = 1U << static_cast<unsigned>(match::Operation::kUpdate);
   for (match::Rule& rule : entry.rules) {
     if ((rule.operations & kCreates) != 0) rule.operations |= kUpdates;
   }
   for (IndexEntry::KindUse& use : entry.kinds) {
     if ((use.operations & kCreates) != 0) use.operations |= kUpdates;
   }
+}
+
+bool AddPodUpdates(IndexEntry& entry) {
+  match::AdmissionRequest pod;
+  pod.resource = {"", "v1", "pods"};
+  pod.ns = "default";
+  const auto matches = [&](match::Operation operation) {
+    pod.operation = operation;
+    const auto names_pods = [&](const IndexEntry::KindUse& use) {
+      return (use.operations & (1U << static_cast<unsigned>(operation))) != 0 &&
+             base::WildcardMatch(use.kind.empty() ? use.pattern : use.kind, "Pod") &&
+             base::WildcardMatch(use.group, "") && base::WildcardMatch(use.subresource, "");
+    };
+    return std::ranges::any_of(entry.kinds, names_pods) ||
+           std::ranges::any_of(entry.rules, [&](const match::Rule& rule) {
+             return rule.MatchesResource(pod, pod.resource);
+           });
+  };
+  if (!matches(match::Operation::kCreate)) return false;
+  if (matches(match::Operation::kUpdate)) return true;
+  if (entry.kinds.empty()) {
+    entry.rules.push_back({{""}, {"v1"}, {{"pods", ""}}, {}, kUpdates});
+  } else {
+    entry.kinds.push_back({"Pod", kUpdates, "", "v1", "*", ""});
+  }
+  return true;
 }
 
 }  // namespace portcullis::policy::kyverno

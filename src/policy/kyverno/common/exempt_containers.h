@@ -60,6 +60,10 @@ ContainerDecision DecideWithoutContainers(RequestContext& context,
 // Makes the entry match UPDATE wherever it matches CREATE.
 void AddUpdates(IndexEntry& entry);
 
+// A tenant's exception must change no webhook, so a policy that allows such exceptions gets the
+// updates of Pods beforehand. False if it does not match their creation.
+bool AddPodUpdates(IndexEntry& entry);
+
 }  // namespace portcullis::policy::kyverno
 
 #endif  // PORTCULLIS_POLICY_KYVERNO_COMMON_EXEMPT_CONTAINERS_H_

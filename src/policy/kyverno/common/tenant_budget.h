@@ -1,0 +1,62 @@
+#ifndef PORTCULLIS_POLICY_KYVERNO_COMMON_TENANT_BUDGET_H_
+#define PORTCULLIS_POLICY_KYVERNO_COMMON_TENANT_BUDGET_H_
+
+// The steps, work and memory that a tenant's exceptions share for one rule and request. They are
+// not the policy's, so a tenant cannot make a policy fail or keep the server busy. One thread.
+
+#include <cstdint>
+#include <string_view>
+
+#include "absl/functional/function_ref.h"
+#include "base/arena.h"
+#include "base/work_meter.h"
+#include "policy/common/context.h"
+
+namespace portcullis::policy::kyverno {
+
+inline constexpr std::string_view kTenantBudgetSpent =
+    "the self-service exceptions of this namespace take too much time or memory";
+
+class TenantBudget final : private base::WorkMeter {
+ public:
+  // Evaluates one exception to `request`. What `ask` allocates from the context that it gets ends
+  // with the budget. False: the budget is spent, and what `ask` has found means nothing.
+  bool Run(RequestContext& request, absl::FunctionRef<void(RequestContext&)> ask) {
+    constexpr std::uint32_t kStepsOfAsking = 20;
+    if (is_spent_) return false;
+    provider::Providers providers = request.providers;
+    providers.clock = request.clock();
+    arena_.set_limit(kBytes);
+    RequestContext own(request.request, providers, request.types, arena_);
+    own.interrupt = request.interrupt;
+    own.steps_left = steps_;
+    if (own.Spend(kStepsOfAsking).empty()) {
+      base::WorkMeter* const outer = current;
+      current = this;
+      ask(own);
+      current = outer;
+    }
+    steps_ = own.steps_left;
+    is_spent_ = is_spent_ || own.IsOverBudget();
+    return !is_spent_;
+  }
+
+ private:
+  static constexpr std::size_t kBytes = std::size_t{2} << 20;
+
+  bool Allows(std::uint64_t units) override {
+    is_spent_ = is_spent_ || units > work_;
+    if (!is_spent_) work_ -= units;
+    return !is_spent_;
+  }
+  bool has_refused() const override { return is_spent_; }
+
+  base::Arena arena_;
+  std::uint64_t steps_ = 20'000;
+  std::uint64_t work_ = 10'000'000;  // a tenth of a second at worst
+  bool is_spent_ = false;
+};
+
+}  // namespace portcullis::policy::kyverno
+
+#endif  // PORTCULLIS_POLICY_KYVERNO_COMMON_TENANT_BUDGET_H_
