@@ -12,7 +12,7 @@ spec:
         resources: [deployments, statefulsets]
   variables:
     - name: containers
-      expression: object.spec.template.spec.containers
+      expression: object.spec.template.spec.containers + object.spec.template.spec.?initContainers.orValue([])
   validations:
     - expression: variables.containers.all(c, c.image.startsWith('registry.example.com/'))
       messageExpression: >-

@@ -18,6 +18,7 @@
 #include "differences/facts.h"
 #include "differences/table.h"
 #include "json/json.h"
+#include "policy/kyverno/common/exception_scope.h"
 #include "schema/kubernetes_version.h"
 #include "world/policy_sources.h"
 
@@ -117,6 +118,11 @@ Drafts DraftsOf(const Source& source, Job& job) {
       MapAt(source.document, "metadata").StringAt("namespace").empty()) {
     const Job::Place place(job, "metadata", false);
     job.Decline("a native policy must name the namespace of this Policy; set metadata.namespace");
+  }
+  if (std::vector<policy::LoadReport::Note> notes;
+      source.is_native && policy::kyverno::SelfService::Load(source.document, notes).is_allowed) {
+    const Job::Place place(job, "metadata.annotations", false);
+    job.Decline("it allows self-service exceptions, and a native policy has none");
   }
   const std::vector<Rule> rules = RulesOf(source, job);
   if (rules.empty()) job.Decline("it has no rules");
@@ -480,7 +486,8 @@ bool IsClassicException(const input::Document& document) {
 
 bool RefersTo(const input::Document& exception, const input::Document& policy) {
   const std::string ns = NamespaceOf(policy);
-  const std::string key = (ns.empty() ? "" : ns + "/") + std::string(policy.name());
+  const std::string key =
+      PrefixOfNames(exception.root) + (ns.empty() ? "" : ns + "/") + std::string(policy.name());
   return std::ranges::any_of(
       doc::Items(MapAt(exception.root, "spec"), "exceptions"),
       [&](const Value& entry) { return entry.StringAt("policyName") == key; });

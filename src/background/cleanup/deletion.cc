@@ -3,6 +3,7 @@
 #include "background/cluster/objects.h"
 #include "background/cluster/permissions.h"
 #include "policy/kyverno/classic/cleanup.h"
+#include "policy/kyverno/common/exception_scope.h"
 #include "policy/kyverno/common/ttl.h"
 
 namespace portcullis::background {
@@ -47,6 +48,7 @@ base::Result<void> Deleter::Delete(const ObjectRef& ref, const Value& object,
 base::Result<void> Deleter::Expire(const ResourcePtr& resource, const Value& object) {
   const std::optional<std::int64_t> expiry = ExpiryOf(object);
   if (!expiry || *expiry > NowSeconds()) return {};
+  if (resource->kind == "PolicyException" && policy::kyverno::NamesContainers(object)) return {};
   // The API server rejects an unknown value, so a misspelt Orphan deletes no dependents.
   const std::string_view propagation = FieldAt(object, {"metadata", "annotations"})
                                            .StringAt("cleanup.kyverno.io/propagation-policy");

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <span>
 #include <utility>
 
 #include "cel/eval/evaluator.h"
@@ -118,13 +119,38 @@ class BlameFinder {
 
   // `place` is that of the range, and becomes that of its element.
   void EnterElement(const Fold& fold, const Value& range, std::size_t i, Place place) {
-    if (range.is_list()) {
+    if (Place own; range.is_list() && PlaceOfItem(fold.range, range.as_list()[i], own)) {
+      place = std::move(own);
+    } else if (range.is_list()) {
       place.path.emplace_back(static_cast<std::int64_t>(i));
     } else if (range.as_map()[i].key.is_string()) {
       place.path.emplace_back(std::string(range.as_map()[i].key.as_string()));
     }
     if (blame_.variable.empty()) Settle(place);
     locals_[fold.two_variables ? fold.iter2 : fold.iter] = std::move(place);
+  }
+
+  // Where a map among the items of a node's list comes from. In a concatenation or a filtered list
+  // it has another index than in the object.
+  bool PlaceOfItem(NodeId id, const Value& item, Place& place) {
+    if (!item.is_map() || item.size() == 0 || ++depth_ > kMaxDepth) return false;
+    const Value list = evaluator_.Eval(id);
+    if (!list.is_list()) return false;
+    const std::span<const Value> items = list.as_list();
+    const auto found = std::ranges::find_if(
+        items, [&](const Value& one) { return one.is_map() && one.bits() == item.bits(); });
+    if (found == items.end()) return false;
+    const Node& node = plan_.nodes[id];
+    if (node.op == Op::kFold) {
+      if (PlaceOfItem(plan_.folds[node.a].range, item, place)) return true;
+    } else if (node.op != Op::kAttribute && node.op != Op::kBlock) {
+      for (std::size_t i = 0; i < node.count; ++i) {
+        if (PlaceOfItem(Child(node, i), item, place)) return true;
+      }
+    }
+    if (!PlaceOf(id, place)) return false;
+    place.path.emplace_back(static_cast<std::int64_t>(found - items.begin()));
+    return true;
   }
 
   bool Fails(NodeId id) { return id != 0 && evaluator_.Eval(id).is_error(); }

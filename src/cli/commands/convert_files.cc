@@ -15,6 +15,34 @@ namespace fs = std::filesystem;
 
 bool IsKyvernoTestFile(const fs::path& file) { return file.stem() == "kyverno-test"; }
 
+// Also in a list.
+bool HasObject(const doc::Value& value, bool (*test)(const doc::Value&)) {
+  const auto items = value.is_list() ? value.as_list() : doc::Items(value, "items");
+  return (value.is_map() && test(value)) ||
+         std::ranges::any_of(items, [&](const doc::Value& one) { return HasObject(one, test); });
+}
+
+bool IsKyvernoTest(const doc::Value& object) {
+  return object.StringAt("kind") == "Test" &&
+         object.StringAt("apiVersion").starts_with("cli.kyverno.io/");
+}
+
+bool IsOfClassicApi(const doc::Value& object) {
+  const std::string_view kind = object.StringAt("kind");
+  return object.StringAt("apiVersion").starts_with("kyverno.io/") &&
+         (kind.ends_with("Policy") || kind == "PolicyException" || kind.ends_with("PolicyList"));
+}
+
+bool IsDefinition(const doc::Value& object) {
+  return object.StringAt("kind") == "CustomResourceDefinition";
+}
+
+bool MentionsClassicApi(std::string_view text) {
+  const auto mentions = [&](std::string_view word) { return text.find(word) != text.npos; };
+  return mentions("Policy") &&
+         (mentions(" kyverno.io/v") || mentions("\"kyverno.io/v") || mentions("'kyverno.io/v"));
+}
+
 bool LiesIn(const fs::path& path, const fs::path& directory) {
   return std::mismatch(directory.begin(), directory.end(), path.begin(), path.end()).first ==
          directory.end();
@@ -117,21 +145,25 @@ void ConvertInputs::AddFile(const input::InputFile& input) {
     while (!LiesIn(resolved, root_) && root_.has_relative_path()) root_ = root_.parent_path();
   }
   if (file.stem() == "kustomization") kustomizations_.push_back(file);
-  const auto mentions = [&](std::string_view word) {
-    return text->find(word) != std::string::npos;
+  const std::vector<input::Document> values =
+      Parse(file.string(), *text, input::Shape::kValues, false);
+  const auto has = [&](bool (*test)(const doc::Value&)) {
+    return std::ranges::any_of(values, [&](const auto& one) { return HasObject(one.root, test); });
   };
-  if (IsKyvernoTestFile(file) || (mentions("cli.kyverno.io/") && mentions("kind: Test"))) {
+  const bool has_tests = IsKyvernoTestFile(file) || has(IsKyvernoTest);
+  // Only the text tells whether a file that cannot be parsed was meant as a policy.
+  const bool reports = is_named || has(IsOfClassicApi) ||
+                       (!streams_.back().diagnostics().empty() && MentionsClassicApi(*text));
+  const bool has_objects = reports || has(IsDefinition);
+  streams_.pop_back();
+  texts_.pop_back();
+  if (has_tests) {
     for (const input::Document& test :
          Parse(file.string(), std::move(text).value(), input::Shape::kValues, true))
       tests_.push_back(test);
-    return;
-  }
-  // Of the files that were only found, those count that may hold a classic policy.
-  const bool is_classic =
-      mentions(" kyverno.io/v") || mentions("\"kyverno.io/v") || mentions("'kyverno.io/v");
-  const bool reports = is_named || (is_classic && mentions("Policy"));
-  if (reports || mentions("CustomResourceDefinition"))
+  } else if (has_objects) {
     Take(Parse(file.string(), std::move(text).value(), input::Shape::kObjects, reports), is_named);
+  }
 }
 
 void ConvertInputs::Take(const std::vector<input::Document>& documents, bool is_named) {

@@ -21,6 +21,7 @@
 #include "json/json.h"
 #include "policy/common/kinds.h"
 #include "policy/kyverno/cel/exceptions.h"
+#include "policy/kyverno/common/ttl.h"
 #include "project/system/output_file.h"
 #include "report/results.h"
 #include "yaml/yaml.h"
@@ -197,8 +198,18 @@ class Scaffold {
     Set(root_, {"metadata", "namespace"}, One("namespace"));
     Containers();
     if (is_cel) return CelException();
-    if (!One("expires").empty() || !One("condition").empty())
-      error_ = "--expires and --condition need --policy: a classic exception has no such fields";
+    if (!One("condition").empty())
+      error_ = "--condition needs --policy: a classic exception has no CEL";
+    // Any other one would end only if a controller deletes it.
+    if (!One("expires").empty() && !IsForContainers())
+      error_ =
+          "--expires needs --policy or --container: give another classic exception the label "
+          "cleanup.kyverno.io/ttl";
+    if (const auto end = go::ParseUnixNanoseconds(Expiry("never"))) {
+      std::string label = go::FormatTimeAfter(*end, 0);
+      std::erase(label, ':');
+      Set(root_, {"metadata", "labels", std::string(policy::kyverno::kTtlLabel)}, label);
+    }
     Set(root_, {"spec", "background"}, Value::Bool(args_.background));
     for (const Words& words : Each("policy-rules", 2)) {
       Value target = Named("policyName", Referred(words[0]));
@@ -260,7 +271,7 @@ class Scaffold {
       AddCondition("condition-" + std::to_string(++number), expression);
     if (!IsForContainers() && doc::LookupKeys(root_, {"spec", "matchConditions"}) == nullptr)
       error_ = "pass --any, --all or --condition: without one, every resource would be exempt";
-    Set(root_, {"spec", "expiresAt"}, Expiry());
+    Set(root_, {"spec", "expiresAt"}, Expiry("720h"));
     policy::FieldErrors errors;
     Words warnings;
     policy::kyverno::LoadException(root_, errors, warnings);
@@ -294,8 +305,8 @@ class Scaffold {
     });
   }
 
-  std::string Expiry() {
-    std::string text = One("expires", "720h");
+  std::string Expiry(const char* fallback) {
+    std::string text = One("expires", fallback);
     if (text == "never") return {};
     if (go::ParseUnixNanoseconds(text)) return text;
     const std::int64_t duration = go::ParseGoDuration(text).value_or(0);

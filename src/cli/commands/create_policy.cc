@@ -25,6 +25,7 @@ struct ExamplePolicy {
   std::string_view results;
   std::string_view other_file = {};
   std::string_view other_text = {};
+  std::string_view annotations = {};
 };
 
 constexpr ExamplePolicy kExamplePolicies[] = {
@@ -54,16 +55,29 @@ spec:
   - {policy: NAME, isValidatingPolicy: true, kind: Pod, resources: [without-team], result: fail}
 )yaml"},
 
-    {"check-containers", "ValidatingPolicy", R"yaml(  validationActions: [Deny]
+    {"check-containers",
+     "ValidatingPolicy",
+     R"yaml(  validationActions: [Deny]
   matchConstraints:
     resourceRules:
-      - {apiGroups: [""], apiVersions: [v1], operations: [CREATE, UPDATE], resources: [pods]}
+      # `kubectl debug` and in-place resizes change a Pod through its subresources.
+      - apiGroups: [""]
+        apiVersions: [v1]
+        operations: [CREATE, UPDATE]
+        resources: [pods, pods/ephemeralcontainers, pods/resize]
+      # A policy that names more than `pods` must name their controllers itself.
+      - {apiGroups: [apps], apiVersions: [v1], operations: [CREATE, UPDATE], resources: [deployments, statefulsets, daemonsets]}
+      - {apiGroups: [batch], apiVersions: [v1], operations: [CREATE, UPDATE], resources: [jobs, cronjobs]}
   variables:
-    # Ephemeral containers (kubectl debug) need a second policy, for pods/ephemeralcontainers.
+    # The Pod, or the Pod template of a controller.
+    - name: pod
+      expression: object.spec.?jobTemplate.orValue(object).spec.?template.orValue(object)
     - name: containers
-      expression: object.spec.containers + object.spec.?initContainers.orValue([])
+      expression: variables.pod.spec.containers + variables.pod.spec.?initContainers.orValue([])
     - name: foreign
-      expression: variables.containers.filter(c, !c.image.startsWith('registry.example.com/'))
+      expression: >-
+        (variables.containers + variables.pod.spec.?ephemeralContainers.orValue([]))
+          .filter(c, !c.image.startsWith('registry.example.com/'))
   validations:
     - expression: size(variables.foreign) == 0
       messageExpression: >-
@@ -100,6 +114,11 @@ spec:
 )yaml",
      R"yaml(  - {policy: NAME, isValidatingPolicy: true, kind: Pod, resources: [good], result: pass}
   - {policy: NAME, isValidatingPolicy: true, kind: Pod, resources: [foreign-image, too-large, unlimited], result: fail}
+)yaml",
+     {},
+     {},
+     R"yaml(  # A workload that violates the policy can still be scaled down and deleted.
+  annotations: {portcullis/spare-controllers: "true"}
 )yaml"},
 
     {"immutable-label", "ValidatingPolicy", R"yaml(  validationActions: [Deny]
@@ -199,7 +218,7 @@ spec:
 std::vector<std::pair<std::string, std::string>> FilesOfExample(const ExamplePolicy& example,
                                                                 const std::string& policy) {
   const std::string name = go::GoQuote(policy);
-  const std::string metadata = "metadata: {name: " + name + "}\n";
+  const std::string metadata = "metadata:\n  name: " + name + "\n";
   std::string results;
   std::string_view rest = example.results;
   for (std::size_t at = rest.find("NAME"); at != std::string_view::npos; at = rest.find("NAME")) {
@@ -208,7 +227,8 @@ std::vector<std::pair<std::string, std::string>> FilesOfExample(const ExamplePol
   }
   std::vector<std::pair<std::string, std::string>> files = {
       {"policy.yaml", "apiVersion: policies.kyverno.io/v1\nkind: " + std::string(example.kind) +
-                          "\n" + metadata + "spec:\n" + std::string(example.spec)},
+                          "\n" + metadata + std::string(example.annotations) + "spec:\n" +
+                          std::string(example.spec)},
       {"resources.yaml", std::string(example.resources)},
       {"kyverno-test.yaml", "apiVersion: cli.kyverno.io/v1alpha1\nkind: Test\n" + metadata +
                                 "policies: [policy.yaml]\nresources: [resources.yaml]\nresults:\n" +

@@ -63,8 +63,7 @@ void DeclareCreateException(Command& create, Args& args) {
                 "CEL policies to exempt from: [KIND/]NAME (default kind: ValidatingPolicy)");
   exception.Add("--condition EXPRESSION",
                 "with --policy: CEL expression that exempt resources must meet");
-  exception.Add("--expires TIME",
-                "with --policy: RFC 3339 time, duration or never (default: 720h)");
+  exception.Add("--expires TIME", "RFC 3339 time, duration or never (default with --policy: 720h)");
   exception.Add("--container [NAME=]IMAGE",
                 "exempt only these containers, in the namespaces of --in-namespace");
   exception.Add("--in-namespace NAMESPACE",

@@ -4,6 +4,7 @@
 
 #include "doc/path.h"
 #include "go/unix_time.h"
+#include "policy/kyverno/common/exception_scope.h"
 #include "policy/kyverno/common/objects.h"
 #include "policy/kyverno/common/ttl.h"
 
@@ -38,6 +39,10 @@ std::optional<base::Error> ExpiryWarning(const input::Document& exception, std::
   warning.hint = left > 0                     ? "fix the resources that it exempts, or extend it"
                  : path.front().key == "spec" ? "it exempts nothing: remove or extend it"
                                               : "remove or extend it";
+  if (left <= 0 && policy::kyverno::NamesContainers(exception.root))
+    warning.hint =
+        "it exempts nothing, but guards the images of the Pods that it admitted: replace those "
+        "before you remove it";
   return warning;
 }
 

@@ -19,6 +19,7 @@ inline constexpr std::string_view kMessages = "convert-messages";
 inline constexpr std::string_view kScaleDown = "convert-scale-down";
 inline constexpr std::string_view kPodReleases = "convert-pod-releases";
 inline constexpr std::string_view kOrder = "convert-order";
+inline constexpr std::string_view kRepeatedItems = "convert-repeated-items";
 inline constexpr std::string_view kNulls = "convert-nulls";
 inline constexpr std::string_view kSignatureFormats = "convert-signature-formats";
 inline constexpr std::string_view kCertificateTimestamps = "convert-certificate-timestamps";

@@ -3,20 +3,23 @@
 
 #include <algorithm>
 
+#include "autogen/native.h"
 #include "base/text.h"
 #include "convert/language/conditions.h"
 #include "convert/language/text_tests.h"
 #include "convert/rules/documents.h"
 #include "convert/rules/spec_writer.h"
 #include "convert/tree/simplify.h"
+#include "policy/kyverno/common/exception_scope.h"
 
 namespace portcullis::convert {
 namespace {
 
 using doc::Value;
 
-std::vector<std::string> RuleNamesFor(const Value& spec, const Source& source) {
-  const std::string key = source.ns.empty() ? source.name : source.ns + "/" + source.name;
+std::vector<std::string> RuleNamesFor(const Value& spec, const std::string& prefix,
+                                      const Source& source) {
+  const std::string key = prefix + (source.ns.empty() ? "" : source.ns + "/") + source.name;
   std::vector<std::string> out;
   for (const Value& entry : doc::Items(spec, "exceptions")) {
     if (entry.StringAt("policyName") != key) continue;
@@ -25,8 +28,11 @@ std::vector<std::string> RuleNamesFor(const Value& spec, const Source& source) {
   return out;
 }
 
-// An exception names the rules for controllers one by one: `autogen-check-image`.
-Expr NamesRule(const std::vector<std::string>& names, const Rule& rule) {
+// An exception names the rules for controllers one by one: `autogen-check-image`. One for
+// containers need not.
+Expr NamesRule(const std::vector<std::string>& names, bool for_containers, const Rule& rule) {
+  const auto is_own = [&](const std::string& name) { return base::WildcardMatch(name, rule.name); };
+  if (for_containers && std::ranges::any_of(names, is_own)) return Bool(true);
   std::vector<std::string> kinds;
   std::size_t named = 0;
   for (const Resource& resource : rule.selection.resources) {
@@ -86,11 +92,17 @@ Value ConditionsFor(const Value& spec, const Expr& is_named, Rule rule, const So
 
 }  // namespace
 
+std::string PrefixOfNames(const Value& exception) {
+  return std::string(policy::kyverno::NamesContainers(exception) ? autogen::kContainersPrefix : "");
+}
+
 std::vector<Value> ConvertException(const Value& exception, const Source& source,
                                     const Drafts& drafts, Job& job) {
   base::Arena& arena = job.arena();
   const Value spec = MapAt(exception, "spec");
-  const std::vector<std::string> names = RuleNamesFor(spec, source);
+  const std::string prefix = PrefixOfNames(exception);
+  const bool for_containers = !prefix.empty();
+  const std::vector<std::string> names = RuleNamesFor(spec, prefix, source);
   if (!doc::Items(spec, "podSecurity").empty()) {
     const Job::Place place(job, "spec.podSecurity", false);
     job.Decline("exceptions for single Pod Security controls are not converted");
@@ -101,9 +113,11 @@ std::vector<Value> ConvertException(const Value& exception, const Source& source
   };
   std::vector<Group> groups;
   for (const Draft& draft : drafts) {
-    const Expr is_named = NamesRule(names, draft.rules[0]);
-    if (std::ranges::any_of(
-            draft.rules, [&](const Rule& rule) { return !Same(NamesRule(names, rule), is_named); }))
+    if (for_containers && draft.kind != "ValidatingPolicy") continue;
+    const Expr is_named = NamesRule(names, for_containers, draft.rules[0]);
+    if (std::ranges::any_of(draft.rules, [&](const Rule& rule) {
+          return !Same(NamesRule(names, for_containers, rule), is_named);
+        }))
       job.Decline("it names only some of the mutations that become one policy");
     if (IsFalse(is_named)) continue;
     Rule joint = draft.rules[0];
@@ -114,7 +128,7 @@ std::vector<Value> ConvertException(const Value& exception, const Source& source
         groups, [&](const Group& g) { return doc::DataEqual(g.conditions, conditions); });
     if (group == groups.end()) group = groups.insert(group, {conditions, {}});
     group->references.push_back(
-        Object(arena, {{"name", doc::MakeString(arena, draft.name)},
+        Object(arena, {{"name", doc::MakeString(arena, prefix + draft.name)},
                        {"kind", doc::MakeString(arena, KindOf(draft, source))}}));
   }
   if (!groups.empty() && !BoolAt(spec, "background", true) &&
@@ -128,7 +142,8 @@ std::vector<Value> ConvertException(const Value& exception, const Source& source
   for (const Group& group : groups) {
     std::string name(MapAt(exception, "metadata").StringAt("name"));
     if (!is_alone && !source.ns.empty()) name.append("-").append(source.ns);
-    if (!is_alone) name.append("-").append(group.references[0].StringAt("name"));
+    if (!is_alone)
+      name.append("-").append(group.references[0].StringAt("name").substr(prefix.size()));
     out.push_back(Object(
         arena, {{"apiVersion", Value::String(kCelPolicyVersion)},
                 {"kind", Value::String("PolicyException")},

@@ -454,7 +454,8 @@ Patch TranslateMerge(const Value& written, const PatchTarget& target, const Scop
             Or(WhenUnfilled(patch, scope), Or(translator.errors())),
             translator.moved(),
             translator.moved_others(),
-            translator.adds_in_list()};
+            translator.adds_in_list(),
+            /*merges=*/true};
   if (translator.is_configuration()) out.configuration = resolved.configuration;
   out.applies = resolved.applies;
   for (PatchStep& step : resolved.steps) {

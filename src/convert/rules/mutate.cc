@@ -59,6 +59,7 @@ Patch LoopPatch(const Value& loop, PatchTarget target, const Scope& outer) {
       order.empty() ? loop.Find("patchStrategicMerge") != nullptr : order == "Descending";
   Patch out{{}, Or(each.error, each.ForSome(inner.error))};
   out.adds_in_list = inner.adds_in_list;
+  out.merges = inner.merges;
   if (inner.configuration != nullptr && IsClosed(inner.configuration) && IsClosed(inner.applies)) {
     out.configuration = inner.configuration;
     out.applies = inner.applies;
@@ -120,6 +121,12 @@ patch::MergePlace PlaceOf(const Resource& resource, base::Arena& arena) {
                                               {"kind", doc::MakeString(arena, resource.kind)}}));
 }
 
+bool MayHavePodSpec(const Resource& resource) {
+  return resource.kind == "*" || resource.kind == "Pod" || resource.kind == "PodTemplate" ||
+         resource.kind == "ReplicationController" || resource.group == "apps" ||
+         resource.group == "batch";
+}
+
 // The JSON pointer to the Pod or its template.
 Expr PodPath() {
   const Expr kind = Select(Name("object"), "kind", false, Type::kString);
@@ -151,6 +158,8 @@ class MutationWriter {
       if (!loops.empty()) in_loop.emplace(job_, Indexed("foreach", i));
       const Patch patch =
           loops.empty() ? PatchOf(mutate, target, scope) : LoopPatch(loops[i], target, scope);
+      if (patch.merges && std::ranges::any_of(changed.resources, MayHavePodSpec))
+        job_.Differs(difference::kRepeatedItems);
       if (patch.adds_in_list)
         writer_.Note(
             "In a list, Kyverno's classic merge decides +( ) by the first item, and applies it to "

@@ -30,6 +30,7 @@ struct Patch {
   Moved moved = Moved::kNoneOrAll;         // of the init containers
   Moved moved_others = Moved::kNoneOrAll;  // of the containers, or of their `env`
   bool adds_in_list = false;               // an item of a list has `+( )`
+  bool merges = false;                     // it is no JSON Patch
   // The same as an ApplyConfiguration, which counts where `applies`. Null if there is none.
   Expr configuration = nullptr;
   Expr applies = Bool(true);

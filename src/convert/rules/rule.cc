@@ -2,12 +2,11 @@
 
 #include <algorithm>
 
+#include "account/account.h"
 #include "autogen/classic.h"
 #include "convert/language/conditions.h"
 #include "convert/rules/documents.h"
 #include "convert/tree/simplify.h"
-#include "go/regex.h"
-#include "json/json.h"
 
 namespace portcullis::convert {
 namespace {
@@ -26,13 +25,26 @@ bool NamesOnlyPods(const Value& part, Job& job) {
          std::ranges::all_of(doc::Items(part, "all"), names_only_pods);
 }
 
-// Kyverno rewrites only the text `request.object.spec`, and not `request."object".spec`.
-bool SpellsPathsPlainly(const Value& rule) {
-  static const auto kOtherSpelling =
-      go::Regex::Compile(
-          R"(request *\. *\\"(object|oldObject)|request\.(object|oldObject)\b([^.]|\.[^a-z]))")
-          .value();
-  return !kOtherSpelling->PartialMatch(json::ToString(rule));
+// Whether a generated rule reads the Pod's fields from the template alone. Kyverno moves only the
+// text `request.object.spec` there, and not `request."object".spec`.
+bool ReadsOnlyTemplate(const autogen::ComputedRule& generated, const Source& source) {
+  const account::Rule rule = account::ClassicRule(source.document, generated.rule);
+  const std::string inner =
+      generated.group == autogen::Group::kCronJobs ? "/spec/jobTemplate" : "/spec/template";
+  const auto selects = [](const std::string& place) {
+    return account::IsWithin(place, "match") || account::IsWithin(place, "exclude") ||
+           account::IsWithin(place, "validate/failureActionOverrides");
+  };
+  for (const auto& [path, read] : rule.reads) {
+    if (read.is_image || !rule.ReadsWhole(path) || std::ranges::all_of(read.places, selects))
+      continue;
+    for (const std::string root : {"object", "oldObject"}) {
+      const bool is_of_pod =
+          account::IsWithin(path, root + "/spec") || account::IsWithin(path, root + "/metadata");
+      if (is_of_pod && !path.starts_with(root + inner)) return false;
+    }
+  }
+  return true;
 }
 
 // A generated `foreach` mutation loses its order and its nested loops.
@@ -108,7 +120,7 @@ std::vector<Rule> RulesOf(const Source& source, Job& job) {
       if (selection.resources.empty()) continue;
       const bool joins =
           one.generated && out.size() > first && IsMovedWhole(written[i]) &&
-          SpellsPathsPlainly(written[i]) && NamesOnlyPods(MapAt(written[i], "match"), job) &&
+          ReadsOnlyTemplate(one, source) && NamesOnlyPods(MapAt(written[i], "match"), job) &&
           NamesOnlyPods(MapAt(written[i], "exclude"), job) &&
           std::ranges::all_of(out[first].selection.resources,
                               [](const Resource& r) { return r.known != nullptr; }) &&

@@ -105,6 +105,8 @@ void ConvertCleanup(const Source& source, Job& job, Drafts& out);
 // How the objects of a classic generate rule become those of its named GeneratingPolicy.
 std::vector<std::string> HandOverNotes(const Draft& draft, const Source& source);
 
+// What stands before the names of an exception's policies: nothing, unless it is for containers.
+std::string PrefixOfNames(const doc::Value& exception);
 // The PolicyExceptions that give `exception`'s exemptions from these policies.
 std::vector<doc::Value> ConvertException(const doc::Value& exception, const Source& source,
                                          const Drafts& drafts, Job& job);

@@ -49,6 +49,11 @@
   what: A changed container or `env` entry keeps its place, where Kyverno moves it to the front
   reason: The reference is Portcullis' classic engine, with its [differences](differences.md)
   directions: [other-object]
+- id: convert-repeated-items
+  about: Repeated items
+  what: Repeated `env` entries, ports and pull secrets all stay, where any merge in Kyverno keeps only the last
+  reason: A CEL mutation changes only what it names
+  directions: [other-object]
 - id: convert-nulls
   about: Explicit `null`
   what: A null in a custom resource without a CRD is not taken for an absent field

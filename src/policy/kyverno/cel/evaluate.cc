@@ -14,6 +14,7 @@
 #include "policy/common/status.h"
 #include "policy/kyverno/common/controller_requests.h"
 #include "policy/kyverno/common/exempt_containers.h"
+#include "policy/kyverno/common/objects.h"
 #include "policy/kyverno/common/report.h"
 
 namespace portcullis::policy::kyverno {
@@ -82,10 +83,16 @@ bool SkipsAs(autogen::GeneratedRule rule, const PolicyCommon& policy, RequestCon
 
 // Whether a policy that names Pod controllers itself skips the request as a generated rule would.
 bool SparesController(const PolicyCommon& policy, RequestContext& context) {
-  const std::string_view kind = context.request.kind.kind;
-  if (!policy.spares_controllers || kind == "Pod") return false;
+  if (!policy.spares_controllers) return false;
+  const match::AdmissionRequest& request = context.request;
+  const doc::Value spec =
+      MapAt(request.object.is_null() ? request.old_object : request.object, "spec");
   autogen::GeneratedRule rule = policy.generated;
-  if (kind == "CronJob") rule.group = autogen::Group::kCronJobs;
+  if (spec.Find("jobTemplate") != nullptr) {
+    rule.group = autogen::Group::kCronJobs;
+  } else if (spec.Find("template") == nullptr) {
+    return false;
+  }
   return SkipsAs(rule, policy, context);
 }
 

@@ -454,6 +454,8 @@ Grants Evaluate(std::span<const Attached> exceptions, const GrantRules& rules,
   for (const Attached& attached : exceptions) {
     const PolicyException& exception = *attached.exception;
     if (rules.context != nullptr && !exception.scope.Covers(rules.context->request)) continue;
+    // Even the list of their errors would be the policy's memory.
+    if (!exception.scope.tenant.empty() && budget.is_spent()) continue;
     std::string_view text;
     std::string_view reason;
     const Attempt result = exception.scope.tenant.empty()

@@ -10,6 +10,7 @@
 #include "policy/kyverno/cel/outage.h"
 #include "policy/kyverno/cel/validating_exceptions.h"
 #include "policy/kyverno/common/controller_requests.h"
+#include "policy/kyverno/common/exempt_containers.h"
 
 namespace portcullis::policy::kyverno {
 namespace {
@@ -308,8 +309,9 @@ Evaluation EvaluateWhole(const ValidatingPolicy& policy, RequestContext& context
 }  // namespace
 
 Evaluation EvaluateValidating(const ValidatingPolicy& policy, RequestContext& context) {
-  if (policy.container_exceptions.empty() || IsScopeCheck(context))
-    return EvaluateWhole(policy, context);
+  const bool is_plain = policy.container_exceptions.empty() &&
+                        RejudgedContainer(policy.self_service, context.request).empty();
+  if (is_plain || IsScopeCheck(context)) return EvaluateWhole(policy, context);
   return EvaluateWithoutContainers(
       policy, context, [&](RequestContext& request) { return EvaluateWhole(policy, request); });
 }

@@ -44,8 +44,8 @@ Evaluation EvaluateWithoutContainers(const PolicyCommon& policy, RequestContext&
     return granted;
   };
   std::vector<Evaluation> results;
-  const ContainerDecision decision =
-      DecideWithoutContainers(context, exceptions, grant, [&](RequestContext& request) {
+  const ContainerDecision decision = DecideWithoutContainers(
+      context, policy.self_service, exceptions, grant, [&](RequestContext& request) {
         const Evaluation& result = results.emplace_back(evaluate(request));
         return result.matched ? result.outcome : Outcome::kSkip;
       });

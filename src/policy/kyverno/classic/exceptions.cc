@@ -155,12 +155,12 @@ ExceptionAnswer Ask(const Exception& exception, const ExceptedRule& rule, const 
                     Context& context, TenantBudget& budget, bool explains) {
   using State = ExceptionAnswer::State;
   if (!exception.scope.Covers(context.request().request)) return {State::kNotMatched};
-  if (exception.scope.tenant.empty())
-    return AskInScope(exception, rule, subject, context, explains);
   std::string_view why = WhyNotAttached(exception.scope, rule.validates, rule.terms);
-  if (why.empty())
+  if (why.empty() && exception.scope.only_validates())
     why = rule.terms.WhyNot(exception.scope, cel::NowOf(&context.request()), context.arena());
   if (!why.empty()) return {State::kNotMatched, why};
+  if (exception.scope.tenant.empty())
+    return AskInScope(exception, rule, subject, context, explains);
   ExceptionAnswer answer;
   const bool is_answered = budget.Run(context.request(), [&](RequestContext& own) {
     // A tenant does not see the rule's context, which may hold lookups.

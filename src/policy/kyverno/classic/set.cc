@@ -183,7 +183,8 @@ void ClassicSet::Evaluate(Phase phase, std::span<const std::uint32_t> candidates
              context.reconciling->rule.empty() || context.reconciling->rule == rule.name;
     };
     const auto evaluate = [&] {
-      if (kind == RuleKind::kValidate && NeedsRepeatedValidation(policy) && !IsScopeCheck(context))
+      if (kind == RuleKind::kValidate && NeedsRepeatedValidation(policy, context.request) &&
+          !IsScopeCheck(context))
         return ValidateRepeatedly(policy, variables, context, answers, is_asked);
       PolicyRun(policy, variables, context).Evaluate(kind, answers, is_asked);
     };

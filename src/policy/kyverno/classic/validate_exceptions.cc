@@ -38,7 +38,8 @@ class RepeatedValidation {
     for (const Exception* exception : exceptions_) scopes.push_back(&exception->scope);
     std::vector<std::optional<RuleResult>> results;
     const ContainerDecision decision = DecideWithoutContainers(
-        context_, scopes, [this](RequestContext& request) { return Granted(request); },
+        context_, policy_.self_service, scopes,
+        [this](RequestContext& request) { return Granted(request); },
         [&](RequestContext& request) {
           const auto& result = results.emplace_back(Evaluate(request, /*with_exceptions=*/true));
           return result ? result->outcome : Outcome::kSkip;
@@ -124,8 +125,9 @@ class RepeatedValidation {
 
 }  // namespace
 
-bool NeedsRepeatedValidation(const Policy& policy) {
-  return !policy.container_exceptions.empty() || HasWeighedExceptions(policy);
+bool NeedsRepeatedValidation(const Policy& policy, const match::AdmissionRequest& request) {
+  return !policy.container_exceptions.empty() || HasWeighedExceptions(policy) ||
+         !RejudgedContainer(policy.self_service, request).empty();
 }
 
 void ValidateRepeatedly(const Policy& policy, Context& variables, RequestContext& context,

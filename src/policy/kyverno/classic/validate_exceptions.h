@@ -8,8 +8,8 @@
 
 namespace portcullis::policy::kyverno::classic {
 
-// Whether the policy has such exceptions.
-bool NeedsRepeatedValidation(const Policy& policy);
+// Whether the policy has such exceptions, or judges this update as a creation.
+bool NeedsRepeatedValidation(const Policy& policy, const match::AdmissionRequest& request);
 
 // As PolicyRun::Evaluate for RuleKind::kValidate.
 void ValidateRepeatedly(const Policy& policy, Context& variables, RequestContext& context,

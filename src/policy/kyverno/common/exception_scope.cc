@@ -134,17 +134,23 @@ bool ExceptionScope::Covers(const match::AdmissionRequest& request) const {
          (namespaces.empty() || std::ranges::count(namespaces, request.ns) != 0);
 }
 
+bool NamesContainers(const doc::Value& exception) {
+  return MapAt(MapAt(exception, "metadata"), "annotations").Find(kContainersAnnotation) != nullptr;
+}
+
 ExceptionScope LoadScope(const doc::Value& exception, ExceptionUse use, FieldErrors& errors) {
   ExceptionScope out;
   const doc::Value metadata = MapAt(exception, "metadata");
   const std::string ns(metadata.StringAt("namespace"));
   out.key = (ns.empty() ? "" : ns + "/") + std::string(metadata.StringAt("name"));
   out.is_weighed = use.is_weighed;
-  if (use.is_tenants) {
-    out.tenant = ns.empty() ? "default" : ns;
-    LoadLifetime(exception, out);
-  }
+  if (use.is_tenants) out.tenant = ns.empty() ? "default" : ns;
   LoadContainers(MapAt(metadata, "annotations"), out, errors);
+  if (!out.tenant.empty() && !out.namespaces.empty() &&
+      std::ranges::count(out.namespaces, out.tenant) == 0)
+    errors.Invalid(AnnotationPath(kNamespacesAnnotation), out.namespaces.front(),
+                   "a self-service exception applies only to its own namespace");
+  if (out.only_validates()) LoadLifetime(exception, out);
   for (const std::string_view list : {"images", "allowedValues", "podSecurity"}) {
     if (!out.containers.empty() && !doc::Items(MapAt(exception, "spec"), list).empty())
       errors.Forbidden(Child("spec", list), "an exception for containers exempts them wholly");
@@ -184,14 +190,14 @@ SelfService SelfService::Load(const doc::Value& policy, std::vector<LoadReport::
 
 std::string_view SelfService::WhyNot(const ExceptionScope& scope, std::int64_t now_ns,
                                      base::Arena& arena) const {
-  if (scope.tenant.empty()) return {};
+  const bool is_limited = longest && !scope.tenant.empty();
   const std::int64_t now = now_ns / go::kUnixSecond;
   if (scope.expiry) {
     const std::int64_t end = *scope.expiry + (scope.expiry_counts_from_now ? now : 0);
     if (now >= end) return "it has expired";
-    if (!longest || end - scope.created.value_or(now) <= *longest) return {};
+    if (!is_limited || end - scope.created.value_or(now) <= *longest) return {};
   }
-  if (!longest) return {};
+  if (!is_limited) return {};
   return arena.Join({"the policy demands that it expires within ",
                      go::GoDuration(*longest * go::kUnixSecond), " of its creation"});
 }

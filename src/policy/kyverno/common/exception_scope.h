@@ -44,7 +44,7 @@ struct ExceptionScope {
   std::string tenant;                         // of a self-service exception: its namespace
   bool is_weighed = false;                    // see ExceptionUse
 
-  // Of a self-service exception, in seconds since 1970. One that is not stored is created now.
+  // Of one that only validates, in seconds since 1970. One that is not stored is created now.
   std::optional<std::int64_t> created;
   std::optional<std::int64_t> expiry;
   bool expiry_counts_from_now = false;
@@ -54,6 +54,9 @@ struct ExceptionScope {
   // Whether the request is for an object in its namespaces.
   bool Covers(const match::AdmissionRequest& request) const;
 };
+
+// Such an exception outlives its expiry, because it guards the images of the Pods that it admitted.
+bool NamesContainers(const doc::Value& exception);
 
 // Reads the metadata of an exception.
 ExceptionScope LoadScope(const doc::Value& exception, ExceptionUse use, FieldErrors& errors);
@@ -71,7 +74,7 @@ struct SelfService {
   // A value that means nothing allows nothing, and adds a note.
   static SelfService Load(const doc::Value& policy, std::vector<LoadReport::Note>& notes);
 
-  // Why an exception does not meet the terms; empty if it does, or if it is not a tenant's.
+  // Why an exception does not hold now: it has expired, or is a tenant's and breaks the terms.
   std::string_view WhyNot(const ExceptionScope& scope, std::int64_t now_ns,
                           base::Arena& arena) const;
 };

@@ -9,6 +9,7 @@
 #include "base/text.h"
 #include "doc/edit.h"
 #include "doc/path.h"
+#include "policy/kyverno/common/objects.h"
 
 namespace portcullis::policy::kyverno {
 namespace {
@@ -113,14 +114,16 @@ class ContainerJudge {
     }
   }
 
-  ContainerDecision Decide() {
+  // `rejudged` makes an update count as a creation, whatever the exceptions are.
+  ContainerDecision Decide(std::string_view rejudged) {
     const match::AdmissionRequest& request = context_.request;
     ContainerDecision real = Evaluate(context_);
     const bool is_update = request.object.is_map() && request.old_object.is_map();
     const auto is_named = [&](const Value& one) { return FirstThatNames(named_, one) != nullptr; };
-    if (named_.empty() || (!is_update && !Objects(real.outcome)) ||
-        (!HasContainer(request.object, is_named) && !HasContainer(request.old_object, is_named)))
-      return real;
+    const bool may_exempt =
+        !named_.empty() && (is_update || Objects(real.outcome)) &&
+        (HasContainer(request.object, is_named) || HasContainer(request.old_object, is_named));
+    if (!may_exempt && rejudged.empty()) return real;
     const ExceptionScopes granted = Granted(request);
     const Remainder now(request.object, granted, context_.arena);
     match::AdmissionRequest unchanged = request;
@@ -131,7 +134,7 @@ class ContainerJudge {
                                 ? Tolerated(real, now, before)
                                 : Without(real, request, now, before);
     if (!is_update || out.outcome == Outcome::kFail) return out;
-    const std::string_view leaving = Leaving(now, before);
+    const std::string_view leaving = rejudged.empty() ? Leaving(now, before) : rejudged;
     if (leaving.empty()) return out;
     ContainerDecision created =
         Without(Evaluate(Creation()), Creation(), now, Remainder({}, {}, context_.arena));
@@ -271,9 +274,7 @@ std::string_view ContainerDecision::Message(std::string_view message, base::Aren
       text = WithItemBack(text, std::string(container.list), container.index);
   }
   if (!leaving.empty())
-    text.append(" (judged as a creation: container ")
-        .append(leaving)
-        .append(" is no longer exempt)");
+    text.append(" (judged as a creation: container ").append(leaving).append(" has changed)");
   return arena.CopyString(text);
 }
 
@@ -284,11 +285,28 @@ std::string_view ContainerDecision::Path(std::string_view path, base::Arena& are
   return arena.CopyString(text);
 }
 
-ContainerDecision DecideWithoutContainers(RequestContext& context,
+std::string_view RejudgedContainer(const SelfService& terms,
+                                   const match::AdmissionRequest& request) {
+  if (!terms.is_allowed || request.operation != match::Operation::kUpdate ||
+      !request.kind.group.empty() || request.kind.kind != "Pod")
+    return {};
+  // An update cannot reorder containers.
+  for (const std::string_view list : kListsOfContainers) {
+    const auto now = doc::Items(MapAt(request.object, "spec"), list);
+    const auto before = doc::Items(MapAt(request.old_object, "spec"), list);
+    for (std::size_t i = 0; i < std::min(now.size(), before.size()); ++i) {
+      if (now[i].StringAt("image") != before[i].StringAt("image")) return now[i].StringAt("name");
+    }
+  }
+  return {};
+}
+
+ContainerDecision DecideWithoutContainers(RequestContext& context, const SelfService& terms,
                                           const ExceptionScopes& exceptions,
                                           absl::FunctionRef<ExceptionScopes(RequestContext&)> grant,
                                           absl::FunctionRef<Outcome(RequestContext&)> evaluate) {
-  return ContainerJudge(context, exceptions, grant, evaluate).Decide();
+  return ContainerJudge(context, exceptions, grant, evaluate)
+      .Decide(RejudgedContainer(terms, context.request));
 }
 
 void AddUpdates(IndexEntry& entry) {

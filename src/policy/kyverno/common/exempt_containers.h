@@ -50,9 +50,14 @@ struct ContainerDecision {
   std::string_view Path(std::string_view path, base::Arena& arena) const;
 };
 
+// Tenants can edit and delete their exceptions, so a policy that allows those judges every change
+// of a Pod's image as a creation. Gives the name of that container, or nothing.
+std::string_view RejudgedContainer(const SelfService& terms,
+                                   const match::AdmissionRequest& request);
+
 // `exceptions` are all that name the rule. `grant` gives those whose conditions hold for a request.
 // `evaluate` is called with `context` itself first, and gives kSkip if the rule says nothing.
-ContainerDecision DecideWithoutContainers(RequestContext& context,
+ContainerDecision DecideWithoutContainers(RequestContext& context, const SelfService& terms,
                                           const ExceptionScopes& exceptions,
                                           absl::FunctionRef<ExceptionScopes(RequestContext&)> grant,
                                           absl::FunctionRef<Outcome(RequestContext&)> evaluate);

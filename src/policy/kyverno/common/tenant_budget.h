@@ -41,6 +41,8 @@ class TenantBudget final : private base::WorkMeter {
     return !is_spent_;
   }
 
+  bool is_spent() const { return is_spent_; }
+
  private:
   static constexpr std::size_t kBytes = std::size_t{2} << 20;
 
@@ -53,7 +55,7 @@ class TenantBudget final : private base::WorkMeter {
 
   base::Arena arena_;
   std::uint64_t steps_ = 20'000;
-  std::uint64_t work_ = 10'000'000;  // a tenth of a second at worst
+  std::uint64_t work_ = 1'000'000;  // ten milliseconds at worst
   bool is_spent_ = false;
 };
 
