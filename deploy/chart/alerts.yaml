@@ -31,19 +31,25 @@ groups:
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: Kyverno's ConfigMap is missing. Each replica that restarts loses its resource filters and other exemptions.
+          summary: Kyverno's ConfigMap is missing. Its last known settings stay in force. Restore it, or set the value kyvernoSettings.
       - alert: PortcullisKyvernoRunning
         expr: max(portcullis_kyverno_running) > 0
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: Kyverno is running although Portcullis has taken over, so both may write the same objects. The log names its Lease.
+          summary: Kyverno is running although Portcullis has taken over, so the controllers of Portcullis wait. The log names its Lease.
       - alert: PortcullisBrokenPolicies
         expr: max(portcullis_broken_policies) > 0
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: A policy cannot be loaded. See its status or /readyz?verbose.
+      - alert: PortcullisUnreachablePolicies
+        expr: max(portcullis_unreachable_policies) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: No request can reach a policy, so it enforces nothing. See its condition Reachable or /readyz?verbose.
       - alert: PortcullisPoliciesStale
         expr: max(portcullis_source_problems) > 0
         for: 10m

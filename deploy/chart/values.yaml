@@ -36,7 +36,7 @@ selfServiceExceptions: false
 # Take over a Kyverno installation: read the ConfigMap kyverno/kyverno, use Kyverno's webhook names, and bind the ClusterRole `view`.
 # The controllers then delete and overwrite objects only where Kyverno does (docs/controllers.md).
 kyvernoCompat: false
-# That ConfigMap as NAMESPACE/NAME. If empty, kyverno/kyverno.
+# That ConfigMap as NAMESPACE/NAME. If empty, kyverno/kyverno. The controllers wait while Kyverno's run in that namespace.
 kyvernoConfig: ""
 # The data of that ConfigMap. If not empty, the release has a ConfigMap of its own with it, and Kyverno's is not read.
 kyvernoSettings: {}

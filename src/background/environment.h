@@ -14,6 +14,7 @@
 #include <functional>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <thread>
@@ -77,6 +78,8 @@ struct RuntimeOptions {
   bool has_native_policies = false;                    // the views have those of the cluster
   controllers::OtherWriters* other_writers = nullptr;  // borrowed
   KyvernoMetrics* kyverno_metrics = nullptr;           // the same; null without --kyverno-compat
+  // The same. Whether Kyverno does the work of `enabled`; no value until that is known.
+  const std::atomic<std::optional<bool>>* waits_for_kyverno = nullptr;
 };
 
 // It outlives all controllers and their jobs.

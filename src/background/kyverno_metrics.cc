@@ -108,9 +108,7 @@ bool HasKyvernoMetric(std::string_view name) {
   return name == kRequestsMetric || name == kReviewDurationMetric || name == kRuleInfoMetric ||
          name == kChangesMetric ||
          std::ranges::any_of(kKyvernoMetricNames, [name](const MetricNames& names) {
-           // Nothing measures how long generating takes.
-           return name == names.results ||
-                  (name == names.duration && names.verb != policy::Verb::kGenerate);
+           return name == names.results || name == names.duration;
          });
 }
 

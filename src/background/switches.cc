@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <optional>
 #include <utility>
 
 #include "background/cluster/objects.h"
@@ -35,14 +36,19 @@ void Switches::OnAnswer(const kube::ApiAnswer& answer) {
   env_.complaints.Tell("get " + path_, answer.is_absent() ? "" : answer.problem);
   // Neither an error nor the deletion of the Lease ends a pause.
   if (!answer.ok() && (is_known_ || !(answer.is_absent() || answer.status == 403))) return;
+  const std::optional<bool> waits =
+      env_.waits_for_kyverno == nullptr ? false : env_.waits_for_kyverno->load();
+  if (!waits.has_value()) return timer_.Start(kPeriod / 4);
   const bool was_known = std::exchange(is_known_, true);
   if (answer.ok()) lease_.See(answer.object, 0);
-  const bool pauses = lease_.is_paused();
+  const bool pauses = lease_.is_paused() || *waits;
   const bool has_toggled = env_.paused.exchange(pauses) != pauses;
   env_.shows_pause = pauses;
   if (was_known ? has_toggled : pauses) {
     env_.log.Write(telemetry::Level::kWarning,
-                   pauses ? "the controllers are paused" : "the controllers are resumed",
+                   *waits   ? "the controllers are paused until those of Kyverno have stopped"
+                   : pauses ? "the controllers are paused"
+                            : "the controllers are resumed",
                    {{"annotation", kube::kControllersSwitch}});
   }
   if (has_toggled) toggled_();

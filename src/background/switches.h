@@ -2,7 +2,8 @@
 #define PORTCULLIS_BACKGROUND_SWITCHES_H_
 
 // Follows the annotations with which an operator steers the controllers. They are on the Lease of
-// the webhooks, beside the emergency stop. Thread of the loop only.
+// the webhooks, beside the emergency stop. A running Kyverno pauses the controllers too. Thread of
+// the loop only.
 
 #include <functional>
 #include <string>

@@ -1,71 +1,73 @@
 #include "controllers/kyverno_watch.h"
 
-#include <array>
 #include <ctime>
-#include <string_view>
-#include <utility>
 
 #include "doc/path.h"
 #include "go/time.h"
-#include "kube/reflector.h"
 
 namespace portcullis::controllers {
-namespace {
 
-constexpr std::array<std::string_view, 4> kKyvernoLeases = {
-    "kyverno", "kyverno-background-controller", "kyverno-reports-controller",
-    "kyverno-cleanup-controller"};
+std::vector<std::string_view> KyvernoLeasesFor(const Selection& enabled) {
+  std::vector<std::string_view> out;
+  if (enabled.has_triggers()) out.emplace_back("kyverno-background-controller");
+  if (enabled.reports) out.emplace_back("kyverno-reports-controller");
+  if (enabled.cleanup || enabled.ttl) out.emplace_back("kyverno-cleanup-controller");
+  return out;
+}
 
-bool IsBeingRenewed(const doc::Value& lease) {
-  constexpr std::int64_t kRecently = 120;  // seconds; Kyverno renews every two, but clocks differ
+std::int64_t SecondsHeld(const doc::Value& lease) {
+  constexpr std::int64_t kClockSkew = 120;
   const doc::Value* spec = doc::Member(lease, "spec");
-  if (spec == nullptr) return false;
+  if (spec == nullptr) return 0;
+  const doc::Value* given = doc::Member(*spec, "leaseDurationSeconds");
+  const std::int64_t seconds = given != nullptr && given->is_int() ? given->as_int() : kClockSkew;
   const auto renewed = go::ParseRfc3339(spec->StringAt("renewTime"), {});
-  return renewed && renewed->seconds > std::time(nullptr) - kRecently;
+  return renewed && renewed->seconds + seconds + kClockSkew > std::time(nullptr) ? seconds : 0;
 }
 
-}  // namespace
-
-KyvernoWatch::KyvernoWatch(Manager& manager, telemetry::Log& log, std::function<void(bool)> changed)
-    : manager_(manager), log_(log), changed_(std::move(changed)) {
-  manager.OnBeat([this] { OnBeat(); });
+KyvernoWatch::KyvernoWatch(kube::ApiClient& client, telemetry::Log& log,
+                           std::function<void()> changed)
+    : log_(log),
+      changed_(std::move(changed)),
+      loop_(client.loop()),
+      complaints_(log, troubles_, "cannot tell whether Kyverno is running",
+                  "Kyverno's Leases can be read again"),
+      expiry_(loop_, [this] { Refresh(); }) {
+  std::vector<std::string_view> names =
+      KyvernoLeasesFor({.reports = true, .generate = true, .cleanup = true});
+  names.push_back(kKyvernoAdmissionLease);
+  const auto held_until = [this](const doc::Value& lease, const std::uint64_t*) {
+    return uv_now(loop_) + 1000 * static_cast<std::uint64_t>(SecondsHeld(lease));
+  };
+  for (const std::string_view name : names) {
+    leases_.emplace_back(
+        client, complaints_,
+        kube::WatchTarget{"/apis/coordination.k8s.io/v1/leases", std::string(name)}, held_until,
+        [this] { Refresh(); });
+  }
 }
 
-void KyvernoWatch::OnBeat() {
-  constexpr std::uint64_t kPeriod = 30'000;
-  if (!manager_.election().leads()) return Conclude({});
-  const std::uint64_t now = uv_now(manager_.client().loop());
-  if (now < look_again_) return;
-  look_again_ = now + kPeriod;
-  Ask(0);
-}
-
-// Kyverno can be in any namespace. RBAC limits a list to the name in its selector.
-void KyvernoWatch::Ask(std::size_t lease) {
-  if (lease == kKyvernoLeases.size()) return Conclude({});
-  const std::string name(kKyvernoLeases[lease]);
-  manager_.client().Send(
-      {.target =
-           "/apis/coordination.k8s.io/v1/leases?resourceVersion=0&fieldSelector=metadata.name%3D" +
-           name},
-      [this, lease, name](const kube::ApiAnswer& answer) {
-        if (answer.status == 403 && !std::exchange(is_refused_, true))
-          log_.Write(telemetry::Level::kWarning, "cannot tell whether Kyverno is running",
-                     {{"problem", answer.problem}});
-        if (!answer.ok()) return;
-        for (const doc::Value& found : doc::Items(answer.object, "items")) {
-          if (IsBeingRenewed(found))
-            return Conclude(std::string(kube::MetadataField(found, "namespace")) + "/" + name);
-        }
-        Ask(lease + 1);
-      });
-}
-
-void KyvernoWatch::Conclude(const std::string& holder) {
-  if (std::exchange(is_running_, !holder.empty()) == !holder.empty()) return;
-  if (is_running_)
-    log_.Write(telemetry::Level::kWarning, "Kyverno is running too", {{"lease", holder}});
-  changed_(is_running_);
+void KyvernoWatch::Refresh() {
+  const std::uint64_t now = uv_now(loop_);
+  decltype(held_) held;
+  for (const auto& informer : leases_) {
+    const bool is_unavailable =
+        informer.problem_status() == 403 || informer.problem_status() == 404;
+    if (!is_known_ && !informer.is_synced() && !is_unavailable) return;
+    for (const auto& [key, lease] : informer.entries()) {
+      if (lease.stored <= now) continue;
+      held.insert(key);
+      expiry_.StartWithin(lease.stored - now);
+    }
+  }
+  if (std::exchange(is_known_, true) && held == held_) return;
+  for (const auto& [ns, name] : held) {
+    if (!Holds(ns, name))
+      log_.Write(telemetry::Level::kWarning, "Kyverno is running too",
+                 {{"lease", std::string(ns).append("/").append(name)}});
+  }
+  held_ = std::move(held);
+  changed_();
 }
 
 }  // namespace portcullis::controllers

@@ -30,6 +30,10 @@ class Manager {
   // This replica leads, and knows all that the previous leader knew.
   bool may_write() const { return election_.leads() && has_caught_up_ && has_caught_up_(); }
 
+  // Somebody has paused the controllers, or Kyverno does their work.
+  bool is_paused() const { return election_.is_paused() || waits_for_kyverno_; }
+  void WaitForKyverno(bool waits) { waits_for_kyverno_ = waits; }
+
   // `beat` runs on every replica after each beat of the election.
   void OnBeat(std::function<void()> beat) { beats_.push_back(std::move(beat)); }
   // A queue that runs while may_write(), and lives as long as the manager.
@@ -44,6 +48,7 @@ class Manager {
   const CatchUp catch_up_;
   std::function<bool()> has_caught_up_;  // set while this replica leads
   bool was_writing_ = false;
+  bool waits_for_kyverno_ = false;
   std::vector<std::function<void()>> beats_;
   std::deque<WorkQueue> queues_;
   kube::Election election_;

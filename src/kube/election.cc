@@ -66,19 +66,23 @@ void Election::Hurry() {
 }
 
 void Election::Share(std::string_view annotation, Update update) {
-  annotation_ = annotation;
-  update_ = std::move(update);
+  shared_[std::string(annotation)] = std::move(update);
 }
 
 std::string Election::Annotated(const std::string& lease) const {
-  if (!update_) return lease;
+  if (shared_.empty()) return lease;
   base::Arena arena;
-  const doc::Value found = *json::Parse(lease, arena);
+  doc::Value found = *json::Parse(lease, arena);
   const doc::Value* annotations = doc::LookupKeys(found, {"metadata", "annotations"});
-  const std::string_view value = annotations == nullptr ? "" : annotations->StringAt(annotation_);
-  const std::string wanted = update_(value);
-  return wanted == value ? lease
-                         : json::ToString(WithAnnotation(found, annotation_, wanted, arena));
+  bool has_changed = false;
+  for (const auto& [name, update] : shared_) {
+    const std::string_view value = annotations == nullptr ? "" : annotations->StringAt(name);
+    const std::string wanted = update(value);
+    if (wanted == value) continue;
+    found = WithAnnotation(found, name, arena.CopyString(wanted), arena);
+    has_changed = true;
+  }
+  return has_changed ? json::ToString(found) : lease;
 }
 
 void Election::See(const doc::Value& lease) {

@@ -14,6 +14,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <string>
 #include <string_view>
 
@@ -57,7 +58,7 @@ class Election {
   void Write();
   void Put(const std::string& lease);
   void See(const doc::Value& lease);
-  // `lease` with the shared annotation as it should be.
+  // `lease` with the shared annotations as they should be.
   std::string Annotated(const std::string& lease) const;
   void GiveBack();
   void Rest(const ApiAnswer& answer);
@@ -69,9 +70,8 @@ class Election {
   const std::string path_;
   const std::function<void()> beat_;
   Lease lease_;
-  std::string annotation_;
-  Update update_;
-  std::string version_;  // of the Lease, as it was seen last
+  std::map<std::string, Update> shared_;  // by annotation
+  std::string version_;                   // of the Lease, as it was seen last
   net::Timer timer_;
   std::uint64_t renewed_ = 0;  // when the last renewal began that succeeded
   bool calling_ = false;

@@ -10,6 +10,7 @@
 #include "go/encoding.h"
 #include "go/url.h"
 #include "json/json.h"
+#include "migrate/leftovers.h"
 #include "yaml/yaml.h"
 
 namespace portcullis::migrate {
@@ -170,7 +171,89 @@ base::Result<void> CheckReleases(background::ClusterClient& client,
   return {};
 }
 
+constexpr std::string_view kStillInGit = " still deploys Kyverno; remove that from Git first";
+
+bool IsPolicyGroup(std::string_view group) {
+  return group == "kyverno.io" || group == "policies.kyverno.io";
+}
+
+bool IsBeingDeleted(const Value& object) {
+  return !MetadataField(object, "deletionTimestamp").empty();
+}
+
+// Flux retries a refused deletion, and is not ready until it has succeeded. `config` is Kyverno's
+// ConfigMap, which has outlived it; it may be null.
+base::Result<void> CheckFlux(background::ClusterClient& client, const std::string& group,
+                             std::string_view plural, const std::vector<Value>& policies,
+                             const Value& config, std::vector<std::string>& out) {
+  const std::string config_id =
+      std::string(MetadataField(config, "namespace")) + "_" + NameOf(config) + "__ConfigMap";
+  return ListAll(client, group, plural, {}, [&](const Value& owner) {
+    const auto is_owned = [&](const Value& object) {
+      return LabelsOf(object).StringAt(group + "/name") == MetadataField(owner, "name") &&
+             LabelsOf(object).StringAt(group + "/namespace") == MetadataField(owner, "namespace");
+    };
+    const Value status = MapAt(owner, "status");
+    const auto entries = doc::Items(MapAt(status, "inventory"), "entries");
+    const auto is_config = [&](const Value& entry) { return entry.StringAt("id") == config_id; };
+    if (is_owned(config) && (entries.empty() || std::ranges::any_of(entries, is_config)))
+      out.push_back(Describe(owner).append(kStillInGit));
+    if (std::ranges::none_of(policies, is_owned)) return;
+    const auto says_ready = [](const Value& condition) {
+      return condition.StringAt("type") == "Ready" && condition.StringAt("status") == "True";
+    };
+    if (IsBeingDeleted(owner)) {
+      out.push_back(Describe(owner) +
+                    " is being deleted with its policies; suspend it, and restore it in Git");
+    } else if (std::ranges::none_of(doc::Items(status, "conditions"), says_ready)) {
+      out.push_back(
+          Describe(owner) +
+          " has policies and is not ready; if it fails to prune them, restore them in Git");
+    }
+  });
+}
+
+base::Result<void> CheckArgo(background::ClusterClient& client, const Value& config,
+                             std::vector<std::string>& out) {
+  return ListAll(client, "argoproj.io", "applications", {}, [&](const Value& application) {
+    bool prunes = false;
+    for (const Value& one : doc::Items(MapAt(application, "status"), "resources")) {
+      const bool is_wanted = !background::FlagAt(one, {"requiresPruning"});
+      if (is_wanted && one.StringAt("kind") == "ConfigMap" &&
+          one.StringAt("name") == MetadataField(config, "name") &&
+          one.StringAt("namespace") == MetadataField(config, "namespace"))
+        out.push_back(Describe(application).append(kStillInGit));
+      prunes = prunes || (IsPolicyGroup(one.StringAt("group")) &&
+                          (!is_wanted || IsBeingDeleted(application)));
+    }
+    if (prunes) out.push_back(Describe(application) + " would prune policies; restore them in Git");
+  });
+}
+
 }  // namespace
+
+base::Result<std::vector<std::string>> FinishObstacles(background::ClusterClient& client,
+                                                       const Value& kyverno) {
+  base::Arena arena;
+  std::vector<Value> policies;
+  const auto resources = client.resources();
+  for (const background::ResourcePtr& resource : resources->all()) {
+    if (!IsPolicyGroup(resource->group) || !resource->is_preferred) continue;
+    PC_TRY(ListAll(client, resource->group, resource->plural, {.metadata_only = true},
+                   [&](const Value& one) { policies.push_back(doc::DeepCopy(arena, one)); }));
+  }
+  Value config;
+  if (const std::string_view name = kyverno.StringAt("configMap"); !name.empty()) {
+    PC_ASSIGN(
+        config,
+        ReadKept(client, LeftoverEntry(kyverno.StringAt("namespace"), "configmaps", name), arena));
+  }
+  std::vector<std::string> out;
+  PC_TRY(CheckFlux(client, "kustomize.toolkit.fluxcd.io", "kustomizations", policies, config, out));
+  PC_TRY(CheckFlux(client, "helm.toolkit.fluxcd.io", "helmreleases", policies, config, out));
+  PC_TRY(CheckArgo(client, config, out));
+  return out;
+}
 
 base::Result<std::vector<std::string>> RemovalObstacles(background::ClusterClient& client,
                                                         const std::vector<std::string>& kept) {

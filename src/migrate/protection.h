@@ -19,6 +19,11 @@ base::Result<std::vector<std::string>> RemovalObstacles(background::ClusterClien
 // The same for those of the CRDs that Flux or Argo CD visibly tracks, and may prune.
 base::Result<std::vector<std::string>> PrunableDefinitions(background::ClusterClient& client);
 
+// Why policies must not become deletable yet: Flux or Argo CD still deploys Kyverno, or may be
+// waiting to prune one. `kyverno` is that member of plan.json, and may be empty.
+base::Result<std::vector<std::string>> FinishObstacles(background::ClusterClient& client,
+                                                       const Value& kyverno);
+
 }  // namespace portcullis::migrate
 
 #endif  // PORTCULLIS_MIGRATE_PROTECTION_H_

@@ -36,7 +36,6 @@ Value StageValues(const ChartValues& values, Stage stage, base::Arena& arena) {
   controllers.Set("paused", Value::Bool(stage < Stage::kControllers));
   if (stage == Stage::kWithoutKyverno) {
     controllers.Remove("updateRequestsFrom");
-    out.Remove("kyvernoConfig");
     out.Set("kyvernoSettings", values.settings);
   }
   doc::ListBuilder bindings;

@@ -4,6 +4,7 @@
 #include <set>
 #include <utility>
 
+#include "controllers/kyverno_watch.h"
 #include "kube/lease.h"
 #include "migrate/protection.h"
 #include "migrate/stages.h"
@@ -33,6 +34,8 @@ class StatusReader {
     PC_TRY(ReadWebhooks("validating"));
     PC_TRY(ReadWebhooks("mutating"));
     PC_TRY(ReadKyverno(kyverno_.ns.empty() ? kyverno_namespace : kyverno_.ns));
+    PC_TRY(ReadKyvernoLeases());
+    PC_TRY(ReadPolicyGuard());
     if (out_.Phase() == "done") {
       PC_ASSIGN(out_.prunable, PrunableDefinitions(client_));
     }
@@ -49,9 +52,9 @@ class StatusReader {
                    });
   }
 
-  base::Result<Value> GetLease(const std::string& name) {
+  base::Result<Value> GetLease(const std::string& ns, std::string_view name) {
     return client_.Get(
-        "/apis/coordination.k8s.io/v1/namespaces/" + portcullis_.ns + "/leases/" + name, arena_);
+        "/apis/coordination.k8s.io/v1/namespaces/" + ns + "/leases/" + std::string(name), arena_);
   }
 
   void CheckRollout(const Deployment& deployment) {
@@ -87,13 +90,13 @@ class StatusReader {
     if (out_.observes) enforces = {"Portcullis only observes"};
     if (!portcullis_.webhook->IsAvailable())
       enforces.emplace_back("Portcullis has no available Pod");
-    PC_ASSIGN(const Value lease, GetLease("portcullis"));
+    PC_ASSIGN(const Value lease, GetLease(portcullis_.ns, "portcullis"));
     out_.is_paused = !lease.is_null() && kube::PausesControllers(lease);
     if (AnnotationOf(lease, kube::kSwitch) == "off") {
       enforces.emplace_back("the emergency stop of Portcullis is on");
       out_.portcullis_is_ready.push_back(enforces.back());
     }
-    PC_ASSIGN(const Value leader, GetLease("portcullis-controllers"));
+    PC_ASSIGN(const Value leader, GetLease(portcullis_.ns, "portcullis-controllers"));
     constexpr std::int64_t kLongestSilence = 60;
     const Value spec = MapAt(leader, "spec");
     out_.has_leader =
@@ -163,6 +166,33 @@ class StatusReader {
     return kyverno_.Uses(Component::kBackground) ? CountPendingRequests() : base::Result<void>();
   }
 
+  // As `serve` decides it.
+  base::Result<void> ReadKyvernoLeases() {
+    if (!portcullis_.webhook || !out_.kyverno_runs_controllers) return {};
+    const Program own = portcullis_.webhook->program();
+    const std::string config = own.Flag("kyverno-config", "kyverno/kyverno");
+    const std::string ns = own.Flag("kyverno-namespace", config.substr(0, config.find('/')));
+    const auto enabled = controllers::Selection::Parse(CommaItems(own.Flag("controllers")));
+    if (!enabled.ok() || !own.Switch("kyverno-compat", false)) return {};
+    for (const std::string_view name : controllers::KyvernoLeasesFor(*enabled)) {
+      PC_ASSIGN(const Value lease, GetLease(ns, name));
+      out_.waits_for_kyverno = out_.waits_for_kyverno || controllers::SecondsHeld(lease) > 0;
+    }
+    return {};
+  }
+
+  base::Result<void> ReadPolicyGuard() {
+    out_.keeps_policies = true;
+    for (const std::string plural :
+         {"validatingadmissionpolicies", "validatingadmissionpolicybindings"}) {
+      PC_ASSIGN(const Value part, client_.Get("/apis/admissionregistration.k8s.io/v1/" + plural +
+                                                  "/portcullis-keep-policies",
+                                              arena_));
+      out_.keeps_policies = out_.keeps_policies && !part.is_null();
+    }
+    return {};
+  }
+
   // Those whose policy is gone can never run, so they do not count.
   base::Result<void> CountPendingRequests() {
     std::multiset<std::string> policies;  // as NAME or NAMESPACE/NAME
@@ -208,15 +238,11 @@ Reasons Engines(bool kyverno, bool portcullis) {
 }  // namespace
 
 std::string_view ScriptOf(Step step) {
-  constexpr std::string_view kScripts[] = {"observe.sh",
-                                           "cut-over.sh",
-                                           "cut-over.sh",
-                                           "cut-over.sh",
-                                           "uninstall.sh",
-                                           "rollback.sh",
-                                           "rollback.sh",
-                                           "",
-                                           ""};
+  constexpr std::string_view kScripts[] = {"observe.sh",   "cut-over.sh",
+                                           "cut-over.sh",  "cut-over.sh",
+                                           "uninstall.sh", "rollback.sh",
+                                           "rollback.sh",  "",
+                                           "finish.sh",    ""};
   return kScripts[static_cast<std::size_t>(step)];
 }
 
@@ -233,6 +259,8 @@ std::string CommitOf(Step step) {
       return commit(Stage::kControllers);
     case Step::kUninstall:
       return commit(Stage::kWithoutKyverno) + ", then uninstall.sh";
+    case Step::kFinish:
+      return "remove Kyverno from Git, then finish.sh";
     default:
       return std::string(ScriptOf(step));
   }
@@ -243,11 +271,11 @@ Reasons Status::Enforcing() const {
 }
 
 Reasons Status::RunningControllers() const {
-  return Engines(kyverno_runs_controllers, has_controllers && !is_paused);
+  return Engines(kyverno_runs_controllers, has_controllers && !is_paused && !waits_for_kyverno);
 }
 
 Step Status::Next() const {
-  if (!has_kyverno) return Step::kNone;
+  if (!has_kyverno) return keeps_policies ? Step::kFinish : Step::kNone;
   if (!has_portcullis) return Step::kObserve;
   if (observes) return kyverno_lacks_controllers ? Step::kStartKyvernoControllers : Step::kEnforce;
   if (!kyverno_is_stopped.empty()) return Step::kStopKyverno;
@@ -257,6 +285,7 @@ Step Status::Next() const {
 std::string_view Status::Phase() const {
   switch (Next()) {
     case Step::kNone:
+    case Step::kFinish:
       return has_portcullis ? "done" : "none";
     case Step::kObserve:
       return "kyverno";
@@ -289,6 +318,7 @@ Reasons Status::Obstacles(Step step) const {
       if (has_controllers) add({"Portcullis still has controllers"});
       return out;
     case Step::kRemoveFromGit:
+    case Step::kFinish:
       if (has_kyverno) add({"Kyverno is still installed; run uninstall.sh"});
       add(portcullis_enforces);
       return out;

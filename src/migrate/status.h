@@ -25,12 +25,15 @@ enum class Step : std::uint8_t {
   kStartKyvernoControllers,
   kRollBack,       // start Kyverno again; see RollbackObstacles
   kRemoveFromGit,  // see RemovalObstacles
+  kFinish,         // see FinishObstacles
   kNone,
 };
-inline constexpr std::array<std::string_view, 9> kStepNames = {
-    "observe",           "enforce",         "stop-kyverno",
-    "start-controllers", "uninstall",       "start-kyverno-controllers",
-    "roll-back",         "remove-from-git", "none"};
+inline constexpr std::array<std::string_view, 10> kStepNames = {
+    "observe",      "enforce",
+    "stop-kyverno", "start-controllers",
+    "uninstall",    "start-kyverno-controllers",
+    "roll-back",    "remove-from-git",
+    "finish",       "none"};
 // The generated script that takes the step.
 std::string_view ScriptOf(Step step);
 // What takes it in a migration by commits: a file of values, a script, or both.
@@ -55,6 +58,8 @@ struct Status {
   bool has_controllers = false;  // also paused ones, and Pods that are still stopping
   bool has_leader = false;
   bool is_paused = false;
+  bool waits_for_kyverno = false;     // its controllers do, because those of Kyverno run
+  bool keeps_policies = false;        // keep-policies.yaml is applied
   std::vector<std::string> prunable;  // once Kyverno is gone: why its CRDs are in danger
 
   std::vector<std::string> Enforcing() const;

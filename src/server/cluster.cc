@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "doc/path.h"
+#include "go/encoding.h"
 #include "json/json.h"
 #include "lookup/role_look_ups.h"
 #include "world/api_path.h"
@@ -52,23 +53,58 @@ ClusterWatch::ClusterWatch(kube::ApiClient& client, telemetry::Log& log,
                   data_of, [this] { OnConfig(); });
 }
 
+std::string ClusterWatch::ConfigName() const {
+  return options_.kyverno_config_namespace + "/" + options_.kyverno_config_name;
+}
+
 // Without its filters, requests would be denied and changed that were exempt a moment ago.
 void ClusterWatch::OnConfig() {
+  constexpr std::size_t kLargestCopy = 128 << 10;  // half of what all annotations may have
+  const std::string name = ConfigName();
   const bool exists = !config_->entries().empty();
-  if (exists) last_config_ = config_->entries().begin()->second.stored;
-  const std::string name = options_.kyverno_config_namespace + "/" + options_.kyverno_config_name;
-  const bool is_missing = config_->is_synced() && !exists;
+  if (exists) {
+    last_config_ = config_->entries().begin()->second.stored;
+    const std::string packed = go::Base64Encode(go::GzipCompress(*last_config_));
+    config_copy_ = name + ":" + (packed.size() <= kLargestCopy ? packed : "");
+  }
+  const bool is_missing = !exists && (config_->is_synced() || IsUnavailable(*config_));
+  if (is_missing && !last_config_ && !options_.lease_path.empty() &&
+      copy_read_ != CopyRead::kDone) {
+    if (copy_read_ == CopyRead::kNotStarted) ReadConfigCopy();
+    return;
+  }
   if (std::exchange(lacks_config_, is_missing) != is_missing) {
-    const bool is_needed = last_config_ || name != "kyverno/kyverno";
+    const bool is_needed = !config_copy_.empty() || name != "kyverno/kyverno";
     log_.Write(is_missing && is_needed ? telemetry::Level::kWarning : telemetry::Level::kInfo,
-               exists ? "Kyverno's ConfigMap exists now"
-               : last_config_
-                   ? "Kyverno's ConfigMap is gone; its settings stay until this replica restarts"
-                   : "Kyverno's ConfigMap does not exist; none of its settings apply",
+               exists         ? "Kyverno's ConfigMap exists now"
+               : last_config_ ? "Kyverno's ConfigMap is gone; its last settings stay in force"
+                              : "Kyverno's ConfigMap does not exist; none of its settings apply",
                {{"configMap", name}});
     if (options_.config_missing) options_.config_missing(is_missing && is_needed);
   }
   Publish();
+}
+
+void ClusterWatch::ReadConfigCopy() {
+  copy_read_ = CopyRead::kUnderWay;
+  client_.Send({.target = options_.lease_path}, [this](const kube::ApiAnswer& answer) {
+    const bool is_final = answer.ok() || answer.is_absent() || answer.status == 403;
+    complaints_.Tell(options_.lease_path, is_final ? "" : answer.problem);
+    if (!is_final) return copy_retry_.Start(std::max<std::uint64_t>(1000, answer.retry_after));
+    copy_read_ = CopyRead::kDone;
+    const doc::Value* copy =
+        doc::LookupKeys(answer.object, {"metadata", "annotations", kConfigCopyAnnotation});
+    const std::string prefix = ConfigName() + ":";
+    if (!last_config_ && copy != nullptr && copy->is_string() &&
+        copy->as_string().starts_with(prefix)) {
+      constexpr std::size_t kLargestConfig = 8 << 20;
+      config_copy_ = copy->as_string();
+      const std::string packed = go::Base64Decode(config_copy_.substr(prefix.size())).value_or("");
+      if (auto text = go::GzipDecompress(packed, kLargestConfig); text.ok())
+        last_config_ = std::move(*text);
+    }
+    OnConfig();
+  });
 }
 
 std::optional<ClusterPolicies> ClusterWatch::Policies() {
@@ -258,7 +294,7 @@ bool ClusterWatch::IsComplete() const {
   const auto is_settled = [](const kube::Reflector& informer, bool required) {
     return informer.is_synced() || (!required && IsUnavailable(informer));
   };
-  return !always_.empty() && (!config_ || is_settled(*config_, false)) &&
+  return !always_.empty() && (!config_ || last_config_ || lacks_config_) &&
          std::ranges::all_of(documents_,
                              [&](const auto& kind) {
                                return is_settled(*kind.second.informer,

@@ -16,6 +16,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <string_view>
 
 #include "controllers/status/status_controller.h"
 #include "server/cluster_source.h"
@@ -24,6 +25,10 @@
 #include "server/stored_objects.h"
 
 namespace portcullis::server {
+
+// The leader keeps the content of Kyverno's ConfigMap in this annotation of the Lease, for replicas
+// that start when it is gone. The value is NAMESPACE/NAME, a colon, and JSON in gzip in base64.
+inline constexpr std::string_view kConfigCopyAnnotation = "portcullis/kyverno-config";
 
 struct ClusterOptions {
   bool native = false;          // also native policies, which the API server evaluates itself
@@ -35,6 +40,7 @@ struct ClusterOptions {
   std::string kyverno_config_name = "kyverno";
   // Told whether that ConfigMap is missing: it was there, or has another name than the default.
   std::function<void(bool)> config_missing = {};
+  std::string lease_path = {};  // of the Lease with kConfigCopyAnnotation; empty: there is none
 };
 
 class ClusterWatch final : public ClusterSource {
@@ -51,6 +57,8 @@ class ClusterWatch final : public ClusterSource {
   std::uint64_t CatchUp();
 
   controllers::StoredPolicy Find(const std::string& path) const;
+  // The value for kConfigCopyAnnotation; empty if this replica has not seen the ConfigMap.
+  const std::string& config_copy() const { return config_copy_; }
 
  private:
   struct DocumentKind {
@@ -61,7 +69,9 @@ class ClusterWatch final : public ClusterSource {
   };
 
   void OnDiscovered();
+  std::string ConfigName() const;
   void OnConfig();
+  void ReadConfigCopy();
   void OnWakeup();
   void WatchData();
   void OnData(const std::string& key, const lookup::ClusterResource& resource);
@@ -89,6 +99,10 @@ class ClusterWatch final : public ClusterSource {
       too_large_;  // keys of data_ that outgrew the budget and lose their informer
   std::optional<kube::Informer<std::string>> config_;
   std::optional<std::string> last_config_;  // it outlives the ConfigMap
+  std::string config_copy_;
+  enum class CopyRead : std::uint8_t { kNotStarted, kUnderWay, kDone };
+  CopyRead copy_read_ = CopyRead::kNotStarted;
+  net::Timer copy_retry_{client_.loop(), [this] { ReadConfigCopy(); }};
   bool lacks_config_ = false;
   std::vector<lookup::AllowedLookUp> role_look_ups_;
 

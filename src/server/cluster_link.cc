@@ -1,9 +1,12 @@
 #include "server/cluster_link.h"
 
+#include <algorithm>
 #include <filesystem>
 #include <memory>
 #include <string>
 #include <utility>
+
+#include "background/switches.h"
 
 namespace portcullis::server {
 
@@ -18,7 +21,10 @@ ClusterLink::ClusterLink(uv_loop_t* loop, kube::ApiServer server, const ServerOp
                 if (status_) status_->OnPolicyChanged(path);
               },
               state.budgets.cache, options.kyverno_config_namespace, options.kyverno_config_name,
-              [&state](bool is_missing) { state.lacks_kyverno_config = is_missing; }}),
+              [&state](bool is_missing) { state.lacks_kyverno_config = is_missing; },
+              options.service ? background::SwitchesPath(options.service->service_namespace,
+                                                         options.service->service_name)
+                              : std::string()}),
       complaints_(state.log, state.registration.troubles, "the webhooks cannot be registered",
                   "a problem with registering the webhooks is resolved"),
       publisher_(state.publisher),
@@ -27,6 +33,21 @@ ClusterLink::ClusterLink(uv_loop_t* loop, kube::ApiServer server, const ServerOp
   state.catch_up = [this] { return watch_.CatchUp(); };
   if (options.service && options.controllers.role != controllers::Role::kWorker)
     StartControllers(options, state);
+  if (options.service && options.kyverno_compat && !options.observe) WatchKyverno(options, state);
+}
+
+void ClusterLink::WatchKyverno(const ServerOptions& options, ServerState& state) {
+  if (manager_) manager_->WaitForKyverno(true);
+  kyverno_.emplace(client_, state.log, [this, &options, &state] {
+    // A tenant can create a Lease of that name, so only Kyverno's namespace pauses anything.
+    const auto is_held = [&](std::string_view lease) {
+      return kyverno_->Holds(options.kyverno_namespace, lease);
+    };
+    state.is_kyverno_running = kyverno_->is_running();
+    state.waits_for_kyverno =
+        std::ranges::any_of(controllers::KyvernoLeasesFor(options.controllers), is_held);
+    if (manager_) manager_->WaitForKyverno(is_held(controllers::kKyvernoAdmissionLease));
+  });
 }
 
 void ClusterLink::StartControllers(const ServerOptions& options, ServerState& state) {
@@ -43,9 +64,10 @@ void ClusterLink::StartControllers(const ServerOptions& options, ServerState& st
                        options.tuning,
                        options.kyverno_compat,
                        {options.exception_namespaces, options.self_service_exceptions}};
-  if (options.kyverno_compat && !options.observe)
-    kyverno_.emplace(*manager_, state.log,
-                     [&state](bool runs) { state.is_kyverno_running = runs; });
+  manager_->election().Share(kConfigCopyAnnotation, [this](std::string_view copy) {
+    const std::string& own = watch_.config_copy();
+    return own.empty() || !manager_->election().leads() ? std::string(copy) : own;
+  });
   if (options.controllers.native_policies)
     native_.emplace(*manager_, state.log, [this] { registration_->Update(); });
 

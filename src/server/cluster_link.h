@@ -36,6 +36,7 @@ class ClusterLink {
 
  private:
   void StartControllers(const ServerOptions& options, ServerState& state);
+  void WatchKyverno(const ServerOptions& options, ServerState& state);
   // Null before the first load.
   std::shared_ptr<const controllers::LoadedState> Loaded() const;
   void OnEntryRefreshed(const std::string& name);

@@ -32,6 +32,7 @@ struct ServerOptions {
   bool kyverno_compat = false;   // follow Kyverno's ConfigMap
   std::string kyverno_config_namespace = "kyverno";
   std::string kyverno_config_name = "kyverno";
+  std::string kyverno_namespace = "kyverno";  // its Leases pause the controllers
   webhooks::RequestFilter filter;
   controllers::Selection controllers;
   controllers::Tuning tuning;

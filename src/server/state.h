@@ -73,9 +73,10 @@ struct ServerState {
   std::atomic<std::uint64_t> load_nanoseconds{0};  // that the last load took
   std::atomic<std::uint64_t> mutated_replica_sets{0};
   std::atomic<std::uint64_t> exempt_requests{0};
-  std::atomic<bool> lacks_kyverno_config{false};  // ClusterOptions::config_missing
-  std::atomic<bool> is_kyverno_running{false};    // KyvernoWatch
-  telemetry::Troubles sources;                    // what keeps policies from being read
+  std::atomic<bool> lacks_kyverno_config{false};       // ClusterOptions::config_missing
+  std::atomic<std::optional<bool>> waits_for_kyverno;  // RuntimeOptions::waits_for_kyverno
+  std::atomic<bool> is_kyverno_running{false};         // KyvernoWatch
+  telemetry::Troubles sources;                         // what keeps policies from being read
   controllers::RegistrationStatus registration;
   controllers::OtherWriters other_writers{&log};
 };

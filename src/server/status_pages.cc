@@ -5,9 +5,20 @@
 #include <set>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 namespace portcullis::server {
 namespace {
+
+// For each policy with the condition Reachable=False, the reason.
+std::vector<std::string_view> UnreachablePolicies(const Generation& generation) {
+  std::vector<std::string_view> out;
+  if (generation.for_controllers == nullptr) return out;
+  for (const auto& [path, policy] : generation.for_controllers->policies) {
+    if (!policy.unreachable.empty()) out.emplace_back(policy.unreachable);
+  }
+  return out;
+}
 
 void AppendPolicies(const Generation& generation, std::string& out) {
   out += "generation " + std::to_string(generation.number) + "\n";
@@ -24,6 +35,7 @@ void AppendPolicies(const Generation& generation, std::string& out) {
   for (const std::string& name : generation.idle) {
     out.append(name).append(" needs a background controller: it has no effect\n");
   }
+  for (const std::string_view why : UnreachablePolicies(generation)) out.append(why).append("\n");
 }
 
 // Several policies may read the same resource.
@@ -61,6 +73,8 @@ std::string ReadyText(const ServerState& state, const Generation* generation, bo
   if (registration.is_off) out += "the webhooks are switched off: the emergency stop is on\n";
   if (state.lacks_kyverno_config) out += "the ConfigMap of --kyverno-config is missing\n";
   if (state.is_kyverno_running) out += "Kyverno is running too\n";
+  if (state.waits_for_kyverno.load().value_or(false))
+    out += "the controllers are paused until those of Kyverno have stopped\n";
   if (generation != nullptr) AppendPolicies(*generation, out);
   if (state.background != nullptr) out += state.background->Problems();
   return out + state.sources.Text() + registration.troubles.Text();
@@ -120,6 +134,9 @@ std::string MetricsPage(const ServerState& state, const Generation* generation) 
     out.Single("portcullis_idle_policies", "gauge",
                "Generate, mutate-existing and cleanup policies whose controller is off.",
                static_cast<double>(generation->idle.size()));
+    out.Single("portcullis_unreachable_policies", "gauge",
+               "Policies that no admission request can reach.",
+               static_cast<double>(UnreachablePolicies(*generation).size()));
     out.Single("portcullis_unreadable_resources", "gauge",
                "Resources that policies need but the server cannot read.",
                static_cast<double>(UnreadableResources(*generation)));

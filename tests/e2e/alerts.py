@@ -20,6 +20,7 @@ FAULTS = {
     "PortcullisWebhooksOff": ("portcullis_webhooks_off", "1+0x120"),
     "PortcullisRegistrationFailing": ("portcullis_registration_problems", "1+0x120"),
     "PortcullisBrokenPolicies": ("portcullis_broken_policies", "1+0x120"),
+    "PortcullisUnreachablePolicies": ("portcullis_unreachable_policies", "1+0x120"),
     "PortcullisPoliciesStale": ("portcullis_source_problems", "1+0x120"),
     "PortcullisUnreadableResources": ("portcullis_unreadable_resources", "1+0x120"),
     "PortcullisUnansweredRequests": ('portcullis_unanswered_requests_total.*"tls"', "0+1x120"),

@@ -150,6 +150,9 @@ annotations: {{- toYaml . | nindent 2 }}
 {{- with .Values.kyvernoSettings | empty | ternary .Values.kyvernoConfig (printf "%s/portcullis-settings" .Release.Namespace) }}
 - --kyverno-config={{ . }}
 {{- end }}
+{{- if .Values.kyvernoSettings }}
+- --kyverno-namespace={{ .Values.kyvernoConfig | default "kyverno/kyverno" | dir }}
+{{- end }}
 {{- end }}
 {{- if .Values.observe }}
 {{- if include "portcullis.controllers" . }}

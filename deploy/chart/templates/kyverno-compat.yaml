@@ -10,11 +10,11 @@ rules:
     resources: [configmaps]
     resourceNames: [{{ .Values.kyvernoConfig | default "kyverno" | base | quote }}{{ if .Values.kyvernoSettings }}, portcullis-settings{{ end }}]
     verbs: [get, list, watch]
-  # They show whether Kyverno has started again.
+  # They show whether Kyverno is running.
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
     resourceNames: [kyverno, kyverno-background-controller, kyverno-cleanup-controller, kyverno-reports-controller]
-    verbs: [list]
+    verbs: [list, watch]
 {{- include "portcullis.binding" (list . "portcullis-kyverno-compat" "portcullis-kyverno-compat" (include "portcullis.accounts" .)) }}
 {{- with .Values.kyvernoSettings }}
 ---

@@ -27,6 +27,7 @@ struct ServeArgs {
   registry::Options registry;
   bool kyverno_compat = false;
   std::string kyverno_config = "kyverno/kyverno";
+  std::string kyverno_namespace;
   std::vector<std::string> controllers;
   std::string controllers_role = "both";
   std::string resync_interval = "1h";

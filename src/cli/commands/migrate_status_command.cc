@@ -34,9 +34,7 @@ struct MigrationVerdict {
 };
 
 // The plan's objects that must stay. Without a plan, only Kyverno's namespace can be known.
-base::Result<std::vector<std::string>> KeptObjects(const Args& args, base::Arena& arena) {
-  PC_ASSIGN(const doc::Value plan,
-            migrate::ReadPlanFile(args.migrate.directory, "plan.json", arena));
+std::vector<std::string> KeptObjects(const Args& args, const doc::Value& plan) {
   std::vector<std::string> out = migrate::StringsAt(plan, "protected");
   const std::string_view ns =
       migrate::MapAt(plan, "kyverno").StringAt("namespace", args.migrate.kyverno_namespace);
@@ -80,12 +78,19 @@ base::Result<MigrationVerdict> JudgeMigration(const Args& args, MigrationSite& s
       out.obstacles.emplace_back(
           "Kyverno's ConfigMap differs from settings.yaml of the plan; run migrate plan again");
   }
-  if (out.step == migrate::Step::kRemoveFromGit) {
-    PC_ASSIGN(const std::vector<std::string> kept, KeptObjects(args, arena));
-    PC_ASSIGN(const std::vector<std::string> dangers,
-              migrate::RemovalObstacles(site.cluster().client(), kept));
-    out.obstacles.insert(out.obstacles.end(), dangers.begin(), dangers.end());
-  }
+  if (out.step != migrate::Step::kRemoveFromGit && out.step != migrate::Step::kFinish) return out;
+  PC_ASSIGN(const doc::Value plan,
+            migrate::ReadPlanFile(args.migrate.directory, "plan.json", arena));
+  const bool is_last = out.step == migrate::Step::kFinish;
+  background::ClusterClient& client = site.cluster().client();
+  PC_ASSIGN(const std::vector<std::string> dangers,
+            is_last ? migrate::FinishObstacles(client, migrate::MapAt(plan, "kyverno"))
+                    : migrate::RemovalObstacles(client, KeptObjects(args, plan)));
+  out.obstacles.insert(out.obstacles.end(), dangers.begin(), dangers.end());
+  // The plans of earlier releases lack the file.
+  if (!is_last && !out.status.keeps_policies &&
+      std::ranges::count(migrate::StringsAt(plan, "files"), "keep-policies.yaml") != 0)
+    out.obstacles.emplace_back("policies could be pruned; apply keep-policies.yaml of the plan");
   return out;
 }
 

@@ -148,6 +148,13 @@ int RunServe(const Args& args) {
   options.cached_look_ups = given.cached_look_ups;
   options.kyverno_compat = given.kyverno_compat;
   if (!ReadKyvernoConfig(given.kyverno_config, options)) return kExitInput;
+  options.kyverno_namespace =
+      given.kyverno_namespace.empty() ? options.kyverno_config_namespace : given.kyverno_namespace;
+  if (!schema::IsDns1123Label(options.kyverno_namespace)) {
+    std::fprintf(stderr, "error: --kyverno-namespace: not a namespace: %s\n",
+                 options.kyverno_namespace.c_str());
+    return kExitInput;
+  }
   options.memory_limit = given.memory_limit;
   options.native = given.native == "evaluate";
   options.exception_namespaces = given.exception_namespaces;

@@ -113,7 +113,7 @@ void DeclareMigrateStatus(Command& migrate, Parsed& parsed) {
            "check this step instead of the next one; enforce, stop-kyverno and start-controllers "
            "are the parts of cut-over.sh")
       .OneOf({"observe", "enforce", "stop-kyverno", "start-controllers", "uninstall", "roll-back",
-              "start-kyverno-controllers", "remove-from-git"});
+              "start-kyverno-controllers", "remove-from-git", "finish"});
   flags.Add("--plan DIR", &args.migrate.directory,
             "also check the files and the kept objects of the plan in this directory");
   flags.Add("--unlabeled-sources", &args.migrate.lists_sources,

@@ -94,6 +94,10 @@ void AddServeMigration(FlagGroup flags, ServeArgs& serve) {
             "overwrite generated objects where it would");
   flags.Add("--kyverno-config NAMESPACE/NAME", &serve.kyverno_config, "the ConfigMap to follow")
       .Needs("--kyverno-compat");
+  flags
+      .Add("--kyverno-namespace NAME", &serve.kyverno_namespace,
+           "the controllers wait while Kyverno's run there (default: that of --kyverno-config)")
+      .Needs("--kyverno-compat");
   flags.Add("--update-requests-from NAMESPACE", &serve.tuning.update_requests_from,
             "run and delete the UpdateRequests that Kyverno has left pending in this namespace");
   flags.Add("--observe", &serve.observe,

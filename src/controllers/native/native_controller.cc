@@ -176,7 +176,7 @@ void NativeController::Refresh() {
 void NativeController::Reconcile(const std::string& path, const WorkQueue::Done& done) {
   if (!sources_.contains(path)) return done({});
   Source& source = sources_.at(path);
-  if (state_ == nullptr || manager_.election().is_off() || manager_.election().is_paused() ||
+  if (state_ == nullptr || manager_.election().is_off() || manager_.is_paused() ||
       !Unavailable(source).empty())
     return done({.retry = true});
   if (source.wanted[0].empty()) return Remove(source, 0, done);

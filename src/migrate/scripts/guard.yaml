@@ -1,4 +1,28 @@
-# While it exists, Kyverno cannot register webhooks.
+# From the cut-over until the rollback or uninstall. No commit can leave the cluster without an engine, or without its policies.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: portcullis-keep-enforcing
+spec:
+  matchConstraints:
+    resourceRules:
+      - {apiGroups: [apps], apiVersions: [v1], operations: [UPDATE], resources: [deployments], resourceNames: [portcullis]}
+      - {apiGroups: [apiextensions.k8s.io], apiVersions: [v1], operations: [DELETE], resources: [customresourcedefinitions]}
+  validations:
+    - expression: request.operation != 'UPDATE' || !object.spec.template.spec.containers.exists(c, has(c.args) && '--observe' in c.args)
+      message: Kyverno is stopped, so Portcullis must enforce. To go back, run rollback.sh first
+    - expression: request.operation != 'DELETE' || !oldObject.metadata.name.endsWith('.kyverno.io')
+      message: Portcullis uses the CRDs of Kyverno. Run uninstall.sh before you remove Kyverno
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: portcullis-keep-enforcing
+spec:
+  policyName: portcullis-keep-enforcing
+  validationActions: [Deny]
+---
+# Kyverno cannot register webhooks.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:

@@ -39,6 +39,7 @@ if [[ $flags == *--update-requests-from=* || $flags != *"--kyverno-config=$names
   require_helm "first commit the values of $dir/stage-4-without-kyverno.yaml"
 fi
 back_up
+if [[ -n $synchronizer ]]; then kubectl apply --filename "$dir/keep-policies.yaml"; fi
 
 # A deleted CRD takes every policy with it.
 definitions=$(kubectl get customresourcedefinitions --output name | grep -E '\.(kyverno|wgpolicyk8s|openreports)\.io$')
@@ -79,6 +80,7 @@ kubectl --namespace "$kyverno_namespace" delete --ignore-not-found "${kyverno_de
 remove_guard
 if [[ -n $synchronizer ]]; then
   require remove-from-git || fail "do not remove Kyverno from $synchronizer yet"
-  echo "Now remove Kyverno from $synchronizer, without resuming it. Keep your policies and exceptions there." >&2
+  echo "Now remove Kyverno from $synchronizer, without resuming it. Keep your policies and exceptions there. Then run finish.sh." >&2
+else
+  status
 fi
-status
