@@ -5,6 +5,8 @@ import http.client
 import http.server
 import json
 import queue
+import select
+import socket
 import ssl
 import threading
 import time
@@ -100,13 +102,25 @@ class Forwarder(http.server.BaseHTTPRequestHandler):
                     events.put((time.monotonic(), line))
             events.put((time.monotonic(), b""))
 
+        source = upstream.sock
         threading.Thread(target=read, daemon=True).start()
-        port = self.client_address[1]
+        try:
+            self.relay(events)
+        finally:
+            with contextlib.suppress(OSError):
+                socket.socket.shutdown(source, socket.SHUT_RDWR)  # below TLS, which the other thread is using
+
+    def relay(self, events):
+        port, client = self.client_address[1], select.poll()
         self.server.watches[port] = self.path
+        client.register(self.connection, select.POLLRDHUP)
         while (fault := self.server.fault(self.path)) in (None, "hang"):
+            # Hundreds of watches of stopped replicas would keep the API server busy.
+            if client.poll(0):
+                raise ConnectionResetError
             with contextlib.suppress(queue.Empty):
                 arrived, line = events.get(timeout=0.25)
-                while time.monotonic() < arrived + self.server.lag or port in self.server.stalled:
+                while (time.monotonic() < arrived + self.server.lag or port in self.server.stalled) and not client.poll(0):
                     time.sleep(0.1)
                 if not line:
                     return

@@ -38,7 +38,9 @@ def test_configuration_stays_valid(site):
     site.expect("a later policy is enforced", config_map("c"), "later says no")
     for i in range(40):
         site.expect("... and so is each tenant's", thing("Secret", "s", f"tenant-{i}"), "own says no")
-    check("no write was rejected", "cannot be registered" not in replica.log(), replica.log()[-2000:])
+    # A late answer about the Lease or a watch has the same message, and a busy API server gives those.
+    problems = [entry for entry in map(json.loads, replica.log().splitlines()) if "problem" in entry and "webhookconfigurations" in entry.get("call", "")]
+    check("no write was rejected", not [entry for entry in problems if entry["call"].startswith(("write ", "match conditions "))], problems)
     timeouts = [h["timeoutSeconds"] for h in site.registered() + site.registered("mutating") if "/later" in h["clientConfig"]["service"]["path"]]
     check("timeouts are not shortened", timeouts == [10, 10], timeouts)
     check("tenants share webhooks", len(site.registered()) < 40, len(site.registered()))
