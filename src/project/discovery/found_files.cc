@@ -4,7 +4,9 @@
 #include <cstddef>
 #include <filesystem>
 
+#include "base/count_text.h"
 #include "base/join.h"
+#include "base/shell_word.h"
 #include "input/template_names.h"
 #include "project/discovery/other_tools.h"
 #include "project/files/file_kind.h"
@@ -17,19 +19,10 @@ namespace {
 
 namespace fs = std::filesystem;
 
-std::string Count(std::size_t n, const std::string& singular, const std::string& plural) {
-  return std::to_string(n) + " " + (n == 1 ? singular : plural);
-}
-
-std::string Quoted(const std::string& path) {
-  const bool is_plain = path.find_first_of(" \t\n'\"\\$&|;<>()*?[]#~") == std::string::npos;
-  return is_plain ? path : "'" + path + "'";
-}
-
 // The command ends the line, so that it can be copied.
 std::string RenderHint(const std::string& command, const std::set<std::string>& folders) {
   return (folders.size() > 1 ? "use --render, or for each: " : "use --render, or: ") + command +
-         Quoted(*folders.begin()) + " | " + std::string(kPipeToApply);
+         base::ShellWord(*folders.begin()) + " | " + std::string(kPipeToApply);
 }
 
 base::Error Note(std::string message, std::string hint, const std::string& file = {}) {
@@ -238,7 +231,7 @@ bool FoundFiles::TakeToolFile(const input::InputFile& file, const std::string& p
     AddUncheckedRelease(file.path, use,
                         {Gap::kTemplate, "helmfile",
                          "a Helmfile is not rendered; use: helmfile template -f " +
-                             Quoted(file.path) + " | " + std::string(kPipeToApply)});
+                             base::ShellWord(file.path) + " | " + std::string(kPipeToApply)});
   } else if (read.tool == kFleet) {
     fleet_bundles_.push_back(FolderOf(file.path) + "/");
     AddUncheckedRelease(file.path, use, {Gap::kRelease, "fleet", "a Fleet bundle is not rendered"});
@@ -415,18 +408,19 @@ base::ErrorList FoundFiles::Notes(bool lists) const {
                                                                             : std::move(example)));
   };
   const auto kustomizations = [](const auto& items) {
-    return Count(items.size(), "kustomization was", "kustomizations were");
+    return base::CountText(items.size(), "kustomization was", "kustomizations were");
   };
   add(templates_,
-      Count(templates_.size(), "template was", "templates were") + " not rendered, and not checked",
+      base::CountText(templates_.size(), "template was", "templates were") +
+          " not rendered, and not checked",
       charts_.empty() || options_.render ? "" : RenderHint("helm template ", charts_));
   if (!kustomizations_.empty()) {
-    notes.push_back(
-        Note(kustomizations(kustomizations_) + " not built; the resources were checked as written",
-             lists ? base::Join(kustomizations_, "\n    ")
-             : options_.render
-                 ? "pass the directory " + Quoted(*kustomizations_.begin()) + " to build it"
-                 : RenderHint("kubectl kustomize ", kustomizations_)));
+    notes.push_back(Note(
+        kustomizations(kustomizations_) + " not built; the resources were checked as written",
+        lists ? base::Join(kustomizations_, "\n    ")
+        : options_.render
+            ? "pass the directory " + base::ShellWord(*kustomizations_.begin()) + " to build it"
+            : RenderHint("kubectl kustomize ", kustomizations_)));
   }
   std::set<std::string> reasons;
   for (const auto& [directory, reason] : downloading_) reasons.insert(reason);
@@ -434,15 +428,16 @@ base::ErrorList FoundFiles::Notes(bool lists) const {
                    " not built, to avoid a download; the resources were checked as written");
   add(releases_,
       "the workloads of " +
-          Count(releases_.size(), "release or template", "releases or templates") +
+          base::CountText(releases_.size(), "release or template", "releases or templates") +
           " were not checked",
       base::Join(examples_, "\n    ", [](const auto& one) { return one.second; }));
-  add(unselected_, "left out " + Count(unselected_.size(), "other release", "other releases") +
+  add(unselected_, "left out " +
+                       base::CountText(unselected_.size(), "other release", "other releases") +
                        " of the same files; the releases among the inputs select the cluster");
   add(changed_bases_, kustomizations(changed_bases_) +
                           " checked only as changed by an overlay; to check a base itself, name "
                           "only its directory");
-  add(partly_rendered_, Count(partly_rendered_.size(), "chart", "charts") +
+  add(partly_rendered_, base::CountText(partly_rendered_.size(), "chart", "charts") +
                             " may deploy more with other values; check a chart alone, once for "
                             "each environment, with --helm-values");
   // A file that is known for what it is cannot be a manifest with a mistake.
@@ -451,7 +446,8 @@ base::ErrorList FoundFiles::Notes(bool lists) const {
     std::vector<std::string> lines;
     for (const auto& [file, description] : skipped_)
       lines.push_back(lists ? file + ": " + description : "");
-    add(lines, "skipped " + Count(lines.size(), "non-Kubernetes file", "non-Kubernetes files"));
+    add(lines,
+        "skipped " + base::CountText(lines.size(), "non-Kubernetes file", "non-Kubernetes files"));
   }
   for (base::Error& note : notes) note.hint = ForCommand(std::move(note.hint));
   return notes;

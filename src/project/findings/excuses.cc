@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "base/count_text.h"
 #include "base/join.h"
 #include "project/system/output_file.h"
 #include "project/system/paths.h"
@@ -79,7 +80,7 @@ void Excuses::Finish(input::Diagnostics& problems, base::ErrorList& notes,
     notes.back().hint = "rewrite the file with --update-baseline " + how + "to make it stricter";
   };
   if (const std::size_t count = baseline_.tolerated(); count != 0) {
-    const std::string hidden = std::to_string(count) + (count == 1 ? " violation" : " violations");
+    const std::string hidden = base::CountText(count, "violation", "violations");
     notes.push_back(OutputError(
         options_.baseline, "this version 1 baseline hides " + hidden + " that it does not list"));
     notes.back().hint =
@@ -95,13 +96,11 @@ void Excuses::Finish(input::Diagnostics& problems, base::ErrorList& notes,
   notes.insert(notes.end(), changed_values_.begin(), changed_values_.end());
   const std::vector<FindingId> outdated = baseline_.Outdated();
   if (outdated.empty()) return;
+  const std::string gone = base::CountText(
+      outdated.size(), "baseline finding no longer occurs: --update-baseline removes it",
+      "baseline findings no longer occur: --update-baseline removes them");
   base::Error note =
-      OutputError(options_.baseline,
-                  std::to_string(outdated.size()) +
-                      (outdated.size() == 1 ? " baseline finding no longer occurs"
-                                            : " baseline findings no longer occur") +
-                      ": --update-baseline removes " + (outdated.size() == 1 ? "it" : "them") +
-                      (options_.lists ? "" : " (-v lists them)"));
+      OutputError(options_.baseline, gone + (options_.lists ? "" : " (-v lists them)"));
   if (options_.lists) note.hint = base::Join(outdated, "\n    ", &FindingId::ToString);
   notes.push_back(std::move(note));
 }
@@ -135,8 +134,7 @@ void Excuses::WriteBaseline(input::Diagnostics& problems, const std::string& hol
     problems.push_back({input::Severity::kError, std::move(kept)});
     return;
   }
-  const std::size_t count = baseline_.found();
-  const std::string findings = std::to_string(count) + (count == 1 ? " finding" : " findings");
+  const std::string findings = base::CountText(baseline_.found(), "finding", "findings");
   if (options_.dry_run) {
     confirmation_ =
         options_.baseline + ": baseline not written (dry run); this run has " + findings;
