@@ -72,6 +72,7 @@ struct Evaluation {
   bool assumes_pss = false;  // without policies, it checks the baseline Pod Security Standards
   // Each document gets a verdict on its validity, also an exception, a CRD or an undecodable one.
   bool judges_documents = false;
+  bool old_means_update = false;  // a manifest that has an old object is an UPDATE
   bool needs_bindings = false;    // as in a cluster, a native policy without one does nothing
   bool weighs_exceptions = true;  // if it sees a whole cluster
   bool checks_rivals = true;      // evaluates with each of several equally near definitions

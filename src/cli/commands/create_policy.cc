@@ -64,9 +64,9 @@ spec:
       - apiGroups: [""]
         apiVersions: [v1]
         operations: [CREATE, UPDATE]
-        resources: [pods, pods/ephemeralcontainers, pods/resize]
+        resources: [pods, pods/ephemeralcontainers, pods/resize, replicationcontrollers]
       # A policy that names more than `pods` must name their controllers itself.
-      - {apiGroups: [apps], apiVersions: [v1], operations: [CREATE, UPDATE], resources: [deployments, statefulsets, daemonsets]}
+      - {apiGroups: [apps], apiVersions: [v1], operations: [CREATE, UPDATE], resources: [deployments, replicasets, statefulsets, daemonsets]}
       - {apiGroups: [batch], apiVersions: [v1], operations: [CREATE, UPDATE], resources: [jobs, cronjobs]}
   variables:
     # The Pod, or the Pod template of a controller.
@@ -85,7 +85,7 @@ spec:
     # Quantities are strings, so parse them before you compare them.
     - expression: >-
         variables.containers.all(c, c.?resources.?limits.?memory.hasValue() &&
-          quantity(c.resources.limits.memory).compareTo(quantity('4Gi')) <= 0)
+          quantity(string(c.resources.limits.memory)).compareTo(quantity('4Gi')) <= 0)
       message: each container needs a memory limit of at most 4Gi
 )yaml",
      R"yaml(apiVersion: v1

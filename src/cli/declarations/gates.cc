@@ -244,6 +244,7 @@ void DeclareValidate(Command& program, Parsed& parsed) {
     args.evaluation = {
         .has_policies = false,
         .judges_documents = true,
+        .old_means_update = true,
         .has_gate = true,
         .baseline_scope = "validate",
         .no_resources = "no manifests given: name files or directories, or - for standard input"};

@@ -8,16 +8,16 @@ namespace portcullis::cli {
 
 void DeclareExplain(Command& program, Parsed& parsed) {
   Args& args = parsed.args;
-  Command& command =
-      program.Add({.name = "explain",
-                   .summary = "Show how each verdict was reached",
-                   .run = RunExplain,
-                   .statuses = {"no result is fail or error", "a result is fail or error",
-                                "invalid usage or input", "no policy matched a resource"},
-                   .examples = {"portcullis explain policy.yaml -r pod.yaml",
-                                "portcullis explain policy.yaml -r new.yaml --old old.yaml"},
-                   .common = {"--resource", "--pss", "--exception", "--params", "--userinfo",
-                              "--operation", "--old", "--output"}});
+  Command& command = program.Add(
+      {.name = "explain",
+       .summary = "Show how each verdict was reached",
+       .run = RunExplain,
+       .statuses = {"no result is fail or error", "a result is fail or error",
+                    "invalid usage or input", "no policy matched a resource"},
+       .examples = {"portcullis explain policy.yaml -r pod.yaml",
+                    "portcullis explain policy.yaml -r new.yaml --operation UPDATE --old old.yaml"},
+       .common = {"--resource", "--pss", "--exception", "--params", "--userinfo", "--operation",
+                  "--old", "--output"}});
   command.Group().Add("policies", &args.policies,
                       "files, directories, globs or - (default: from portcullis.yaml)");
   AddPodSecurity(command, args, " (default without policies: baseline)");

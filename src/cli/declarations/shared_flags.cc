@@ -205,8 +205,7 @@ void AddEvaluation(Command& command, Parsed& parsed) {
   AddNow(requests, args);
   requests.Add("--operation CREATE|UPDATE|DELETE|CONNECT", &args.operation,
                "operation of the requests");
-  requests.Add("--old PATH", &args.old_file,
-               "old objects; a resource of the same kind and name is an UPDATE");
+  requests.Add("--old PATH", &args.old_file, "old objects of an UPDATE, paired by kind and name");
   AddDefaultNamespace(requests, args);
   requests.Add("--defaulting on|off", &parsed.defaulting, "apply API server defaults to resources");
   AddKubernetesVersion(command, args, kRequestsGroup);

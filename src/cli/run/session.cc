@@ -168,6 +168,12 @@ void Session::Load() {
   if (changed_) redeployed_ = inputs_.reader().AddIncludedFiles(*changed_);
   values_.WarnUnknownPolicies(set(), sink_);
   inputs_.LoadOldObjects(args_.old_file);
+  if (!args_.old_file.empty() && args_.values_file.empty() && args_.operation == "CREATE" &&
+      !args_.evaluation.old_means_update) {
+    base::Error unused(base::ErrorCode::kInvalid, "--old: a CREATE has no old object");
+    unused.hint = "pass --operation UPDATE";
+    sink_.Warning(unused);
+  }
 }
 
 // What was given beside the resources decides about all of them: when it has changed, all count.
@@ -245,14 +251,16 @@ void Session::EvaluateAll(const Take& take, policy::ExpressionObserver* observer
       visit.silences.Start(worker.known, set());
       options.silences = &visit.silences;
     }
-    const Value old_object = OldObject(visit.document, visit.problems, options);
+    const Value old_object = OldObject(visit.document, visit.problems);
     worker.secrets.Learn(old_object);
     options.validate = validate_mode() != ValidateMode::kOff;
+    if (args_.evaluation.old_means_update && old_object.is_map()) {
+      options.facts.operation = match::Operation::kUpdate;
+    }
     options.providers = &worker.outlook.providers();
     worker.outlook.Prefetch(visit.document.root, [&] {
       engine::ManifestOptions quiet = OptionsFor(nullptr);
       quiet.providers = options.providers;
-      quiet.facts.operation = options.facts.operation;
       base::Arena discarded;
       static_cast<void>(values_.Evaluate(*snapshot_, visit.document, old_object, discarded, quiet));
     });
@@ -298,8 +306,10 @@ void Session::MakeRequests(const TakeRequest& take) {
   ForEachResource(1, nothing, [&](Visit& visit) {
     engine::ManifestOptions options = OptionsFor(&visit.server_warnings);
     options.providers = &inputs_.outlook().From(visit.document);
+    const bool has_old = options.facts.operation == match::Operation::kUpdate ||
+                         options.facts.operation == match::Operation::kDelete;
     visit.problems.clear();  // they were told
-    const Value old_object = OldObject(visit.document, visit.problems, options);
+    const Value old_object = has_old ? OldObject(visit.document, visit.problems) : Value::Null();
     const auto request =
         engine::RequestOf(*snapshot_, visit.document.root, old_object, visit.arena, options);
     if (!request.ok()) AddError(request.error(), visit);
@@ -497,14 +507,10 @@ void Session::CountResource(const Visit& visit) {
   }
 }
 
-Value Session::OldObject(const input::Document& document, input::Diagnostics& problems,
-                         engine::ManifestOptions& options) const {
-  if (args_.operation == "CONNECT") return Value::Null();
-  if (const Value* old = inputs_.OldObjectOf(document)) {
-    if (args_.operation == "CREATE") options.facts.operation = match::Operation::kUpdate;
-    return *old;
-  }
-  if (args_.operation == "CREATE") return Value::Null();
+Value Session::OldObject(const input::Document& document, input::Diagnostics& problems) const {
+  // Values may make an UPDATE of what the command line creates.
+  if (const Value* old = inputs_.OldObjectOf(document)) return *old;
+  if (args_.operation == "CREATE" || args_.operation == "CONNECT") return Value::Null();
   if (args_.operation == "UPDATE" && !args_.old_file.empty()) {
     base::Error warning(base::ErrorCode::kNotFound,
                         "no old object of this kind and name: the update changes nothing");

@@ -216,9 +216,7 @@ class Session {
   // False only if no check can read the object, whatever the values of its variables are.
   bool MayBeRead(Visit& visit);
   void AccountForVariables(Visit& visit);
-  // What has an old object is not created, so this may make an UPDATE of `options`.
-  doc::Value OldObject(const input::Document& document, input::Diagnostics& problems,
-                       engine::ManifestOptions& options) const;
+  doc::Value OldObject(const input::Document& document, input::Diagnostics& problems) const;
   engine::ManifestOptions OptionsFor(std::vector<std::string>* warnings) const;
   void EvaluatePayloads(const Take& take, policy::ExpressionObserver* observer);
 

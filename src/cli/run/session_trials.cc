@@ -66,10 +66,9 @@ engine::ManifestResult Session::Try(const input::Document& document, const Trial
     if (!trial.default_namespace.empty()) options.facts.default_namespace = trial.default_namespace;
     if (!trial.for_output) options.spelled_fields = engine::ManifestOptions::Spelled::kNever;
     input::Diagnostics reported;  // with the resource itself, as are the doubts
-    const doc::Value old_object = OldObject(current_->document, reported, options);
     result = values_
                  .Evaluate(current_->snapshot != nullptr ? *current_->snapshot : *snapshot_,
-                           document, old_object, arena, options)
+                           document, OldObject(current_->document, reported), arena, options)
                  .value_or(result);
   }
   outlook.TakeDoubts();
