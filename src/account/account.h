@@ -54,6 +54,9 @@ struct Read {
   bool is_image = false;    // read through `images`, whose members are parts of this text
   bool is_operand = false;  // of a function or comparison of JMESPath
   bool is_compared_with_null = false;
+  // Outside of messages, it decides something other than by being equal to one of `constants`, or
+  // by starting with one. So no list of values reaches all that the rule may do with it.
+  bool has_other_tests = false;
 };
 
 // A list item that a write leads through.

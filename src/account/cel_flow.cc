@@ -190,7 +190,7 @@ class CelReader {
     } else {
       return std::nullopt;
     }
-    return Flow();
+    return Flow{.is_computed = true};
   }
 
   std::string NameOf(const cel::Expr& expr, const std::vector<Flow>& args) const {
@@ -215,6 +215,7 @@ class CelReader {
     }
     if (is_selected) return out;
     // The key comes from a list of constants, or from the request.
+    tracker_.NoteOtherTest(key);
     for (const std::string& name : key.constants) {
       if (name.find_first_not_of("0123456789") != name.npos)
         out.Add(tracker_.Select(operand, name));
@@ -257,7 +258,11 @@ class CelReader {
     }
     Flow out;
     for (const Flow& arg : args) out.Add(arg);
-    Tracker::Relate(out);
+    const bool selects = name == "orValue" || name == "or";
+    const bool tests_equality = name == "_==_" || name == "_!=_" || name == "@in" ||
+                                (name == "startsWith" && args.back().reads.empty());
+    tracker_.Relate(out, tests_equality || selects || name == "format");
+    out.is_computed = out.is_computed || !selects;
     if (name == "format") {
       out.texts = args[0].texts;
       std::ranges::transform(out.texts, out.texts.begin(), WithoutVerbs);

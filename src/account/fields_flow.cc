@@ -229,7 +229,7 @@ class RuleReader {
       const Flow side = Data(value);
       if (name.as_string() == "key" || name.as_string() == "value") sides.Add(side);
     }
-    Tracker::Relate(sides);
+    tracker_.Relate(sides);
   }
 
   void ContextEntry(const Value& entry) {
@@ -248,7 +248,8 @@ class RuleReader {
       } else {
         if (key == "apiCall") ApiCall(source);
         if (key == "configMap") ConfigMap(source);
-        if (key == "apiCall" || key == "configMap") out = tracker_.At("lookup");
+        out = key == "apiCall" || key == "configMap" ? tracker_.At("lookup")
+                                                     : Flow{.is_computed = true};
         Data(FieldOf(source, key == "imageRegistry" ? "reference" : "name"));
         const std::string_view credentials = "imageRegistryCredentials";
         AddOutside(credentials, FieldOf(source, credentials));
@@ -354,7 +355,7 @@ class RuleReader {
     SetSource(values);
     Flow sides = Data(values);
     sides.Add(tracker_.At(path));
-    Tracker::Relate(sides);
+    tracker_.Relate(sides);
   }
 
   // The name of a key, with kUnknown for variables and wildcards.
@@ -375,7 +376,7 @@ class RuleReader {
     } else {
       Flow sides = Data(pattern);
       sides.Add(at);
-      Tracker::Relate(sides);
+      tracker_.Relate(sides);
     }
     --depth_;
   }

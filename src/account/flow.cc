@@ -74,10 +74,12 @@ void Flow::Add(const Flow& other) {
   AddDistinct(kinds, other.kinds);
   is_http = is_http || other.is_http;
   is_patch = is_patch || other.is_patch;
+  is_computed = is_computed || other.is_computed;
 }
 
 void Flow::Append(const Flow& other) {
   Add(other);
+  is_computed = is_computed || texts != std::vector<std::string>{""};
   std::vector<std::string> joined;
   for (const std::string& start : texts) {
     for (const std::string& end : other.texts) joined.push_back(start + end);
@@ -117,7 +119,7 @@ Flow Tracker::At(std::string_view path) {
 }
 
 Flow Tracker::Select(const Flow& from, std::string_view name) {
-  Flow out{.constants = from.constants};
+  Flow out{.constants = from.constants, .is_computed = from.is_computed};
   if (name == "items") out.kinds = from.kinds;
   for (Flow::Entry* entry : from.reads) {
     const std::string& path = entry->first;
@@ -151,12 +153,18 @@ Flow Tracker::Variable(std::string_view name) {
   constexpr std::string_view kRoots[] = {
       "object", "oldObject",          "namespaceObject",         "request",   "target",
       "params", "serviceAccountName", "serviceAccountNamespace", "authorizer"};
-  return std::ranges::count(kRoots, name) != 0 ? At(name) : Flow();
+  return std::ranges::count(kRoots, name) != 0 ? At(name) : Flow{.is_computed = true};
 }
 
-void Tracker::Relate(const Flow& parts) {
+void Tracker::Relate(const Flow& parts, bool tests_equality) const {
   for (Flow::Entry* entry : parts.reads)
     entry->second.constants.insert(parts.constants.begin(), parts.constants.end());
+  if (!tests_equality || parts.is_computed || parts.reads.size() > 1) NoteOtherTest(parts);
+}
+
+void Tracker::NoteOtherTest(const Flow& value) const {
+  if (IsMessage(place)) return;
+  for (Flow::Entry* entry : value.reads) entry->second.has_other_tests = true;
 }
 
 Flow Tracker::Constant(const doc::Value& value) {

@@ -26,8 +26,9 @@ struct Flow {
   // As a string, with kUnknown for the computed parts. Add leaves it alone.
   std::vector<std::string> texts = {std::string(kUnknown)};
   bool is_null = false;
-  bool is_http = false;   // CEL's `http`, or a client of it
-  bool is_patch = false;  // it has Object{} literals, whose fields are already entered
+  bool is_http = false;      // CEL's `http`, or a client of it
+  bool is_patch = false;     // it has Object{} literals, whose fields are already entered
+  bool is_computed = false;  // it may be something other than one of `reads` and `constants`
 
   static Flow Of(const doc::Value& constant);
   void Add(const Flow& other);
@@ -47,7 +48,8 @@ class Tracker {
   Flow Select(const Flow& from, std::string_view name);
   Flow Variable(std::string_view name);
   // The parts are compared with each other, or are the arguments of one function.
-  static void Relate(const Flow& parts);
+  void Relate(const Flow& parts, bool tests_equality = true) const;
+  void NoteOtherTest(const Flow& value) const;
   Flow Constant(const doc::Value& value);
   void AddUrl(const Flow& url);
   void AddPatchOperation(const Flow& op, const Flow& pointer,

@@ -53,7 +53,7 @@ class JmespathReader {
 
   // A string with variables in it.
   Flow Quoted(const jmespath::syntax::Node& node) const {
-    Flow out;
+    Flow out{.is_computed = true};
     const auto first = static_cast<std::size_t>(node.hole);
     if (first < holes_.size()) out.Add(holes_[first]);
     if (node.literal.is_string()) out.texts = {std::string(node.literal.as_string())};
@@ -82,7 +82,8 @@ class JmespathReader {
           read.is_compared_with_null || (has_null && node.kind == Kind::kComparator);
       read.is_operand = read.is_operand || is_call || node.kind == Kind::kComparator;
     }
-    if (is_call || node.kind == Kind::kComparator) Tracker::Relate(out);
+    if (is_call || node.kind == Kind::kComparator) tracker_.Relate(out, !is_call);
+    out.is_computed = out.is_computed || is_call;
     return node.kind == Kind::kComparator ? Flow() : out;
   }
 
@@ -99,6 +100,7 @@ Flow ReadPieces(Tracker& tracker, const std::vector<variables::Piece>& pieces,
     if (!piece.hole.empty())
       holes.push_back(ReadPieces(tracker, piece.hole.front().pieces, nullptr));
   }
+  for (const Flow& hole : holes) tracker.NoteOtherTest(hole);
   Flow out;
   const auto tree = jmespath::syntax::Parse(text);
   if (tree.ok() && text != kUnknown)

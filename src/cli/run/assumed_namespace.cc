@@ -1,110 +1,35 @@
 #include "cli/run/assumed_namespace.h"
 
 #include <algorithm>
-#include <charconv>
-#include <initializer_list>
 #include <set>
 #include <tuple>
-#include <utility>
 
-#include "base/text.h"
+#include "account/account.h"
 #include "json/json.h"
 #include "report/findings.h"
-#include "search/reads.h"
 
 namespace portcullis::cli {
 namespace {
 
 using doc::Value;
 
-constexpr const char* kNameLabel = "kubernetes.io/metadata.name";
+constexpr std::string_view kPathsOfNamespace[] = {
+    "request/namespace", "object/metadata/namespace", "namespaceObject/metadata/name",
+    "namespaceObject/metadata/labels/kubernetes.io~1metadata.name"};
 
-const search::Read& ReadAt(const search::Read& root, std::initializer_list<const char*> names) {
-  static const search::Read kNothing;
-  const search::Read* at = &root;
-  for (const char* name : names) {
-    const auto found = at->members.find(name);
-    if (found == at->members.end()) return kNothing;
-    at = &found->second;
+// Adds each name in a constant such as `prod-*` or `a | b`, and one that only starts with it.
+// False if it has another wildcard.
+bool AddNames(std::string_view constant, std::set<std::string>& names) {
+  constexpr std::string_view kCharacters = "abcdefghijklmnopqrstuvwxyz0123456789-*?";
+  while (!constant.empty()) {
+    std::string_view name = constant.substr(0, constant.find_first_not_of(kCharacters));
+    constant.remove_prefix(std::min(name.size() + 1, constant.size()));
+    // `?*` is how patterns say "any".
+    if (name.ends_with('*')) name.remove_suffix(name.ends_with("?*") ? 2 : 1);
+    if (name.find_first_of("*?") != name.npos) return false;
+    if (!name.empty()) names.insert({std::string(name), std::string(name) + "x"});
   }
-  return *at;
-}
-
-using Names = std::set<std::string>;
-
-bool IsNameCharacter(char c) { return (c >= 'a' && c <= 'z') || base::IsDigit(c); }
-
-Names TakeAlternatives(std::string_view& pattern, int depth);
-
-// Removes the text up to and including `end`, and returns it.
-std::string_view TakeThrough(std::string_view& pattern, char end) {
-  const std::string_view taken = pattern.substr(0, pattern.find(end));
-  pattern.remove_prefix(std::min(taken.size() + 1, pattern.size()));
-  return taken;
-}
-
-// One character, class or group of the pattern.
-Names TakeAtom(std::string_view& pattern, int depth) {
-  constexpr int kMaxDepth = 16;
-  const char first = pattern.front();
-  pattern.remove_prefix(1);
-  if (first == '(' && depth < kMaxDepth) {
-    if (pattern.starts_with('?'))  // `(?:` and `(?i)`
-      pattern.remove_prefix(std::min(pattern.find_first_of(":)"), pattern.size()));
-    Names group = TakeAlternatives(pattern, depth + 1);
-    TakeThrough(pattern, ')');
-    return group;
-  }
-  if (first == '[') {
-    const std::string_view members = TakeThrough(pattern, ']');
-    const auto* member = std::ranges::find_if(members, IsNameCharacter);
-    if (members.starts_with('^') || members.starts_with('\\')) return {"x", "0"};
-    return {member == members.end() ? "-" : std::string(1, *member)};
-  }
-  if (first == '\\' && !pattern.empty()) {
-    const char escaped = pattern.front();
-    pattern.remove_prefix(1);
-    return {escaped == 'd' ? "0" : escaped == '-' ? "-" : "x"};
-  }
-  if (first == '*' || first == '?' || first == '.') return {"x"};
-  return {IsNameCharacter(first) || first == '-' ? std::string(1, first) : ""};
-}
-
-// Names that fit a wildcard or a regular expression: `prod-*` gives `prod-x`, and
-// `^(a|b)-[0-9]{2}$` gives `a-00` and `b-00`. The pattern is read up to an unopened `)`.
-Names TakeAlternatives(std::string_view& pattern, int depth) {
-  constexpr std::size_t kMostNames = 64;
-  constexpr std::size_t kLongestName = 63;
-  Names all;
-  Names current = {""};
-  while (!pattern.empty() && !pattern.starts_with(')')) {
-    if (pattern.starts_with('|')) {
-      pattern.remove_prefix(1);
-      all.merge(std::exchange(current, {""}));
-      continue;
-    }
-    // After a plain character, `*` and `?` are wildcards.
-    const bool is_plain = std::string_view("([\\.").find(pattern.front()) == pattern.npos;
-    const Names atom = TakeAtom(pattern, depth);
-    std::size_t times = 1;
-    if (pattern.starts_with('{')) {
-      const std::string_view count = TakeThrough(pattern, '}').substr(1);
-      std::from_chars(count.data(), count.data() + count.size(), times);
-    } else if (!is_plain && (pattern.starts_with('*') || pattern.starts_with('?'))) {
-      pattern.remove_prefix(1);
-    }
-    Names longer;
-    for (const std::string& part : atom) {
-      std::string repeated;
-      for (std::size_t i = 0; i < std::min(times, kLongestName); ++i) repeated += part;
-      for (const std::string& start : current) {
-        if (longer.size() < kMostNames) longer.insert((start + repeated).substr(0, kLongestName));
-      }
-    }
-    current = std::move(longer);
-  }
-  all.merge(current);
-  return all;
+  return true;
 }
 
 bool IsDenial(const policy::ResultRow& row) {
@@ -123,20 +48,33 @@ bool DiffersByNamespace(const Value& assumed, const Value& other,
 }
 
 void AssumedNamespaceCheck::FindCandidates() {
-  search::Reads reads;
-  for (const world::PolicySource& source : session_.policies().all())
-    reads.Add(source.document.root, 0);
-  const search::Read& metadata = ReadAt(reads.root(), {"namespace", "metadata"});
   std::set<std::string> names = session_.given_namespaces();
-  for (const search::Read* read :
-       {&ReadAt(reads.root(), {"object", "metadata", "namespace"}), &ReadAt(metadata, {"name"}),
-        &ReadAt(metadata, {"labels", kNameLabel})}) {
-    for (std::string_view constant : read->constants) names.merge(TakeAlternatives(constant, 0));
-    if (read->is_counted) names.insert({"x", std::string(63, 'x')});
+  for (const world::PolicySource& source : session_.policies().all()) {
+    names.emplace(source.document.namespace_name());
+    for (const account::Rule& rule : account::RulesOf(source.document.root)) {
+      for (const std::string_view path : kPathsOfNamespace) {
+        const auto read = rule.reads.find(path);
+        if (read == rule.reads.end()) continue;
+        bool can_try = !read->second.has_other_tests;
+        for (const std::string& constant : read->second.constants)
+          can_try = can_try && AddNames(constant, names);
+        if (can_try) continue;
+        untried_.insert(&source);
+        has_untried_exception_ = has_untried_exception_ || rule.type == account::Type::kException;
+      }
+    }
   }
   names.erase("");
   candidates_.emplace_back(kOtherNamespace);
   candidates_.insert(candidates_.end(), names.begin(), names.end());
+}
+
+void AssumedNamespaceCheck::Refuse(const input::Document& document, const std::string& why) {
+  base::Error error(base::ErrorCode::kInvalid,
+                    "the result depends on the namespace, and the manifest has none: " + why);
+  error.span = document.Locate({});
+  error.hint = "pass the namespace of the release with --default-namespace NAME";
+  sink_.Error(error);
 }
 
 void AssumedNamespaceCheck::Check(const input::Document& document,
@@ -150,10 +88,19 @@ void AssumedNamespaceCheck::Check(const input::Document& document,
                     std::tie(known.policy, known.rule) == std::tie(row.policy, row.rule);
            });
   };
+  const policy::PolicyInfo* untried = nullptr;
+  // The engine asks this about each policy for the object's kind.
+  const auto note_untried = [&](const policy::PolicyInfo& policy) {
+    if ((has_untried_exception_ && !policy.exceptions.empty()) ||
+        untried_.contains(session_.policies().Find(policy.span)))
+      untried = &policy;
+    return true;
+  };
   for (const std::string& name : candidates_) {
     arena_.Reset();
     const auto evaluate = [&](std::string_view ns) {
       Session::Trial trial;
+      trial.only = note_untried;
       trial.for_output = true;
       trial.default_namespace = ns;
       return session_.Try(document, trial, arena_);
@@ -164,15 +111,12 @@ void AssumedNamespaceCheck::Check(const input::Document& document,
     if (!denies &&
         !DiffersByNamespace(result.object, other.object, [&] { return evaluate({}).object; }))
       continue;
-    base::Error error(
-        base::ErrorCode::kInvalid,
-        "the result depends on the namespace, and the manifest has none: in " +
-            (name == kOtherNamespace ? "another namespace" : name) + ", " +
-            (denies ? denial->policy->name + " denies it" : "it is mutated differently"));
-    error.span = document.Locate({});
-    error.hint = "pass the namespace of the release with --default-namespace NAME";
-    return sink_.Error(error);
+    return Refuse(document,
+                  "in " + (name == kOtherNamespace ? "another namespace" : name) + ", " +
+                      (denies ? denial->policy->name + " denies it" : "it is mutated differently"));
   }
+  if (untried != nullptr)
+    Refuse(document, untried->name + " tests it by more than a name or a prefix");
 }
 
 }  // namespace portcullis::cli

@@ -5,6 +5,7 @@
 // written for a cluster must not depend on that guess (docs/fix.md). One thread.
 
 #include <functional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -23,21 +24,26 @@ inline constexpr std::string_view kOtherNamespace = "portcullis-other-namespace"
 bool DiffersByNamespace(const doc::Value& assumed, const doc::Value& other,
                         const std::function<doc::Value()>& again);
 
-// For --post-renderer. It tries each namespace that policies or lookup data name.
+// For --post-renderer. It tries each namespace that policies or lookup data name, in full or by a
+// prefix. A policy that tests the namespace in another way may do anything in one that is not
+// tried.
 class AssumedNamespaceCheck {
  public:
   // Both are borrowed.
   AssumedNamespaceCheck(Session& session, DiagnosticSink& sink) : session_(session), sink_(sink) {}
 
-  // Reports an error if another namespace would deny the object or mutate it differently.
+  // Reports an error if another namespace may deny the object or mutate it differently.
   void Check(const input::Document& document, const engine::ManifestResult& result);
 
  private:
   void FindCandidates();
+  void Refuse(const input::Document& document, const std::string& why);
 
   Session& session_;
   DiagnosticSink& sink_;
   std::vector<std::string> candidates_;
+  std::set<const world::PolicySource*> untried_;  // those with such other tests
+  bool has_untried_exception_ = false;
   base::Arena arena_;
 };
 
