@@ -10,6 +10,7 @@
 #include <system_error>
 #include <utility>
 
+#include "base/count_text.h"
 #include "base/join.h"
 #include "cli/run/outcome.h"
 #include "cli/run/validation_results.h"
@@ -37,18 +38,21 @@ bool IsMistakeInInput(const base::Error& error, const project::SearchOptions& se
           (!may_download && std::filesystem::is_directory(error.span.file, failure)));
 }
 
-// The text of a file, or of all that a chart or kustomization is built from.
-std::string TextOfInput(const std::string& path) {
+// The text of a file, or of all that a directory is built from, apart from the baseline.
+std::string TextOfInput(const std::string& path, const std::string& baseline) {
   const std::string root = project::AbsolutePath(path);
   project::Graph graph;
-  std::set<std::string> files = {root};
-  if (graph.ChartIn(root) != nullptr) {
-    const std::vector<std::string> templates = project::VisibleFilesBelow(root + "/templates");
-    files = {templates.begin(), templates.end()};
-    files.insert({root + "/Chart.yaml", root + "/values.yaml"});
-  } else if (project::HasKustomization(root)) {
+  std::set<std::string> files;
+  if (graph.ChartIn(root) == nullptr) {
     files = project::KustomizeBuild(graph, root, {}).paths();
+  } else {
+    for (const std::string& file : project::VisibleFilesBelow(root)) {
+      if (file.ends_with(".yaml") || file.ends_with(".yml") ||
+          !graph.ChartAround(std::filesystem::path(file).parent_path()).empty())
+        files.insert(file);
+    }
   }
+  files.erase(project::AbsolutePath(baseline));
   // In the order of their texts, which does not depend on where the checkout lies.
   std::multiset<std::string> texts;
   for (const std::string& file : files) {
@@ -152,7 +156,7 @@ bool Gate::IsRecorded(const input::Diagnostic& problem, const input::Document* o
     entry.object = report::IdOf(object->root).ToString();
     entry.digest = ObjectDigest(object->root);
   } else {
-    entry.digest = ObjectDigest(doc::Value::String(TextOfInput(entry.path)));
+    entry.digest = ObjectDigest(doc::Value::String(TextOfInput(entry.path, args_.apply.baseline)));
   }
   const bool has_path = error.message.find(error.path) != std::string::npos;
   const std::string reason = (has_path ? "" : error.path + ": ") + error.message;
@@ -219,7 +223,7 @@ void Gate::End(const std::string& environment, const project::InputRecord& recor
   if (evaluated_nothing && !environment.empty()) empty_environments_.push_back(environment);
   if (const std::size_t count = std::exchange(repeated_, 0); count != 0) {
     sink_.Advice({base::ErrorCode::kDuplicate, environment + " shares " +
-                                                   report::CountText(count, "finding", "findings") +
+                                                   base::CountText(count, "finding", "findings") +
                                                    " with an earlier environment; --environment " +
                                                    environment + " lists all of its own"});
   }
@@ -246,7 +250,7 @@ const report::Summary& Gate::Judge() {
     cause.name = project::kGapNames[i];
     cause.text =
         (IsNamed(static_cast<Gap>(i)) ? "--fail-on" : "--strict") +
-        (" fails on " + report::CountText(cause.count, "input that was", "inputs that were")) +
+        (" fails on " + base::CountText(cause.count, "input that was", "inputs that were")) +
         " not checked: " + cause.name;
   }
   ending_.causes = CausesOf(outcome, args_);
