@@ -78,9 +78,12 @@ Conjunction ConditionsOf(const doc::Value& spec, bool controls) {
 }
 
 // What a native policy cannot do for an exception; empty if there is nothing.
-std::string_view WhyNotNative(const doc::Value& spec, bool is_for_containers) {
+std::string_view WhyNotNative(const doc::Value& exception, bool is_for_containers) {
+  const doc::Value& spec = *exception.Find("spec");
   if (is_for_containers) return " is for single containers, which a native policy cannot leave out";
-  if (spec.Find("expiresAt") != nullptr) return " expires, and a native policy cannot";
+  if (spec.Find("expiresAt") != nullptr ||
+      doc::LookupKeys(exception, {"metadata", "labels", "cleanup.kyverno.io/ttl"}) != nullptr)
+    return " expires, and a native policy cannot";
   for (const doc::Value& control : ListAt(spec, "validations")) {
     const std::string_view source = control.StringAt("expression");
     for (const cel::Token& token : Tokenize(source)) {
@@ -117,7 +120,7 @@ FoldedExceptions FoldExceptions(const doc::Value& policy, std::span<const doc::V
     const doc::Value* own = exception.Find("metadata");
     const std::string own_name(own == nullptr ? "" : own->StringAt("name"));
     const std::string title = "the exception \"" + own_name + "\"";
-    if (const std::string_view why = WhyNotNative(*spec, is_partial); !why.empty()) {
+    if (const std::string_view why = WhyNotNative(exception, is_partial); !why.empty()) {
       folded.refusals.push_back(title + std::string(why));
       continue;
     }

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "autogen/native.h"
+#include "base/count_text.h"
 #include "base/join.h"
 #include "doc/path.h"
 #include "functions/crypto.h"
@@ -19,6 +20,7 @@
 #include "go/unix_time.h"
 #include "policy/common/kinds.h"
 #include "policy/kyverno/common/exception_scope.h"
+#include "policy/kyverno/common/ttl.h"
 #include "report/findings.h"
 #include "report/output.h"
 #include "report/writers.h"
@@ -117,9 +119,12 @@ class ExceptionWriter final : public FileWriter {
       Members metadata;
       metadata.Add("name", NameFor(result, results.resource, key));
       if (!ns_.empty()) metadata.Add("namespace", std::string_view(ns_));
-      if (ttl_ns_ > 0)
-        metadata.Add("labels", Map("cleanup.kyverno.io/ttl",
-                                   doc::MakeString(arena_, go::GoDuration(ttl_ns_))));
+      if (ttl_ns_ > 0) {
+        // Kyverno's CLI writes a duration, which never ends for an exception that is only a file.
+        const std::string ttl = for_containers_ ? policy::kyverno::TtlLabelAfter(now_ns_, ttl_ns_)
+                                                : go::GoDuration(ttl_ns_);
+        metadata.Add("labels", Map(policy::kyverno::kTtlLabel, doc::MakeString(arena_, ttl)));
+      }
       if (for_containers_) {
         Members annotations;
         annotations.Add(policy::kyverno::kContainersAnnotation, std::string_view(container));
@@ -143,13 +148,13 @@ class ExceptionWriter final : public FileWriter {
       std::fprintf(
           stderr,
           "warning: no PolicyException was generated for %s of native policies or payloads\n",
-          CountText(unsupported_, "failure", "failures").c_str());
+          base::CountText(unsupported_, "failure", "failures").c_str());
     }
     if (outside_containers_ != 0) {
       std::fprintf(stderr,
                    "warning: no PolicyException was generated for %s that leaving out a container "
                    "does not repair\n",
-                   CountText(outside_containers_, "failure", "failures").c_str());
+                   base::CountText(outside_containers_, "failure", "failures").c_str());
     }
     std::fprintf(stderr, "%s\n", SummaryText(summary).c_str());
   }

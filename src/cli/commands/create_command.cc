@@ -206,9 +206,8 @@ class Scaffold {
           "--expires needs --policy or --container: give another classic exception the label "
           "cleanup.kyverno.io/ttl";
     if (const auto end = go::ParseUnixNanoseconds(Expiry("never"))) {
-      std::string label = go::FormatTimeAfter(*end, 0);
-      std::erase(label, ':');
-      Set(root_, {"metadata", "labels", std::string(policy::kyverno::kTtlLabel)}, label);
+      Set(root_, {"metadata", "labels", std::string(policy::kyverno::kTtlLabel)},
+          policy::kyverno::TtlLabelAfter(*end, 0));
     }
     Set(root_, {"spec", "background"}, Value::Bool(args_.background));
     for (const Words& words : Each("policy-rules", 2)) {

@@ -16,6 +16,7 @@
 #include <string_view>
 
 #include "doc/value.h"
+#include "go/unix_time.h"
 
 namespace portcullis::policy::kyverno {
 
@@ -28,6 +29,13 @@ struct TimeToLive {
 
 // Nothing without the label. `now`, in seconds, is when an object was created that does not say.
 std::optional<TimeToLive> ReadTimeToLive(const doc::Value& object, std::int64_t now);
+
+// The value of the label for the time that lies `duration_ns` after `now_ns`.
+inline std::string TtlLabelAfter(std::int64_t now_ns, std::int64_t duration_ns) {
+  std::string label = go::FormatTimeAfter(now_ns, duration_ns);
+  std::erase(label, ':');
+  return label;
+}
 
 }  // namespace portcullis::policy::kyverno
 
