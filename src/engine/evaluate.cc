@@ -18,7 +18,6 @@
 #include "engine/validate_object.h"
 #include "engine/versions.h"
 #include "policy/common/status.h"
-#include "policy/common/webhook_conditions.h"
 
 namespace portcullis::engine {
 namespace {
@@ -147,15 +146,14 @@ class Run {
       return;
     const bool has_changed = !doc::DataEqual(original_, mutated_);
     for (const PolicySet::Member& member : set_.families()) {
-      const auto* conditions = dynamic_cast<const policy::WebhookConditions*>(&*member.set);
-      if (conditions == nullptr || !FindCandidates(member)) continue;
+      if (!FindCandidates(member)) continue;
       std::erase_if(candidates_, [&](std::uint32_t number) {
         const policy::PolicyInfo& info = member.set->info(number);
         return info.fails_open || !info.ns.empty() ||
                (info.exceptions.empty() && !(has_changed && member.set->mutates()));
       });
       InTheirVersions(member, [&](std::span<const std::uint32_t> policies) {
-        for (const std::uint32_t number : policies) WarnOfError(*conditions, member, number);
+        for (const std::uint32_t number : policies) WarnOfError(member, number);
       });
     }
   }
@@ -248,11 +246,10 @@ class Run {
     return again || (is_rules && !options_.mutates_by_family);
   }
 
-  void WarnOfError(const policy::WebhookConditions& conditions, const PolicySet::Member& member,
-                   std::uint32_t number) {
+  void WarnOfError(const PolicySet::Member& member, std::uint32_t number) {
     context_.StartPolicy(member.set->info(number));
     context_.ForgetRequestValue();
-    const std::string_view error = conditions.ConditionsError(number, context_);
+    const std::string_view error = member.set->ConditionsError(number, context_);
     if (error.empty()) return;
     policy::ResultRow& row = verdict_.rows.emplace_back();
     row.policy = &member.set->info(number);

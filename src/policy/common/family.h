@@ -156,6 +156,12 @@ class FamilySet {
   // `context.request.object`. Rows only.
   virtual void ValidateDocument(DocumentForm form, RequestContext& context, Verdict& verdict) const;
 
+  // A webhook may carry the match conditions of its policies, which the API server then evaluates
+  // itself. Gives the error with which they would deny the request, or nothing.
+  virtual std::string_view ConditionsError(std::uint32_t /*policy*/, RequestContext&) const {
+    return {};
+  }
+
   virtual std::unique_ptr<MutationState> NewMutationState() const;
   // One pass (0, then at most one reinvocation 1) over `context.request.object`, which is replaced
   // when it changes. True: the whole mutating phase must be run once more.

@@ -34,7 +34,6 @@
 #include "policy/common/context.h"
 #include "policy/common/family.h"
 #include "policy/common/verdict.h"
-#include "policy/common/webhook_conditions.h"
 #include "policy/kyverno/cel/exceptions.h"
 #include "policy/kyverno/cel/policy.h"
 
@@ -164,7 +163,7 @@ void AddRow(const PolicyCommon& policy, const PolicyInfo& info, const Evaluation
 IndexEntry IndexEntryOf(const PolicyCommon& policy);
 
 // The policies of one kind in the order of their evaluation.
-class KindSet : public FamilySet, public WebhookConditions {
+class KindSet : public FamilySet {
  public:
   KindSet(PolicyList policies, Phase phase);
 

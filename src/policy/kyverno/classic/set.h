@@ -8,13 +8,12 @@
 #include <vector>
 
 #include "policy/common/family.h"
-#include "policy/common/webhook_conditions.h"
 #include "policy/kyverno/classic/policy.h"
 #include "policy/kyverno/classic/run.h"
 
 namespace portcullis::policy::kyverno::classic {
 
-class ClassicSet final : public FamilySet, public WebhookConditions {
+class ClassicSet final : public FamilySet {
  public:
   // Takes policies in the order of their evaluation.
   ClassicSet(std::vector<std::unique_ptr<Policy>> policies, base::ErrorList notes);
