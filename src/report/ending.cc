@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstdint>
 
+#include "base/count_text.h"
 #include "base/join.h"
 #include "report/findings.h"
 
@@ -28,10 +29,10 @@ std::vector<std::pair<std::string_view, std::size_t>> Ending::Counts() const {
 }
 
 std::string CoverageText(const Ending& ending) {
-  std::string out = CountText(ending.checked_objects, "object", "objects") + " checked, " +
+  std::string out = base::CountText(ending.checked_objects, "object", "objects") + " checked, " +
                     std::to_string(ending.unchecked_objects) + " unchecked";
   if (ending.unchecked_inputs != 0)
-    out += "; " + CountText(ending.unchecked_inputs, "input", "inputs") + " unchecked";
+    out += "; " + base::CountText(ending.unchecked_inputs, "input", "inputs") + " unchecked";
   return out;
 }
 

@@ -5,6 +5,7 @@
 #include <system_error>
 
 #include <algorithm>
+#include "base/count_text.h"
 #include "base/text.h"
 #include "input/files.h"
 #include "input/source_names.h"
@@ -127,10 +128,6 @@ std::string DiagnosticMessage(const base::Error& error) {
          (error.hint.empty() ? "" : "\n" + error.hint);
 }
 
-std::string CountText(std::size_t n, std::string_view one, std::string_view many) {
-  return std::to_string(n) + " " + std::string(n == 1 ? one : many);
-}
-
 std::string ProducedText(const Produced& produced) {
   using Kind = policy::ProducedObject::Kind;
   std::string out = IdOf(produced.object).ToString();
@@ -163,8 +160,9 @@ std::string StatusText(const Summary& summary) {
 
 std::string SummaryText(const Summary& summary) {
   if (!summary.line.empty()) return summary.line;
-  return CountText(summary.resources, "resource", "resources") +
-         (summary.only_validates ? "" : ", " + CountText(summary.policies, "policy", "policies")) +
+  return base::CountText(summary.resources, "resource", "resources") +
+         (summary.only_validates ? ""
+                                 : ", " + base::CountText(summary.policies, "policy", "policies")) +
          ": pass: " + std::to_string(summary.pass) + ", fail: " + std::to_string(summary.fail) +
          ", warn: " + std::to_string(summary.warn) + ", error: " + std::to_string(summary.error) +
          ", skip: " + std::to_string(summary.skip) + IgnoredText(summary) + StatusText(summary);

@@ -75,9 +75,6 @@ std::string MessageWithResource(const ResourceResults& results, const Result& re
 // The field, the message and the hint of a diagnostic.
 std::string DiagnosticMessage(const base::Error& error);
 
-// "1 file", "2 files".
-std::string CountText(std::size_t n, std::string_view one, std::string_view many);
-
 // "2 objects generated", "1 object mutated" and the like for people; empty if nothing was produced.
 std::string ProducedText(const Produced& produced);
 

@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/count_text.h"
 #include "report/findings.h"
 #include "report/output.h"
 #include "report/tally.h"
@@ -243,8 +244,8 @@ class TestMarkdownWriter final : public TestWriter {
     text_ += "\nTest Summary: " + std::to_string(summary.passed) + " tests passed and " +
              std::to_string(summary.failed) + " tests failed\n";
     if (summary.broken != 0) {
-      text_ +=
-          "\n" + CountText(summary.broken, "test document", "test documents") + " could not run\n";
+      text_ += "\n" + base::CountText(summary.broken, "test document", "test documents") +
+               " could not run\n";
     }
     std::fwrite(text_.data(), 1, text_.size(), stdout);
   }

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cstdio>
 
+#include "base/count_text.h"
 #include "report/findings.h"
 #include "report/output.h"
 #include "report/test_report.h"
@@ -114,9 +115,11 @@ class TestTableWriter final : public TestWriter {
     }
     Print(line);
     if (summary.broken != 0) {
-      Print(CountText(summary.broken, "test document", "test documents") + " could not run\n");
+      Print(base::CountText(summary.broken, "test document", "test documents") +
+            " could not run\n");
     }
-    if (summary.warnings != 0) Print(CountText(summary.warnings, "warning", "warnings") + "\n");
+    if (summary.warnings != 0)
+      Print(base::CountText(summary.warnings, "warning", "warnings") + "\n");
     Print("\n");
     if (!failures_.empty()) {
       Print("Aggregated Failed Test Cases : \n");

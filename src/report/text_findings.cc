@@ -12,6 +12,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/count_text.h"
 #include "report/findings.h"
 #include "report/output.h"
 #include "report/source_view.h"
@@ -116,8 +117,8 @@ class TextWriter final : public FileWriter {
     listing.text.Drain(out());
     if (options_.limit && change_count_ > *options_.limit) {
       Print((any ? "\n" : "") +
-            CountText(change_count_ - *options_.limit, "mutated or generated object is",
-                      "mutated or generated objects are") +
+            base::CountText(change_count_ - *options_.limit, "mutated or generated object is",
+                            "mutated or generated objects are") +
             " not listed because of --limit\n");
       any = true;
     }
@@ -296,8 +297,8 @@ class TextWriter final : public FileWriter {
           checks, [](const Check* a, const Check* b) { return a->findings > b->findings; });
       if (left == 0) break;
       Print("\n" + style_.Bold(row->policy) + "  " +
-            style_.Dim(CountText(row->findings, "finding", "findings") + " in " +
-                       CountText(row->files, "file", "files")) +
+            style_.Dim(base::CountText(row->findings, "finding", "findings") + " in " +
+                       base::CountText(row->files, "file", "files")) +
             "\n");
       for (const Check* check : checks) {
         if (left == 0) break;
@@ -328,7 +329,7 @@ class TextWriter final : public FileWriter {
     if (!options_.limit && check.findings > shown) {
       Print("    " +
             style_.Dim("and " + std::to_string(check.findings - shown) + " more in " +
-                       CountText(check.files - places, "file", "files")) +
+                       base::CountText(check.files - places, "file", "files")) +
             "\n");
     }
     return shown;
@@ -375,8 +376,9 @@ class TextWriter final : public FileWriter {
 
   std::string SummaryLine(const Summary& summary) const {
     std::string line =
-        CountText(summary.resources, "resource", "resources") +
-        (summary.only_validates ? "" : ", " + CountText(summary.policies, "policy", "policies")) +
+        base::CountText(summary.resources, "resource", "resources") +
+        (summary.only_validates ? ""
+                                : ", " + base::CountText(summary.policies, "policy", "policies")) +
         ": ";
     line += style_.Green("pass: " + std::to_string(summary.pass)) + ", ";
     const auto part = [&](std::size_t n, std::string_view word, bool red) {

@@ -8,6 +8,7 @@
 #include <map>
 #include <set>
 
+#include "base/count_text.h"
 #include "base/join.h"
 #include "cli/commands/commands.h"
 #include "cli/commands/convert_files.h"
@@ -394,9 +395,9 @@ class ConvertRun {
       out += "converted  " + name + ": " +
              base::Join(result.policies, ", ",
                         [](const convert::NewPolicy& p) { return p.kind + " " + p.name; }) +
-             (result.objects == 0 ? ""
-                                  : "; no difference on " +
-                                        report::CountText(result.objects, "object", "objects")) +
+             (result.objects == 0
+                  ? ""
+                  : "; no difference on " + base::CountText(result.objects, "object", "objects")) +
              "\n";
       if (!result.unchecked.empty())
         out += "           The search did not try " + result.unchecked +
@@ -404,8 +405,8 @@ class ConvertRun {
       for (const std::string& note : result.notes) out += "           " + note + "\n";
     }
     out += Differences() + "converted " + std::to_string(converted) + " of " +
-           report::CountText(conversions_.size(), "policy", "policies");
-    if (tests_ != 0) out += ", and " + report::CountText(tests_, "test file", "test files");
+           base::CountText(conversions_.size(), "policy", "policies");
+    if (tests_ != 0) out += ", and " + base::CountText(tests_, "test file", "test files");
     if (args_.convert.directory.empty() && !inputs_.tests().empty())
       out += "; pass -o to convert their tests too";
     return out + "\n";

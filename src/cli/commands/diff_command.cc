@@ -13,6 +13,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/count_text.h"
 #include "cli/commands/commands.h"
 #include "cli/commands/diff_side.h"
 #include "go/time.h"
@@ -179,7 +180,7 @@ class DiffRun {
     outcome.nothing_evaluated = diff.rows == 0 || !diff.undecided.empty();
     if (!diff.undecided.empty())
       outcome.nothing =
-          report::CountText(diff.undecided.size(), "object was", "objects were") + " not compared";
+          base::CountText(diff.undecided.size(), "object was", "objects were") + " not compared";
     return outcome;
   }
 

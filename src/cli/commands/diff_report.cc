@@ -6,6 +6,7 @@
 #include <set>
 #include <string_view>
 
+#include "base/count_text.h"
 #include "base/join.h"
 #include "base/shorten.h"
 #include "report/findings.h"
@@ -155,14 +156,14 @@ std::string DiffSummary(const DiffReport& diff) {
   if (!diff.undecided.empty())
     parts.push_back(std::to_string(diff.undecided.size()) + " not compared");
   std::string out =
-      report::CountText(diff.resources, "resource", "resources") + ": " + base::Join(parts) + "\n";
+      base::CountText(diff.resources, "resource", "resources") + ": " + base::Join(parts) + "\n";
   std::set<std::string_view> worse;
   for (const project::VerdictChange& verdict : diff.verdicts) {
     if (verdict.is_worse() && !changed.contains(verdict.id.resource))
       worse.insert(verdict.id.resource);
   }
   if (worse.empty()) return out;
-  return out + report::CountText(worse.size(), "resource fails", "resources fail") +
+  return out + base::CountText(worse.size(), "resource fails", "resources fail") +
          " another rule, with the same decision; -o json lists the verdicts\n";
 }
 
@@ -264,12 +265,12 @@ std::string DiffText(const DiffReport& diff, const report::Style& style, std::si
     out += ChangeEntry(change, style, width);
   }
   if (!diff.workloads.empty()) {
-    out += (out.empty() ? "" : "\n") +
-           style.Bold(
-               report::CountText(diff.workloads.size(), "running workload", "running workloads") +
-               " could no longer replace " + (diff.workloads.size() == 1 ? "its" : "their") +
-               " Pods") +
-           "\n";
+    out +=
+        (out.empty() ? "" : "\n") +
+        style.Bold(base::CountText(diff.workloads.size(), "running workload", "running workloads") +
+                   " could no longer replace " + (diff.workloads.size() == 1 ? "its" : "their") +
+                   " Pods") +
+        "\n";
   }
   for (const BlockedWorkload& workload : diff.workloads) {
     std::string lines = ObjectionLines(workload.decision);

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "base/count_text.h"
 #include "base/shorten.h"
 #include "cli/commands/commands.h"
 #include "cli/commands/diff_side.h"
@@ -80,10 +81,10 @@ class SearchReport {
              report::Indent(report::PrintableText(CounterexampleYaml(example)), 4, 0) + "\n";
     }
     const std::size_t count = result_.counterexamples.size();
-    out += "tried " + report::CountText(result_.objects, "object", "objects") + " with seed " +
+    out += "tried " + base::CountText(result_.objects, "object", "objects") + " with seed " +
            std::to_string(args_.diff.seed) + ": " +
            (count == 0 ? "found no difference"
-                       : report::CountText(count, "counterexample", "counterexamples")) +
+                       : base::CountText(count, "counterexample", "counterexamples")) +
            "\n";
     for (std::size_t side = 0; side < 2 && count == 0; ++side) {
       for (const search::Condition& condition : result_.one_sided[side]) {

@@ -15,6 +15,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/count_text.h"
 #include "base/join.h"
 #include "base/text.h"
 #include "cli/args/pod_security.h"
@@ -166,11 +167,11 @@ class ApplyRun {
     sink_.Take(problems, &seen);
     for (const base::Error& note : notes) sink_.Advice(note);
     if (const std::size_t count = updates ? 0 : holes_.Outdated(looks_for); count != 0) {
-      sink_.Advice(project::OutputError(
-          args_.apply.baseline,
-          report::CountText(count, "unchecked input or warning no longer occurs",
-                            "unchecked inputs or warnings no longer occur") +
-              ": --update-baseline removes " + (count == 1 ? "it" : "them")));
+      sink_.Advice(
+          project::OutputError(args_.apply.baseline,
+                               base::CountText(count, "unchecked input or warning no longer occurs",
+                                               "unchecked inputs or warnings no longer occur") +
+                                   ": --update-baseline removes " + (count == 1 ? "it" : "them")));
     }
     if (excuses_.confirmation().empty()) return;
     const std::string holes = holes_.FoundText();
@@ -416,9 +417,9 @@ class ApplyRun {
       std::fwrite(diff.data(), 1, diff.size(), stdout);
     } else if (args_.apply.fix) {
       errors = changes_.Write(session_.resource_files());
-      const std::string counts =
-          report::CountText(changes_.written_objects(), "object", "objects") + " changed in " +
-          report::CountText(changes_.written_files(), "file", "files");
+      const std::string counts = base::CountText(changes_.written_objects(), "object", "objects") +
+                                 " changed in " +
+                                 base::CountText(changes_.written_files(), "file", "files");
       std::fprintf(stderr, "%s\n", counts.c_str());
     }
     for (const base::Error& error : errors) sink_.Error(error);
@@ -482,7 +483,7 @@ class ApplyRun {
   void TellLeftOut() {
     if (left_out_ == 0) return;
     sink_.Advice(
-        {base::ErrorCode::kInvalid, report::CountText(left_out_, "finding is", "findings are") +
+        {base::ErrorCode::kInvalid, base::CountText(left_out_, "finding is", "findings are") +
                                         " hidden by --severity or --only"});
   }
 

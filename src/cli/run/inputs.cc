@@ -5,6 +5,7 @@
 #include <system_error>
 #include <utility>
 
+#include "base/count_text.h"
 #include "base/join.h"
 #include "cli/run/parallel_read.h"
 #include "input/files.h"
@@ -146,12 +147,11 @@ void Inputs::RecordResource(const input::Document& document, InputState state,
 void Inputs::ReportFound(bool lists, bool enforces_policies) {
   for (const base::Error& note : reader_.Notes(lists)) sink_.Advice(note);
   if (!unloaded_policies_.empty() && enforces_policies) {
-    base::Error note(
-        base::ErrorCode::kUnsupported,
-        report::CountText(unloaded_policies_.size(),
-                          "policy, binding or exception among the resources was",
-                          "policies, bindings or exceptions among the resources were") +
-            " not enforced; pass policies as arguments, without -r");
+    base::Error note(base::ErrorCode::kUnsupported,
+                     base::CountText(unloaded_policies_.size(),
+                                     "policy, binding or exception among the resources was",
+                                     "policies, bindings or exceptions among the resources were") +
+                         " not enforced; pass policies as arguments, without -r");
     note.hint = lists ? base::Join(unloaded_policies_, "\n    ") : unloaded_policies_.front();
     sink_.Advice(note);
   }
@@ -263,8 +263,8 @@ void Inputs::RecordPolicies() {
   if (extras.empty()) return;
   sink_.Advice({base::ErrorCode::kUnsupported,
                 "skipped " +
-                    report::CountText(extras.size(), "object that is not a policy: ",
-                                      "objects that are not policies: ") +
+                    base::CountText(extras.size(), "object that is not a policy: ",
+                                    "objects that are not policies: ") +
                     base::JoinSome(extras, 3)});
 }
 

@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "base/arena.h"
+#include "base/count_text.h"
 #include "base/join.h"
 #include "cli/run/found_notes.h"
 #include "doc/edit.h"
@@ -215,8 +216,8 @@ std::string KnownHoles::FoundText() const {
     (hole.gap.empty() ? warnings : unchecked) += static_cast<std::size_t>(counts.found);
   std::vector<std::string> parts;
   if (unchecked != 0)
-    parts.push_back(report::CountText(unchecked, "unchecked input", "unchecked inputs"));
-  if (warnings != 0) parts.push_back(report::CountText(warnings, "warning", "warnings"));
+    parts.push_back(base::CountText(unchecked, "unchecked input", "unchecked inputs"));
+  if (warnings != 0) parts.push_back(base::CountText(warnings, "warning", "warnings"));
   return base::Join(parts, " and ");
 }
 

@@ -2,21 +2,22 @@
 
 #include <cstdio>
 
+#include "base/count_text.h"
 #include "base/join.h"
 #include "report/findings.h"
 
 namespace portcullis::cli {
 
 std::vector<report::Cause> CausesOf(const RunOutcome& outcome, const Args& args) {
-  using report::CountText;
   std::vector<report::Cause> causes;
   if (const std::size_t count = outcome.input_errors; count != 0) {
-    causes.push_back({kExitInput, "errors", count, CountText(count, "input error", "input errors"),
+    causes.push_back({kExitInput, "errors", count,
+                      base::CountText(count, "input error", "input errors"),
                       outcome.error_examples});
   }
   if (const std::size_t count = outcome.failures; count != 0)
     causes.push_back({kExitFindings, "findings", count,
-                      CountText(count, outcome.failure, outcome.several_failures)});
+                      base::CountText(count, outcome.failure, outcome.several_failures)});
   // After an error that is no cause of its own.
   if (outcome.nothing_evaluated && !args.allow_empty && outcome.input_errors == 0) {
     const std::string where = base::Join(outcome.empty_environments);
@@ -26,14 +27,14 @@ std::vector<report::Cause> CausesOf(const RunOutcome& outcome, const Args& args)
   }
   if (const std::size_t count = outcome.warnings; count != 0 && args.strict) {
     causes.push_back({kExitNothing, "warnings", count,
-                      "--strict fails on " + CountText(count, "warning", "warnings"),
+                      "--strict fails on " + base::CountText(count, "warning", "warnings"),
                       outcome.warning_examples});
   }
   causes.insert(causes.end(), outcome.unchecked.begin(), outcome.unchecked.end());
   const int status = args.apply.warn_exit_code;
   if (const std::size_t count = outcome.warned; count != 0 && status != 0) {
     causes.push_back({status, "warn-results", count,
-                      CountText(count, "result is a warning", "results are warnings") +
+                      base::CountText(count, "result is a warning", "results are warnings") +
                           ", with --warn-exit-code or --warnings-as-errors"});
   } else if (outcome.passed == 0 && args.apply.warn_no_pass && status != 0) {
     causes.push_back({status, "no-pass", 1, "nothing passed, with --warn-no-pass"});

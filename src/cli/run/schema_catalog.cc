@@ -14,6 +14,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/count_text.h"
 #include "base/join.h"
 #include "doc/edit.h"
 #include "engine/manifest.h"
@@ -281,7 +282,7 @@ std::unique_ptr<const engine::Snapshot> LoadSchemas(const Args& args,
     sink.Advice({base::ErrorCode::kIo, "using cached schemas, because " + outage});
   if (!failures.empty()) {
     base::Error error(base::ErrorCode::kIo,
-                      "cannot load " + report::CountText(failures.size(), "schema", "schemas") +
+                      "cannot load " + base::CountText(failures.size(), "schema", "schemas") +
                           (args.verbose || failures.size() == 1 ? "" : " (-v lists them)"));
     error.hint = args.verbose ? base::Join(failures, "\n    ") : failures.front();
     sink.Error(error);

@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "base/count_text.h"
 #include "base/join.h"
 #include "cli/run/session.h"
 #include "cli/scan/object_check.h"
@@ -19,7 +20,7 @@ void NoteUnscannedPolicies(const LiveCluster& cluster, bool lists, DiagnosticSin
   }
   if (names.empty()) return;
   base::Error note(base::ErrorCode::kUnsupported,
-                   report::CountText(names.size(), "policy was", "policies were") +
+                   base::CountText(names.size(), "policy was", "policies were") +
                        " not evaluated: " + base::JoinSome(names, lists ? names.size() : 3));
   note.hint =
       "they have background scanning turned off, or only generate, update or delete objects (see "

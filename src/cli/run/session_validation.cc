@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/count_text.h"
 #include "base/join.h"
 #include "cli/args/pod_security.h"
 #include "cli/run/deployment_checks.h"
@@ -174,7 +175,7 @@ void Session::ReportRepairable() {
   const bool lists = args_.verbose || repairable_.size() == 1;
   base::Error note(
       base::ErrorCode::kUnsupported,
-      report::CountText(repairable_.size(), "object is", "objects are") +
+      base::CountText(repairable_.size(), "object is", "objects are") +
           " unchecked: invalid as written, in fields that a kustomization or release may set; " +
           (args_.search.render ? "add those to the inputs" : "use --render") +
           (lists ? "" : " (-v lists them)"));

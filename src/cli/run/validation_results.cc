@@ -4,6 +4,7 @@
 #include <set>
 #include <utility>
 
+#include "base/count_text.h"
 #include "base/join.h"
 #include "base/text.h"
 #include "doc/edit.h"
@@ -393,7 +394,7 @@ void ValidationNotes::Finish() {
       kinds.push_back(kind + " (" + std::to_string(count) + ")");
       total += count;
     }
-    return base::Error(base::ErrorCode::kNotFound, report::CountText(total, "object", "objects") +
+    return base::Error(base::ErrorCode::kNotFound, base::CountText(total, "object", "objects") +
                                                        what + base::JoinSome(kinds, kMostKinds));
   };
   if (!partial_.empty()) sink_.Advice(note(partial_, " only partially validated: "));

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "background/cluster/objects.h"
+#include "base/count_text.h"
 #include "cli/scan/cluster_version.h"
 #include "cli/scan/kubeconfig.h"
 #include "go/url.h"
@@ -188,7 +189,7 @@ LiveCluster::StoredObjects LiveCluster::AddDefinitions(Inputs& inputs) {
   if (exceptions != 0 && !is_told) {
     sink_.Advice(
         {base::ErrorCode::kInvalid,
-         "applying " + report::CountText(exceptions, "PolicyException", "PolicyExceptions") +
+         "applying " + base::CountText(exceptions, "PolicyException", "PolicyExceptions") +
              " from all namespaces; pass the --exception-namespace of the webhook to match it"});
   }
   return crds;
@@ -340,7 +341,7 @@ bool LiveCluster::ForEachObjectOf(const std::vector<ResourcePtr>& kinds, const V
                                                  "; with --cluster, -r takes names, not files"});
   if (failures_ != 0)
     sink_.Error({base::ErrorCode::kIo,
-                 report::CountText(failures_, "evaluation", "evaluations") + " gave no result"});
+                 base::CountText(failures_, "evaluation", "evaluations") + " gave no result"});
   return is_complete;
 }
 
