@@ -3,9 +3,12 @@
 #include <algorithm>
 
 #include "account/account.h"
+#include "cel/check/environments.h"
+#include "cel/eval/program.h"
 #include "convert/rules/documents.h"
 #include "convert/tree/print.h"
 #include "convert/tree/simplify.h"
+#include "schema/kubernetes_version.h"
 
 namespace portcullis::convert {
 namespace {
@@ -86,6 +89,18 @@ bool NeedsEngine(const Expr& e) {
            return x->op == Op::kCall &&
                   (x->text.find('.') != std::string::npos || x->text == "random");
          });
+}
+
+// If the API server lacks a function that Kyverno expects it to have, it rejects Kyverno's whole
+// webhook configuration.
+bool IsTooNewForWebhooks(const Expr& condition) {
+  const std::string text = Print(Inlined(condition));
+  const auto compiles_in = [&text](int kubernetes) {
+    cel::CompileFailure failure;
+    const auto environment = cel::AdmissionEnvironment({.version = kubernetes - 1});
+    return cel::Compile(environment, text, failure) != nullptr;
+  };
+  return !compiles_in(schema::kOldestKubernetes) && compiles_in(schema::kNewestKubernetes);
 }
 
 bool NeedsListLibrary(const Expr& e) {
@@ -195,12 +210,15 @@ void SpecWriter::Declare(std::string_view name, const Expr& definition) {
 
 Expr SpecWriter::Require(std::string_view name, const Expr& condition) {
   Expr ready = Prepare(condition);
-  if (IsTrue(ready) || NeedsEngine(ready)) return ready;
+  if (IsTrue(ready) || NeedsEngine(ready) || (!source_.is_native && IsTooNewForWebhooks(ready)))
+    return ready;
   RequireOfEngine(name, ready);
   return Bool(true);
 }
 
 void SpecWriter::RequireOfEngine(std::string_view name, const Expr& condition) {
+  if (!source_.is_native && IsTooNewForWebhooks(condition))
+    job_.Decline("its condition would break Kyverno's webhooks on an older version of Kubernetes");
   conditions_.push_back(Named(
       name,
       Printed(WithSubjectsBound(Prepare(InlinedExceptSubjects(Prepare(condition)))), Type::kBool)));
