@@ -47,8 +47,6 @@ Assignments ScriptVariables(const Survey& survey, const Leftovers& leftovers,
   set("release_namespace",
       AnnotationOf(kyverno.admission().object, "meta.helm.sh/release-namespace"));
   set("synchronizer", kyverno.admission().Synchronizer());
-  set("has_native_policies",
-      survey.controllers.native_policies && survey.AsksForNativePolicies() ? "yes" : "no");
   set("policy_kinds", base::Join(leftovers.policy_kinds, ","));
   set_list("protected", leftovers.kept);
   set_list("leftovers", leftovers.objects);

@@ -32,8 +32,8 @@ Value StageValues(const ChartValues& values, Stage stage, base::Arena& arena) {
   doc::MapBuilder out(values.values);
   doc::MapBuilder controllers(stage == Stage::kObserve ? Value::EmptyMap()
                                                        : MapAt(values.controllers, "controllers"));
-  // Helm may start new Pods before it changes the Lease, so the pause begins a stage early.
-  controllers.Set("paused", Value::Bool(stage < Stage::kControllers));
+  // Helm changes the Lease also if the guard refuses the first stage, so that one must not pause.
+  controllers.Set("paused", Value::Bool(stage == Stage::kEnforce));
   if (stage == Stage::kWithoutKyverno) {
     controllers.Remove("updateRequestsFrom");
     out.Set("kyvernoSettings", values.settings);

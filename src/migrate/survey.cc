@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <set>
 
-#include "controllers/native/translate.h"
 #include "go/url.h"
 
 namespace portcullis::migrate {
@@ -105,12 +104,6 @@ Value Survey::DocumentOf(const background::PolicyEntry& policy) const {
 bool Survey::IsOpenShift() const {
   return client.resources()->Find("security.openshift.io", {}, "securitycontextconstraints") !=
          nullptr;
-}
-
-bool Survey::AsksForNativePolicies() const {
-  return std::ranges::any_of(catalog().policies(), [this](const background::PolicyEntry& policy) {
-    return controllers::AsksForNativePolicy(DocumentOf(policy));
-  });
 }
 
 }  // namespace portcullis::migrate

@@ -34,8 +34,6 @@ struct Survey {
 
   const background::Catalog& catalog() const { return *view->catalog; }
   Value DocumentOf(const background::PolicyEntry& policy) const;
-  // Whether some policy asks to be turned into a native one.
-  bool AsksForNativePolicies() const;
   bool IsOpenShift() const;
 
   background::ClusterClient& client;

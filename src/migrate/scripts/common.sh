@@ -12,7 +12,6 @@ kyverno_controllers=()
 release=''
 release_namespace=''
 synchronizer=''
-has_native_policies=''
 policy_kinds=''
 
 chart=${PORTCULLIS_CHART:-$chart}

@@ -12,17 +12,7 @@ if [[ ${MIGRATE_ACCEPT_NEW_VALUES:-} != yes ]]; then
       "GeneratingPolicies. Or save the objects, and set MIGRATE_ACCEPT_NEW_VALUES=yes, which skips this check"
 fi
 
-# Kyverno's admission controller generates native policies, so Portcullis stops that first.
-# A failure must not hold up the rollback, so all controllers of Portcullis are paused then.
-if [[ $has_native_policies == yes ]] && has_controllers; then
-  if is_in_git ||
-    ! helm upgrade portcullis "$chart" --namespace "$namespace" --reuse-values --set controllers.nativePolicies.enabled=false ||
-    ! kubectl --namespace "$namespace" rollout status deployment/portcullis --timeout 2m; then
-    kubectl --namespace "$namespace" annotate lease portcullis portcullis/controllers=off --overwrite
-  fi
-fi
-
-# Kyverno enforces beside Portcullis, and collects triggers in UpdateRequests.
+# Kyverno enforces beside Portcullis, and collects triggers in UpdateRequests. Portcullis leaves native policies to it, and goes on generating.
 remove_guard
 start_kyverno "${kyverno_admission[@]}"
 await observe
@@ -46,7 +36,7 @@ status --unlabeled-sources | while read -r place source; do
 done || echo "warning: Kyverno may not follow some clone sources; see portcullis migrate status --unlabeled-sources" >&2
 
 observe
-# Otherwise kubectl would own the pause, and no later commit could end it.
+# No later commit could end a pause that somebody has set with kubectl.
 if is_in_git; then kubectl --namespace "$namespace" annotate lease portcullis portcullis/controllers-; fi
 start_kyverno ${kyverno_controllers[@]+"${kyverno_controllers[@]}"}
 status --wait "${MIGRATE_TIMEOUT:-30s}" || true
