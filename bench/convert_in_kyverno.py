@@ -23,7 +23,7 @@ from parity.cluster import PORTCULLIS, kyverno_in
 from parity.dice import Json
 from whole_cluster import isolation
 
-ROWS = {row["id"]: row for file in judge.TABLE.glob("*.yaml") for row in yaml.safe_load(file.read_text())}
+ROWS = {row["id"]: row | {"what": row["what"].replace("`", "")} for file in judge.TABLE.glob("*.yaml") for row in yaml.safe_load(file.read_text())}
 # What these notes say either changes no answer, or does not occur in the generated objects.
 IDLE = ("convert-messages", "convert-wildcard-values", "convert-repeated-items")
 # The summary has words of its own for these rows.

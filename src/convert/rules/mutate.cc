@@ -295,6 +295,8 @@ void ConvertMutate(const std::vector<Rule>& written, const Source& source, Job& 
   }
   writer.SkipControllerRequests(rules[0], autogen::GeneratedRule::Effect::kMutates, true);
   if (source.is_native) writer.SkipPodReleases();
+  if (BoolAt(source.spec, "emitWarning", false))
+    job.Decline("a MutatingPolicy cannot warn of its changes; remove emitWarning first");
   // Classic rules run again if something else changes the object after them. IfNeeded also repeats
   // a policy after its own change, which would append an item twice.
   SpecWriter::Members head = writer.Settings(false);

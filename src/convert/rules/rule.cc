@@ -198,10 +198,15 @@ Scope ScopeOf(const Rule& rule, const Source& source, Job& job, View view, int s
       selection.Has("DELETE") ? Equal(request.operation, Text("DELETE")) : Bool(false);
   request.object = Choose(deletes, Always(State::kNull), request.object_in_braces);
   const Expr old = SubjectOf({{}, {"DELETE"}}, view);
-  const Expr has_none =
-      is_old || (!selection.Has("UPDATE") && !selection.Has("DELETE")) ? Bool(true)
-      : !selection.Has("CREATE") && !selection.Has("CONNECT")          ? Bool(false)
-                                                                       : Equal(old, Null());
+  const auto is = [&](std::string_view operation) {
+    return selection.Has(operation) ? Equal(request.operation, Text(operation)) : Bool(false);
+  };
+  // In Kyverno, the variable `oldObject` of a creation is an empty map, and not null.
+  const Expr has_none = is_old || (!selection.Has("UPDATE") && !selection.Has("DELETE"))
+                            ? Bool(true)
+                        : !selection.Has("CREATE") && !selection.Has("CONNECT") ? Bool(false)
+                        : view == View::kFromTarget                             ? Equal(old, Null())
+                                                    : Or(is("CREATE"), is("CONNECT"));
   request.old_object = Choose(has_none, Always(State::kNull), describe(old, "oldPod"));
   request.is_namespaced =
       !source.ns.empty() || std::ranges::all_of(selection.resources, [](const Resource& r) {
@@ -258,8 +263,12 @@ Rule Narrowed(Rule rule, const Source& source, Job& job,
     const Applicability when = ApplicabilityOf(probe, source, scope);
     // A rule that could only fail to evaluate does not keep an object from being deleted.
     const Expr fails = operation == "DELETE" ? Bool(false) : when.preconditions.error;
-    return IsFalse(Simplify(And(when.selected(), Or(when.preconditions.holds, fails)))) ||
-           (acts && !acts(probe, scope));
+    const bool is_idle =
+        IsFalse(Simplify(And(when.selected(), Or(when.preconditions.holds, fails)))) ||
+        (acts && !acts(probe, scope));
+    if (is_idle && !IsFalse(Simplify(And(when.selected(), when.preconditions.error))))
+      job.Differs(difference::kErrors);
+    return is_idle;
   });
   if (!rule.selection.Has("UPDATE")) {
     std::erase_if(rule.selection.resources,
