@@ -203,8 +203,10 @@ base::Result<void> CheckFlux(background::ClusterClient& client, const std::strin
       return condition.StringAt("type") == "Ready" && condition.StringAt("status") == "True";
     };
     if (IsBeingDeleted(owner)) {
-      out.push_back(Describe(owner) +
-                    " is being deleted with its policies; suspend it, and restore it in Git");
+      // Helm does not upgrade a release that it has failed to uninstall.
+      out.push_back(Describe(owner) + " is being deleted with its policies; suspend it, " +
+                    (plural == "helmreleases" ? "delete Helm's Secrets for its release, " : "") +
+                    "and restore it in Git");
     } else if (std::ranges::none_of(doc::Items(status, "conditions"), says_ready)) {
       out.push_back(
           Describe(owner) +
