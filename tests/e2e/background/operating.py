@@ -210,8 +210,9 @@ def test_report_keeps_a_mutation(site, ns):
 
 def test_plan_knows_mutating_policies(site, ns):
     replica = start(site)
-    site.enact(generates("p", ns, V1), mutating("labels", "[JSONPatch{op: 'add', path: '/metadata/labels/added', value: 'yes'}]", ns,
-                                                 rules("configmaps", operations=("CREATE", "UPDATE"))))
+    # A namespaced policy may not mutate what a cluster-wide one generates.
+    match = rules("configmaps", operations=("CREATE", "UPDATE")) | {"namespaceSelector": {"matchLabels": {"kubernetes.io/metadata.name": ns}}}
+    site.enact(generates("p", ns, V1), mutating("labels", "[JSONPatch{op: 'add', path: '/metadata/labels/added', value: 'yes'}]", match=match))
     site.put(account("a", ns))
     becomes("the downstream is labelled at admission", lambda: (stored(site, thing("ConfigMap", "p-a", ns)) or {}).get("metadata", {}).get("labels", {}).get("added"), "yes")
     stop(replica)
