@@ -1,4 +1,4 @@
-"""Chooses the tests of a long scenario that CI runs.
+"""Chooses the scenarios that CI runs, and the tests of the long ones.
 
 A test always runs unless it is listed here. Do not list one that is about what Portcullis deletes, overwrites or admits.
 """
@@ -9,6 +9,8 @@ import subprocess
 import zlib
 
 ROTATING = {
+    # Whole scenarios about reading a cluster, monitoring and packaging
+    "migration_plan", "cluster_kinds", "versions", "monitoring", "idle", "chart_values", "deploy",
     # Reports
     "test_results_of_admission_go_with_their_scope", "test_reports_are_written_once", "test_scan_writes_current_results_from_pages",
     "test_admission_results_of_any_replica", "test_shutdown_writes_admission_results", "test_report_keeps_a_mutation",
