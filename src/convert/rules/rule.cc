@@ -194,19 +194,15 @@ Scope ScopeOf(const Rule& rule, const Source& source, Job& job, View view, int s
                           ? Text(selection.operations[0])
                           : Select(Name("request"), "operation", false, Type::kString);
   request.object_in_braces = describe(SubjectOf(selection, view), is_old ? "oldPod" : "pod");
-  const Expr deletes =
-      selection.Has("DELETE") ? Equal(request.operation, Text("DELETE")) : Bool(false);
-  request.object = Choose(deletes, Always(State::kNull), request.object_in_braces);
-  const Expr old = SubjectOf({{}, {"DELETE"}}, view);
   const auto is = [&](std::string_view operation) {
     return selection.Has(operation) ? Equal(request.operation, Text(operation)) : Bool(false);
   };
+  request.object = Choose(is("DELETE"), Always(State::kNull), request.object_in_braces);
+  const Expr old = SubjectOf({{}, {"DELETE"}}, view);
   // In Kyverno, the variable `oldObject` of a creation is an empty map, and not null.
-  const Expr has_none = is_old || (!selection.Has("UPDATE") && !selection.Has("DELETE"))
-                            ? Bool(true)
-                        : !selection.Has("CREATE") && !selection.Has("CONNECT") ? Bool(false)
-                        : view == View::kFromTarget                             ? Equal(old, Null())
-                                                    : Or(is("CREATE"), is("CONNECT"));
+  Expr has_none = Or(is("CREATE"), is("CONNECT"));
+  if (view == View::kFromTarget && !IsFalse(has_none)) has_none = Equal(old, Null());
+  if (is_old || (!selection.Has("UPDATE") && !selection.Has("DELETE"))) has_none = Bool(true);
   request.old_object = Choose(has_none, Always(State::kNull), describe(old, "oldPod"));
   request.is_namespaced =
       !source.ns.empty() || std::ranges::all_of(selection.resources, [](const Resource& r) {
