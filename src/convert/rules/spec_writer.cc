@@ -212,13 +212,17 @@ Expr SpecWriter::Require(std::string_view name, const Expr& condition) {
   Expr ready = Prepare(condition);
   if (IsTrue(ready) || NeedsEngine(ready) || (!source_.is_native && IsTooNewForWebhooks(ready)))
     return ready;
-  RequireOfEngine(name, ready);
+  AddCondition(name, ready);
   return Bool(true);
 }
 
 void SpecWriter::RequireOfEngine(std::string_view name, const Expr& condition) {
   if (!source_.is_native && IsTooNewForWebhooks(condition))
     job_.Decline("its condition would break Kyverno's webhooks on an older version of Kubernetes");
+  AddCondition(name, condition);
+}
+
+void SpecWriter::AddCondition(std::string_view name, const Expr& condition) {
   conditions_.push_back(Named(
       name,
       Printed(WithSubjectsBound(Prepare(InlinedExceptSubjects(Prepare(condition)))), Type::kBool)));

@@ -58,6 +58,7 @@ class SpecWriter {
  private:
   Expr Prepare(const Expr& e);
   Expr DeclareAll(const Expr& e);
+  void AddCondition(std::string_view name, const Expr& condition);
   doc::Value Printed(const Expr& e, Type type);
 
   const Selection& selection_;
