@@ -32,7 +32,7 @@ class GenerateRun final : public RuleEvaluation {
   base::Result<void> OnTriggerDeleted(const ObjectRef& trigger, const Value& stored) override {
     if (!rule_.synchronizes || rule_.MatchesEvents() || task_.downstreams.empty()) return {};
     // The watch is about to tell what the trigger was like at its end.
-    if (view_.kyverno_compat && stored.is_null() && task_.is_trigger_watched) return {};
+    if (view_.kyverno_compat && stored.is_null() && task_.watched_version) return {};
     needs_pairing_ = stored.is_null();
     Situation situation = Described();
     situation.event = Situation::Event::kGone;
@@ -455,6 +455,10 @@ class GenerateRun final : public RuleEvaluation {
 
   base::Result<void> CarryOut(const Decision& decision, const Downstream& known,
                               const Value& live) {
+    // A hold or a grace period would outlast the change of the trigger that has caused it.
+    if (is_ahead_of_watch_ &&
+        (decision.action == Action::kHoldDeletion || decision.action == Action::kDeleteAfterGrace))
+      return Transient("the watch has not reported the last change of the trigger");
     if (decision.action == Action::kHoldDeletion) out_.held.push_back({known, decision});
     if (decision.action == Action::kDeleteAfterGrace)
       out_.obsolete.emplace_back(known, Explain(decision.reason));

@@ -16,6 +16,8 @@ using policy::Outcome;
 base::Result<void> RuleEvaluation::Run(const ObjectRef& trigger, const Value& object) {
   if (task_.request.empty()) {
     if (object.is_null()) return OnTriggerDeleted(trigger, object);
+    is_ahead_of_watch_ =
+        task_.watched_version && CreationOf(object).version > *task_.watched_version;
     if (IsTerminating(object) && rule_.generates) return OnTerminating(trigger, object);
     const match::AdmissionRequest request = RequestFor(*trigger.resource, object);
     PC_ASSIGN(const bool is_exempt, evaluator_.IsExempt(request));

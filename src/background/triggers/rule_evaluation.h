@@ -72,6 +72,8 @@ class RuleEvaluation {
   Evaluator evaluator_;
   TargetPages pages_;
   match::AdmissionRequest request_;
+  // The trigger has changed since the watch reported it, so the causes may lack that change.
+  bool is_ahead_of_watch_ = false;
   engine::Answer answer_;
   bool only_adopts_ = false;  // the trigger is older than the rule
   bool is_excepted_ = false;

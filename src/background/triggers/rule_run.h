@@ -61,15 +61,16 @@ struct RuleTask {
   bool is_origin_inherited = false;  // from a removed rule
   // By ObjectRef::Key: the UID of another trigger that generates the same downstream.
   std::map<std::string, std::string> heirs = {};
-  // The next six matter only with --kyverno-compat.
+  // The next five matter only with --kyverno-compat.
   std::set<std::string> detached = {};      // see Origins
   std::map<std::string, Reason> held = {};  // by UID, the downstreams whose deletion is held
   bool is_behind = false;                   // see Origins
   std::int64_t since = 0;                   // seconds; both the rule and the journal existed then
   std::string last_state = {};              // of a deleted trigger, as JSON; may be empty
-  bool is_trigger_watched = false;          // the watch still shows it
   bool has_failed = false;                  // see Failures
   bool knows_heirs = true;                  // false: other triggers have not been evaluated yet
+  // The resourceVersion in which the watch shows the trigger, if it does.
+  std::optional<std::int64_t> watched_version = {};
 };
 
 // A deletion or update that --kyverno-compat has prevented.

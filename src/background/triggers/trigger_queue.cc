@@ -298,7 +298,7 @@ RuleTask TriggerQueue::TaskFor(const std::string& uid, const Item& item,
   task.detached = parts_.origins.DetachedOf(owner);
   task.since = active.watched_since;
   task.last_state = item.last_state;
-  task.is_trigger_watched = known != nullptr;
+  if (known != nullptr) task.watched_version = known->created.version;
   // A retry comes after the work that is queued now.
   task.knows_heirs = item.failures.outages != 0 || queue_.size() == 1;
   for (const Downstream& one : task.downstreams) {

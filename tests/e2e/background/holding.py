@@ -169,6 +169,24 @@ def test_changes_that_kyverno_misses(site, ns):
     becomes("conditions on the operation and a filtered source are held", lambda: (sorted(held(site)), [data_of(site, name, ns) for name in names]), (names, [V1, V1, EDITED]))
 
 
+def test_a_late_watch_holds_no_deletion(site, ns):
+    """An edit of the generated object runs the rule, which reads a trigger that its watch has not reported yet."""
+    site.put(generates("p", ns, V1, rule={"preconditions": {"all": [{"key": "{{request.object.metadata.labels.stop || ''}}", "operator": "Equals", "value": ""}]}}))
+    for name, flag in (("a", COMPAT), ("b", GRACE + "1h")):
+        replica = start(site, flag)
+        site.put(account(name, ns))
+        becomes("it generates", lambda name=name: data_of(site, "p-" + name, ns), V1)
+        settle(replica)
+        replica.proxy.stalled = {port for port, target in replica.proxy.watches.items() if "/serviceaccounts" in target}
+        site.patch(account(name, ns), account(name, ns, stop="yes"))
+        replica.proxy.calls.clear()
+        site.patch(thing("ConfigMap", "p-" + name, ns), {"data": EDITED})
+        assert eventually(lambda calls=replica.proxy.calls, name=name: any(target.endswith("/configmaps/p-" + name) for _, target in calls))
+        replica.proxy.stalled = set()
+        becomes(f"the change of the trigger deletes at once, with {flag}", lambda name=name: data_of(site, "p-" + name, ns), None)
+        stop(replica)
+
+
 def test_objects_that_kyverno_would_not_find(site, ns):
     replica = start(site, COMPAT, GRACE + "3s")
     old = [generates("old-kept", ns, V1, name="kept-" + TRIGGER_NAME, orphanDownstreamOnPolicyDelete=True), generates("old-going", ns, V1, name="going-" + TRIGGER_NAME)]
