@@ -266,39 +266,50 @@ class Run {
     const bool is_watched = options_.purpose == policy::Purpose::kBackground;
     if (!options_.matches_equivalents || is_watched || member.set->info(number).type == nullptr)
       return nullptr;
-    return VersionToConvertTo(member.index.entry(number), context_.match_context());
+    const schema::Kind* version =
+        VersionToConvertTo(member.index.entry(number), context_.match_context());
+    // A native policy converts the object itself.
+    const bool is_native = member.set->info(number).type->family == policy::Family::kNative;
+    return version != nullptr && is_native && !NeedsConversionWebhook(request_, *version) ? nullptr
+                                                                                          : version;
   }
 
   // Evaluates the candidates in their order, each on the request in the version that it names.
+  // Neighbours with the same version run together, as they do if the API server has converted it.
   template <typename F>
   void InTheirVersions(const PolicySet::Member& member, const F& evaluate) {
-    const std::span<const std::uint32_t> all = candidates_;
-    std::size_t begin = 0;  // of those that see the request as it is, and have not run
-    for (std::size_t i = 0; i < all.size(); ++i) {
-      const schema::Kind* version = VersionOf(member, all[i]);
-      if (version == nullptr) continue;
-      const policy::PolicyInfo& policy = member.set->info(all[i]);
-      const bool is_possible = !NeedsConversionWebhook(request_, *version);
-      if (is_possible && policy.type->family == policy::Family::kNative) continue;  // it converts
-      if (begin < i) evaluate(all.subspan(begin, i - begin));
-      begin = i + 1;
-      const auto converted = is_possible
-                                 ? InVersion(context_.match_context(), *version, context_.arena)
-                                 : std::nullopt;
-      if (converted) {
-        const match::AdmissionRequest own = std::exchange(request_, *converted);
-        evaluate(all.subspan(i, 1));
-        const doc::Value result = std::exchange(request_, own).object;
-        if (doc::DataEqual(result, converted->object)) continue;
-        request_.object =
-            apiserver::ConvertObject(result, converted->kind, own.kind, types_, context_.arena)
-                .value_or(own.object);
-      } else if ((policy.ns.empty() || policy.ns == request_.ns) &&
-                 std::ranges::count(unconverted_, &policy) == 0) {
-        unconverted_.push_back(&policy);
+    std::span<const std::uint32_t> rest = candidates_;
+    while (!rest.empty()) {
+      const schema::Kind* version = VersionOf(member, rest.front());
+      std::size_t count = 1;
+      while (count < rest.size() && VersionOf(member, rest[count]) == version) ++count;
+      const std::span<const std::uint32_t> policies = rest.first(count);
+      rest = rest.subspan(count);
+      if (version == nullptr) {
+        evaluate(policies);
+        continue;
       }
+      const auto converted = NeedsConversionWebhook(request_, *version)
+                                 ? std::nullopt
+                                 : InVersion(context_.match_context(), *version, context_.arena);
+      if (!converted) {
+        for (const std::uint32_t number : policies) NoteUnconverted(member.set->info(number));
+        continue;
+      }
+      const match::AdmissionRequest own = std::exchange(request_, *converted);
+      evaluate(policies);
+      const doc::Value result = std::exchange(request_, own).object;
+      if (doc::DataEqual(result, converted->object)) continue;
+      request_.object =
+          apiserver::ConvertObject(result, converted->kind, own.kind, types_, context_.arena)
+              .value_or(own.object);
     }
-    if (begin < all.size()) evaluate(all.subspan(begin));
+  }
+
+  void NoteUnconverted(const policy::PolicyInfo& policy) {
+    if ((policy.ns.empty() || policy.ns == request_.ns) &&
+        std::ranges::count(unconverted_, &policy) == 0)
+      unconverted_.push_back(&policy);
   }
 
   // Phases of the policies' purpose: admission does not wait for what follows the storing of the

@@ -55,8 +55,11 @@ void MutateAgain(std::span<const std::unique_ptr<Policy>> policies,
   };
   const doc::Value before = context.request.object;
   const auto rows = verdict.rows;
-  if (!apply_all()) return;
-  if (const bool is_unstable = apply_all(); !is_unstable) return;
+  // A rule may read what a later one writes, so the object may need a few rounds to settle.
+  constexpr int kMaxRounds = 4;
+  for (int round = 0; round < kMaxRounds; ++round) {
+    if (!apply_all()) return;
+  }
   variables.ReplaceObject(before);
   verdict.rows.assign(rows.begin(), rows.end());
 }

@@ -14,7 +14,7 @@
 namespace portcullis::policy::kyverno::classic {
 
 // Applies the mutate rules of the candidates, except each that would change its own result again.
-// If the others would do that together, nothing changes. Never denies.
+// If the others keep changing the object together, nothing changes. Never denies.
 void MutateAgain(std::span<const std::unique_ptr<Policy>> policies,
                  std::span<const std::uint32_t> candidates, Context& variables,
                  RequestContext& context, Verdict& verdict);
