@@ -10,6 +10,7 @@
 #include "policy/common/kinds.h"
 #include "policy/kyverno/cel/family.h"
 #include "policy/kyverno/classic/family.h"
+#include "policy/kyverno/common/exempt_containers.h"
 #include "policy/native/mutating/family.h"
 #include "policy/native/validating/family.h"
 
@@ -125,7 +126,8 @@ void KnownDocuments::ForgetOld() {
 
 Index::Index(const policy::FamilySet& set) {
   for (std::uint32_t number = 0; number < set.size(); ++number) {
-    const policy::IndexEntry& entry = entries_.emplace_back(set.index_entry(number));
+    policy::IndexEntry& entry = entries_.emplace_back(set.index_entry(number));
+    if (set.info(number).rejudges_images) policy::kyverno::AddPodUpdates(entry);
     for (const policy::IndexEntry::KindUse& use : entry.kinds) {
       (use.kind.empty() ? any_ : by_kind_[use.kind]).push_back({number, use.operations});
     }

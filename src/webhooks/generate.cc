@@ -26,6 +26,10 @@ namespace {
 using doc::Value;
 
 constexpr std::string_view kNameLabel = "kubernetes.io/metadata.name";
+// For the UPDATE of a Pod.
+constexpr std::string_view kNewImagesCondition =
+    "['containers', 'initContainers'].exists(k, k in object.spec && k in oldObject.spec && "
+    "object.spec[k].map(c, c.image) != oldObject.spec[k].map(c, c.image))";
 
 // A short name for a filter that does not change while the filter does not: FNV-1a.
 std::string ShortHash(std::string_view text) {
@@ -80,6 +84,8 @@ std::vector<HookPart> PartsOf(const HookPlan& plan, const WebhookTarget& target)
   std::vector<HookPart> out = {{plan.fails_open, plan.timeout_seconds, {}}};
   if (!plan.skipped.empty())
     out[0].conditions["portcullis/not-shared"] = ConditionExcept(plan.skipped);
+  if (std::ranges::all_of(plan.policies, &PolicyNeed::only_new_images))
+    out[0].conditions["portcullis/new-images"] = kNewImagesCondition;
   unsigned named = 0;
   for (const PolicyNeed* need : plan.policies) named |= ProtectedUseOf(need->rules).named;
   const unsigned matched = ProtectedUseOf(plan.rules).matched;

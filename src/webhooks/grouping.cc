@@ -78,8 +78,8 @@ std::size_t SizeOfNames(const HookPlan& hook) {
 // server is down unless it fails open.
 bool CanHost(const HookPlan& hook) {
   const PolicyNeed& need = *hook.policies.front();
-  return !IsOfTenants(hook) && !need.alone && !need.records && FilterText(hook.filter).empty() &&
-         (hook.fails_open || !ReachesNodes(need.rules));
+  return !IsOfTenants(hook) && !need.alone && !need.records && !need.only_new_images &&
+         FilterText(hook.filter).empty() && (hook.fails_open || !ReachesNodes(need.rules));
 }
 
 std::string VersionsKey(const std::string& versions) {
@@ -109,6 +109,7 @@ HookPlan Grouping::HookOf(const PolicyNeed& need, bool mutating) {
   if (options_.split_by_kind && !mutating)
     hook.key = need.policy->kind + (need.can_deny ? "" : " audit");
   if (need.records) hook.key += " records";
+  if (need.only_new_images) hook.key += " new images";
   if (!need.policy->ns.empty()) {
     hook.only_in = {need.policy->ns};
     return hook;

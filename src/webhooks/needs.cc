@@ -13,6 +13,7 @@
 #include "schema/names.h"
 #include "webhooks/merge_rules.h"
 #include "webhooks/recovery.h"
+#include "webhooks/risks.h"
 
 namespace portcullis::webhooks {
 namespace {
@@ -97,6 +98,41 @@ void AddKindRules(const IndexEntry::KindUse& use, const schema::TypeTable& types
 
 // ---- all policies -------------------------------------------------------------------------------
 
+// Whether match conditions that are written for creations can also be asked about updates. That
+// holds if they read only who asks for what: on an object that is stored, others may fail.
+bool SuitUpdates(const Value& conditions) {
+  const auto is_common = [](const std::string& path) {
+    constexpr std::string_view kCommon[] = {"request/userInfo", "request/namespace", "request/kind",
+                                            "request/resource"};
+    return path == "request" ||
+           std::ranges::any_of(kCommon, [&](auto one) { return account::IsWithin(path, one); });
+  };
+  return !conditions.is_list() || std::ranges::all_of(conditions.as_list(), [&](const Value& one) {
+    return std::ranges::all_of(account::PathsOfCel(one.StringAt("expression")), is_common);
+  });
+}
+
+Rule OfPods(match::Operation operation) {
+  const auto bit = static_cast<std::uint8_t>(1U << static_cast<unsigned>(operation));
+  return {{""}, {"v1"}, {{"pods", ""}}, {}, bit, match::Scope::kNamespaced};
+}
+
+std::shared_ptr<const PolicyNeed> NewImagesOf(const PolicyNeed& need) {
+  const bool suits = SuitUpdates(need.filter.conditions);
+  const Rule updates = OfPods(match::Operation::kUpdate);
+  const auto creates = [](const Rule& rule) {
+    return Overlap(OfPods(match::Operation::kCreate), rule);
+  };
+  const auto covers = [&](const Rule& rule) { return suits && IsCovered(updates, rule); };
+  if (std::ranges::none_of(need.rules, creates) || std::ranges::any_of(need.rules, covers))
+    return nullptr;
+  auto out = std::make_shared<PolicyNeed>(need);
+  out->rules = {updates};
+  out->only_new_images = true;
+  if (!suits) out->filter.conditions = {};
+  return out;
+}
+
 class Collector {
  public:
   Collector(const engine::Snapshot& snapshot, const DocumentOfPolicy& document_of,
@@ -131,8 +167,8 @@ class Collector {
            "add its CustomResourceDefinition (on the command line with --crd)");
     }
     SetFilters(spec, entry, need);
-    if (info.rejudges_updates && MayTellUpdates(need.filter.conditions))
-      need.filter.conditions = {};
+    if (info.rejudges_updates && !SuitUpdates(need.filter.conditions)) need.filter.conditions = {};
+    if (info.rejudges_images && need.validates) need.new_images = NewImagesOf(need);
     needs_.push_back(std::move(need));
   }
 
@@ -144,20 +180,6 @@ class Collector {
     note.span = info.span;
     note.hint = std::move(hint);
     notes_.push_back({input::Severity::kWarning, std::move(note)});
-  }
-
-  // Whether a match condition could hold for a creation, and not for an update of that object.
-  static bool MayTellUpdates(const Value& conditions) {
-    const auto is_common = [](const std::string& path) {
-      constexpr std::string_view kCommon[] = {"object", "request/userInfo", "request/namespace",
-                                              "request/kind", "request/resource"};
-      return path == "request" ||
-             std::ranges::any_of(kCommon, [&](auto one) { return account::IsWithin(path, one); });
-    };
-    return conditions.is_list() && std::ranges::any_of(conditions.as_list(), [&](const Value& one) {
-             return !std::ranges::all_of(account::PathsOfCel(one.StringAt("expression")),
-                                         is_common);
-           });
   }
 
   static void SetParts(const policy::PolicyInfo& info, const Value& spec, PolicyNeed& need) {

@@ -4,6 +4,7 @@
 // Which requests the policies of a snapshot are about, and what they ask of their webhooks. Pure.
 
 #include <functional>
+#include <memory>
 #include <vector>
 
 #include "base/arena.h"
@@ -35,6 +36,9 @@ struct PolicyNeed {
   std::vector<match::Rule> rules;  // the requests that it is about, names excepted
   HookFilter filter;               // not validated yet
   int timeout_seconds = 0;         // 0: it does not say
+  bool only_new_images = false;    // of its requests, only those that change the image of a Pod
+  // For those, if the policy judges them as creations and its own webhook may not get them.
+  std::shared_ptr<const PolicyNeed> new_images;
 
   int TimeoutOr(int usual) const { return timeout_seconds != 0 ? timeout_seconds : usual; }
   // A wildcard that fails closed leaves alone what kubelets do.

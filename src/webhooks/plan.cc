@@ -210,6 +210,8 @@ std::vector<HookPlan> PlanHooks(std::span<const PolicyNeed> needs, const PlanOpt
   std::vector<HookPlan> singles;
   for (const PolicyNeed& need : needs) {
     if (need.validates) singles.push_back(validations.HookOf(need, /*mutating=*/false));
+    if (need.new_images != nullptr)
+      singles.push_back(validations.HookOf(*need.new_images, /*mutating=*/false));
   }
   std::ranges::move(validations.Validating(std::move(singles)), std::back_inserter(out));
   const int under_ignore = TimeoutUnderIgnore(out, options.timeout_seconds);

@@ -104,6 +104,8 @@ struct PolicyInfo {
   std::vector<std::string> exceptions = {};  // that name it: "namespace/name"
   // It may judge an update as a creation, so it needs the updates that its conditions exclude.
   bool rejudges_updates = false;
+  // It does that with each update that changes the image of a Pod. Its IndexEntry lacks those.
+  bool rejudges_images = false;
 };
 
 // What a mutating family keeps between the passes of one request.

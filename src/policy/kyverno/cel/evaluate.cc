@@ -267,10 +267,7 @@ KindSet::KindSet(PolicyList policies, Phase phase) : policies_(std::move(policie
           info.exception_reads |= ReadsOf(control.expression);
       }
     }
-    if (AllowsSelfService(*policy)) {
-      IndexEntry entry = IndexEntryOf(*policy);
-      info.rejudges_updates = AddPodUpdates(entry) || info.rejudges_updates;
-    }
+    info.rejudges_images = AllowsSelfService(*policy);
   }
 }
 
@@ -284,9 +281,7 @@ IndexEntry IndexEntryOf(const PolicyCommon& policy) {
     out.rules.insert(out.rules.end(), variant->constraints.rules.begin(),
                      variant->constraints.rules.end());
   }
-  const auto is_trusted = [](const Attached& one) { return one.exception->scope.tenant.empty(); };
-  if (std::ranges::any_of(policy.container_exceptions, is_trusted)) AddUpdates(out);
-  if (AllowsSelfService(policy)) AddPodUpdates(out);
+  if (policy.info.rejudges_updates) AddUpdates(out);
   return out;
 }
 

@@ -39,11 +39,7 @@ ClassicSet::ClassicSet(std::vector<std::unique_ptr<Policy>> policies, base::Erro
         info.exception_reads |= exception->reads;
       }
     }
-    if (policy->self_service.is_allowed) {
-      IndexEntry entry;
-      for (const auto& rule : policy->rules) AddToIndex(rule->match, entry);
-      info.rejudges_updates = AddPodUpdates(entry) || info.rejudges_updates;
-    }
+    info.rejudges_images = policy->self_service.is_allowed;
     selects_namespaces_.push_back(SelectsNamespaces(*policy));
   }
 }
@@ -68,9 +64,7 @@ IndexEntry ClassicSet::index_entry(std::size_t policy) const {
   IndexEntry out;
   out.equivalent = true;
   for (const auto& rule : policies_[policy]->rules) AddToIndex(rule->match, out);
-  const auto is_trusted = [](const auto& exception) { return exception->scope.tenant.empty(); };
-  if (std::ranges::any_of(policies_[policy]->container_exceptions, is_trusted)) AddUpdates(out);
-  if (policies_[policy]->self_service.is_allowed) AddPodUpdates(out);
+  if (policies_[policy]->info.rejudges_updates) AddUpdates(out);
   // Without rules it meets no request.
   if (out.kinds.empty()) out.rules.emplace_back();
   return out;

@@ -318,7 +318,7 @@ void AddUpdates(IndexEntry& entry) {
   }
 }
 
-bool AddPodUpdates(IndexEntry& entry) {
+void AddPodUpdates(IndexEntry& entry) {
   match::AdmissionRequest pod;
   pod.resource = {"", "v1", "pods"};
   pod.ns = "default";
@@ -334,14 +334,12 @@ bool AddPodUpdates(IndexEntry& entry) {
              return rule.MatchesResource(pod, pod.resource);
            });
   };
-  if (!matches(match::Operation::kCreate)) return false;
-  if (matches(match::Operation::kUpdate)) return true;
+  if (!matches(match::Operation::kCreate) || matches(match::Operation::kUpdate)) return;
   if (entry.kinds.empty()) {
     entry.rules.push_back({{""}, {"v1"}, {{"pods", ""}}, {}, kUpdates});
   } else {
     entry.kinds.push_back({"Pod", kUpdates, "", "v1", "*", ""});
   }
-  return true;
 }
 
 }  // namespace portcullis::policy::kyverno

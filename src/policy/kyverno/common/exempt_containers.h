@@ -65,9 +65,8 @@ ContainerDecision DecideWithoutContainers(RequestContext& context, const SelfSer
 // Makes the entry match UPDATE wherever it matches CREATE.
 void AddUpdates(IndexEntry& entry);
 
-// A tenant's exception must change no webhook, so a policy that allows such exceptions gets the
-// updates of Pods beforehand. False if it does not match their creation.
-bool AddPodUpdates(IndexEntry& entry);
+// Makes the entry match the UPDATE of Pods, if it matches their creation.
+void AddPodUpdates(IndexEntry& entry);
 
 }  // namespace portcullis::policy::kyverno
 
