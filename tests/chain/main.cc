@@ -74,14 +74,13 @@ class SetCheck {
     target_.kyverno_names = set.Find("compat")->as_bool();
     const Documents crowd = set.Find("crowd")->as_bool() ? ItemsOf(common, "crowd") : Documents();
     has_crowd_ = !crowd.empty();
-    const Documents objects = With(ItemsOf(common, "objects"), {*common.Find("converted")});
+    const Documents given = With(ItemsOf(common, "objects"), ItemsOf(set, "trusted"));
+    const Documents objects = With(given, {*common.Find("converted")});
     cluster_.emplace(objects, With(policies_, crowd), target_, known);
     if (const Documents exceptions = ItemsOf(set, "exceptions"); !exceptions.empty())
       with_exceptions_.emplace(objects, With(With(policies_, crowd), exceptions), target_, known);
     // The simulated conversion webhook changes nothing but the version.
-    offline_.emplace(
-        With(With(ItemsOf(common, "objects"), {*common.Find("unconverted")}), policies_),
-        world::Options());
+    offline_.emplace(With(With(given, {*common.Find("unconverted")}), policies_), world::Options());
     for (const Value& policy : policies_)
       alone_.emplace_back(objects, Documents{policy}, target_, known);
   }
@@ -98,7 +97,7 @@ class SetCheck {
       base::Arena arena;
       const match::AdmissionRequest request = *engine::ReadRequest(written);
       std::string problem = CheckDecision(request, arena);
-      if (problem.empty()) problem = CheckOutage(request, arena);
+      if (problem.empty()) problem = CheckOutage(request, ItemsOf(written, "selected"), arena);
       if (problem.empty()) problem = CheckSelfService(request, ItemsOf(written, "exempt"), arena);
       if (!problem.empty()) return problem + "\n  " + json::ToString(written);
     }
@@ -160,11 +159,16 @@ class SetCheck {
                : "a tenant's exception exempts what is not the tenant's to exempt";
   }
 
-  std::string CheckOutage(const match::AdmissionRequest& request, base::Arena& arena) {
+  // `selected` says for each policy whether it fails closed, and names the resource and operation.
+  std::string CheckOutage(const match::AdmissionRequest& request, const Documents& selected,
+                          base::Arena& arena) {
     bool is_needed = false;
     bool may_share = false;  // with a Fail policy of the same or another tenant
     for (std::size_t i = 0; i < policies_.size(); ++i) {
-      is_needed = is_needed || !alone_[i].Send(request, Server::kDown, arena).allowed;
+      const bool blocks = !alone_[i].Send(request, Server::kDown, arena).allowed;
+      if (blocks && !selected[i].as_bool())
+        return std::string(Metadata(policies_[i], "name")) + " blocks what it does not select";
+      is_needed = is_needed || blocks;
       const std::string_view ns = Metadata(policies_[i], "namespace");
       may_share =
           may_share || (!ns.empty() && ns == request.ns && (has_crowd_ || Mutates(policies_[i])));

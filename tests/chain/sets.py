@@ -10,7 +10,10 @@ SHOPS = {"shop": {"env": "prod"}, "lab": {"env": "test"}}
 TENANTS = [f"tenant-{i}" for i in range(26)]
 EXCLUDED = ("kube-system", "portcullis")
 ADMIN = {"username": "admin", "groups": ["system:masters", "system:authenticated"]}
-CONTAINERS = {"containers": [{"name": "app", "image": "app:1"}]}
+TRUSTED = "policy-exceptions"
+SELF_SERVICE = "portcullis/self-service-exceptions"
+INIT_IMAGE = "mesh.example/init"
+CONTAINERS = {"containers": [{"name": "app", "image": "app:1"}], "initContainers": [{"name": "init", "image": INIT_IMAGE}]}
 SCALED = {"spec": {"maxReplicas": 3, "scaleTargetRef": {"apiVersion": "apps/v1", "kind": "Deployment", "name": "web"}}}
 
 
@@ -52,12 +55,29 @@ def definition(resource, conversion=None):
 
 def namespaces():
     return [{"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": name, "labels": SHOPS.get(name, {}) | {"kubernetes.io/metadata.name": name}}}
-            for name in (*SHOPS, *TENANTS)]
+            for name in (*SHOPS, *TENANTS, TRUSTED)]
 
 
 def document(kind, name, namespace, spec):
     return {"apiVersion": "kyverno.io/v1" if kind in ("Policy", "ClusterPolicy") else CEL, "kind": kind,
             "metadata": {"name": name} | ({"namespace": namespace} if namespace else {}), "spec": spec}
+
+
+def exception_from(policy, namespace):
+    metadata = policy["metadata"]
+    if "rules" not in policy["spec"]:
+        return document("PolicyException", metadata["name"], namespace, {"policyRefs": [{"name": metadata["name"], "kind": policy["kind"]}]})
+    name = "/".join(filter(None, (metadata.get("namespace"), metadata["name"])))
+    spec = {"exceptions": [{"policyName": name, "ruleNames": ["*"]}], "match": {"any": [{"resources": {"kinds": ["*", "*/*"]}}]}}
+    return document("PolicyException", metadata["name"], namespace, spec) | {"apiVersion": "kyverno.io/v2"}
+
+
+def for_container(exception, image, namespace):
+    exception["metadata"]["annotations"] = {"portcullis/containers": image, "portcullis/namespaces": namespace}
+    spec = exception["spec"]
+    reference, key = (spec["exceptions"][0], "policyName") if "match" in spec else (spec["policyRefs"][0], "name")
+    reference[key] = "containers:" + reference[key]
+    return exception
 
 
 def crowd():
@@ -76,17 +96,37 @@ class Draw:
 
     def __init__(self, seed):
         self.random, self.removals = random.Random(seed), random.Random(f"removals {seed}")
+        self.updates, self.failing = random.Random(f"updates {seed}"), {}
         self.resources = self.random.sample(RESOURCES, self.pick(1, 2, 2, 3))
+        is_about_pods = self.updates.random() < 0.15  # only they have images that an update can change
+        if is_about_pods:
+            self.resources = [resource for resource in RESOURCES if resource.kind == "Pod"]
         self.has_crowd = self.chance(0.1)
         self.namespaces = [*SHOPS] if not self.has_crowd else ["shop", TENANTS[-1], TENANTS[-2]]
         self.unreachable, self.denying = [], ""
         self.letters = string.ascii_lowercase[:self.random.randint(2, 7)]
         mutations = self.pick(0, 0.5, 0.5, 1)
         self.fails = self.pick(0, 0.5, 0.7, 1)
+        self.filters = self.pick(0, 1, 1)  # without them, more policies share a webhook
         self.policies = [self.policy(letter, self.chance(mutations)) for letter in self.letters]
         self.requests = [self.request(i) for i in range(10)]
         self.compat = self.chance(0.3)
-        self.exceptions = [one for policy in self.policies for one in self.self_service(policy)] if self.chance(0.4) else []
+        self.exceptions = [one for policy in self.policies for one in self.self_service(policy)] if self.chance(0.4) or is_about_pods else []
+        self.trusted = [for_container(exception_from(policy, TRUSTED), INIT_IMAGE, self.updates.choice(self.namespaces))
+                        for policy in self.policies if policy["metadata"]["name"][-1] in self.denying and self.updates.random() < 0.1]
+        for request in self.requests:
+            request["selected"] = [self.selects(policy, request) for policy in self.policies]
+
+    def selects(self, policy, request):
+        """Whether an outage may block the request on behalf of the policy, whatever its selectors and conditions are."""
+        metadata, operations = policy["metadata"], {request["operation"]}
+        has_new_image = request["operation"] == "UPDATE" and request["object"].get("spec") != request["oldObject"].get("spec")
+        is_self_service = metadata.get("annotations", {}).get(SELF_SERVICE, "false") != "false"
+        has_exception = any(one["metadata"]["name"] == metadata["name"] for one in self.trusted)
+        if (has_new_image and is_self_service) or (request["operation"] == "UPDATE" and has_exception):
+            operations.add("CREATE")
+        return any((not resource or resource.kind == request["kind"]["kind"]) and operations & set(named)
+                   for resource, _, _, named in self.failing.get(metadata["name"], ()))
 
     def pick(self, *choices):
         return self.random.choice(choices)
@@ -127,6 +167,8 @@ class Draw:
         targets, is_reachable = self.targets(namespace)
         name = self.pick("p", "q", "r") + letter
         spec = {"failurePolicy": "Fail" if self.chance(self.fails) else "Ignore"}
+        if spec["failurePolicy"] == "Fail":
+            self.failing[name] = targets
         if self.chance(0.08):
             spec["webhookConfiguration"] = {"timeoutSeconds": self.pick(2, 5)}
         only_in = self.pick(*EXCLUDED) if self.chance(0.04) and not namespace and all(r and r.namespaced for r, *_ in targets) else None
@@ -140,9 +182,9 @@ class Draw:
 
     def selectors(self, only_in):
         out = {}
-        if only_in or self.chance(0.2):
+        if only_in or self.chance(0.2 * self.filters):
             out["namespaceSelector"] = {"matchLabels": {"kubernetes.io/metadata.name": only_in} if only_in else {"env": self.pick("prod", "test")}}
-        if self.chance(0.25):
+        if self.chance(0.25 * self.filters):
             out["objectSelector"] = {"matchLabels": {"tier": self.pick("web", "db")}}
         return out
 
@@ -150,7 +192,7 @@ class Draw:
         rules = [{"apiGroups": [r.group if r else "*"], "apiVersions": [version], "operations": operations,
                   "resources": [(r.plural if r else "*") + (f"/{part}" if part else "")]} for r, version, part, operations in targets]
         spec["matchConstraints"] = {"resourceRules": rules} | self.selectors(only_in) | ({"matchPolicy": "Exact"} if self.chance(0.1) else {})
-        if self.chance(0.25):
+        if self.chance(0.25 * self.filters):
             spec["matchConditions"] = [self.condition()]
         prefix = "Namespaced" if namespace else ""
         if not mutates:
@@ -179,7 +221,7 @@ class Draw:
         for r, version, part, operations in targets:
             kind = "*" if not r else r.kind if version == "*" else "/".join(filter(None, (r.group, version, r.kind)))
             filters.append({"resources": {"kinds": [kind + (f"/{part}" if part else "")], "operations": operations} | narrowed})
-        if self.chance(0.2):
+        if self.chance(0.2 * self.filters):
             spec.setdefault("webhookConfiguration", {})["matchConditions"] = [self.condition()]
         rule = {"name": "r", "match": {"any": filters}}
         if mutates:
@@ -199,18 +241,11 @@ class Draw:
         """Tenants ask to be exempt from the policy, whether or not it lets them. Each request lists the policies that must not judge it."""
         metadata, terms = policy["metadata"], self.pick("true", "true", "true", "1h", "false", None)
         if terms:
-            metadata["annotations"] = metadata.get("annotations", {}) | {"portcullis/self-service-exceptions": terms}
+            metadata["annotations"] = metadata.get("annotations", {}) | {SELF_SERVICE: terms}
         for namespace in self.random.sample(self.namespaces, self.pick(1, 2)):
-            if "rules" in policy["spec"]:
-                name = "/".join(filter(None, (metadata.get("namespace"), metadata["name"])))
-                spec = {"exceptions": [{"policyName": name, "ruleNames": ["*"]}], "match": {"any": [{"resources": {"kinds": ["*", "*/*"]}}]}}
-            else:
-                spec = {"policyRefs": [{"name": metadata["name"], "kind": policy["kind"]}]}
-            made = document("PolicyException", metadata["name"], namespace, spec) | ({"apiVersion": "kyverno.io/v2"} if "match" in spec else {})
-            if self.chance(0.2):  # no Pod has this container
-                made["metadata"]["annotations"] = {"portcullis/containers": "mesh.example/proxy", "portcullis/namespaces": namespace}
-                reference, key = (spec["exceptions"][0], "policyName") if "match" in spec else (spec["policyRefs"][0], "name")
-                reference[key] = "containers:" + reference[key]
+            made = exception_from(policy, namespace)
+            if self.chance(0.2):
+                for_container(made, "mesh.example/proxy", namespace)  # no Pod has this container
             elif terms == "true" and metadata["name"][-1] in self.denying:
                 for request in self.requests:
                     if request["namespace"] == namespace and request["kind"]["kind"] != "Namespace":
@@ -231,8 +266,12 @@ class Draw:
                 metadata["name"] = self.pick(*self.namespaces)
             labels |= SHOPS.get(metadata["name"], {}) | {"kubernetes.io/metadata.name": metadata["name"]}
         o = {"apiVersion": "/".join(filter(None, (resource.group, version))), "kind": resource.kind, "metadata": metadata} | dict(resource.body)
+        old = o
+        if resource.kind == "Pod" and operation != "DELETE" and self.updates.random() < 0.5:
+            operation, key = "UPDATE", self.updates.choice([*CONTAINERS, None])
+            o = o | {"spec": CONTAINERS | ({key: [CONTAINERS[key][0] | {"image": "shell:1"}]} if key else {})}
         where = {"group": resource.group, "version": version}
         return {"uid": name, "operation": operation, "userInfo": ADMIN, "name": metadata["name"], "kind": where | {"kind": resource.kind},
                 "namespace": metadata["name"] if resource.kind == "Namespace" else metadata.get("namespace", ""), "resource": where | {"resource": resource.plural},
                 "subResource": "status" if operation == "UPDATE" and resource in (WIDGET, GADGET) and self.chance(0.5) else "",
-                "object": None if operation == "DELETE" else o, "oldObject": None if operation == "CREATE" else o}
+                "object": None if operation == "DELETE" else o, "oldObject": None if operation == "CREATE" else old}

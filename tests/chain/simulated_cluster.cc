@@ -65,12 +65,14 @@ SimulatedCluster::SimulatedCluster(const std::vector<doc::Value>& objects,
   documents.insert(documents.end(), policies.begin(), policies.end());
   world::Options options;
   options.known = &known;
-  options.exceptions.self_service = true;
+  options.exceptions = {.namespaces = {"policy-exceptions"}, .self_service = true};
   served_.emplace(documents, options);
   input::Diagnostics notes;
   current_.emplace(served_->builder, *served_->snapshot, target, notes);
   outdated_.emplace(served_->builder, *served_->snapshot, std::nullopt, notes);
   documents = objects;
+  std::erase_if(documents,
+                [](const doc::Value& one) { return one.StringAt("kind") == "PolicyException"; });
   for (const std::string& text : current_->configurations())
     documents.push_back(*json::Parse(text, arena_));
   options.known = nullptr;
