@@ -142,8 +142,7 @@ void RepositoryReader::RecordHidden(std::span<const std::string> paths,
       if (HasKustomization(hidden.parent) || index_.DeployersOf(hidden.parent).empty()) continue;
       const std::string file = AbsolutePath(hidden.file);
       const auto is_same = [&file](const input::InputFile& one) {
-        return one.path.ends_with(file.substr(file.rfind('/') + 1)) &&
-               AbsolutePath(one.path) == file;
+        return one.path.ends_with(FileNameOf(file)) && AbsolutePath(one.path) == file;
       };
       if (found_.IsReplaced(file) || std::ranges::any_of(files, is_same)) continue;
       found_.AddUncheckedRelease(
@@ -300,7 +299,9 @@ std::string RepositoryReader::RepairerOf(const input::Document& document,
 }
 
 std::vector<MissingPath> RepositoryReader::MissingPathsOf(const input::Document& document) {
-  if (!options_.gitops || !IsRelease(document.api_version, document.kind)) return {};
+  const bool has_paths =
+      IsRelease(document.api_version, document.kind) || document.kind == "HelmChart";
+  if (!options_.gitops || !has_paths) return {};
   std::vector<MissingPath> missing = missing_paths_.Of(document);
   std::erase_if(missing, [&](const MissingPath& one) {
     return !repairs_.Find(document, {one.field}).empty();

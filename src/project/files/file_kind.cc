@@ -274,14 +274,15 @@ bool HasActionsInComments(std::string_view text) {
   if (text.find("#@") == text.npos && text.find("#{") == text.npos) return false;
   const bool is_manifest = HasObjectMembers(OuterKeys(text), false);
   return AnyLineOfSyntax(text, [is_manifest](std::string_view line) {
-    const std::size_t at = line.starts_with('#') ? 0 : line.find(" #") + 1;
+    const std::size_t at =
+        line.starts_with('#') ? 0 : std::min(line.find(" #"), line.find("\t#")) + 1;
     const std::string_view comment = line.substr(at);
     const std::string_view before = line.substr(0, at);
     if (std::ranges::count(before, '"') % 2 != 0 || std::ranges::count(before, '\'') % 2 != 0)
       return false;
     // Code has an effect in place of a value, or where it opens a block.
-    if (comment.starts_with("#@ "))
-      return StandsForValue(line, at) || line[line.find_last_not_of(kBlanks)] == ':';
+    if (comment.starts_with("#@") && StandsForValue(line, at)) return true;
+    if (comment.starts_with("#@ ")) return line[line.find_last_not_of(kBlanks)] == ':';
     const std::size_t end = comment.find_first_not_of("#@abcdefghijklmnopqrstuvwxyz");
     if (comment.starts_with("#@")) return end != line.npos && comment[end] == '/';  // #@data/values
     return comment.starts_with("#{") && !comment.starts_with("#{}") &&

@@ -38,6 +38,8 @@ class GitPathFinder {
     const Value reference = FieldAt(spec, {"chartRef"});
     if (release_.kind == "Kustomization") {
       AddFlux(release_, spec, "path", {"spec", "path"});
+    } else if (release_.kind == "HelmChart") {
+      AddFlux(release_, spec, "chart", {"spec", "chart"});
     } else if (reference.StringAt("kind") == "HelmChart") {
       if (const auto* chart = index_.Find("HelmChart", reference.StringAt("name"), release_,
                                           reference.StringAt("namespace")))
