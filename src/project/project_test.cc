@@ -49,6 +49,26 @@ class Folder {
   fs::path root_;
 };
 
+TEST(PathsTest, ResolvesEveryPathAsTheStandardLibraryDoes) {
+  const Folder folder;
+  folder.Write("a/b/file", "");
+  fs::create_directory_symlink("a/b", folder.path() + "/link");
+  fs::create_symlink("b/file", folder.path() + "/a/alias");
+  const Lines steps = {"a", "b", "file", "link", "alias", "absent", ".", "..", ""};
+  for (const std::string& root : {folder.path(), fs::proximate(folder.path()).string()}) {
+    for (std::size_t i = 0; i < steps.size() * steps.size() * steps.size(); ++i) {
+      const std::string path = root + "/" + steps[i % steps.size()] + "/" +
+                               steps[i / steps.size() % steps.size()] + "/" +
+                               steps[i / steps.size() / steps.size()];
+      if (!fs::exists(path)) continue;
+      EXPECT_EQ(AbsolutePath(path), fs::canonical(path).string()) << path;
+    }
+  }
+  EXPECT_EQ(AbsolutePath(folder.path() + "/link/absent"), folder.path() + "/a/b/absent");
+  EXPECT_EQ(AbsolutePath("/"), "/");
+  EXPECT_EQ(AbsolutePath(""), fs::current_path().string());
+}
+
 TEST(IgnoreRulesTest, ReadsPatternsAsGitDoes) {
   struct Case {
     const char* rules;
@@ -75,6 +95,9 @@ TEST(IgnoreRulesTest, ReadsPatternsAsGitDoes) {
       {"**/a/b", "x/y/a/b", false, 'i'},
       {"a*c", "a/c", false, '-'},
       {"[!a].yaml", "b.yaml", false, 'i'},
+      {"a.ya[mn]l\nb.y?\nc[de]", "x/ce", false, 'i'},
+      {"b.y?", "b.yz", false, 'i'},
+      {"a\\*", "a*", false, 'i'},
       {"trailing  ", "trailing", false, 'i'},
       {"\xEF\xBB\xBFname", "name", false, 'i'},
   };

@@ -73,6 +73,7 @@ class RepositoryReader {
   base::ErrorList Notes(bool lists) const;
   bool renders() const { return options_.render; }
   FoundFiles& found() { return found_; }
+  Graph& graph() { return graph_; }
 
  private:
   void ReadOutsideKustomizations(const InputPaths& inputs);

@@ -340,8 +340,7 @@ bool FoundFiles::Explains(const base::Error& problem, InputUse use) {
   const FileKind kind = KindOfFile(path, *text, problem.code == base::ErrorCode::kSyntax);
   if (kind.role == FileKind::Role::kTemplate) AddTemplate(path, use);
   if (kind.role == FileKind::Role::kOther) Skip(path, kind.description, use);
-  known->second = kind.role != FileKind::Role::kManifest;
-  return known->second;
+  return known->second = kind.role != FileKind::Role::kManifest;
 }
 
 void FoundFiles::Skip(const std::string& path, const std::string& description, InputUse use) {

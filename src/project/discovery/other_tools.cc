@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <cctype>
-#include <cstring>
 #include <filesystem>
 
 #include "base/text.h"
@@ -87,13 +86,12 @@ struct SourceToken {
 
 std::vector<SourceToken> SourceTokensOf(std::string_view text) {
   const auto is_word = [](unsigned char c) {
-    return std::isalnum(c) != 0 ||
-           std::string_view("_-./").find(static_cast<char>(c)) != std::string_view::npos;
+    return std::isalnum(c) != 0 || c == '_' || c == '-' || c == '.' || c == '/';
   };
   std::vector<SourceToken> tokens;
   while (!text.empty()) {
     std::size_t size = 1;
-    if (text.starts_with('#') || text.starts_with("//")) {
+    if (text[0] == '#' || (text[0] == '/' && text.starts_with("//"))) {
       size = text.find('\n');
     } else if (text.starts_with('"') || text.starts_with('\'')) {
       while (size < text.size() && text[size] != text[0] && text[size] != '\n')
@@ -167,6 +165,7 @@ std::string ChartNamedIn(const std::string& file, std::string_view name,
 // hide which of them that command is for.
 std::set<std::string> ChartsOfScript(const std::string& file, std::string text) {
   std::erase_if(text, [](char c) { return c == '"' || c == '\''; });
+  if (!Mentions(text, "helm") && !Mentions(text, "HELM")) return {};
   std::vector<std::string_view> words = {""};
   for (const SourceToken& token : SourceTokensOf(text)) words.push_back(token.text);
   words.insert(words.end(), {";", ""});
@@ -195,10 +194,7 @@ std::set<std::string> ChartsOfScript(const std::string& file, std::string text) 
 }
 
 bool IsFileOf(const OtherTool& tool, const std::string& file, std::string_view text) {
-  // Looking for the keys first only saves parsing.
-  const auto is_absent = [text](std::string_view key) {
-    return ::memmem(text.data(), text.size(), key.data(), key.size()) == nullptr;
-  };
+  const auto is_absent = [text](std::string_view key) { return !Mentions(text, key); };
   const auto has = [&](std::string_view keys) {
     if (AnyWord(keys, is_absent, '/')) return false;
     base::Arena arena;
@@ -279,6 +275,7 @@ std::vector<ToolFile> ChartInstallersIn(const std::string& path, bool with_yaml,
 }
 
 bool MayGiveManifests(std::string_view text) {
+  if (!Mentions(text, "apiVersion") && !Mentions(text, "k.libsonnet")) return false;
   const std::vector<SourceToken> tokens = SourceTokensOf(text);
   std::set<std::string_view> fields;
   for (std::size_t i = 0; i + 1 < tokens.size(); ++i) {

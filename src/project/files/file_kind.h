@@ -7,6 +7,7 @@
 // Pure functions, linear in the text, thread-safe.
 
 #include <cstdint>
+#include <cstring>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -47,6 +48,11 @@ bool HasTemplateActions(std::string_view text);
 // Whether it is a template although it is valid YAML, because its actions read as comments: those
 // of ytt, and `key: #{name}` in a manifest.
 bool HasActionsInComments(std::string_view text);
+
+// Only for skipping a text that need not be parsed.
+inline bool Mentions(std::string_view text, std::string_view word) {
+  return ::memmem(text.data(), text.size(), word.data(), word.size()) != nullptr;
+}
 
 }  // namespace portcullis::project
 

@@ -80,13 +80,14 @@ void IgnoreRules::AddLine(std::string_view line) {
 }
 
 IgnoreRules::Verdict IgnoreRules::Judge(std::string_view path, bool is_folder) const {
-  if (rules_.empty()) return Verdict::kNone;
+  if (rules_.empty() || path.find_first_not_of('/') == path.npos) return Verdict::kNone;
   const std::vector<std::string> segments = SplitPath(path);
   for (auto rule = rules_.rbegin(); rule != rules_.rend(); ++rule) {
-    if (rule->folders_only && !is_folder) continue;
-    if (MatchesSegments(rule->segments, segments)) {
+    // Most rules end with another character than the path.
+    const char last = rule->segments.back().back();
+    if (last != segments.back().back() && last != '*' && last != '?' && last != ']') continue;
+    if ((is_folder || !rule->folders_only) && MatchesSegments(rule->segments, segments))
       return rule->keeps ? Verdict::kKept : Verdict::kIgnored;
-    }
   }
   return Verdict::kNone;
 }

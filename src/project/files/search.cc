@@ -77,9 +77,8 @@ bool SearchFilter::LeavesOut(const std::string& path, bool is_folder) {
   }
   if (!excludes_.empty()) {
     const fs::path relative = (fs::path(last_absolute_) / name).lexically_relative(exclude_folder_);
-    if (excludes_.Judge(relative.string(), is_folder) == IgnoreRules::Verdict::kIgnored) {
+    if (excludes_.Judge(relative.string(), is_folder) == IgnoreRules::Verdict::kIgnored)
       return true;
-    }
   }
   if (!gitignore_) return false;
   const bool is_in_ignored = partly_.contains(last_absolute_);
@@ -143,13 +142,12 @@ const std::vector<input::InputFile>& RepositoryFiles::Outside(const std::string&
 }
 
 bool RepositoryFiles::IsOmitted(const std::string& path) {
-  const std::string repository = RepositoryOf(path);
-  const std::string top = repository.empty() ? AbsolutePath(".") : repository;
-  for (std::filesystem::path at = path; at != top && at.has_relative_path();
-       at = at.parent_path()) {
-    if (filter_.LeavesOut(at.string(), IsDirectory(at))) return true;
-  }
-  return false;
+  const auto [known, is_new] = omitted_.try_emplace(path, false);
+  if (!is_new || FileNameOf(path).empty() || Exists(path + "/.git") ||
+      (path == working_directory_ && RepositoryOf(path).empty()))
+    return known->second;
+  return known->second = IsOmitted(path.substr(0, path.rfind('/'))) ||
+                         filter_.LeavesOut(path, IsDirectory(path));
 }
 
 bool RepositoryFiles::LeavesOut(const std::string& path, bool is_folder) {

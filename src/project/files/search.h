@@ -104,7 +104,7 @@ class RepositoryFiles : private input::FolderFilter {
   const InputPaths& inputs() const { return inputs_; }
 
   const std::vector<input::InputFile>& Outside(const std::string& repository);
-  // Whether `--exclude` or git omits the path or a directory above it.
+  // Whether `--exclude` or git omits the absolute path or a directory above it.
   bool IsOmitted(const std::string& path);
 
  private:
@@ -113,6 +113,8 @@ class RepositoryFiles : private input::FolderFilter {
   SearchFilter filter_;
   InputPaths inputs_;
   std::map<std::string, std::vector<input::InputFile>> listings_;  // by repository
+  std::map<std::string, bool> omitted_;
+  std::string working_directory_ = AbsolutePath(".");  // the top, outside a repository
 };
 
 }  // namespace portcullis::project

@@ -106,9 +106,8 @@ bool BaselineSources::IsDefinedOutsideInputs(const std::string& resource) {
   Contents& outside = outside_.emplace(Contents{});
   // A stream or a cluster may stand for any of the files.
   if (inputs_.empty() || std::ranges::count(inputs_, "-") != 0) return false;
-  std::vector<std::filesystem::path> inputs;
-  inputs.reserve(inputs_.size());
-  for (const std::string& path : inputs_) inputs.push_back(ResolvedPath(path));
+  InputPaths inputs;
+  inputs.Add(inputs_);
   const std::filesystem::path current = ResolvedPath(".");
   const std::vector<std::string> roots = {
       (IsAtOrBelow(current, directory_) ? directory_ : current).string()};
@@ -116,9 +115,7 @@ bool BaselineSources::IsDefinedOutsideInputs(const std::string& resource) {
   SearchFilter filter(options);
   input::Diagnostics unreadable;
   for (const input::InputFile& file : input::ExpandPaths(roots, &unreadable, &filter)) {
-    const std::filesystem::path path = ResolvedPath(file.path);
-    if (std::ranges::none_of(inputs, [&](const auto& input) { return IsAtOrBelow(path, input); }))
-      outside.Read(file.path);
+    if (!inputs.Contains(AbsolutePath(file.path))) outside.Read(file.path);
   }
   return outside.MayDefine(resource);
 }

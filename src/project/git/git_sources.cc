@@ -107,11 +107,8 @@ base::Result<std::string> GitSources::Fetch(const std::string& url) {
     input::NameClone(clone, WithoutCredentials(repository, repository));
   }
   if (path.empty()) return clone;
-  std::error_code error;
-  if (std::filesystem::path(path).lexically_normal().string().starts_with("..") ||
-      !std::filesystem::exists(clone + "/" + path, error)) {
+  if (JoinPath({}, path).starts_with("..") || !Exists(clone + "/" + path))
     return GitSourceError(url, "the repository has no " + path);
-  }
   return clone + "/" + path;
 }
 

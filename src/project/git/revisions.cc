@@ -1,8 +1,6 @@
 #include "project/git/revisions.h"
 
 #include <algorithm>
-#include <cstdlib>
-#include <sstream>
 #include <vector>
 
 #include "input/files.h"
@@ -44,11 +42,6 @@ constexpr const char* kBranchVariables[] = {"GITHUB_BASE_REF",
                                             "BUILDKITE_PULL_REQUEST_BASE_BRANCH",
                                             "CHANGE_TARGET"};
 
-std::string VariableOfCi(const char* name) {
-  const char* value = std::getenv(name);
-  return value == nullptr ? "" : value;
-}
-
 std::string ShortRevision(std::string_view name) {
   for (const std::string_view prefix : {"refs/heads/", "refs/tags/"}) {
     if (name.starts_with(prefix)) return std::string(name.substr(prefix.size()));
@@ -62,19 +55,19 @@ std::string ShortRevision(std::string_view name) {
 std::vector<std::string> RevisionsFromGit(const std::string& repository,
                                           std::vector<std::string> words) {
   if (repository.empty()) return {};
-  std::istringstream output(RunGit(repository, std::move(words)).value_or(""));
+  const std::string output = RunGit(repository, std::move(words)).value_or("");
   std::vector<std::string> names;
-  for (std::string name; output >> name;) names.push_back(ShortRevision(name));
+  for (const std::string_view name : Split(output, '\n')) names.push_back(ShortRevision(name));
   return names;
 }
 
 std::vector<std::string> DefaultBranchesOf(const std::string& repository) {
   std::vector<std::string> names =
       RevisionsFromGit(repository, {"for-each-ref", "--format=%(symref)", "refs/remotes/*/HEAD"});
-  names.push_back(VariableOfCi("CI_DEFAULT_BRANCH"));
-  if (const std::string file = VariableOfCi("GITHUB_EVENT_PATH"); !file.empty()) {
+  names.push_back(EnvironmentValue("CI_DEFAULT_BRANCH"));
+  if (const std::string file = EnvironmentValue("GITHUB_EVENT_PATH"); !file.empty()) {
     base::Arena arena;
-    const std::string text = input::ReadWhole({.path = file}).value_or("");
+    const std::string text = FileText(file);
     const doc::Value event = json::Parse(text, arena).value_or(doc::Value::Null());
     if (const doc::Value* about = doc::LookupKeys(event, {"repository"}))
       names.emplace_back(about->StringAt("default_branch"));
@@ -91,9 +84,8 @@ base::Result<ChangedFiles> ChangedFiles::Since(const std::string& revision,
   PC_ASSIGN(const std::string repository, RepositoryWith(folder));
   PC_ASSIGN(std::string commit, CommitOf(revision, repository));
   // Histories without a common commit are compared as they are.
-  if (const auto base = RunGit(repository, {"merge-base", commit, "HEAD"}); base.ok()) {
-    commit = base->substr(0, base->find('\n'));
-  }
+  for (const std::string& base : RevisionsFromGit(repository, {"merge-base", commit, "HEAD"}))
+    commit = base;
   ChangedFiles out;
   out.repository_ = repository;
   out.commit_ = commit;
@@ -173,7 +165,7 @@ WorkingTree::WorkingTree(const std::string& repository) {
         RevisionsFromGit(repository, {"for-each-ref", "--points-at=HEAD", "--format=%(refname)"})})
     names_.insert(names.begin(), names.end());
   for (const char* variable : kBranchVariables)
-    names_.insert(ShortRevision(VariableOfCi(variable)));
+    names_.insert(ShortRevision(EnvironmentValue(variable)));
   for (const std::string& commit : RevisionsFromGit(repository, {"rev-parse", "--verify", "HEAD"}))
     commit_ = commit;
 }

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <array>
-#include <cstring>
 #include <filesystem>
 #include <initializer_list>
 #include <iterator>
@@ -10,7 +9,6 @@
 #include <optional>
 #include <set>
 #include <span>
-#include <sstream>
 #include <string>
 #include <string_view>
 #include <tuple>
@@ -22,6 +20,7 @@
 #include "go/text.h"
 #include "input/document_stream.h"
 #include "input/source_names.h"
+#include "project/files/file_kind.h"
 #include "project/gitops/release_sources.h"
 #include "project/gitops/releases.h"
 #include "project/render/render.h"
@@ -47,9 +46,7 @@ bool FileHasWord(const input::InputFile& file, std::initializer_list<std::string
   input::TextWindow window;
   for (bool is_open = window.Open(file).ok(); is_open; is_open = window.ReadMore().ok()) {
     const std::string_view text = window.lines();
-    for (const std::string_view word : words) {
-      if (::memmem(text.data(), text.size(), word.data(), word.size()) != nullptr) return true;
-    }
+    if (std::ranges::any_of(words, [text](auto word) { return Mentions(text, word); })) return true;
     if (window.at_end()) break;
     window.Consume(text.size());
   }
@@ -322,9 +319,9 @@ const GitOpsIndex::Object* GitOpsIndex::Find(std::string_view kind, std::string_
 const std::vector<std::string>& GitOpsIndex::RemotesOf(const std::string& repository) {
   const auto [known, is_new] = remotes_.try_emplace(repository);
   if (!is_new || repository.empty()) return known->second;
-  std::istringstream lines(
-      RunGit(repository, {"config", "--local", "--get-regexp", R"(^remote\..*url$)"}).value_or(""));
-  for (std::string line; std::getline(lines, line);)
+  const std::string lines =
+      RunGit(repository, {"config", "--local", "--get-regexp", R"(^remote\..*url$)"}).value_or("");
+  for (const std::string_view line : Split(lines, '\n'))
     known->second.push_back(RepositoryNameIn(line.substr(line.find(' ') + 1)));
   return known->second;
 }

@@ -1,10 +1,8 @@
 #include "project/render/build_cache.h"
 
 #include <sys/stat.h>
-#include <algorithm>
 #include <cstddef>
 #include <cstdio>
-#include <cstdlib>
 #include <mutex>
 #include <optional>
 #include <string>
@@ -26,10 +24,8 @@ constexpr std::string_view kBuildFormat = "2";
 
 // The first file of this name in PATH.
 std::string FindProgram(const std::string& name) {
-  const char* variable = std::getenv("PATH");
-  for (std::string_view rest = variable == nullptr ? "" : variable; !rest.empty();) {
-    const std::string_view directory = rest.substr(0, rest.find(':'));
-    rest.remove_prefix(std::min(directory.size() + 1, rest.size()));
+  const std::string directories = EnvironmentValue("PATH");
+  for (const std::string_view directory : Split(directories, ':')) {
     if (std::string file = JoinPath(std::string(directory), name); IsFile(file)) return file;
   }
   return {};

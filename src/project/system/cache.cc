@@ -4,7 +4,6 @@
 #include <unistd.h>
 #include <chrono>
 #include <cstddef>
-#include <cstdlib>
 #include <filesystem>
 #include <mutex>
 #include <optional>
@@ -18,6 +17,7 @@
 #include "go/encoding.h"
 #include "input/files.h"
 #include "project/system/output_file.h"
+#include "project/system/process.h"
 
 namespace portcullis::project {
 namespace {
@@ -28,13 +28,9 @@ constexpr std::size_t kDigestLength = 64;
 constexpr std::string_view kEncryptedSuffix = ".enc";
 
 std::string CacheRoot() {
-  const auto variable = [](const char* name) {
-    const char* value = std::getenv(name);
-    return std::string(value == nullptr ? "" : value);
-  };
-  if (std::string own = variable("PORTCULLIS_CACHE_DIR"); !own.empty()) return own;
-  if (const std::string all = variable("XDG_CACHE_HOME"); !all.empty()) return all + "/portcullis";
-  const std::string home = variable("HOME");
+  if (std::string own = EnvironmentValue("PORTCULLIS_CACHE_DIR"); !own.empty()) return own;
+  if (auto all = EnvironmentValue("XDG_CACHE_HOME"); !all.empty()) return all + "/portcullis";
+  const std::string home = EnvironmentValue("HOME");
   return home.empty() ? std::string() : home + "/.cache/portcullis";
 }
 
@@ -65,7 +61,7 @@ void Cache::Open() {
     return;
   }
   fs::permissions(directory_, fs::perms::owner_all, error);
-  for (fs::directory_iterator at(directory_, error); !error && at != fs::directory_iterator();
+  for (fs::directory_iterator at(directory_, error), end; !error && at != end;
        at.increment(error)) {
     const bool is_entry =
         (at->path().filename().string() + ".").find_first_not_of("0123456789abcdef") ==

@@ -1,8 +1,10 @@
 #include "project/system/paths.h"
 
+#include <sys/stat.h>
 #include <algorithm>
 #include <filesystem>
 #include <iterator>
+#include <map>
 #include <system_error>
 
 #include "input/files.h"
@@ -13,19 +15,30 @@ namespace {
 
 namespace fs = std::filesystem;
 
-fs::file_status StatusOf(const std::string& path, bool follows_links = true) {
-  std::error_code ignored;
-  return follows_links ? fs::status(path, ignored) : fs::symlink_status(path, ignored);
+// 0 if there is no such file.
+mode_t TypeOf(const std::string& path, bool follows_links = true) {
+  struct stat status = {};
+  return (follows_links ? ::stat : ::lstat)(path.c_str(), &status) == 0 ? status.st_mode : 0;
 }
 
 }  // namespace
 
 std::string AbsolutePath(const std::string& path) {
   std::error_code error;
+  // Resolving takes a system call for each step, so the directories of a path are resolved once.
+  std::string entry = path.starts_with('/') ? path : fs::current_path(error).native() + "/" + path;
+  if (entry.ends_with('/')) entry.pop_back();
+  const std::string_view name = FileNameOf(entry);
+  const mode_t type = error || name.empty() || name[0] == '.' ? 0 : TypeOf(entry, false);
+  if (type != 0 && !S_ISLNK(type)) {
+    thread_local std::map<std::string, std::string> directories;
+    const auto [known, is_new] = directories.try_emplace(entry.substr(0, entry.rfind('/') + 1));
+    if (is_new) known->second = AbsolutePath(known->first);
+    return (known->second == "/" ? "" : known->second) + "/" + std::string(name);
+  }
   const fs::path out = fs::weakly_canonical(path.empty() ? "." : path, error);
-  if (error) return fs::absolute(path, error).lexically_normal().string();
   // Of a path that does not exist only the front is without links.
-  return out.is_absolute() ? out.string() : fs::absolute(out, error).lexically_normal().string();
+  return fs::absolute(error ? fs::path(path) : out, error).lexically_normal().string();
 }
 
 std::string SourcePath(std::string_view input) {
@@ -38,9 +51,9 @@ std::string ShownPath(const std::string& path) {
 }
 
 std::string RepositoryOf(const std::string& folder) {
-  for (fs::path at = AbsolutePath(folder);; at = at.parent_path()) {
-    if (Exists(at / ".git")) return at.string();
-    if (!at.has_relative_path()) return {};
+  for (std::string at = AbsolutePath(folder);; at.resize(std::max<std::size_t>(at.rfind('/'), 1))) {
+    if (Exists(at + "/.git")) return at;
+    if (at.size() < 2 || !at.starts_with('/')) return {};
   }
 }
 
@@ -64,10 +77,10 @@ bool HasAtOrBelow(const PathSet& paths, const std::string& path) {
   return paths.contains(path) || (first != paths.end() && first->starts_with(below));
 }
 
-bool Exists(const std::string& path) { return fs::exists(StatusOf(path)); }
-bool IsFile(const std::string& path) { return fs::is_regular_file(StatusOf(path)); }
-bool IsDirectory(const std::string& path) { return fs::is_directory(StatusOf(path)); }
-bool IsLink(const std::string& path) { return fs::is_symlink(StatusOf(path, false)); }
+bool Exists(const std::string& path) { return TypeOf(path) != 0; }
+bool IsFile(const std::string& path) { return S_ISREG(TypeOf(path)); }
+bool IsDirectory(const std::string& path) { return S_ISDIR(TypeOf(path)); }
+bool IsLink(const std::string& path) { return S_ISLNK(TypeOf(path, false)); }
 
 std::string FileText(const std::string& path) {
   return IsFile(path) ? input::ReadWhole({.path = path}).value_or("") : "";

@@ -11,7 +11,7 @@
 
 namespace portcullis::project {
 
-// The path without links, `.` and `..`, as far as it exists.
+// The path without links, `.` and `..`, as far as it exists. It remembers directories.
 std::string AbsolutePath(const std::string& path);
 // The absolute path of an input, or of the source of a rendered one.
 std::string SourcePath(std::string_view input);

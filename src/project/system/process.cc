@@ -10,6 +10,7 @@
 #include <cerrno>
 #include <climits>
 #include <csignal>
+#include <cstdlib>
 #include <cstring>
 #include <utility>
 
@@ -188,6 +189,11 @@ base::Result<std::string> Spawn(const std::vector<std::string>& words,
 
 }  // namespace
 
+std::string EnvironmentValue(const char* name) {
+  const char* value = std::getenv(name);
+  return value == nullptr ? "" : value;
+}
+
 base::Result<std::string> RunProgram(const std::vector<std::string>& words,
                                      std::vector<std::string> environment,
                                      const ProgramOptions& options) {
@@ -215,8 +221,7 @@ base::Result<std::string> RunGit(const std::string& repository, std::vector<std:
 base::Result<PathSet> PathsFromGit(const std::string& repository, std::vector<std::string> words) {
   PC_ASSIGN(const std::string names, RunGit(repository, std::move(words)));
   PathSet paths;
-  for (std::size_t at = 0; at < names.size(); at += std::strlen(&names[at]) + 1)
-    paths.insert(repository + "/" + &names[at]);
+  for (const auto name : Split(names, '\0')) paths.insert(repository + "/" + std::string(name));
   return paths;
 }
 

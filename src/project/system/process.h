@@ -39,6 +39,8 @@ base::Result<std::string> RunGit(const std::string& repository, std::vector<std:
 // The absolute paths that such a command lists with `-z`.
 base::Result<PathSet> PathsFromGit(const std::string& repository, std::vector<std::string> words);
 
+std::string EnvironmentValue(const char* name);  // empty if it is not set
+
 }  // namespace portcullis::project
 
 #endif  // PORTCULLIS_PROJECT_SYSTEM_PROCESS_H_
