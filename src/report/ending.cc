@@ -62,6 +62,11 @@ std::string ClosingLines(const Ending& ending) {
   return ending.hint.empty() ? out : out + ending.hint + "\n";
 }
 
+std::string EndingText(const Ending& ending) {
+  return (ending.causes.empty() ? Headline(ending) + "\n" : ClosingLines(ending)) +
+         CoverageText(ending);
+}
+
 doc::Value EndingDocument(base::Arena& arena, const Ending& ending) {
   Members out;
   for (const auto& [name, count] : ending.Counts()) out.Add(name, CountValue(count));

@@ -35,10 +35,7 @@ struct Ending {
   int status() const { return causes.empty() ? 0 : causes.front().status; }
   // Whether the results alone do not show the exit status.
   bool has_other_causes() const;
-  // Whether they do, and nothing is unchecked.
-  bool is_shown_by_results() const {
-    return !has_other_causes() && unchecked_objects + unchecked_inputs == 0;
-  }
+  bool has_unchecked() const { return unchecked_objects + unchecked_inputs != 0; }
   // {"exitStatus": 3, "errors": 0, ...} without the causes.
   std::vector<std::pair<std::string_view, std::size_t>> Counts() const;
 };
@@ -49,6 +46,8 @@ std::string CoverageText(const Ending& ending);
 std::string Headline(const Ending& ending);
 // The causes with their examples, and the hint. Empty for exit status 0.
 std::string ClosingLines(const Ending& ending);
+// The same lines or "exit status 0", and then the coverage.
+std::string EndingText(const Ending& ending);
 // Borrows from `ending`.
 doc::Value EndingDocument(base::Arena& arena, const Ending& ending);
 

@@ -3,6 +3,7 @@
 // of the log. Findings that refuse nothing are warnings, and what is wrong with inputs comes last.
 
 #include <algorithm>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -140,7 +141,12 @@ class GithubWriter : public FileWriter {
     // Those without room stand in the log already, on standard error.
     PrintBest(input_errors_, kMostOfKind - errors);
     PrintBest(input_warnings_, kMostOfKind - warnings);
-    Print(SummaryText(summary) + "\n");
+    std::string last = SummaryText(summary);
+    if (const std::optional<Ending>& ending = summary.ending) {
+      if (!ending->has_other_causes()) last += ", exit status: " + std::to_string(ending->status());
+      last += " (" + CoverageText(*ending) + ")";
+    }
+    Print(last + "\n");
   }
 
  private:

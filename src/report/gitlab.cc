@@ -52,18 +52,19 @@ class GitlabWriter final : public FileWriter {
 
   bool Escapes() const override { return true; }
   bool Wants(policy::Outcome outcome) const override { return IsFinding(outcome); }
-  // The format has nothing but issues, so the ending is one if the others do not show it.
+  // The format has nothing but issues, which may have members of their own, so the last one carries
+  // the ending. People see it as an issue if the findings do not show it.
   void Finish(const Summary& summary) override {
     const std::optional<Ending>& ending = summary.ending;
-    if (ending && !ending->is_shown_by_results()) {
-      const std::string causes = ending->status() == 0 ? "exit status 0\n" : ClosingLines(*ending);
+    if (ending && (ending->has_other_causes() || ending->has_unchecked())) {
       AddIssue({"input",
-                causes + CoverageText(*ending),
+                EndingText(*ending),
                 ending->has_other_causes() ? "major" : "info",
                 {".", 0, 0}},
                std::to_string(ending->status()));
     }
-    Print("]\n");
+    if (ending && !counts_.empty()) Print(",\"run\":" + JsonText(EndingDocument(arena_, *ending)));
+    Print(counts_.empty() ? "]\n" : "}]\n");
     is_finished_ = true;
   }
 
@@ -97,7 +98,9 @@ class GitlabWriter final : public FileWriter {
     out.Add("severity", issue.severity);
     out.Add("fingerprint", arena_.Join({digest, "-", std::to_string(++counts_[digest])}));
     out.Add("location", location.Build(arena_));
-    Print((is_first ? "" : ",\n ") + JsonText(out.Build(arena_)));
+    std::string text = JsonText(out.Build(arena_));
+    text.pop_back();  // it may be the last one
+    Print((is_first ? "" : "},\n ") + text);
     arena_.Reset();
   }
 

@@ -112,9 +112,7 @@ class ResourceMarkdownWriter : public FileWriter {
       return "nothing was evaluated";
     if (is_idle && ending.checked_objects == 0) return "nothing was evaluated";
     if (ending.status() != 0) return "the run failed";
-    return ending.unchecked_objects + ending.unchecked_inputs == 0
-               ? "no failures"
-               : "no failures in what was checked";
+    return ending.has_unchecked() ? "no failures in what was checked" : "no failures";
   }
 
   void PrintEnding(const Ending& ending) const {

@@ -131,7 +131,7 @@ struct WriterOptions {
   bool show_passes = false;   // list passing results too, where failures alone are the default
   bool show_ignored = false;  // text: list findings that do not count
   bool detailed = false;      // table: a message column
-  bool closes = false;        // text, table: end with the causes, for nobody sees standard error
+  bool is_file = false;       // its reader sees neither the exit status nor standard error
   bool as_json = false;       // report: JSON instead of YAML
   std::int64_t now_ns = 0;    // report: when the results were made, since 1970
 };

@@ -41,7 +41,7 @@ class ResourceTableWriter : public FileWriter {
   void Finish(const Summary& summary) override {
     Flush();
     Print("\n" + SummaryText(summary) + "\n");
-    if (options_.closes && summary.ending) Print(ClosingLines(*summary.ending));
+    if (options_.is_file && summary.ending) Print(EndingText(*summary.ending) + "\n");
   }
 
  private:

@@ -123,7 +123,7 @@ class TextWriter final : public FileWriter {
       any = true;
     }
     Print((any ? "\n" : "") + SummaryLine(summary) + "\n");
-    if (options_.closes && summary.ending) Print(ClosingLines(*summary.ending));
+    if (options_.is_file && summary.ending) Print(EndingText(*summary.ending) + "\n");
   }
 
  private:

@@ -18,19 +18,6 @@
 namespace portcullis::cli {
 namespace {
 
-std::vector<std::string> InputPathsOf(const Args& args) {
-  std::vector<std::string> inputs = {args.old_file, args.values_file, args.userinfo,
-                                     args.apply.baseline, args.config_file};
-  for (const auto* list :
-       {&args.policies, &args.resources, &args.exceptions, &args.params, &args.crds,
-        &args.namespaces, &args.context_files, &args.targets, &args.payloads, &args.http_payloads,
-        &args.envoy_payloads, &args.search.helm_values}) {
-    inputs.insert(inputs.end(), list->begin(), list->end());
-  }
-  std::erase(inputs, "");
-  return inputs;
-}
-
 // An input that an output would replace; empty if there is none.
 std::string InputAt(const std::string& path, const Args& args) {
   for (const std::string& input : InputPathsOf(args)) {
@@ -104,6 +91,19 @@ bool HoldsManifest(const std::string& path, const Args& args) {
 
 }  // namespace
 
+std::vector<std::string> InputPathsOf(const Args& args) {
+  std::vector<std::string> inputs = {args.old_file, args.values_file, args.userinfo,
+                                     args.apply.baseline, args.config_file};
+  for (const auto* list :
+       {&args.policies, &args.resources, &args.exceptions, &args.params, &args.crds,
+        &args.namespaces, &args.context_files, &args.targets, &args.payloads, &args.http_payloads,
+        &args.envoy_payloads, &args.search.helm_values}) {
+    inputs.insert(inputs.end(), list->begin(), list->end());
+  }
+  std::erase(inputs, "");
+  return inputs;
+}
+
 ResultOutputs::ResultOutputs(const Args& args, const input::SecretMask& secrets) {
   report::WriterOptions options;
   options.show_passes = args.apply.show_passes;
@@ -123,7 +123,7 @@ ResultOutputs::ResultOutputs(const Args& args, const input::SecretMask& secrets)
   shown.width = TerminalWidth(descriptor);
   shown.quiet = args.quiet;
   const bool only_objects = args.apply.quiet_headings && args.format == "text";
-  options.closes = true;
+  options.is_file = true;
   writers_.push_back(report::MakeGuardedWriter(
       args.apply.generate_exceptions
           ? report::MakeExceptionWriter(shown,

@@ -7,6 +7,7 @@
 
 #include <functional>
 #include <memory>
+#include <string>
 #include <vector>
 
 #include "base/error.h"
@@ -16,6 +17,9 @@
 #include "report/results.h"
 
 namespace portcullis::cli {
+
+// Every file and directory that the command line names for the run to read.
+std::vector<std::string> InputPathsOf(const Args& args);
 
 class ResultOutputs {
  public:
