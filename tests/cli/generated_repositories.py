@@ -218,6 +218,8 @@ class Repository:
             self.put(f"other/two-{language}.yaml", first.replace("NAME", "first") + "---\n" + second)
         template = {"spec": shop_pod("rolling", self.site("partly: Pods of a custom resource", 3))["spec"]}
         self.put(f"other/{self.name('rolling')}", obj("argoproj.io/v1alpha1", "Rollout", "rolling", spec={"template": template}))
+        template = {"spec": pod(hostPID=self.site("partly: value in the Pods of a custom resource", 3))["spec"]}
+        self.put(f"other/{self.name('canary')}", obj("argoproj.io/v1alpha1", "Rollout", "canary", spec={"template": template}))
         volume = {"name": "logs", "hostPath": {"path": "/" if self.site("partly: value of an accepted finding", file="other/logs.yaml") else "/var/log"}}
         self.put("other/logs.yaml", {**pod(volumes=[volume]), "metadata": {"name": "logs", "namespace": "shop"}})
         self.put("broken/kustomization.yaml", {"resources": ["pod.yaml", "gone-too.yaml" if self.site("partly: second error of a build", 2) else "gone.yaml"]})

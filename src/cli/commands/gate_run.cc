@@ -80,7 +80,7 @@ class ApplyRun {
   const std::string& stream() const { return stream_; }
 
   void Run() {
-    gate_.Start(holes_, session_.record());
+    gate_.Start(holes_, session_.record(), session_.reader().graph());
     Told(mutated_.Check());
     mutated_.Protect(args_.policies);
     mutated_.Protect(args_.exceptions);

@@ -39,9 +39,9 @@ bool IsMistakeInInput(const base::Error& error, const project::SearchOptions& se
 }
 
 // The text of a file, or of all that a directory is built from, apart from the baseline.
-std::string TextOfInput(const std::string& path, const std::string& baseline) {
+std::string TextOfInput(project::Graph& graph, const std::string& path,
+                        const std::string& baseline) {
   const std::string root = project::AbsolutePath(path);
-  project::Graph graph;
   std::set<std::string> files;
   if (graph.ChartIn(root) == nullptr) {
     files = project::KustomizeBuild(graph, root, {}).paths();
@@ -80,7 +80,8 @@ Gate::Gate(const Args& args)
   summary_.only_validates = !args.evaluation.has_policies;
 }
 
-void Gate::Start(KnownHoles& known, project::InputRecord& record) {
+void Gate::Start(KnownHoles& known, project::InputRecord& record, project::Graph& graph) {
+  graph_ = &graph;
   earlier_.merge(told_);
   record.Observe([this, &known](const project::Hole& hole) { AddHole(hole, known); });
   sink_.Start([this, &known](const input::Diagnostic& problem, const input::Document* object) {
@@ -117,13 +118,16 @@ void Gate::AddHole(const project::Hole& hole, KnownHoles& known) {
   std::string reason = secrets_.Masked(hole.reason.text);
   const bool can_record = !is_named && !hole.file.empty();
   if (can_record && !args_.apply.baseline.empty()) {
+    // Policies see every value of an object without a schema. Nothing sees those of other holes.
+    const std::string fields = hole.unread.is_map() ? FieldsDigest(hole.unread) : "";
+    const bool has_values = !fields.empty() && gap != Gap::kSchema;
     const auto match = known.Covers({std::string(hole.file),
                                      hole.object,
                                      std::string(NameOfGap(gap)),
                                      secrets_.Masked(hole.reason.code),
                                      {},
-                                     hole.unread.is_map() ? FieldsDigest(hole.unread) : ""},
-                                    reason);
+                                     has_values ? ValuesDigest(hole.unread) : fields},
+                                    reason, fields);
     if (match == KnownHoles::Match::kOld) return;
     if (match == KnownHoles::Match::kOtherValue)
       reason.insert(0, "its fields are not those that the baseline accepts: ");
@@ -156,7 +160,8 @@ bool Gate::IsRecorded(const input::Diagnostic& problem, const input::Document* o
     entry.object = report::IdOf(object->root).ToString();
     entry.digest = ObjectDigest(object->root);
   } else {
-    entry.digest = ObjectDigest(doc::Value::String(TextOfInput(entry.path, args_.apply.baseline)));
+    entry.digest =
+        ObjectDigest(doc::Value::String(TextOfInput(*graph_, entry.path, args_.apply.baseline)));
   }
   const bool has_path = error.message.find(error.path) != std::string::npos;
   const std::string reason = (has_path ? "" : error.path + ": ") + error.message;

@@ -18,6 +18,7 @@
 #include "cli/run/result_outputs.h"
 #include "input/secrets.h"
 #include "project/files/input_record.h"
+#include "project/graph/graph.h"
 #include "report/results.h"
 
 namespace portcullis::cli {
@@ -36,8 +37,8 @@ class Gate {
   DiagnosticSink& sink() { return sink_; }
   report::Summary& summary() { return summary_; }
 
-  // The next environment. `known` and `record` are borrowed until the one after it.
-  void Start(KnownHoles& known, project::InputRecord& record);
+  // The next environment. All three are borrowed until the one after it.
+  void Start(KnownHoles& known, project::InputRecord& record, project::Graph& graph);
   // Whether the run looks for holes of this class of a baseline.
   bool LooksFor(std::string_view gap) const;
   // Whether an earlier environment had this finding.
@@ -64,6 +65,7 @@ class Gate {
   const report::Summary& Judge();
 
   const Args& args_;
+  project::Graph* graph_ = nullptr;  // of the current environment
   input::SecretMask secrets_;
   ResultOutputs outputs_;
   DiagnosticSink sink_;

@@ -7,6 +7,7 @@
 #include "base/count_text.h"
 #include "base/join.h"
 #include "cli/run/found_notes.h"
+#include "cli/run/result_outputs.h"
 #include "doc/edit.h"
 #include "doc/path.h"
 #include "input/document_stream.h"
@@ -16,14 +17,6 @@
 
 namespace portcullis::cli {
 namespace {
-
-std::vector<std::string> AllInputsOf(const Args& args) {
-  std::vector<std::string> inputs;
-  for (const auto* list : {&args.resources, &args.policies, &args.exceptions, &args.params,
-                           &args.crds, &args.namespaces, &args.context_files, &args.targets})
-    inputs.insert(inputs.end(), list->begin(), list->end());
-  return inputs;
-}
 
 // The innermost field that begins at or before the place.
 doc::Path FieldAtPlace(const input::Document& object, const base::SourceSpan& place) {
@@ -94,7 +87,7 @@ std::string CodeName(base::ErrorCode code) {
 KnownHoles::KnownHoles(const Args& args)
     : args_(args),
       own_(args.environment, args.evaluation.baseline_scope),
-      sources_(args.apply.baseline, AllInputsOf(args)) {}
+      sources_(args.apply.baseline, InputPathsOf(args)) {}
 
 void KnownHoles::Read(std::span<const doc::Value> entries) {
   for (const doc::Value& entry : entries) {
@@ -149,14 +142,16 @@ HoleEntry KnownHoles::EntryOf(const base::Error& warning, const input::Document*
   return entry;
 }
 
-KnownHoles::Match KnownHoles::Covers(HoleEntry hole, const std::string& reason) {
+KnownHoles::Match KnownHoles::Covers(HoleEntry hole, const std::string& reason,
+                                     const std::string& older_digest) {
   if (args_.apply.baseline.empty() || hole.path.empty()) return Match::kNew;
   if (last_.first != hole.path) last_ = {hole.path, sources_.NameOf(hole.path)};
   hole.path = last_.second;
-  // An entry without a digest accepts any, until the file is updated.
-  if (!args_.apply.update_baseline && !IsKnown(hole)) {
+  // An entry with a coarser digest, or none, keeps its meaning until the file is updated.
+  for (const std::string& digest : {older_digest, std::string()}) {
+    if (args_.apply.update_baseline || IsKnown(hole)) break;
     HoleEntry coarse = hole;
-    coarse.digest.clear();
+    coarse.digest = digest;
     if (IsKnown(coarse)) hole = std::move(coarse);
   }
   Counts& counts = holes_[hole];

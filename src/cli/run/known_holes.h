@@ -46,9 +46,9 @@ class KnownHoles {
 
   void Read(std::span<const doc::Value> entries);
   // Whether the baseline lists one more such hole, or is about to. `hole.path` names an input, and
-  // `reason` is for people.
+  // `reason` is for people. An entry of an earlier release may have `older_digest`.
   using Match = project::Baseline::Match;
-  Match Covers(HoleEntry hole, const std::string& reason);
+  Match Covers(HoleEntry hole, const std::string& reason, const std::string& older_digest = {});
   // The entry for a warning. `object` is the one that is being checked, or null.
   HoleEntry EntryOf(const base::Error& warning, const input::Document* object);
 

@@ -201,8 +201,7 @@ void Session::WarnOfMissingNamespace(const Visit& visit) {
 // The standards match only built-in kinds, but a cluster applies them to every Pod.
 void Session::NoteForeignWorkload(Visit& visit) {
   const input::Document& document = visit.document;
-  if (!PodSecurityOf(args_) || !visit.result->answer.rows.empty() ||
-      document.role != input::DocumentRole::kResource ||
+  if (!PodSecurityOf(args_) || document.role != input::DocumentRole::kResource ||
       project::IsRelease(document.api_version, document.kind) ||
       schema::TypeTable::Builtin().FindKindOf(document.root) != nullptr ||
       !DescribesPods(project::FieldAt(document.root, {"spec"})))

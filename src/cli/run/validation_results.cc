@@ -163,6 +163,22 @@ void AddFields(const doc::Value& value, const std::string& path, std::set<std::s
   }
 }
 
+doc::Value WithoutRoutineFields(const doc::Value& value, base::Arena& arena) {
+  if (value.is_list()) {
+    doc::ListBuilder items;
+    for (const doc::Value& item : value.as_list()) items.Add(WithoutRoutineFields(item, arena));
+    return items.Build(arena);
+  }
+  if (!value.is_map()) return value;
+  doc::MapBuilder members;
+  for (const auto& [key, member] : value.as_map()) {
+    const bool is_routine = (key.as_string() == "image" && member.is_string()) ||
+                            (key.as_string() == "replicas" && member.is_number());
+    if (!is_routine) members.Set(key.as_string(), WithoutRoutineFields(member, arena));
+  }
+  return members.Build(arena);
+}
+
 }  // namespace
 
 const policy::PolicyInfo& ValidationPolicy() {
@@ -287,6 +303,11 @@ std::string FieldsDigest(const doc::Value& object) {
   std::set<std::string> fields;
   AddFields(object, "", fields);
   return ShortDigest(base::Join(fields, "\n"));
+}
+
+std::string ValuesDigest(const doc::Value& object) {
+  base::Arena arena;
+  return ObjectDigest(WithoutRoutineFields(doc::WithoutEntry(arena, object, "metadata"), arena));
 }
 
 std::string NewValidationError(const doc::Value& written, const doc::Value& mutated,

@@ -58,6 +58,8 @@ std::string ObjectDigest(const doc::Value& object);
 
 // A digest of the names and types of its fields, without labels and annotations.
 std::string FieldsDigest(const doc::Value& object);
+// A digest of all its values, apart from its metadata, images and numbers of replicas.
+std::string ValuesDigest(const doc::Value& object);
 
 // An error that the `mutated` manifest has and the `written` one does not; empty if there is none.
 std::string NewValidationError(const doc::Value& written, const doc::Value& mutated,
