@@ -36,7 +36,7 @@ Routing::Routing(world::Builder& builder, const engine::Snapshot& snapshot,
   for (const webhooks::PolicyNeed& need : needs) {
     const webhooks::Reach reach =
         webhooks::ReachOf(need.document, {*snapshot.types, *target, filter, true});
-    if (reach.is_never_asked) unreachable_[need.policy->span.file] = reach.unreachable[0].message;
+    if (!reach.problem.empty()) unreachable_[need.policy->span.file] = reach.problem;
   }
   Translate(needs, attached, *snapshot.types, target->generates_native);
   std::ranges::move(recordings, std::back_inserter(needs));

@@ -135,7 +135,8 @@ std::string MetricsPage(const ServerState& state, const Generation* generation) 
                "Generate, mutate-existing and cleanup policies whose controller is off.",
                static_cast<double>(generation->idle.size()));
     out.Single("portcullis_unreachable_policies", "gauge",
-               "Policies that no admission request can reach.",
+               "Policies that no admission request can reach, or none for a resource whose named "
+               "versions are gone.",
                static_cast<double>(UnreachablePolicies(*generation).size()));
     out.Single("portcullis_unreadable_resources", "gauge",
                "Resources that policies need but the server cannot read.",

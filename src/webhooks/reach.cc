@@ -171,7 +171,8 @@ class ReachFinder {
     return selected.kinds.empty() && !ns_.empty() ? OfNamespace(ns_) : kinds.Text();
   }
 
-  std::string OfClassicRule(const Value& rule, bool mutates) const {
+  // Also adds the filters of the rule to `all`.
+  std::string OfClassicRule(const Value& rule, bool mutates, std::vector<Selected>& all) const {
     const Value* written = doc::Member(rule, "match");
     if (written == nullptr) return {};
     const classic::Block block = classic::Block::Compile(*written);
@@ -181,30 +182,68 @@ class ReachFinder {
                                                : doc::Items(*written, needs_all ? "all" : "any");
     Obstacles any;
     for (std::size_t i = 0; i < block.filters().size(); ++i) {
-      std::string why = OfSelected(OfFilter(block.filters()[i], filters[i]), mutates);
+      std::string why =
+          OfSelected(all.emplace_back(OfFilter(block.filters()[i], filters[i])), mutates);
       if (needs_all && !why.empty()) return why;
       any.Add(why);
     }
     return any.Text();
   }
 
+  // The resources that are served, but in none of the versions that the policy names for them.
+  std::set<std::string> Outdated(std::span<const Selected> all) const {
+    std::set<std::string> missed, reached;
+    for (const Selected& selected : all) {
+      for (const classic::KindPattern& pattern : selected.kinds) {
+        std::set<std::string> named;
+        bool has_version = false;
+        for (const schema::Kind* kind : installation_.types.All()) {
+          if (!Names(pattern, selected, *kind)) continue;
+          const std::string name = match::GroupResourceString(kind->group, kind->plural);
+          if (IsKnown(pattern, selected, *kind)) named.insert(name);
+          if (!HasVersion(pattern, selected, *kind)) continue;
+          has_version = true;
+          reached.insert(name);
+        }
+        if (!has_version) missed.merge(named);
+      }
+    }
+    std::erase_if(missed, [&](const std::string& name) { return reached.contains(name); });
+    return missed;
+  }
+
  private:
+  static bool Names(const classic::KindPattern& pattern, const Selected& selected,
+                    const schema::Kind& kind) {
+    return base::WildcardMatch(pattern.kind, selected.by_resource ? kind.plural : kind.kind) &&
+           base::WildcardMatch(pattern.group, kind.group);
+  }
+
+  // Whether the pattern can mean no unknown kind instead. Loading a classic rule already reports a
+  // version that does not exist.
+  bool IsKnown(const classic::KindPattern& pattern, const Selected& selected,
+               const schema::Kind& kind) const {
+    return installation_.knows_all_kinds ||
+           (selected.by_resource && pattern.group == kind.group && pattern.kind == kind.plural);
+  }
+
+  // Requests are also converted to a version that its CRD no longer serves.
+  bool HasVersion(const classic::KindPattern& pattern, const Selected& selected,
+                  const schema::Kind& kind) const {
+    return base::WildcardMatch(pattern.version, kind.version) ||
+           (!selected.is_exact &&
+            installation_.types.FindDeclared(kind.group, pattern.version, kind.kind) != nullptr);
+  }
+
   std::string OfPattern(const classic::KindPattern& pattern, const Selected& selected) const {
     Obstacles served;
     bool is_known = installation_.knows_all_kinds;
     for (const schema::Kind* kind : installation_.types.All()) {
-      if (!base::WildcardMatch(pattern.kind, selected.by_resource ? kind->plural : kind->kind) ||
-          !base::WildcardMatch(pattern.group, kind->group))
-        continue;
-      // Loading a classic rule already reports a version that does not exist.
-      is_known = is_known || (selected.by_resource && pattern.group == kind->group &&
-                              pattern.kind == kind->plural);
-      // Requests are also converted to a version that its CRD no longer serves.
-      const bool has_version =
-          base::WildcardMatch(pattern.version, kind->version) ||
-          (!selected.is_exact &&
-           installation_.types.FindDeclared(kind->group, pattern.version, kind->kind) != nullptr);
-      if (has_version && !served.Add(OfKind(*kind, pattern.subresource, selected))) return {};
+      if (!Names(pattern, selected, *kind)) continue;
+      is_known = is_known || IsKnown(pattern, selected, *kind);
+      if (HasVersion(pattern, selected, *kind) &&
+          !served.Add(OfKind(*kind, pattern.subresource, selected)))
+        return {};
     }
     if (std::string why = served.Text(); !why.empty()) return why;
     if (!is_known) return ns_.empty() ? std::string() : OfNamespace(ns_);
@@ -296,13 +335,13 @@ Reach ReachOf(const Value& policy, const Installation& installation) {
   const std::string title = std::string(kind->name) + " " + std::string(metadata->StringAt("name"));
   Reach out;
   Obstacles whole;
+  std::vector<Selected> all;
   if (const Value* constraints = doc::Member(*spec, "matchConstraints")) {
     for (const Value& rule : doc::Items(*constraints, "resourceRules")) {
-      if (!whole.Add(IsExcluded(rule, *constraints)
-                         ? "its excludeResourceRules cover its rule"
-                         : finder.OfSelected(OfResourceRule(rule, *constraints),
-                                             kind->verb == policy::Verb::kMutate)))
-        break;
+      whole.Add(IsExcluded(rule, *constraints)
+                    ? "its excludeResourceRules cover its rule"
+                    : finder.OfSelected(all.emplace_back(OfResourceRule(rule, *constraints)),
+                                        kind->verb == policy::Verb::kMutate));
     }
   }
   const std::span<const Value> rules = doc::Items(*spec, "rules");
@@ -310,7 +349,8 @@ Reach ReachOf(const Value& policy, const Installation& installation) {
     const Value* mutate = doc::Member(rules[i], "mutate");
     const bool runs_later = doc::Member(rules[i], "generate") != nullptr ||
                             (mutate != nullptr && doc::Member(*mutate, "targets") != nullptr);
-    const std::string why = runs_later ? "" : finder.OfClassicRule(rules[i], mutate != nullptr);
+    const std::string why =
+        runs_later ? "" : finder.OfClassicRule(rules[i], mutate != nullptr, all);
     whole.Add(why);
     if (why.empty()) continue;
     out.unreachable.emplace_back(base::ErrorCode::kInvalid,
@@ -319,12 +359,17 @@ Reach ReachOf(const Value& policy, const Installation& installation) {
                                      ": " + why,
                                  "spec.rules[" + std::to_string(i) + "].match");
   }
-  if (const std::string why = whole.Text(); !why.empty()) {
-    out.is_never_asked = true;
-    out.unreachable = {base::Error(base::ErrorCode::kInvalid,
-                                   "no admission request reaches " + title + ": " + why,
-                                   kind->has_rules ? "spec.rules" : "spec.matchConstraints")};
+  out.is_never_asked = !whole.Text().empty();
+  if (out.is_never_asked) {
+    out.problem = "no admission request reaches " + title + ": " + whole.Text();
+    out.unreachable.clear();
+  } else if (const std::set<std::string> outdated = finder.Outdated(all); !outdated.empty()) {
+    out.problem = "no admission request reaches " + title + " for " + base::Join(outdated) +
+                  ": the cluster serves none of the versions that it names";
   }
+  if (!out.problem.empty())
+    out.unreachable.emplace_back(base::ErrorCode::kInvalid, out.problem,
+                                 kind->has_rules ? "spec.rules" : "spec.matchConstraints");
   return out;
 }
 

@@ -25,6 +25,9 @@ struct Reach {
   // For the whole policy, or else for each classic rule, with its path.
   base::ErrorList unreachable;
   bool is_never_asked = false;  // the whole policy
+  // For its status: that it is never asked, or never about a resource whose versions it names
+  // wrongly. Empty: neither.
+  std::string problem;
 };
 
 // `policy` is a valid document. Rules that do nothing at admission are not looked at.

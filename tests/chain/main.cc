@@ -191,13 +191,17 @@ class SetCheck {
                                               no_filter, true};
     for (const Value& policy : policies_) {
       const std::string_view name = Metadata(policy, "name");
-      const bool is_unreachable =
-          std::ranges::any_of(doc::Items(set_, "unreachable"),
-                              [&](const Value& one) { return one.as_string() == name; });
+      const auto is_in = [&](std::string_view list) {
+        return std::ranges::count(doc::Items(set_, list), name, &Value::as_string) != 0;
+      };
+      const bool is_unreachable = is_in("unreachable");
       totals_.unreachable += is_unreachable ? 1 : 0;
-      if (webhooks::ReachOf(policy, installation).is_never_asked != is_unreachable)
+      const webhooks::Reach reach = webhooks::ReachOf(policy, installation);
+      if (reach.is_never_asked != is_unreachable)
         return std::string(name) +
                (is_unreachable ? " is unreachable without a word" : " is called unreachable");
+      if (reach.problem.empty() == (is_unreachable || is_in("outdated")))
+        return std::string(name) + " has a wrong status: " + reach.problem;
     }
     return {};
   }

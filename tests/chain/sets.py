@@ -98,12 +98,14 @@ class Draw:
         self.random, self.removals = random.Random(seed), random.Random(f"removals {seed}")
         self.updates, self.failing = random.Random(f"updates {seed}"), {}
         self.resources = self.random.sample(RESOURCES, self.pick(1, 2, 2, 3))
-        is_about_pods = self.updates.random() < 0.15  # only they have images that an update can change
-        if is_about_pods:
+        theme = self.pick("pods", "versions", *["any"] * 4)
+        if theme == "pods":  # only they have images that an update can change
             self.resources = [resource for resource in RESOURCES if resource.kind == "Pod"]
+        if theme == "versions":
+            self.resources = [self.pick(*(resource for resource in RESOURCES if len(resource.versions) > 1))]
         self.has_crowd = self.chance(0.1)
         self.namespaces = [*SHOPS] if not self.has_crowd else ["shop", TENANTS[-1], TENANTS[-2]]
-        self.unreachable, self.denying = [], ""
+        self.unreachable, self.outdated, self.denying = [], [], ""
         self.letters = string.ascii_lowercase[:self.random.randint(2, 7)]
         mutations = self.pick(0, 0.5, 0.5, 1)
         self.fails = self.pick(0, 0.5, 0.7, 1)
@@ -111,7 +113,7 @@ class Draw:
         self.policies = [self.policy(letter, self.chance(mutations)) for letter in self.letters]
         self.requests = [self.request(i) for i in range(10)]
         self.compat = self.chance(0.3)
-        self.exceptions = [one for policy in self.policies for one in self.self_service(policy)] if self.chance(0.4) or is_about_pods else []
+        self.exceptions = [one for policy in self.policies for one in self.self_service(policy)] if self.chance(0.4) or theme == "pods" else []
         self.trusted = [for_container(exception_from(policy, TRUSTED), INIT_IMAGE, self.updates.choice(self.namespaces))
                         for policy in self.policies if policy["metadata"]["name"][-1] in self.denying and self.updates.random() < 0.1]
         for request in self.requests:
@@ -174,10 +176,15 @@ class Draw:
         only_in = self.pick(*EXCLUDED) if self.chance(0.04) and not namespace and all(r and r.namespaced for r, *_ in targets) else None
         is_valid_in_classic = all((not namespace or not r or r.namespaced) and occurs(part, operations) for r, _, part, operations in targets)
         make = self.classic if is_valid_in_classic and self.chance(0.5) else self.cel
+        is_outdated = self.updates.random() < 0.03 and all(r not in (None, WIDGET) for r, *_ in targets)
+        if is_outdated:  # as after an upgrade of the CRD
+            targets.append((WIDGET, "v1alpha1", "", ["CREATE"]))
         self.denying += letter * (not mutates)
         policy = make(name, namespace, spec, letter, mutates, targets, only_in)
         if not is_reachable or only_in or namespace in EXCLUDED:
             self.unreachable.append(name)
+        elif is_outdated:
+            self.outdated.append(name)
         return policy
 
     def selectors(self, only_in):
