@@ -11,6 +11,7 @@
 #include "go/text.h"
 #include "json/json.h"
 #include "pattern/anchor.h"
+#include "policy/kyverno/classic/match.h"
 #include "policy/kyverno/classic/mutate.h"
 #include "variables/scan.h"
 #include "world/policy_reads.h"
@@ -373,23 +374,16 @@ std::string SubjectOf(const Value& document) {
 }
 
 std::string ResourceOfKind(std::string_view kind) {
-  // The kind is the first part that begins with a capital; a group and a version may precede it.
-  std::size_t start = 0;
-  while (start < kind.size() && (kind[start] < 'A' || kind[start] > 'Z'))
-    start = std::min(kind.find('/', start), kind.size() - 1) + 1;
-  if (start >= kind.size()) {
-    const bool is_any = kind.ends_with("/*") && kind.find_first_of("0123456789") != kind.npos;
-    return is_any ? "*" : std::string(kind);
-  }
-  const std::size_t end = std::min(kind.find_first_of("/.", start), kind.size());
-  std::string out = go::ToLower(kind.substr(start, end - start));
+  if (go::ToLower(kind) == kind && kind.find('*') == kind.npos) return std::string(kind);
+  const auto pattern = policy::kyverno::classic::KindPattern::Parse(kind);
+  std::string out = go::ToLower(pattern.kind);
   if (out.size() > 1 && out.ends_with('y') &&
       out.find_first_of("aeiou", out.size() - 2) == out.npos) {
     out.replace(out.size() - 1, 1, "ies");
-  } else if (out != "endpoints" && !out.ends_with('*')) {
+  } else if (out != pattern.kind && out != "endpoints" && !out.ends_with('*')) {
     out += out.ends_with('s') || out.ends_with('x') || out.ends_with("ch") ? "es" : "s";
   }
-  return end == kind.size() ? out : out + "/" + std::string(kind.substr(end + 1));
+  return pattern.subresource.empty() ? out : out + "/" + pattern.subresource;
 }
 
 Value FactsOf(std::span<const Value> documents, base::Arena& arena) {

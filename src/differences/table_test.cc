@@ -34,6 +34,8 @@ TEST(DifferenceFacts, ResourcesOfKinds) {
                                                        {"*", "*"},
                                                        {"apps/v1/*", "*"},
                                                        {"pods/*", "pods/*"},
+                                                       {"apps/*/*", "*"},
+                                                       {"*Set", "*sets"},
                                                        {"", ""},
                                                        {"Endpoints", "endpoints"},
                                                        {"*/scale", "*/scale"}};

@@ -242,8 +242,10 @@ Filling HoleCode::FillInner(ScopeView& view, base::Arena& arena, const Value* do
   auto* const holes = arena.AllocateArray<Value>(count);
   auto* const shown = arena.AllocateArray<std::string_view>(2 * count + 1);
   bool direct = compiled_;
+  // These stand in braces, even if the expression around them does not.
+  ScopeView in_braces(view.scope(), view.scope().deletes());
   for (std::size_t i = 0; i < count; ++i) {
-    Filling inner = inner_[i].Fill(view, arena);
+    Filling inner = inner_[i].Fill(in_braces, arena);
     if (!inner.ok()) {
       inner.of_inner = true;
       return inner;

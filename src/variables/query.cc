@@ -23,7 +23,8 @@ Query Query::Compile(std::string_view text) {
 QueryAnswer Query::Run(Scope& scope, const doc::Value* document, base::Arena& arena) const {
   ScopeView view(scope, false);
   if (code_->inner().size() == 1 && code_->inner()[0].source() == text_) {
-    const Filling whole = code_->inner()[0].Fill(view, arena);
+    ScopeView in_braces(scope, scope.deletes());
+    const Filling whole = code_->inner()[0].Fill(in_braces, arena);
     if (whole.ok() && !whole.value.is_string()) {
       return {{}, "jmespath value must be a string", text_, true, true};
     }

@@ -175,6 +175,10 @@ TEST_F(TemplateTest, Queries) {
   EXPECT_EQ(run("metadata.name", data_.Find("request")->Find("object")), R"("web")");
   EXPECT_EQ(run("x.{{zz}}"),
             "failed to resolve zz at path : JMESPath query failed: Unknown key \"zz\" in path");
+  // Only braces read the deleted object.
+  scope_.deletes_ = true;
+  EXPECT_EQ(run("[request.object.metadata.name, '{{ request.object.metadata.name }}']"),
+            R"(["web","old"])");
 }
 
 }  // namespace

@@ -64,7 +64,8 @@ GIVE_AWAY = {
                                         mutate={"patchStrategicMerge": {"spec": {"hostPID": False}}})],
     "element-index": [classic("p", validate={"foreach": [{"list": "request.object.spec.containers"} | deny("{{ add(elementIndex, `1`) }}", "Equals", 2)]})],
     "invalid-versions": [classic("p", validate=deny("{{ semver_compare(request.name, '>1.0.0') }}", "Equals", True))],
-    "init-container-order": [each_container({"imagePullPolicy": "Always"}, "initContainers")],
+    "init-container-order": [merging("p", {"spec": {"initContainers": [{"(image)": "*:latest", "imagePullPolicy": "Always"}]}})],
+    "subresource-wildcards": [classic("p", "Pod/*", validate=deny(TEAM, "Equals", "a"))],
     "list-order": [merging("p", {"spec": {"containers": [{"name": "app", "imagePullPolicy": "Always"}]}})],
     "anchored-items": [merging("p", {"spec": {"containers": [{"(name)": name, "imagePullPolicy": "Always"} for name in "ab"]}})],
     "defaults-of-each-item": [merging("p", {"spec": {"containers": [{"(name)": "*", "+(imagePullPolicy)": "Always"}]}})],
@@ -86,6 +87,7 @@ QUIET = {
                                                              "patchesJson6902": "- op: add\n  path: /spec/containers/{{ elementIndex }}/tty\n  value: false"}]})],
     "a default in a loop": [each_container({"+(imagePullPolicy)": "Always"})],
     "all init containers": [merging("p", {"spec": {"initContainers": [{"(name)": "*", "imagePullPolicy": "Always"}]}})],
+    "each init container in turn": [each_container({"imagePullPolicy": "Always"}, "initContainers")],
     "a port with its protocol": [merging("p", {"spec": {"ports": [{"port": 443, "protocol": "TCP", "targetPort": 8443}]}}, "Service")],
     "a tested empty map": [merging("p", {"metadata": {"labels": {"a": "b"}}, "spec": {"volumes": [{"<(emptyDir)": {}}]}})],
 }

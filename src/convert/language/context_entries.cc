@@ -91,13 +91,7 @@ Cases ConfigMapEntry(const std::string& name, const Value& source, const Scope& 
     shape.member = [object, stored](const Expr& key) -> std::optional<Cases> {
       if (Is(key, Op::kString, "metadata")) return std::nullopt;
       if (!Is(key, Op::kString, "data")) return Always(State::kMissing);
-      const Cases data = Member(Always(object, stored), "data");
-      // `data` is never missing, so its keys can be selected without a default for it.
-      Shape whole = ShapeOf(data);
-      whole.member = [data](const Expr& name) {
-        return Each(data, [&](const Case& one) { return Member(one, name); });
-      };
-      return Always(ValueOf(data, Map({})), whole);
+      return OrNull(Member(Always(object, stored), "data"));
     };
     return Existing(object, shape);
   });

@@ -43,6 +43,16 @@
   directions: [admits-more]
   policy: rule.family == 'classic' && rule.kinds.exists(k, k.matches('^v[0-9][a-z0-9]*/[A-Z]') && !k.matches('^v1/(Pod|Service|ConfigMap|Secret|Namespace)$'))
   request: m.request.operation == 'INSTALL' && m.request.object == rule.document && said.contains('failed to get GVR for kind')
+- id: cel-rule-kinds
+  about: A classic `validate.cel` rule with a kind that has wildcards or several versions
+  what: the policy is accepted; Kyverno rejects it if it could otherwise become a native policy
+  reason: The rule can be evaluated
+  directions: [admits-more]
+  policy: >-
+    rule.family == 'classic' && rule.spec.?validate.?cel.hasValue() && size(rule.document.spec.rules) == 1 &&
+    rule.kinds.exists(k, k != '*' && (k.contains('*') || !k.contains('/') && !(k in ['Pod', 'Service', 'ConfigMap', 'Secret', 'Namespace',
+    'Deployment', 'StatefulSet', 'DaemonSet', 'ReplicaSet', 'Job', 'CronJob', 'Ingress'])))
+  request: m.request.operation == 'INSTALL' && m.request.object == rule.document && said.contains('no unique match for kind')
 - id: deprecation-warning
   about: The warning on writing a classic policy
   what: it says that the policy keeps running, and names [`convert`](move-to-cel.md); Kyverno's says that the kind will be removed
@@ -168,6 +178,28 @@
   level: attention
   policy: rule.family == 'classic' && rule.type == 'validate' && 'pods/status' in rule.resources && !('pods' in rule.resources)
   request: m.request.?subresource.orValue('') == 'ephemeralcontainers' && said.contains(rule.policy)
+- id: subresource-wildcards
+  about: A classic rule for `Pod/*`
+  what: a kind such as `Pod/*` also matches the object itself; Kyverno's webhook gets only its subresources
+  advice: List the subresources
+  reason: Kyverno's engine matches it too
+  directions: [admits-more, denies-more, other-object, other-message]
+  level: attention
+  policy: >-
+    rule.resources.filter(r, rule.family == 'classic' && rule.type != 'exception' && r.endsWith('/*') && r != '*/*' &&
+    !(r.replace('/*', '') in rule.resources))
+  request: >-
+    blamed && !has(m.request.subresource) && (m.direction != 'admits-more' || rule.type == 'mutate')
+- id: exact-mutations
+  about: "A MutatingPolicy with `matchPolicy: Exact`"
+  what: it mutates only the versions that it names; Kyverno's webhook lacks the setting, and gets all versions
+  reason: The field asks for that
+  directions: [admits-more, denies-more, other-object]
+  policy: >-
+    rule.family == 'cel' && rule.type == 'mutate' && rule.spec.?matchConstraints.?matchPolicy.orValue('') == 'Exact' &&
+    rule.spec.matchConstraints.?resourceRules.orValue([]).exists(r, !('*' in r.?apiVersions.orValue([])) && r.?apiGroups.orValue([]) != [''])
+  request: >-
+    matched && !rule.spec.matchConstraints.resourceRules.exists(r, r.apiVersions.exists(v, m.request.object.apiVersion.endsWith('/' + v)))
 - id: own-writes-are-mutated
   about: A MutatingPolicy meets an object that the controllers write
   what: it also mutates what these policies write, which Kyverno skips (`skipBackgroundRequests`)

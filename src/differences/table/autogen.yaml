@@ -125,6 +125,17 @@
       data: autogen
       when: {policy.spec.rules.*.mutate.targets: "*"}
       answer: '"mutate":{"targets":['
+- id: autogen-by-action
+  about: A classic policy without autogen, with rules for Pods and for a Pod controller
+  what: a rule for Pods checks only Pods; Kyverno also applies it to that controller if the rules with its action would get autogen on their own
+  reason: Kyverno's status and reports have no such rule either
+  directions: [admits-more, other-message]
+  policy: >-
+    rule.family == 'classic' && rule.type == 'validate' && rule.resources == ['pods'] &&
+    rule.document.metadata.?annotations[?'pod-policies.kyverno.io/autogen-controllers'].orValue('') != 'none' &&
+    rules.exists(r, r.subject == rule.subject && r.type == 'validate' &&
+    r.resources.exists(k, k in ['deployments', 'statefulsets', 'daemonsets', 'replicasets', 'jobs', 'cronjobs']))
+  request: "['autogen-', 'autogen-cronjob-'].exists(prefix, said.contains(prefix + rule.name))"
 - id: autogen-references
   about: Classic `$( )` references in a message for CronJobs
   what: they resolve; Kyverno rewrites them twice

@@ -52,7 +52,12 @@
   directions: [other-object]
   policy: >-
     rule.type == 'generate' && (rule.family == 'cel' ? rule.lookups.size() > 0 : rule.fields.exists(f, f.key in ['clone', 'cloneList']))
-  request: m.?change.orValue('') == 'created' && m.request.role == 'source' && m.request.operation == 'WRITE'
+  # It is cloned at the next retry, which can be some steps later.
+  request: >-
+    m.?change.orValue('') == 'created' && (m.request.role == 'source' && m.request.operation == 'WRITE' ||
+    m.steps.exists(at, step, step.role == 'source' && step.operation == 'WRITE' && at >= size(m.steps) - 4 &&
+    m.steps.slice(0, at).exists(s, s.role == 'trigger') && m.steps.slice(0, at).filter(s, s.role == 'source')
+    .reverse()[?0].?operation.orValue('DELETE') == 'DELETE'))
 - id: created-without-request
   about: A classic generate rule with `operations`
   what: missing objects are restored, and `generateExisting` works; in Kyverno only a request with such an operation triggers the rule
@@ -102,6 +107,22 @@
     rule.type == 'generate' && rule.family == 'cel' && rule.operations == ['CREATE'] &&
     rule.fields.exists(f, f.path == 'evaluation/synchronize/enabled' && f.value == true)
   request: m.?change.orValue('') == 'kept' && m.request.role == 'trigger' && m.request.operation == 'WRITE'
+- id: undone-updates
+  about: The trigger of a synchronized GeneratingPolicy is updated
+  what: its objects are updated; Kyverno sometimes takes its own update for an edit, and undoes it
+  reason: It is a race in Kyverno
+  directions: [other-object]
+  policy: >-
+    rule.type == 'generate' && rule.family == 'cel' && 'UPDATE' in rule.operations && size(rule.lookups) == 0 &&
+    rule.fields.exists(f, f.path == 'evaluation/synchronize/enabled' && f.value == true)
+  # Only for a trigger that matches, and for an object that no user has made.
+  request: >-
+    m.?change.orValue('') == 'overwritten' && m.request.role == 'trigger' && m.request.operation == 'WRITE' &&
+    m.name.startsWith(m.request.object.metadata.name) && size(rules) == 1 &&
+    !m.steps.exists(s, s.role == 'target' && s.operation == 'WRITE' && s.object.metadata.name == m.name) &&
+    m.steps.filter(s, s.role == 'namespace').all(s, s.object.metadata.labels == m.steps[0].object.metadata.labels) &&
+    rule.spec.matchConstraints.resourceRules.exists(r, !has(r.resourceNames) || m.request.object.metadata.name in r.resourceNames) &&
+    rule.spec.matchConstraints.?objectSelector.?matchLabels.orValue({}).all(key, value, m.request.object.metadata.labels[?key].orValue('') == value)
 - id: triggers-leaving-selectors
   about: A trigger leaves the `objectSelector` of a GeneratingPolicy
   what: its objects stay as they are; Kyverno runs the policy once more for that update

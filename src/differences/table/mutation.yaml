@@ -6,7 +6,11 @@
   level: attention
   policy: >-
     rule.family == 'classic' && rule.fields.exists(f, f.item && f.path.matches('patchStrategicMerge/.*initContainers$') && type(f.value) == map &&
-    (f.value.exists(k, k.startsWith('(') && !(f.value[k] in ['*', '?*'])) || f.path.contains('foreach/') && has(f.value.name)))
+    (!f.path.contains('foreach/') ? f.value.exists(k, k.startsWith('(') && !(f.value[k] in ['*', '?*'])) :
+    f.value.exists(k, k in ['name', '(name)'] || k.startsWith('(') && !(f.value[k] in ['*', '?*'])) && rule.fields.exists(g,
+    g.path.endsWith('foreach/preconditions') || g.path.endsWith('foreach/order') && g.value == 'Ascending' ||
+    g.path.endsWith('foreach/list') && !string(g.value).matches('initContainers *(\\[\\])? *([|][|].*)?$') && string(g.value).contains('initContainers') ||
+    g.path.startsWith(f.path + '/') && (g.path == f.path + '/name' ? !g.variables : g.anchor != ''))))
   request: >-
     matched && (reordered || m.request.operation == 'UPDATE' && m.request.object.kind in ['Pod', 'Job'] && m.kyverno.outcome == 'invalid' ||
     rules.exists(r, r.writes.exists(w, w.byPosition)))
@@ -96,7 +100,8 @@
   level: attention
   policy: >-
     rule.fields.exists(f, f.item && f.path.contains('patchStrategicMerge/') && type(f.value) == map && f.value.exists(k, k.matches('^[+]?[(]')) &&
-    f.key in ['tolerations', 'envFrom', 'rules', 'subjects', 'tls', 'paths', 'matchExpressions', 'nodeSelectorTerms'])
+    !(f.key in ['containers', 'initContainers', 'ephemeralContainers', 'env', 'volumes', 'volumeMounts', 'volumeDevices', 'ports', 'imagePullSecrets',
+    'hostAliases', 'topologySpreadConstraints', 'resourceClaims', 'schedulingGates', 'ownerReferences', 'secrets', 'webhooks', 'conditions']))
   request: >-
     matched && (m.direction == 'other-object' ? changed.exists(p, rule.fields.exists(f, f.item && p.contains('/' + f.key))) :
     !('denied' in [m.kyverno.outcome, m.ours.outcome]) || size(rules) > 1 || said.contains('failed to patch'))

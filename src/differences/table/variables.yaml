@@ -49,12 +49,12 @@
       when: {document: "*{{*{{*}}*}}*"}
       answer: '"'
 - id: values-in-patches
-  about: A variable in `patchesJson6902` whose value has quotes, line breaks or other YAML syntax
+  about: A variable in `patchesJson6902` whose value is empty, or has quotes, line breaks or other YAML syntax
   what: it is one value; Kyverno pastes it into the patch, which mostly fails
   reason: Users could add operations to a patch
-  directions: [admits-more, other-message]
+  directions: [admits-more, denies-more, other-message]
   policy: rule.family == 'classic' && rule.fields.exists(f, f.variables && f.path.matches('patchesJson6902/value(/|$)'))
-  request: matched && said.contains('failed to convert patchesJSON6902 to JSON')
+  request: matched && said.matches('failed to convert patchesJSON6902 to JSON|cannot unmarshal string')
 - id: variables-as-written
   about: Nested or quoted braces in an expression, or a variable after a non-ASCII letter
   what: they are evaluated; Kyverno leaves the first as text, and has a syntax error for the second
@@ -131,6 +131,15 @@
     rule.type == 'mutate' && rule.family == 'classic' && !has(rule.spec.mutate.foreach) && rule.fields.exists(f,
     f.path == 'preconditions/any' && type(f.value) == list && size(f.value) > 1 || f.variables && f.path.startsWith('context/'))
   request: matched && (said.matches('at path /(preconditions/any|context)/') || rule.failurePolicy == 'Ignore')
+- id: kinds-of-items
+  about: "`kind` or `apiVersion` of the items of an `apiCall`"
+  what: a cached list has them; the API server leaves them out for built-in kinds
+  reason: Lists and single objects share one cache
+  directions: [admits-more, denies-more, other-object, other-message]
+  policy: >-
+    rule.family == 'classic' && rule.reads.exists(r, r.path in ['lookup/kind', 'lookup/apiVersion']) &&
+    rule.fields.exists(f, f.path.endsWith('apiCall/jmesPath') && string(f.value).matches('items.*[^.a-zA-Z]([.]?)(kind|apiVersion)'))
+  request: blamed
 - id: unfilled-messages
   about: An unresolved variable in a report's message
   what: the message is shown as written; Kyverno's is empty

@@ -117,6 +117,7 @@ def wildcards(d: Dice) -> Json:
     classic = (*["*"] * 3, "*/*", "apps/*/*", "apps/v1/*", "v1/*", "*/v1/*", "*Set", "Deploy*", "*Job", "*/status", "*/scale", "*/*/Pod", "batch/*/Job")
     documents = aim(cases.documents(d, "ConfigMap", known, ["*"], of_cel=0.4), lambda: [d.choice(classic)],
                     lambda _: {"apiGroups": d.one(["*"], ["*"], ["apps"], ["", "batch"]), "apiVersions": d.one(["*"], ["v1"]),
+                               "scope": "Namespaced",  # or it would deny the policies of other cases
                                "resources": d.one(["*"], ["*"], ["*/*"], ["*/scale"], ["*", "*/status"], ["pods", "deployments"])})
     requests = [cases.request(d, d.one("Pod", "ConfigMap", "Service", "Ingress", *objects.CONTROLLERS), number) for number in range(2, 8)]
     parents = (d.choice(list(PARTS)) for _ in range(2))

@@ -31,7 +31,6 @@ def change_of(their_start: Json | None, theirs: Json | None, our_start: Json | N
 
 
 def mismatches(sequence: Json, kyverno: Json, ours: Json) -> Iterator[Mismatch]:
-    """No row of the table of differences covers `deleted` or `overwritten`."""
     states: list[Json] = [{}, {}]
     for at, (step, *answers) in enumerate(zip(sequence["requests"], kyverno["answers"], ours["answers"], strict=True)):
         steps, (a, b) = sequence["requests"][:at + 1], answers
@@ -46,9 +45,6 @@ def mismatches(sequence: Json, kyverno: Json, ours: Json) -> Iterator[Mismatch]:
         for name in sorted({*starts[0], *starts[1], *states[0], *states[1]}):
             versions = [secrets.get(name) for secrets in (starts[0], states[0], starts[1], states[1])]
             change = change_of(*versions)
-            # Kyverno can take its own update of a GeneratingPolicy's object for an edit, and undo it until its next write.
-            is_late = (change == "overwritten" and step["role"] == "trigger" and latest["policy"]["kind"] == "GeneratingPolicy"
-                       and any(later["object"].get(name) == versions[3] for later in kyverno["answers"][at + 1:at + 2]))
-            if change and not is_late and not (change == "created" and name in only_ours):
+            if change and not (change == "created" and name in only_ours):
                 detail = f"{step['operation']} {step['role']}: {name} was {versions[2]}, and is {versions[1]} | {versions[3]}"
                 yield Mismatch(change, at, detail, question | {"direction": "other-object", "change": change, "name": name, "before": starts[1]})

@@ -195,8 +195,10 @@ class ConfigMapEntry final : public ContextEntry {
     }
     const Value* data = doc::Member(found.object, "data");
     const Value* metadata = doc::Member(found.object, "metadata");
+    // As in Kyverno, a key of an empty ConfigMap is null, and no error.
+    const bool is_empty = data == nullptr || (data->is_map() && data->size() == 0);
     const doc::MapEntry entries[] = {
-        {Value::String("data"), data == nullptr ? Value::EmptyMap() : *data},
+        {Value::String("data"), is_empty ? Value::Null() : *data},
         {Value::String("metadata"), metadata == nullptr ? Value::EmptyMap() : *metadata},
     };
     return LoadedEntry(doc::MakeMap(arena, entries));

@@ -131,6 +131,12 @@ TEST_F(ContextTest, VariableEntries) {
   EXPECT_NE(Fill("{{ f }}").find("Unknown key \"web\""), std::string::npos) << Fill("{{ f }}");
 }
 
+TEST_F(ContextTest, KeysOfAnEmptyConfigMapAreNull) {
+  Given("configmaps", "{apiVersion: v1, kind: ConfigMap, metadata: {name: c, namespace: team}}");
+  context_->Register(Entries("[{name: c, configMap: {name: c, namespace: team}}]"));
+  EXPECT_EQ(Fill("{{ c.data.k }}"), "null");
+}
+
 TEST_F(ContextTest, ConfigMaps) {
   Given("configmaps",
         "{apiVersion: v1, kind: ConfigMap, metadata: {name: c, namespace: team}, data: {k: v}}");

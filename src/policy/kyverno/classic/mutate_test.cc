@@ -28,6 +28,7 @@ class JsonPatchValues : public RuleTest {
 TEST_F(JsonPatchValues, TextWithoutQuotesIsOneYamlValue) {
   const std::string bare = "{{ request.object.text }}";
   EXPECT_EQ(Written(bare, R"("5")"), "5");
+  EXPECT_EQ(Written(bare, R"("null")"), "null");
   EXPECT_EQ(Written(bare, R"("[\"a\", \"b\"]")"), R"(["a","b"])");
   EXPECT_EQ(Written(bare, R"(" {\"a\": [1]}\n")"), R"({"a":[1]})");
   EXPECT_EQ(Written(bare, R"("[a, b]")"), R"(["a","b"])");

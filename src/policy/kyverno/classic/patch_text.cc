@@ -77,10 +77,11 @@ class Restorer {
 Value AsPlain(const Value& value, base::Arena& arena) {
   if (!value.is_string()) return value;
   const auto parsed = yaml::Parse(value.as_string(), arena);
-  if (!parsed.ok() || parsed->is_null()) return value;
+  if (!parsed.ok()) return value;
   const std::string_view text = go::TrimSpace(value.as_string());
   const bool fits = parsed->is_map()    ? text.starts_with('{') && text.ends_with('}')
                     : parsed->is_list() ? text.starts_with('[') && text.ends_with(']')
+                    : parsed->is_null() ? !text.empty() && !text.starts_with('#')
                                         : true;
   return fits ? *parsed : value;
 }
