@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "background/policy_metrics.h"
+#include "base/hash.h"
 
 namespace portcullis::background {
 namespace {
@@ -71,6 +72,10 @@ struct PolicyLabels {
   std::string_view type;
 };
 
+std::uint64_t MixedWith(std::uint64_t hash, std::uint64_t next) {
+  return base::HashMix(hash ^ next, 0x9E3779B97F4A7C15ULL);
+}
+
 std::map<PolicyKey, const PolicyEntry*> ClassicPolicies(const Catalog* catalog) {
   std::map<PolicyKey, const PolicyEntry*> out;
   if (catalog == nullptr) return out;
@@ -124,6 +129,7 @@ void KyvernoMetrics::Follow(std::shared_ptr<const Catalog> catalog) {
   const std::lock_guard lock(mutex_);
   results_.KeepOwners(owners);
   durations_.KeepOwners(owners);
+  recent_.fill({});
   for (const auto& [key, policy] : after) {
     const auto old = before.extract(key);
     if (old.empty() || old.mapped()->digest != policy->digest)
@@ -159,22 +165,38 @@ void KyvernoMetrics::CountCall(const Catalog& catalog, const match::AdmissionReq
                      {},
                      {{"resource_kind", cause.kind}}},
                     nanoseconds);
+  // An address stands for a policy only while `catalog_` keeps that policy alive.
+  const bool is_followed =
+      catalog_ != nullptr && catalog_->snapshot().policies == catalog.snapshot().policies;
+  const std::uint64_t of_cause =
+      MixedWith(base::kHashSeed, std::uint64_t{base::HashBytes(cause.kind)} << 32U |
+                                     static_cast<std::uint64_t>(cause.operation) << 1U |
+                                     (cause.is_dry_run ? 1U : 0U));
   // Both are in the order of evaluation. The rules of a policy share its time equally.
-  while (!rows.empty()) {
-    const policy::PolicyInfo* info = rows.front().policy;
-    const auto is_own = [info](const auto& one) { return one.policy == info; };
-    std::span<const policy::ResultRow> own(rows.begin(), std::ranges::find_if_not(rows, is_own));
-    rows = rows.subspan(own.size());
+  for (std::size_t first = 0, end = 0; first < rows.size(); first = end) {
+    const policy::PolicyInfo* info = rows[first].policy;
+    while (end < rows.size() && rows[end].policy == info) ++end;
+    const std::size_t count = info->type->has_rules ? end - first : 1;
     std::uint64_t time = 0;
-    if (const auto timed = std::ranges::find_if(times, is_own); timed != times.end()) {
-      time = timed->nanoseconds;
+    if (const auto timed = std::ranges::find(times, info, &PolicyTime::policy);
+        timed != times.end()) {
+      time = timed->nanoseconds / count;
       times = {timed + 1, times.end()};
     }
-    const PolicyEntry* policy = catalog.Find(*info);
-    if (policy == nullptr) continue;
-    if (!info->type->has_rules) own = own.first(1);
-    for (const policy::ResultRow& row : own)
-      Count(*policy, row.rule, row.outcome, cause, time / own.size());
+    const std::uint64_t of_policy = MixedWith(of_cause, reinterpret_cast<std::uintptr_t>(info));
+    for (const policy::ResultRow& row : rows.subspan(first, count)) {
+      const std::uint64_t key = MixedWith(
+          of_policy, std::uint64_t{base::HashBytes(row.rule)} << 32U |
+                         static_cast<std::uint64_t>(row.outcome) << 1U | (time != 0 ? 1U : 0U));
+      Recent passing;
+      Recent& recent = is_followed ? recent_[key % recent_.size()] : passing;
+      if (recent.key != key) {
+        const PolicyEntry* policy = catalog.Find(*info);
+        if (policy == nullptr) break;
+        recent = {key, SeriesOf(*policy, row.rule, row.outcome, cause, time != 0)};
+      }
+      recent.series.Count(time);
+    }
   }
 }
 
@@ -182,14 +204,21 @@ void KyvernoMetrics::CountResult(const PolicyEntry& policy, std::string_view rul
                                  policy::Outcome outcome, const Cause& cause,
                                  std::uint64_t nanoseconds) {
   const std::lock_guard lock(mutex_);
-  Count(policy, rule, outcome, cause, nanoseconds);
+  SeriesOf(policy, rule, outcome, cause, nanoseconds != 0).Count(nanoseconds);
 }
 
-void KyvernoMetrics::Count(const PolicyEntry& policy, std::string_view rule,
-                           policy::Outcome outcome, const Cause& cause, std::uint64_t nanoseconds) {
+void KyvernoMetrics::ResultSeries::Count(std::uint64_t nanoseconds) const {
+  if (results != nullptr) results->Count();
+  if (durations != nullptr) durations->Observe(nanoseconds);
+}
+
+KyvernoMetrics::ResultSeries KyvernoMetrics::SeriesOf(const PolicyEntry& policy,
+                                                      std::string_view rule,
+                                                      policy::Outcome outcome, const Cause& cause,
+                                                      bool is_timed) {
   const policy::PolicyKind& kind = *policy.info->type;
   const auto* names = std::ranges::find(kKyvernoMetricNames, kind.verb, &MetricNames::verb);
-  if (kind.family == policy::Family::kNative || names == kKyvernoMetricNames.end()) return;
+  if (kind.family == policy::Family::kNative || names == kKyvernoMetricNames.end()) return {};
   const PolicyLabels of(policy);
   const bool is_classic = kind.has_rules;
   const telemetry::MetricsText::Labels fixed = {
@@ -202,20 +231,22 @@ void KyvernoMetrics::Count(const PolicyEntry& policy, std::string_view rule,
       {is_classic ? "rule_result" : "result", policy::OutcomeName(outcome)},
       {"rule_type", is_classic ? RuleTypeLabel(policy, rule) : ""}};
   if (!is_classic) rule = {};
-  results_.Count({names->results,
-                  fixed,
-                  {{"policy_name", policy.info->name}},
-                  {{"resource_kind", cause.kind},
-                   {"resource_request_operation", OperationLabel(cause.operation)},
-                   {"rule_name", rule}},
-                  kind.namespaced});
-  if (nanoseconds == 0) return;
-  durations_.Observe({names->duration,
-                      fixed,
-                      {{"policy_name", policy.info->name}, {"policy_namespace", of.ns}},
-                      {{"resource_kind", cause.kind}, {"rule_name", rule}},
-                      kind.namespaced},
-                     nanoseconds);
+  ResultSeries out;
+  out.results = &results_.Find({names->results,
+                                fixed,
+                                {{"policy_name", policy.info->name}},
+                                {{"resource_kind", cause.kind},
+                                 {"resource_request_operation", OperationLabel(cause.operation)},
+                                 {"rule_name", rule}},
+                                kind.namespaced});
+  if (!is_timed) return out;
+  out.durations =
+      &durations_.Find({names->duration,
+                        fixed,
+                        {{"policy_name", policy.info->name}, {"policy_namespace", of.ns}},
+                        {{"resource_kind", cause.kind}, {"rule_name", rule}},
+                        kind.namespaced});
+  return out;
 }
 
 void KyvernoMetrics::AddTo(telemetry::MetricsText& out) const {

@@ -4,6 +4,7 @@
 // Kyverno's metrics about requests and policies, with the labels that its chart keeps by default
 // (docs/server-monitoring.md). Counting allocates only for a new series. Thread-safe.
 
+#include <array>
 #include <cstdint>
 #include <memory>
 #include <mutex>
@@ -47,9 +48,21 @@ class KyvernoMetrics {
   void AddTo(telemetry::MetricsText& out) const;
 
  private:
+  // Where a result counts. Both are null for a policy that Kyverno has no metrics for.
+  struct ResultSeries {
+    telemetry::SeriesTable::Series* results = nullptr;
+    telemetry::SeriesTable::Series* durations = nullptr;
+
+    void Count(std::uint64_t nanoseconds) const;
+  };
+  struct Recent {
+    std::uint64_t key = 0;  // a hash of the policy's address, the rule, the outcome and the cause
+    ResultSeries series;
+  };
+
   // With the mutex held.
-  void Count(const PolicyEntry& policy, std::string_view rule, policy::Outcome outcome,
-             const Cause& cause, std::uint64_t nanoseconds);
+  ResultSeries SeriesOf(const PolicyEntry& policy, std::string_view rule, policy::Outcome outcome,
+                        const Cause& cause, bool is_timed);
   void CountChange(const PolicyEntry& policy, std::string_view change);
 
   mutable std::mutex mutex_;
@@ -59,6 +72,8 @@ class KyvernoMetrics {
   telemetry::SeriesTable results_{4000};
   telemetry::SeriesTable durations_{600};
   telemetry::SeriesTable changes_{1000};
+  // Finding a series by its labels would take a tenth of a request's time.
+  std::array<Recent, 2048> recent_;
 };
 
 }  // namespace portcullis::background

@@ -5,6 +5,8 @@
 #include <memory>
 #include <utility>
 
+#include "base/platform.h"
+
 namespace portcullis::server {
 namespace {
 
@@ -26,6 +28,16 @@ struct Write {
   uv_write_t request;
   std::string text;
 };
+
+// Empties a buffer. One that has held a large answer, such as a page of metrics, goes back to the
+// system.
+void ClearAnswers(std::string& buffer) {
+  constexpr std::size_t kWorthTrimming = std::size_t{1} << 20;
+  const std::size_t capacity = buffer.capacity();
+  buffer.clear();
+  if (capacity > kKeptAnswers) std::string().swap(buffer);
+  if (capacity > kWorthTrimming) base::TrimHeap();
+}
 
 }  // namespace
 
@@ -138,7 +150,6 @@ void Connection::OnPlain(std::string_view text) {
   transport::HttpRequest request;
   for (;;) {
     std::string& answer = room_.answer;
-    answer.clear();
     switch (http_.Next(&request)) {
       case HttpReader::Step::kMore:
         return;
@@ -172,6 +183,7 @@ void Connection::OnPlain(std::string_view text) {
       }
     }
     tls_.Write(answer, &room_.answers);
+    ClearAnswers(answer);
     if (last_answer_) return;
   }
 }
@@ -204,7 +216,6 @@ void Connection::Unpark() {
 void Connection::Resume() {
   if (parked_ == nullptr) return;
   std::string& answer = room_.answer;
-  answer.clear();
   const bool keep_alive = parked_->job->request.keep_alive && !room_.says_goodbye;
   if (!room_.handler.Resume(parked_->job, keep_alive, answer)) return;
   const std::string rest = std::move(parked_->rest);
@@ -212,6 +223,7 @@ void Connection::Resume() {
   ends_ = 0;
   last_answer_ = !keep_alive;
   tls_.Write(answer, &room_.answers);
+  ClearAnswers(answer);
   StartReading();
   if (!last_answer_) OnPlain(rest);
   EndEvent();
@@ -245,25 +257,24 @@ void Connection::Flush() {
     const int result = uv_try_write(stream, &buffer, 1);
     if (result > 0) sent = static_cast<std::size_t>(result);
     if (result < 0 && result != UV_EAGAIN) {
-      answers.clear();
+      ClearAnswers(answers);
       Release();
       return;
     }
   }
   if (sent == answers.size()) {
-    answers.clear();
-    if (answers.capacity() > kKeptAnswers) std::string().swap(answers);
+    ClearAnswers(answers);
     if (last_answer_) Finish();
     return;
   }
-  auto* write = new Write{{}, answers.substr(sent)};
-  std::string().swap(answers);
+  auto* write = new Write{{}, std::exchange(answers.erase(0, sent), {})};
   write->request.data = write;
   const uv_buf_t rest = uv_buf_init(write->text.data(), static_cast<unsigned>(write->text.size()));
   uv_read_stop(stream);
   Enter(Stage::kSending);
   const int result = uv_write(&write->request, stream, &rest, 1, [](uv_write_t* done, int status) {
     const std::unique_ptr<Write> owned(static_cast<Write*>(done->data));
+    ClearAnswers(owned->text);
     auto* self = static_cast<Connection*>(done->handle->data);
     if (self->stage_ == Stage::kClosed) return;
     if (status != 0) {

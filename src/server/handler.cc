@@ -26,6 +26,7 @@ std::shared_ptr<Job> Handler::Answer(const HttpRequest& request, bool keep_alive
   answer.keep_alive = keep_alive;
   answer.without_body = request.method == "HEAD";
   if (job == nullptr) transport::AppendAnswer(out, answer);
+  if (!text_.empty()) std::string().swap(text_);  // a page of metrics can have megabytes
   reviewer_.Release();
   return job;
 }

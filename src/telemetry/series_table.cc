@@ -36,47 +36,46 @@ SeriesTable::Series& SeriesTable::Find(const Key& key) {
   const auto [place, is_new] = series_.try_emplace(hash());
   Series& series = place->second;
   if (!is_new) return series;
-  series.metric = key.metric;
-  series.owner = owner;
-  series.labels = LabelText(key.fixed);
-  if (owner != 0) series.labels += "," + LabelText(key.owner);
-  if (optional != 0) series.labels += "," + LabelText(key.optional);
-  series.labels.shrink_to_fit();
+  series.metric_ = key.metric;
+  series.owner_ = owner;
+  series.labels_ = LabelText(key.fixed);
+  if (owner != 0) series.labels_ += "," + LabelText(key.owner);
+  if (optional != 0) series.labels_ += "," + LabelText(key.optional);
+  series.labels_.shrink_to_fit();
   return series;
 }
 
-void SeriesTable::Observe(const Key& key, std::uint64_t nanoseconds) {
-  Series& series = Find(key);
-  ++series.count;
-  series.nanoseconds += nanoseconds;
+void SeriesTable::Series::Observe(std::uint64_t nanoseconds) {
+  ++count_;
+  nanoseconds_ += nanoseconds;
   for (std::size_t i = 0; i < kBounds.size() && nanoseconds > kBounds[i] * 1'000'000; ++i) {
-    if (series.slower == nullptr)
-      series.slower = std::make_unique<std::array<std::uint64_t, kBounds.size()>>();
-    ++(*series.slower)[i];
+    if (slower_ == nullptr) slower_ = std::make_unique<std::array<std::uint64_t, kBounds.size()>>();
+    ++(*slower_)[i];
   }
 }
 
 void SeriesTable::KeepOwners(const std::unordered_set<std::uint64_t>& owners) {
   std::erase_if(series_, [&](const auto& item) {
-    return item.second.owner != 0 && !owners.contains(item.second.owner);
+    return item.second.owner_ != 0 && !owners.contains(item.second.owner_);
   });
 }
 
 void SeriesTable::AddCounts(std::string_view metric, MetricsText& out) const {
   for (const auto& [hash, series] : series_) {
-    if (series.metric == metric) out.Line("", series.labels, static_cast<double>(series.count));
+    if (series.metric_ == metric) out.Line("", series.labels_, static_cast<double>(series.count_));
   }
 }
 
 void SeriesTable::AddHistograms(std::string_view metric, MetricsText& out) const {
   for (const auto& [hash, series] : series_) {
-    if (series.metric != metric) continue;
-    const auto count = static_cast<double>(series.count);
+    if (series.metric_ != metric) continue;
+    const auto count = static_cast<double>(series.count_);
     for (std::size_t i = 0; i < kBounds.size(); ++i) {
-      out.Bucket(series.labels, static_cast<double>(kBounds[i]) / 1e3,
-                 count - (series.slower == nullptr ? 0 : static_cast<double>((*series.slower)[i])));
+      out.Bucket(
+          series.labels_, static_cast<double>(kBounds[i]) / 1e3,
+          count - (series.slower_ == nullptr ? 0 : static_cast<double>((*series.slower_)[i])));
     }
-    out.EndHistogram(series.labels, static_cast<double>(series.nanoseconds) / 1e9, count);
+    out.EndHistogram(series.labels_, static_cast<double>(series.nanoseconds_) / 1e9, count);
   }
 }
 

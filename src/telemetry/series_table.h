@@ -33,11 +33,28 @@ class SeriesTable {
   static constexpr std::array<std::uint64_t, 15> kBounds = {
       5, 10, 25, 50, 100, 250, 500, 1'000, 2'500, 5'000, 10'000, 15'000, 20'000, 25'000, 30'000};
 
+  class Series {
+   public:
+    void Count() { ++count_; }
+    // Counts, and adds a duration to the histogram.
+    void Observe(std::uint64_t nanoseconds);
+
+   private:
+    friend class SeriesTable;
+    std::uint64_t count_ = 0;
+    std::uint64_t nanoseconds_ = 0;
+    std::unique_ptr<std::array<std::uint64_t, kBounds.size()>> slower_;  // than each bound
+    std::string_view metric_;
+    std::string labels_;
+    std::uint64_t owner_ = 0;  // 0: none
+  };
+
   explicit SeriesTable(std::size_t capacity) : capacity_(capacity) {}
 
-  void Count(const Key& key) { ++Find(key).count; }
-  // Counts, and adds a duration to the histogram.
-  void Observe(const Key& key, std::uint64_t nanoseconds);
+  // The series that counts for this key, until the next call of KeepOwners.
+  Series& Find(const Key& key);
+  void Count(const Key& key) { Find(key).Count(); }
+  void Observe(const Key& key, std::uint64_t nanoseconds) { Find(key).Observe(nanoseconds); }
 
   static std::uint64_t HashOf(MetricsText::Labels labels);
   // Ends the series whose owner's labels do not have one of these hashes.
@@ -48,17 +65,6 @@ class SeriesTable {
   void AddHistograms(std::string_view metric, MetricsText& out) const;
 
  private:
-  struct Series {
-    std::string_view metric;
-    std::string labels;
-    std::uint64_t owner = 0;  // 0: none
-    std::uint64_t count = 0;
-    std::uint64_t nanoseconds = 0;
-    std::unique_ptr<std::array<std::uint64_t, kBounds.size()>> slower;  // than each bound
-  };
-
-  Series& Find(const Key& key);
-
   const std::size_t capacity_;
   std::unordered_map<std::uint64_t, Series> series_;  // by a hash of the labels
 };

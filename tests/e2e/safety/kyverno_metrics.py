@@ -1,5 +1,7 @@
 """With --kyverno-compat, dashboards and alerts on Kyverno's metrics keep working."""
 
+import collections
+import random
 import re
 
 from safety.installation import eventually
@@ -44,6 +46,22 @@ def test_names_labels_and_counts(site):
     site.remove(policy)
     check("a deleted policy is counted", eventually(lambda: total(replica, "kyverno_policy_changes_total", policy_change_type="deleted") == 1))
     check("... and its series end", not samples(replica, "kyverno_policy_results_total") + samples(replica, "kyverno_policy_rule_info_total"))
+
+
+def test_counts_survive_changes_of_policies(site):
+    """The server remembers where recent results count."""
+    replica, draw, wanted = site.replica("--kyverno-compat"), random.Random(1), collections.Counter()
+    for name in "first", "second":
+        site.enact(classic(name, deny("{{ request.object.metadata.name }}", "Equals", name), match={"kinds": ["ConfigMap", "Secret"]}))
+        wanted.update({(name, kind, result): 0 for kind in ("ConfigMap", "Secret") for result in ("pass", "fail")})
+        for _ in range(20):
+            kind, called = draw.choice(["ConfigMap", "Secret"]), draw.choice(["first", "second", "other"])
+            replica.review(thing(kind, called, "default"), kind.lower() + "s")
+            wanted.update((policy, kind, "fail" if policy == called else "pass") for policy in {key[0] for key in wanted})
+    for name in "kyverno_policy_results_total", "kyverno_policy_execution_duration_seconds_count":
+        found = collections.Counter({(labels["policy_name"], labels["resource_kind"], labels["rule_result"]): value
+                                     for labels, value in samples(replica, name, dry_run="false")})
+        check(f"{name} counts each result in its own series", found == wanted, (found, wanted))
 
 
 def test_series_are_bounded(site):
