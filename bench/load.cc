@@ -91,15 +91,15 @@ std::string KindOf(std::string_view answer) {
   return body.find("\"patch\"") == std::string_view::npos ? "allowed" : "patched";
 }
 
+// /proc counts in ticks of 10 ms, which is too coarse for a short run.
 double ProcessorSeconds(const std::string& pid) {
-  std::ifstream file("/proc/" + pid + "/stat");
-  std::string text;
-  std::getline(file, text);
-  text.erase(0, text.rfind(')') + 2);
-  double user = 0;
-  double system = 0;
-  std::sscanf(text.c_str(), "%*c %*d %*d %*d %*d %*d %*u %*u %*u %*u %*u %lf %lf", &user, &system);
-  return (user + system) / static_cast<double>(sysconf(_SC_CLK_TCK));
+  clockid_t clock{};
+  timespec time{};
+  if (clock_getcpuclockid(std::stoi(pid), &clock) != 0 || clock_gettime(clock, &time) != 0) {
+    std::fprintf(stderr, "cannot read the CPU time of process %s\n", pid.c_str());
+    std::exit(1);
+  }
+  return static_cast<double>(time.tv_sec) + static_cast<double>(time.tv_nsec) / 1e9;
 }
 
 std::vector<std::string> ReadRequests(const char* file, const std::string& path) {
