@@ -49,7 +49,18 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: No request can reach a policy, so it enforces nothing. See its condition Reachable or /readyz?verbose.
+          summary: No request can reach a policy, or its rules for one resource. See its condition Reachable or /readyz?verbose.
+      - alert: PortcullisPolicyErrors
+        expr: sum by (kind, policy) (increase(portcullis_policy_results_total{result="error"}[15m])) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.kind }} {{ $labels.policy }} ends in an error, so it admits or denies requests without judging them. The log has the error.'
+      - alert: PortcullisIdlePolicies
+        expr: max(portcullis_idle_policies) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: A generate, mutate-existing or cleanup policy has no effect, because its controller is not enabled. See /readyz?verbose.
       - alert: PortcullisPoliciesStale
         expr: max(portcullis_source_problems) > 0
         for: 10m
@@ -68,6 +79,15 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: Requests get no verdict ({{ $labels.reason }}), so their failurePolicy decides.
+      # Only the API server knows of calls that never arrive, so Prometheus must scrape it too.
+      - alert: PortcullisCallsFailing
+        expr: >-
+          sum by (name) (rate(apiserver_admission_webhook_fail_open_count{name=~".+[.](portcullis|kyverno)[.]svc.*"}[5m])) > 0 or
+          sum by (name) (rate(apiserver_admission_webhook_rejection_count{name=~".+[.](portcullis|kyverno)[.]svc.*", error_type="calling_webhook_error"}[5m])) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: The API server gets no verdict from the webhook {{ $labels.name }}. If the replicas are healthy, check firewalls and NetworkPolicies.
       - alert: PortcullisContestedObjects
         expr: max by (type) (portcullis_contested_objects{type=~"generated|webhooks"}) > 0
         for: 10m
@@ -127,6 +147,17 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: '{{ $labels.kind }} {{ $labels.policy }} keeps failing for some triggers. See portcullis triggers list.'
+      - alert: PortcullisCleanupFailing
+        expr: sum by (kind, policy) (increase(portcullis_controller_policy_errors_total{kind=~".*(Cleanup|Deleting)Policy"}[1h])) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.kind }} {{ $labels.policy }} could not list, judge or delete some objects. The log names them.'
+      - alert: PortcullisTTLFailing
+        expr: sum(rate(portcullis_controller_errors_total{controller="ttl"}[5m])) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: An object whose TTL has expired cannot be deleted. The log names it.
       - alert: PortcullisDeletionPending
         expr: max by (kind, policy) (portcullis_controller_backlog{state="deleting"}) > 0
         for: 2m

@@ -21,6 +21,11 @@ FAULTS = {
     "PortcullisRegistrationFailing": ("portcullis_registration_problems", "1+0x120"),
     "PortcullisBrokenPolicies": ("portcullis_broken_policies", "1+0x120"),
     "PortcullisUnreachablePolicies": ("portcullis_unreachable_policies", "1+0x120"),
+    "PortcullisPolicyErrors": ('portcullis_policy_results_total.*"error"', "0+1x120"),
+    "PortcullisIdlePolicies": ("portcullis_idle_policies", "1+0x120"),
+    "PortcullisCallsFailing": ("apiserver_admission_webhook_fail_open_count", "0+1x120"),
+    "PortcullisCleanupFailing": ("portcullis_controller_policy_errors_total", "0+0x70 1+0x50"),
+    "PortcullisTTLFailing": ('portcullis_controller_errors_total.*"ttl"', "0+1x120"),
     "PortcullisPoliciesStale": ("portcullis_source_problems", "1+0x120"),
     "PortcullisUnreadableResources": ("portcullis_unreadable_resources", "1+0x120"),
     "PortcullisUnansweredRequests": ('portcullis_unanswered_requests_total.*"tls"', "0+1x120"),
@@ -37,6 +42,10 @@ FAULTS = {
     "PortcullisRunawayWrites": ("portcullis_controller_policy_writes_total", "0+60x120"),
     "PortcullisReplicaSetsMutated": ("portcullis_mutated_replicasets_total", "0+60x120"),
 }
+# Every other metric must be read by an alert. These tell of no fault, or of one that an alert reads from another metric.
+WITHOUT_ALERT = """accepted_connections_total access_reviews_total admission_requests_total audit_failures_total build_info connections controller_queued
+    controller_violations controller_writes_total exception_uses_total exempt_requests_total log_lines_dropped_total memory_limit_bytes policies
+    policy_duration_seconds policy_excepted_total policy_generation policy_load_seconds turned_away_connections_total""".split()
 
 
 def fires_alone(healthy, alert):
@@ -54,12 +63,18 @@ def check_rules(replica):
         print("---- alert rules: there is no promtool, and apt cannot download it")
         return
     check("the replica runs the controllers", stage.wait_for(lambda: replica.metric("portcullis_controller_leader")))
-    healthy = [line.rsplit(" ", 1) for line in replica.get("/metrics")[1].splitlines() if line.startswith("portcullis_")]
+    page = replica.get("/metrics")[1]
+    unread = [name for name in re.findall(r"# TYPE portcullis_(\w+)", page) if name not in WITHOUT_ALERT and f"portcullis_{name}" not in RULES.read_text()]
+    check("each metric of a fault has an alert", not unread, unread)
+    healthy = [line.rsplit(" ", 1) for line in page.splitlines() if line.startswith("portcullis_")]
     # These have series only while there is a policy for the controllers.
     for name, states in (("portcullis_controller_backlog", ("failed", "deleting", "held")), ("portcullis_controller_policy_writes_total", ("",))):
-        check(f"the server has {name}", f"# TYPE {name} " in replica.get("/metrics")[1])
+        check(f"the server has {name}", f"# TYPE {name} " in page)
         healthy += [(f'{name}{{kind="ClusterPolicy",policy="example",state="{state}"}}', "0") for state in states]
     healthy += [(f"portcullis_kyverno_{name}", "0") for name in ("config_missing", "running")]  # see the scenario `monitoring`
+    healthy += [(name, "0") for name in ('portcullis_policy_results_total{kind="ClusterPolicy",policy="example",result="error"}',
+                                         'portcullis_controller_policy_errors_total{kind="ClusterCleanupPolicy",policy="example"}',
+                                         'apiserver_admission_webhook_fail_open_count{name="validate-ignore.portcullis.svc"}')]
     test = replica.folder / "alerts.json"
     for alert in [None, *(rule["alert"] for rule in yaml.safe_load(RULES.read_text())["groups"][0]["rules"])]:
         test.write_text(json.dumps({"rule_files": [str(RULES)], "tests": [fires_alone(healthy, alert)]}))

@@ -31,7 +31,7 @@ def snake_case(fields):
 
 
 class Prometheus:
-    """Scrapes Pods each second, ready or not. Alerts wait three seconds instead of minutes."""
+    """Scrapes Pods each second, ready or not. Alerts wait three seconds, and look back eight, instead of minutes."""
 
     def __init__(self, cluster, objects):
         self.cluster, self.port = cluster, stage.free_port()
@@ -40,10 +40,13 @@ class Prometheus:
         self.monitors = [o for o in objects if o["kind"] in ("ServiceMonitor", "PodMonitor")]
         [rules] = [o["spec"] for o in objects if o["kind"] == "PrometheusRule"]
         for rule in rules["groups"][0]["rules"]:
-            rule["for"] = "3s"
+            rule.update({"for": "3s", "expr": re.sub(r"\[\d+[mh]]", "[8s]", rule["expr"])})
         (self.folder / "rules").write_text(json.dumps(rules))
+        api_server = {"job_name": "apiserver", "scheme": "https", "tls_config": {"insecure_skip_verify": True}, "authorization": {"credentials": "admintoken"},
+                      "scrape_interval": "2s", "file_sd_configs": [{"files": ["apiserver.json"]}],
+                      "metric_relabel_configs": [{"action": "keep", "source_labels": ["__name__"], "regex": "apiserver_admission_.*"}]}
         (self.folder / "config").write_text(json.dumps({"global": {"scrape_interval": "1s", "evaluation_interval": "1s"}, "rule_files": ["rules"],
-                                                        "scrape_configs": [self.scrape_config(monitor) for monitor in self.monitors]}))
+                                                        "scrape_configs": [api_server, *map(self.scrape_config, self.monitors)]}))
 
     def scrape_config(self, monitor):
         [endpoint] = monitor["spec"].get("endpoints") or monitor["spec"]["podMetricsEndpoints"]
@@ -64,8 +67,18 @@ class Prometheus:
             added |= {"namespace": namespace, "container": "portcullis", "endpoint": "webhook"}
             targets = [{"targets": [f"127.0.0.1:{port}"], "labels": added | {"pod": f"{name}-{port}"}}
                        for labels, port in pods if monitor["spec"]["selector"]["matchLabels"].items() <= labels.items()]
-            (self.folder / "new").write_text(json.dumps(targets))
-            (self.folder / "new").rename(self.folder / f"{monitor['kind']}.json")
+            self.set_targets(monitor["kind"], targets)
+
+    def set_targets(self, job, targets):
+        (self.folder / "new").write_text(json.dumps(targets))
+        (self.folder / "new").rename(self.folder / f"{job}.json")
+
+    @contextlib.contextmanager
+    def scraping_the_api_server(self):
+        """Its page is too costly to read all the time."""
+        self.set_targets("apiserver", [{"targets": [f"127.0.0.1:{stage.server.PORTS.api}"]}])
+        yield
+        self.set_targets("apiserver", [])
 
     @contextlib.contextmanager
     def running(self):
