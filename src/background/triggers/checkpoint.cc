@@ -61,7 +61,8 @@ base::Result<Checkpoint> Checkpoint::Parse(std::string_view text) {
                                               std::string(rule.StringAt("uid")),
                                               FlagAt(rule, {"removed"}),
                                               ReadPairings(MapAt(rule, "paired")),
-                                              IntegerAt(rule, {"targetDigest"})};
+                                              IntegerAt(rule, {"targetDigest"}),
+                                              FlagAt(rule, {"recorded"})};
   }
   for (const auto& [name, mark] : MapAt(root, "handled").as_map())
     out.handled[std::string(name.as_string())] = moment(mark);
@@ -88,6 +89,7 @@ std::string Checkpoint::ToJson() const {
                               {"deletes", Value::Bool(rule.deletes)},
                               {"clonesList", Value::Bool(rule.clones_list)},
                               {"removed", rule.is_removed ? Value::Bool(true) : Value()},
+                              {"recorded", rule.is_recorded ? Value::Bool(true) : Value()},
                               {"paired", PairingsValue(rule.paired, arena)}}));
   }
   doc::MapBuilder marks;
@@ -96,6 +98,17 @@ std::string Checkpoint::ToJson() const {
                                       {"start", Value::Int(start)},
                                       {"rules", records.Build(arena)},
                                       {"handled", marks.Build(arena)}}));
+}
+
+const Moment* Checkpoint::HandledUpTo(const ApiResource& resource) const {
+  if (const auto own = handled.find(resource.Path()); own != handled.end()) return &own->second;
+  const Moment* latest = nullptr;  // of another version
+  for (const auto& [path, mark] : handled) {
+    if (path.starts_with("/apis/" + resource.group + "/") &&
+        path.ends_with("/" + resource.plural) && (latest == nullptr || *latest < mark))
+      latest = &mark;
+  }
+  return latest;
 }
 
 }  // namespace portcullis::background

@@ -27,6 +27,7 @@ struct RuleRecord {
   bool is_removed = false;
   std::map<std::string, Pairing> paired = {};  // by ApiResource::name
   std::int64_t target_digest = 0;              // that its downstreams were made with; 0: not known
+  bool is_recorded = false;  // its triggers come as recorded requests, and not from a watch
 
   bool operator==(const RuleRecord&) const = default;
 };
@@ -38,6 +39,8 @@ struct Checkpoint {
 
   static base::Result<Checkpoint> Parse(std::string_view text);
   std::string ToJson() const;
+  // Null: it has nothing on the resource, in any version.
+  const Moment* HandledUpTo(const ApiResource& resource) const;
   bool operator==(const Checkpoint&) const = default;
 };
 

@@ -6,57 +6,21 @@
 #include <vector>
 
 #include "background/triggers/rule_life.h"
-#include "base/join.h"
+#include "background/triggers/stored_state.h"
 #include "json/json.h"
 
 namespace portcullis::background {
 namespace {
 
-constexpr const char* kCheckpointKey = "checkpoint";
 constexpr std::uint64_t kSavePeriod = 15'000;
 constexpr std::uint64_t kPublishPeriod = 2000;
 constexpr std::uint64_t kTidyPeriod = 60'000;
 // Seconds by which an object's timestamps can precede its being stored.
 constexpr std::int64_t kAdmissionSlack = 35;
 
-struct StoredState {
-  Checkpoint checkpoint;
-  std::string backlog;
-  std::map<std::string, std::string> origins;
-};
-
-base::Result<StoredState> ReadState(Environment& env) {
-  StoredState out;
-  PC_ASSIGN(const auto entries, ReadJournal(env.client, env, kCheckpointShard));
-  if (const auto found = entries.find(kCheckpointKey); found != entries.end()) {
-    base::Result<Checkpoint> parsed = Checkpoint::Parse(found->second);
-    if (!parsed.ok())
-      return base::Error(base::ErrorCode::kInvalid,
-                         "data.checkpoint of the Secret " + JournalName(env, kCheckpointShard) +
-                             ": " + parsed.error().message + "; remove that key to start again");
-    out.checkpoint = std::move(*parsed);
-  }
-  if (const auto found = entries.find(kBacklogKey); found != entries.end())
-    out.backlog = found->second;
-  for (const std::size_t shard : kOriginShards) {
-    PC_ASSIGN(auto origins, ReadJournal(env.client, env, shard));
-    out.origins.merge(origins);
-  }
-  return out;
-}
-
-// After a first installation, but also after uninstalling or `helm upgrade --force`.
-void WarnOfNewJournal(Environment& env) {
-  std::set<std::string> policies;
-  for (const TriggerRule& rule : env.view->catalog->rules()) {
-    if (rule.IsEnabled(env.enabled) && rule.on_requests && !rule.synchronizes)
-      policies.insert(rule.policy->Describe());
-  }
-  if (policies.empty()) return;
-  env.log.Write(telemetry::Level::kWarning,
-                "the journal is new, so triggers from before now do not run; update such an object "
-                "to trigger it again",
-                {{"policies", base::Join(policies, ", ")}});
+// A synchronized rule knows by its downstreams which triggers it has had.
+bool IsRecorded(const TriggerRule& rule) {
+  return rule.on_requests && !rule.follows_watch() && !rule.synchronizes;
 }
 
 bool IsInScope(const TriggerRule& rule, const ObjectRef& object) {
@@ -167,6 +131,7 @@ void TriggerController::Update() {
     for (std::set<std::string>* paths : {&state->swept, &state->followed})
       std::erase_if(*paths,
                     [&](const std::string& path) { return !state->resources.contains(path); });
+    NoteRecording(*state);
     if (state->digest == 0) state->since.seconds = std::numeric_limits<std::int64_t>::max();
     if (state->digest != rule.digest) lifecycle_.Hurry(rule.id);
     synchronizes = synchronizes || rule.synchronizes;
@@ -198,6 +163,22 @@ void TriggerController::Update() {
   SweepNew();
 }
 
+// A rule turns to the watch when the last excluded user goes, or an exception that reads the
+// requester. The watch must not show it the triggers that it has had, or was spared, as requests.
+void TriggerController::NoteRecording(RuleState& state) {
+  const TriggerRule& rule = *state.rule;
+  const auto found = checkpoint_.rules.find(state.id);
+  if (found == checkpoint_.rules.end() ||
+      !rule.WorksAs(state.digest != 0 ? state.digest : found->second.digest))
+    return;  // ReconcileRule looks at an edit
+  RuleRecord& record = found->second;
+  if (!std::exchange(record.is_recorded, IsRecorded(rule)) || !rule.follows_watch()) return;
+  state.since = record.since = std::max(record.since, Moment{NowSeconds(), 0});
+  save_.StartWithin(0);
+  if (state.digest == 0)
+    WarnOfUnknownTriggers(env_, "a rule no longer reads the requester", {rule.policy->Describe()});
+}
+
 void TriggerController::ReconcileRule(const std::string& id,
                                       const controllers::WorkQueue::Done& done) {
   const auto found = rules_.find(id);
@@ -205,14 +186,15 @@ void TriggerController::ReconcileRule(const std::string& id,
   const std::shared_ptr<RuleState> state = found->second;
   const TriggerRule& rule = *state->rule;
   if (state->digest == rule.digest) return done({});
-  const RuleRecord fresh{rule.policy->uid.empty() ? "" : rule.policy->api_version,
-                         {},
-                         0,
-                         0,
-                         rule.match_digest,
-                         rule.synchronizes && !rule.orphans,
-                         rule.clones_list,
-                         rule.policy->uid};
+  RuleRecord fresh{rule.policy->uid.empty() ? "" : rule.policy->api_version,
+                   {},
+                   0,
+                   0,
+                   rule.match_digest,
+                   rule.synchronizes && !rule.orphans,
+                   rule.clones_list,
+                   rule.policy->uid};
+  fresh.is_recorded = IsRecorded(rule);
   jobs_.Run([id, fresh](Environment& env) { return WrittenAt(env.client, id, fresh); },
             [this, id, done, state, fresh, digest = rule.digest](const base::Result<Moment>& at) {
               if (!at.ok()) env_.Fail(Controller::kGenerate, id, at.error());
@@ -224,7 +206,9 @@ void TriggerController::ReconcileRule(const std::string& id,
               // A record with another policy UID is of a rule that has come back, and so begins
               // anew.
               const bool is_known = old.since != Moment() && old.policy_uid == fresh.policy_uid;
-              record.since = is_known && old.match_digest == fresh.match_digest ? old.since : *at;
+              const bool has_same_triggers =
+                  old.match_digest == fresh.match_digest && (!old.is_recorded || fresh.is_recorded);
+              record.since = is_known && has_same_triggers ? old.since : *at;
               record.digest = is_known ? old.digest : 0;
               record.target_digest = is_known ? old.target_digest : 0;
               record.version = at->version;
@@ -324,24 +308,12 @@ void TriggerController::FindLostTriggers(const std::shared_ptr<RuleState>& state
   state->lost_triggers = lost->empty() ? nullptr : lost;
 }
 
-const Moment* TriggerController::HandledUpTo(const ApiResource& resource) const {
-  if (const auto own = checkpoint_.handled.find(resource.Path()); own != checkpoint_.handled.end())
-    return &own->second;
-  const Moment* latest = nullptr;  // of another version
-  for (const auto& [path, mark] : checkpoint_.handled) {
-    if (path.starts_with("/apis/" + resource.group + "/") &&
-        path.ends_with("/" + resource.plural) && (latest == nullptr || *latest < mark))
-      latest = &mark;
-  }
-  return latest;
-}
-
 void TriggerController::Sweep(const std::shared_ptr<RuleState>& state, const std::string& path,
                               bool is_resync) {
   const TriggerRule& rule = *state->rule;
   state->is_sweep_done = false;
   // The changes that the rule has not seen are those after the checkpoint, or after it was written.
-  const Moment* mark = HandledUpTo(*state->resources.at(path));
+  const Moment* mark = checkpoint_.HandledUpTo(*state->resources.at(path));
   const bool is_followed = state->followed.contains(path);
   const bool resumes = !is_followed && mark != nullptr && checkpoint_.rules[state->id].digest != 0;
   const Moment floor =

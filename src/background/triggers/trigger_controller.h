@@ -59,9 +59,8 @@ class TriggerController {
   // Lets the rule look at the triggers that have downstreams of removed rules.
   void OfferInheritance(const std::shared_ptr<RuleState>& state);
   std::string ObstacleToDeletion(const std::string& id, bool is_overdue) const;
-  // Null: the checkpoint has nothing on the resource.
-  const Moment* HandledUpTo(const ApiResource& resource) const;
   void SweepNew();
+  void NoteRecording(RuleState& state);
   void NoteTarget(const TriggerRule& rule);
   void Sweep(const std::shared_ptr<RuleState>& state, const std::string& path, bool is_resync);
   void FindLostTriggers(const std::shared_ptr<RuleState>& state);

@@ -142,10 +142,35 @@ def test_changes_of_excluded_users(site, ns):
     site.kubectl("--as=ann", "-n", ns, "create", "serviceaccount", "ann")
     site.put(account("bob", ns))
     becomes("another user's request mutates its target", lambda: data_of(site, "target-bob", ns), V2)
+    stage.time.sleep(1)  # timestamps have whole seconds, and the triggers must be older than the change
     site.patch(config, {"data": {"excludeUsernames": ""}})
     restart(replica)
     check("the excluded user's does not", data_of(site, "target-ann", ns) == V1)
     becomes("the holds outlast the leader", lambda: (sorted(held(site)), [data_of(site, name, ns) for name in names]), (names, [V1, V1]))
+
+
+def test_the_end_of_an_exclusion_repeats_no_trigger(site, ns):
+    config = thing("ConfigMap", "settings", ns, data={"excludeUsernames": "nobody"})
+    target = thing("ConfigMap", "target", ns, data={"seen": "-"})
+    site.put(config, target)
+    replica = start(site, COMPAT, f"--kyverno-config={ns}/settings")
+    site.enact(rule_policy("m", ns, mutate={"patchStrategicMerge": {"data": {"seen": "{{ target.data.seen }}" + TRIGGER_NAME}},
+                                            "targets": [{"apiVersion": "v1", "kind": "ConfigMap", "name": "target", "namespace": ns}]}))
+    seen = "-"
+    for name, excluded, is_stopped in (("a", "", False), ("b", "nobody", True), ("c", "", True), ("d", "", False)):
+        assert eventually(lambda name=name: site.create(account(name, ns), dry=False).allowed)
+        seen += name
+        becomes(f"the trigger {name} runs once", lambda: data_of(site, "target", ns), {"seen": seen})
+        settle(replica, quiet=1)  # timestamps have whole seconds, and the trigger must be older than the change
+        if is_stopped:
+            stop(replica)
+        loaded = is_stopped or replica.generation()
+        if site.get(config)["data"]["excludeUsernames"] != excluded:
+            site.patch(config, {"data": {"excludeUsernames": excluded}})
+            replica.start() if is_stopped else eventually(lambda loaded=loaded: replica.generation() > loaded)
+        settle(replica)
+        assert eventually(lambda excluded=excluded: any(hook["name"].startswith("record") for hook in site.registered()) == bool(excluded))
+    check("a leader that has missed the change says so", "no longer reads the requester" in replica.log())
 
 
 def test_changes_that_kyverno_misses(site, ns):

@@ -1,0 +1,50 @@
+#include "background/triggers/stored_state.h"
+
+#include <cstddef>
+#include <utility>
+
+#include "background/triggers/backlog.h"
+#include "background/triggers/journal.h"
+#include "base/join.h"
+
+namespace portcullis::background {
+
+base::Result<StoredState> ReadState(Environment& env) {
+  StoredState out;
+  PC_ASSIGN(const auto entries, ReadJournal(env.client, env, kCheckpointShard));
+  if (const auto found = entries.find(kCheckpointKey); found != entries.end()) {
+    base::Result<Checkpoint> parsed = Checkpoint::Parse(found->second);
+    if (!parsed.ok())
+      return base::Error(base::ErrorCode::kInvalid,
+                         "data.checkpoint of the Secret " + JournalName(env, kCheckpointShard) +
+                             ": " + parsed.error().message + "; remove that key to start again");
+    out.checkpoint = std::move(*parsed);
+  }
+  if (const auto found = entries.find(kBacklogKey); found != entries.end())
+    out.backlog = found->second;
+  for (const std::size_t shard : kOriginShards) {
+    PC_ASSIGN(auto origins, ReadJournal(env.client, env, shard));
+    out.origins.merge(origins);
+  }
+  return out;
+}
+
+void WarnOfUnknownTriggers(Environment& env, std::string_view reason,
+                           const std::set<std::string>& policies) {
+  env.log.Write(
+      telemetry::Level::kWarning,
+      std::string(reason) +
+          ", so triggers from before now do not run; update such an object to trigger it again",
+      {{"policies", base::Join(policies, ", ")}});
+}
+
+void WarnOfNewJournal(Environment& env) {
+  std::set<std::string> policies;
+  for (const TriggerRule& rule : env.view->catalog->rules()) {
+    if (rule.IsEnabled(env.enabled) && rule.on_requests && !rule.synchronizes)
+      policies.insert(rule.policy->Describe());
+  }
+  if (!policies.empty()) WarnOfUnknownTriggers(env, "the journal is new", policies);
+}
+
+}  // namespace portcullis::background
