@@ -351,6 +351,8 @@ class GenerateRun final : public RuleEvaluation {
                              (has_existed || !Has(kDrifted | kIntroduced));
     out_.objects.push_back({.ref = ref,
                             .uid = std::string(MetadataField(*created, "uid")),
+                            .is_confirmed = true,
+                            .is_paired = true,
                             .is_untracked = is_restored || IsGenerated(source)});
     Written(*created);
     return {};

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <iterator>
 
 #include "background/cluster/permissions.h"
 
@@ -132,6 +133,9 @@ std::vector<Downstream> GeneratedObjects::Of(const Owner& owner) const {
   if (const auto found = by_owner_.find(owner); found != by_owner_.end()) {
     for (const Downstream& object : found->second) out.push_back(Completed(owner, object));
   }
+  for (auto [item, end] = created_.equal_range(owner); item != end; ++item) {
+    if (expected_.contains(item->second.uid)) out.push_back(Completed(owner, item->second));
+  }
   return out;
 }
 
@@ -187,8 +191,10 @@ void GeneratedObjects::Learn(const Owner& owner, const RuleOutcome& outcome) {
     Watch(object.ref.resource);
     untracked_.erase(object.uid);
     if (object.is_untracked && env_.view->kyverno_compat) untracked_.insert(object.uid);
-    if (const Seen* seen = Find(object.ref); seen == nullptr || seen->uid != object.uid)
+    if (const Seen* seen = Find(object.ref); seen == nullptr || seen->uid != object.uid) {
       expected_[object.uid] = 0;
+      if (object.is_confirmed) created_.emplace(owner, object);
+    }
     if (!by_owner_.contains(owner)) continue;
     for (Downstream& known : by_owner_[owner]) known.is_confirmed |= known.uid == object.uid;
   }
@@ -300,6 +306,8 @@ void GeneratedObjects::OnDownstream(const ObjectRef& ref, const Seen* before, co
       was_paired && (is_heir || before->owner.trigger_uid == after->owner.trigger_uid ||
                      env_.own_writes.Contains(ref.Key(), after->created.version) == true);
   const bool is_expected = expected_.erase(after->uid) != 0;
+  for (auto [item, end] = created_.equal_range(after->owner); item != end;)
+    item = item->second.uid == after->uid ? created_.erase(item) : std::next(item);
   by_owner_[after->owner].push_back(
       {.ref = ref,
        .uid = after->uid,
@@ -366,6 +374,8 @@ void GeneratedObjects::Retain(const std::function<bool(const Owner&)>& keep) {
   std::erase_if(expected_, [](const decltype(expected_)::value_type& item) {
     return item.second > kLongestExpected;
   });
+  std::erase_if(created_,
+                [this](const auto& item) { return !expected_.contains(item.second.uid); });
   for (auto item = contested_.begin(); item != contested_.end();) {
     const Owner owner = (item++)->first;
     if (!keep(owner)) Withdraw(owner);

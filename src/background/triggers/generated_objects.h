@@ -37,8 +37,9 @@ class GeneratedObjects {
   void FollowVersions();
   bool is_synced() const;
   std::vector<ResourcePtr> resources() const;
+  // Also those that a rule has just created, and the watch is about to show.
   std::vector<Downstream> Of(const Owner& owner) const;
-  bool Has(const Owner& owner) const { return by_owner_.contains(owner); }
+  bool Has(const Owner& owner) const { return by_owner_.contains(owner) || !Of(owner).empty(); }
   // Whether the watch shows this very object, or is about to.
   bool Shows(const Downstream& object) const;
   void ForEach(const std::string& rule,
@@ -116,6 +117,8 @@ class GeneratedObjects {
   // UIDs of what a rule has generated and the watch has not shown yet, with the calls of Retain
   // since.
   std::map<std::string, unsigned> expected_;
+  // What rules have created. An entry counts while its UID is in `expected_`.
+  std::multimap<Owner, Downstream> created_;
   std::set<std::string> untracked_;                    // UIDs; see Downstream
   std::map<std::string, std::set<Owner>> contenders_;  // by ObjectRef::Key
   std::map<Owner, std::set<std::string>> contested_;   // its inverse

@@ -195,20 +195,42 @@ def test_changes_that_kyverno_misses(site, ns):
 
 
 def test_a_late_watch_holds_no_deletion(site, ns):
-    """An edit of the generated object runs the rule, which reads a trigger that its watch has not reported yet."""
-    site.put(generates("p", ns, V1, rule={"preconditions": {"all": [{"key": "{{request.object.metadata.labels.stop || ''}}", "operator": "Equals", "value": ""}]}}))
-    for name, flag in (("a", COMPAT), ("b", GRACE + "1h")):
-        replica = start(site, flag)
+    def stall(resource):
+        proxy.stalled = {port for port, target in list(proxy.watches.items()) if f"/{resource}?" in target}
+        assert proxy.stalled
+
+    def generate(name):
         site.put(account(name, ns))
-        becomes("it generates", lambda name=name: data_of(site, "p-" + name, ns), V1)
+        becomes("it generates", lambda: data_of(site, "p-" + name, ns), V1)
+
+    def is_deleted(name, what):
+        becomes(f"the change of the trigger deletes at once, although {what}", lambda: data_of(site, "p-" + name, ns), None)
+
+    def with_late_trigger(name):
+        """An edit of the generated object runs the rule, which reads the trigger itself."""
+        generate(name)
         settle(replica)
-        replica.proxy.stalled = {port for port, target in replica.proxy.watches.items() if "/serviceaccounts" in target}
+        stall("serviceaccounts")
         site.patch(account(name, ns), account(name, ns, stop="yes"))
-        replica.proxy.calls.clear()
+        proxy.calls.clear()
         site.patch(thing("ConfigMap", "p-" + name, ns), {"data": EDITED})
-        assert eventually(lambda calls=replica.proxy.calls, name=name: any(target.endswith("/configmaps/p-" + name) for _, target in calls))
-        replica.proxy.stalled = set()
-        becomes(f"the change of the trigger deletes at once, with {flag}", lambda name=name: data_of(site, "p-" + name, ns), None)
+        assert eventually(lambda: any(target.endswith("/configmaps/p-" + name) for _, target in list(proxy.calls)))
+        proxy.stalled = set()
+        is_deleted(name, "the rule saw it before the watch")
+
+    def with_late_object(name):
+        stall("configmaps")
+        generate(name)
+        site.patch(account(name, ns), account(name, ns, stop="yes"))
+        is_deleted(name, "the watch has not shown the object")
+        proxy.stalled = set()
+
+    site.put(generates("p", ns, V1, rule={"preconditions": {"all": [{"key": "{{request.object.metadata.labels.stop || ''}}", "operator": "Equals", "value": ""}]}}))
+    for prefix, flag in (("compat", COMPAT), ("plain", GRACE + "1h")):
+        replica = start(site, flag)
+        proxy = replica.proxy
+        with_late_trigger(prefix + "-a")
+        with_late_object(prefix + "-b")
         stop(replica)
 
 
