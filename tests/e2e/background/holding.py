@@ -40,9 +40,9 @@ def test_other_causes_than_the_trigger_delete_nothing(site, ns):
     becomes("all generate", lambda: [data_of(site, name, ns) for name in names], [V1] * 3)
     site.patch(narrowed, generates("narrowed", ns, V1, {"names": ["b"]}, name="other"))  # `match` cannot change alone
     site.patch(renamed, generates("renamed", ns, V1, name="new-" + TRIGGER_NAME))
-    site.patch(namespace, {"metadata": {"labels": {"selected": None}}})
     becomes("the edits of rules are held", lambda: sorted(held(site)), names[:2])
     check("with the reason", "no longer generates it; Kyverno would not delete it" in held(site)["narrowed-a"]["detail"], held(site))
+    site.patch(namespace, {"metadata": {"labels": {"selected": None}}})
     restart(replica)
     becomes("the next leader holds them, and finds the Namespace changed", lambda: sorted(held(site)), names)
     plan = subprocess.run([stage.BINARY, "scan", "--plan", COMPAT, "-o", "json", f"--kubeconfig={site.kubectl.config}", "-n", ns], capture_output=True, text=True, check=False)
