@@ -4,7 +4,7 @@
   bench_repository.py PORTCULLIS [OTHER] [--apps N]
 
 Prints the CPU time of each command for N and for ten times as many apps, and their ratio; exits 1 above 13. With OTHER,
-it also prints the ratio to that executable on the smaller repository. Each app has a base, an overlay and a Flux
+it also prints the median ratio to that executable on the smaller repository. Each app has a base, an overlay and a Flux
 Kustomization with variables. All share a component and a parent release. `--render` needs kubectl, and is measured
 with a full cache, because Kustomize's own time would hide ours.
 """
@@ -14,6 +14,7 @@ import json
 import os
 import pathlib
 import resource
+import statistics
 import subprocess
 import sys
 import tempfile
@@ -21,6 +22,7 @@ import tempfile
 APPLY = ["apply", "--pss", "baseline", "-r"]
 COMMANDS = [[*APPLY, "."], [*APPLY, "apps"], ["validate", "."], [*APPLY, ".", "--render"]]
 MOST_GROWTH = 13
+ROUNDS = 9
 
 
 def release(name: str, path: str, **spec: object) -> object:
@@ -49,15 +51,14 @@ def generate(root: pathlib.Path, apps: int) -> None:
     subprocess.run(["git", "init", "-q"], cwd=root, check=True)
 
 
-def cpu(words: list[str], runs: list[tuple[str, pathlib.Path]]) -> list[float]:
-    """For each executable and repository, the least of five runs. They take turns, and the first fills the cache."""
+def cpu(words: list[str], runs: list[tuple[str, pathlib.Path]]) -> list[list[float]]:
+    """The times of each round. In a round the runs take turns, so that their ratios hold on a loaded machine."""
     def once(binary: str, root: pathlib.Path) -> float:
         before = sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2])
         subprocess.run([os.path.abspath(binary), *words], cwd=root, env={**os.environ, "PORTCULLIS_CACHE_DIR": f"{root}.cache"}, capture_output=True, check=True)
         return sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2]) - before
 
-    rounds = [[once(*run) for run in runs] for _ in range(5)]
-    return [min(times) for times in zip(*rounds, strict=True)]
+    return [[once(*run) for run in runs] for _ in range(ROUNDS + 1)][1:]  # the first round fills the cache
 
 
 def main() -> int:
@@ -73,10 +74,12 @@ def main() -> int:
         generate(small, args.apps)
         generate(large, args.apps * 10)
         for words in COMMANDS[:-1] if args.no_render else COMMANDS:
-            first, second, *other = cpu(words, [(args.binary, small), (args.binary, large)] + [(args.other, small)] * bool(args.other))
-            worst = max(worst, second / first)
-            beside = f"  {first / other[0]:.2f} of the other" if other else ""
-            print(f"{' '.join(words):40} {first:7.3f} s {second:7.3f} s {second / first:5.1f} times{beside}", flush=True)
+            rounds = cpu(words, [(args.binary, small), (args.binary, large)] + [(args.other, small)] * bool(args.other))
+            first, second = (statistics.median(times[i] for times in rounds) for i in (0, 1))
+            growth = statistics.median(times[1] / times[0] for times in rounds)
+            worst = max(worst, growth)
+            beside = f"  {statistics.median(times[0] / times[2] for times in rounds):.2f} of the other" if args.other else ""
+            print(f"{' '.join(words):40} {first:7.3f} s {second:7.3f} s {growth:5.1f} times{beside}", flush=True)
     return int(worst > MOST_GROWTH)
 
 
