@@ -139,22 +139,52 @@ bool MutatesRequests(const Scoped& one) {
          !(admits.is_bool() && !admits.as_bool());
 }
 
-// Whether they are about different namespaces or operations.
+// The `resources` of a classic rule's filters, of which one holds for all that it matches.
+std::vector<Value> AlternativesOf(const Scoped& one) {
+  const Value match = FieldOf(one.rule.spec, "match");
+  std::vector<Value> out(doc::Items(match, "any").begin(), doc::Items(match, "any").end());
+  if (out.empty())
+    out = {doc::Items(match, "all").empty() ? match : doc::Items(match, "all").front()};
+  for (Value& filter : out) filter = FieldOf(filter, "resources");
+  return out;
+}
+
+// Whether they select different values of a label, and neither sets labels.
+bool SelectOtherLabels(const Scoped& a, const Scoped& b) {
+  const auto sets_labels = [](const account::Write& write) {
+    constexpr std::string_view kLabels = "object/metadata/labels";
+    return account::IsWithin(write.path, kLabels) || account::IsWithin(kLabels, write.path);
+  };
+  if (std::ranges::any_of(a.rule.writes, sets_labels) ||
+      std::ranges::any_of(b.rule.writes, sets_labels))
+    return false;
+  for (const Value& one : AlternativesOf(a)) {
+    const Value labels = FieldOf(FieldOf(one, "selector"), "matchLabels");
+    for (const Value& other : AlternativesOf(b)) {
+      const auto conflicts = [&](const doc::MapEntry& label) {
+        const Value wanted =
+            FieldOf(FieldOf(FieldOf(other, "selector"), "matchLabels"), label.key.as_string());
+        return wanted.is_string() && label.value.is_string() &&
+               !Overlap({std::string(wanted.as_string())}, {std::string(label.value.as_string())});
+      };
+      if (!labels.is_map() || std::ranges::none_of(labels.as_map(), conflicts)) return false;
+    }
+  }
+  return true;
+}
+
+// Whether they are about different namespaces, operations or labels.
 bool ExcludeEachOther(const Scoped& a, const Scoped& b) {
   const auto namespaces = [](const Scoped& one) {
     Texts out;
     if (!one.metadata("namespace").empty()) return Texts{std::string(one.metadata("namespace"))};
-    const Value match = FieldOf(one.rule.spec, "match");
-    std::vector<Value> filters(doc::Items(match, "any").begin(), doc::Items(match, "any").end());
-    if (filters.empty())
-      filters = {doc::Items(match, "all").empty() ? match : doc::Items(match, "all").front()};
-    for (const Value& filter : filters) {
-      if (doc::Items(FieldOf(filter, "resources"), "namespaces").empty()) out.insert("*");
-      AddStrings(FieldOf(filter, "resources"), "namespaces", out);
+    for (const Value& resources : AlternativesOf(one)) {
+      if (doc::Items(resources, "namespaces").empty()) out.insert("*");
+      AddStrings(resources, "namespaces", out);
     }
     return out;
   };
-  return !Overlap(namespaces(a), namespaces(b)) ||
+  return !Overlap(namespaces(a), namespaces(b)) || SelectOtherLabels(a, b) ||
          (!a.operations.empty() && !b.operations.empty() && !Overlap(a.operations, b.operations));
 }
 

@@ -39,6 +39,17 @@
   what: it stops the policy for that object, with an error; Kyverno often ignores it
   reason: The exception may be what protects the object
   directions: [other-object]
+- id: exceptions-keep-objects
+  about: A classic exception for a cleanup policy, or for a synchronized clone whose source is deleted
+  what: the objects that it matches, and those of exempt triggers, stay; Kyverno deletes them
+  reason: The exception may be what protects the object
+  directions: [other-object]
+  policy: >-
+    rule.type == 'exception' && rule.family == 'classic' && rules.exists(r, r.family == 'classic' &&
+    (r.type == 'delete' && rule.spec.?exceptions.orValue([]).exists(e, e.?policyName.orValue('') in [r.policy, r.ns + '/' + r.policy]) ||
+    r.subject in rule.exempts && r.fields.exists(f, f.key in ['clone', 'cloneList']) && r.spec.?generate.?synchronize.orValue(false) == true))
+  request: >-
+    m.?change.orValue('') == 'kept' && (rules.exists(r, r.type == 'delete') || m.request.role == 'source' && m.request.operation == 'DELETE')
 - id: deleting-exception-lists
   about: An exception with `images` or `allowedValues` for a DeletingPolicy
   what: its `images` and `allowedValues` do not exempt the whole object from deletion, as they do in Kyverno. The policy must read them, or it stops with an error

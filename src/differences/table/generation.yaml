@@ -68,6 +68,15 @@
     rule.fields.exists(f, f.key in ['synchronize', 'generateExisting'] && f.value == true)
   request: >-
     m.?change.orValue('') == 'created' && (m.request.role != 'trigger' || !('UPDATE' in rule.operations) && m.request.operation == 'WRITE')
+- id: created-after-edits
+  about: A synchronized rule gets another target or source
+  what: triggers that have its objects get the new ones at once; in Kyverno they can wait for their next update
+  reason: The rule asks for these objects
+  directions: [other-object]
+  policy: >-
+    rule.type == 'generate' && rule.fields.exists(f, f.path in ['generate/synchronize', 'evaluation/synchronize/enabled'] && f.value == true) &&
+    (rule.family == 'cel' ? rule.lookups.size() > 0 : rule.fields.exists(f, f.key in ['clone', 'cloneList']))
+  request: m.?change.orValue('') == 'created' && m.request.role == 'policy' && m.request.operation == 'WRITE' && size(m.before) != 0
 - id: existing-triggers-at-once
   about: A synchronized GeneratingPolicy with `generateExisting`
   what: existing triggers get their objects at once; Kyverno can wait for its hourly refresh
@@ -107,6 +116,34 @@
     rule.type == 'generate' && rule.family == 'cel' && rule.operations == ['CREATE'] &&
     rule.fields.exists(f, f.path == 'evaluation/synchronize/enabled' && f.value == true)
   request: m.?change.orValue('') == 'kept' && m.request.role == 'trigger' && m.request.operation == 'WRITE'
+- id: kept-with-selectors
+  about: A synchronized GeneratingPolicy with a selector stops generating an object
+  what: the object [is kept](controllers.md#rules-that-keep-their-objects) while its trigger exists; Kyverno deletes it, unless the trigger has left the selector
+  reason: Nothing is deleted on a guess
+  directions: [other-object]
+  policy: >-
+    rule.type == 'generate' && rule.family == 'cel' && rule.fields.exists(f, f.path == 'evaluation/synchronize/enabled' && f.value == true) &&
+    rule.fields.exists(f, f.path.matches('^matchConstraints/(object|namespace)Selector/'))
+  request: m.?change.orValue('') == 'kept' && m.request.role in ['trigger', 'policy'] && m.request.operation == 'WRITE'
+- id: targets-need-triggers
+  about: A MutatingPolicy with `targetMatchConstraints`
+  what: its targets are mutated once a trigger exists; Kyverno also mutates them without one, when the policy is written and every hour
+  reason: The mutation may read its trigger
+  directions: [other-object]
+  policy: >-
+    rule.family == 'cel' && rule.type == 'mutateExisting' && rule.fields.exists(f, f.path == 'targetMatchConstraints/resourceRules') &&
+    !rule.fields.exists(f, f.path == 'targetMatchConstraints/expression')
+  request: m.?change.orValue('') == 'not updated' && m.request.role == 'policy' && m.request.operation == 'WRITE'
+- id: empty-selectors
+  about: "A MutatingPolicy for existing objects with `objectSelector: {}` or `namespaceSelector: {}`"
+  what: its empty selector matches all targets, where Kyverno finds none
+  advice: Remove the selector if they should be mutated
+  reason: An empty selector matches everything in Kubernetes
+  directions: [other-object]
+  level: attention
+  policy: >-
+    rule.family == 'cel' && rule.type == 'mutateExisting' && rule.fields.exists(f, f.value == {} && f.key in ['objectSelector', 'namespaceSelector'] &&
+    f.path.startsWith(has(rule.spec.targetMatchConstraints) ? 'targetMatchConstraints/' : 'matchConstraints/'))
 - id: undone-updates
   about: The trigger of a synchronized GeneratingPolicy is updated
   what: its objects are updated; Kyverno sometimes takes its own update for an edit, and undoes it

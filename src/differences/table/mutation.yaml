@@ -9,7 +9,7 @@
     (!f.path.contains('foreach/') ? f.value.exists(k, k.startsWith('(') && !(f.value[k] in ['*', '?*'])) :
     f.value.exists(k, k in ['name', '(name)'] || k.startsWith('(') && !(f.value[k] in ['*', '?*'])) && rule.fields.exists(g,
     g.path.endsWith('foreach/preconditions') || g.path.endsWith('foreach/order') && g.value == 'Ascending' ||
-    g.path.endsWith('foreach/list') && !string(g.value).matches('initContainers *(\\[\\])? *([|][|].*)?$') && string(g.value).contains('initContainers') ||
+    rule.reads.exists(r, r.at.endsWith('foreach/list') && r.path.contains('/initContainers/')) ||
     g.path.startsWith(f.path + '/') && (g.path == f.path + '/name' ? !g.variables : g.anchor != ''))))
   request: >-
     matched && (reordered || m.request.operation == 'UPDATE' && m.request.object.kind in ['Pod', 'Job'] && m.kyverno.outcome == 'invalid' ||

@@ -136,9 +136,7 @@
   what: a cached list has them; the API server leaves them out for built-in kinds
   reason: Lists and single objects share one cache
   directions: [admits-more, denies-more, other-object, other-message]
-  policy: >-
-    rule.family == 'classic' && rule.reads.exists(r, r.path in ['lookup/kind', 'lookup/apiVersion']) &&
-    rule.fields.exists(f, f.path.endsWith('apiCall/jmesPath') && string(f.value).matches('items.*[^.a-zA-Z]([.]?)(kind|apiVersion)'))
+  policy: rule.family == 'classic' && rule.reads.exists(r, r.path in ['lookup/kind', 'lookup/apiVersion'] && r.at.endsWith('context/apiCall'))
   request: blamed
 - id: unfilled-messages
   about: An unresolved variable in a report's message

@@ -76,7 +76,8 @@ def mutating(d: Dice, theme: str, version: str, edit: str) -> Json:
         rule = rule_for("secrets", ["CREATE", "UPDATE"]) | ({"resourceNames": ["t-a"]} if by == "name" else {})
         patch = f"[JSONPatch{{op: 'add', path: '/data/policy', value: '{encoded(version)}'}}]"
         return selection.cel("MutatingPolicy", evaluation={"mutateExisting": {"enabled": True}}, mutations=[{"patchType": "JSONPatch", "jsonPatch": {"expression": patch}}],
-                             targetMatchConstraints={"resourceRules": [rule], "namespaceSelector": in_namespace(DEV), "objectSelector": COPY if by == "selector" else {}})
+                             targetMatchConstraints={"resourceRules": [rule], "namespaceSelector": in_namespace(DEV)} |
+                             ({"objectSelector": COPY} if by == "selector" else d.maybe(0.3, objectSelector={})))  # Kyverno cannot list with an empty one
     targets: dict[str, Json] = {"nothing": {}, "name": {"name": TRIGGER_NAME}, "selector": {"selector": COPY}}
     # With several triggers for one target, their order would decide.
     data = {"policy": encoded(version)} | ({"trigger": "{{base64_encode(request.object.data.v)}}"} if by == "name" else {})
