@@ -8,6 +8,7 @@
 #include <string>
 #include <string_view>
 
+#include "background/cluster/api_resources.h"
 #include "background/cluster/objects.h"
 #include "background/triggers/decisions.h"
 #include "base/error.h"
