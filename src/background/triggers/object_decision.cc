@@ -82,6 +82,7 @@ class Decider : private Situation {
     if (result != Result::kGenerates) return {};
     if (owner == Owner::kForeign) return {Action::kLeave, Reason::kOfClusterPolicy};
     if (!kyverno_compat || history == History::kReleased) return Overwrite();
+    if (may_miss_object) return {Action::kHoldUpdate, Reason::kUnlisted};
     if (may_miss_trigger && rule_change == RuleChange::kNone)
       return {Action::kHoldUpdate, Reason::kMayBeMissed};
     return heed == Heed::kNo ? Decision{Action::kHoldUpdate, Reason::kNeedsRequest} : Overwrite();
@@ -289,6 +290,8 @@ std::string_view Explain(Reason reason) {
     case Reason::kDetached:
       return "it is out of date, and its rule has taken it over or has had another target or "
              "source";
+    case Reason::kUnlisted:
+      return "its policy has an empty selector, with which Kyverno finds no targets";
   }
   return "nothing is known about it";
 }

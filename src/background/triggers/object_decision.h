@@ -120,7 +120,7 @@ struct Situation {
   // Kyverno may not act on a change of the trigger: an excluded user may have made it, the trigger
   // is exempt, or the preconditions read more than the trigger.
   bool may_miss_trigger = false;
-  // The same for a change of the object or its source.
+  // The same for a change of the object or its source. Of a target: Kyverno cannot list it.
   bool may_miss_object = false;
   // Under Kyverno its labels would not name this rule, until the rule writes it again.
   bool is_detached = false;
@@ -168,6 +168,7 @@ enum class Reason : std::uint8_t {
   kUntracked,
   kMayBeMissed,
   kDetached,
+  kUnlisted,
   kCount
 };
 

@@ -159,6 +159,7 @@ const char* BrokenByDoubt(const Situation& s, Decision sure, Decision d) {
   const bool is_classic = s.form != Form::kCel;
   const bool is_by_rule = s.rule_change != RuleChange::kNone;
   const bool is_requested = s.heed == Heed::kRequest && !s.may_miss_trigger;
+  if (s.form == Form::kTargets && s.may_miss_object) return "an unlisted target is not mutated";
   if (s.form == Form::kTargets)
     return s.may_miss_trigger && !is_by_rule ? "an excluded user mutates no target" : nullptr;
   if (s.upkeep == Upkeep::kRemoved)

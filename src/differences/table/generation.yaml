@@ -136,7 +136,7 @@
   request: m.?change.orValue('') == 'not updated' && m.request.role == 'policy' && m.request.operation == 'WRITE'
 - id: empty-selectors
   about: "A MutatingPolicy for existing objects with `objectSelector: {}` or `namespaceSelector: {}`"
-  what: its empty selector matches all targets, where Kyverno finds none
+  what: its empty selector matches all targets, where Kyverno finds none. With `--kyverno-compat` their updates are held
   advice: Remove the selector if they should be mutated
   reason: An empty selector matches everything in Kubernetes
   directions: [other-object]

@@ -290,14 +290,12 @@ bool ChangesExisting(const Value& rule) {
   return mutate != nullptr && !doc::Items(*mutate, "targets").empty();
 }
 
-// Whether the policy runs when it is written itself.
+// Whether the policy mutates when it is written itself. Kyverno does not check `generateExisting`.
 bool RunsOnUpdate(const Value& spec) {
-  return IsOn(spec, "mutateExistingOnPolicyUpdate") || IsOn(spec, "generateExisting") ||
+  return IsOn(spec, "mutateExistingOnPolicyUpdate") ||
          std::ranges::any_of(doc::Items(spec, "rules"), [](const Value& rule) {
            const Value* mutate = doc::Member(rule, "mutate");
-           const Value* generate = doc::Member(rule, "generate");
-           return (mutate != nullptr && IsOn(*mutate, "mutateExistingOnPolicyUpdate")) ||
-                  (generate != nullptr && IsOn(*generate, "generateExisting"));
+           return mutate != nullptr && IsOn(*mutate, "mutateExistingOnPolicyUpdate");
          });
 }
 

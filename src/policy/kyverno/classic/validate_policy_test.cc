@@ -82,6 +82,10 @@ TEST(ValidatePolicy, AcceptsWhatKyvernoAccepts) {
       PolicyOf(MatchRule("{resources: {kinds: [Pod]}}", kPattern)),
       PolicyOf(MatchRule("{any: [{resources: {kinds: ['*']}}]}", kPattern), "background: false"),
       PolicyOf(MatchRule("{any: [{resources: {kinds: [Pod/exec]}}]}", kDeny), "background: false"),
+      PolicyOf(MatchRule("{any: [{resources: {kinds: [Namespace]}, clusterRoles: [a]}]}",
+                         "generate: {generateExisting: true, apiVersion: v1, kind: Secret, "
+                         "name: a, namespace: a, data: {type: Opaque}}"),
+               "background: false"),
       "{apiVersion: kyverno.io/v1, kind: ClusterPolicy, metadata: {name: x}, spec: {rules: []}}",
   };
   for (const std::string& policy : policies) EXPECT_EQ(Validate(policy).text, "") << policy;
