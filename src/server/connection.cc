@@ -150,6 +150,7 @@ void Connection::OnPlain(std::string_view text) {
   transport::HttpRequest request;
   for (;;) {
     std::string& answer = room_.answer;
+    answer.clear();
     switch (http_.Next(&request)) {
       case HttpReader::Step::kMore:
         return;
@@ -216,6 +217,7 @@ void Connection::Unpark() {
 void Connection::Resume() {
   if (parked_ == nullptr) return;
   std::string& answer = room_.answer;
+  answer.clear();
   const bool keep_alive = parked_->job->request.keep_alive && !room_.says_goodbye;
   if (!room_.handler.Resume(parked_->job, keep_alive, answer)) return;
   const std::string rest = std::move(parked_->rest);
