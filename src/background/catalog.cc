@@ -18,10 +18,6 @@ namespace {
 using doc::Value;
 using match::Operation;
 
-constexpr std::uint8_t BitOf(Operation operation) {
-  return static_cast<std::uint8_t>(1U << static_cast<unsigned>(operation));
-}
-
 // Kyverno matches the old object with the operation and the user of the request that removes it.
 Deletes DeletesOfClassicRule(const Value& rule, const Value& spec, Operation operation) {
   using policy::kyverno::classic::Block;

@@ -151,7 +151,7 @@ Index::Index(const policy::FamilySet& set) {
 
 void Index::Find(const match::AdmissionRequest& request,
                  base::ArenaVector<std::uint32_t>& out) const {
-  const auto bit = static_cast<std::uint8_t>(1U << static_cast<unsigned>(request.operation));
+  const auto bit = BitOf(request.operation);
   const std::size_t start = out.size();
   const auto add = [&](const std::vector<Posting>& postings) {
     for (const Posting& posting : postings) {

@@ -119,7 +119,7 @@ Rule Rule::FromValue(const doc::Value& value) {
       rule.operations = (1U << kOperationCount) - 1;
     } else if (const auto operation = ParseOperation(name)) {
       rule.operations =
-          static_cast<std::uint8_t>(rule.operations | (1U << static_cast<unsigned>(*operation)));
+          static_cast<std::uint8_t>(rule.operations | BitOf(*operation));
     }
   }
   rule.scope = ScopeOf(value.StringAt("scope"));

@@ -44,6 +44,10 @@ std::string ApiVersionString(std::string_view group, std::string_view version);
 
 enum class Operation : std::uint8_t { kCreate, kUpdate, kDelete, kConnect };
 inline constexpr std::size_t kOperationCount = 4;
+// For sets of operations.
+constexpr std::uint8_t BitOf(Operation operation) {
+  return static_cast<std::uint8_t>(1U << static_cast<unsigned>(operation));
+}
 std::string_view OperationName(Operation operation);
 std::optional<Operation> ParseOperation(std::string_view name);
 

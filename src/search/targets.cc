@@ -11,7 +11,7 @@ class TargetFinder {
  public:
   TargetFinder(const schema::TypeTable& types, const Options& options, base::Arena& arena)
       : types_(types), arena_(arena) {
-    for (const match::Operation one : options.operations) operations_ |= Bit(one);
+    for (const match::Operation one : options.operations) operations_ |= BitOf(one);
   }
 
   Targets Find(const std::vector<policy::IndexEntry>& entries, const Read& reads,
@@ -39,8 +39,6 @@ class TargetFinder {
   }
 
  private:
-  static unsigned Bit(match::Operation operation) { return 1U << static_cast<unsigned>(operation); }
-
   bool IsSearched(unsigned operations) {
     if (operations != 0 && (operations & operations_) == 0)
       out_.gaps.insert("some rules match only other operations; choose one with --operation");

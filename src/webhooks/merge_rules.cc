@@ -19,10 +19,6 @@ using match::Rule;
 using match::Scope;
 using Texts = std::set<std::string>;
 
-constexpr std::uint8_t Bit(Operation operation) {
-  return static_cast<std::uint8_t>(1U << static_cast<unsigned>(operation));
-}
-
 std::string ResourceText(const match::ResourcePattern& pattern) {
   return pattern.subresource.empty() ? pattern.resource
                                      : pattern.resource + "/" + pattern.subresource;
@@ -90,10 +86,10 @@ std::vector<Rule> SingleRules(std::span<const Rule> rules, const schema::TypeTab
       for (const std::string& version : rule.versions) {
         for (const match::ResourcePattern& resource : rule.resources) {
           std::uint8_t operations = rule.operations;
-          if (mutating) operations &= static_cast<std::uint8_t>(~Bit(Operation::kDelete));
+          if (mutating) operations &= static_cast<std::uint8_t>(~BitOf(Operation::kDelete));
           // Only subresources are connected to.
           if (resource.subresource.empty()) {
-            operations &= static_cast<std::uint8_t>(~Bit(Operation::kConnect));
+            operations &= static_cast<std::uint8_t>(~BitOf(Operation::kConnect));
           }
           const Scope scope = ExactScope(group, resource, rule.scope, types);
           if (operations == 0 || scope == Scope::kNever) continue;

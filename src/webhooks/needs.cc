@@ -67,7 +67,7 @@ void AddKindRules(const IndexEntry::KindUse& use, const schema::TypeTable& types
   };
   // Ephemeral containers change the Pod itself.
   const auto add_ephemeral_containers = [&] {
-    constexpr std::uint8_t kUpdate = 1U << static_cast<unsigned>(match::Operation::kUpdate);
+    constexpr std::uint8_t kUpdate = BitOf(match::Operation::kUpdate);
     if (subresource.empty() && (use.operations & kUpdate) != 0)
       add("", "v1", {"pods", "ephemeralcontainers"}, kUpdate, match::Scope::kNamespaced);
   };
@@ -113,8 +113,7 @@ bool SuitUpdates(const Value& conditions) {
 }
 
 Rule OfPods(match::Operation operation) {
-  const auto bit = static_cast<std::uint8_t>(1U << static_cast<unsigned>(operation));
-  return {{""}, {"v1"}, {{"pods", ""}}, {}, bit, match::Scope::kNamespaced};
+  return {{""}, {"v1"}, {{"pods", ""}}, {}, BitOf(operation), match::Scope::kNamespaced};
 }
 
 std::shared_ptr<const PolicyNeed> NewImagesOf(const PolicyNeed& need) {

@@ -24,18 +24,14 @@ using Patterns = std::vector<std::string>;  // empty: any
 
 constexpr std::string_view kNamespaceNameLabel = "kubernetes.io/metadata.name";
 
-constexpr unsigned BitOf(match::Operation operation) {
-  return 1U << static_cast<unsigned>(operation);
-}
-
 // The operations in which admission sees the requests for these subresources. An empty name stands
 // for the resource itself.
 unsigned OperationsOf(const schema::Kind& kind, const std::string& subresources) {
   using enum match::Operation;
   const auto of_verbs = [](unsigned verbs) {
-    return ((verbs & schema::kVerbCreate) != 0 ? BitOf(kCreate) : 0) |
-           ((verbs & schema::kVerbUpdate) != 0 ? BitOf(kUpdate) : 0) |
-           ((verbs & schema::kVerbDelete) != 0 ? BitOf(kDelete) : 0);
+    return ((verbs & schema::kVerbCreate) != 0 ? BitOf(kCreate) : 0U) |
+           ((verbs & schema::kVerbUpdate) != 0 ? BitOf(kUpdate) : 0U) |
+           ((verbs & schema::kVerbDelete) != 0 ? BitOf(kDelete) : 0U);
   };
   unsigned out = base::WildcardMatch(subresources, "") ? of_verbs(kind.verbs) : 0;
   for (const schema::Subresource& one : kind.subresources()) {

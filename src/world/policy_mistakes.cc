@@ -61,10 +61,6 @@ void AddTexts(const Value& value, const doc::Path& path, std::vector<PolicyText>
   }
 }
 
-std::uint8_t BitOf(Operation operation) {
-  return static_cast<std::uint8_t>(1U << static_cast<unsigned>(operation));
-}
-
 // The expressions of a policy, or of a `validate.cel` rule.
 struct CelPart {
   std::vector<PolicyText> texts;

@@ -43,7 +43,7 @@ constexpr std::size_t kScanLookupBytes = std::size_t{512} << 20;
 // policies name them without a resource.
 void AddScanRules(const PolicyEntry& policy, const policy::IndexEntry& index,
                   const background::ApiResources& served, std::vector<match::Rule>& rules) {
-  constexpr unsigned kCreateBit = 1U << static_cast<unsigned>(match::Operation::kCreate);
+  constexpr unsigned kCreateBit = BitOf(match::Operation::kCreate);
   for (const match::Rule& rule : policy.resources) {
     if ((rule.operations & kCreateBit) != 0) rules.push_back(rule);
   }

@@ -11,7 +11,7 @@ void ReadTriggerOperations(const doc::Value& constraints, FollowUpRule& out) {
   for (const doc::Value& rule : doc::Items(constraints, "resourceRules"))
     operations |= match::Rule::FromValue(rule).operations;
   const auto has = [operations](match::Operation operation) {
-    return (operations & (1U << static_cast<unsigned>(operation))) != 0;
+    return (operations & BitOf(operation)) != 0;
   };
   out.on_create = has(match::Operation::kCreate);
   out.on_delete = has(match::Operation::kDelete);

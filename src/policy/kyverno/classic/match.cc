@@ -455,7 +455,7 @@ void AddToIndex(const Block& block, IndexEntry& entry) {
   for (const Filter& filter : block.filters()) {
     std::uint8_t operations = filter.operations.empty() ? kAllOperations : 0;
     for (const match::Operation operation : filter.operations) {
-      operations |= static_cast<std::uint8_t>(1U << static_cast<unsigned>(operation));
+      operations |= BitOf(operation);
     }
     if (filter.kinds.empty()) {
       entry.kinds.push_back({{}, operations});

@@ -16,8 +16,8 @@ namespace {
 
 using doc::Value;
 
-constexpr std::uint8_t kCreates = 1U << static_cast<unsigned>(match::Operation::kCreate);
-constexpr std::uint8_t kUpdates = 1U << static_cast<unsigned>(match::Operation::kUpdate);
+constexpr std::uint8_t kCreates = BitOf(match::Operation::kCreate);
+constexpr std::uint8_t kUpdates = BitOf(match::Operation::kUpdate);
 constexpr std::string_view kListsOfContainers[] = {"initContainers", "containers",
                                                    "ephemeralContainers"};
 
@@ -325,7 +325,7 @@ void AddPodUpdates(IndexEntry& entry) {
   const auto matches = [&](match::Operation operation) {
     pod.operation = operation;
     const auto names_pods = [&](const IndexEntry::KindUse& use) {
-      return (use.operations & (1U << static_cast<unsigned>(operation))) != 0 &&
+      return (use.operations & BitOf(operation)) != 0 &&
              base::WildcardMatch(use.kind.empty() ? use.pattern : use.kind, "Pod") &&
              base::WildcardMatch(use.group, "") && base::WildcardMatch(use.subresource, "");
     };
