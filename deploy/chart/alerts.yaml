@@ -50,8 +50,12 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: No request can reach a policy, or its rules for one resource. See its condition Reachable or /readyz?verbose.
+      # increase() misses what a series has counted before its first scrape, so a new series counts in full.
       - alert: PortcullisPolicyErrors
-        expr: sum by (kind, policy) (increase(portcullis_policy_results_total{result="error"}[15m])) > 0
+        expr: >-
+          sum by (kind, policy) ((portcullis_policy_results_total{result="error"} unless
+          last_over_time(portcullis_policy_results_total{result="error"}[1h] offset 15m)) or
+          increase(portcullis_policy_results_total{result="error"}[15m])) > 0
         labels: {severity: warning}
         annotations:
           summary: '{{ $labels.kind }} {{ $labels.policy }} ends in an error, so it admits or denies requests without judging them. The log has the error.'
@@ -125,7 +129,10 @@ groups:
         annotations:
           summary: A controller cannot watch or write what it needs. See /readyz?verbose.
       - alert: PortcullisBackgroundWorkDropped
-        expr: sum by (controller) (increase(portcullis_controller_dropped_total{controller!="events"}[15m])) > 0
+        expr: >-
+          sum by (controller) ((portcullis_controller_dropped_total{controller!="events"} unless
+          last_over_time(portcullis_controller_dropped_total{controller!="events"}[1h] offset 15m)) or
+          increase(portcullis_controller_dropped_total{controller!="events"}[15m])) > 0
         labels: {severity: warning}
         annotations:
           summary: The {{ $labels.controller }} controller gave up some work. The log names the objects.
@@ -148,7 +155,10 @@ groups:
         annotations:
           summary: '{{ $labels.kind }} {{ $labels.policy }} keeps failing for some triggers. See portcullis triggers list.'
       - alert: PortcullisCleanupFailing
-        expr: sum by (kind, policy) (increase(portcullis_controller_policy_errors_total{kind=~".*(Cleanup|Deleting)Policy"}[1h])) > 0
+        expr: >-
+          sum by (kind, policy) ((portcullis_controller_policy_errors_total{kind=~".*(Cleanup|Deleting)Policy"} unless
+          last_over_time(portcullis_controller_policy_errors_total{kind=~".*(Cleanup|Deleting)Policy"}[1h] offset 1h)) or
+          increase(portcullis_controller_policy_errors_total{kind=~".*(Cleanup|Deleting)Policy"}[1h])) > 0
         labels: {severity: warning}
         annotations:
           summary: '{{ $labels.kind }} {{ $labels.policy }} could not list, judge or delete some objects. The log names them.'

@@ -48,8 +48,7 @@ WITHOUT_ALERT = """accepted_connections_total access_reviews_total admission_req
     policy_duration_seconds policy_excepted_total policy_generation policy_load_seconds turned_away_connections_total""".split()
 
 
-def fires_alone(healthy, alert):
-    pattern, faulty = FAULTS.get(alert, ("$", ""))
+def fires_alone(healthy, alert, pattern, faulty):
     series = [{"series": name, "values": faulty if re.match(pattern, name) else f"{value}+0x120"} for name, value in healthy]
     firing = {"expr": 'group by (alertname) (ALERTS{alertstate="firing"})', "eval_time": "90m",
               "exp_samples": [{"labels": f'{{alertname="{alert}"}}', "value": 1}] if alert else []}
@@ -76,7 +75,12 @@ def check_rules(replica):
                                          'portcullis_controller_policy_errors_total{kind="ClusterCleanupPolicy",policy="example"}',
                                          'apiserver_admission_webhook_fail_open_count{name="validate-ignore.portcullis.svc"}')]
     test = replica.folder / "alerts.json"
-    for alert in [None, *(rule["alert"] for rule in yaml.safe_load(RULES.read_text())["groups"][0]["rules"])]:
-        test.write_text(json.dumps({"rule_files": [str(RULES)], "tests": [fires_alone(healthy, alert)]}))
+    rules = yaml.safe_load(RULES.read_text())["groups"][0]["rules"]
+    cases = {"nothing fires": (None, "$", "")} | {f"{rule['alert']} fires": (rule["alert"], *FAULTS[rule["alert"]]) for rule in rules}
+    for alert in (rule["alert"] for rule in rules if "for" not in rule and rule["expr"].endswith("> 0")):  # one event is enough for these
+        cases[f"{alert} fires for an event before the first scrape"] = (alert, FAULTS[alert][0], "_x85 1+0x35")
+        cases[f"{alert} ends after that event, in spite of missed scrapes"] = (None, FAULTS[alert][0], "1+0x20 _x12 1+0x30 _x14 1+0x40")
+    for what, case in cases.items():
+        test.write_text(json.dumps({"rule_files": [str(RULES)], "tests": [fires_alone(healthy, *case)]}))
         status, output, errors = run([promtool, "test", "rules", test])
-        check(f"{alert or 'nothing'} fires", status == 0, output + errors)
+        check(what, status == 0, output + errors)

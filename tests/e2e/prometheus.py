@@ -40,7 +40,7 @@ class Prometheus:
         self.monitors = [o for o in objects if o["kind"] in ("ServiceMonitor", "PodMonitor")]
         [rules] = [o["spec"] for o in objects if o["kind"] == "PrometheusRule"]
         for rule in rules["groups"][0]["rules"]:
-            rule.update({"for": "3s", "expr": re.sub(r"\[\d+[mh]]", "[8s]", rule["expr"])})
+            rule.update({"for": "3s", "expr": re.sub(r"(\[|offset )\d+[mh]", r"\g<1>8s", rule["expr"])})
         (self.folder / "rules").write_text(json.dumps(rules))
         api_server = {"job_name": "apiserver", "scheme": "https", "tls_config": {"insecure_skip_verify": True}, "authorization": {"credentials": "admintoken"},
                       "scrape_interval": "2s", "file_sd_configs": [{"files": ["apiserver.json"]}],
