@@ -98,6 +98,21 @@ bool HasUnsteadyConditions(const Value& rule) {
          !std::ranges::all_of(conditions.reads, is_steady);
 }
 
+// Kyverno sends an empty selector of a MutatingPolicy as "<none>", which the API server rejects
+// (pkg/background/mpol/processor.go).
+bool HasUnlistedTargets(const policy::PolicyKind& kind, const Value& spec) {
+  const Value targets = MapAt(spec, "targetMatchConstraints");
+  const Value constraints =
+      doc::Items(targets, "resourceRules").empty() ? MapAt(spec, "matchConstraints") : targets;
+  const auto is_empty = [&](std::string_view name) {
+    const Value selector = FieldAt(constraints, {name});
+    return selector.is_map() && MapAt(selector, "matchLabels").size() == 0 &&
+           doc::Items(selector, "matchExpressions").empty();
+  };
+  return kind.verb == policy::Verb::kMutate && targets.StringAt("expression").empty() &&
+         (is_empty("objectSelector") || (!kind.namespaced && is_empty("namespaceSelector")));
+}
+
 TriggerRule TriggerRuleOf(const policy::FollowUp& follow_up, const Value& document) {
   const policy::PolicyKind& kind = *policy::FindPolicyKind(document.StringAt("kind"));
   const std::string_view ns =
@@ -108,6 +123,8 @@ TriggerRule TriggerRuleOf(const policy::FollowUp& follow_up, const Value& docume
   out.digest = static_cast<std::int64_t>(HashOf(follow_up.definition));
   if (out.generates) out.equal_digests = EqualDigests(follow_up, kind.has_rules);
   out.match_digest = static_cast<std::int64_t>(HashOf(follow_up.match));
+  out.could_follow_watch = out.follows_watch();
+  out.has_unlisted_targets = HasUnlistedTargets(kind, MapAt(document, "spec"));
   // Kyverno looks for the downstreams of a NamespacedGeneratingPolicy under a name that their
   // labels do not have, so it deletes none.
   const bool finds_none = kind.namespaced && kind.verb == policy::Verb::kGenerate;
@@ -318,8 +335,9 @@ void Catalog::AddPolicy(const policy::FamilySet& set, std::size_t number,
   const Value identity[] = {Value::String(info.ns), Value::String(info.name),
                             Value::Uint(ContentHash(document))};
   entry.digest = static_cast<std::int64_t>(HashOf(Value::List(identity)));
-  entry.resources = webhooks::ResourceRulesOf(info, facts.index.value_or(set.index_entry(number)),
-                                              *snapshot_->types, unknown);
+  const policy::IndexEntry index = facts.index.value_or(set.index_entry(number));
+  entry.resources = webhooks::ResourceRulesOf(info, index, *snapshot_->types, unknown);
+  entry.versions = NamedVersions(index);
   entry.rules = facts.rules;
   switch (info.type->verb) {
     case policy::Verb::kVerifyImages:

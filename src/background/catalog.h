@@ -16,6 +16,7 @@
 #include <utility>
 #include <vector>
 
+#include "background/cluster/named_versions.h"
 #include "background/triggers/object_decision.h"
 #include "controllers/selection.h"
 #include "engine/snapshot.h"
@@ -33,6 +34,7 @@ struct PolicyEntry {
   std::int64_t generation = 0;
   std::int64_t digest = 0;
   std::vector<match::Rule> resources;
+  NamedVersions versions;
   std::map<std::string, RuleType, std::less<>> rules;  // of a classic policy, as written
   RuleType type = RuleType::kValidate;                 // of any other
   bool is_reported = true;
@@ -74,6 +76,9 @@ struct TriggerRule : policy::FollowUpRule {
   // Its preconditions read more than the trigger. When they turn false, Kyverno deletes only if
   // they hold for the old trigger in that same request (pkg/engine/background.go).
   bool has_unsteady_conditions = false;
+  // False: the rule itself needs recorded requests, and not only an exception or an excluded user.
+  bool could_follow_watch = false;
+  bool has_unlisted_targets = false;                       // Kyverno fails to list them
   Situation::Refresh refresh = Situation::Refresh::kNone;  // only set in a Catalog
 
   // Whether a watch tells all that the rule needs to know about creations and updates.

@@ -15,9 +15,27 @@
 #include "background/switches.h"
 #include "background/triggers/request_recorder.h"
 #include "background/triggers/trigger_controller.h"
+#include "base/join.h"
 #include "base/platform.h"
 
 namespace portcullis::background {
+namespace {
+
+// The policies of the enabled controllers that name only versions which are not served.
+std::string VersionProblems(const Environment& env, const ApiResources& served) {
+  std::vector<std::string> out;
+  for (const PolicyEntry& policy : env.view->catalog->policies()) {
+    const bool is_run = (env.enabled.reports && IsScanned(policy, env.tuning)) ||
+                        (env.enabled.generate && policy.Has(RuleType::kGenerate)) ||
+                        (env.enabled.mutate_existing && policy.Has(RuleType::kMutateExisting)) ||
+                        (env.enabled.cleanup && policy.type == RuleType::kDelete);
+    if (const std::string problem = is_run ? policy.versions.Problem(served) : ""; !problem.empty())
+      out.push_back(policy.Describe() + " " + problem);
+  }
+  return base::Join(out, "; ");
+}
+
+}  // namespace
 
 struct Runtime::Parts {
   explicit Parts(Runtime& runtime)
@@ -106,6 +124,8 @@ void Runtime::Refresh() {
   const bool has_new_policies = old == nullptr || old->catalog != view->catalog;
   wants_successes_ = env_.enabled.events && view->success_events;
   if (has_new_policies) env_.policy_metrics.Follow(*view->catalog);
+  if (parts_->manager && (has_new_policies || has_new_resources))
+    env_.complaints.Tell("API versions", VersionProblems(env_, *resources));
   parts_->reports.Resume();
   if (parts_->manager) parts_->manager->OnProgress();
   // They are also loaded again when a CRD changes.

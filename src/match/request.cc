@@ -118,8 +118,7 @@ Rule Rule::FromValue(const doc::Value& value) {
     if (name == "*") {
       rule.operations = (1U << kOperationCount) - 1;
     } else if (const auto operation = ParseOperation(name)) {
-      rule.operations =
-          static_cast<std::uint8_t>(rule.operations | BitOf(*operation));
+      rule.operations = static_cast<std::uint8_t>(rule.operations | BitOf(*operation));
     }
   }
   rule.scope = ScopeOf(value.StringAt("scope"));

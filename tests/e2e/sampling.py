@@ -16,7 +16,7 @@ ROTATING = {
     "test_admission_results_of_any_replica", "test_shutdown_writes_admission_results", "test_report_keeps_a_mutation",
     # Messages and status
     "test_messages_name_a_remedy_that_works", "test_discarded_triggers_are_logged", "test_plan_knows_mutating_policies", "test_status",
-    "test_permissions_of_controllers", "test_policies_that_cannot_work_here", "test_controllers_that_are_off",
+    "test_permissions_of_controllers", "test_policies_that_cannot_work_here", "test_controllers_that_are_off", "test_a_version_that_is_no_longer_served",
     # Which objects start a rule, and its retries
     "test_targets_with_kind_patterns", "test_subresource_triggers", "test_a_request_waits_for_its_resource",
     "test_failed_triggers_are_kept", "test_a_failed_request_ends_with_its_object",

@@ -1,10 +1,8 @@
 // Updates the targets of a mutate-existing rule, each once.
 
 #include <memory>
-#include <optional>
 #include <set>
 #include <string>
-#include <string_view>
 
 #include "background/triggers/rule_evaluation.h"
 
@@ -57,7 +55,7 @@ class MutateExistingRun final : public RuleEvaluation {
                             ? Situation::Owner::kForeign
                             : Situation::Owner::kOwn;
       if (IsReleased(object)) situation.history = Situation::History::kReleased;
-      PC_ASSIGN(situation.may_miss_object, IsUnlistedInKyverno());
+      situation.may_miss_object = rule_.has_unlisted_targets;
       const Decision decision = Decide(situation);
       if (decision.action == Action::kHoldUpdate)
         out_.held.push_back({target, decision, /*is_watched=*/false});
@@ -87,29 +85,7 @@ class MutateExistingRun final : public RuleEvaluation {
     return {};
   }
 
-  // Kyverno sends an empty selector of a MutatingPolicy as "<none>", which the API server rejects
-  // (pkg/background/mpol/processor.go).
-  base::Result<bool> IsUnlistedInKyverno() {
-    if (!view_.kyverno_compat || !rule_.name.empty()) return false;
-    if (is_unlisted_) return *is_unlisted_;
-    PC_ASSIGN(const Value policy, CurrentPolicy(writer_.client, *rule_.policy, arena_));
-    const Value spec = MapAt(policy, "spec");
-    const Value targets = MapAt(spec, "targetMatchConstraints");
-    const Value constraints =
-        doc::Items(targets, "resourceRules").empty() ? MapAt(spec, "matchConstraints") : targets;
-    const auto is_empty = [&](std::string_view name) {
-      const Value selector = FieldAt(constraints, {name});
-      return selector.is_map() && MapAt(selector, "matchLabels").size() == 0 &&
-             doc::Items(selector, "matchExpressions").empty();
-    };
-    is_unlisted_ =
-        targets.StringAt("expression").empty() &&
-        (is_empty("objectSelector") || (writer_.tenant.empty() && is_empty("namespaceSelector")));
-    return *is_unlisted_;
-  }
-
   std::set<std::string> mutated_;  // UIDs
-  std::optional<bool> is_unlisted_;
 };
 
 }  // namespace

@@ -172,7 +172,11 @@ void TriggerController::NoteRecording(RuleState& state) {
       !rule.WorksAs(state.digest != 0 ? state.digest : found->second.digest))
     return;  // ReconcileRule looks at an edit
   RuleRecord& record = found->second;
-  if (!std::exchange(record.is_recorded, IsRecorded(rule)) || !rule.follows_watch()) return;
+  const bool was_recorded = std::exchange(record.is_recorded, IsRecorded(rule));
+  // No webhook has recorded what happened between the last leader's watch and now.
+  if (!was_recorded && record.is_recorded && rule.could_follow_watch && state.digest == 0)
+    WarnOfUnknownTriggers(env_, "a rule now reads the requester", {rule.policy->Describe()});
+  if (!was_recorded || !rule.follows_watch()) return;
   state.since = record.since = std::max(record.since, Moment{NowSeconds(), 0});
   save_.StartWithin(0);
   if (state.digest == 0)

@@ -252,8 +252,10 @@ std::vector<ResourcePtr> LiveCluster::KindsOf(const PolicyFilter& wanted) {
   for (const engine::PolicySet::Member& family : view_.catalog->snapshot().policies->families()) {
     for (std::size_t i = 0; i < family.set->size(); ++i) {
       const PolicyEntry* policy = view_.catalog->Find(family.set->info(i));
-      if (policy != nullptr && wanted(*policy))
-        AddScanRules(*policy, family.set->index_entry(i), *served, rules);
+      if (policy == nullptr || !wanted(*policy)) continue;
+      AddScanRules(*policy, family.set->index_entry(i), *served, rules);
+      if (const std::string problem = policy->versions.Problem(*served); !problem.empty())
+        sink_.Advice({base::ErrorCode::kNotFound, policy->Describe() + " " + problem});
     }
   }
   for (const Value& group : doc::Items(discovery_, "items")) {

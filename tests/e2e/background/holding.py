@@ -5,9 +5,10 @@ import shlex
 import subprocess
 
 import stage
-from background.common import GRACE, LABEL, TRIGGER_NAME, account, backlog, becomes, data_of, generates, generating, rule_policy, settle, start, stop, stored, triggers_command, writes
+from background.common import (ALL, GRACE, LABEL, TRIGGER_NAME, account, backlog, becomes, data_of, generates, generating, rule_policy, settle, start, stop, stored,
+                               triggers_command, writes)
 from safety.installation import eventually
-from safety.objects import RBAC, thing
+from safety.objects import CEL, RBAC, rules, thing
 from stage import check
 
 COMPAT = "--kyverno-compat"
@@ -170,7 +171,36 @@ def test_the_end_of_an_exclusion_repeats_no_trigger(site, ns):
             replica.start() if is_stopped else eventually(lambda loaded=loaded: replica.generation() > loaded)
         settle(replica)
         assert eventually(lambda excluded=excluded: any(hook["name"].startswith("record") for hook in site.registered()) == bool(excluded))
-    check("a leader that has missed the change says so", "no longer reads the requester" in replica.log())
+        if is_stopped:
+            check("a leader that has missed the change says so", f"{'now' if excluded else 'no longer'} reads the requester" in replica.log())
+
+
+def test_targets_that_kyverno_cannot_list(site, ns):
+    def marks(name, **selector):
+        in_ns = {"namespaceSelector": {"matchLabels": {"kubernetes.io/metadata.name": ns}}}
+        patch = {"patchType": "JSONPatch", "jsonPatch": {"expression": f"[JSONPatch{{op: 'add', path: '/data/{name}', value: 'x'}}]"}}
+        return thing("MutatingPolicy", name, version=CEL, spec={"evaluation": {"mutateExisting": {"enabled": True}}, "mutations": [patch],
+                                                                "matchConstraints": rules("serviceaccounts") | in_ns, "targetMatchConstraints": rules() | in_ns | selector})
+
+    site.put(thing("ConfigMap", "target", ns, data=V1))
+    start(site, COMPAT)
+    site.enact(marks("listed"), marks("unlisted", objectSelector={}))
+    site.put(account("a", ns))
+    becomes("only the policy without an empty selector mutates", lambda: (list(held(site)), data_of(site, "target", ns)), (["target"], V1 | {"listed": "x"}))
+    follow_advice(site, held(site)["target"])
+    becomes("the listed command lets the other one", lambda: data_of(site, "target", ns), V1 | {"listed": "x", "unlisted": "x"})
+
+
+def test_a_first_start_waits_for_kyverno(site, ns):
+    """Helm may fail between the controllers' Deployment and the Lease that pauses them."""
+    renewed = stage.time.strftime("%Y-%m-%dT%H:%M:%S.000000Z", stage.time.gmtime())
+    lease = thing("Lease", "kyverno-background-controller", ns, "coordination.k8s.io/v1", spec={"renewTime": renewed, "leaseDurationSeconds": 3600})
+    site.put(lease, thing("ConfigMap", "settings", ns), account("a", ns), generates("made", ns, V1, generateExisting=True))
+    replica = site.replica(ALL, COMPAT, f"--kyverno-config={ns}/settings")
+    assert eventually(lambda: replica.metrics("portcullis_controller_leader", "portcullis_controller_paused") == [1, 1])
+    check("nothing is written while Kyverno's controller runs", not eventually(lambda: writes(replica, "/configmaps"), 2))
+    site.remove(lease)
+    becomes("the work is done afterwards", lambda: data_of(site, "made-a", ns), V1)
 
 
 def test_changes_that_kyverno_misses(site, ns):

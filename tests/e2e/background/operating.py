@@ -4,6 +4,7 @@ import base64
 import gzip
 import json
 import random
+import re
 import subprocess
 
 import stage
@@ -11,7 +12,7 @@ from background.common import (ALL, account, backlog, becomes, data_of, generate
                                triggers_command, uid_of, writes)
 from background.reporting import TTL, cleanup, items
 from safety.installation import eventually
-from safety.objects import RBAC, binding, mutating, rules, thing
+from safety.objects import CEL, RBAC, binding, mutating, rules, thing, validating
 from stage import check
 
 V1, V2 = {"v": "1"}, {"v": "2"}
@@ -172,6 +173,34 @@ def test_status_and_versions_of_custom_resources(site, ns):
     site.remove(makes(""))
     becomes("the downstream goes with its policy", lambda: stored(site, made), None)
     becomes("no watch is left behind", lambda: replica.metric("portcullis_controller_problems"), 0)
+
+
+def test_a_version_that_is_no_longer_served(site, ns):
+    definition = stage.definition("example.com", "Depot", "depots", "Namespaced")
+    version = definition["spec"]["versions"][0]
+
+    def versions(serves_old):
+        return {"versions": [version, version | {"name": "v1beta1", "served": serves_old, "storage": False}]}
+
+    site.define(definition | {"spec": definition["spec"] | versions(True)})
+    allow(site, "example.com", "depots")
+    replica, kinds = start(site), {"kinds": ["example.com/v1beta1/Depot"]}
+    old = {"resourceRules": [{"apiGroups": ["example.com"], "apiVersions": ["v1beta1"], "resources": ["depots"], "operations": ["CREATE"]}]}
+    target = {"apiVersion": "v1", "kind": "ConfigMap", "name": "target", "namespace": ns}
+    site.enact(generates("old-generate", ns, V1, kinds), rule_policy("old-mutate", ns, kinds, mutate={"targets": [target], "patchStrategicMerge": {"data": V1}}),
+               validating("old-scan", "false", match=old, validationActions=["Audit"]), generates("any-version", ns, V1, {"kinds": [*kinds["kinds"], "Depot"]}))
+    site.put(thing("DeletingPolicy", "old-cleanup", version=CEL, spec={"schedule": "0 0 1 1 *", "matchConstraints": old}))
+
+    def named():
+        return sorted(re.findall(r"Policy (\S+) cannot read depots.example.com", replica.get("/readyz?verbose")[1]))
+
+    site.patch(definition, {"spec": versions(False)})
+    becomes("each controller names the policy that it cannot run", named, ["old-cleanup", "old-generate", "old-mutate", "old-scan"])
+    check("... in the metric of an alert", replica.metric("portcullis_controller_problems") > 0)
+    scan = subprocess.run([stage.BINARY, "scan", f"--kubeconfig={site.kubectl.config}"], capture_output=True, text=True, check=False)
+    check("so does `scan`", "old-scan cannot read depots.example.com" in scan.stdout + scan.stderr, scan)
+    site.patch(definition, {"spec": versions(True)})
+    becomes("the problem ends with its cause", named, [])
 
 
 def test_large_update(site, ns):

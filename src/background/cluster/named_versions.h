@@ -1,0 +1,34 @@
+#ifndef PORTCULLIS_BACKGROUND_CLUSTER_NAMED_VERSIONS_H_
+#define PORTCULLIS_BACKGROUND_CLUSTER_NAMED_VERSIONS_H_
+
+// Stored objects are read in a version that their policy names, so a cluster that stops serving
+// that version hides them from scans, triggers and cleanup. This finds such resources. Immutable.
+
+#include <string>
+#include <vector>
+
+#include "background/cluster/api_resources.h"
+#include "policy/common/index_entry.h"
+
+namespace portcullis::background {
+
+class NamedVersions {
+ public:
+  NamedVersions() = default;
+  explicit NamedVersions(const policy::IndexEntry& index);
+
+  // Follows the name of the policy: "cannot read widgets.acme.io: ...". Empty if each of its
+  // resources is served in a version that it names, or is not served at all.
+  std::string Problem(const ApiResources& served) const;
+
+ private:
+  struct Named {
+    std::string group, version;  // patterns
+    std::string name;            // a kind, or the plural name of a resource
+  };
+  std::vector<Named> all_;
+};
+
+}  // namespace portcullis::background
+
+#endif  // PORTCULLIS_BACKGROUND_CLUSTER_NAMED_VERSIONS_H_
