@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "account/flow.h"
+#include "autogen/rule_body.h"
 #include "base/text.h"
 
 namespace portcullis::account {
@@ -12,10 +13,7 @@ using doc::Value;
 using policy::Family;
 
 Type TypeOfClassic(const Value& rule) {
-  const auto has = [&](std::string_view field) {
-    const Value value = FieldOf(rule, field);
-    return (value.is_map() || value.is_list()) && value.size() != 0;
-  };
+  const auto has = [&](std::string_view field) { return autogen::BodyOf(rule, field) != nullptr; };
   if (has("mutate"))
     return doc::Items(FieldOf(rule, "mutate"), "targets").empty() ? Type::kMutate
                                                                   : Type::kMutateExisting;

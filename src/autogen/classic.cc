@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "autogen/controllers.h"
+#include "autogen/rule_body.h"
 #include "base/text.h"
 #include "doc/edit.h"
 
@@ -156,8 +157,8 @@ std::string WhyNot(std::span<const Value> rules) {
     const auto because = [&](std::string_view what) {
       return Texts({"its rule \"", rule.StringAt("name"), "\" ", what});
     };
-    if (Member(rule, "generate") != nullptr) return because("generates objects");
-    if (const Value* mutate = Member(rule, "mutate")) {
+    if (BodyOf(rule, "generate") != nullptr) return because("generates objects");
+    if (const Value* mutate = BodyOf(rule, "mutate")) {
       bool patches = !mutate->StringAt("patchesJson6902").empty();
       for (const Value& entry : Items(*mutate, "foreach")) {
         patches = patches || !entry.StringAt("patchesJson6902").empty();
@@ -229,16 +230,18 @@ class RuleMover {
         value = key == "mutate" ? Mutate(value, rule, warnings) : Validate(value);
         if (value.is_null()) continue;
         has_body = true;
-      } else if (std::find(kKept.begin(), kKept.end(), key) == kKept.end()) {
+      } else if (std::find(kKept.begin(), kKept.end(), key) == kKept.end() ||
+                 (key == "preconditions" && (value.is_map() || value.is_list()) &&
+                  value.size() == 0)) {
         continue;
       }
-      has_body = has_body || (key == "verifyImages" && value.is_list());
+      has_body = has_body || (key == "verifyImages" && BodyOf(rule, key) != nullptr);
       if (key == "match" || key == "exclude") value = Filters(value, key == "match");
       if (key == "name") value = Name(rule.StringAt("name"));
       moved.Set(entry.key, value);
     }
     if (!has_body) return {};
-    const Value* validate = Member(rule, "validate");
+    const Value* validate = BodyOf(rule, "validate");
     return Replace(moved.Build(arena_), validate != nullptr && Member(*validate, "cel") != nullptr);
   }
 
@@ -436,7 +439,7 @@ doc::Path ComputedRule::SourcePath(doc::PathView path) const {
   if (is(0, "validate") && is(1, "anyPattern")) body = 3;
   if (is(0, "mutate") && is(1, "patchStrategicMerge")) body = 2;
   if (is(0, "mutate") && is(1, "foreach") && is(3, "patchStrategicMerge")) body = 4;
-  const Value* mutate = Member(rule, "mutate");
+  const Value* mutate = BodyOf(rule, "mutate");
   if (body == 0 || body > path.size() ||
       (mutate != nullptr && !Items(*mutate, "targets").empty())) {
     return source_path;

@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <utility>
 
+#include "autogen/rule_body.h"
 #include "base/join.h"
 #include "controllers/native/translate.h"
 #include "doc/edit.h"
@@ -102,7 +103,7 @@ class RequirementCollector {
   void AddRule(const Value& rule, const std::string& path) {
     bool watches = enabled_.reports && BoolAt(spec_, "background", true);
     if (const Value generate = ObjectAt(rule, "generate");
-        generate.size() != 0 && Needs(enabled_.generate, "generate")) {
+        autogen::BodyOf(rule, "generate") != nullptr && Needs(enabled_.generate, "generate")) {
       watches = true;
       const bool synchronizes = BoolAt(generate, "synchronize", false);
       const auto loops = doc::Items(generate, "foreach");

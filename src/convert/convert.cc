@@ -6,6 +6,7 @@
 
 #include "account/account.h"
 #include "autogen/native.h"
+#include "autogen/rule_body.h"
 #include "autogen/skips.h"
 #include "base/shorten.h"
 #include "base/text.h"
@@ -135,7 +136,9 @@ Drafts DraftsOf(const Source& source, Job& job) {
   std::vector<Rule> mutations;
   for (const Rule& rule : rules) {
     const Job::Place place(job, rule.path, false);
-    const auto has = [&](std::string_view body) { return doc::Member(rule.body, body) != nullptr; };
+    const auto has = [&](std::string_view body) {
+      return autogen::BodyOf(rule.body, body) != nullptr;
+    };
     const std::size_t first = out.size();
     if (job.refusal()) break;
     if (has("verifyImages")) {

@@ -3,6 +3,7 @@
 #include <set>
 #include <string_view>
 
+#include "autogen/rule_body.h"
 #include "doc/edit.h"
 #include "json/json.h"
 
@@ -23,7 +24,7 @@ std::multiset<std::string> SettingValues(std::span<const doc::Value> policies,
     add(doc::LookupKeys(*spec, {"evaluation", name, "enabled"}));
     if (spec->Find("rules") == nullptr) add(doc::Member(*spec, name));
     for (const doc::Value& rule : doc::Items(*spec, "rules")) {
-      if (doc::Member(rule, "generate") == nullptr) continue;
+      if (autogen::BodyOf(rule, "generate") == nullptr) continue;
       const doc::Value* own = doc::LookupKeys(rule, {"generate", name});
       add(own != nullptr ? own : doc::Member(*spec, name));
     }

@@ -1,5 +1,6 @@
 #include "search/coverage.h"
 
+#include "autogen/rule_body.h"
 #include "doc/path.h"
 
 namespace portcullis::search {
@@ -28,7 +29,7 @@ std::vector<std::string> ValidationPaths(const doc::Value& policy) {
                            AddItemPaths(doc::LookupKeys(rule, {"validate", "foreach"}),
                                         path + ".validate.foreach", out);
     if (!has_parts &&
-        (doc::Member(rule, "validate") != nullptr || !doc::Items(rule, "verifyImages").empty()))
+        (autogen::BodyOf(rule, "validate") != nullptr || !doc::Items(rule, "verifyImages").empty()))
       out.push_back(path);
   }
   return out;

@@ -4,6 +4,7 @@
 #include <initializer_list>
 #include <span>
 
+#include "autogen/rule_body.h"
 #include "doc/fields.h"
 #include "doc/path.h"
 #include "go/text.h"
@@ -61,7 +62,8 @@ std::string OfExpressions(const Value& policy, const Value& spec, const policy::
 
 // Whether the rule could have denied a request. Generate and mutate-existing rules run afterwards.
 bool MayDeny(const Value& spec, const Value& rule) {
-  return rule.is_map() && !NeverDenies(spec, rule) && rule.Find("generate") == nullptr &&
+  return rule.is_map() && !NeverDenies(spec, rule) &&
+         autogen::BodyOf(rule, "generate") == nullptr &&
          doc::LookupKeys(rule, {"mutate", "targets"}) == nullptr;
 }
 
@@ -89,7 +91,7 @@ std::string OfRules(const Value& policy, const Value& spec, const Value& rules, 
     out += R"(,"validate":{"failureAction":"Enforce","allowExistingViolations":false,"message":)" +
            message;
     // Patterns, mutations and image checks never deny a DELETE.
-    const Value* validate = doc::Member(rule, "validate");
+    const Value* validate = autogen::BodyOf(rule, "validate");
     const bool sees_deletes = validate != nullptr && validate->Find("pattern") == nullptr &&
                               validate->Find("anyPattern") == nullptr &&
                               validate->Find("podSecurity") == nullptr;

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "account/account.h"
+#include "autogen/rule_body.h"
 #include "base/text.h"
 #include "doc/edit.h"
 #include "engine/manifest.h"
@@ -195,13 +196,13 @@ class Collector {
     need.can_deny = verb != Verb::kRules && !NeverDenies(spec);
     if (verb != Verb::kRules) return;
     for (const Value& rule : doc::Items(spec, "rules")) {
-      const bool images = doc::Member(rule, "verifyImages") != nullptr;
-      const Value* mutate = doc::Member(rule, "mutate");
+      const bool images = autogen::BodyOf(rule, "verifyImages") != nullptr;
+      const Value* mutate = autogen::BodyOf(rule, "mutate");
       // Existing objects are changed later.
       const bool here = mutate != nullptr && doc::Member(*mutate, "targets") == nullptr;
       need.mutates = need.mutates || images || here;
       need.changes = need.changes || here;
-      const bool validates = images || doc::Member(rule, "validate") != nullptr;
+      const bool validates = images || autogen::BodyOf(rule, "validate") != nullptr;
       need.validates = need.validates || validates;
       need.can_deny = need.can_deny || (validates && !NeverDenies(spec, rule));
     }
@@ -293,7 +294,7 @@ bool NeverDenies(const Value& spec) {
 }
 
 bool NeverDenies(const Value& spec, const Value& rule) {
-  const Value* validate = doc::Member(rule, "validate");
+  const Value* validate = autogen::BodyOf(rule, "validate");
   if (const auto images = doc::Items(rule, "verifyImages"); !images.empty()) {
     return std::ranges::all_of(images, [&](const Value& entry) { return Audits(spec, entry); });
   }

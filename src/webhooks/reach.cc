@@ -5,6 +5,7 @@
 #include <set>
 #include <span>
 
+#include "autogen/rule_body.h"
 #include "base/join.h"
 #include "base/text.h"
 #include "doc/edit.h"
@@ -342,8 +343,8 @@ Reach ReachOf(const Value& policy, const Installation& installation) {
   }
   const std::span<const Value> rules = doc::Items(*spec, "rules");
   for (std::size_t i = 0; i < rules.size(); ++i) {
-    const Value* mutate = doc::Member(rules[i], "mutate");
-    const bool runs_later = doc::Member(rules[i], "generate") != nullptr ||
+    const Value* mutate = autogen::BodyOf(rules[i], "mutate");
+    const bool runs_later = autogen::BodyOf(rules[i], "generate") != nullptr ||
                             (mutate != nullptr && doc::Member(*mutate, "targets") != nullptr);
     const std::string why =
         runs_later ? "" : finder.OfClassicRule(rules[i], mutate != nullptr, all);

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "autogen/native.h"
+#include "autogen/rule_body.h"
 #include "base/text.h"
 #include "convert/language/conditions.h"
 #include "convert/language/text_tests.h"
@@ -54,7 +55,7 @@ Value ConditionsFor(const Value& spec, const Expr& is_named, Rule rule, const So
   // The conditions of an exception are about the controller itself, and not about its Pod.
   for (Resource& resource : rule.selection.resources) resource.is_controller = false;
   const Scope scope = ScopeOf(rule, source, job);
-  const bool writes = rule.body.Find("generate") != nullptr ||
+  const bool writes = autogen::BodyOf(rule.body, "generate") != nullptr ||
                       MapAt(rule.body, "mutate").Find("targets") != nullptr;
   BlockReading reading = ReadingOf(rule, scope);
   if (writes) reading.operation = nullptr;

@@ -4,6 +4,7 @@
 
 #include "account/account.h"
 #include "autogen/classic.h"
+#include "autogen/rule_body.h"
 #include "convert/language/conditions.h"
 #include "convert/rules/documents.h"
 #include "convert/tree/simplify.h"
@@ -65,8 +66,8 @@ Selection SelectionOf(const autogen::ComputedRule& computed, Job& job) {
     resource.rule_name = rule.StringAt("name");
     out.resources.push_back(resource);
     // Ephemeral containers change the Pod, so rules for Pods are about them too.
-    const bool checks =
-        rule.Find("generate") == nullptr && MapAt(rule, "mutate").Find("targets") == nullptr;
+    const bool checks = autogen::BodyOf(rule, "generate") == nullptr &&
+                        MapAt(rule, "mutate").Find("targets") == nullptr;
     if (resource.kind == "Pod" && resource.subresource.empty() && checks) {
       resource.subresource = "ephemeralcontainers";
       out.resources.push_back(resource);
@@ -74,9 +75,9 @@ Selection SelectionOf(const autogen::ComputedRule& computed, Job& job) {
   }
   out.operations = {"CREATE", "UPDATE"};
   const bool names_delete = NamesOperation(MapAt(rule, "match"), "DELETE");
-  const bool follows =
-      rule.Find("generate") != nullptr || MapAt(rule, "mutate").Find("targets") != nullptr;
-  if (rule.Find("validate") != nullptr || (follows && names_delete))
+  const bool follows = autogen::BodyOf(rule, "generate") != nullptr ||
+                       MapAt(rule, "mutate").Find("targets") != nullptr;
+  if (autogen::BodyOf(rule, "validate") != nullptr || (follows && names_delete))
     out.operations.emplace_back("DELETE");
   if (std::ranges::any_of(out.resources, [](const Resource& r) {
         const schema::Subresource* part =

@@ -7,6 +7,18 @@ BLOCK = 25  # seeds of one theme in a row
 THEMES = (cases.plain, kinds.versions, reads.lookups, kinds.wildcards, reads.json_text, cases.plain, kinds.subresources, reads.chains, kinds.owned, cases.plain)
 
 
+def pad(d: Dice, rule: Json) -> None:
+    """Adds the empty members that Go clients and Helm templates write."""
+    empty = d.maybe(0.4, exclude=d.one({}, {"resources": {}}, {"any": []}), context=[], preconditions=d.one({}, [], {"all": []}, {"any": []}),
+                    mutate={}, generate={"clone": {}, "cloneList": {}})
+    rule.update(empty | rule)
+    for side in (rule[key] for key in ("match", "exclude") if key in rule and d.chance(0.5)):
+        side.setdefault("resources", {})
+
+
 def draw(seed: int) -> Json:
-    theme = THEMES[seed // BLOCK % len(THEMES)]
-    return cases.unshared({"id": str(seed), "theme": theme.__name__} | theme(Dice(seed)))
+    theme, d = THEMES[seed // BLOCK % len(THEMES)], Dice(seed)
+    case = cases.unshared({"id": str(seed), "theme": theme.__name__} | theme(d))
+    for rule in (rule for document in case["documents"] if d.chance(0.04) for rule in document["spec"].get("rules", [])):
+        pad(d, rule)
+    return case

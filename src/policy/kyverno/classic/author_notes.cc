@@ -5,6 +5,7 @@
 #include <string>
 #include <utility>
 
+#include "autogen/rule_body.h"
 #include "base/text.h"
 #include "jmespath/jmespath.h"
 #include "policy/kyverno/classic/match.h"
@@ -149,19 +150,19 @@ class AuthorNotes {
 
   void Rule(const Value& rule, const std::string& path) {
     Part(rule, path);
-    if (const Value* mutate = doc::Member(rule, "mutate")) {
+    if (const Value* mutate = autogen::BodyOf(rule, "mutate")) {
       const std::span<const Value> targets = doc::Items(*mutate, "targets");
       for (std::size_t i = 0; i < targets.size(); ++i) {
         Object(targets[i], Index(path + ".mutate.targets", i));
       }
     }
-    if (const Value* generate = doc::Member(rule, "generate")) {
+    if (const Value* generate = autogen::BodyOf(rule, "generate")) {
       Object(*generate, path + ".generate");
       if (const Value* list = doc::Member(*generate, "cloneList")) {
         Kinds(doc::Items(*list, "kinds"), path + ".generate.cloneList.kinds");
       }
     }
-    const Value* validate = doc::Member(rule, "validate");
+    const Value* validate = autogen::BodyOf(rule, "validate");
     const Value* allow = doc::LookupKeys(rule, {"validate", "allowExistingViolations"});
     if (!is_stored_ && allow != nullptr && allow->is_bool() && allow->as_bool() &&
         doc::Member(*validate, "cel") != nullptr) {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "autogen/rule_body.h"
 #include "base/text.h"
 #include "doc/value.h"
 #include "policy/kyverno/classic/policy_checks.h"
@@ -404,11 +405,11 @@ void CheckGenerated(const Value& generate, const Place& place, const CheckedPoli
 
 void CheckBodies(const CheckedRule& rule, FieldErrors& errors) {
   BodyChecker checker(rule, errors);
-  const Value* mutate = doc::Member(rule.rule(), "mutate");
+  const Value* mutate = autogen::BodyOf(rule.rule(), "mutate");
   if (mutate != nullptr && checker.Mutate(*mutate)) return;
-  const Value* validate = doc::Member(rule.rule(), "validate");
+  const Value* validate = autogen::BodyOf(rule.rule(), "validate");
   if (validate != nullptr && checker.Validate(*validate)) return;
-  const Value* generate = doc::Member(rule.rule(), "generate");
+  const Value* generate = autogen::BodyOf(rule.rule(), "generate");
   if (generate != nullptr) checker.Generate(*generate);
 }
 

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "autogen/rule_body.h"
 #include "base/text.h"
 #include "doc/value.h"
 #include "go/text.h"
@@ -40,7 +41,7 @@ bool HasOnlyMetadata(const Value* pattern) {
 }
 
 bool DealsOnlyWithMetadata(const Value& rule) {
-  if (const Value* mutate = doc::Member(rule, "mutate")) {
+  if (const Value* mutate = autogen::BodyOf(rule, "mutate")) {
     if (!HasOnlyMetadata(doc::Member(*mutate, "patchStrategicMerge"))) return false;
     // Kyverno reads the patch as JSON here, and finds nothing in one that is YAML.
     base::Arena arena;
@@ -52,7 +53,7 @@ bool DealsOnlyWithMetadata(const Value& rule) {
       return false;
     }
   }
-  const Value* validate = doc::Member(rule, "validate");
+  const Value* validate = autogen::BodyOf(rule, "validate");
   if (validate == nullptr) return true;
   const std::span<const Value> patterns = doc::Items(*validate, "anyPattern");
   return HasOnlyMetadata(doc::Member(*validate, "pattern")) &&
@@ -87,8 +88,9 @@ std::string_view WildcardProblem(std::span<const Value> kinds, const CheckedRule
            "background mode for this policy rule ";
   }
   if (kinds.size() > 1) return "wildcard policy can not deal with more than one kind";
-  const Value* validate = doc::Member(rule.rule(), "validate");
-  if (IsFilled(rule.rule(), "generate") || IsFilled(rule.rule(), "verifyImages") ||
+  const Value* validate = autogen::BodyOf(rule.rule(), "validate");
+  if (autogen::BodyOf(rule.rule(), "generate") != nullptr ||
+      autogen::BodyOf(rule.rule(), "verifyImages") != nullptr ||
       (validate != nullptr && doc::Member(*validate, "foreach") != nullptr)) {
     return "wildcard policy does not support rule type";
   }
@@ -101,7 +103,7 @@ std::string_view WildcardProblem(std::span<const Value> kinds, const CheckedRule
 
 // `patchesJson6902` of the rule itself. True if something is wrong.
 bool CheckPatches(const CheckedRule& rule, FieldErrors& errors) {
-  const Value* mutate = doc::Member(rule.rule(), "mutate");
+  const Value* mutate = autogen::BodyOf(rule.rule(), "mutate");
   const std::string_view text =
       mutate == nullptr ? std::string_view() : mutate->StringAt("patchesJson6902");
   if (text.empty()) return false;
@@ -237,7 +239,7 @@ std::string FindOddLabel(const Value& rule) {
     const std::string odd = OddLabelOf(doc::Member(*holder, member));
     return odd.empty() ? odd : path + "." + std::string(member) + odd;
   };
-  if (const Value* validate = doc::Member(rule, "validate")) {
+  if (const Value* validate = autogen::BodyOf(rule, "validate")) {
     if (std::string odd = first(*validate, "validate", "pattern"); !odd.empty()) return odd;
     const std::span<const Value> patterns = doc::Items(*validate, "anyPattern");
     for (std::size_t i = 0; i < patterns.size(); ++i) {
@@ -245,7 +247,7 @@ std::string FindOddLabel(const Value& rule) {
       if (!odd.empty()) return Index("validate.anyPattern", i) + odd;
     }
   }
-  const Value* mutate = doc::Member(rule, "mutate");
+  const Value* mutate = autogen::BodyOf(rule, "mutate");
   return mutate == nullptr ? std::string() : first(*mutate, "mutate", "patchStrategicMerge");
 }
 
@@ -343,7 +345,7 @@ bool CheckKinds(const CheckedRule& rule, FieldErrors& errors, std::vector<std::s
         return false;
       }
       if (found == FoundKind::kSubresource && rule.policy.background &&
-          IsFilled(rule.rule(), "validate")) {
+          autogen::BodyOf(rule.rule(), "validate") != nullptr) {
         errors.Refused(rule.PathOf(path),
                        place + "background scan enabled with subresource " + name,
                        "set spec.background to false");
@@ -367,7 +369,7 @@ bool CheckKinds(const CheckedRule& rule, FieldErrors& errors, std::vector<std::s
 
 void CheckRule(const CheckedRule& rule, FieldErrors& errors, std::vector<std::string>& warnings) {
   if (CheckPatches(rule, errors)) return;
-  const Value* mutate = doc::Member(rule.rule(), "mutate");
+  const Value* mutate = autogen::BodyOf(rule.rule(), "mutate");
   if (mutate != nullptr && !mutate->StringAt("patchesJson6902").empty() &&
       HasText(KindsOf(BlockOf(rule.rule(), "match")), "Pod")) {
     warnings.emplace_back(

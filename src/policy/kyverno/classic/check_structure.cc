@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <initializer_list>
 
+#include "autogen/rule_body.h"
 #include "base/text.h"
 #include "doc/value.h"
 #include "go/text.h"
@@ -73,7 +74,7 @@ void CheckSettings(const Value& spec, FieldErrors& errors) {
   }
   const std::span<const Value> rules = doc::Items(spec, "rules");
   for (std::size_t i = 0; i < rules.size(); ++i) {
-    const Value* mutate = doc::Member(rules[i], "mutate");
+    const Value* mutate = autogen::BodyOf(rules[i], "mutate");
     if (mutate == nullptr || !doc::Items(*mutate, "targets").empty()) continue;
     const bool of_policy = IsOn(spec, "mutateExistingOnPolicyUpdate");
     if (!of_policy && !IsOn(*mutate, "mutateExistingOnPolicyUpdate")) continue;
@@ -253,7 +254,12 @@ bool MatchesNothing(const Value& match, const Value& exclude) {
                          [&](const Value& other) { return doc::DataEqual(filter, other); });
     });
   }
-  return exclude.size() != 0 && CoversFlat(exclude, match);
+  // Go clients write `resources: {}` into every block.
+  const auto is_set = [&](const doc::MapEntry& entry) {
+    const std::string_view name = entry.key.as_string();
+    return name == "resources" ? IsFilled(exclude, name) : !entry.value.is_null();
+  };
+  return std::ranges::any_of(exclude.as_map(), is_set) && CoversFlat(exclude, match);
 }
 
 // ---- bodies -------------------------------------------------------------------------------------
@@ -262,7 +268,7 @@ void CheckType(const Value& rule, const Place& place, FieldErrors& errors) {
   const std::string name(rule.StringAt("name"));
   int bodies = 0;
   for (const char* body : {"mutate", "validate", "generate", "verifyImages"}) {
-    if (IsFilled(rule, body)) ++bodies;
+    if (autogen::BodyOf(rule, body) != nullptr) ++bodies;
   }
   if (bodies == 0) {
     errors.InvalidJson(place.said, ShowValue(rule, ShownType::kRule),
@@ -274,7 +280,7 @@ void CheckType(const Value& rule, const Place& place, FieldErrors& errors) {
                            "', only one operation (mutate,validate,generate,verifyImages) is "
                            "allowed per rule");
   }
-  if (IsSet(rule, "imageExtractors") && !IsFilled(rule, "verifyImages")) {
+  if (IsSet(rule, "imageExtractors") && autogen::BodyOf(rule, "verifyImages") == nullptr) {
     errors.InvalidJson(place.Child("imageExtractors").said, ShowValue(rule, ShownType::kRule),
                        "Invalid rule spec for rule '" + name +
                            "', imageExtractors can only be defined for verifyImages rule");
@@ -283,7 +289,7 @@ void CheckType(const Value& rule, const Place& place, FieldErrors& errors) {
 
 void CheckTargets(const Value& rule, const Place& place, const CheckedPolicy& policy,
                   FieldErrors& errors) {
-  const Value* mutate = doc::Member(rule, "mutate");
+  const Value* mutate = autogen::BodyOf(rule, "mutate");
   if (mutate == nullptr || !policy.namespaced) return;
   const std::span<const Value> targets = doc::Items(*mutate, "targets");
   for (std::size_t i = 0; i < targets.size(); ++i) {
@@ -298,7 +304,7 @@ void CheckTargets(const Value& rule, const Place& place, const CheckedPolicy& po
 }
 
 void CheckPodSecurity(const Value& rule, const Place& place, FieldErrors& errors) {
-  const Value* validate = doc::Member(rule, "validate");
+  const Value* validate = autogen::BodyOf(rule, "validate");
   const Value* standard = validate == nullptr ? nullptr : doc::Member(*validate, "podSecurity");
   if (standard == nullptr) return;
   const std::span<const Value> controls = doc::Items(*standard, "exclude");
@@ -442,7 +448,7 @@ void CheckStructure(const CheckedPolicy& policy, FieldErrors& errors) {
     if (exclude != nullptr) CheckBlock(*exclude, place.Child("exclude"), policy, errors);
     CheckTargets(rule, place, policy, errors);
     CheckPodSecurity(rule, place, errors);
-    if (const Value* generate = doc::Member(rule, "generate")) {
+    if (const Value* generate = autogen::BodyOf(rule, "generate")) {
       CheckGenerated(*generate, place.Child("generate"), policy, errors);
     }
   }

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "autogen/rule_body.h"
 #include "base/text.h"
 #include "doc/edit.h"
 #include "go/regex.h"
@@ -292,11 +293,12 @@ bool ChangesExisting(const Value& rule) {
 
 // Whether the policy mutates when it is written itself. Kyverno does not check `generateExisting`.
 bool RunsOnUpdate(const Value& spec) {
-  return IsOn(spec, "mutateExistingOnPolicyUpdate") ||
-         std::ranges::any_of(doc::Items(spec, "rules"), [](const Value& rule) {
-           const Value* mutate = doc::Member(rule, "mutate");
-           return mutate != nullptr && IsOn(*mutate, "mutateExistingOnPolicyUpdate");
-         });
+  constexpr std::string_view kFlag = "mutateExistingOnPolicyUpdate";
+  return std::ranges::any_of(doc::Items(spec, "rules"), [&](const Value& rule) {
+    const Value* mutate = autogen::BodyOf(rule, "mutate");
+    return mutate != nullptr &&
+           IsOn(doc::Member(*mutate, kFlag) != nullptr ? *mutate : spec, kFlag);
+  });
 }
 
 // Where nobody sends a request, nothing can be asked about its sender.
@@ -307,7 +309,8 @@ void CheckSenders(const CheckedPolicy& policy, base::Arena& arena, FieldErrors& 
         "only select variables are allowed in background mode. Set spec.background=false to "
         "disable "
         "background mode for this policy rule: ";
-  } else if (RunsOnUpdate(policy.spec)) {
+  } else if (RunsOnUpdate(policy.spec) &&
+             !Template::Compile(policy.spec, {}, arena).holes().empty()) {
     prefix =
         "only select variables are allowed in on policy update. Set "
         "spec.mutateExistingOnPolicyUpdate=false to disable update policy mode for this policy "

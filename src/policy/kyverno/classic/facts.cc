@@ -6,6 +6,7 @@
 #include <string>
 #include <string_view>
 
+#include "autogen/rule_body.h"
 #include "doc/edit.h"
 #include "jmespath/jmespath.h"
 #include "policy/kyverno/classic/match.h"
@@ -93,9 +94,9 @@ Reads ReadsOfQueries(const Value& part) {
 }
 
 RuleType TypeOfRule(const Value& rule) {
-  if (IsFilled(rule, "generate")) return RuleType::kGenerate;
-  if (IsFilled(rule, "verifyImages")) return RuleType::kVerifyImages;
-  if (!IsFilled(rule, "mutate")) return RuleType::kValidate;
+  if (autogen::BodyOf(rule, "generate") != nullptr) return RuleType::kGenerate;
+  if (autogen::BodyOf(rule, "verifyImages") != nullptr) return RuleType::kVerifyImages;
+  if (autogen::BodyOf(rule, "mutate") == nullptr) return RuleType::kValidate;
   return IsFilled(MapAt(rule, "mutate"), "targets") ? RuleType::kMutateExisting : RuleType::kMutate;
 }
 

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "autogen/rule_body.h"
 #include "doc/path.h"
 #include "policy/common/report_annotations.h"
 #include "policy/kyverno/classic/facts.h"
@@ -75,7 +76,7 @@ void ReadSettings(const Value& spec, Policy& policy) {
 
 // The action that a rule declares itself.
 void ReadAction(const Value& rule, Rule& out) {
-  if (const Value* validate = doc::Member(rule, "validate")) {
+  if (const Value* validate = autogen::BodyOf(rule, "validate")) {
     const std::string_view action = validate->StringAt("failureAction");
     out.has_action = !action.empty();
     out.action = ParseAction(action);
@@ -95,17 +96,17 @@ void ReadAction(const Value& rule, Rule& out) {
 
 // The body of a rule, and with it the kind.
 void CompileBody(const Value& rule, CompileContext& compile, Rule& out) {
-  if (doc::Member(rule, "validate") != nullptr) {
+  if (autogen::BodyOf(rule, "validate") != nullptr) {
     out.kind = RuleKind::kValidate;
     out.body = CompileValidate(rule, compile);
-  } else if (const Value* mutate = doc::Member(rule, "mutate")) {
+  } else if (const Value* mutate = autogen::BodyOf(rule, "mutate")) {
     const bool existing = doc::Member(*mutate, "targets") != nullptr;
     out.kind = existing ? RuleKind::kMutateExisting : RuleKind::kMutate;
     out.body = CompileMutate(rule, compile);
-  } else if (doc::Member(rule, "generate") != nullptr) {
+  } else if (autogen::BodyOf(rule, "generate") != nullptr) {
     out.kind = RuleKind::kGenerate;
     out.body = CompileGenerate(rule, compile);
-  } else if (doc::Member(rule, "verifyImages") != nullptr) {
+  } else if (autogen::BodyOf(rule, "verifyImages") != nullptr) {
     out.kind = RuleKind::kVerifyImages;
     out.body = CompileVerifyImages(rule, compile);
   }

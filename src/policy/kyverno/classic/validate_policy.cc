@@ -4,6 +4,7 @@
 #include <set>
 #include <utility>
 
+#include "autogen/rule_body.h"
 #include "base/text.h"
 #include "doc/edit.h"
 #include "policy/kyverno/classic/policy_checks.h"
@@ -36,7 +37,7 @@ void ForEachAction(const Value& spec, F&& visit) {
   overrides(spec, "validationFailureActionOverrides", "spec");
   const std::span<const Value> rules = doc::Items(spec, "rules");
   for (std::size_t i = 0; i < rules.size(); ++i) {
-    const Value* validate = doc::Member(rules[i], "validate");
+    const Value* validate = autogen::BodyOf(rules[i], "validate");
     if (validate == nullptr) continue;
     const std::string path = Index("spec.rules", i) + ".validate";
     visit(validate->StringAt("failureAction"), path + ".failureAction");
@@ -119,7 +120,7 @@ void CheckActions(const CheckedPolicy& policy, FieldErrors& errors) {
   if (policy.namespaced) return;
   const std::span<const Value> rules = doc::Items(policy.spec, "rules");
   for (std::size_t i = 0; i < rules.size(); ++i) {
-    const Value* validate = doc::Member(rules[i], "validate");
+    const Value* validate = autogen::BodyOf(rules[i], "validate");
     if (validate == nullptr) continue;
     const std::string path = Index("spec.rules", i) + ".validate.";
     CheckOverrides(doc::Items(*validate, "failureActionOverrides"),
@@ -141,7 +142,9 @@ void CheckUse(const CheckedPolicy& policy, FieldErrors& errors) {
   }
   const std::span<const Value> rules = doc::Items(policy.spec, "rules");
   const bool only_validates = std::none_of(rules.begin(), rules.end(), [](const Value& rule) {
-    return IsFilled(rule, "mutate") || IsFilled(rule, "generate") || IsFilled(rule, "verifyImages");
+    return autogen::BodyOf(rule, "mutate") != nullptr ||
+           autogen::BodyOf(rule, "generate") != nullptr ||
+           autogen::BodyOf(rule, "verifyImages") != nullptr;
   });
   if (!only_validates) {
     errors.Refused("spec.admission",
@@ -162,7 +165,7 @@ std::vector<KeptParts> PartsOf(const Value& policy, bool keeps_match, base::Aren
   const Value* spec = doc::Member(policy, "spec");
   if (spec == nullptr) return out;
   for (const Value& rule : doc::Items(*spec, "rules")) {
-    const Value* generate = doc::Member(rule, "generate");
+    const Value* generate = autogen::BodyOf(rule, "generate");
     if (generate == nullptr) continue;
     doc::MapBuilder kept(rule);
     kept.Remove("generate");
@@ -185,7 +188,7 @@ bool CheckUpdate(const Value& document, const Value& replaced, base::Arena& aren
   const std::span<const Value> rules =
       spec == nullptr ? std::span<const Value>() : doc::Items(*spec, "rules");
   const bool synchronizes = std::any_of(rules.begin(), rules.end(), [](const Value& rule) {
-    const Value* generate = doc::Member(rule, "generate");
+    const Value* generate = autogen::BodyOf(rule, "generate");
     const Value* flag = generate == nullptr ? nullptr : doc::Member(*generate, "synchronize");
     return flag != nullptr && flag->is_bool() && flag->as_bool();
   });

@@ -86,6 +86,10 @@ TEST(ValidatePolicy, AcceptsWhatKyvernoAccepts) {
                          "generate: {generateExisting: true, apiVersion: v1, kind: Secret, "
                          "name: a, namespace: a, data: {type: Opaque}}"),
                "background: false"),
+      PolicyOf(MatchRule("{any: [{resources: {kinds: [Namespace]}, clusterRoles: [a]}]}",
+                         "mutate: {mutateExistingOnPolicyUpdate: true, targets: [{apiVersion: v1, "
+                         "kind: Secret}], patchStrategicMerge: {type: Opaque}}"),
+               "background: false"),
       "{apiVersion: kyverno.io/v1, kind: ClusterPolicy, metadata: {name: x}, spec: {rules: []}}",
   };
   for (const std::string& policy : policies) EXPECT_EQ(Validate(policy).text, "") << policy;

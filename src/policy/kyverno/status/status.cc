@@ -6,6 +6,7 @@
 
 #include "autogen/classic.h"
 #include "autogen/generate.h"
+#include "autogen/rule_body.h"
 #include "base/join.h"
 #include "base/text.h"
 #include "doc/edit.h"
@@ -177,11 +178,9 @@ class PolicyStatusBuilder : DocumentLiterals {
   }
 
   Value CountRules(std::string_view body) const {
-    return Value::Int(
-        std::ranges::count_if(doc::Items(SpecOf(policy_), "rules"), [body](const Value& rule) {
-          const Value* found = doc::Member(rule, body);
-          return found != nullptr && (found->is_map() || found->is_list()) && found->size() != 0;
-        }));
+    return Value::Int(std::ranges::count_if(
+        doc::Items(SpecOf(policy_), "rules"),
+        [body](const Value& rule) { return autogen::BodyOf(rule, body) != nullptr; }));
   }
 
   Value Autogen(std::string_view name, const Value& content) {
