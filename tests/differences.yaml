@@ -486,7 +486,7 @@
   when: {files.*: '*PolicyException*matchConditions*', expect.results.*.message: '*no such attribute*'}
   answer: [fail (, '| evaluation | ']
 - id: failed-exceptions-are-named
-  what: An exception that fails to evaluate
+  what: An exception that fails to compile or evaluate
   why: One faulty exception should not block all that its policy matches
   permissive: true
   kind: kyverno-admission

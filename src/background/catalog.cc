@@ -18,29 +18,6 @@ namespace {
 using doc::Value;
 using match::Operation;
 
-// Kyverno matches the old object with the operation and the user of the request that removes it.
-Deletes DeletesOfClassicRule(const Value& rule, const Value& spec, Operation operation) {
-  using policy::kyverno::classic::Block;
-  using policy::kyverno::classic::Filter;
-  const auto has_operation = [operation](const Filter& filter) {
-    return filter.operations.empty() || std::ranges::count(filter.operations, operation) != 0;
-  };
-  const Block match = Block::Compile(MapAt(rule, "match"));
-  const Block exclude = Block::Compile(MapAt(rule, "exclude"));
-  const bool is_complete = std::ranges::all_of(match.filters(), has_operation);
-  if (!is_complete &&
-      (match.form() == Block::Form::kAll || std::ranges::none_of(match.filters(), has_operation)))
-    return Deletes::kNever;
-  const auto excludes_request = [&](const Filter& filter) {
-    return has_operation(filter) && (filter.names_users() || !filter.operations.empty());
-  };
-  return is_complete && std::ranges::none_of(match.filters(), &Filter::names_users) &&
-                 std::ranges::none_of(exclude.filters(), excludes_request) &&
-                 doc::Items(MapAt(spec, "webhookConfiguration"), "matchConditions").empty()
-             ? Deletes::kAlways
-             : Deletes::kSometimes;
-}
-
 // Checkpoints have the digest of a rule as it is written, with the flag that matters only when the
 // rule is removed.
 std::vector<std::int64_t> EqualDigests(const policy::FollowUp& follow_up, bool is_classic) {
@@ -98,9 +75,9 @@ bool HasUnsteadyConditions(const Value& rule) {
          !std::ranges::all_of(conditions.reads, is_steady);
 }
 
-// Kyverno sends an empty selector of a MutatingPolicy as "<none>", which the API server rejects
-// (pkg/background/mpol/processor.go).
-bool HasUnlistedTargets(const policy::PolicyKind& kind, const Value& spec) {
+// Kyverno sends an empty selector as "<none>", which the API server rejects
+// (pkg/background/mpol/processor.go, pkg/policy/gpol.go).
+bool IsUnlistedInKyverno(const policy::PolicyKind& kind, const Value& spec) {
   const Value targets = MapAt(spec, "targetMatchConstraints");
   const Value constraints =
       doc::Items(targets, "resourceRules").empty() ? MapAt(spec, "matchConstraints") : targets;
@@ -109,6 +86,7 @@ bool HasUnlistedTargets(const policy::PolicyKind& kind, const Value& spec) {
     return selector.is_map() && MapAt(selector, "matchLabels").size() == 0 &&
            doc::Items(selector, "matchExpressions").empty();
   };
+  if (kind.verb == policy::Verb::kGenerate) return is_empty("objectSelector");
   return kind.verb == policy::Verb::kMutate && targets.StringAt("expression").empty() &&
          (is_empty("objectSelector") || (!kind.namespaced && is_empty("namespaceSelector")));
 }
@@ -124,17 +102,18 @@ TriggerRule TriggerRuleOf(const policy::FollowUp& follow_up, const Value& docume
   if (out.generates) out.equal_digests = EqualDigests(follow_up, kind.has_rules);
   out.match_digest = static_cast<std::int64_t>(HashOf(follow_up.match));
   out.could_follow_watch = out.follows_watch();
-  out.has_unlisted_targets = HasUnlistedTargets(kind, MapAt(document, "spec"));
+  out.is_unlisted = IsUnlistedInKyverno(kind, MapAt(document, "spec"));
   // Kyverno looks for the downstreams of a NamespacedGeneratingPolicy under a name that their
   // labels do not have, so it deletes none.
   const bool finds_none = kind.namespaced && kind.verb == policy::Verb::kGenerate;
   out.orphans = out.orphans || finds_none;
   if (finds_none || !out.on_requests) {
     out.with_trigger = out.after_update = Deletes::kNever;
-  } else if (kind.has_rules) {
-    const Value spec = MapAt(document, "spec");
-    out.with_trigger = DeletesOfClassicRule(follow_up.written, spec, Operation::kDelete);
-    out.after_update = DeletesOfClassicRule(follow_up.written, spec, Operation::kUpdate);
+    return out;
+  }
+  out.with_trigger = account::DeletesOn(Operation::kDelete, document, follow_up.written);
+  out.after_update = account::DeletesOn(Operation::kUpdate, document, follow_up.written);
+  if (kind.has_rules) {
     out.target_digest = TargetDigest(MapAt(follow_up.written, "generate"));
     out.has_unsteady_conditions = out.synchronizes && HasUnsteadyConditions(follow_up.written);
     out.has_loops = !doc::Items(MapAt(follow_up.written, "generate"), "foreach").empty();
@@ -147,10 +126,6 @@ TriggerRule TriggerRuleOf(const policy::FollowUp& follow_up, const Value& docume
           std::ranges::any_of(compiled.filters(), &Filter::has_namespace_selector);
     }
   } else {
-    // Kyverno does not notice when a trigger leaves a selector.
-    const Value match = MapAt(MapAt(document, "spec"), "matchConstraints");
-    if (MapAt(match, "objectSelector").size() != 0 || MapAt(match, "namespaceSelector").size() != 0)
-      out.after_update = Deletes::kSometimes;
     out.can_lose_triggers_unseen = out.after_update != Deletes::kAlways;
   }
   return out;
@@ -375,9 +350,10 @@ void Catalog::AddPolicy(const policy::FamilySet& set, std::size_t number,
   for (const policy::FollowUp& follow_up : facts.follow_ups) {
     TriggerRule& rule = rules_.emplace_back(TriggerRuleOf(follow_up, document));
     rule.policy = &entry;
+    const bool finds_triggers = rule.on_existing && !rule.is_unlisted;
     // Kyverno does not find the objects of a NamespacedGeneratingPolicy.
-    if (runs_in_background && (rule.on_existing || is_classic || info.ns.empty()))
-      rule.refresh = rule.on_existing ? Situation::Refresh::kAll : Situation::Refresh::kWithObjects;
+    if (runs_in_background && (finds_triggers || is_classic || info.ns.empty()))
+      rule.refresh = finds_triggers ? Situation::Refresh::kAll : Situation::Refresh::kWithObjects;
     // Only a recorded request shows whether such an exception applies.
     rule.reads_requester = rule.reads_requester || info.exception_reads.requester;
     rule.reads_old_object = rule.reads_old_object || info.exception_reads.old_object;

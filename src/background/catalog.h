@@ -16,6 +16,7 @@
 #include <utility>
 #include <vector>
 
+#include "account/deletions.h"
 #include "background/cluster/named_versions.h"
 #include "background/triggers/object_decision.h"
 #include "controllers/selection.h"
@@ -25,6 +26,7 @@
 
 namespace portcullis::background {
 
+using account::Deletes;
 using policy::RuleType;
 
 struct PolicyEntry {
@@ -53,10 +55,6 @@ struct PolicyEntry {
   bool Scans(RuleType wanted) const;
 };
 
-// For which requests about a trigger Kyverno would delete the downstreams of a synchronized rule.
-// A watch shows neither the requester nor which filter has matched, so only kAlways deletes here.
-enum class Deletes : std::uint8_t { kNever, kSometimes, kAlways };
-
 // A generate or mutate-existing rule of a policy in the catalog.
 struct TriggerRule : policy::FollowUpRule {
   const PolicyEntry* policy = nullptr;
@@ -78,7 +76,8 @@ struct TriggerRule : policy::FollowUpRule {
   bool has_unsteady_conditions = false;
   // False: the rule itself needs recorded requests, and not only an exception or an excluded user.
   bool could_follow_watch = false;
-  bool has_unlisted_targets = false;                       // Kyverno fails to list them
+  // Kyverno fails to list the targets of this MutatingPolicy, or a GeneratingPolicy's triggers.
+  bool is_unlisted = false;
   Situation::Refresh refresh = Situation::Refresh::kNone;  // only set in a Catalog
 
   // Whether a watch tells all that the rule needs to know about creations and updates.

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <vector>
 
+#include "account/deletions.h"
 #include "account/effects.h"
 #include "autogen/classic.h"
 #include "autogen/skips.h"
@@ -234,6 +235,7 @@ class FactWriter {
         {"autogen", Map({{"refused", Value::Bool(one.is_refused)},
                          {"missed", Value::Bool(is_rewritten && IsMissedByKyverno(rule))},
                          {"mutatesTemplates", Value::Bool(one.mutates_templates)}})},
+        {"generation", Generation(rule)},
         {"fields", fields.Build(arena_)},
         {"reads", Reads(rule)},
         {"writes", Writes(rule)},
@@ -297,6 +299,25 @@ class FactWriter {
       if (!value.is_list()) continue;
       for (const Value& item : value.as_list()) add(item, true);
     }
+  }
+
+  Value Generation(const Rule& rule) {
+    const auto is_on = [&](std::string_view name) {
+      Value flag = rule.family == Family::kKyvernoClassic
+                       ? FieldOf(FieldOf(rule.spec, "generate"), name)
+                       : FieldOf(FieldOf(FieldOf(rule.spec, "evaluation"), name), "enabled");
+      if (flag.is_null()) flag = FieldOf(FieldOf(rule.document, "spec"), name);
+      return Value::Bool(rule.type == Type::kGenerate && flag.is_bool() && flag.as_bool());
+    };
+    const auto depends = [&](match::Operation operation) {
+      return rule.type == Type::kGenerate &&
+             account::DeletesOn(operation, rule.document, rule.spec) ==
+                 account::Deletes::kSometimes;
+    };
+    return Map({{"synchronize", is_on("synchronize")},
+                {"existing", is_on("generateExisting")},
+                {"deletesSometimes", Value::Bool(depends(match::Operation::kDelete) ||
+                                                 depends(match::Operation::kUpdate))}});
   }
 
   Value Reads(const Rule& rule) {

@@ -95,8 +95,7 @@ void ForEachGenerated(const Survey& survey, const GeneratedVisitor& visit,
 }
 
 // `object` is one of the rule's, or empty.
-void NoteRuleDifferences(const TriggerRule& rule, const std::string& object, Findings& findings) {
-  using background::Deletes;
+void NoteRegeneration(const TriggerRule& rule, const std::string& object, Findings& findings) {
   if (KyvernoRegenerates(rule))
     findings.Attention(
         "rollback-regenerates", rule.policy->Describe(),
@@ -104,9 +103,6 @@ void NoteRuleDifferences(const TriggerRule& rule, const std::string& object, Fin
         "whenever its background controller starts, and every hour. Portcullis keeps the values, "
         "but a rollback starts that controller, so rollback.sh asks first",
         object);
-  if (rule.synchronizes && !rule.MatchesEvents() &&
-      (rule.with_trigger == Deletes::kSometimes || rule.after_update == Deletes::kSometimes))
-    AddDifference("kept-with-trigger", rule.policy->Describe(), object, findings);
 }
 
 }  // namespace
@@ -169,9 +165,9 @@ void FindControllerChanges(const Survey& survey, Findings& findings,
     return rule.synchronizes || KyvernoRegenerates(rule);
   };
   if (!writers.generate || std::ranges::none_of(rules, is_followed)) return;
-  for (const TriggerRule& rule : rules) NoteRuleDifferences(rule, {}, findings);
+  for (const TriggerRule& rule : rules) NoteRegeneration(rule, {}, findings);
   const auto check = [&](const TriggerRule& rule, const Value& object, std::string description) {
-    NoteRuleDifferences(rule, description, findings);
+    NoteRegeneration(rule, description, findings);
     if (const std::string_view why = WhyUnsynchronized(rule, object);
         rule.synchronizes && !why.empty())
       findings.Attention("not-synchronized", rule.policy->Describe(), std::string(why),

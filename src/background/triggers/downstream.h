@@ -24,6 +24,7 @@ struct Downstream {
   bool is_clone = false;
   bool is_source = false;     // of the rule's other downstreams, whatever its labels say
   bool is_untracked = false;  // see Situation::History
+  bool is_forgotten = false;  // see GeneratedObjects::Forget
   std::int64_t created = 0;
 };
 

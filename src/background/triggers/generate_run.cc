@@ -123,11 +123,19 @@ class GenerateRun final : public RuleEvaluation {
     return task_.is_behind ? History::kBehind : History::kInStep;
   }
 
+  // A request that generates the object makes Kyverno remember it again.
+  bool IsForgotten(const ObjectRef& ref, const Value& live) const {
+    const Downstream* known = Known(live);
+    return known != nullptr && known->is_forgotten && rule_.is_unlisted &&
+           !(IsFresh() && wanted_.contains(ref.Key()));
+  }
+
   // Sets `is_detached` and `may_miss_object`. `source` is null if it is not known.
   base::Result<void> AddDoubts(const ObjectRef& ref, const Value& live, Value source,
                                Situation& situation) {
     if (!view_.kyverno_compat || !rule_.synchronizes) return {};
-    situation.is_detached = task_.detached.contains(std::string(MetadataField(live, "uid")));
+    situation.is_detached =
+        IsForgotten(ref, live) || task_.detached.contains(std::string(MetadataField(live, "uid")));
     if (rule_.name.empty()) return {};
     // The clone stands for a source that is gone.
     if (const std::string_view ns = GenerateLabel(live, "source-namespace");
@@ -368,7 +376,8 @@ class GenerateRun final : public RuleEvaluation {
         .uid = std::string(MetadataField(live, "uid")),
         .is_untracked = IsGenerated(source) ||
                         (known != nullptr && known->is_untracked && rule_.name.empty() &&
-                         !IsFresh() && situation.rule_change == Situation::RuleChange::kNone)};
+                         !IsFresh() && situation.rule_change == Situation::RuleChange::kNone),
+        .is_forgotten = IsForgotten(ref, live)};
     SyncOptions options{.applies = rule_.applies,
                         .is_resync = !IsFresh() && !Has(kDrifted | kRedefined),
                         .reason = Explain(decision.reason)};

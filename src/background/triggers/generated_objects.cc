@@ -120,6 +120,7 @@ Downstream GeneratedObjects::Completed(const Owner& owner, Downstream object) co
   object.is_clone = seen != nullptr && seen->source != 0;
   object.is_source = !clones_.empty() && clones_.contains(SourceKey(owner.rule, object.uid));
   object.is_untracked = untracked_.contains(object.uid);
+  object.is_forgotten = forgotten_.contains(object.uid);
   return object;
 }
 
@@ -189,6 +190,7 @@ std::set<std::string> GeneratedObjects::Withdraw(const Owner& owner) {
 void GeneratedObjects::Learn(const Owner& owner, const RuleOutcome& outcome) {
   for (const Downstream& object : outcome.objects) {
     Watch(object.ref.resource);
+    if (!object.is_forgotten) forgotten_.erase(object.uid);
     untracked_.erase(object.uid);
     if (object.is_untracked && env_.view->kyverno_compat) untracked_.insert(object.uid);
     if (const Seen* seen = Find(object.ref); seen == nullptr || seen->uid != object.uid) {
@@ -207,6 +209,10 @@ void GeneratedObjects::Learn(const Owner& owner, const RuleOutcome& outcome) {
     // It may have been deleted since it was read.
     if (!before.contains(object.Key()) && Find(object) == nullptr) notify_(owner, kResync, nullptr);
   }
+}
+
+void GeneratedObjects::Forget(const std::string& rule) {
+  ForEach(rule, [this](const Owner&, const Downstream& object) { forgotten_.insert(object.uid); });
 }
 
 std::string GeneratedObjects::HeirOf(const Owner& owner, const ObjectRef& object) const {
@@ -278,7 +284,10 @@ void GeneratedObjects::OnDownstream(const ObjectRef& ref, const Seen* before, co
     return;
   }
   has_pairing_changed_ = true;
-  if (before != nullptr && !is_same) untracked_.erase(before->uid);
+  if (before != nullptr && !is_same) {
+    untracked_.erase(before->uid);
+    forgotten_.erase(before->uid);
+  }
   bool was_paired = false;
   if (before != nullptr) {
     std::vector<Downstream>& all = by_owner_[before->owner];

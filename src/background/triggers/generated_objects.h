@@ -50,6 +50,8 @@ class GeneratedObjects {
   // Takes note of what a rule has just generated for a trigger, or would have. The trigger is
   // notified when an object that it contests is deleted.
   void Learn(const Owner& owner, const RuleOutcome& outcome);
+  // Marks the rule's objects as unknown to Kyverno, until a request runs the rule for them.
+  void Forget(const std::string& rule);
   bool Contests(const Owner& owner) const { return contested_.contains(owner); }
   // The UID of another trigger for which the rule would generate the object; may be empty.
   std::string HeirOf(const Owner& owner, const ObjectRef& object) const;
@@ -119,7 +121,7 @@ class GeneratedObjects {
   std::map<std::string, unsigned> expected_;
   // What rules have created. An entry counts while its UID is in `expected_`.
   std::multimap<Owner, Downstream> created_;
-  std::set<std::string> untracked_;                    // UIDs; see Downstream
+  std::set<std::string> untracked_, forgotten_;        // UIDs; see Downstream
   std::map<std::string, std::set<Owner>> contenders_;  // by ObjectRef::Key
   std::map<Owner, std::set<std::string>> contested_;   // its inverse
   std::map<std::string, Sources> sources_;

@@ -55,7 +55,7 @@ class MutateExistingRun final : public RuleEvaluation {
                             ? Situation::Owner::kForeign
                             : Situation::Owner::kOwn;
       if (IsReleased(object)) situation.history = Situation::History::kReleased;
-      situation.may_miss_object = rule_.has_unlisted_targets;
+      situation.may_miss_object = rule_.is_unlisted;
       const Decision decision = Decide(situation);
       if (decision.action == Action::kHoldUpdate)
         out_.held.push_back({target, decision, /*is_watched=*/false});

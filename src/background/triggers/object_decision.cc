@@ -288,8 +288,8 @@ std::string_view Explain(Reason reason) {
     case Reason::kMayBeMissed:
       return "it is out of date, perhaps through a request that filters or excluded users exempt";
     case Reason::kDetached:
-      return "it is out of date, and its rule has taken it over or has had another target or "
-             "source";
+      return "it is out of date, and its rule has taken it over, has had another target or source, "
+             "or has an empty objectSelector";
     case Reason::kUnlisted:
       return "its policy has an empty selector, with which Kyverno finds no targets";
   }

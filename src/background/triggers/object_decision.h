@@ -122,7 +122,7 @@ struct Situation {
   bool may_miss_trigger = false;
   // The same for a change of the object or its source. Of a target: Kyverno cannot list it.
   bool may_miss_object = false;
-  // Under Kyverno its labels would not name this rule, until the rule writes it again.
+  // Kyverno would not know it as an object of this rule, until the rule writes it again.
   bool is_detached = false;
 };
 

@@ -70,7 +70,7 @@ Situation AfterRemoval(const std::string& id, const RuleRecord& record, const Re
   out.owner = remnant.is_source ? Situation::Owner::kSource : Situation::Owner::kOwn;
   out.history =
       remnant.is_held && name.empty() ? Situation::History::kHeld : Situation::History::kGraceOver;
-  out.is_detached = remnant.is_detached;
+  out.is_detached = remnant.is_detached || remnant.is_forgotten;
   return out;
 }
 

@@ -279,6 +279,9 @@ void TriggerController::SweepNew() {
     NoteTarget(*state->rule);
     for (const auto& [path, resource] : state->resources) {
       if (!triggers_.IsSynced(path) || !state->swept.insert(path).second) continue;
+      // After a start, Kyverno finds a GeneratingPolicy's objects by listing its triggers.
+      if (state->followed.empty() && state->rule->is_unlisted && env_.view->kyverno_compat)
+        generated_.Forget(id);
       FindLostTriggers(state);
       Sweep(state, path, /*is_resync=*/false);
       state->followed.insert(path);

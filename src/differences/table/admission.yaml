@@ -43,6 +43,25 @@
   directions: [admits-more]
   policy: rule.family == 'classic' && rule.kinds.exists(k, k.matches('^v[0-9][a-z0-9]*/[A-Z]') && !k.matches('^v1/(Pod|Service|ConfigMap|Secret|Namespace)$'))
   request: m.request.operation == 'INSTALL' && m.request.object == rule.document && said.contains('failed to get GVR for kind')
+- id: unchecked-rules
+  about: An invalid classic rule in a policy with a kind that does not exist, such as `*/*/Pod`, which names a subresource
+  what: the policy is rejected; Kyverno stops checking a policy at an unknown kind
+  reason: Kyverno rejects the same rule once the kind exists
+  directions: [denies-more]
+  policy: rule.family == 'classic' && rule.resources.exists(r, r.matches('/[A-Z]'))
+  request: m.request.operation == 'INSTALL' && m.request.object == rule.document
+- id: versions-in-one-webhook
+  about: Classic policies that name different versions of one kind
+  what: each also decides on the versions that it does not name; in Kyverno they share a webhook, so one policy takes requests away from the other
+  reason: A policy should not depend on which others exist
+  directions: [admits-more, denies-more, other-object, other-message]
+  level: attention
+  policy: >-
+    rule.family == 'classic' && rule.type in ['validate', 'verifyImages', 'mutate'] ? rules.filter(r, r.family == 'classic' && r.type == rule.type &&
+    r.subject != rule.subject && r.kinds.exists(other, !(other in rule.kinds) && rule.kinds.exists(k,
+    k.matches('^([^/]+[.][^/]+|autoscaling)/v[0-9][^/]*/[^/]+$') && !k.matches('^(networking|rbac.authorization).k8s.io/') &&
+    k.split('/')[2] == other.split('/').reverse()[0]))).map(r, r.subject) : []
+  request: blamed
 - id: cel-rule-kinds
   about: A classic `validate.cel` rule with a kind that has wildcards or several versions
   what: the policy is accepted; Kyverno rejects it if it could otherwise become a native policy

@@ -48,9 +48,7 @@
   what: for Pod controllers it reads the Pod template; Kyverno reads the controller itself
   reason: The spelling of an access should not change its meaning
   directions: [admits-more, denies-more, other-object]
-  policy: >-
-    rule.family == 'cel' && rule.type == 'mutate' && rule.controllers && rule.fields.exists(f, f.key == 'expression' &&
-    f.value.matches('bject([.]metadata)?([.][?]|[[])[?"\']*(spec|metadata|labels|annotations)'))
+  policy: rule.type == 'mutate' && rule.autogen.missed
   request: matched && m.request.object.kind != 'Pod'
 - id: autogen-refused
   about: A CEL expression that only sometimes refers to the Pod
@@ -162,7 +160,7 @@
     new.spec.?replicas.orValue(1) < old.spec.?replicas.orValue(1) || new.spec.?suspend.orValue(false) && !old.spec.?suspend.orValue(false) ||
     new.metadata.?finalizers != old.metadata.?finalizers || new.metadata.?ownerReferences != old.metadata.?ownerReferences)))
 - id: immutable-templates
-  about: A mutation for Pods on an update of a Job, or of a Pod's finalizers
+  about: A mutation for Pods on an update of a Job, or of a Pod's finalizers or owners
   what: the immutable fields are left alone; Kyverno mutates them, and the API server rejects the update
   reason: The object could never be updated or deleted
   directions: [admits-more, other-object, other-message]
@@ -171,7 +169,7 @@
     (size(rule.operations) == 0 || 'UPDATE' in rule.operations || '*' in rule.operations)
   request: >-
     m.request.operation == 'UPDATE' && (m.request.object.kind == 'Job' && rule.controllers || m.request.object.kind == 'Pod' &&
-    m.ours.object.metadata.?finalizers != m.request.?oldObject.orValue(m.request.object).metadata.?finalizers)
+    ['finalizers', 'ownerReferences'].exists(k, m.ours.object.metadata[?k] != m.request.?oldObject.orValue(m.request.object).metadata[?k]))
 - id: native-translation
   about: A [generated native policy](native-generation.md), or `autogen --target native`
   what: it keeps `failurePolicy`, selectors, names and operations, and all conditions of an exception must hold; Kyverno drops them, and takes any condition

@@ -10,12 +10,13 @@
       when: {files.*: "*PolicyException*matchConditions*", expect.results.*.message: "*no such attribute*"}
       answer: ["fail (", "| evaluation | "]
 - id: failing-exceptions
-  about: An exception that fails to evaluate
-  what: it exempts nothing and is named in the result, and the policy is evaluated unless another exception matches; in Kyverno a CEL policy returns an error, depending on the order of exceptions
+  about: An exception that fails to compile or evaluate
+  what: it is rejected, or exempts nothing and is named in the result; in Kyverno a CEL policy returns an error, depending on the order of exceptions
   reason: One faulty exception should not block all that its policy matches
   directions: [admits-more, denies-more, other-object, other-message]
   policy: rule.type == 'exception' && rule.family == 'cel' && size(rule.spec.?matchConditions.orValue([])) != 0
   request: >-
+    m.request.operation == 'INSTALL' ? m.request.object == rule.document && m.ours.message.contains('spec.matchConditions[') :
     rules.exists(r, r.subject in rule.exempts && (r.type == 'mutate' && r.failurePolicy == 'Ignore' ||
     said.contains(r.policy) && said.contains(r.type == 'mutate' ? 'failed to evaluate policy' : 'failed to load context')))
   recorded:
@@ -25,13 +26,13 @@
       when: {exceptions.**.key: "*request.object*"}
       answer: "its conditions cannot be evaluated"
 - id: exempt-before-conditions
-  about: A match condition fails for an object that an exception covers
+  about: A match condition fails for an object that an exception covers, or that the policy leaves out by its name
   what: the object is exempt; with Kyverno the API server denies it
   reason: The policy does not apply to it
   directions: [admits-more, other-message]
   policy: >-
     rule.family == 'cel' && rule.failurePolicy == 'Fail' && rule.type != 'exception' && size(rule.spec.?matchConditions.orValue([])) != 0 &&
-    rules.exists(r, rule.subject in r.exempts)
+    (rules.exists(r, rule.subject in r.exempts) || rule.fields.exists(f, f.item && f.key in ['resourceNames', 'excludeResourceRules']))
   request: >-
     matched && rule.spec.matchConditions.exists(c, m.kyverno.?message.orValue('').contains("expression '" + c.expression + "' resulted in error"))
 - id: faulty-exceptions-stop
@@ -40,16 +41,20 @@
   reason: The exception may be what protects the object
   directions: [other-object]
 - id: exceptions-keep-objects
-  about: A classic exception for a cleanup policy, or for a synchronized clone whose source is deleted
-  what: the objects that it matches, and those of exempt triggers, stay; Kyverno deletes them
+  about: An exception for a policy that deletes or synchronizes
+  what: >-
+    the objects that it matches, and those of exempt triggers, are left alone. Kyverno's cleanup ignores exceptions,
+    and it still deletes a clone with its source and synchronizes a GeneratingPolicy's objects
   reason: The exception may be what protects the object
   directions: [other-object]
   policy: >-
-    rule.type == 'exception' && rule.family == 'classic' && rules.exists(r, r.family == 'classic' &&
-    (r.type == 'delete' && rule.spec.?exceptions.orValue([]).exists(e, e.?policyName.orValue('') in [r.policy, r.ns + '/' + r.policy]) ||
-    r.subject in rule.exempts && r.fields.exists(f, f.key in ['clone', 'cloneList']) && r.spec.?generate.?synchronize.orValue(false) == true))
+    rule.type == 'exception' && rules.exists(r, r.type == 'delete' && (r.subject in rule.exempts || r.family == 'classic' &&
+    rule.spec.?exceptions.orValue([]).exists(e, e.?policyName.orValue('') in [r.policy, r.ns + '/' + r.policy])) ||
+    r.subject in rule.exempts && r.generation.synchronize && (r.family == 'cel' || r.fields.exists(f, f.key in ['clone', 'cloneList'])))
   request: >-
-    m.?change.orValue('') == 'kept' && (rules.exists(r, r.type == 'delete') || m.request.role == 'source' && m.request.operation == 'DELETE')
+    m.?change.orValue('') in ['kept', 'not updated', 'not created'] && m.steps.filter(s, s.role == 'exception').reverse()[0].operation == 'WRITE' &&
+    (rules.exists(r, r.type == 'delete') || rule.family == 'cel' && m.request.role in ['source', 'downstream', 'policy'] ||
+    m.request.role == 'source' && m.request.operation == 'DELETE')
 - id: deleting-exception-lists
   about: An exception with `images` or `allowedValues` for a DeletingPolicy
   what: its `images` and `allowedValues` do not exempt the whole object from deletion, as they do in Kyverno. The policy must read them, or it stops with an error
@@ -68,7 +73,8 @@
   policy: >-
     rule.type == 'exception' && rule.fields.exists(f, f.path.endsWith('resources/operations') && type(f.value) == list && size(f.value) != 0 &&
     (['CREATE', 'UPDATE'] + rules.filter(r, r.subject + '/' + r.name in rule.exemptsRules).map(r,
-    size(r.operations) == 0 && r.type == 'validate' ? r.fields.filter(g, g.key == 'deny' || g.variables).map(g, 'DELETE') : r.operations).flatten())
+    size(r.operations) == 0 && r.type == 'validate' ? r.fields.filter(g, g.key in ['deny', 'cel'] || g.variables).map(g, 'DELETE') +
+    r.resources.filter(k, k.matches('/(exec|attach|portforward|proxy|[*])$')).map(k, 'CONNECT') : r.operations).flatten())
     .exists(o, !(o in f.value)))
   request: rule.fields.exists(f, f.path.endsWith('resources/operations') && !f.item && !(m.request.operation in f.value))
 - id: exception-pod-security

@@ -8,6 +8,15 @@
   policy: >-
     rule.fields.exists(f, f.path in ['generate', 'generate/foreach'] && type(f.value) == map &&
     [f.value.?kind.orValue(''), f.value.?name.orValue('')] in [['ServiceAccount', 'default'], ['ConfigMap', 'kube-root-ca.crt']])
+- id: foreign-objects
+  about: A synchronized classic rule meets somebody's object with the name that it generates
+  what: the rule fails, and the error says how to hand the object over; Kyverno overwrites it
+  reason: An object that the rule did not make is never overwritten
+  directions: [other-object]
+  policy: rule.family == 'classic' && rule.generation.synchronize
+  request: >-
+    m.?change.orValue('') == 'not updated' && m.request.role in ['trigger', 'policy', 'restart'] &&
+    m.steps.exists(s, s.role == 'target' && s.operation == 'WRITE' && s.object.metadata.name == m.name)
 - id: missing-sources
   about: "`generate` with a missing source or variable"
   what: it is an error; Kyverno's CLI passes and prints an empty object
@@ -30,6 +39,8 @@
   reason: A watch does not show the request
   directions: [other-object]
   level: attention
+  policy: rule.generation.synchronize && rule.generation.deletesSometimes && rule.kind != 'NamespacedGeneratingPolicy' && !('DELETE' in rule.operations)
+  request: rule.family == 'classic' && m.?change.orValue('') == 'kept' && m.request.role == 'trigger'
 - id: stops-matching
   about: Without `--kyverno-compat`, a synchronized object is out of date for a cause that Kyverno does not act on
   what: it is updated, or deleted after the [grace period](controllers.md#when-generated-objects-are-deleted); Kyverno leaves it. With the flag it is [held](controllers.md#what---kyverno-compat-changes)
@@ -65,29 +76,43 @@
   directions: [other-object]
   policy: >-
     rule.type == 'generate' && rule.family == 'classic' && rule.operations.exists(o, o in ['CREATE', 'UPDATE']) &&
-    rule.fields.exists(f, f.key in ['synchronize', 'generateExisting'] && f.value == true)
+    (rule.generation.synchronize || rule.generation.existing)
   request: >-
     m.?change.orValue('') == 'created' && (m.request.role != 'trigger' || !('UPDATE' in rule.operations) && m.request.operation == 'WRITE')
 - id: created-after-edits
-  about: A synchronized rule gets another target or source
-  what: triggers that have its objects get the new ones at once; in Kyverno they can wait for their next update
+  about: An edit of a synchronized rule, or the end of an exception, leaves a trigger without its objects
+  what: it gets them at once; in Kyverno it can wait for its next update
   reason: The rule asks for these objects
   directions: [other-object]
-  policy: >-
-    rule.type == 'generate' && rule.fields.exists(f, f.path in ['generate/synchronize', 'evaluation/synchronize/enabled'] && f.value == true) &&
-    (rule.family == 'cel' ? rule.lookups.size() > 0 : rule.fields.exists(f, f.key in ['clone', 'cloneList']))
-  request: m.?change.orValue('') == 'created' && m.request.role == 'policy' && m.request.operation == 'WRITE' && size(m.before) != 0
+  policy: rule.generation.synchronize
+  # Only if a trigger was written after the first version of the policy.
+  request: >-
+    m.?change.orValue('') == 'created' && (m.request.role == 'exception' || m.request.role == 'policy' && m.request.operation == 'WRITE') &&
+    (rule.generation.existing || m.steps.exists(at, s, s.role == 'trigger' && s.operation == 'WRITE' && m.steps.slice(0, at).exists(p, p.role == 'policy')))
 - id: existing-triggers-at-once
-  about: A synchronized GeneratingPolicy with `generateExisting`
-  what: existing triggers get their objects at once; Kyverno can wait for its hourly refresh
-  reason: The policy asks for these objects
+  about: "A GeneratingPolicy with `objectSelector: {}`"
+  what: >-
+    `generateExisting` works, where Kyverno finds no triggers. Kyverno also forgets the generated objects when it restarts,
+    so with `--kyverno-compat` their updates and deletions are held after a restart, until the trigger is updated
+  advice: Remove the selector
+  reason: An empty selector matches everything in Kubernetes
+  directions: [other-object]
+  level: attention
+  policy: >-
+    (rule.generation.synchronize || rule.generation.existing) && rule.spec.?matchConstraints.?objectSelector.hasValue() &&
+    !rule.fields.exists(f, f.path.startsWith('matchConstraints/objectSelector/') && (f.item || type(f.value) == string))
+  request: >-
+    m.?change.orValue('') == 'created' && (rule.generation.existing && m.request.role in ['policy', 'restart', 'source'] ||
+    rule.generation.synchronize && m.request.role in ['downstream', 'target'] && m.steps.exists(s, s.role == 'restart'))
+- id: runs-at-start
+  about: A restart, for a rule that runs on existing objects without `synchronize`
+  what: it does not run again, so a generated object that was deleted stays deleted, and targets wait for the hourly run; Kyverno runs it at each start and every hour
+  reason: A restart should change nothing
   directions: [other-object]
   policy: >-
-    rule.type == 'generate' && rule.family == 'cel' &&
-    ['synchronize', 'generateExisting'].all(name, rule.fields.exists(f, f.path == 'evaluation/' + name + '/enabled' && f.value == true))
-  request: >-
-    m.?change.orValue('') == 'created' && m.request.operation == 'WRITE' &&
-    (m.request.role == 'policy' || m.request.role == 'trigger' && rule.operations == ['CREATE'])
+    rule.generation.existing && !rule.generation.synchronize || rule.type == 'mutateExisting' && (rule.family == 'cel' ||
+    rule.spec.mutate.?mutateExistingOnPolicyUpdate.orValue(rule.document.spec.?mutateExistingOnPolicyUpdate.orValue(false)) == true)
+  request: m.?change.orValue('') in ['not created', 'not updated'] && m.request.role == 'restart'
 - id: clones-outlive-rules
   about: A synchronized classic `clone` rule is deleted
   what: its clones stay; Kyverno deletes them
@@ -95,7 +120,7 @@
   directions: [other-object]
   policy: >-
     rule.type == 'generate' && rule.fields.exists(f, f.key == 'clone' && f.path.startsWith('generate/')) &&
-    rule.spec.generate.?synchronize.orValue(false) == true && rule.spec.generate.?orphanDownstreamOnPolicyDelete.orValue(false) != true
+    rule.generation.synchronize && rule.spec.generate.?orphanDownstreamOnPolicyDelete.orValue(false) != true
   request: m.?change.orValue('') == 'kept' && m.request.role == 'policy' && m.request.operation == 'DELETE'
 - id: restored-again
   about: The object of a synchronized GeneratingPolicy is deleted a second time
@@ -103,26 +128,27 @@
   reason: Kyverno loses track of an object that it has restored
   directions: [other-object]
   policy: >-
-    rule.type == 'generate' && rule.family == 'cel' && rule.fields.exists(f, f.path == 'evaluation/synchronize/enabled' && f.value == true)
+    rule.family == 'cel' && rule.generation.synchronize
   request: >-
     m.?change.orValue('') == 'created' && m.request.operation == 'DELETE' && m.request.role in ['downstream', 'target'] &&
     m.steps.filter(s, s.operation == 'DELETE' && s.role in ['downstream', 'target']).size() > 1
 - id: updates-of-created-triggers
   about: A synchronized GeneratingPolicy without the operation UPDATE
-  what: its objects stay when the trigger is updated; Kyverno deletes them at any update
+  what: its objects follow the trigger when that is updated; Kyverno deletes them at any update
   reason: An unrelated edit should delete nothing
   directions: [other-object]
   policy: >-
-    rule.type == 'generate' && rule.family == 'cel' && rule.operations == ['CREATE'] &&
-    rule.fields.exists(f, f.path == 'evaluation/synchronize/enabled' && f.value == true)
-  request: m.?change.orValue('') == 'kept' && m.request.role == 'trigger' && m.request.operation == 'WRITE'
+    rule.type == 'generate' && rule.family == 'cel' && rule.operations == ['CREATE'] && rule.generation.synchronize
+  request: >-
+    m.?change.orValue('') in ['kept', 'created'] && m.request.role == 'trigger' && m.request.operation == 'WRITE' &&
+    m.steps.filter(s, s.role == 'trigger' && s.object.metadata.name == m.request.object.metadata.name).reverse()[?1].?operation.orValue('') == 'WRITE'
 - id: kept-with-selectors
   about: A synchronized GeneratingPolicy with a selector stops generating an object
   what: the object [is kept](controllers.md#rules-that-keep-their-objects) while its trigger exists; Kyverno deletes it, unless the trigger has left the selector
   reason: Nothing is deleted on a guess
   directions: [other-object]
   policy: >-
-    rule.type == 'generate' && rule.family == 'cel' && rule.fields.exists(f, f.path == 'evaluation/synchronize/enabled' && f.value == true) &&
+    rule.family == 'cel' && rule.generation.synchronize &&
     rule.fields.exists(f, f.path.matches('^matchConstraints/(object|namespace)Selector/'))
   request: m.?change.orValue('') == 'kept' && m.request.role in ['trigger', 'policy'] && m.request.operation == 'WRITE'
 - id: targets-need-triggers
@@ -150,8 +176,7 @@
   reason: It is a race in Kyverno
   directions: [other-object]
   policy: >-
-    rule.type == 'generate' && rule.family == 'cel' && 'UPDATE' in rule.operations && size(rule.lookups) == 0 &&
-    rule.fields.exists(f, f.path == 'evaluation/synchronize/enabled' && f.value == true)
+    rule.type == 'generate' && rule.family == 'cel' && 'UPDATE' in rule.operations && size(rule.lookups) == 0 && rule.generation.synchronize
   # Only for a trigger that matches, and for an object that no user has made.
   request: >-
     m.?change.orValue('') == 'overwritten' && m.request.role == 'trigger' && m.request.operation == 'WRITE' &&
@@ -161,22 +186,25 @@
     rule.spec.matchConstraints.resourceRules.exists(r, !has(r.resourceNames) || m.request.object.metadata.name in r.resourceNames) &&
     rule.spec.matchConstraints.?objectSelector.?matchLabels.orValue({}).all(key, value, m.request.object.metadata.labels[?key].orValue('') == value)
 - id: triggers-leaving-selectors
-  about: A trigger leaves the `objectSelector` of a GeneratingPolicy
-  what: its objects stay as they are; Kyverno runs the policy once more for that update
+  about: A trigger leaves a selector of a GeneratingPolicy
+  what: its objects stay as they are; Kyverno runs the policy once more for that update, and goes on synchronizing them
   reason: The trigger no longer matches
   directions: [other-object]
   policy: >-
-    rule.type == 'generate' && rule.family == 'cel' && rule.fields.exists(f, f.path.startsWith('matchConstraints/objectSelector/'))
+    rule.type == 'generate' && rule.family == 'cel' && rule.fields.exists(f, f.path.matches('^matchConstraints/(object|namespace)Selector/'))
   request: >-
-    m.?change.orValue('') in ['not updated', 'not created'] && m.request.role == 'trigger' && m.request.operation == 'WRITE' &&
-    rule.spec.matchConstraints.objectSelector.matchLabels.exists(key, value, m.request.object.metadata.labels[?key].orValue('') != value)
+    m.?change.orValue('') in ['not updated', 'not created'] && m.steps.exists(at, s, s.role in ['trigger', 'namespace'] && s.operation == 'WRITE' &&
+    (m.request.role != 'trigger' || at == size(m.steps) - 1) &&
+    !m.steps.slice(at + 1, size(m.steps)).exists(t, t.role == s.role && t.operation == 'WRITE' && t.object.metadata.name == s.object.metadata.name) &&
+    rule.spec.matchConstraints[?s.role == 'trigger' ? 'objectSelector' : 'namespaceSelector'].?matchLabels.orValue({})
+    .exists(key, value, s.object.metadata.labels[?key].orValue(value) != value))
 - id: shared-objects
   about: Several triggers generate one synchronized object
   what: it stays with the trigger that changed last, and passes to another when that goes; Kyverno takes any trigger's content, and deletes it
   reason: The rule still generates it
   directions: [other-object]
   policy: >-
-    rule.type == 'generate' && rule.fields.exists(f, f.path in ['generate/synchronize', 'evaluation/synchronize/enabled'] && f.value == true) &&
+    rule.generation.synchronize &&
     (rule.family == 'cel' ? rule.lookups.size() > 0 : rule.fields.exists(f, f.path.matches('^generate/(foreach/)?namespace$')) &&
     !rule.reads.exists(r, r.at.matches('^generate/(foreach/)?name(space)?$') && (r.path.startsWith('object/metadata/') || r.path.startsWith('request/'))))
   request: >-

@@ -205,6 +205,24 @@
   directions: [other-message]
   policy: rule.family == 'cel' && rule.writes.exists(w, w.op == 'merge' && (size(w.items) != 0 || w.path.endsWith('/name')))
   request: matched && m.kyverno.outcome == 'invalid' && m.ours.?message.orValue('').contains('duplicate')
+- id: merges-into-subresources
+  about: An ApplyConfiguration for a subresource with its own kind, such as `scale`
+  what: it is applied; Kyverno knows no schema for it, and fails
+  reason: As for a MutatingAdmissionPolicy
+  directions: [admits-more, other-object, other-message]
+  policy: >-
+    rule.family == 'cel' && rule.writes.exists(w, w.op == 'merge') && rule.resources.exists(r, r.matches('/(scale|eviction|binding|[*])$'))
+  request: >-
+    matched && m.request.?subresource.orValue('') in ['scale', 'eviction', 'binding'] && (rule.failurePolicy == 'Ignore' || said.contains('no corresponding type'))
+- id: scalars-in-merged-lists
+  about: A variable gives strings or numbers as the items of a merged list, such as `env`
+  what: they are written, and the API server rejects the object; Kyverno drops them if the object has that list
+  reason: The patch would silently do nothing
+  directions: [denies-more]
+  policy: >-
+    rule.fields.exists(f, f.variables && !f.item && f.path.contains('patchStrategicMerge/') &&
+    f.key in ['containers', 'initContainers', 'env', 'volumes', 'volumeMounts', 'ports', 'imagePullSecrets'])
+  request: matched && said.contains('cannot unmarshal')
 - id: patches-that-are-none
   about: "`patchesJson6902` that is not a string"
   what: the error names the type; Kyverno's says "empty mutate rule"

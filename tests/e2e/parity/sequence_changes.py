@@ -32,6 +32,7 @@ def change_of(their_start: Json | None, theirs: Json | None, our_start: Json | N
 
 def mismatches(sequence: Json, kyverno: Json, ours: Json) -> Iterator[Mismatch]:
     states: list[Json] = [{}, {}]
+    apart: set[str] = set()  # Secrets that a step has edited under only one engine, because it came first only there
     for at, (step, *answers) in enumerate(zip(sequence["requests"], kyverno["answers"], ours["answers"], strict=True)):
         steps, (a, b) = sequence["requests"][:at + 1], answers
         latest = {one["role"]: one["object"] for one in steps if one["role"] in ("policy", "exception")}
@@ -40,9 +41,11 @@ def mismatches(sequence: Json, kyverno: Json, ours: Json) -> Iterator[Mismatch]:
             yield Mismatch(f"{a['outcome']}/{b['outcome']}", at, f"{a['message']} | {b['message']}", question | {"direction": direction_of(a, b), "change": ""})
             return
         only_ours = states[1].keys() - states[0].keys()  # restoring one of these is no new difference
+        if step["role"] == "downstream" and all(states) and min(states[0]) != min(states[1]):
+            apart |= {min(state) for state in states}
         starts = [left_by_user(state, step, a) for state in states]
         states = [a["object"], b["object"]]
-        for name in sorted({*starts[0], *starts[1], *states[0], *states[1]}):
+        for name in sorted({*starts[0], *starts[1], *states[0], *states[1]} - apart):
             versions = [secrets.get(name) for secrets in (starts[0], states[0], starts[1], states[1])]
             change = change_of(*versions)
             if change and not (change == "created" and name in only_ours):

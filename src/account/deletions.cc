@@ -1,0 +1,52 @@
+#include "account/deletions.h"
+
+#include <algorithm>
+
+#include "account/account.h"
+#include "policy/kyverno/classic/match.h"
+
+namespace portcullis::account {
+namespace {
+
+using doc::Value;
+using match::Operation;
+
+// Kyverno matches the old object with the operation and the user of the request that removes it.
+Deletes DeletesOfClassicRule(const Value& rule, const Value& spec, Operation operation) {
+  using policy::kyverno::classic::Block;
+  using policy::kyverno::classic::Filter;
+  const auto has_operation = [operation](const Filter& filter) {
+    return filter.operations.empty() || std::ranges::count(filter.operations, operation) != 0;
+  };
+  const Block match = Block::Compile(FieldOf(rule, "match"));
+  const Block exclude = Block::Compile(FieldOf(rule, "exclude"));
+  const bool is_complete = std::ranges::all_of(match.filters(), has_operation);
+  if (!is_complete &&
+      (match.form() == Block::Form::kAll || std::ranges::none_of(match.filters(), has_operation)))
+    return Deletes::kNever;
+  const auto excludes_request = [&](const Filter& filter) {
+    return has_operation(filter) && (filter.names_users() || !filter.operations.empty());
+  };
+  return is_complete && std::ranges::none_of(match.filters(), &Filter::names_users) &&
+                 std::ranges::none_of(exclude.filters(), excludes_request) &&
+                 doc::Items(FieldOf(spec, "webhookConfiguration"), "matchConditions").empty()
+             ? Deletes::kAlways
+             : Deletes::kSometimes;
+}
+
+}  // namespace
+
+Deletes DeletesOn(Operation operation, const Value& document, const Value& rule) {
+  const Value spec = FieldOf(document, "spec");
+  if (!doc::Items(spec, "rules").empty()) return DeletesOfClassicRule(rule, spec, operation);
+  // Kyverno does not notice when a trigger leaves a selector.
+  const auto has = [&](std::string_view name) {
+    const Value selector = FieldOf(FieldOf(spec, "matchConstraints"), name);
+    return selector.is_map() && selector.size() != 0;
+  };
+  return operation == Operation::kUpdate && (has("objectSelector") || has("namespaceSelector"))
+             ? Deletes::kSometimes
+             : Deletes::kAlways;
+}
+
+}  // namespace portcullis::account
