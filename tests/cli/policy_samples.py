@@ -46,8 +46,22 @@ NAMESPACED = HOST_PID | {"kind": "NamespacedValidatingPolicy", "metadata": {"nam
 GENERATES = classic("maps", "Namespace", generate={"apiVersion": "v1", "kind": "Pod", "name": "a", "namespace": "a", "data": {}})
 LABEL = "Object{metadata: Object.metadata{labels: {'a': 'b'}}}"
 TEAM = "{{ request.object.metadata.labels.team }}"
+SYNCHRONIZED = {"apiVersion": "v1", "kind": "ConfigMap", "name": "a", "namespace": "{{ request.name }}", "synchronize": True, "data": {"data": {"a": "b"}}}
+
+
+def generating(**constraints):
+    return obj(CEL, "GeneratingPolicy", "p", spec={"matchConstraints": POD_RULES | constraints, "evaluation": {"synchronize": {"enabled": True}},
+                                                   "generate": [{"expression": "generator.Apply('a', [resource.Get('v1', 'secrets', 'b', 'c')])"}]})
+
+
+def in_versions(*versions):
+    return [classic(f"p{at}", f"autoscaling/{version}/HorizontalPodAutoscaler", validate=deny(TEAM, "Equals", "a")) for at, version in enumerate(versions)]
+
 
 GIVE_AWAY = {
+    "kept-with-trigger": [classic("p", "Namespace", exclude={"any": [{"clusterRoles": ["admin"]}]}, generate=SYNCHRONIZED)],
+    "existing-triggers-at-once": [generating(objectSelector={})],
+    "versions-in-one-webhook": in_versions("v1", "v2"),
     "autogen-accesses": [validating("p", "!object['spec'].?hostPID.orValue(false)")],
     "autogen-workload-metadata": [validating("p", "object.metadata.name != 'a'")],
     "autogen-patches": [mutating("p", "[JSONPatch{op: 'add', path: '/spec/hostPID', value: false}]")],
@@ -76,6 +90,8 @@ GIVE_AWAY = {
 }
 
 QUIET = {
+    "synchronized rules": [classic("p", "Namespace", generate=SYNCHRONIZED), generating()],
+    "two policies for one version": in_versions("v2", "v2"),
     "a pattern": [PINNED],
     "an access that Kyverno rewrites": [HOST_PID],
     "another access, for Pods only": [with_spec(GIVE_AWAY["autogen-accesses"][0], autogen=PODS_ONLY)],

@@ -134,6 +134,13 @@
     rules.exists(r, r.subject == rule.subject && r.type == 'validate' &&
     r.resources.exists(k, k in ['deployments', 'statefulsets', 'daemonsets', 'replicasets', 'jobs', 'cronjobs']))
   request: "['autogen-', 'autogen-cronjob-'].exists(prefix, said.contains(prefix + rule.name))"
+- id: autogen-qualified-kinds
+  about: A classic rule for `v1/Pod` beside a rule for `Pod`
+  what: it also checks Pod controllers; Kyverno's webhook does that only if both rules validate with the same action
+  reason: Kyverno's status and reports have these rules too
+  directions: [denies-more, other-message]
+  policy: rule.family == 'classic' && rule.type == 'validate' && rule.controllers && !('Pod' in rule.kinds)
+  request: "['autogen-', 'autogen-cronjob-'].exists(prefix, said.contains(prefix + rule.name))"
 - id: autogen-references
   about: Classic `$( )` references in a message for CronJobs
   what: they resolve; Kyverno rewrites them twice

@@ -103,7 +103,8 @@
     !rule.fields.exists(f, f.path.startsWith('matchConstraints/objectSelector/') && (f.item || type(f.value) == string))
   request: >-
     m.?change.orValue('') == 'created' && (rule.generation.existing && m.request.role in ['policy', 'restart', 'source'] ||
-    rule.generation.synchronize && m.request.role in ['downstream', 'target'] && m.steps.exists(s, s.role == 'restart'))
+    rule.generation.synchronize && m.request.role in ['downstream', 'target'] && m.steps.exists(s, s.role == 'restart')) ||
+    m.?change.orValue('') == 'not updated' && m.request.role == 'trigger' && rule.generation.existing && size(rule.lookups) != 0
 - id: runs-at-start
   about: A restart, for a rule that runs on existing objects without `synchronize`
   what: it does not run again, so a generated object that was deleted stays deleted, and targets wait for the hourly run; Kyverno runs it at each start and every hour

@@ -37,7 +37,7 @@
   about: Several anchored items in one list
   what: all anchored items of a list are patched; Kyverno loses all but the last
   reason: Kyverno drops containers
-  directions: [admits-more, other-object, other-message]
+  directions: [admits-more, denies-more, other-object, other-message]
   level: attention
   policy: >-
     rule.fields.exists(f, f.path.contains('patchStrategicMerge/') && type(f.value) == list &&
@@ -55,7 +55,7 @@
   about: An anchored item in a list within an anchored item, such as `env` in `containers`
   what: it is resolved for each outer item; Kyverno resolves it for the first and reuses that
   reason: Each container has its own entries
-  directions: [admits-more, other-object, other-message]
+  directions: [admits-more, denies-more, other-object, other-message]
   policy: >-
     rule.fields.exists(f, f.item && f.path.contains('patchStrategicMerge/') && rule.fields.exists(g, g.item && g.path.startsWith(f.path + '/') &&
     type(g.value) == map && g.value.exists(k, k.startsWith('('))))
@@ -96,7 +96,7 @@
   about: An anchored item in a list without a merge key
   what: the items of a list without a merge key that no anchor selects are kept; Kyverno drops them
   reason: The patch does not mention them
-  directions: [admits-more, other-object, other-message]
+  directions: [admits-more, denies-more, other-object, other-message]
   level: attention
   policy: >-
     rule.fields.exists(f, f.item && f.path.contains('patchStrategicMerge/') && type(f.value) == map && f.value.exists(k, k.matches('^[+]?[(]')) &&

@@ -191,6 +191,28 @@ def test_targets_that_kyverno_cannot_list(site, ns):
     becomes("the listed command lets the other one", lambda: data_of(site, "target", ns), V1 | {"listed": "x", "unlisted": "x"})
 
 
+def test_objects_that_kyverno_forgets(site, ns):
+    replica, policy = start(site, COMPAT), generating("p", ns, "{'v': '1'}")
+    policy["spec"]["matchConstraints"]["objectSelector"] = {}
+    site.enact(policy)
+    site.put(*(account(name, ns) for name in "abc"))
+
+    def made():
+        return [data_of(site, f"p-{name}", ns) for name in "abc"]
+
+    becomes("it generates", made, [V1] * 3)
+    settle(replica, quiet=2.5)
+    restart(replica)
+    site.remove(account("a", ns))
+    site.patch(thing("ConfigMap", "p-b", ns), {"data": EDITED})
+    becomes("a new leader neither deletes nor overwrites", lambda: (sorted(held(site)), made()), (["p-a", "p-b"], [V1, EDITED, V1]))
+    site.patch(account("b", ns), {"metadata": {"labels": {"touched": "yes"}}})
+    becomes("an update of the trigger ends that", made, [V1] * 3)
+    settle(replica)
+    site.remove(policy)
+    becomes("only its object goes with the policy", made, [V1, None, V1])
+
+
 def test_a_first_start_waits_for_kyverno(site, ns):
     """Helm may fail between the controllers' Deployment and the Lease that pauses them."""
     renewed = stage.time.strftime("%Y-%m-%dT%H:%M:%S.000000Z", stage.time.gmtime())
