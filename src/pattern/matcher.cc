@@ -102,6 +102,7 @@ class MatchRun {
 
   Fault* NewFault(Fault::Kind kind, const Way* way, const Value& found, const Value& expected,
                   const Fault* cause = nullptr) {
+    if (quiet_ && kind == Fault::Kind::kAllSkipped) return &quiet_all_skipped_;
     if (quiet_) return kind >= Fault::Kind::kConditionMissing ? &quiet_skip_ : &quiet_failure_;
     std::size_t length = way == nullptr ? 0 : way->length;
     Step* steps = arena_.AllocateArray<Step>(length);
@@ -179,14 +180,14 @@ class MatchRun {
     for (const Entry& entry : anchored) NotePresence(entry, found);
     Skips skips;
     bool applied = false;
-    bool own = false;  // an anchor of this very map skips it
+    bool own = false;  // a condition of this very map, or a global anchor, skips it
     for (const Entry& entry : anchored) {
       Fault* fault = MatchAnchored(entry, found, way);
       if (fault == nullptr) {
         applied = true;
       } else if (fault->skips()) {
         skips.Add(fault);
-        own = own || entry.anchor == Anchor::kCondition;
+        own = own || fault->kind != Fault::Kind::kAllSkipped;
       } else if (!own) {
         return fault;
       }
@@ -294,6 +295,7 @@ class MatchRun {
   // While only the verdict counts, these stand for every fault.
   bool quiet_ = false;
   Fault quiet_failure_;
+  Fault quiet_all_skipped_{Fault::Kind::kAllSkipped, {}, {}, {}, nullptr, nullptr};
   Fault quiet_skip_{Fault::Kind::kConditionMissing, {}, {}, {}, nullptr, nullptr};
 };
 

@@ -56,6 +56,18 @@ TEST_F(MatcherTest, AnAnchoredKeyThatIsNowhereLeavesTheFailureWithoutPath) {
   EXPECT_EQ(Match("{l: [{'(a)': x, b: y}]}", "{l: [{b: z}, {a: x, b: z}]}").path, "/l/1/b/");
 }
 
+TEST_F(MatcherTest, NoSiblingOutweighsAGlobalAnchor) {
+  const std::string_view pattern = "{'=(a)': {'<(disk)': hdd}, 'X(b)': 'null', c: 1}";
+  EXPECT_EQ(Match(pattern, "{a: {disk: ssd}, c: 2}").outcome, Outcome::kSkip);
+  EXPECT_EQ(Match(pattern, "{a: {disk: ssd}, b: 1}").outcome, Outcome::kSkip);
+  EXPECT_EQ(Match(pattern, "{a: {disk: hdd}, c: 2}").outcome, Outcome::kFail);
+  // A condition in a nested map is outweighed, also inside an existence anchor.
+  EXPECT_EQ(
+      Match("{'^(l)': [{'=(a)': {'(disk)': hdd}, 'X(b)': 'null'}]}", "{l: [{a: {disk: ssd}}]}")
+          .outcome,
+      Outcome::kPass);
+}
+
 TEST_F(MatcherTest, LabelsOfPodTemplatesTakeWildcardsToo) {
   const std::string_view pattern = "{spec: {metadata: {'=(labels)': {'=(a*)': x}}}}";
   EXPECT_EQ(Match(pattern, "{spec: {metadata: {labels: {ab: x}}}}").outcome, Outcome::kPass);

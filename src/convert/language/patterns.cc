@@ -52,12 +52,14 @@ class PatternTranslator {
     if (job_.refusal()) return {};
     Exprs fails;
     Exprs skips;
+    Exprs global_skips;
     for (const Case& one : OrNull(value, true)) {
       const PatternOutcome outcome = MatchCase(node, one);
       fails.push_back(And(one.when, outcome.fails));
       skips.push_back(And(one.when, outcome.skips));
+      global_skips.push_back(And(one.when, outcome.skips_globally));
     }
-    return {Simplify(Or(fails)), Simplify(Or(skips))};
+    return {Simplify(Or(fails)), Simplify(Or(skips)), Simplify(Or(global_skips))};
   }
 
  private:
@@ -135,11 +137,14 @@ class PatternTranslator {
     PatternOutcome inner = Match(*entry.node, member);
     switch (entry.anchor) {
       case Anchor::kEquality:
-        return {And(is_there, inner.fails), And(is_there, inner.skips)};
+        return {And(is_there, inner.fails), And(is_there, inner.skips),
+                And(is_there, inner.skips_globally)};
       case Anchor::kCondition:
         return {Bool(false), Not(And(is_there, inner.Passes()))};
-      case Anchor::kGlobal:
-        return {Bool(false), And(is_there, Not(inner.Passes()))};
+      case Anchor::kGlobal: {
+        const Expr skips = And(is_there, Not(inner.Passes()));
+        return {Bool(false), skips, skips};
+      }
       default:
         return inner;
     }
@@ -152,6 +157,8 @@ class PatternTranslator {
     for (const Entry& entry : node.anchored) {
       const PatternOutcome outcome = MatchEntry(entry, map);
       if (entry.anchor == Anchor::kCondition) own_skips.push_back(outcome.skips);
+      if (!IsFalse(outcome.skips_globally))
+        own_skips.push_back(And(Not(Or(fails)), outcome.skips_globally));
       all_skip.push_back(outcome.skips);
       fails.push_back(outcome.fails);
     }
@@ -166,7 +173,8 @@ class PatternTranslator {
         continue;
       }
       out = {Simplify(Or(out.fails, And(Not(out.skips), next.fails))),
-             Simplify(Or(out.skips, And(Not(out.fails), next.skips)))};
+             Simplify(Or(out.skips, And(Not(out.fails), next.skips))),
+             Or(out.skips_globally, And(out.Passes(), next.skips_globally))};
     }
     return out;
   }

@@ -10,7 +10,8 @@ namespace portcullis::convert {
 // At most one of the two holds. If neither does, the value passes.
 struct PatternOutcome {
   Expr fails = Bool(false);
-  Expr skips = Bool(false);  // an anchor says that the pattern is not about this value
+  Expr skips = Bool(false);           // an anchor says that the pattern is not about this value
+  Expr skips_globally = Bool(false);  // through a global anchor, which no sibling can outweigh
 
   Expr Passes() const { return And(Not(fails), Not(skips)); }
 };
