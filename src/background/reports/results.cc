@@ -170,6 +170,11 @@ base::Result<void> ScanObject(Evaluator& evaluator, const controllers::Tuning& t
   PC_ASSIGN(const engine::Answer answer, evaluator.Evaluate(request, options));
   for (const policy::ResultRow& row : answer.rows) {
     const PolicyEntry& policy = *catalog.Find(*row.policy);
+    // As in Kyverno, a ValidatingPolicy has no result where its match conditions do not hold.
+    const policy::PolicyKind& kind = *policy.info->type;
+    if (kind.family == policy::Family::kKyvernoCel && kind.verb == policy::Verb::kValidate &&
+        row.outcome == Outcome::kSkip && row.exceptions.empty())
+      continue;
     Finding finding = Finding::Of(policy, row, evaluator.secrets());
     if (IsReported(policy, finding.type, tuning) && !IsScannedAlone(policy, finding.type))
       out.push_back(std::move(finding));

@@ -55,7 +55,7 @@ class MutateExistingRun final : public RuleEvaluation {
                             ? Situation::Owner::kForeign
                             : Situation::Owner::kOwn;
       if (IsReleased(object)) situation.history = Situation::History::kReleased;
-      situation.may_miss_object = rule_.is_unlisted;
+      situation.may_miss_object = rule_.is_unlisted || IsLate(object);
       const Decision decision = Decide(situation);
       if (decision.action == Action::kHoldUpdate)
         out_.held.push_back({target, decision, /*is_watched=*/false});
@@ -83,6 +83,13 @@ class MutateExistingRun final : public RuleEvaluation {
     }
     out_.objects.push_back(target);
     return {};
+  }
+
+  // Kyverno gives a trigger up after five quick attempts (pkg/background/common/util.go).
+  bool IsLate(const Value& target) const {
+    constexpr std::int64_t kSecondsOfAttempts = 2;
+    return task_.overdue_since != 0 &&
+           CreationOf(target).seconds > task_.overdue_since + kSecondsOfAttempts;
   }
 
   std::set<std::string> mutated_;  // UIDs

@@ -291,7 +291,8 @@ std::string_view Explain(Reason reason) {
       return "it is out of date, and its rule has taken it over, has had another target or source, "
              "or has an empty objectSelector";
     case Reason::kUnlisted:
-      return "its policy has an empty selector, with which Kyverno finds no targets";
+      return "it was created after its trigger, or its policy has an empty selector, with which "
+             "Kyverno finds no targets";
   }
   return "nothing is known about it";
 }

@@ -71,6 +71,8 @@ struct RuleTask {
   bool knows_heirs = true;                  // false: other triggers have not been evaluated yet
   // The resourceVersion in which the watch shows the trigger, if it does.
   std::optional<std::int64_t> watched_version = {};
+  // When work that has failed or was kept should have run, in seconds. Otherwise 0.
+  std::int64_t overdue_since = 0;
 };
 
 // A deletion or update that --kyverno-compat has prevented.

@@ -164,6 +164,7 @@ void TriggerQueue::Merge(std::vector<Item>& items, Item item) {
   }
   if (!item.request.empty()) return;  // a crash has left it in both parts of the journal
   same->causes |= item.causes;
+  same->order = std::max(same->order, item.order);
   if (!item.last_state.empty()) same->last_state = std::move(item.last_state);
   // What is kept no longer holds the checkpoint back.
   for (Item* one : {&*same, &item}) {
@@ -201,7 +202,8 @@ void TriggerQueue::Add(const std::string& uid, const ObjectRef& trigger, Item it
   Work& work = work_[uid];
   if (trigger.resource != nullptr) work.trigger = trigger;
   if (work.trigger.resource == nullptr) parts_.triggers.Find(uid, &work.trigger);
-  if (!item.request.empty() && item.order == 0) {
+  const bool has_targets = item.rule->rule != nullptr && !item.rule->rule->generates;
+  if ((has_targets || !item.request.empty()) && item.order == 0) {
     const auto now = std::chrono::duration_cast<std::chrono::microseconds>(
         std::chrono::system_clock::now().time_since_epoch());
     item.order = std::max<std::int64_t>(last_order_ + 1, now.count());
@@ -286,6 +288,8 @@ RuleTask TriggerQueue::TaskFor(const std::string& uid, const Item& item,
                 .has_grace_period = env_.grace() != 0,
                 .has_failed = item.failures.has_failed};
   if (!active.rule->generates) task.mutated = item.objects;
+  if (item.failures.attempts != 0 || !item.kept_key.empty())
+    task.overdue_since = item.order / 1'000'000;
   if (!active.rule->synchronizes) return task;
   task.downstreams = parts_.generated.Of(owner);
   for (Downstream former : item.objects) {

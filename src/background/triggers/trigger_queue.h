@@ -50,7 +50,7 @@ class TriggerQueue {
     Moment event = {};                     // the earliest change that it stands for, if any
     std::vector<Downstream> objects = {};  // former downstreams, or finished targets
     std::string request = {};              // as in RuleTask
-    std::int64_t order = 0;                // of that request
+    std::int64_t order = 0;                // when it was queued, in microseconds; may be 0
     std::function<void()> done = {};       // lets the journal forget the recorded request
     bool is_sweep = false;                 // part of a rule's first pass over its triggers
     std::string last_state = {};           // as in RuleTask

@@ -191,6 +191,18 @@ def test_targets_that_kyverno_cannot_list(site, ns):
     becomes("the listed command lets the other one", lambda: data_of(site, "target", ns), V1 | {"listed": "x", "unlisted": "x"})
 
 
+def test_a_target_that_appears_later(site, ns):
+    replica = start(site, COMPAT)
+    site.enact(rule_policy("m", ns, mutate={"patchStrategicMerge": {"data": V2}, "targets": [{"apiVersion": "v1", "kind": "ConfigMap", "name": TRIGGER_NAME, "namespace": ns}]}))
+    site.put(account("a", ns))
+    assert eventually(lambda: replica.metric("portcullis_controller_errors_total"))
+    stage.time.sleep(3)  # Kyverno's attempts
+    site.put(thing("ConfigMap", "a", ns, data=V1))
+    becomes("a retry holds it", lambda: (list(held(site)), data_of(site, "a", ns)), (["a"], V1))
+    follow_advice(site, held(site)["a"])
+    becomes("the listed command mutates it", lambda: data_of(site, "a", ns), V2)
+
+
 def test_objects_that_kyverno_forgets(site, ns):
     replica, policy = start(site, COMPAT), generating("p", ns, "{'v': '1'}")
     policy["spec"]["matchConstraints"]["objectSelector"] = {}
