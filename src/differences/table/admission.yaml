@@ -99,8 +99,17 @@
     (r.path == 'oldObject' && 'CREATE' in rule.operations || r.path == 'object' && 'DELETE' in rule.operations ||
     r.path in ['object', 'oldObject'] && '*' in rule.operations))
   request: >-
-    blamed && rule.reads.exists(r, r.nullTest && (r.path == 'oldObject' && m.request.operation == 'CREATE' ||
+    blamed && rule.reads.exists(r, r.nullTest && (r.path == 'oldObject' && m.request.operation in ['CREATE', 'SCAN'] ||
     r.path == 'object' && m.request.operation == 'DELETE'))
+- id: user-of-scans
+  about: A ValidatingPolicy that reads `request.userInfo` in a background scan
+  what: the user has an empty name and no groups; in Kyverno these fields are missing, so the result is an error
+  reason: As for a manifest that is checked without a user
+  directions: [admits-more, denies-more, other-message]
+  policy: >-
+    rule.family == 'cel' && rule.type == 'validate' && rule.spec.?evaluation.?background.?enabled.orValue(true) &&
+    rule.reads.exists(r, r.path.startsWith('request/userInfo/'))
+  request: blamed && m.request.operation == 'SCAN'
 - id: audit-never-denies
   about: An Audit policy with `failurePolicy` Fail, when the server is down or a match condition fails
   what: the request is admitted; with Kyverno the API server denies it
@@ -156,7 +165,9 @@
   policy: >-
     rule.type == 'validate' && rule.family == 'classic' && (rule.spec.?validate.?failureActionOverrides.orValue([]) +
     rule.document.spec.?validationFailureActionOverrides.orValue([])).exists(o, has(o.namespaceSelector))
-  request: blamed
+  request: >-
+    blamed && rule.spec.?validate.?failureActionOverrides.orValue(rule.document.spec.?validationFailureActionOverrides.orValue([])).exists(o,
+    has(o.namespaceSelector) && (has(o.namespaces) || o.namespaceSelector.?matchLabels.orValue({}).all(k, v, m.?namespaceLabels[?k].orValue(v) == v)))
   recorded:
     - id: overrides-need-both
       kind: kyverno-admission

@@ -70,8 +70,10 @@
   policy: >-
     rule.fields.exists(f, f.item && f.path.contains('patchStrategicMerge/') && type(f.value) == map && has(f.value.name) &&
     rule.fields.exists(g, g.anchor != '' && g.path.startsWith(f.path + '/')))
+  # Such an item adds nothing.
   request: >-
-    matched && (m.direction == 'other-object' ? changed.exists(p, rule.fields.exists(f, f.item && p.contains('/' + f.key))) :
+    matched && !m.ours.?message.orValue('').matches('Required value|may not add') &&
+    (m.direction == 'other-object' ? changed.exists(p, rule.fields.exists(f, f.item && p.contains('/' + f.key))) :
     !('denied' in [m.kyverno.outcome, m.ours.outcome]) || size(rules) > 1 || said.contains('failed to patch'))
 - id: defaults-of-each-item
   about: "`+( )` in a list item that stands for many"
