@@ -10,6 +10,7 @@
 #include "base/text.h"
 #include "doc/edit.h"
 #include "go/text.h"
+#include "jmespath/syntax.h"
 #include "json/json.h"
 #include "pattern/anchor.h"
 #include "policy/kyverno/classic/match.h"
@@ -195,6 +196,29 @@ std::vector<std::string> NamesOf(const std::vector<account::Item>& items) {
   return out;
 }
 
+// "request/object/spec" for `request.object.spec`. Empty if the expression does more than select.
+std::string SelectedPath(const jmespath::syntax::Node& node) {
+  using Kind = jmespath::syntax::Kind;
+  if (node.kind == Kind::kField) return doc::EscapePointerToken(node.name);
+  if (node.kind != Kind::kSubexpression) return {};
+  const std::string left = SelectedPath(*node.children[0]);
+  const std::string right = SelectedPath(*node.children[1]);
+  return left.empty() || right.empty() ? "" : left + "/" + right;
+}
+
+// The fields that the variables of a text select without a default, and so must exist.
+Texts RequiredBy(std::string_view text) {
+  Texts out;
+  for (const variables::Piece& piece : variables::ScanText(text).pieces) {
+    if (piece.hole.empty() || piece.hole.front().pieces.size() != 1) continue;
+    if (const auto tree = jmespath::syntax::Parse(piece.hole.front().pieces.front().text);
+        tree.ok())
+      out.insert(SelectedPath((*tree)->root()));
+  }
+  out.erase("");
+  return out;
+}
+
 class FactWriter {
  public:
   FactWriter(const std::vector<Scoped>& all, base::Arena& arena) : all_(all), arena_(arena) {}
@@ -287,7 +311,8 @@ class FactWriter {
                      {"anchor", Text(kAnchors[static_cast<std::size_t>(key.anchor)])},
                      {"value", value},
                      {"item", Value::Bool(is_item)},
-                     {"variables", Value::Bool(has_variables)}}));
+                     {"variables", Value::Bool(has_variables)},
+                     {"requires", List(has_variables ? RequiredBy(value.as_string()) : Texts())}}));
         AddFields(value, below, is_classic, out);
       };
       const Value value =

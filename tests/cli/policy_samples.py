@@ -58,7 +58,12 @@ def in_versions(*versions):
     return [classic(f"p{at}", f"autoscaling/{version}/HorizontalPodAutoscaler", validate=deny(TEAM, "Equals", "a")) for at, version in enumerate(versions)]
 
 
+def generates_if(key):
+    return classic("p", "Namespace", preconditions={"all": [{"key": key, "operator": "Equals", "value": "a"}]}, generate=SYNCHRONIZED)
+
+
 GIVE_AWAY = {
+    "failing-preconditions": [generates_if(TEAM)],
     "kept-with-trigger": [classic("p", "Namespace", exclude={"any": [{"clusterRoles": ["admin"]}]}, generate=SYNCHRONIZED)],
     "existing-triggers-at-once": [generating(objectSelector={})],
     "versions-in-one-webhook": in_versions("v1", "v2"),
@@ -90,6 +95,7 @@ GIVE_AWAY = {
 }
 
 QUIET = {
+    "a precondition with a default": [generates_if("{{ request.object.metadata.labels.team || '' }}")],
     "synchronized rules": [classic("p", "Namespace", generate=SYNCHRONIZED), generating()],
     "two policies for one version": in_versions("v2", "v2"),
     "a pattern": [PINNED],

@@ -33,6 +33,17 @@
       data: kyverno-golden/kyverno-cli
       when: {documents.**.generate.clone: "*"}
       answer: "error (source resource "
+- id: failing-preconditions
+  about: A precondition of a generate or mutate-existing rule reads a label or annotation without a default
+  what: each object that lacks the label or annotation of its precondition is a failed trigger, with an alert; Kyverno drops such a trigger
+  advice: Add `|| ''` to the variable, or use a selector
+  reason: An error should be seen
+  directions: [other-message]
+  level: attention
+  policy: >-
+    rule.type in ['generate', 'mutateExisting'] && rule.fields.exists(f, f.path.startsWith('preconditions/') && f.requires.exists(p,
+    p.matches('^request/object/metadata/(labels|annotations)/') && !p.endsWith('/kubernetes.io~1metadata.name') &&
+    !rule.reads.exists(r, r.at.startsWith('match') && 'request/' + r.path == p)))
 - id: kept-with-trigger
   about: A synchronized rule that matches only some deletions or updates of its trigger
   what: when a trigger is deleted or stops matching, it depends on the request whether Kyverno deletes the generated objects. Portcullis [keeps them](controllers.md#rules-that-keep-their-objects) in that case

@@ -130,6 +130,16 @@
     rule.fields.exists(f, f.item && f.key == 'ports' && f.path.contains('patchStrategicMerge/') && type(f.value) == map &&
     (has(f.value.port) || has(f.value.containerPort)) && !has(f.value.protocol) && size(f.value) > 1)
   request: matched && (m.direction != 'other-object' || changed.all(p, p.contains('/ports')))
+- id: repeated-items
+  about: A merge meets an object that has an `env` name or a port twice
+  what: both items stay; Kyverno keeps only the last, whatever the patch is about
+  reason: The patch does not mention them
+  directions: [denies-more, other-object]
+  policy: rule.family == 'classic' && rule.writes.exists(w, w.op == 'merge') && rule.resources.exists(r, !(r in ['configmaps', 'secrets', 'namespaces']))
+  request: >-
+    matched && (m.ours.outcome == 'invalid' ? m.request.object.kind == 'Service' && m.ours.message.contains('Duplicate value') :
+    (m.direction == 'denies-more' || changed.all(p, p.contains('/env'))) && m.request.object.?spec.?containers.orValue([]).exists(c,
+    c.?env.orValue([]).exists(e, size(c.env.filter(other, other.name == e.name)) > 1)))
 - id: empty-maps
   about: An empty map in a merge
   what: "the empty maps of its patch, such as `emptyDir: {}`, are kept; Kyverno drops them"

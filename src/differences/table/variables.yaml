@@ -113,6 +113,16 @@
     rule.family == 'classic' && (size(rule.operations) == 0 || 'DELETE' in rule.operations) &&
     rule.fields.exists(f, f.variables && f.path.matches('^validate/(foreach/)*(pattern|anyPattern)'))
   request: blamed && m.request.operation == 'DELETE' && said.contains('variable substitution failed')
+- id: context-of-old-objects
+  about: An update under a classic rule whose `context` reads the object
+  what: the old object is judged with its own context; Kyverno reuses that of the new one, and takes a new violation for an existing one
+  reason: An update could bypass the rule
+  directions: [admits-more, denies-more, other-message]
+  policy: >-
+    rule.family == 'classic' && rule.type == 'validate' && !has(rule.spec.preconditions) &&
+    rule.spec.?validate.?allowExistingViolations.orValue(true) && rule.reads.exists(r, r.at.startsWith('context/') &&
+    r.whole && r.path.startsWith('object/') && !(r.path in ['object/kind', 'object/metadata/name', 'object/metadata/namespace']))
+  request: blamed && m.request.operation == 'UPDATE'
 - id: images-on-delete
   about: "`images` on DELETE"
   what: it has the images of the deleted object; in Kyverno it is missing, so the rule fails or takes a default

@@ -21,4 +21,7 @@ def draw(seed: int) -> Json:
     case = cases.unshared({"id": str(seed), "theme": theme.__name__} | theme(d))
     for rule in (rule for document in case["documents"] if d.chance(0.04) for rule in document["spec"].get("rules", [])):
         pad(d, rule)
+    for request in (one for one in case["requests"] if one["operation"] == "CREATE" and one["object"]["kind"] == "Pod" and d.chance(0.05)):
+        env = request["object"]["spec"]["containers"][0].get("env", [])
+        env += [entry | {"value": "again"} for entry in env[:1]]
     return case

@@ -78,6 +78,7 @@ std::optional<LoadReport::Note> NoteOfKind(std::string_view text, const schema::
     return std::nullopt;
   }
   note.error.hint = Suggestion(any_group ? std::string(near) : full(near));
+  if (named == nullptr) note.error.hint += " If it is a custom kind, name its group or pass --crd.";
   // Short words resemble each other by chance: Release is a kind of its own, and no misspelt Lease.
   // So is App, though it is a short name of Application.
   const std::size_t letters = std::min(pattern.kind.size(), near.size());
