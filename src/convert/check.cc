@@ -234,7 +234,7 @@ std::set<std::string> DifferencesFromKyverno(std::span<const doc::Value> origina
   static const differences::Finder kFinder =
       differences::Finder::Compile(differences::Table::BuiltIn()).value();
   // The converter has a more exact note for these.
-  std::set<std::string_view> left_out = {"list-order", "init-container-order"};
+  std::set<std::string_view> left_out = {"list-order", "init-container-order", "repeated-items"};
   if (std::ranges::any_of(converted, autogen::SparesControllers)) left_out.insert("workload-skips");
   // What is true of the conversion too is up to the engine that runs it.
   for (const differences::Match& match : kFinder.Find(converted, arena).value_or({}))

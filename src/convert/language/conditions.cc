@@ -164,6 +164,13 @@ class Membership {
 
   Expr Translate(const Case& key, const Case& value) const {
     if (key.is(Type::kMap) || value.state != State::kValue) return Bool(false);
+    const auto is_nested = [](const Case& side) {
+      const Type item = side.shape.Item().type;
+      return side.is(Type::kList) && !side.is_constant() &&
+             (item == Type::kList || item == Type::kMap);
+    };
+    if (is_nested(key) || is_nested(value))
+      job_.Decline("a set operator on a list of lists or maps is not converted; flatten the list");
     return Where(ByType(value, {Type::kString}), [&](Case members) {
       // What is not a string is taken for a list.
       if (members.is(Type::kAny)) members.shape.type = Type::kList;
