@@ -168,6 +168,11 @@ void FindControllerChanges(const Survey& survey, Findings& findings,
   for (const TriggerRule& rule : rules) NoteRegeneration(rule, {}, findings);
   const auto check = [&](const TriggerRule& rule, const Value& object, std::string description) {
     NoteRegeneration(rule, description, findings);
+    // The table names the policy, and this adds its objects.
+    using account::Deletes;
+    if (rule.synchronizes && !rule.MatchesEvents() &&
+        (rule.with_trigger == Deletes::kSometimes || rule.after_update == Deletes::kSometimes))
+      AddDifference("kept-with-trigger", rule.policy->Describe(), description, findings);
     if (const std::string_view why = WhyUnsynchronized(rule, object);
         rule.synchronizes && !why.empty())
       findings.Attention("not-synchronized", rule.policy->Describe(), std::string(why),
