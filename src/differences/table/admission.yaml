@@ -263,6 +263,18 @@
   policy: >-
     rule.competitors.filter(c, rule.family == 'classic' && c.how == 'reads' && c.kind in ['Policy', 'ClusterPolicy']).map(c, c.subject + ' (' + c.field + ')')
   request: matched
+- id: mutation-loops-order
+  about: A classic `foreach` over a list into which another policy inserts
+  what: these classic policies insert into a list that it loops over. Portcullis runs them by name, and Kyverno in no defined order
+  advice: Put both rules into one policy, in the order that you want
+  reason: The result should not change between requests
+  directions: [admits-more, denies-more, other-object]
+  code: mutation-order
+  policy: >-
+    rule.family == 'classic' && rule.type == 'mutate' && has(rule.spec.mutate.foreach) ? rules.filter(r, r.family == 'classic' && r.type == 'mutate' &&
+    r.subject != rule.subject && r.resources.exists(k, k in rule.resources) &&
+    r.writes.exists(w, w.byPosition && rule.reads.exists(x, x.path == w.path && x.at.endsWith('foreach/list')))).map(r, r.subject) : []
+  request: matched
 - id: mutating-policies-order
   about: MutatingPolicies of which one sets a field that another sets or reads
   what: these MutatingPolicies may set a field that it sets or reads. Portcullis runs them by name, and Kyverno in no defined order

@@ -209,7 +209,7 @@
   reason: The field asks for that
   directions: [admits-more, denies-more, other-object]
   policy: rule.family == 'cel' && rule.type == 'mutate' && rule.spec.?reinvocationPolicy.orValue('') == 'IfNeeded'
-  request: matched && rules.exists(r, r.writes.exists(w, rule.reads.exists(x, x.path == w.path)))
+  request: matched && rules.exists(r, r.writes.exists(w, rule.reads.exists(x, x.path == w.path || x.whole && w.path.startsWith(x.path + '/'))))
 - id: duplicate-items
   about: An ApplyConfiguration with two items of one name
   what: it is an error of the policy; Kyverno writes an invalid object
