@@ -92,6 +92,20 @@ TEST_F(Background, NamespacedGeneratingPoliciesDeleteNothing) {
   EXPECT_TRUE(of("NamespacedGeneratingPolicy").orphans);
 }
 
+TEST_F(Background, EmptyMembersDoNotChangeTheTypeOfARule) {
+  const std::string no_sources = R"("clone":{},"cloneList":{})";
+  const TriggerRule mutation =
+      Rule(R"("mutate":{"mutateExistingOnPolicyUpdate":true,"targets":[{"kind":"Secret"}]},)"
+           R"("generate":{)" +
+           no_sources + "}");
+  EXPECT_FALSE(mutation.generates);
+  EXPECT_TRUE(mutation.on_existing);
+  const TriggerRule generation = Rule(R"("mutate":{},"generate":{"name":"n",)" + no_sources + "}");
+  EXPECT_TRUE(generation.generates);
+  EXPECT_FALSE(generation.has_sources);
+  EXPECT_TRUE(generation.has_one_target);
+}
+
 TEST_F(Background, OrphaningIsNoEditOfARule) {
   const auto classic = [&](const std::string& more) {
     return Rule(R"("generate":{)" + more + R"("synchronize":true})");

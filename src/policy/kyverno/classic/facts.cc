@@ -118,7 +118,7 @@ FollowUp FollowUpOf(const Value& spec, const Value& rule, base::Arena& arena) {
   FollowUpRule& out = follow_up.rule;
   out.name = rule.StringAt("name");
   const Value generate = MapAt(rule, "generate");
-  out.generates = generate.size() != 0;
+  out.generates = TypeOfRule(rule) == RuleType::kGenerate;
   ReadDownstreams(generate, out);
   out.applies = IsOn(spec, "useServerSideApply");
   out.on_existing = out.generates ? BoolAt(generate, "generateExisting",
