@@ -2,8 +2,11 @@
 
 #include <gtest/gtest.h>
 
+#include <set>
+
 #include "differences/facts.h"
 #include "differences/finder.h"
+#include "json/json.h"
 
 namespace portcullis::differences {
 namespace {
@@ -22,6 +25,30 @@ TEST(DifferenceTable, MessagesHaveNoMarkdown) {
   const Table table = Table::Parse(files).value();
   EXPECT_EQ(table.At("a").message, "c[0] is kept. Look");
   EXPECT_FALSE(Table::Parse(std::vector{files[0], files[0]}).ok());
+}
+
+TEST(DifferenceTable, EmptySourcesAnnounceNothing) {
+  const Table table = Table::Parse(BuiltInFiles()).value();
+  const Finder finder = Finder::Compile(table).value();
+  const auto rows = [&](const std::string& source) {
+    base::Arena arena;
+    const std::string text = R"([
+        {"apiVersion":"kyverno.io/v2","kind":"PolicyException","metadata":{"name":"e"},
+         "spec":{"exceptions":[{"policyName":"p","ruleNames":["r"]}]}},
+        {"apiVersion":"kyverno.io/v1","kind":"ClusterPolicy","metadata":{"name":"p"},
+         "spec":{"rules":[{"name":"r","match":{"resources":{"kinds":["Namespace"]}},
+         "generate":{"synchronize":true,"kind":"Secret","name":"n",)" +
+                             source + "}}]}}]";
+    const doc::Value documents = json::Parse(text, arena).value();
+    const std::vector<Match> matches = finder.Find(documents.as_list(), arena).value();
+    std::set<std::string> out;
+    for (const Match& match : matches) out.insert(match.row->id);
+    return out;
+  };
+  EXPECT_EQ(rows(R"("data":{},"clone":{},"cloneList":{})"), rows(R"("data":{})"));
+  const std::set<std::string> of_clone = rows(R"("clone":{"name":"s"},"cloneList":{})");
+  EXPECT_TRUE(of_clone.contains("late-sources"));
+  EXPECT_TRUE(of_clone.contains("clones-outlive-rules"));
 }
 
 TEST(DifferenceFacts, ResourcesOfKinds) {

@@ -50,7 +50,7 @@
   policy: >-
     rule.type == 'exception' && rules.exists(r, r.type == 'delete' && (r.subject in rule.exempts || r.family == 'classic' &&
     rule.spec.?exceptions.orValue([]).exists(e, e.?policyName.orValue('') in [r.policy, r.ns + '/' + r.policy])) ||
-    r.subject in rule.exempts && r.generation.synchronize && (r.family == 'cel' || r.fields.exists(f, f.key in ['clone', 'cloneList'])))
+    r.subject in rule.exempts && r.generation.synchronize && (r.family == 'cel' || r.fields.exists(f, f.key in ['clone', 'cloneList'] && f.value != {})))
   request: >-
     m.?change.orValue('') in ['kept', 'not updated', 'not created'] && m.steps.filter(s, s.role == 'exception').reverse()[0].operation == 'WRITE' &&
     (rules.exists(r, r.type == 'delete') || rule.family == 'cel' && m.request.role in ['source', 'downstream', 'policy'] ||

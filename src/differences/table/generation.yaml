@@ -73,7 +73,7 @@
   reason: The order of a deployment should not matter
   directions: [other-object]
   policy: >-
-    rule.type == 'generate' && (rule.family == 'cel' ? rule.lookups.size() > 0 : rule.fields.exists(f, f.key in ['clone', 'cloneList']))
+    rule.type == 'generate' && (rule.family == 'cel' ? rule.lookups.size() > 0 : rule.fields.exists(f, f.key in ['clone', 'cloneList'] && f.value != {}))
   # It is cloned at the next retry, which can be some steps later.
   request: >-
     m.?change.orValue('') == 'created' && (m.request.role == 'source' && m.request.operation == 'WRITE' ||
@@ -131,7 +131,7 @@
   reason: Kyverno's own conformance suites expect them to stay
   directions: [other-object]
   policy: >-
-    rule.type == 'generate' && rule.fields.exists(f, f.key == 'clone' && f.path.startsWith('generate/')) &&
+    rule.type == 'generate' && rule.fields.exists(f, f.key == 'clone' && f.value != {} && f.path.startsWith('generate/')) &&
     rule.generation.synchronize && rule.spec.generate.?orphanDownstreamOnPolicyDelete.orValue(false) != true
   request: m.?change.orValue('') == 'kept' && m.request.role == 'policy' && m.request.operation == 'DELETE'
 - id: restored-again
