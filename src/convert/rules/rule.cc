@@ -60,23 +60,21 @@ bool IsMovedWhole(const Value& rule) {
 Selection SelectionOf(const autogen::ComputedRule& computed, Job& job) {
   const Value& rule = computed.rule;
   const Job::Place place(job, "match");
+  const bool follows = autogen::BodyOf(rule, "generate") != nullptr ||
+                       MapAt(rule, "mutate").Find("targets") != nullptr;
   Selection out;
   for (Resource& resource : ResourcesOf(MapAt(rule, "match"), job)) {
     if (resource.kind != "*" && !computed.IsFor(resource.kind)) continue;
     resource.rule_name = rule.StringAt("name");
     out.resources.push_back(resource);
     // Ephemeral containers change the Pod, so rules for Pods are about them too.
-    const bool checks = autogen::BodyOf(rule, "generate") == nullptr &&
-                        MapAt(rule, "mutate").Find("targets") == nullptr;
-    if (resource.kind == "Pod" && resource.subresource.empty() && checks) {
+    if (resource.kind == "Pod" && resource.subresource.empty() && !follows) {
       resource.subresource = "ephemeralcontainers";
       out.resources.push_back(resource);
     }
   }
   out.operations = {"CREATE", "UPDATE"};
   const bool names_delete = NamesOperation(MapAt(rule, "match"), "DELETE");
-  const bool follows = autogen::BodyOf(rule, "generate") != nullptr ||
-                       MapAt(rule, "mutate").Find("targets") != nullptr;
   if (autogen::BodyOf(rule, "validate") != nullptr || (follows && names_delete))
     out.operations.emplace_back("DELETE");
   if (std::ranges::any_of(out.resources, [](const Resource& r) {
