@@ -56,7 +56,7 @@ Value ConditionsFor(const Value& spec, const Expr& is_named, Rule rule, const So
   for (Resource& resource : rule.selection.resources) resource.is_controller = false;
   const Scope scope = ScopeOf(rule, source, job);
   const bool writes = autogen::BodyOf(rule.body, "generate") != nullptr ||
-                      MapAt(rule.body, "mutate").Find("targets") != nullptr;
+                      doc::Member(MapAt(rule.body, "mutate"), "targets") != nullptr;
   BlockReading reading = ReadingOf(rule, scope);
   if (writes) reading.operation = nullptr;
   reading.selects_namespaces = true;
@@ -71,7 +71,7 @@ Value ConditionsFor(const Value& spec, const Expr& is_named, Rule rule, const So
       And({is_own, is_named, InBlock(MapAt(spec, "match"), rule.selection, reading, job)}));
   const Verdict verdict = TranslateConditions(spec, "conditions", scope);
   if (IsFalse(Tidy(matches))) return {};
-  if (MapAt(rule.body, "mutate").Find("targets") != nullptr)
+  if (doc::Member(MapAt(rule.body, "mutate"), "targets") != nullptr)
     job.Decline(
         "an exception of a MutatingPolicy is about the targets, and a classic one about the "
         "trigger");

@@ -56,7 +56,7 @@ Patch LoopPatch(const Value& loop, PatchTarget target, const Scope& outer) {
   const Patch inner = PatchOf(loop, target, each.scope);
   const std::string_view order = loop.StringAt("order");
   const bool descends =
-      order.empty() ? loop.Find("patchStrategicMerge") != nullptr : order == "Descending";
+      order.empty() ? doc::Member(loop, "patchStrategicMerge") != nullptr : order == "Descending";
   Patch out{{}, Or(each.error, each.ForSome(inner.error))};
   out.adds_in_list = inner.adds_in_list;
   out.merges = inner.merges;
@@ -102,7 +102,7 @@ Patch PatchOf(const Value& owner, const PatchTarget& target, const Scope& scope)
   if (loops.size() > 1) scope.job().Decline("several loops within a loop are not converted");
   if (!loops.empty()) {
     const Job::Place place(scope.job(), "foreach[0]");
-    if (loops[0].Find("patchStrategicMerge") != nullptr)
+    if (doc::Member(loops[0], "patchStrategicMerge") != nullptr)
       scope.job().Decline("a strategic merge in a nested loop is not converted");
     return LoopPatch(loops[0], target, scope);
   }

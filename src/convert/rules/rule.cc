@@ -53,7 +53,7 @@ bool IsMovedWhole(const Value& rule) {
   const Value mutate = MapAt(rule, "mutate");
   return doc::Items(mutate, "targets").empty() &&
          std::ranges::none_of(doc::Items(mutate, "foreach"), [](const Value& loop) {
-           return loop.Find("foreach") != nullptr || loop.StringAt("order") == "Ascending";
+           return doc::Member(loop, "foreach") != nullptr || loop.StringAt("order") == "Ascending";
          });
 }
 
@@ -61,7 +61,7 @@ Selection SelectionOf(const autogen::ComputedRule& computed, Job& job) {
   const Value& rule = computed.rule;
   const Job::Place place(job, "match");
   const bool follows = autogen::BodyOf(rule, "generate") != nullptr ||
-                       MapAt(rule, "mutate").Find("targets") != nullptr;
+                       doc::Member(MapAt(rule, "mutate"), "targets") != nullptr;
   Selection out;
   for (Resource& resource : ResourcesOf(MapAt(rule, "match"), job)) {
     if (resource.kind != "*" && !computed.IsFor(resource.kind)) continue;

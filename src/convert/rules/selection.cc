@@ -104,7 +104,7 @@ class FilterTranslator {
     if (const Value* selector = doc::Member(resources, "selector"))
       tests.push_back(MatchesSelector(*selector, Labels(metadata_), job_));
     if (!doc::Items(resources, "namespaces").empty() ||
-        resources.Find("namespaceSelector") != nullptr)
+        doc::Member(resources, "namespaceSelector") != nullptr)
       tests.push_back(Namespaces(resources));
     if (!doc::Items(filter, "roles").empty() || !doc::Items(filter, "clusterRoles").empty())
       job_.Decline("CEL policies do not know the roles of the requester; use subjects");
@@ -262,7 +262,8 @@ bool NamesOperation(const Value& block, std::string_view operation) {
 bool SelectsByMetadata(const Value& block) {
   return std::ranges::any_of(FiltersOf(block).all, [](const Value& filter) {
     const Value resources = MapAt(filter, "resources");
-    return resources.Find("selector") != nullptr || resources.Find("annotations") != nullptr;
+    return doc::Member(resources, "selector") != nullptr ||
+           doc::Member(resources, "annotations") != nullptr;
   });
 }
 

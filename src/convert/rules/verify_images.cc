@@ -212,7 +212,7 @@ class ImageEntryConverter {
     Exprs tests;
     for (const Value& set : doc::Items(owner, "attestors")) {
       if (std::ranges::any_of(doc::Items(set, "entries"),
-                              [](const Value& e) { return e.Find("attestor") != nullptr; }))
+                              [](const Value& e) { return doc::Member(e, "attestor") != nullptr; }))
         job_.Decline("nested attestors are not converted");
       Exprs names;
       // The classic engine hands each attestor to its verifier in the form of the CEL policies.
