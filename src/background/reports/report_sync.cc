@@ -89,8 +89,9 @@ base::Result<std::vector<Finding>> ReportSync::Scan(const ApiResource& resource,
   if (metrics_ != nullptr) {
     const std::chrono::nanoseconds time = std::chrono::steady_clock::now() - begin;
     for (const Finding& finding : out)
-      metrics_->CountResult(*finding.policy, finding.rule, finding.outcome, {resource.kind},
-                            static_cast<std::uint64_t>(time.count()) / out.size());
+      metrics_->CountResult(*finding.policy, finding.rule,
+                            finding.is_unapplied ? policy::Outcome::kPass : finding.outcome,
+                            {resource.kind}, static_cast<std::uint64_t>(time.count()) / out.size());
   }
   std::erase_if(out, [&](const Finding& finding) {
     return !IsStored(policy::OutcomeName(finding.outcome), tuning_);

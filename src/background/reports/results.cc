@@ -140,6 +140,7 @@ base::Result<void> ScanAlone(Evaluator& evaluator, const PolicyEntry& policy,
       if (row.outcome == Outcome::kPass && answer.mutated) {
         finding.outcome = policy.info->scored ? Outcome::kFail : Outcome::kWarn;
         finding.message = "mutation is not applied";
+        finding.is_unapplied = true;
       }
     }
     out.push_back(std::move(finding));

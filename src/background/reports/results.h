@@ -38,6 +38,8 @@ struct Finding {
   std::string message;
   std::map<std::string, std::string> properties;
   std::vector<std::string> exceptions;  // "namespace/name"
+  // The mutation works, but the object lacks it. That fails in a report, and passes in metrics.
+  bool is_unapplied = false;
 
   static Finding Of(const PolicyEntry& policy, const policy::ResultRow& row,
                     const input::SecretMask& secrets);
