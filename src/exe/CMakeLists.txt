@@ -3,4 +3,13 @@ target_link_libraries(portcullis PRIVATE pc_cli pc_warnings)
 pc_link_fastest_first(portcullis)
 if(PORTCULLIS_STATIC)
   target_link_options(portcullis PRIVATE -static-pie -Wl,-z,relro,-z,now -Wl,--gc-sections -s)
+  # The table of relocations stays resident after the start. Packing it saves a megabyte, but the
+  # linker and the C library must both support that.
+  include(CheckCXXSymbolExists)
+  include(CheckLinkerFlag)
+  check_cxx_symbol_exists(DT_RELR elf.h PC_LIBC_READS_RELR)
+  check_linker_flag(CXX "-Wl,--fatal-warnings,-z,pack-relative-relocs" PC_LINKER_WRITES_RELR)
+  if(PC_LIBC_READS_RELR AND PC_LINKER_WRITES_RELR)
+    target_link_options(portcullis PRIVATE -Wl,-z,pack-relative-relocs)
+  endif()
 endif()
