@@ -53,12 +53,13 @@ bool RuleCovers(const RbacRule& rule, const AuthorizationRequest& request) {
 template <typename Groups>
 bool Applies(const RbacSubject& subject, const RbacBinding& binding, std::string_view username,
              const Groups& groups) {
-  if (subject.kind == "User") return username == subject.name;
-  if (subject.kind == "Group") {
+  const std::string_view kind = subject.kind;  // a view compares the lengths first
+  if (kind == "User") return username == subject.name;
+  if (kind == "Group") {
     return std::find(groups.begin(), groups.end(), subject.name) != groups.end();
   }
   constexpr std::string_view kAccount = "system:serviceaccount:";
-  if (subject.kind != "ServiceAccount" || !username.starts_with(kAccount)) return false;
+  if (kind != "ServiceAccount" || !username.starts_with(kAccount)) return false;
   const std::string& ns = subject.ns.empty() ? binding.ns : subject.ns;
   username.remove_prefix(kAccount.size());
   return !ns.empty() && username.starts_with(ns) && username.substr(ns.size()).starts_with(':') &&
@@ -220,18 +221,16 @@ AuthorizationDecision RbacAuthorizer::Authorize(const AuthorizationRequest& requ
 void RbacAuthorizer::VisitRoles(
     std::string_view username, std::span<const std::string_view> groups,
     absl::FunctionRef<void(std::string_view ns, std::string_view name)> visit) const {
-  const auto visit_binding = [&](const RbacBinding& binding) {
+  const auto visit_binding = [&](const RbacBinding& binding, bool is_builtin) {
     const bool applies = std::any_of(
         binding.subjects.begin(), binding.subjects.end(),
         [&](const RbacSubject& subject) { return Applies(subject, binding, username, groups); });
-    if (!applies) return;
+    if (!applies || (is_builtin && IsReplaced(binding))) return;
     if (binding.role_kind == "ClusterRole") visit({}, binding.role_name);
     if (binding.role_kind == "Role" && !binding.cluster) visit(binding.ns, binding.role_name);
   };
-  for (const RbacBinding& binding : own_.bindings) visit_binding(binding);
-  for (const RbacBinding& binding : BuiltinRbac().bindings) {
-    if (!IsReplaced(binding)) visit_binding(binding);
-  }
+  for (const RbacBinding& binding : own_.bindings) visit_binding(binding, false);
+  for (const RbacBinding& binding : BuiltinRbac().bindings) visit_binding(binding, true);
 }
 
 }  // namespace portcullis::apiserver

@@ -260,12 +260,18 @@ class Run {
          error});
   }
 
-  // Null: the policy sees the request as it is.
-  const schema::Kind* VersionOf(const PolicySet::Member& member, std::uint32_t number) const {
+  bool MayConvert() {
     // The controllers watch the version that a policy names.
-    const bool is_watched = options_.purpose == policy::Purpose::kBackground;
-    if (!options_.matches_equivalents || is_watched || member.set->info(number).type == nullptr)
-      return nullptr;
+    if (!may_convert_)
+      may_convert_ = options_.matches_equivalents &&
+                     options_.purpose != policy::Purpose::kBackground &&
+                     HasOtherVersions(context_.match_context());
+    return *may_convert_;
+  }
+
+  // Null: the policy sees the request as it is.
+  const schema::Kind* VersionOf(const PolicySet::Member& member, std::uint32_t number) {
+    if (!MayConvert() || member.set->info(number).type == nullptr) return nullptr;
     const schema::Kind* version =
         VersionToConvertTo(member.index.entry(number), context_.match_context());
     // A native policy converts the object itself.
@@ -332,6 +338,8 @@ class Run {
       if (Ended()) return;
       const PolicySet::Member& member = set_.families()[i];
       if (!member.set->takes_part(phase) || HasRefused(i) || !FindCandidates(member)) continue;
+      // Most candidates give one row, and rows are costly to move.
+      if (verdict_.want_rows) verdict_.rows.reserve(std::min<std::size_t>(candidates_.size(), 64));
       InTheirVersions(member, [&](std::span<const std::uint32_t> policies) {
         member.set->Evaluate(phase, policies, context_, verdict_);
       });
@@ -428,6 +436,7 @@ class Run {
   base::ArenaVector<std::uint32_t> candidates_;
   base::ArenaVector<const policy::PolicyInfo*> unconverted_;
   doc::Value defaulted_;  // the last object that is known to have its defaults
+  std::optional<bool> may_convert_;
   bool ends_with_rules_ = false;
   std::uint64_t refused_ = 0;  // where all are heard: the families that refused, a bit for each
   // Policies that cannot be about the request are asked, so that they say why.

@@ -49,6 +49,15 @@ match::GroupVersionKind BodyKind(const match::AdmissionRequest& request,
 
 }  // namespace
 
+bool HasOtherVersions(const match::MatchContext& context) {
+  if (context.types == nullptr) return false;
+  const match::GroupVersionResource& own = context.request.resource;
+  return std::ranges::any_of(match::EquivalentKinds(*context.types, own.group, own.resource),
+                             [&](const schema::Kind* kind) {
+                               return kind->group != own.group || kind->version != own.version;
+                             });
+}
+
 const schema::Kind* VersionToConvertTo(const policy::IndexEntry& entry,
                                        const match::MatchContext& context) {
   const match::AdmissionRequest& request = context.request;

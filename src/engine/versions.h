@@ -12,6 +12,9 @@
 
 namespace portcullis::engine {
 
+// Whether the requested resource exists in another version or group. If not, nothing is converted.
+bool HasOtherVersions(const match::MatchContext& context);
+
 // The version of the requested resource that the policy names, if it does not name the version of
 // the request. Otherwise null.
 const schema::Kind* VersionToConvertTo(const policy::IndexEntry& entry,

@@ -122,7 +122,7 @@ void Attempt::Start(const policy::PolicyInfo& policy) {
   }
   if (!in_.timed_by && in_.times == nullptr) return;
   timed_ = &policy;
-  timed_since_ = std::chrono::steady_clock::now();
+  if (!timed_since_) timed_since_ = std::chrono::steady_clock::now();
 }
 
 void Attempt::Stop() {
@@ -131,8 +131,12 @@ void Attempt::Stop() {
     session_->SetPolicy(nullptr);
     session_->SetDeadline(in_.review.deadline);
   }
-  if (timed_ == nullptr) return;
-  const background::PolicyTime time{std::exchange(timed_, nullptr), NanosecondsSince(timed_since_)};
+  const std::optional<Time> begin = std::exchange(timed_since_, std::nullopt);
+  if (timed_ == nullptr || !begin) return;
+  timed_since_ = std::chrono::steady_clock::now();
+  const background::PolicyTime time{
+      std::exchange(timed_, nullptr),
+      static_cast<std::uint64_t>(std::chrono::nanoseconds(*timed_since_ - *begin).count())};
   if (in_.times != nullptr) {
     if (in_.times->empty() || in_.times->back().policy != time.policy)
       in_.times->push_back({time.policy});

@@ -73,7 +73,9 @@ class Attempt final : private webhooks::RequestSetup, private policy::PolicyTime
   bool skips_tenants_ = false;  // it mutates what our controllers write for a cluster-wide policy
   bool is_late_ = false;        // the remaining time belongs to enforcing policies
   const policy::PolicyInfo* timed_ = nullptr;
-  Time timed_since_;
+  // Each Start directly follows a Stop. If that has ended a policy, they share a reading of the
+  // clock.
+  std::optional<Time> timed_since_;
 };
 
 }  // namespace portcullis::server

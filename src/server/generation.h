@@ -11,10 +11,10 @@
 #include <memory>
 #include <mutex>
 #include <string>
-#include <unordered_map>
-#include <unordered_set>
 #include <vector>
 
+#include "absl/container/flat_hash_map.h"
+#include "absl/container/flat_hash_set.h"
 #include "engine/snapshot.h"
 #include "server/exception_uses.h"
 #include "server/policy_folder.h"
@@ -33,10 +33,10 @@ struct Generation : ServedPolicies {
 
   // The counters of each policy. They are shared by the generations that have it.
   std::vector<std::shared_ptr<telemetry::PolicyCounters>> counters;
-  std::unordered_map<const policy::PolicyInfo*, telemetry::PolicyCounters*> counters_of;
+  absl::flat_hash_map<const policy::PolicyInfo*, telemetry::PolicyCounters*> counters_of;
   ExceptionUses exception_uses;
   // Policies whose failures are not told when the request passes.
-  std::unordered_set<const policy::PolicyInfo*> unreported;
+  absl::flat_hash_set<const policy::PolicyInfo*> unreported;
 };
 
 class Publisher {

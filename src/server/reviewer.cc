@@ -372,8 +372,9 @@ void Reviewer::Count(const Generation& generation, const webhooks::Reply& reply,
       if (!row.exceptions.empty()) cell.excepted.Add();
     }
     generation.exception_uses.Count(row);
+    if (!Failed(row)) continue;
     const bool is_quiet = reply.answer.allowed && generation.unreported.contains(row.policy);
-    if (Failed(row) && !is_quiet) LogResult(reply, row, traceparent);
+    if (!is_quiet) LogResult(reply, row, traceparent);
   }
 }
 

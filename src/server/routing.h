@@ -20,10 +20,10 @@
 #include <set>
 #include <string>
 #include <string_view>
-#include <unordered_map>
-#include <unordered_set>
 #include <vector>
 
+#include "absl/container/flat_hash_map.h"
+#include "absl/container/flat_hash_set.h"
 #include "controllers/loaded_state.h"
 #include "webhooks/endpoint.h"
 #include "webhooks/generate.h"
@@ -36,7 +36,7 @@ namespace portcullis::server {
 struct RoutedHook {
   // An evaluation could not be interrupted in time: until then, its requests skip the event loops.
   mutable std::atomic<std::chrono::steady_clock::time_point> blocking_until;
-  std::unordered_set<const policy::PolicyInfo*> policies;
+  absl::flat_hash_set<const policy::PolicyInfo*> policies;
   bool enforces = false;  // one of them does
 };
 
@@ -91,8 +91,8 @@ class Routing {
   std::map<std::string, controllers::NativeForm> native_;
   std::vector<std::string> configurations_;
   std::map<std::string, RoutedHook, std::less<>> hooks_;
-  std::unordered_map<const policy::PolicyInfo*, PolicyTraits> traits_;
-  std::unordered_set<const policy::PolicyInfo*> recorded_;
+  absl::flat_hash_map<const policy::PolicyInfo*, PolicyTraits> traits_;
+  absl::flat_hash_set<const policy::PolicyInfo*> recorded_;
 };
 
 // The policies that one call evaluates. It borrows its arguments.

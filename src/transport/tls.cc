@@ -235,6 +235,8 @@ std::size_t TlsStream::Read(char* buffer, std::size_t size, std::string* out) {
   std::size_t total = 0;
   // One call gives at most one record.
   while (total < size) {
+    // OpenSSL would allocate a buffer only to find that nothing has arrived.
+    if (state_ == State::kOpen && in_.empty() && SSL_has_pending(ssl_) == 0) break;
     ERR_clear_error();
     std::size_t got = 0;
     const int result = SSL_read_ex(ssl_, buffer + total, size - total, &got);
