@@ -7,6 +7,7 @@ import argparse
 import contextlib
 import importlib
 import json
+import os
 import pathlib
 import shutil
 import statistics
@@ -24,6 +25,15 @@ Samples = tuple[list[float], list[float]]  # of the old and the new executable
 Row = tuple[str, list[float], list[float]]  # what was measured, and those samples
 
 
+def uncached_copy(executable: pathlib.Path, directory: pathlib.Path) -> str:
+    """How much of an executable becomes resident depends on how it got into the page cache. A copy starts as on a new node."""
+    directory.mkdir(parents=True, exist_ok=True)
+    with open(shutil.copy(executable, directory.resolve() / "portcullis"), "rb") as copy:
+        os.fsync(copy)
+        os.posix_fadvise(copy.fileno(), 0, 0, os.POSIX_FADV_DONTNEED)
+        return str(copy.name)
+
+
 def in_turns(rounds: int) -> list[int]:
     """0 is the old executable and 1 the new one. Neither always goes first."""
     return [side for number in range(rounds) for side in ((1, 0) if number % 2 else (0, 1))]
@@ -34,14 +44,16 @@ def webhook_cost(binaries: list[str], folder: pathlib.Path, path: str, rounds: i
     cpu: Samples = ([], [])
     memory: Samples = ([], [])
     work = folder.parent
-    with contextlib.ExitStack() as stack:
-        servers = [stack.enter_context(bench_serve.serving(work, folder, binary=one)) for one in binaries]
-        for port, process, _ in servers:
-            bench_serve.load(work, port, path, process.pid, 16, 2000, bodies=bodies)  # warm-up
-        for side in in_turns(rounds * TURNS):
-            port, process, _ = servers[side]
-            cpu[side].append(bench_serve.load(work, port, path, process.pid, 16, 2000, bodies=bodies)["cpu_us"])
-            if len(cpu[side]) % TURNS == 0:
+    for _ in range(rounds):
+        # Each round has new processes, because their layout in memory alone moves the ratio by up to a tenth.
+        with contextlib.ExitStack() as stack:
+            servers = [stack.enter_context(bench_serve.serving(work, folder, binary=one)) for one in binaries]
+            for port, process, _ in servers:
+                bench_serve.load(work, port, path, process.pid, 16, 2000, bodies=bodies)  # warm-up
+            for side in in_turns(TURNS):
+                port, process, _ = servers[side]
+                cpu[side].append(bench_serve.load(work, port, path, process.pid, 16, 2000, bodies=bodies)["cpu_us"])
+            for side, (port, process, _) in enumerate(servers):
                 bench_serve.get(port, "/metrics").read()
                 bench_serve.get(port, "/readyz").read()
                 memory[side].append(bench_serve.megabytes(process.pid))
@@ -132,7 +144,7 @@ def main() -> int:
     parser.add_argument("--limit", type=float, default=1.05)
     parser.add_argument("--kyverno-compat", action="store_true")
     args = parser.parse_args()
-    binaries, worst = [str(args.old.resolve()), str(args.new.resolve())], 0.0
+    binaries, worst = [uncached_copy(args.old, args.work / "old"), uncached_copy(args.new, args.work / "new")], 0.0
     parts = [webhook_cpu(binaries, args.work, args.rounds), controller_memory(binaries, args.objects, min(args.rounds, 3))]
     for rows in [compat_cost(binaries, args.work, args.rounds)] if args.kyverno_compat else parts:
         for what, old, new in rows:
