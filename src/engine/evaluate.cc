@@ -265,7 +265,7 @@ class Run {
     if (!may_convert_)
       may_convert_ = options_.matches_equivalents &&
                      options_.purpose != policy::Purpose::kBackground &&
-                     HasOtherVersions(context_.match_context());
+                     !HasOneVersion(request_.resource);
     return *may_convert_;
   }
 

@@ -1,7 +1,9 @@
 #include "engine/versions.h"
 
 #include <algorithm>
+#include <tuple>
 
+#include "absl/container/flat_hash_set.h"
 #include "apiserver/convert.h"
 #include "base/text.h"
 
@@ -49,13 +51,18 @@ match::GroupVersionKind BodyKind(const match::AdmissionRequest& request,
 
 }  // namespace
 
-bool HasOtherVersions(const match::MatchContext& context) {
-  if (context.types == nullptr) return false;
-  const match::GroupVersionResource& own = context.request.resource;
-  return std::ranges::any_of(match::EquivalentKinds(*context.types, own.group, own.resource),
-                             [&](const schema::Kind* kind) {
-                               return kind->group != own.group || kind->version != own.version;
-                             });
+bool HasOneVersion(const match::GroupVersionResource& resource) {
+  using Key = std::tuple<std::string_view, std::string_view, std::string_view>;
+  static const auto* const resources = [] {
+    const schema::TypeTable& builtin = schema::TypeTable::Builtin();
+    auto* out = new absl::flat_hash_set<Key>;
+    for (const schema::Kind& kind : schema::kBuiltinKinds) {
+      if (match::EquivalentKinds(builtin, kind.group, kind.plural).size() == 1)
+        out->insert({kind.group, kind.version, kind.plural});
+    }
+    return out;
+  }();
+  return resources->contains(Key{resource.group, resource.version, resource.resource});
 }
 
 const schema::Kind* VersionToConvertTo(const policy::IndexEntry& entry,

@@ -12,8 +12,8 @@
 
 namespace portcullis::engine {
 
-// Whether the requested resource exists in another version or group. If not, nothing is converted.
-bool HasOtherVersions(const match::MatchContext& context);
+// Whether the resource is built in and exists in no other version or group, as most do.
+bool HasOneVersion(const match::GroupVersionResource& resource);
 
 // The version of the requested resource that the policy names, if it does not name the version of
 // the request. Otherwise null.

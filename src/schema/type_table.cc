@@ -70,17 +70,6 @@ std::span<const Kind> BuiltinNamed(std::string_view kind) {
                                static_cast<std::size_t>(last - first));
 }
 
-// In the order of kBuiltinKinds.
-std::span<const Kind* const> BuiltinWithPlural(std::string_view plural) {
-  static const auto* const sorted = [] {
-    auto* out = new std::vector<const Kind*>;
-    for (const Kind& kind : kBuiltinKinds) out->push_back(&kind);
-    std::ranges::stable_sort(*out, {}, &Kind::plural);
-    return out;
-  }();
-  return std::ranges::equal_range(*sorted, plural, {}, &Kind::plural);
-}
-
 bool EqualsIgnoringCase(std::string_view a, std::string_view b) {
   const auto lower = [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c; };
   return a.size() == b.size() && std::equal(a.begin(), a.end(), b.begin(),
@@ -218,8 +207,8 @@ std::vector<const Kind*> TypeTable::EquivalentVersions(std::string_view group,
                                                        std::string_view plural) const {
   std::vector<const Kind*> found;
   if (plural.empty()) return found;
-  for (const Kind* kind : BuiltinWithPlural(plural)) {
-    if (kind->group == group) found.push_back(kind);
+  for (const Kind& kind : kBuiltinKinds) {
+    if (kind.group == group && kind.plural == plural) found.push_back(&kind);
   }
   if (!found.empty()) return found;
   for (const Kind* kind : custom_) {
