@@ -63,6 +63,14 @@ def leave_out(reason):
     sys.exit(0)
 
 
+def has_kubernetes(version, part):
+    """Whether the cluster has that version or a later one. If not, `part` of the scenario is reported as skipped."""
+    if int(programs.version().split(".")[1]) >= int(version.split(".")[1]):
+        return True
+    print(f"---- {part} needs Kubernetes {version}", flush=True)
+    return False
+
+
 def free_port(neighbours=1):
     """Below 32768: above, other programs' outgoing connections take ports."""
     while True:

@@ -6,7 +6,7 @@ import time
 from background.common import ALL, LABEL, TRIGGER_NAME, account, becomes, data_of, generates, generating, rule_policy, settle, start, stop, stored, writes
 from safety.installation import eventually
 from safety.objects import mutating, rules, thing
-from stage import check
+from stage import check, has_kubernetes
 
 V1, V2 = {"v": "1"}, {"v": "2"}
 
@@ -218,11 +218,13 @@ def test_mutates_once_and_through_subresources(site, ns):
                            mutate={"targets": [{"apiVersion": version, "kind": kind, "name": name, "namespace": ns}], "patchStrategicMerge": patch})
 
     site.enact(patches("counter", "ConfigMap", {"data": {"marks": "{{target.data.marks}}x"}}),
-               patches("app", "Deployment/scale", {"spec": {"replicas": 3}}, "apps/v1"),
-               mutating("resize", "[JSONPatch{op: 'replace', path: '/spec/containers/0/resources/requests/cpu', value: '200m'}]", ns,
-                        evaluation={"mutateExisting": {"enabled": True}}, targetMatchConstraints=rules("pods/resize", operations=["UPDATE"])))
+               patches("app", "Deployment/scale", {"spec": {"replicas": 3}}, "apps/v1"))
+    if resizes := has_kubernetes("1.33", "pods/resize"):
+        site.enact(mutating("resize", "[JSONPatch{op: 'replace', path: '/spec/containers/0/resources/requests/cpu', value: '200m'}]", ns,
+                            evaluation={"mutateExisting": {"enabled": True}}, targetMatchConstraints=rules("pods/resize", operations=["UPDATE"])))
     site.put(counter)
-    becomes("pods/resize", lambda: stored(site, pod)["spec"]["containers"][0]["resources"]["requests"], {"cpu": "200m"})
+    if resizes:
+        becomes("pods/resize", lambda: stored(site, pod)["spec"]["containers"][0]["resources"]["requests"], {"cpu": "200m"})
     becomes("deployments/scale", lambda: stored(site, app)["spec"]["replicas"], 3)
     settle(replica)
     check("its own write is no trigger", data_of(site, "counter", ns) == {"marks": "-x"}, data_of(site, "counter", ns))

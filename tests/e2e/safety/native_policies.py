@@ -45,6 +45,18 @@ def in_webhook(site, name, kind="validating"):
     return any(name in hook["clientConfig"]["service"]["path"].split("/") for hook in site.registered(kind))
 
 
+def restart_after_hand_over(site, replica, marked):
+    replica.process.send_signal(stage.signal.SIGINT)
+    replica.process.wait()
+    site.expect("the API server denies alone", BAD, "ValidatingAdmissionPolicy 'vpol-moved'")
+    check("it mutates alone, once", site.create(marked).document["data"] == {"marks": "x"})
+    site.expect("the selector is translated", config_map("c"))
+    replica = site.replica(*FLAGS)
+    writes = [call for call in replica.proxy.calls if call[0] != "GET" and "admissionregistration" in call[1]]
+    check("a restart writes nothing", not writes, writes)
+    return replica
+
+
 def test_hand_over_has_no_gap(site):
     replica = start(site)
     policy = validating("moved", NOT_BAD)
@@ -52,7 +64,8 @@ def test_hand_over_has_no_gap(site):
                       match={"objectSelector": {"matchLabels": {"mark": ""}}})
     marked = config_map("c", labels={"mark": ""}, marks="")
     site.enact(policy, marker)
-    remove_later(site, policy, marker)
+    moving = [policy, marker] if stage.has_kubernetes("1.36", "the hand-over of a mutation") else [policy]
+    remove_later(site, *moving)
     replica.proxy.lag = 0.4
 
     def send(api):
@@ -62,23 +75,20 @@ def test_hand_over_has_no_gap(site):
     with stage.Load(1, send) as load:
         site.patch(policy, {"spec": autogen()})
         site.patch(marker, {"spec": autogen(kind="mutating")})
-        check("both are generated", eventually(lambda: outcome(site, policy) is True and outcome(site, marker) is True), replica.log())
-        check("both have left the webhook", not in_webhook(site, "moved") and not site.registered("mutating"), site.registered())
-        replica.process.send_signal(stage.signal.SIGINT)
-        replica.process.wait()
-        site.expect("the API server denies alone", BAD, "ValidatingAdmissionPolicy 'vpol-moved'")
-        check("it mutates alone, once", site.create(marked).document["data"] == {"marks": "x"})
-        site.expect("the selector is translated", config_map("c"))
-        replica = site.replica(*FLAGS)
-        writes = [call for call in replica.proxy.calls if call[0] != "GET" and "admissionregistration" in call[1]]
-        check("a restart writes nothing", not writes, writes)
+        check("they are generated", eventually(lambda: all(outcome(site, one) is True for one in moving)), replica.log())
+        check("the validation has left the webhook", not in_webhook(site, "moved"), site.registered())
+        check("so has the mutation, if it can", bool(site.registered("mutating")) != (marker in moving), site.registered("mutating"))
+        if marker in moving:
+            replica = restart_after_hand_over(site, replica, marked)
+        else:
+            check("the status says why it stays", eventually(lambda: "does not serve" in str(outcome(site, marker))), outcome(site, marker))
 
         replica.proxy.fail("webhookconfigurations/portcullis", 500)
         site.patch(policy, {"spec": {"validations": [{"expression": NOT_BAD + " && hash.md5('a') != ''", "message": "moved says no"}]}})
         site.patch(marker, {"spec": autogen(False, "mutating")})
         check("it stays while the webhook cannot be registered", not eventually(lambda: "spec" not in site.get(native("vpol-moved")), 4))
         replica.proxy.heal()
-        check("then the native objects go", eventually(lambda: all("spec" not in site.get(o) for o in site.created[-4:])), replica.log())
+        check("then the native objects go", eventually(lambda: all("spec" not in site.get(o) for o in site.created[-2 * len(moving):])), replica.log())
         check("the webhook takes over", eventually(lambda: "admission webhook" in site.create(BAD).message))
         check("the status says why", "undeclared reference" in outcome(site, policy), outcome(site, policy))
         load.wait(20)
