@@ -30,11 +30,11 @@ import closing  # noqa: E402
 import programs  # noqa: E402
 import server  # noqa: E402
 from cluster import ADM, FAMILIES, Cluster  # noqa: E402
+from tally import SLOWDOWN  # noqa: E402
 
 os.environ["PORTCULLIS_REGISTRY_HOSTS"] = "127.0.0.1,localhost"  # servers contact no public registry
 BINARY = os.environ.get("PORTCULLIS", str(ROOT / "build/release/bin/portcullis"))
 CACHE = programs.CACHE
-SLOWDOWN = int(os.environ.get("PORTCULLIS_E2E_SLOWDOWN", "1"))  # of a sanitized executable
 SAMPLE = int(os.environ.get("PORTCULLIS_E2E_SAMPLE", "1"))  # the long scenarios do one part in so many; see sampling.py
 PATIENCE = 30 * SLOWDOWN  # seconds for what takes milliseconds on an idle machine
 PORTS = range(*map(int, os.environ.get("PORTCULLIS_E2E_PORTS", "20000-32000").split("-")))  # ./run gives each scenario its own

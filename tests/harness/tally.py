@@ -11,6 +11,7 @@ import tempfile
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 CACHE = pathlib.Path(os.environ.get("XDG_CACHE_HOME") or pathlib.Path.home() / ".cache") / "portcullis"
 CORPUS = pathlib.Path(os.environ.get("PORTCULLIS_CORPUS") or CACHE / "corpus").resolve()
+SLOWDOWN = int(os.environ.get("PORTCULLIS_SLOWDOWN", "1"))  # multiplies timeouts, for a sanitized or unoptimised build
 CLOSING = re.compile(r"^(\d+) passed, (\d+) failed(?:, (\d+) skipped)?$", re.M)
 SKIP = re.compile(r"^(?:---- |left out: )(.*)$", re.M)
 running = set()
@@ -25,7 +26,7 @@ class Result:
     note: str = ""
 
 
-def run(command, timeout=1200):
+def run(command, timeout=1200 * SLOWDOWN):
     """Exit status and output. Whatever the command has started ends with it."""
     with tempfile.TemporaryFile() as log:
         try:
