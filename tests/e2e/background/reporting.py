@@ -155,7 +155,8 @@ def test_a_new_schedule_has_missed_nothing(site, ns):
     site.put(thing("ConfigMap", "stale", ns, data={"state": "stale"}), policy | {"spec": policy["spec"] | {"schedule": "0 0 29 2 *"}})
     settle(replica, 9)
     site.patch(policy, {"spec": {"schedule": "@every 8s"}})
-    check("the edit deletes nothing", not eventually(lambda: data_of(site, "stale", ns) is None, 2))
+    time.sleep(2)  # `eventually` would wait longer under a sanitizer, until the schedule is due
+    check("the edit deletes nothing", data_of(site, "stale", ns) is not None)
     becomes("the schedule does", lambda: data_of(site, "stale", ns), None)
 
 
