@@ -162,7 +162,7 @@ class TestRun {
 
   // By any thread.
   void Evaluate(FileRun& file) const {
-    input::SecretMask secrets(secrets_.is_on());
+    input::SecretMask secrets(!args_.show_secrets);
     TestCollector collector;
     DiagnosticSink reading(&collector, false, nullptr, &secrets);
     file.source = std::make_unique<TestSource>(file.path, reading);
