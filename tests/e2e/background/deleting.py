@@ -269,15 +269,17 @@ def test_failing_exception_stops_everything(site, ns):
     site.enact(copies("copied", ns, "default"))
     site.put(account("a", ns))
     becomes("it copies", lambda: data_of(site, "copied", ns), V1)
-    loaded = replica.generation()
+    settle(replica)  # a run that has begun ends with the policies that it began with
+    loads = replica.log().count("policies are in force")  # the generation also rises when an object changes that a policy reads
     site.put(thing("PolicyException", "faulty", ns, CEL, spec={"policyRefs": [{"kind": "GeneratingPolicy", "name": "copied"}],
                                                              "matchConditions": [{"name": "c", "expression": "object.metadata.labels.missing == 'x'"}]}))
-    assert eventually(lambda: replica.generation() > loaded)
+    assert eventually(lambda: replica.log().count("policies are in force") > loads)
     site.patch(thing("ConfigMap", "copied", "default"), {"data": V2})
     check("the error names the exception", eventually(lambda: any("background work failed" in line and "faulty" in line for line in replica.log().splitlines())))
     site.remove(thing("ConfigMap", "copied", "default"))
     assert eventually(lambda: backlog(site, "failed"), 60)
-    check("the clone is neither updated nor deleted", data_of(site, "copied", ns) == V1 and not backlog(site, "deleting"))
+    found = data_of(site, "copied", ns), backlog(site, "deleting")
+    check("the clone is neither updated nor deleted", found == (V1, []), (found, replica.log()[-2500:]))
 
 
 def test_edited_rule_waits(site, ns):
