@@ -19,7 +19,9 @@ import yaml
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 sys.path.append(str(ROOT / "tests/harness"))
 import closing  # noqa: E402
+from tally import use_installed_programs  # noqa: E402
 
+use_installed_programs()
 BINARY = os.environ.get("PORTCULLIS", str(ROOT / "build/release/bin/portcullis"))
 SEED = int(os.environ.get("PORTCULLIS_SEED", "1"))
 ROUNDS = int(os.environ.get("PORTCULLIS_ROUNDS", "3"))

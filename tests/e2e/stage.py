@@ -30,8 +30,9 @@ import closing  # noqa: E402
 import programs  # noqa: E402
 import server  # noqa: E402
 from cluster import ADM, FAMILIES, Cluster  # noqa: E402
-from tally import SLOWDOWN  # noqa: E402
+from tally import SLOWDOWN, use_installed_programs  # noqa: E402
 
+use_installed_programs()
 os.environ["PORTCULLIS_REGISTRY_HOSTS"] = "127.0.0.1,localhost"  # servers contact no public registry
 BINARY = os.environ.get("PORTCULLIS", str(ROOT / "build/release/bin/portcullis"))
 CACHE = programs.CACHE

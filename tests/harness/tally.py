@@ -26,6 +26,11 @@ class Result:
     note: str = ""
 
 
+def use_installed_programs():
+    """Adds what ./dev has installed to the PATH, for a script that ./dev did not start."""
+    os.environ["PATH"] += f":{CACHE}/clients/bin:{CACHE}/cosign/bin:{CACHE}/registry/usr/bin"
+
+
 def run(command, timeout=1200 * SLOWDOWN):
     """Exit status and output. Whatever the command has started ends with it."""
     with tempfile.TemporaryFile() as log:
