@@ -235,6 +235,33 @@ TEST_F(Background, AnUpdateIsRecognisedOnlyOnceItIsStored) {
   }
 }
 
+TEST_F(Background, OnlyAWholeVersionOfTheSameObjectLiesBetween) {
+  const auto object = [&](std::string_view version, std::string_view uid = "a") {
+    return MapOf(arena_, {{"apiVersion", "v1"},
+                          {"kind", "ConfigMap"},
+                          {"metadata", MapOf(arena_, {{"uid", uid}, {"resourceVersion", version}})},
+                          {"data", MapOf(arena_, {{"version", version}})}});
+  };
+  const auto update = [&](const Value& from, std::string_view api_version = "v1") {
+    match::AdmissionRequest request;
+    request.operation = Operation::kUpdate;
+    request.kind.version = api_version;
+    request.old_object = from;
+    request.object = object("0");
+    return request;
+  };
+  const match::AdmissionRequest request = update(object("9"));
+  for (int version = 8; version < 13; ++version) {
+    const match::AdmissionRequest other = update(object(std::to_string(version)));
+    EXPECT_EQ(StartsBetween(other, request, object("11")), version == 10) << version;
+    EXPECT_EQ(StartsBetween(other, request, Value()), version > 9) << version;
+  }
+  EXPECT_FALSE(StartsBetween(update(object("10", "b")), request, Value()));
+  EXPECT_FALSE(StartsBetween(update(object("10"), "v2"), request, Value()));
+  EXPECT_FALSE(
+      StartsBetween(update(doc::WithoutEntry(arena_, object("10"), "data")), request, Value()));
+}
+
 TEST_F(Background, SynchronizingKeepsOnlyWhatKubernetesWrote) {
   const Value live = Json(
       R"({"metadata":{"uid":"1","finalizers":["f"],"labels":{"pod-security.kubernetes.io/enforce":"privileged"},

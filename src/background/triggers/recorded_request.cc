@@ -17,7 +17,7 @@ namespace {
 using doc::Value;
 using match::Operation;
 
-// The object as an update has left it, if that was stored. `stored` is its current version.
+// The object as an update has left it, if that was stored. `stored` is a later version.
 base::Result<Value> AfterUpdate(ClusterClient& client, const match::AdmissionRequest& request,
                                 const ObjectRef& ref, const Value& stored, base::Arena& arena) {
   const auto history =
@@ -64,6 +64,9 @@ Value WithoutContent(const Value& object, base::Arena& arena) {
                        {"kind", object.StringAt("kind")},
                        {"metadata", MapAt(object, "metadata")}});
 }
+
+// Whether it has more than the three fields that WithoutContent leaves.
+bool HasContent(const Value& object) { return object.is_map() && object.size() > 3; }
 
 JournalEntry WholeEntryFor(const match::AdmissionRequest& request,
                            std::span<const TriggerRule* const> rules, bool is_excluded) {
@@ -198,6 +201,19 @@ bool HasChanges(const Value& after, const Value& from, const Value& to) {
   };
   return (to.is_null() || std::ranges::all_of(to.as_map(), holds)) &&
          (from.is_null() || std::ranges::all_of(from.as_map(), holds));
+}
+
+bool StartsBetween(const match::AdmissionRequest& other, const match::AdmissionRequest& request,
+                   const Value& later) {
+  const Value seen = other.old_object;
+  if (request.operation != Operation::kUpdate || other.kind != request.kind ||
+      MetadataField(seen, "uid") != MetadataField(request.old_object, "uid"))
+    return false;
+  // EntryFor may have left its content out.
+  if (!HasContent(seen) && (HasContent(other.object) || HasContent(request.object))) return false;
+  const std::string_view version = MetadataField(seen, "resourceVersion");
+  return kube::IsOlder(MetadataField(request.old_object, "resourceVersion"), version) &&
+         (later.is_null() || kube::IsOlder(version, MetadataField(later, "resourceVersion")));
 }
 
 base::Result<Fate> FateOf(ClusterClient& client, const PolicyView& view,

@@ -37,14 +37,19 @@ std::string OriginOf(const std::string& request, const TriggerRule& rule);
 // Whether `after` has every change that leads from `from` to `to`.
 bool HasChanges(const doc::Value& after, const doc::Value& from, const doc::Value& to);
 
-// What has become of an admitted request. `stored` is the object that it is about, read afterwards;
-// null if there is none. Blocks.
+// Whether `request` is an update, and the old object of `other` is a version between the one that
+// the update replaces and `later`. That is null if the object is gone.
+bool StartsBetween(const match::AdmissionRequest& other, const match::AdmissionRequest& request,
+                   const doc::Value& later);
+
+// What has become of an admitted request. `stored` is the object that it is about, as it was seen
+// afterwards; null if there is none. Blocks.
 base::Result<Fate> FateOf(ClusterClient& client, const PolicyView& view,
                           const match::AdmissionRequest& request, std::int64_t admitted,
                           const ObjectRef& ref, const doc::Value& stored);
 
 // A request that was stored, as JSON. Like Kyverno, a classic generate rule sees the object with
-// the resourceVersion that storing gave it. `stored` is the object now. Blocks.
+// the resourceVersion that storing gave it. `stored` is as for FateOf. Blocks.
 base::Result<std::string> RequestAsSeenBy(const TriggerRule& rule, ClusterClient& client,
                                           const doc::Value& recorded, const ObjectRef& ref,
                                           const doc::Value& stored);

@@ -26,6 +26,18 @@ base::Result<Record> ParseRecord(const std::string& text, base::Arena& arena) {
   return Record{entry, request};
 }
 
+using Records = std::map<std::string, base::Result<Record>>;  // by key
+
+// The earliest known version of the object after an update. `stored`, the current one, may show
+// what a later request has changed.
+Value VersionAfter(const match::AdmissionRequest& request, const Records& records, Value stored) {
+  for (const auto& [key, other] : records) {
+    if (other.ok() && StartsBetween(other->request, request, stored))
+      stored = other->request.old_object;
+  }
+  return stored;
+}
+
 // Equal for requests of which at most one can have been stored. That is taken to be the last.
 std::string RivalKey(const match::AdmissionRequest& request) {
   if (request.operation == match::Operation::kUpdate)
@@ -88,17 +100,21 @@ base::Result<void> RequestInbox::Read(Environment& env, const PolicyView& view,
                                       const std::string& object, Batch& batch) {
   PC_ASSIGN(const auto entries, ReadJournal(env.client, env, batch.shard, object));
   base::Arena arena;
+  Records records;
+  for (const auto& [key, text] : entries) records.emplace(key, ParseRecord(text, arena));
   std::map<std::string, Value> stored;  // by path, read once for all entries
   const auto fate_of = [&](const match::AdmissionRequest& request, std::int64_t time,
                            const ObjectRef& ref) -> base::Result<Fate> {
     if (ref.resource->is_stored && ref.is_valid() && !stored.contains(ref.Path())) {
       PC_ASSIGN(stored[ref.Path()], env.client.Get(ref.Path(), arena));
     }
-    return FateOf(env.client, view, request, time, ref, stored[ref.Path()]);
+    return FateOf(env.client, view, request, time, ref,
+                  VersionAfter(request, records, stored[ref.Path()]));
   };
   std::set<std::string> handled;
-  for (auto item = entries.rbegin(); item != entries.rend(); ++item) {
-    const base::Result<Record> record = ParseRecord(item->second, arena);
+  std::vector<std::pair<const match::AdmissionRequest*, Value>> compared;  // with that version
+  for (auto item = records.rbegin(); item != records.rend(); ++item) {
+    const base::Result<Record>& record = item->second;
     if (!record.ok()) {
       env.Fail(Controller::kGenerate,
                "the key " + item->first + " of " + JournalName(env, batch.shard), record.error());
@@ -146,6 +162,8 @@ base::Result<void> RequestInbox::Read(Environment& env, const PolicyView& view,
     }
     batch.decided.push_back(item->first);
     if (disposal != Disposal::kHandle) continue;
+    const Value after = VersionAfter(request, records, stored[ref.Path()]);
+    compared.emplace_back(&request, after);
     for (const Value& id : doc::Items(record->entry, "excludedFrom")) {
       if (id.is_string()) handled.insert(RivalKey(request).append(id.as_string()));
     }
@@ -160,7 +178,7 @@ base::Result<void> RequestInbox::Read(Environment& env, const PolicyView& view,
       const auto rule = std::ranges::find(view.catalog->rules(), id->as_string(), &TriggerRule::id);
       std::string seen = json::ToString(recorded);
       if (rule != view.catalog->rules().end()) {
-        PC_ASSIGN(seen, RequestAsSeenBy(*rule, env.client, recorded, ref, stored[ref.Path()]));
+        PC_ASSIGN(seen, RequestAsSeenBy(*rule, env.client, recorded, ref, after));
       }
       batch.accepted.push_front({ref, std::string(MetadataField(trigger, "uid")),
                                  std::string(id->as_string()), std::move(seen), is_own});
@@ -172,8 +190,12 @@ base::Result<void> RequestInbox::Read(Environment& env, const PolicyView& view,
   for (const auto& [key, text] : now) {
     if (entries.contains(key)) continue;
     const base::Result<Record> late = ParseRecord(text, arena);
-    const auto rival = late.ok() ? handled.lower_bound(RivalKey(late->request)) : handled.end();
-    if (rival != handled.end() && rival->starts_with(RivalKey(late->request)))
+    if (!late.ok()) continue;
+    const auto rival = handled.lower_bound(RivalKey(late->request));
+    const bool is_between = std::ranges::any_of(compared, [&](const auto& one) {
+      return StartsBetween(late->request, *one.first, one.second);
+    });
+    if (is_between || (rival != handled.end() && rival->starts_with(RivalKey(late->request))))
       batch = {batch.shard, {}, {}, true};
   }
   return {};
