@@ -216,6 +216,15 @@ bool StartsBetween(const match::AdmissionRequest& other, const match::AdmissionR
          (later.is_null() || kube::IsOlder(version, MetadataField(later, "resourceVersion")));
 }
 
+bool ChangesMore(const match::AdmissionRequest& other, const match::AdmissionRequest& request) {
+  return request.operation == Operation::kUpdate && other.operation == Operation::kUpdate &&
+         other.kind == request.kind &&
+         MetadataField(other.old_object, "resourceVersion") ==
+             MetadataField(request.old_object, "resourceVersion") &&
+         HasChanges(other.object, request.old_object, request.object) &&
+         !HasChanges(request.object, other.old_object, other.object);
+}
+
 base::Result<Fate> FateOf(ClusterClient& client, const PolicyView& view,
                           const match::AdmissionRequest& request, std::int64_t admitted,
                           const ObjectRef& ref, const Value& stored) {

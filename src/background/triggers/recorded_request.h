@@ -41,6 +41,8 @@ bool HasChanges(const doc::Value& after, const doc::Value& from, const doc::Valu
 // the update replaces and `later`. That is null if the object is gone.
 bool StartsBetween(const match::AdmissionRequest& other, const match::AdmissionRequest& request,
                    const doc::Value& later);
+// Whether both update the same version, and `other` makes the changes of `request` and more.
+bool ChangesMore(const match::AdmissionRequest& other, const match::AdmissionRequest& request);
 
 // What has become of an admitted request. `stored` is the object that it is about, as it was seen
 // afterwards; null if there is none. Blocks.

@@ -38,6 +38,21 @@ Value VersionAfter(const match::AdmissionRequest& request, const Records& record
   return stored;
 }
 
+// Like FateOf, with what the other requests for the object show.
+base::Result<Fate> FateAmong(const Records& records, ClusterClient& client, const PolicyView& view,
+                             const match::AdmissionRequest& request, std::int64_t time,
+                             const ObjectRef& ref, const Value& stored) {
+  const Value after = VersionAfter(request, records, stored);
+  PC_ASSIGN(const Fate fate, FateOf(client, view, request, time, ref, after));
+  if (fate != Fate::kStored) return fate;
+  for (const auto& [key, other] : records) {
+    if (!other.ok() || !ChangesMore(other->request, request)) continue;
+    PC_ASSIGN(const Fate of_other, FateOf(client, view, other->request, time, ref, after));
+    if (of_other == Fate::kStored) return Fate::kRejected;
+  }
+  return fate;
+}
+
 // Equal for requests of which at most one can have been stored. That is taken to be the last.
 std::string RivalKey(const match::AdmissionRequest& request) {
   if (request.operation == match::Operation::kUpdate)
@@ -108,8 +123,7 @@ base::Result<void> RequestInbox::Read(Environment& env, const PolicyView& view,
     if (ref.resource->is_stored && ref.is_valid() && !stored.contains(ref.Path())) {
       PC_ASSIGN(stored[ref.Path()], env.client.Get(ref.Path(), arena));
     }
-    return FateOf(env.client, view, request, time, ref,
-                  VersionAfter(request, records, stored[ref.Path()]));
+    return FateAmong(records, env.client, view, request, time, ref, stored[ref.Path()]);
   };
   std::set<std::string> handled;
   std::vector<std::pair<const match::AdmissionRequest*, Value>> compared;  // with that version
@@ -192,10 +206,11 @@ base::Result<void> RequestInbox::Read(Environment& env, const PolicyView& view,
     const base::Result<Record> late = ParseRecord(text, arena);
     if (!late.ok()) continue;
     const auto rival = handled.lower_bound(RivalKey(late->request));
-    const bool is_between = std::ranges::any_of(compared, [&](const auto& one) {
-      return StartsBetween(late->request, *one.first, one.second);
+    const bool shows_more = std::ranges::any_of(compared, [&](const auto& one) {
+      return StartsBetween(late->request, *one.first, one.second) ||
+             ChangesMore(late->request, *one.first);
     });
-    if (is_between || (rival != handled.end() && rival->starts_with(RivalKey(late->request))))
+    if (shows_more || (rival != handled.end() && rival->starts_with(RivalKey(late->request))))
       batch = {batch.shard, {}, {}, true};
   }
   return {};

@@ -154,17 +154,18 @@ def test_a_generate_rule_sees_the_stored_version(site, ns):
 
 
 def test_only_stored_updates_run(site, ns):
-    """Users ask for the same few states of an object, so a later update often stores what a rejected one asked for."""
-    rng, names, expected = random.Random(int(os.environ.get("PORTCULLIS_SEED", "1"))), [f"a{i}" for i in range(8)], {}
+    """Users ask for the same few states of an object, so a later update often stores what a rejected one asked for, or more."""
+    rng, names, expected = random.Random(int(os.environ.get("PORTCULLIS_SEED", "1"))), [f"a{i}" for i in range(12)], {}
+    states = [{"a": a, "b": b} for a in "xy" for b in "xy"]
     site.replica(ALL, "--controllers-role=webhook")
-    site.put(*(account(name, ns, state="x") for name in names))
+    site.put(*(account(name, ns, **states[0]) for name in names))
     site.enact(generates("run", ns, V1, {"operations": ["UPDATE"]}, name="{{request.userInfo.username}}", synchronize=False),
                validating("guard", "!request.userInfo.username.startsWith('denied')", match=rules("serviceaccounts", operations=["UPDATE"])))
     for name in names:
-        state = "x"
+        state = states[0]
         for allowed in [*rng.choices([True, False], k=4), True]:
-            wanted, by = rng.choice("xyz".replace(state, "")), f"{'allowed' if allowed else 'denied'}-{len(expected)}"
-            assert site.patch(account(name, ns), account(name, ns, state=wanted), user=user(by)).allowed == allowed
+            wanted, by = rng.choice([other for other in states if other != state]), f"{'allowed' if allowed else 'denied'}-{len(expected)}"
+            assert site.patch(account(name, ns), account(name, ns, **wanted), user=user(by)).allowed == allowed
             expected[by], state = V1 if allowed else None, wanted if allowed else state
     worker = site.replica(ALL, "--controllers-role=worker", asked=False)
     assert eventually(lambda: not any((stored(site, shard) or {}).get("data") for shard in REQUEST_SHARDS), 90)
