@@ -244,6 +244,11 @@ base::Result<Fate> FateOf(ClusterClient& client, const PolicyView& view,
     return once(stored.is_null() || IsTerminating(stored) ||
                 CreationOf(stored).seconds >= admitted);
   // Such a request leaves no trace, so only our own denial can be known.
+  return FateByOwnPolicies(client, view, request);
+}
+
+base::Result<Fate> FateByOwnPolicies(ClusterClient& client, const PolicyView& view,
+                                     const match::AdmissionRequest& request) {
   Evaluator evaluator(client, view, Evaluator::Use::kReport);
   engine::Options options;
   options.part = engine::Part::kValidation;

@@ -49,6 +49,10 @@ bool ChangesMore(const match::AdmissionRequest& other, const match::AdmissionReq
 base::Result<Fate> FateOf(ClusterClient& client, const PolicyView& view,
                           const match::AdmissionRequest& request, std::int64_t admitted,
                           const ObjectRef& ref, const doc::Value& stored);
+// For a request whose fate the object does not show: rejected if the current policies deny it, and
+// otherwise stored. Blocks.
+base::Result<Fate> FateByOwnPolicies(ClusterClient& client, const PolicyView& view,
+                                     const match::AdmissionRequest& request);
 
 // A request that was stored, as JSON. Like Kyverno, a classic generate rule sees the object with
 // the resourceVersion that storing gave it. `stored` is as for FateOf. Blocks.

@@ -48,7 +48,8 @@ base::Result<Fate> FateAmong(const Records& records, ClusterClient& client, cons
   for (const auto& [key, other] : records) {
     if (!other.ok() || !ChangesMore(other->request, request)) continue;
     PC_ASSIGN(const Fate of_other, FateOf(client, view, other->request, time, ref, after));
-    if (of_other == Fate::kStored) return Fate::kRejected;
+    // Either may be the stored one: a request that was not recorded may have made the rest.
+    if (of_other == Fate::kStored) return FateByOwnPolicies(client, view, request);
   }
   return fate;
 }

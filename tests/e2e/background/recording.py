@@ -2,6 +2,7 @@
 
 import base64
 import gzip
+import itertools
 import json
 import os
 import random
@@ -22,6 +23,16 @@ def user(name):
 
 def fill_journal(site):
     site.put(*(shard | {"data": {"filler": base64.b64encode(bytes(2**20 - 10)).decode()}} for shard in REQUEST_SHARDS))
+
+
+def entries_of(site, shard):
+    return (stored(site, shard) or {}).get("data", {})
+
+
+def work_off_requests(site):
+    worker = site.replica(ALL, "--controllers-role=worker", asked=False)
+    assert eventually(lambda: not any(entries_of(site, shard) for shard in REQUEST_SHARDS), 90)
+    settle(worker)
 
 
 def test_recorded_requests(site, ns):
@@ -167,8 +178,32 @@ def test_only_stored_updates_run(site, ns):
             wanted, by = rng.choice([other for other in states if other != state]), f"{'allowed' if allowed else 'denied'}-{len(expected)}"
             assert site.patch(account(name, ns), account(name, ns, **wanted), user=user(by)).allowed == allowed
             expected[by], state = V1 if allowed else None, wanted if allowed else state
-    worker = site.replica(ALL, "--controllers-role=worker", asked=False)
-    assert eventually(lambda: not any((stored(site, shard) or {}).get("data") for shard in REQUEST_SHARDS), 90)
-    settle(worker)
+    work_off_requests(site)
     wrong = [by for by, data in expected.items() if data_of(site, by, ns) != data]
     check("a rule runs for the stored updates and for no other", not wrong, wrong)
+
+
+def test_a_rejected_update_displaces_no_stored_one(site, ns):
+    """For every pair of updates: one is rejected, the other is stored, and a request that is not recorded stores the first after all."""
+    def labelled(name, state):
+        return account(name, ns, a=state[0], b=state[1])
+
+    cases = {"-".join([order, *pair]): pair for order in ("first", "last") for pair in itertools.permutations(["xy", "yx", "yy"], 2)}
+    first = [{"key": "{{request.oldObject.metadata.labels." + label + "}}", "operator": "Equals", "value": "x"} for label in "ab"]
+    target = "{{request.object.metadata.name}}-{{request.object.metadata.labels.a}}{{request.object.metadata.labels.b}}"
+    site.replica(ALL, "--controllers-role=webhook")
+    site.put(*(labelled(name, "xx") for name in cases))
+    site.enact(generates("run", ns, V1, {"operations": ["UPDATE"]}, {"preconditions": {"all": first}}, name=target, synchronize=False),
+               validating("guard", "request.userInfo.username != 'denied'", match=rules("serviceaccounts", operations=["UPDATE"])))
+    for name, (rejected, kept) in cases.items():
+        for state, by in (rejected, "denied"), (kept, "allowed"), (rejected, "allowed"):
+            assert site.patch(account(name, ns), labelled(name, state), user=user(by)).allowed == (by == "allowed")
+    for shard in REQUEST_SHARDS:  # concurrent requests are recorded in either order
+        for key, packed in entries_of(site, shard).items():
+            request = json.loads(gzip.decompress(base64.b64decode(packed)))["request"]
+            assert request["oldObject"]["metadata"]["labels"] == {"a": "x", "b": "x"}
+            if request["name"].startswith("last") and request["userInfo"]["username"] == "denied":
+                assert site.patch(shard, {"data": {key: None, key.replace(".", ".9", 1): packed}}).allowed
+    work_off_requests(site)
+    lost = [name for name, (_, kept) in cases.items() if data_of(site, f"{name}-{kept}", ns) != V1]
+    check("a rule runs for every stored update", not lost, lost)
