@@ -213,14 +213,32 @@ class ConvertRun {
     }
   }
 
-  // Copies a file that a test names, and gives its path from the converted test.
+  // Whether the output lacks a file on purpose, although a test names its directory.
+  bool IsLeftOut(const Path& file) const {
+    const Path place = inputs_.PlaceOf(file);
+    if (place.empty() || output_.Has(place)) return false;
+    const auto is_from = [&](const auto& one) { return inputs_.PlaceOf(one) == place; };
+    return std::ranges::any_of(inputs_.policies(), is_from) ||
+           std::ranges::any_of(inputs_.tests(), is_from) ||
+           std::ranges::any_of(inputs_.kustomizations(), is_from) ||
+           (options_.is_native && std::ranges::any_of(inputs_.exceptions(), is_from));
+  }
+
+  // Copies what a test names, and gives its path from the converted test.
   doc::Value Carried(const input::Document& test, const doc::Value& name) {
     if (!name.is_string() || name.size() == 0) return name;
     const Path file = Path(test.input).parent_path() / name.as_string();
-    const Path place = inputs_.PlaceOf(file);
-    const base::Result<std::string> text = ReadText(file.string());
-    if (!place.empty() && text.ok() && !output_.Has(place)) output_.Set(place, *text);
-    if (!place.empty() && text.ok()) return name;
+    const auto copy = [&](const Path& one) {
+      const Path place = inputs_.PlaceOf(one);
+      const base::Result<std::string> text = ReadText(one.string());
+      if (place.empty() || !text.ok()) return false;
+      if (!output_.Has(place) && (one == file.lexically_normal() || !IsLeftOut(one)))
+        output_.Set(place, *text);
+      return true;
+    };
+    const std::vector<Path> files = FilesOf(test, name);
+    if (!inputs_.PlaceOf(file).empty() && !files.empty() && std::ranges::all_of(files, copy))
+      return name;
     const Path from = Resolved(Path(args_.convert.directory) / inputs_.PlaceOf(test)).parent_path();
     return doc::MakeString(arena_, Resolved(file).lexically_relative(from).string());
   }
@@ -229,7 +247,9 @@ class ConvertRun {
     constexpr std::string_view kFields[] = {
         "policies",         "exceptions",        "resources",          "targetResources",
         "clusterResources", "context",           "userinfo",           "patchedResource",
-        "patchedResources", "generatedResource", "generatedResources", "cloneSourceResource"};
+        "patchedResources", "generatedResource", "generatedResources", "cloneSourceResource",
+        "paramResources",   "jsonPayload",       "jsonPayloads",       "httpPayloads",
+        "envoyPayloads"};
     const bool is_result = owner.Find("result") != nullptr;
     doc::MapBuilder out(owner);
     for (const doc::MapEntry& entry : owner.as_map()) {
@@ -256,8 +276,8 @@ class ConvertRun {
                            const input::Document& policy) {
     doc::ListBuilder files;
     for (const doc::Value& name : doc::Items(root, "policies")) {
-      const Path file = Path(test.input).parent_path() / (name.is_string() ? name.as_string() : "");
-      if (Resolved(file) != Resolved(policy.input) || output_.Has(inputs_.PlaceOf(policy)))
+      if (!std::ranges::all_of(FilesOf(test, name),
+                               [&](const Path& file) { return IsLeftOut(file); }))
         files.Add(name);
     }
     doc::ListBuilder results;
@@ -270,20 +290,28 @@ class ConvertRun {
   }
 
   void ConvertTestFile(const input::Document& test) {
-    const auto names_file_of = [&](std::string_view list, const input::Document& document) {
-      return std::ranges::any_of(doc::Items(test.root, list), [&](const doc::Value& name) {
-        return name.is_string() && Resolved(Path(test.input).parent_path() / name.as_string()) ==
-                                       Resolved(document.input);
-      });
-    };
     const auto decline = [&](const std::string& subject, base::Error reason) {
       reason.span = world::LocateText(test, reason.path);
       Decline(subject, std::move(reason));
     };
+    std::set<Path> policy_files;
+    for (const doc::Value& name : doc::Items(test.root, "policies")) {
+      const std::vector<Path> files = FilesOf(test, name);
+      if (files.empty() && name.is_string())
+        return decline("the test",
+                       {base::ErrorCode::kNotFound,
+                        "there is no policy file at " + std::string(name.as_string()), "policies"});
+      for (const Path& file : files) policy_files.insert(Resolved(file));
+    }
+    const auto is_loaded = [&](const input::Document& document) {
+      return policy_files.contains(Resolved(document.input));
+    };
+    const bool has_exceptions = !doc::Items(test.root, "exceptions").empty() ||
+                                std::ranges::any_of(inputs_.exceptions(), is_loaded);
     convert::TestToConvert wanted{test.root, {}, {}, {}, {}};
     for (std::size_t i = 0; i < conversions_.size(); ++i) {
       const input::Document& policy = inputs_.policies()[i];
-      if (!names_file_of("policies", policy)) continue;
+      if (!is_loaded(policy)) continue;
       if (conversions_[i].state != Conversion::State::kConverted) {
         decline("a part of the test",
                 {base::ErrorCode::kUnsupported,
@@ -293,8 +321,7 @@ class ConvertRun {
         continue;
       }
       wanted.policies[KeyOf(policy)] = &conversions_[i];
-      if (!doc::Items(test.root, "exceptions").empty())
-        wanted.exceptions += base::Join(conversions_[i].exceptions, "");
+      if (has_exceptions) wanted.exceptions += base::Join(conversions_[i].exceptions, "");
     }
     if (wanted.policies.empty() ||
         doc::Items(wanted.test, "results").size() + doc::Items(wanted.test, "checks").size() == 0)
@@ -302,9 +329,12 @@ class ConvertRun {
     const Path directory = Path(test.input).parent_path();
     for (const doc::Value& name : doc::Items(test.root, "resources")) {
       if (!name.is_string()) continue;
-      for (const input::Document& resource :
-           inputs_.Read(directory / name.as_string(), input::Shape::kObjects))
-        wanted.resources.push_back(resource.root);
+      std::vector<Path> files = FilesOf(test, name);
+      if (files.empty()) files.push_back(directory / name.as_string());  // Read reports it
+      for (const Path& file : files) {
+        for (const input::Document& resource : inputs_.Read(file, input::Shape::kObjects))
+          wanted.resources.push_back(resource.root);
+      }
     }
     if (const doc::Value* values = doc::Member(test.root, "values")) wanted.values = *values;
     if (const std::string_view name = test.root.StringAt("variables"); !name.empty()) {

@@ -70,16 +70,27 @@ fs::path Resolved(const fs::path& path) {
   return error ? path : resolved;
 }
 
+std::vector<fs::path> FilesOf(const input::Document& test, const doc::Value& name) {
+  if (!name.is_string() || name.size() == 0) return {};
+  const std::string path =
+      (fs::path(test.input).parent_path() / name.as_string()).lexically_normal().string();
+  if (std::error_code error; path == "-" || fs::is_other(path, error)) return {};  // would block
+  input::Diagnostics problems;
+  std::vector<fs::path> out;
+  for (const input::InputFile& file : input::ExpandPaths({&path, 1}, &problems)) {
+    if (!IsKyvernoTestFile(file.path) && Resolved(file.path) != Resolved(test.input))
+      out.emplace_back(file.path);
+  }
+  return out;
+}
+
 ConvertInputs::ConvertInputs(const Args& args, DiagnosticSink& sink) : sink_(sink) {
   for (const std::string& path : args.policies) AddPath(path);
   // A test may add files, but no further tests.
   for (const input::Document& test : std::vector(tests_)) {
     for (const std::string_view list : {"policies", "exceptions"}) {
       for (const doc::Value& path : doc::Items(test.root, list)) {
-        const fs::path file =
-            (fs::path(test.input).parent_path() / (path.is_string() ? path.as_string() : ""))
-                .lexically_normal();
-        if (std::error_code error; fs::is_regular_file(file, error))
+        for (const fs::path& file : FilesOf(test, path))
           AddFile({.path = file.string(), .from_folder = true});
       }
     }

@@ -20,6 +20,9 @@ namespace portcullis::cli {
 // Absolute and without links, also of a file that does not exist.
 std::filesystem::path Resolved(const std::filesystem::path& path);
 
+// The files that a path in a test stands for: it may be a directory or a glob. Tests are left out.
+std::vector<std::filesystem::path> FilesOf(const input::Document& test, const doc::Value& name);
+
 class ConvertInputs {
  public:
   // Reads everything, and tells `sink` what is wrong. A test brings its policies and exceptions.
