@@ -78,11 +78,13 @@ class CheckCheckRun {
         inputs_(OptionsOfCheck(), sink_, args.search) {}
 
   int Run() {
+    std::vector<std::string> paths = args_.exceptions;
     if (args_.static_manifests) {
       AddStaticManifests(args_.policies, inputs_, sink_);
     } else {
-      inputs_.AddPolicies(args_.policies);
+      paths.insert(paths.begin(), args_.policies.begin(), args_.policies.end());
     }
+    if (!paths.empty()) inputs_.AddPolicies(paths);
     inputs_.AddCrds(args_.crds);
     snapshot_ = inputs_.Build();
     inputs_.ReportFound(args_.verbose);

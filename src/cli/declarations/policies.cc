@@ -43,6 +43,7 @@ void DeclareCheck(Command& program, Parsed& parsed) {
   const FlagGroup flags = command.Group();
   flags.Add("policies", &args.policies,
             "files, directories, globs or - (default: from portcullis.yaml)");
+  AddExceptions(flags, args);
   AddCrds(flags, args);
   flags.Add("--strict", &args.strict, "treat warnings as errors");
   AddNow(flags, args, "time for the expiry of exceptions");
