@@ -65,6 +65,7 @@ class TestRun {
     std::vector<std::string> paths = args_.test.paths;
     if (paths.empty()) paths.emplace_back(".");
     for (const std::string& path : paths) Find(path);
+    for (const std::string& path : misnamed_) ReportMisnamed(path);
     general_ = collector_.Take();
     RunFiles();
     if (documents_ == 0) ReportNoTests();
@@ -124,8 +125,24 @@ class TestRun {
         if (name != ".git") FindBelow(entry.path(), depth + 1);
       } else if (name == args_.test.file_name) {
         AddFile(entry.path().lexically_normal().string());
+      } else if (name.stem() == fs::path(args_.test.file_name).stem() &&
+                 input::HasManifestExtension(name.string())) {
+        misnamed_.push_back(entry.path().lexically_normal().string());
       }
     }
+  }
+
+  void ReportMisnamed(const std::string& path) {
+    const auto is_same = [&](const std::string& file) {
+      std::error_code error;
+      return fs::equivalent(file, path, error);
+    };
+    if (std::ranges::any_of(files_, is_same)) return;
+    base::Error note(base::ErrorCode::kInvalid, "this file is not run as a test");
+    note.span.file = path;
+    note.hint = "rename it to " + args_.test.file_name + ", or pass its path";
+    if (args_.strict) return sink_.Error(note);
+    sink_.Warning(note);
   }
 
   void AddFile(const std::string& path) {
@@ -299,6 +316,7 @@ class TestRun {
   std::unique_ptr<report::TestWriter> writer_;
   TestCollector collector_;
   DiagnosticSink sink_;
+  std::vector<std::string> misnamed_;  // like a test file, but for the extension
   testfile::CaseSelector selector_;
   std::vector<std::string> files_;
   std::set<std::string> folders_;  // against links that lead back
