@@ -45,6 +45,14 @@ def first_error(log: str) -> str:
     return "\n".join(line.removeprefix(" " * 8)[:400] for line in text.splitlines() if line.strip(" -") not in ("", "=== ERROR")) or "no output"
 
 
+def hidden_admission(log: str) -> str:
+    """An apply that expects an error repeats its write until it gets one, so a write conflict can hide that the object was admitted."""
+    write = r"\| (?:CREATE|PATCH) +\| OK .*\n.*"
+    conflict = r"=== ERROR\n +Operation cannot be fulfilled on .*\n.*"
+    found = re.search(write + write + conflict + r"\|([^|\n]*\| APPLY +)\| DONE +\|(.*)", log)
+    return f"{found[1]} {found[2]}\nthe object was admitted; the expected error was a later write conflict" if found else ""
+
+
 def failing_step(error: str) -> str:
     """The step, the operation and its object at the start of `first_error`: `step-02 | ASSERT v1/Pod @ shop/web`."""
     line = re.sub(r"\s+", " ", error.splitlines()[0]).strip()
@@ -75,4 +83,5 @@ def play(cluster: ControlPlane, suite: str, timeout: int | None, server_log: pat
             return f"not finished after {SUITE_SECONDS} s"
     text = log.read_text(errors="replace")
     log.write_text(f"{text}\nThe server's log:\n{server_log.read_bytes()[logged_before:].decode(errors='replace')}")
-    return "" if process.returncode == 0 and re.search(r"Passed +tests [1-9]", text) else first_error(text)
+    passed = process.returncode == 0 and re.search(r"Passed +tests [1-9]", text)
+    return hidden_admission(text) or ("" if passed else first_error(text))
