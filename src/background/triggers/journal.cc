@@ -106,6 +106,7 @@ void JournalWriter::Send(std::size_t shard, bool creates) {
     Send(shard, /*creates=*/true);
   };
   const auto on_answer = [=, this](const kube::ApiAnswer& answer) {
+    shards_[shard].is_full = answer.status == 413 || answer.status == 422;
     if (creates && answer.is_conflict()) return Send(shard, /*creates=*/false);
     if (creates || !IsMissing(answer)) return finish(answer.ok(), answer.problem);
     shards_[shard].call = env_.client.api().Send(

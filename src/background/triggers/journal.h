@@ -59,6 +59,8 @@ class JournalWriter {
 
   // `packed` is from PackEntry; empty removes the entry. `done` is never called from here.
   void Set(std::size_t shard, const std::string& key, std::string packed, Done done);
+  // Whether the API server has rejected the last write for its size.
+  bool IsFull(std::size_t shard) const { return shards_[shard].is_full; }
 
  private:
   struct Batch {
@@ -71,6 +73,7 @@ class JournalWriter {
     Batch sent;
     kube::ApiClient::CallId call = 0;
     bool has_complained = false;
+    bool is_full = false;
   };
 
   void ForgetComplaints();

@@ -28,6 +28,10 @@ std::string DetachedKey(const Owner& owner) {
   return OriginKey({owner.rule + "\ndetached", owner.trigger_uid});
 }
 
+std::string OfferKey(const Owner& owner) {
+  return OriginKey({owner.rule + "\noffer", owner.trigger_uid});
+}
+
 std::size_t OriginShard(const std::string& key) {
   return ShardOf(kOriginShards, webhooks::ShortDigest(key, 1), key.starts_with('n'));
 }
@@ -36,9 +40,7 @@ std::size_t OriginShard(const std::string& key) {
 
 Origins::Origins(Environment& env, std::map<std::string, std::string> stored)
     : journal_(env), entries_(std::move(stored)), resave_(env.loop(), [this] {
-        for (const std::string& key : std::exchange(unsaved_, {})) {
-          Save(key, [] {});
-        }
+        for (const std::string& key : std::exchange(unsaved_, {})) Save(key);
       }) {}
 
 const std::string* Origins::RequestOf(const Owner& owner) const {
@@ -49,7 +51,24 @@ const std::string* Origins::RequestOf(const Owner& owner) const {
 void Origins::SetRequest(const Owner& owner, const std::string& request,
                          std::function<void()> done) {
   entries_[OriginKey(owner)] = request;
-  Save(OriginKey(owner), std::move(done));
+  pending_[OriginKey(owner)].waiting.push_back(std::move(done));
+  Save(OriginKey(owner));
+}
+
+bool Origins::Offer(const Owner& owner, const std::string& request) {
+  const std::string key = OfferKey(owner);
+  if (std::exchange(entries_[key], request) != request) Save(key);
+  return !pending_.contains(key);
+}
+
+void Origins::AcceptOffer(const Owner& owner) {
+  const auto offer = entries_.empty() ? entries_.end() : entries_.find(OfferKey(owner));
+  if (offer != entries_.end() && RequestOf(owner) == nullptr)
+    SetRequest(owner, offer->second, [this, owner] { WithdrawOffer(owner); });
+}
+
+void Origins::WithdrawOffer(const Owner& owner) {
+  if (entries_.erase(OfferKey(owner)) != 0) Save(OfferKey(owner));
 }
 
 bool Origins::IsOwed(const Owner& owner) const {
@@ -57,7 +76,7 @@ bool Origins::IsOwed(const Owner& owner) const {
 }
 
 void Origins::SetOwed(const Owner& owner) {
-  if (entries_.emplace(OwedKey(owner), "{}").second) Save(OwedKey(owner), [] {});
+  if (entries_.emplace(OwedKey(owner), "{}").second) Save(OwedKey(owner));
 }
 
 bool Origins::IsBehind(const Owner& owner) const {
@@ -72,7 +91,7 @@ void Origins::SetBehind(const Owner& owner, bool is_behind) {
   } else {
     entries_.erase(key);
   }
-  Save(key, [] {});
+  Save(key);
 }
 
 std::set<std::string> Origins::DetachedOf(const Owner& owner) const {
@@ -96,26 +115,32 @@ void Origins::SetDetached(const Owner& owner, const std::string& uid, bool is_de
   for (const std::string& one : uids) list.Add(doc::Value::String(one));
   entries_[key] = json::ToString(MapOf(arena, {{"uids", list.Build(arena)}}));
   if (uids.empty()) entries_.erase(key);
-  Save(key, [] {});
+  Save(key);
 }
 
 // Removes the key from the journal if it has no entry.
-void Origins::Save(const std::string& key, std::function<void()> done) {
+void Origins::Save(const std::string& key) {
+  ++pending_[key].writes;
   journal_.Set(OriginShard(key), key, entries_.contains(key) ? PackEntry(entries_.at(key)) : "",
-               [this, key, done = std::move(done)](bool is_stored) {
-                 if (!is_stored) {
-                   unsaved_.insert(key);
-                   resave_.StartWithin(5000);
-                 }
-                 done();
-               });
+               std::bind_front(&Origins::OnSaved, this, key));
+}
+
+void Origins::OnSaved(const std::string& key, bool is_stored) {
+  if (--pending_.at(key).writes != 0) return;
+  if (!is_stored) {
+    unsaved_.insert(key);
+    resave_.StartWithin(5000);
+    if (!journal_.IsFull(OriginShard(key))) return;
+  }
+  const auto ended = pending_.extract(key);
+  for (const std::function<void()>& done : ended.mapped().waiting) done();
 }
 
 void Origins::Tidy(const std::vector<std::string>& rules,
                    const std::function<bool(const Owner&)>& exists) {
   std::map<std::string, std::string> ids;
   for (const std::string& id : rules) {
-    for (const auto key_of : {&OriginKey, &OwedKey, &BehindKey, &DetachedKey})
+    for (const auto key_of : {&OriginKey, &OwedKey, &BehindKey, &DetachedKey, &OfferKey})
       ids[key_of({id, {}})] = id;
   }
   const std::set<std::string> unused_before = std::exchange(unused_, {});

@@ -22,8 +22,16 @@ class Origins {
 
   // The request that triggered the rule last; null: none is known.
   const std::string* RequestOf(const Owner& owner) const;
-  // `done` runs after the first attempt to store it.
+  // `done` runs once it is stored, or its Secret is full: to wait for room would fill the Secrets
+  // of new requests too.
   void SetRequest(const Owner& owner, const std::string& request, std::function<void()> done);
+
+  // Stores the request of a removed rule, whose downstreams the owner may take over. False: the
+  // takeover must wait, because afterwards nothing shows whose they were.
+  bool Offer(const Owner& owner, const std::string& request);
+  // The owner has downstreams, so an offered request is its own now.
+  void AcceptOffer(const Owner& owner);
+  void WithdrawOffer(const Owner& owner);
 
   // Whether the trigger has had a clone whose source went missing. The clone returns with the
   // source, even if the trigger is older than the rule.
@@ -44,10 +52,18 @@ class Origins {
   void Tidy(const std::vector<std::string>& rules, const std::function<bool(const Owner&)>& exists);
 
  private:
-  void Save(const std::string& key, std::function<void()> done);
+  void Save(const std::string& key);
+  void OnSaved(const std::string& key, bool is_stored);
+
+  // An entry on its way to the journal.
+  struct Pending {
+    unsigned writes = 0;  // under way; the last has the current value
+    std::vector<std::function<void()>> waiting;
+  };
 
   JournalWriter journal_;
   std::map<std::string, std::string> entries_;
+  std::map<std::string, Pending> pending_;
   std::set<std::string> unused_;
   std::set<std::string> unsaved_;
   net::Timer resave_;

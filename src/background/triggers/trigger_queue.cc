@@ -63,6 +63,7 @@ struct TriggerQueue::Run {
   std::vector<RuleTask> tasks;
   std::vector<ResourcePtr> versions;  // in which each rule reads the trigger; null: any
   std::vector<RuleOutcome> outcomes;
+  bool has_postponed = false;  // a rule waits for the journal
 
   void ExecuteAll(Environment& env, Writer writer) {
     std::atomic<std::uint64_t> writes{0};
@@ -355,7 +356,16 @@ void TriggerQueue::Reconcile(const std::string& uid, const controllers::WorkQueu
       Release(item);
       continue;
     }
-    run->tasks.push_back(TaskFor(uid, item, known));
+    const Owner owner{active.id, uid};
+    if (parts_.generated.Has(owner)) parts_.origins.AcceptOffer(owner);
+    RuleTask task = TaskFor(uid, item, known);
+    if (task.is_origin_inherited && task.downstreams.empty() &&
+        !parts_.origins.Offer(owner, task.origin)) {
+      run->has_postponed = true;
+      work.waiting.push_back(std::move(item));
+      continue;
+    }
+    run->tasks.push_back(std::move(task));
     ResourcePtr& version = run->versions.emplace_back();
     for (const auto& [path, resource] : active.resources) {
       if (work.trigger.resource != nullptr && resource->name() == work.trigger.resource->name())
@@ -376,7 +386,7 @@ void TriggerQueue::OnRunEnded(const Run& run, const controllers::WorkQueue::Done
   --running_;
   Work& work = work_.at(run.uid);
   if (work.retried) std::exchange(work.retried, nullptr)({});
-  bool retries = false;
+  bool retries = run.has_postponed;
   std::size_t number = 0;
   for (Item& item : std::exchange(work.running, {})) {
     const RuleOutcome& outcome = run.outcomes[number];
@@ -428,8 +438,10 @@ void TriggerQueue::Learn(const Run& run, const RuleTask& task, const RuleOutcome
   parts_.grace_periods.Learn(*rule.policy, owner, outcome,
                              !outcome.is_cut_short && task.request.empty());
   if (outcome.owes_clones) parts_.origins.SetOwed(owner);
-  if (outcome.has_taken_over && task.is_origin_inherited)
-    parts_.origins.SetRequest(owner, task.origin, [] {});
+  if (!task.is_origin_inherited) return;
+  const auto withdraw = [&origins = parts_.origins, owner] { origins.WithdrawOffer(owner); };
+  if (outcome.has_taken_over) return parts_.origins.SetRequest(owner, task.origin, withdraw);
+  if (!outcome.error && outcome.objects.empty()) withdraw();
 }
 
 void TriggerQueue::OnSuccess(const Run& run, std::size_t number, Item& item, Work& work) {

@@ -20,7 +20,8 @@ class FaultProxy(http.server.ThreadingHTTPServer):
     """`lag`: seconds by which watch events are held back. `fault`: from a request target to None, an HTTP status, or "hang".
     Watches that get a status end; with 410 and 500 they send an ERROR event. `calls`: (method, target) of all requests.
     `watches`: the target of each watch so far, by the client's port. Those whose port is in `stalled` fall silent and stay open.
-    `cuts`: from the target of a watch to whether it ends normally after its first event."""
+    `cuts`: from the target of a watch to whether it ends normally after its first event.
+    `rejects`: from a method and a target to whether the request gets status 500. `rejected`: whether one has, since `heal`."""
 
     request_queue_size = 128
 
@@ -36,6 +37,7 @@ class FaultProxy(http.server.ThreadingHTTPServer):
 
     def heal(self):
         self.lag, self.fault, self.cuts = 0, lambda target: None, lambda target: False
+        self.rejects, self.rejected = lambda method, target: False, False
 
     def fail(self, part, status):
         self.fault = lambda target: status if part in target else None
@@ -76,6 +78,8 @@ class Forwarder(http.server.BaseHTTPRequestHandler):
         self.server.calls.append((self.command, self.path))
         while (fault := self.server.fault(self.path)) == "hang":
             time.sleep(0.1)
+        if self.server.rejects(self.command, self.path):
+            fault, self.server.rejected = 500, True
         is_watch = "watch=1" in self.path
         if fault and not (is_watch and fault in (410, 500)):
             self.begin(fault)
