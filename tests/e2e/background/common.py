@@ -54,7 +54,7 @@ def run_tests(*modules):
             site.reset()
             site.api.req("DELETE", LEASE)
             for shard in range(10):
-                site.remove(thing("Secret", f"portcullis-journal-{shard}", "portcullis"))
+                site.remove(journal(shard))
     stage.finish()
 
 
@@ -84,6 +84,10 @@ def start(site, *flags):
 def stop(replica):
     replica.process.send_signal(stage.signal.SIGTERM)
     assert replica.process.wait(stage.PATIENCE) == 0
+
+
+def journal(shard):
+    return thing("Secret", f"portcullis-journal-{shard}", "portcullis")
 
 
 def triggers_command(site, *words):

@@ -8,7 +8,7 @@ import re
 import subprocess
 
 import stage
-from background.common import (ALL, account, backlog, becomes, data_of, generates, generating, pause, rule_policy, settle, start, stop, stored,
+from background.common import (ALL, account, backlog, becomes, data_of, generates, generating, journal, pause, rule_policy, settle, start, stop, stored,
                                triggers_command, uid_of, writes)
 from background.reporting import TTL, cleanup, items
 from safety.installation import eventually
@@ -16,10 +16,6 @@ from safety.objects import CEL, RBAC, binding, mutating, rules, thing, validatin
 from stage import check
 
 V1, V2 = {"v": "1"}, {"v": "2"}
-
-
-def journal(shard):
-    return thing("Secret", f"portcullis-journal-{shard}", "portcullis")
 
 
 def keys(site, *shards):

@@ -8,21 +8,21 @@ import os
 import random
 import time
 
-from background.common import ALL, account, becomes, data_of, generates, on_delete, settle, start, stop, stored, writes
+from background.common import ALL, account, becomes, data_of, generates, journal, on_delete, settle, start, stop, stored, writes
 from background.generating import V1, V2
 from safety.installation import eventually
 from safety.objects import rules, thing, validating
 from stage import check
 
-REQUEST_SHARDS = [thing("Secret", f"portcullis-journal-{shard}", "portcullis") for shard in (4, 5)]
+REQUEST_SHARDS = [journal(4), journal(5)]
 
 
 def user(name):
     return {"username": name, "groups": ["system:masters"]}
 
 
-def fill_journal(site):
-    site.put(*(shard | {"data": {"filler": base64.b64encode(bytes(2**20 - 10)).decode()}} for shard in REQUEST_SHARDS))
+def fill_journal(site, shards=REQUEST_SHARDS):
+    site.put(*(shard | {"data": {"filler": base64.b64encode(bytes(2**20 - 10)).decode()}} for shard in shards))
 
 
 def entries_of(site, shard):

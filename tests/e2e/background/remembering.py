@@ -1,10 +1,9 @@
 """Whichever writes to the journal fail before a leader stops, the next leader still synchronizes what was generated from a request."""
 
-import base64
 import time
 
-from background.common import ALL, GRACE, LABEL, account, becomes, data_of, generates, settle, stop, stored, writes
-from background.recording import REQUEST_SHARDS, entries_of, user
+from background.common import ALL, GRACE, LABEL, account, becomes, data_of, generates, journal, settle, stop, stored, writes
+from background.recording import REQUEST_SHARDS, entries_of, fill_journal, user
 from safety.installation import eventually
 from safety.objects import thing
 from stage import SLOWDOWN, check
@@ -78,9 +77,8 @@ def test_a_requester_outlives_a_renaming_with_failed_writes(site, ns):
 
 
 def test_no_room_for_requesters_holds_up_no_request(site, ns):
-    filler = {"filler": base64.b64encode(bytes(2**20 - 10)).decode()}
     worker = start_worker(site, ns)
-    site.put(*(thing("Secret", f"portcullis-journal-{shard}", "portcullis", data=filler) for shard in PARTS["origins"]))
+    fill_journal(site, map(journal, PARTS["origins"]))
     generate(site, ns, "a")
     check("the request leaves the journal", eventually(lambda: not any(entries_of(site, shard) for shard in REQUEST_SHARDS)))
     check("the full Secret is reported", "write the Secret portcullis-journal-" in worker.log(), worker.log())
