@@ -20,7 +20,6 @@ ROTATING = {
     # Which objects start a rule, and its retries
     "test_targets_with_kind_patterns", "test_subresource_triggers", "test_a_request_waits_for_its_resource",
     "test_failed_triggers_are_kept", "test_a_failed_request_ends_with_its_object",
-    "test_a_requester_outlives_failed_writes", "test_a_requester_outlives_a_renaming_with_failed_writes",
     # Load on the API server, and memory
     "test_large_crds", "test_entries_are_polled", "test_access_review_is_sent_once", "test_backoff", "test_dead_connection",
 }
