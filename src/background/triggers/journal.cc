@@ -1,5 +1,6 @@
 #include "background/triggers/journal.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "background/cluster/objects.h"
@@ -10,6 +11,19 @@
 namespace portcullis::background {
 
 using doc::Value;
+
+namespace {
+
+// The status 422 does not tell, because admission policies deny with it too.
+bool IsTooLarge(const kube::ApiAnswer& answer) {
+  const auto is_size = [](const Value& cause) {
+    return cause.StringAt("reason") == "FieldValueTooLong";
+  };
+  return answer.status == 413 ||
+         std::ranges::any_of(doc::Items(MapAt(answer.object, "details"), "causes"), is_size);
+}
+
+}  // namespace
 
 std::size_t ShardOf(std::span<const std::size_t> shards, std::string_view digest, bool is_tenant) {
   return is_tenant ? shards.back()
@@ -106,7 +120,7 @@ void JournalWriter::Send(std::size_t shard, bool creates) {
     Send(shard, /*creates=*/true);
   };
   const auto on_answer = [=, this](const kube::ApiAnswer& answer) {
-    shards_[shard].is_full = answer.status == 413 || answer.status == 422;
+    shards_[shard].is_full = IsTooLarge(answer);
     if (creates && answer.is_conflict()) return Send(shard, /*creates=*/false);
     if (creates || !IsMissing(answer)) return finish(answer.ok(), answer.problem);
     shards_[shard].call = env_.client.api().Send(
