@@ -179,7 +179,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: Objects of {{ $labels.kind }} {{ $labels.policy }} are out of date, and are left as Kyverno would leave them. portcullis triggers list shows how to update or delete each.
+          summary: Objects of {{ $labels.kind }} {{ $labels.policy }} are not kept up to date. portcullis triggers list shows why, and what to do.
       - alert: PortcullisRunawayWrites
         expr: sum by (kind, policy) (rate(portcullis_controller_policy_writes_total[5m])) > 0.25
         for: 1h

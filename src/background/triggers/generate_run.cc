@@ -384,12 +384,11 @@ class GenerateRun final : public RuleEvaluation {
     bool has_written = false;
     switch (decision.action) {
       case Action::kRelabel:
+        PC_TRY(MarkTakeover(decision, live));
         // If its content differs, the watch of downstreams leads to another run.
         PC_TRY(writer_.Update(ref, live, Relabelled(live, wanted, arena_),
                               {.reason = options.reason}, arena_));
         has_written = out_.has_taken_over = true;
-        if (decision.is_in_doubt && !WouldGoWithItsRule(live)) out_.detached[object.uid] = true;
-        out_.falls_behind = out_.falls_behind || (!IsFresh() && !rule_.on_existing);
         break;
       case Action::kOverwrite: {
         if (IsTerminating(live)) return Transient(ref.Describe() + " is still being deleted");
@@ -421,6 +420,23 @@ class GenerateRun final : public RuleEvaluation {
     out_.objects.push_back(object);
     if (has_written) Written(live);
     return {};
+  }
+
+  // Call it before a write after which the next leader could not derive the marks of the outcome.
+  // The run then fails until they are stored. `are_known`: the task has them already.
+  base::Result<void> AwaitMarks(bool are_known) const {
+    if (!task_.are_marks_stored || (are_known && *task_.are_marks_stored)) return {};
+    return Transient("it waits for a write to the journal");
+  }
+
+  base::Result<void> MarkTakeover(const Decision& decision, const Value& live) {
+    const std::string uid(MetadataField(live, "uid"));
+    const bool is_detached = decision.is_in_doubt && !WouldGoWithItsRule(live);
+    out_.detached[uid] = is_detached;
+    out_.falls_behind = out_.falls_behind || (!IsFresh() && !rule_.on_existing);
+    if (!view_.kyverno_compat) return {};
+    return AwaitMarks((!is_detached || task_.detached.contains(uid)) &&
+                      (!out_.falls_behind || task_.is_behind));
   }
 
   // Synchronization may just have been switched off, and the watch of policies may lag.
@@ -475,6 +491,7 @@ class GenerateRun final : public RuleEvaluation {
       out_.obsolete.emplace_back(known, Explain(decision.reason));
     if (decision.action != Action::kDelete && decision.action != Action::kHandOver) return {};
     if (!task_.knows_heirs) return Transient("other triggers may need " + known.ref.Describe());
+    if (out_.owes_clones) PC_TRY(AwaitMarks(task_.is_owed));
     PC_TRY(CheckPolicyIsCurrent());
     if (decision.action == Action::kDelete) {
       PC_TRY(DeleteDownstream(writer_, known.ref, live, decision.reason));

@@ -1,5 +1,6 @@
 #include "background/triggers/origins.h"
 
+#include <algorithm>
 #include <cstddef>
 #include <utility>
 
@@ -76,7 +77,7 @@ bool Origins::IsOwed(const Owner& owner) const {
 }
 
 void Origins::SetOwed(const Owner& owner) {
-  if (entries_.emplace(OwedKey(owner), "{}").second) Save(OwedKey(owner));
+  if (entries_.emplace(OwedKey(owner), "{}").second) SaveMark(owner, OwedKey(owner));
 }
 
 bool Origins::IsBehind(const Owner& owner) const {
@@ -91,7 +92,7 @@ void Origins::SetBehind(const Owner& owner, bool is_behind) {
   } else {
     entries_.erase(key);
   }
-  Save(key);
+  SaveMark(owner, key);
 }
 
 std::set<std::string> Origins::DetachedOf(const Owner& owner) const {
@@ -115,6 +116,28 @@ void Origins::SetDetached(const Owner& owner, const std::string& uid, bool is_de
   for (const std::string& one : uids) list.Add(doc::Value::String(one));
   entries_[key] = json::ToString(MapOf(arena, {{"uids", list.Build(arena)}}));
   if (uids.empty()) entries_.erase(key);
+  SaveMark(owner, key);
+}
+
+bool Origins::RuleHasUnstoredMarks(const std::string& rule) const {
+  const auto first = unstored_marks_.lower_bound({rule, {}});
+  return first != unstored_marks_.end() && first->first.rule == rule;
+}
+
+bool Origins::IsWritingMarks(const Owner& owner) const {
+  const auto is_under_way = [this](const std::string& key) {
+    return pending_.contains(key) && pending_.at(key).writes != 0;
+  };
+  return HasUnstoredMarks(owner) && std::ranges::any_of(unstored_marks_.at(owner), is_under_way);
+}
+
+bool Origins::IsWriting() const {
+  return std::ranges::any_of(pending_, [](const auto& item) { return item.second.writes != 0; });
+}
+
+void Origins::SaveMark(const Owner& owner, const std::string& key) {
+  unstored_marks_[owner].insert(key);
+  mark_owners_[key] = owner;
   Save(key);
 }
 
@@ -131,6 +154,10 @@ void Origins::OnSaved(const std::string& key, bool is_stored) {
     unsaved_.insert(key);
     resave_.StartWithin(5000);
     if (!journal_.IsFull(OriginShard(key))) return;
+  } else if (const auto mark = mark_owners_.extract(key); !mark.empty()) {
+    std::set<std::string>& keys = unstored_marks_.at(mark.mapped());
+    keys.erase(key);
+    if (keys.empty()) unstored_marks_.erase(mark.mapped());
   }
   const auto ended = pending_.extract(key);
   for (const std::function<void()>& done : ended.mapped().waiting) done();

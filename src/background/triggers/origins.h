@@ -47,12 +47,20 @@ class Origins {
   std::set<std::string> DetachedOf(const Owner& owner) const;
   void SetDetached(const Owner& owner, const std::string& uid, bool is_detached);
 
+  // Owed, behind and detached are the marks. These tell whether the journal still lacks one.
+  bool HasUnstoredMarks(const Owner& owner) const { return unstored_marks_.contains(owner); }
+  bool RuleHasUnstoredMarks(const std::string& rule) const;
+  // Whether a write is under way: of one of the owner's marks, or of anything.
+  bool IsWritingMarks(const Owner& owner) const;
+  bool IsWriting() const;
+
   // Called about once a minute. Forgets the entries of other rules, and of triggers for which
   // `exists` is false.
   void Tidy(const std::vector<std::string>& rules, const std::function<bool(const Owner&)>& exists);
 
  private:
   void Save(const std::string& key);
+  void SaveMark(const Owner& owner, const std::string& key);
   void OnSaved(const std::string& key, bool is_stored);
 
   // An entry on its way to the journal.
@@ -64,6 +72,8 @@ class Origins {
   JournalWriter journal_;
   std::map<std::string, std::string> entries_;
   std::map<std::string, Pending> pending_;
+  std::map<Owner, std::set<std::string>> unstored_marks_;  // their keys
+  std::map<std::string, Owner> mark_owners_;               // the reverse
   std::set<std::string> unused_;
   std::set<std::string> unsaved_;
   net::Timer resave_;

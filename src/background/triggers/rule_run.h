@@ -73,6 +73,9 @@ struct RuleTask {
   std::optional<std::int64_t> watched_version = {};
   // When work that has failed or was kept should have run, in seconds. Otherwise 0.
   std::int64_t overdue_since = 0;
+  bool is_owed = false;  // see Origins
+  // Whether the journal has `is_owed`, `is_behind` and `detached`. Nullopt: nothing stores them.
+  std::optional<bool> are_marks_stored = {};
 };
 
 // A deletion or update that --kyverno-compat has prevented.

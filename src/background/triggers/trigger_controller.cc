@@ -475,6 +475,21 @@ void TriggerController::NoteProgress() {
   }
 }
 
+// A new or edited rule counts as handled only once its marks are stored. Until then the next leader
+// must see the change again, to find the same holds.
+Checkpoint TriggerController::StorableCheckpoint() const {
+  Checkpoint out = checkpoint_;
+  for (auto& [id, record] : out.rules) {
+    if (!env_.view->kyverno_compat || !origins_->RuleHasUnstoredMarks(id)) continue;
+    const auto old = saved_.rules.find(id);
+    const bool is_known = old != saved_.rules.end() && old->second.policy_uid == record.policy_uid;
+    record.digest = is_known ? old->second.digest : 0;
+    if (is_known && old->second.target_digest != 0)
+      record.target_digest = old->second.target_digest;
+  }
+  return out;
+}
+
 void TriggerController::Save() {
   save_.Start(is_saving_ ? 100 : kSavePeriod);
   if (is_saving_ || !env_.leads()) return;
@@ -482,14 +497,43 @@ void TriggerController::Save() {
   if (generated_.TakePairingChange()) {
     for (auto& [id, record] : checkpoint_.rules) generated_.NotePairing(id, record);
   }
-  if (checkpoint_ == saved_) return;
+  const Checkpoint sent = StorableCheckpoint();
+  if (sent != checkpoint_) save_.StartWithin(kPublishPeriod);
+  if (sent == saved_) return;
   is_saving_ = true;
-  journal_.Set(kCheckpointShard, kCheckpointKey, PackEntry(checkpoint_.ToJson()),
-               [this, sent = checkpoint_](bool is_stored) {
+  journal_.Set(kCheckpointShard, kCheckpointKey, PackEntry(sent.ToJson()),
+               [this, sent](bool is_stored) {
                  is_saving_ = false;
                  if (!is_stored) return save_.StartWithin(1000);
                  saved_ = sent;
                });
+}
+
+// The downstreams that a rule cannot generate again, because it reads a request that is not stored.
+void TriggerController::ListUnsynchronized(Backlog& backlog) {
+  constexpr std::string_view kReason =
+      "it is not synchronized, because its rule reads the requester or the old object, and that "
+      "request is not known; trigger the rule again, or turn synchronize off";
+  const std::set<std::string> named = std::exchange(unsynchronized_, {});
+  for (const auto& [id, state] : rules_) {
+    const TriggerRule& rule = *state->rule;
+    if (!rule.synchronizes || rule.MatchesEvents() ||
+        !(rule.reads_requester || rule.reads_old_object))
+      continue;
+    generated_.ForEach(id, [&](const Owner& owner, const Downstream& object) {
+      const bool is_named = named.contains(object.ref.Key());
+      if (triggers_.Find(owner.trigger_uid) == nullptr || origins_->RequestOf(owner) != nullptr ||
+          held_.Has(owner.rule, object.ref) || (!is_named && queue_->Has(owner.trigger_uid)))
+        return;
+      backlog.Add(BacklogState::kHeld, owner.rule, object.ref, kReason);
+      unsynchronized_.insert(object.ref.Key());
+      if (!is_named)
+        env_.log.Write(telemetry::Level::kWarning, "an object is held",
+                       {{"object", object.ref.Describe()},
+                        {"policy", rule.policy->Describe()},
+                        {"reason", kReason}});
+    });
+  }
 }
 
 void TriggerController::Publish() {
@@ -513,6 +557,7 @@ void TriggerController::Publish() {
     return !rule.generates && triggers_.Find(owner.trigger_uid) != nullptr;
   });
   held_.List(backlog);
+  ListUnsynchronized(backlog);
   const std::set<std::string> named = std::exchange(unclaimed_, {});
   for (const auto& [id, state] : rules_) {
     if (!state->rule->synchronizes || state->rule->MatchesEvents() ||
@@ -559,7 +604,7 @@ bool TriggerController::Drain() {
   if (!queue_) return true;
   queue_->Stop();
   if (queue_->running() == 0) Save();
-  return queue_->running() == 0 && !is_saving_;
+  return queue_->running() == 0 && !is_saving_ && !origins_->IsWriting();
 }
 
 std::size_t TriggerController::queued() const {

@@ -69,7 +69,9 @@ class TriggerController {
   void OnRequest(const AcceptedRequest& request, std::function<void()> done);
   void OnRequestedWork(const RequestedWork& work, std::function<void()> done);
   void NoteProgress();
+  Checkpoint StorableCheckpoint() const;
   void Save();
+  void ListUnsynchronized(Backlog& backlog);
   void Publish();
   void Tidy();
 
@@ -82,7 +84,8 @@ class TriggerController {
   bool is_saving_ = false;
   bool has_searched_ = false;
   std::map<std::string, std::shared_ptr<RuleState>> rules_;  // by RuleId
-  std::set<std::string> unclaimed_;  // ObjectRef::Key of those that the log has named
+  std::set<std::string> unclaimed_;       // ObjectRef::Key of those that the log has named
+  std::set<std::string> unsynchronized_;  // the same
   const std::uint64_t began_;
   TriggerWatches triggers_;
   GeneratedObjects generated_;

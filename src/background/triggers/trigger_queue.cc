@@ -301,6 +301,8 @@ RuleTask TriggerQueue::TaskFor(const std::string& uid, const Item& item,
   task.held = parts_.held.DeletionsOf(owner);
   task.is_behind = parts_.origins.IsBehind(owner);
   task.detached = parts_.origins.DetachedOf(owner);
+  task.is_owed = parts_.origins.IsOwed(owner);
+  task.are_marks_stored = !parts_.origins.HasUnstoredMarks(owner);
   task.since = active.watched_since;
   task.last_state = item.last_state;
   if (known != nullptr) task.watched_version = known->created.version;
@@ -311,7 +313,7 @@ RuleTask TriggerQueue::TaskFor(const std::string& uid, const Item& item,
       task.heirs[one.ref.Key()] = std::move(heir);
   }
   if (known != nullptr) task.causes |= StandingCauses(*known, *active.rule, active.since);
-  if (parts_.origins.IsOwed(owner)) task.causes |= kOnceCreated | kOnceUpdated;
+  if (task.is_owed) task.causes |= kOnceCreated | kOnceUpdated;
   if (const std::string* origin = parts_.origins.RequestOf(owner)) task.origin = *origin;
   if (!task.origin.empty() || (item.causes & kInherits) == 0 || active.rule->follows_watch())
     return task;
@@ -359,8 +361,9 @@ void TriggerQueue::Reconcile(const std::string& uid, const controllers::WorkQueu
     const Owner owner{active.id, uid};
     if (parts_.generated.Has(owner)) parts_.origins.AcceptOffer(owner);
     RuleTask task = TaskFor(uid, item, known);
-    if (task.is_origin_inherited && task.downstreams.empty() &&
-        !parts_.origins.Offer(owner, task.origin)) {
+    const bool awaits_offer = task.is_origin_inherited && task.downstreams.empty() &&
+                              !parts_.origins.Offer(owner, task.origin);
+    if (awaits_offer || parts_.origins.IsWritingMarks(owner)) {
       run->has_postponed = true;
       work.waiting.push_back(std::move(item));
       continue;

@@ -1,11 +1,12 @@
-"""Whichever writes to the journal fail before a leader stops, the next leader still synchronizes what was generated from a request."""
+"""Whichever writes to the journal fail before a leader stops, the next leader synchronizes and holds the same objects, or says that it cannot."""
 
 import time
 
-from background.common import ALL, GRACE, LABEL, account, becomes, data_of, generates, journal, settle, stop, stored, writes
+from background.common import ALL, GRACE, LABEL, account, becomes, data_of, generates, journal, settle, start, stop, stored, writes
+from background.holding import COMPAT, V1, V2, held
 from background.recording import REQUEST_SHARDS, entries_of, fill_journal, user
 from safety.installation import eventually
-from safety.objects import thing
+from safety.objects import rules, thing
 from stage import SLOWDOWN, check
 
 PARTS = {"checkpoint": [0], "origins": [1, 2, 3], "requests": [4, 5]}
@@ -83,3 +84,120 @@ def test_no_room_for_requesters_holds_up_no_request(site, ns):
     check("the request leaves the journal", eventually(lambda: not any(entries_of(site, shard) for shard in REQUEST_SHARDS)))
     check("the full Secret is reported", "write the Secret portcullis-journal-" in worker.log(), worker.log())
     check_synchronized(site, ns, "a")
+    check("nothing is held while the requester is known", not held(site), held(site))
+    replace_leader(worker)
+    becomes("the next leader lists the object", lambda: list(held(site)), ["of-a"])
+    check("and logs that once", worker.log().count("it is not synchronized") == 1, worker.log())
+
+
+def test_an_object_without_its_request_is_listed(site, ns):
+    def is_updated_by_a_request():
+        site.patch(account("a", ns), account("a", ns, at=str(time.time())))
+        time.sleep(0.5)
+        return data_of(site, "p-a", ns) != V1
+
+    start(site)
+    policy = generates("p", ns, V1)
+    site.enact(policy)
+    site.put(account("a", ns))
+    becomes("it is generated from the watch", lambda: data_of(site, "p-a", ns), V1)
+    site.patch(policy, generates("p", ns, {"v": "{{request.userInfo.username}}"}))
+    becomes("it is listed once the rule reads the requester", lambda: list(held(site)), ["p-a"])
+    assert eventually(is_updated_by_a_request)
+    becomes("until a request triggers the rule", lambda: held(site), {})
+
+
+def test_a_requester_outlives_denied_writes(site, ns):
+    """A policy denies with the same status as a full Secret."""
+    worker, version = start_worker(site, ns), "admissionregistration.k8s.io/v1"
+    names = [journal(shard)["metadata"]["name"] for shard in PARTS["origins"]]
+    binding = thing("ValidatingAdmissionPolicyBinding", ns, version=version, spec={"policyName": ns, "validationActions": ["Deny"]})
+    policy = thing("ValidatingAdmissionPolicy", ns, version=version, spec={
+        "matchConstraints": rules("secrets", operations=("CREATE", "UPDATE")), "validations": [{"expression": f"!(object.metadata.name in {names})"}]})
+    site.put(policy, binding)
+    assert eventually(lambda: not site.create(journal(1)).allowed)
+    generate(site, ns, "a")
+    time.sleep(2 * SLOWDOWN)  # for what it does in spite of the denied writes
+    stop(worker)
+    site.remove(binding)
+    worker.start()
+    settle(worker)
+    check_synchronized(site, ns, "a")
+
+
+def cloning(name, ns, source="source"):
+    return generates(name, ns, name="clone", clone={"namespace": ns, "name": source})
+
+
+def prepare_cut_over(site, ns, *flags):
+    """Leaves a clone and its trigger, but no policy, checkpoint or running replica."""
+    replica, source = start(site, *flags), thing("ConfigMap", "source", ns, data=V1)
+    site.put(source)
+    site.enact(cloning("p", ns))
+    site.put(account("a", ns))
+    becomes("it is cloned", lambda: data_of(site, "clone", ns), V1)
+    settle(replica)
+    stop(replica)
+    site.remove(cloning("p", ns))
+    site.remove(journal(0))
+    return replica, source
+
+
+def resume_with_failing_marks(site, ns, replica):
+    time.sleep(1)  # timestamps have whole seconds
+    site.put(cloning("p", ns))
+    fail_writes(replica, "origins")
+    replica.start()
+    settle(replica)
+
+
+def test_an_owed_clone_outlives_failed_writes(site, ns):
+    replica, source = prepare_cut_over(site, ns)
+    resume_with_failing_marks(site, ns, replica)
+    site.remove(source)
+    assert eventually(lambda: replica.proxy.rejected)
+    replace_leader(replica)
+    becomes("the clone goes with its source", lambda: data_of(site, "clone", ns), None)
+    site.put(source)
+    becomes("and returns with it", lambda: data_of(site, "clone", ns), V1)
+
+
+def check_clone_is_held(site, ns, replica):
+    settle(replica, quiet=2.5)
+    becomes("the next leader holds the clone", lambda: (list(held(site)), data_of(site, "clone", ns)), (["clone"], V1))
+
+
+def test_a_stale_clone_outlives_failed_writes(site, ns):
+    replica, source = prepare_cut_over(site, ns, COMPAT)
+    site.patch(source, {"data": V2})
+    resume_with_failing_marks(site, ns, replica)
+    assert eventually(lambda: replica.proxy.rejected)
+    replace_leader(replica)
+    check_clone_is_held(site, ns, replica)
+
+
+def check_detached_by(change, site, ns):
+    replica = start(site, COMPAT, GRACE + "1h")
+    site.put(*(thing("ConfigMap", name, ns, data=V1) for name in ("source", "other")))
+    site.enact(cloning("p", ns))
+    site.put(account("a", ns))
+    becomes("it is cloned", lambda: data_of(site, "clone", ns), V1)
+    replace_leader(replica)  # which stores the checkpoint
+    fail_writes(replica, "origins")
+    change()
+    assert eventually(lambda: replica.proxy.rejected)
+    replace_leader(replica)
+    site.remove(account("a", ns))
+    check_clone_is_held(site, ns, replica)
+
+
+def test_a_change_of_source_outlives_failed_writes(site, ns):
+    check_detached_by(lambda: site.patch(cloning("p", ns), cloning("p", ns, "other")), site, ns)
+
+
+def test_a_takeover_outlives_failed_writes(site, ns):
+    def rename():
+        site.enact(cloning("q", ns))
+        site.remove(cloning("p", ns))
+
+    check_detached_by(rename, site, ns)
