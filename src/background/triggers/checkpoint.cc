@@ -62,7 +62,8 @@ base::Result<Checkpoint> Checkpoint::Parse(std::string_view text) {
                                               FlagAt(rule, {"removed"}),
                                               ReadPairings(MapAt(rule, "paired")),
                                               IntegerAt(rule, {"targetDigest"}),
-                                              FlagAt(rule, {"recorded"})};
+                                              FlagAt(rule, {"recorded"}),
+                                              FlagAt(rule, {"lacksMarks"})};
   }
   for (const auto& [name, mark] : MapAt(root, "handled").as_map())
     out.handled[std::string(name.as_string())] = moment(mark);
@@ -90,6 +91,7 @@ std::string Checkpoint::ToJson() const {
                               {"clonesList", Value::Bool(rule.clones_list)},
                               {"removed", rule.is_removed ? Value::Bool(true) : Value()},
                               {"recorded", rule.is_recorded ? Value::Bool(true) : Value()},
+                              {"lacksMarks", rule.lacks_marks ? Value::Bool(true) : Value()},
                               {"paired", PairingsValue(rule.paired, arena)}}));
   }
   doc::MapBuilder marks;

@@ -29,6 +29,7 @@ struct RuleRecord {
   std::map<std::string, Pairing> paired = {};  // by ApiResource::name
   std::int64_t target_digest = 0;              // that its downstreams were made with; 0: not known
   bool is_recorded = false;  // its triggers come as recorded requests, and not from a watch
+  bool lacks_marks = false;  // a leader could not store all its marks; see Origins
 
   bool operator==(const RuleRecord&) const = default;
 };

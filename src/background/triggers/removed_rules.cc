@@ -163,11 +163,12 @@ void RemovedRules::BeginGracePeriod(const std::string& id, const RuleRecord& rec
 
 std::map<std::string, Remnant> RemovedRules::RemnantsOf(const std::string& id) const {
   std::map<std::string, Remnant> out;
+  const bool lacks_marks = records_.contains(id) && records_.at(id).lacks_marks;
   generated_.ForEach(id, [&](const Owner& owner, const Downstream& one) {
     // An earlier leader may have held it.
     const bool is_unseen = origins_->IsBehind(owner) && !one.is_confirmed;
     out[one.uid] = {one, is_unseen || held_.DeletionsOf(owner).contains(one.uid),
-                    origins_->DetachedOf(owner).contains(one.uid)};
+                    lacks_marks || origins_->DetachedOf(owner).contains(one.uid)};
   });
   return out;
 }

@@ -207,6 +207,7 @@ void TriggerController::ReconcileRule(const std::string& id,
               RuleRecord& record = checkpoint_.rules[id];
               const RuleRecord old = std::exchange(record, fresh);
               record.paired = old.paired;
+              record.lacks_marks = old.lacks_marks;
               // A record with another policy UID is of a rule that has come back, and so begins
               // anew.
               const bool is_known = old.since != Moment() && old.policy_uid == fresh.policy_uid;
@@ -264,8 +265,9 @@ std::string TriggerController::ObstacleToDeletion(const std::string& id, bool is
   queue_->ForEach([&](const ObjectRef&, const TriggerQueue::Item& item) {
     // What it is still generating would be left behind.
     if (item.rule->id == id) out = "the rule is still running";
+    const bool is_broken = item.failures.has_failed && item.failures.outages == 0;
     // A rule that is older than the removed one is not its new name.
-    if ((item.causes & kInherits) != 0 && (!item.failures.has_failed || item.rule->since > since))
+    if ((item.causes & kInherits) != 0 && (!is_broken || item.rule->since > since))
       waits_for(item.rule->id);
   });
   return out;
@@ -276,6 +278,7 @@ void TriggerController::SweepNew() {
     if (state->digest != state->rule->digest || state->swept.size() == state->resources.size() ||
         (state->rule->synchronizes && !generated_.is_synced()))
       continue;
+    ReplaceLostMarks(id);
     NoteTarget(*state->rule);
     for (const auto& [path, resource] : state->resources) {
       if (!triggers_.IsSynced(path) || !state->swept.insert(path).second) continue;
@@ -288,6 +291,13 @@ void TriggerController::SweepNew() {
       OfferInheritance(state);
     }
   }
+}
+
+// Any of the rule's triggers may be behind. A run that finds no difference removes the mark.
+void TriggerController::ReplaceLostMarks(const std::string& id) {
+  if (!std::exchange(checkpoint_.rules[id].lacks_marks, false) || !env_.view->kyverno_compat)
+    return;
+  for (const std::string& uid : generated_.TriggersOf(id)) origins_->SetBehind({id, uid}, true);
 }
 
 // Kyverno takes its labels off the objects of a rule that gets another target or source
@@ -475,16 +485,16 @@ void TriggerController::NoteProgress() {
   }
 }
 
-// A new or edited rule counts as handled only once its marks are stored. Until then the next leader
-// must see the change again, to find the same holds.
+// While marks are missing, it makes the next leader set them again, in ReplaceLostMarks and
+// NoteTarget. That can only cause holds.
 Checkpoint TriggerController::StorableCheckpoint() const {
   Checkpoint out = checkpoint_;
   for (auto& [id, record] : out.rules) {
     if (!env_.view->kyverno_compat || !origins_->RuleHasUnstoredMarks(id)) continue;
+    record.lacks_marks = true;
     const auto old = saved_.rules.find(id);
-    const bool is_known = old != saved_.rules.end() && old->second.policy_uid == record.policy_uid;
-    record.digest = is_known ? old->second.digest : 0;
-    if (is_known && old->second.target_digest != 0)
+    if (old != saved_.rules.end() && old->second.policy_uid == record.policy_uid &&
+        old->second.target_digest != 0)
       record.target_digest = old->second.target_digest;
   }
   return out;
@@ -513,7 +523,8 @@ void TriggerController::Save() {
 void TriggerController::ListUnsynchronized(Backlog& backlog) {
   constexpr std::string_view kReason =
       "it is not synchronized, because its rule reads the requester or the old object, and that "
-      "request is not known; trigger the rule again, or turn synchronize off";
+      "request is not known; this ends with the next request that the rule matches, or when "
+      "synchronize is turned off";
   const std::set<std::string> named = std::exchange(unsynchronized_, {});
   for (const auto& [id, state] : rules_) {
     const TriggerRule& rule = *state->rule;

@@ -61,6 +61,7 @@ class TriggerController {
   std::string ObstacleToDeletion(const std::string& id, bool is_overdue) const;
   void SweepNew();
   void NoteRecording(RuleState& state);
+  void ReplaceLostMarks(const std::string& id);
   void NoteTarget(const TriggerRule& rule);
   void Sweep(const std::shared_ptr<RuleState>& state, const std::string& path, bool is_resync);
   void FindLostTriggers(const std::shared_ptr<RuleState>& state);

@@ -2,7 +2,7 @@
 
 import time
 
-from background.common import ALL, GRACE, LABEL, account, becomes, data_of, generates, journal, settle, start, stop, stored, writes
+from background.common import ALL, GRACE, LABEL, account, backlog, becomes, data_of, generates, journal, settle, start, stop, stored, writes
 from background.holding import COMPAT, V1, V2, held
 from background.recording import REQUEST_SHARDS, entries_of, fill_journal, user
 from safety.installation import eventually
@@ -201,3 +201,42 @@ def test_a_takeover_outlives_failed_writes(site, ns):
         site.remove(cloning("p", ns))
 
     check_detached_by(rename, site, ns)
+
+
+def test_missing_marks_draw_no_new_values(site, ns):
+    def policy(name):
+        return generates("p", ns, {"v": "{{ random('[a-z]{12}') }}"}, name=name, generateExisting=True)
+
+    replica = start(site, COMPAT)
+    site.enact(policy("old"))
+    site.put(account("a", ns))
+    assert eventually(lambda: data_of(site, "old", ns))
+    replace_leader(replica)  # which stores the checkpoint
+    fail_writes(replica, "origins")
+    site.patch(policy("old"), policy("new"))
+    assert eventually(lambda: replica.proxy.rejected and data_of(site, "new", ns))
+    settle(replica)
+    drawn = data_of(site, "new", ns)
+    replace_leader(replica)
+    check("the next leader keeps the value", data_of(site, "new", ns) == drawn)
+
+
+def test_a_takeover_that_waits_prevents_deletion(site, ns):
+    """So many triggers count as failed after a few attempts. The heir is the older rule."""
+    site.put(*(account(f"a{number}", ns) for number in range(160)))
+    time.sleep(1)  # timestamps have whole seconds, and the triggers must be older than the policies
+    replica, name = start(site, COMPAT), "of-{{request.object.metadata.name}}"
+    removed = generates("removed", ns, V1, name=name, generateExisting=True)
+    site.enact(generates("heir", ns, V1, name=name))
+    site.enact(removed)
+    assert eventually(lambda: data_of(site, "of-a159", ns))
+    settle(replica)
+    fail_writes(replica, "origins")
+    site.remove(removed)
+
+    def deletions():
+        return [call for call in writes(replica, "/configmaps/of-") if call[0] == "DELETE"]
+
+    check("the takeovers are listed as failed", eventually(lambda: deletions() or len(backlog(site, "failed")) >= 160, 180))
+    time.sleep(8)  # the removed rule's next attempt
+    check("nothing is deleted", not deletions(), len(deletions()))
