@@ -67,8 +67,10 @@ void TriggerController::Load() {
     origins_.emplace(env_, std::move(state->origins));
     kept_.emplace(env_, std::bind_front(&TriggerController::OnKeptLoaded, this));
     publisher_.emplace(env_, std::move(state->backlog));
-    queue_.emplace(env_, TriggerQueue::Parts{triggers_, generated_, reports_, *origins_, *kept_,
-                                             grace_periods_, held_, removed_.confirmed()});
+    const TriggerQueue::Parts parts{triggers_, generated_,     reports_, *origins_,
+                                    *kept_,    grace_periods_, held_,    removed_.confirmed()};
+    queue_.emplace(env_, parts);
+    unattended_.emplace(env_, parts, *queue_);
     Update();
     Save();
     Tidy();
@@ -519,34 +521,6 @@ void TriggerController::Save() {
                });
 }
 
-// The downstreams that a rule cannot generate again, because it reads a request that is not stored.
-void TriggerController::ListUnsynchronized(Backlog& backlog) {
-  constexpr std::string_view kReason =
-      "it is not synchronized, because its rule reads the requester or the old object, and that "
-      "request is not known; this ends with the next request that the rule matches, or when "
-      "synchronize is turned off";
-  const std::set<std::string> named = std::exchange(unsynchronized_, {});
-  for (const auto& [id, state] : rules_) {
-    const TriggerRule& rule = *state->rule;
-    if (!rule.synchronizes || rule.MatchesEvents() ||
-        !(rule.reads_requester || rule.reads_old_object))
-      continue;
-    generated_.ForEach(id, [&](const Owner& owner, const Downstream& object) {
-      const bool is_named = named.contains(object.ref.Key());
-      if (triggers_.Find(owner.trigger_uid) == nullptr || origins_->RequestOf(owner) != nullptr ||
-          held_.Has(owner.rule, object.ref) || (!is_named && queue_->Has(owner.trigger_uid)))
-        return;
-      backlog.Add(BacklogState::kHeld, owner.rule, object.ref, kReason);
-      unsynchronized_.insert(object.ref.Key());
-      if (!is_named)
-        env_.log.Write(telemetry::Level::kWarning, "an object is held",
-                       {{"object", object.ref.Describe()},
-                        {"policy", rule.policy->Describe()},
-                        {"reason", kReason}});
-    });
-  }
-}
-
 void TriggerController::Publish() {
   publish_.Start(kPublishPeriod);
   if (generated_.has_pairing_changed()) save_.StartWithin(0);
@@ -568,26 +542,11 @@ void TriggerController::Publish() {
     return !rule.generates && triggers_.Find(owner.trigger_uid) != nullptr;
   });
   held_.List(backlog);
-  ListUnsynchronized(backlog);
-  const std::set<std::string> named = std::exchange(unclaimed_, {});
+  std::vector<const TriggerRule*> followed;
   for (const auto& [id, state] : rules_) {
-    if (!state->rule->synchronizes || state->rule->MatchesEvents() ||
-        state->followed.size() != state->resources.size())
-      continue;
-    generated_.ForEachUnpaired(id, [&](const Owner& owner, const ObjectRef& object) {
-      const bool is_named = named.contains(object.Key());
-      if (triggers_.Find(owner.trigger_uid) != nullptr || held_.Has(owner.rule, object) ||
-          (!is_named && !env_.paused && queue_->Has(owner.trigger_uid)))
-        return;
-      backlog.Add(BacklogState::kUnclaimed, owner.rule, object,
-                  "its trigger is unknown, so it is kept", DeleteCommand(object));
-      unclaimed_.insert(object.Key());
-      if (!is_named)
-        env_.log.Write(
-            telemetry::Level::kWarning, kUnclaimedMessage,
-            {{"object", object.Describe()}, {"policy", PolicyKey::OfRule(owner.rule).Describe()}});
-    });
+    if (state->followed.size() == state->resources.size()) followed.push_back(state->rule);
   }
+  unattended_->List(followed, backlog);
   publisher_->Publish(backlog, queued() == 0 || uv_now(env_.loop()) - began_ > kTidyPeriod);
   env_.journal_usage = std::max(kept_->usage(), inbox_ ? inbox_->usage() : 0);
 }

@@ -20,6 +20,7 @@
 #include "background/triggers/removed_rules.h"
 #include "background/triggers/request_inbox.h"
 #include "background/triggers/trigger_queue.h"
+#include "background/triggers/unattended_objects.h"
 #include "background/triggers/update_requests.h"
 
 namespace portcullis::background {
@@ -72,7 +73,6 @@ class TriggerController {
   void NoteProgress();
   Checkpoint StorableCheckpoint() const;
   void Save();
-  void ListUnsynchronized(Backlog& backlog);
   void Publish();
   void Tidy();
 
@@ -85,8 +85,6 @@ class TriggerController {
   bool is_saving_ = false;
   bool has_searched_ = false;
   std::map<std::string, std::shared_ptr<RuleState>> rules_;  // by RuleId
-  std::set<std::string> unclaimed_;       // ObjectRef::Key of those that the log has named
-  std::set<std::string> unsynchronized_;  // the same
   const std::uint64_t began_;
   TriggerWatches triggers_;
   GeneratedObjects generated_;
@@ -99,6 +97,7 @@ class TriggerController {
   std::optional<KeptTriggers> kept_;
   std::optional<BacklogPublisher> publisher_;
   std::optional<TriggerQueue> queue_;
+  std::optional<UnattendedObjects> unattended_;
   std::optional<RequestInbox> inbox_;  // after `kept_`, which has the older requests
   std::optional<UpdateRequests> update_requests_;
   net::Timer load_, save_, publish_, tidy_;
