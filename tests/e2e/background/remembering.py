@@ -3,7 +3,7 @@
 import time
 
 from background.common import ALL, GRACE, LABEL, account, backlog, becomes, data_of, generates, journal, settle, start, stop, stored, writes
-from background.holding import COMPAT, V1, V2, held
+from background.holding import COMPAT, V1, V2
 from background.recording import REQUEST_SHARDS, entries_of, fill_journal, user
 from safety.installation import eventually
 from safety.objects import rules, thing
@@ -14,6 +14,11 @@ PARTS = {"checkpoint": [0], "origins": [1, 2, 3], "requests": [4, 5]}
 
 def owner_policy(name, ns):
     return generates(name, ns, {"by": "{{request.userInfo.username}}"}, {"operations": ["CREATE"]}, name="of-{{request.object.metadata.name}}")
+
+
+def held(site, ns):
+    """Earlier tests leave objects in other namespaces."""
+    return [name.rpartition("/")[2] for name in backlog(site, "held") if name.startswith(f"ConfigMap {ns}/")]
 
 
 def start_worker(site, ns):
@@ -84,10 +89,10 @@ def test_no_room_for_requesters_holds_up_no_request(site, ns):
     check("the request leaves the journal", eventually(lambda: not any(entries_of(site, shard) for shard in REQUEST_SHARDS)))
     check("the full Secret is reported", "write the Secret portcullis-journal-" in worker.log(), worker.log())
     check_synchronized(site, ns, "a")
-    check("nothing is held while the requester is known", not held(site), held(site))
+    check("nothing is held while the requester is known", not held(site, ns), held(site, ns))
     replace_leader(worker)
-    becomes("the next leader lists the object", lambda: list(held(site)), ["of-a"])
-    check("and logs that once", worker.log().count("it is not synchronized") == 1, worker.log())
+    becomes("the next leader lists the object", lambda: held(site, ns), ["of-a"])
+    check("and logs that once", sum("it is not synchronized" in line and f"{ns}/of-a" in line for line in worker.log().splitlines()) == 1, worker.log())
 
 
 def test_an_object_without_its_request_is_listed(site, ns):
@@ -102,9 +107,9 @@ def test_an_object_without_its_request_is_listed(site, ns):
     site.put(account("a", ns))
     becomes("it is generated from the watch", lambda: data_of(site, "p-a", ns), V1)
     site.patch(policy, generates("p", ns, {"v": "{{request.userInfo.username}}"}))
-    becomes("it is listed once the rule reads the requester", lambda: list(held(site)), ["p-a"])
+    becomes("it is listed once the rule reads the requester", lambda: held(site, ns), ["p-a"])
     assert eventually(is_updated_by_a_request)
-    becomes("until a request triggers the rule", lambda: held(site), {})
+    becomes("until a request triggers the rule", lambda: held(site, ns), [])
 
 
 def test_a_requester_outlives_denied_writes(site, ns):
@@ -126,7 +131,7 @@ def test_a_requester_outlives_denied_writes(site, ns):
 
 
 def cloning(name, ns, source="source"):
-    return generates(name, ns, name="clone", clone={"namespace": ns, "name": source})
+    return generates(f"{name}-{ns}", ns, name="clone", clone={"namespace": ns, "name": source})
 
 
 def prepare_cut_over(site, ns, *flags):
@@ -164,7 +169,7 @@ def test_an_owed_clone_outlives_failed_writes(site, ns):
 
 def check_clone_is_held(site, ns, replica):
     settle(replica, quiet=2.5)
-    becomes("the next leader holds the clone", lambda: (list(held(site)), data_of(site, "clone", ns)), (["clone"], V1))
+    becomes("the next leader holds the clone", lambda: (held(site, ns), data_of(site, "clone", ns)), (["clone"], V1))
 
 
 def test_a_stale_clone_outlives_failed_writes(site, ns):
