@@ -171,6 +171,10 @@ std::array<std::string_view, 3> WrittenNames(std::string_view rule) {
   return {rule, without("autogen-"), without("autogen-cronjob-")};
 }
 
+bool IsSubresource(const match::ResourcePattern& pattern) {
+  return !pattern.subresource.empty() && pattern.subresource != "*";
+}
+
 }  // namespace
 
 std::optional<RuleType> PolicyEntry::TypeOf(std::string_view rule) const {
@@ -200,17 +204,22 @@ bool TriggerRule::WorksAs(std::int64_t other) const {
 }
 
 bool TriggerRule::MatchesEvents() const {
-  const auto is_subresource = [](const match::ResourcePattern& pattern) {
-    return !pattern.subresource.empty() && pattern.subresource != "*";
-  };
   bool has_objects = false;
   for (const match::Rule& rule : resources) {
     for (const match::ResourcePattern& pattern : rule.resources) {
-      if (is_subresource(pattern) && pattern.subresource != "ephemeralcontainers") return true;
-      has_objects = has_objects || !is_subresource(pattern);
+      if (IsSubresource(pattern) && pattern.subresource != "ephemeralcontainers") return true;
+      has_objects = has_objects || !IsSubresource(pattern);
     }
   }
   return on_delete || !has_objects;
+}
+
+bool TriggerRule::FollowsStoredTriggers() const {
+  const auto matches_writes = [](const match::Rule& rule) {
+    return (rule.operations & (BitOf(Operation::kCreate) | BitOf(Operation::kUpdate))) != 0 &&
+           !std::ranges::all_of(rule.resources, IsSubresource);
+  };
+  return synchronizes && std::ranges::any_of(resources, matches_writes);
 }
 
 bool TriggerRule::NeedsRecord(Operation operation, std::string_view subresource) const {

@@ -89,6 +89,9 @@ struct TriggerRule : policy::FollowUpRule {
   // Whether it matches DELETE or a subresource. No stored object stands for such a request, so
   // none can show that a downstream is obsolete.
   bool MatchesEvents() const;
+  // Whether it synchronizes what it generates for a CREATE or UPDATE of a whole object, whatever
+  // else it matches.
+  bool FollowsStoredTriggers() const;
   // Whether such a request must be recorded for the leader.
   bool NeedsRecord(match::Operation operation, std::string_view subresource) const;
   // Whether a result's rule is this one, or made of it for a Pod controller.

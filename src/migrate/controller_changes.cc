@@ -24,7 +24,7 @@ using background::TriggerRule;
 
 // Why the object would no longer follow its rule; empty if it would.
 std::string_view WhyUnsynchronized(const TriggerRule& rule, const Value& object) {
-  if (rule.MatchesEvents()) return {};  // no stored object stands for its trigger in either engine
+  if (!rule.FollowsStoredTriggers()) return {};  // Kyverno does not synchronize it either
   if (rule.reads_requester || rule.reads_old_object)
     return "it reads the requester or the old object, which Portcullis does not know for what "
            "Kyverno generated. These objects are not restored or updated until their trigger is";
@@ -173,8 +173,7 @@ void FindControllerChanges(const Survey& survey, Findings& findings,
     if (rule.synchronizes && !rule.MatchesEvents() &&
         (rule.with_trigger == Deletes::kSometimes || rule.after_update == Deletes::kSometimes))
       AddDifference("kept-with-trigger", rule.policy->Describe(), description, findings);
-    if (const std::string_view why = WhyUnsynchronized(rule, object);
-        rule.synchronizes && !why.empty())
+    if (const std::string_view why = WhyUnsynchronized(rule, object); !why.empty())
       findings.Attention("not-synchronized", rule.policy->Describe(), std::string(why),
                          std::move(description));
   };

@@ -9,9 +9,9 @@ void UnattendedObjects::List(const std::vector<const TriggerRule*>& rules, Backl
   const Keys had_no_trigger = std::exchange(without_trigger_, {});
   const Keys had_no_request = std::exchange(without_request_, {});
   for (const TriggerRule* rule : rules) {
-    if (!rule->synchronizes || rule->MatchesEvents()) continue;
-    ListWithoutTrigger(*rule, had_no_trigger, out);
-    if (rule->reads_requester || rule->reads_old_object)
+    if (rule->synchronizes && !rule->MatchesEvents())
+      ListWithoutTrigger(*rule, had_no_trigger, out);
+    if (rule->FollowsStoredTriggers() && (rule->reads_requester || rule->reads_old_object))
       ListWithoutRequest(*rule, had_no_request, out);
   }
 }
@@ -37,8 +37,8 @@ void UnattendedObjects::ListWithoutRequest(const TriggerRule& rule, const Keys& 
                                            Backlog& out) {
   constexpr std::string_view kReason =
       "it is not synchronized, because its rule reads the requester or the old object, and that "
-      "request is not known; this ends with the next request that the rule matches, or when "
-      "synchronize is turned off";
+      "request is not known; this ends with the next CREATE or UPDATE of its trigger that the rule "
+      "matches, or when synchronize is turned off";
   parts_.generated.ForEach(rule.id, [&](const Owner& owner, const Downstream& object) {
     const bool is_logged = logged.contains(object.ref.Key());
     if (parts_.triggers.Find(owner.trigger_uid) == nullptr ||

@@ -1,5 +1,6 @@
 """Whichever writes to the journal fail before a leader stops, the next leader synchronizes and holds the same objects, or says that it cannot."""
 
+import itertools
 import time
 
 from background.common import ALL, GRACE, LABEL, account, backlog, becomes, data_of, generates, journal, settle, start, stop, stored, writes
@@ -110,6 +111,29 @@ def test_an_object_without_its_request_is_listed(site, ns):
     becomes("it is listed once the rule reads the requester", lambda: held(site, ns), ["p-a"])
     assert eventually(is_updated_by_a_request)
     becomes("until a request triggers the rule", lambda: held(site, ns), [])
+
+
+def test_every_rule_follows_or_says_so(site, ns):
+    """Whatever else a rule matches and reads, its edit reaches the object of a CREATE, or that object is listed."""
+    operations = (["CREATE"], ["CREATE", "UPDATE"], ["CREATE", "DELETE"], ["CREATE", "UPDATE", "DELETE"])
+    kinds = (["ServiceAccount"], ["ServiceAccount", "ServiceAccount/token"])
+    values = ("2", "{{request.userInfo.username}}", "{{request.oldObject.metadata.name || 'none'}}")
+    shapes = {f"shape{number}": shape for number, shape in enumerate(itertools.product(operations, kinds, values))}
+
+    def policy(name, data):
+        return generates(name, ns, data, {"operations": shapes[name][0], "kinds": shapes[name][1]})
+
+    def unchanged():
+        return {f"{name}-a" for name in shapes if data_of(site, f"{name}-a", ns) == V1}
+
+    start(site)
+    site.enact(*(policy(name, V1) for name in shapes))
+    site.put(account("a", ns))
+    becomes("all are generated", lambda: len(unchanged()), len(shapes))
+    for name, (_, _, value) in shapes.items():
+        site.patch(policy(name, V1), policy(name, {"v": value}))
+    becomes("exactly the unchanged ones are listed", lambda: [shapes[name[:-2]] for name in sorted(unchanged() ^ set(held(site, ns)))], [])
+    check("none is deleted", all(data_of(site, f"{name}-a", ns) for name in shapes))
 
 
 def test_a_requester_outlives_denied_writes(site, ns):
