@@ -1,4 +1,4 @@
-"""Runs clang-tidy. Most of its time goes to library headers, so the files of one library share a translation unit."""
+"""Runs clang-tidy. Most of its time goes to library headers, so files share a translation unit."""
 import concurrent.futures
 import hashlib
 import json
@@ -10,6 +10,9 @@ import subprocess
 import tempfile
 
 BUILD = pathlib.Path("build/lint")
+UNIT_FILES = 120
+# performance-unnecessary-value-param searches the whole unit for each of its findings, and has many in CLI11's header.
+ALONE = {"src/cli/args/parser.cc"}
 
 
 def compiler_flags() -> list[str]:
@@ -46,15 +49,25 @@ def check_together(names: list[str], flags: list[str]) -> str:
     return ""
 
 
+def units(names: list[str]) -> list[list[str]]:
+    """Libraries have their own namespaces, so small ones can share a unit. Programs cannot."""
+    groups: dict[tuple[str, ...], list[str]] = {}
+    for name in names:
+        groups.setdefault((name,) if name in ALONE else pathlib.Path(name).parts[:2], []).append(name)
+    shared: list[list[str]] = []
+    for key in [key for key in groups if key[0] == "src"]:
+        if not shared or len(shared[-1]) + len(groups[key]) > UNIT_FILES:
+            shared.append([])
+        shared[-1] += groups.pop(key)
+    return [sorted(unit, key=lambda name: name.endswith("_test.cc")) for unit in [*shared, *groups.values()]]
+
+
 def check(names: list[str]) -> str:
     """The findings; empty if there are none."""
-    groups: dict[tuple[str, ...], list[str]] = {}
-    for name in sorted(names, key=lambda name: name.endswith("_test.cc")):
-        if not stamp(name).exists():
-            groups.setdefault(pathlib.Path(name).parts[:2], []).append(name)
+    groups = units([name for name in names if not stamp(name).exists()])
     if not groups:
         return ""
     flags = compiler_flags()
     (BUILD / "passed").mkdir(exist_ok=True)
     with concurrent.futures.ThreadPoolExecutor(int(os.environ.get("PORTCULLIS_JOBS", "1"))) as pool:
-        return "".join(pool.map(lambda group: check_together(group, flags), groups.values()))
+        return "".join(pool.map(lambda group: check_together(group, flags), groups))
