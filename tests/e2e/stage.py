@@ -314,9 +314,12 @@ class Webhook:
         context.check_hostname = False  # probes come by address, whatever the name in the certificate
         return context
 
-    def get(self, path):
-        connection = http.client.HTTPSConnection("127.0.0.1", self.port, timeout=PATIENCE, context=self.trust())
-        with contextlib.closing(connection):
+    def connection(self):
+        return contextlib.closing(http.client.HTTPSConnection("127.0.0.1", self.port, timeout=PATIENCE, context=self.trust()))
+
+    def get(self, path, over=None):
+        """`over`: an open connection, which saves a handshake."""
+        with contextlib.nullcontext(over) if over else self.connection() as connection:
             connection.request("GET", path)
             answer = connection.getresponse()
             return answer.status, answer.read().decode(), answer.headers
@@ -333,8 +336,7 @@ class Webhook:
                    "resource": {"group": group, "version": version, "resource": resource}, "name": o["metadata"]["name"],
                    "namespace": o["metadata"].get("namespace", ""), "object": o, "userInfo": user}
         body = json.dumps({"apiVersion": "admission.k8s.io/v1", "kind": "AdmissionReview", "request": request})
-        connection = http.client.HTTPSConnection("127.0.0.1", self.port, timeout=PATIENCE, context=self.trust())
-        with contextlib.closing(connection):
+        with self.connection() as connection:
             connection.request("POST", path, body, {"Content-Type": "application/json"})
             answer = connection.getresponse()
             text = answer.read().decode()
@@ -347,9 +349,9 @@ class Webhook:
         """The sum over all labels."""
         return self.metrics(name)[0]
 
-    def metrics(self, *names):
+    def metrics(self, *names, over=None):
         """The same for several, at one moment."""
-        lines = [line.split() for line in self.get("/metrics")[1].splitlines() if line.startswith(names)]
+        lines = [line.split() for line in self.get("/metrics", over)[1].splitlines() if line.startswith(names)]
         return [sum(float(line[-1]) for line in lines if line[0].split("{")[0] == name) for name in names]
 
     def generation(self):

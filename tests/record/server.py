@@ -30,7 +30,7 @@ def alive(pidfile):
 
 
 def make_keys(folder):
-    """A CA, the certificate of the webhook server, and the key that signs service account tokens."""
+    """A CA, the certificates of the webhook server and the API server, and the key that signs service account tokens."""
 
     def openssl(command):
         subprocess.run(["openssl", *command.split()], check=True, cwd=folder, capture_output=True)
@@ -38,9 +38,11 @@ def make_keys(folder):
     os.makedirs(folder)
     with open(os.path.join(folder, "ext"), "w") as file:
         file.write("subjectAltName=DNS:localhost,IP:127.0.0.1,DNS:hook.oracle.svc\n")
-    openssl("genrsa -out sa.key 2048")
-    openssl("req -x509 -newkey rsa:2048 -nodes -days 3650 -keyout ca.key -out ca.crt -subj /CN=oracle-ca")
-    openssl("req -newkey rsa:2048 -nodes -keyout hook.key -out hook.csr -subj /CN=hook")
+    new_key = "-newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes"  # much cheaper than RSA to make and to sign with
+    openssl("ecparam -name prime256v1 -genkey -noout -out sa.key")
+    openssl(f"req -x509 {new_key} -days 3650 -keyout apiserver.key -out apiserver.crt -subj /CN=apiserver -addext subjectAltName=DNS:localhost,IP:127.0.0.1")
+    openssl(f"req -x509 {new_key} -days 3650 -keyout ca.key -out ca.crt -subj /CN=oracle-ca")
+    openssl(f"req {new_key} -keyout hook.key -out hook.csr -subj /CN=hook")
     openssl("x509 -req -in hook.csr -CA ca.crt -CAkey ca.key -CAcreateserial -days 3650 -extfile ext -out hook.crt")
 
 

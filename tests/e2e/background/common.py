@@ -64,13 +64,14 @@ def settle(replica, quiet=0.6, patience=180):
 
     def is_idle():
         nonlocal last, since
-        now = replica.metrics(*(f"portcullis_controller_{name}" for name in ("leader", "queued", "writes_total")))
+        now = replica.metrics(*(f"portcullis_controller_{name}" for name in ("leader", "queued", "writes_total")), over=connection)
         if now != last:
             last, since = now, time.monotonic()
         time.sleep(0.1)
         return now[:2] == [1, 0] and time.monotonic() - since > quiet * stage.SLOWDOWN + 0.1
 
-    assert eventually(is_idle, patience), f"the controllers stay busy: {last}"
+    with replica.connection() as connection:
+        assert eventually(is_idle, patience), f"the controllers stay busy: {last}"
 
 
 def start(site, *flags):
