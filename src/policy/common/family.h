@@ -138,6 +138,9 @@ class FamilySet {
   virtual std::size_t size() const = 0;
   virtual const PolicyInfo& info(std::size_t policy) const = 0;
   virtual IndexEntry index_entry(std::size_t policy) const = 0;
+  // The requests that the policy's webhook must get. A family may leave out those that the policy
+  // matches, but can neither deny nor change.
+  virtual IndexEntry webhook_entry(std::size_t policy) const { return index_entry(policy); }
   // Kinds whose policies are made of rules: their names, with those of generated ones.
   virtual std::vector<std::string_view> rule_names(std::size_t /*policy*/) const { return {}; }
 

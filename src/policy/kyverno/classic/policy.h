@@ -97,6 +97,8 @@ class RuleBody {
   virtual void Run(RuleRun& run, RuleResults& out) const = 0;
   // Whether exceptions may excuse parts of the object instead of all of it.
   virtual bool takes_partial_exceptions() const { return false; }
+  // Whether it only compares the new object with patterns. A deletion has no new object.
+  virtual bool is_pattern() const { return false; }
 };
 
 enum class RuleKind : std::uint8_t {
