@@ -14,7 +14,7 @@ inputs:
     description: Additional space-separated flags for `portcullis apply`.
     default: ""
   version:
-    description: Release to install, such as 0.1.0. Defaults to the action's own release. `none` uses portcullis from PATH.
+    description: Release to install, such as 0.2.0. Defaults to the action's own release. `none` uses portcullis from PATH.
     default: ""
   code-scanning:
     description: Upload findings to code scanning. Needs write permission for `security-events` and, in private repositories, read permission for `actions`.
