@@ -19,7 +19,7 @@ crds:
   # Create the policy CRDs, and with controllers.reports the report CRDs, that the cluster lacks. The chart never changes or deletes a CRD.
   install: true
 
-# Policy files by name, in addition to the policies in the cluster: `--set-file 'policies.mine\.yaml=mine.yaml'`.
+# Policy files, in addition to the policies in the cluster. Each name ends in .yaml, .yml or .json: `--set-file 'policies.mine\.yaml=mine.yaml'`.
 policies: {}
 # Resources that policies may look up. The chart grants the RBAC: [configmaps, apps/deployments, secrets@NAMESPACE].
 lookUp: []
@@ -124,13 +124,16 @@ resources:
   limits: {memory: 256Mi}
 threads: 2 # threads that serve requests in each replica
 
-nodeSelector: {} # the Pods' node selector
+nodeSelector: {} # the Pods' node selector, besides kubernetes.io/os: linux
 tolerations: [] # the Pods' tolerations
 affinity: {} # the Pods' affinity
 topologySpreadConstraints: [] # if empty, replicas prefer different nodes and zones
 priorityClassName: system-cluster-critical # the Pods' priority class
 resourceQuota:
   # Create a ResourceQuota for that class, if it is a system class. It limits nothing. Without one, GKE creates no Pods.
+  enabled: true
+flowSchema:
+  # Create a FlowSchema and a priority level, so that lookups do not queue in the API server behind the requests that wait for them.
   enabled: true
 
 # If not empty, it replaces the default, which meets the restricted Pod Security Standard as user 65532.
@@ -143,7 +146,7 @@ podAnnotations: {} # annotations of the Pods
 serviceAccount:
   annotations: {} # annotations of the service account, such as for a cloud identity
 
-# For clusters whose API server cannot reach the Pod network.
+# For clusters whose API server cannot reach the Pod network. Each replica, up to `maxReplicas`, then needs a node of its own.
 hostNetwork: false
 containerPort: 9443 # the port of the webhook and the metrics
 service:

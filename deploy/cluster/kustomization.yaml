@@ -2,10 +2,10 @@
 # webhooks itself: apply this, and that is all. docs/deploy.md says more.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
-namespace: portcullis
+# No `namespace` here: kustomize would give one to the cluster-scoped objects of fairness.yaml too.
 labels:
   - pairs: {app.kubernetes.io/name: portcullis, app.kubernetes.io/part-of: portcullis}
-resources: [../server, registration.yaml, rights.yaml]
+resources: [../server, registration.yaml, rights.yaml, fairness.yaml]
 patches:
   - target: {kind: ServiceAccount, name: portcullis}
     patch: |-

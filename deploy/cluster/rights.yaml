@@ -70,7 +70,7 @@ subjects: [{kind: ServiceAccount, name: portcullis, namespace: portcullis}]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
-metadata: {name: portcullis}
+metadata: {name: portcullis, namespace: portcullis}
 rules:
   # Argo CD does not apply Leases, so the replicas create theirs. RBAC cannot limit `create` to a name.
   - apiGroups: [coordination.k8s.io]
@@ -91,6 +91,6 @@ rules:
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
-metadata: {name: portcullis}
+metadata: {name: portcullis, namespace: portcullis}
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: portcullis}
 subjects: [{kind: ServiceAccount, name: portcullis, namespace: portcullis}]

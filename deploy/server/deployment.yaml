@@ -14,6 +14,7 @@ spec: # how many replicas there are says scaling.yaml
     spec:
       serviceAccountName: portcullis
       automountServiceAccountToken: false
+      nodeSelector: {kubernetes.io/os: linux}
       priorityClassName: system-cluster-critical
       terminationGracePeriodSeconds: 30 # 5 s until clients have gone elsewhere, at most 10 s for what is under way
       securityContext:

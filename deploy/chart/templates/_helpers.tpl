@@ -62,12 +62,23 @@ securityContext:
 
 {{- /* Pod fields that they share. */}}
 {{- define "portcullis.pod" -}}
-{{- range $field, $value := pick .Values "imagePullSecrets" "nodeSelector" "tolerations" }}
+{{- range $field, $value := pick .Values "imagePullSecrets" "tolerations" }}
 {{- with $value }}
 {{ $field }}: {{- toYaml . | nindent 2 }}
 {{- end }}
 {{- end }}
+nodeSelector: {{- include "portcullis.nodeSelector" . | nindent 2 }}
 securityContext: {{- include "portcullis.podSecurityContext" . | nindent 2 }}
+{{- end }}
+
+{{- /* The image exists only for Linux, and the scheduler does not look at images. */}}
+{{- define "portcullis.nodeSelector" -}}
+{{- $selector := .Values.nodeSelector | default dict | deepCopy }}
+{{- set $selector "kubernetes.io/os" (get $selector "kubernetes.io/os" | default "linux") | toYaml }}
+{{- end }}
+
+{{- define "portcullis.priorityClassName" -}}
+{{- dig "priorityClassName" "system-cluster-critical" (merge dict .Values) }}
 {{- end }}
 
 {{- define "portcullis.podSecurityContext" -}}
@@ -95,13 +106,18 @@ annotations: {{- toYaml . | nindent 2 }}
 {{- . | default (dict "requests" (dict "cpu" "100m" "memory" "64Mi") "limits" (dict "memory" "256Mi")) | toYaml }}
 {{- end }}
 
+{{- /* From (list ROOT FLAG): not empty if `arguments` has that flag. */}}
+{{- define "portcullis.hasArgument" -}}
+{{- $values := (first .).Values }}
+{{- concat ($values.arguments | default list) ($values.extraArgs | default list) | join "\n" | regexFind (printf "(?m)^--%s(=|$)" (last .)) }}
+{{- end }}
+
 {{- define "portcullis.arguments" -}}
-{{- $extra := concat (.Values.arguments | default list) (.Values.extraArgs | default list) -}}
 - serve
 - --policies=/policies
 {{- /* The server rejects these flags when they are repeated. */}}
 {{- range $flag, $value := dict "listen" (printf ":%v" (.Values.containerPort | default 9443)) "threads" (.Values.threads | default 2) }}
-{{- if not (regexMatch (printf "(?m)^--%s(=|$)" $flag) (join "\n" $extra)) }}
+{{- if not (include "portcullis.hasArgument" (list $ $flag)) }}
 - --{{ $flag }}={{ $value }}
 {{- end }}
 {{- end }}
@@ -173,7 +189,7 @@ annotations: {{- toYaml . | nindent 2 }}
 - --cleanup-account=system:serviceaccount:{{ $.Release.Namespace }}:portcullis-cleanup
 {{- end }}
 {{- end }}
-{{- range $extra }}
+{{- range concat (.Values.arguments | default list) (.Values.extraArgs | default list) }}
 - {{ . | quote }}
 {{- end }}
 {{- end }}

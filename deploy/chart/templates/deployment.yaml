@@ -10,6 +10,9 @@ metadata:
   name: {{ $name }}
   namespace: {{ .Release.Namespace }}
   labels: {{- include "portcullis.labels" . | nindent 4 }}
+  {{- with and (not $worker) (include "portcullis.warnings" . | trim) }}
+  annotations: {{- dict "portcullis/warnings" . | toYaml | nindent 4 }}
+  {{- end }}
 spec:
   {{- if $worker }}
   replicas: {{ $worker.replicas | default 1 }}
@@ -25,7 +28,7 @@ spec:
       serviceAccountName: {{ $name }}
       {{- include "portcullis.pod" . | nindent 6 }}
       automountServiceAccountToken: true
-      priorityClassName: {{ dig "priorityClassName" "system-cluster-critical" (merge dict .Values) | quote }}
+      priorityClassName: {{ include "portcullis.priorityClassName" . | quote }}
       terminationGracePeriodSeconds: 30 # 5 s until clients have gone elsewhere, at most 10 s for what is under way
       {{- if $hostNetwork }}
       hostNetwork: true

@@ -1,4 +1,4 @@
-{{- $class := dig "priorityClassName" "system-cluster-critical" (merge dict .Values) }}
+{{- $class := include "portcullis.priorityClassName" . }}
 {{- if and (has $class (list "system-cluster-critical" "system-node-critical")) (dig "resourceQuota" "enabled" true (merge dict .Values)) }}
 # GKE admits Pods of a system priority class only in a namespace with a quota for that class. This one sets no real limit.
 apiVersion: v1

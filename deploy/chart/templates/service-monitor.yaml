@@ -1,7 +1,14 @@
+{{- define "portcullis.relabelings" -}}
+{{- /* The Operator sets `namespace` to that of the Pod, so Prometheus renames ours. */}}
+{{- $policyNamespace := dict "action" "replace" "sourceLabels" (list "exported_namespace") "regex" "(.+)" "targetLabel" "policy_namespace" -}}
+metricRelabelings: {{- prepend (.metricRelabelings | default list) $policyNamespace | toYaml | nindent 2 }}
+{{- with .relabelings }}
+relabelings: {{- toYaml . | nindent 2 }}
+{{- end }}
+{{- end }}
+
 {{- $monitor := .Values.serviceMonitor | default dict }}
 {{- if $monitor.enabled }}
-{{- /* The Operator sets `namespace` to that of the Pod, so Prometheus renames ours. */}}
-{{- $policyNamespace := dict "action" "replace" "sourceLabels" (list "exported_namespace") "regex" "(.+)" "targetLabel" "policy_namespace" }}
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
 metadata:
@@ -22,10 +29,7 @@ spec:
         serverName: portcullis.{{ .Release.Namespace }}.svc
         ca: {secret: {name: {{ .Values.tlsSecret | default "portcullis-certificate" | quote }}, key: ca.crt}}
         {{- end }}
-      {{- with $monitor.relabelings }}
-      relabelings: {{- toYaml . | nindent 8 }}
-      {{- end }}
-      metricRelabelings: {{- prepend ($monitor.metricRelabelings | default list) $policyNamespace | toYaml | nindent 8 }}
+      {{- include "portcullis.relabelings" $monitor | nindent 6 }}
 {{- if eq (include "portcullis.worker" .) "portcullis-controllers" }}
 ---
 apiVersion: monitoring.coreos.com/v1
@@ -43,6 +47,6 @@ spec:
       path: /metrics
       interval: {{ $monitor.interval | default "30s" }}
       tlsConfig: {insecureSkipVerify: true}
-      metricRelabelings: {{- list $policyNamespace | toYaml | nindent 8 }}
+      {{- include "portcullis.relabelings" $monitor | nindent 6 }}
 {{- end }}
 {{- end }}

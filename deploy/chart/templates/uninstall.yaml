@@ -1,4 +1,5 @@
 # Before anything else is removed, nobody may ask the server any more.
+# The Job must not outlive its release: if it ran later, it would remove the webhooks of the next one.
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -7,9 +8,10 @@ metadata:
   labels: {{- include "portcullis.labels" . | nindent 4 }}
   annotations:
     helm.sh/hook: pre-delete
-    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded,hook-failed
 spec:
   backoffLimit: 3
+  activeDeadlineSeconds: 240 # also if Helm is interrupted; it waits for five minutes
   template:
     metadata:
       {{- /* Without the name label, or the Service would send requests to this Pod. */}}
@@ -20,6 +22,7 @@ spec:
     spec:
       serviceAccountName: portcullis
       {{- include "portcullis.pod" . | nindent 6 }}
+      priorityClassName: {{ include "portcullis.priorityClassName" . | quote }}
       restartPolicy: Never
       {{- with (.Values.affinity).nodeAffinity }}
       affinity:
