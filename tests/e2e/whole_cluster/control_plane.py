@@ -6,6 +6,7 @@ import http.client
 import json
 import os
 import pathlib
+import shutil
 import signal
 import subprocess
 import threading
@@ -24,9 +25,8 @@ NODE = "kind-control-plane"
 USERS = {
     "admin": ("admin", "system:masters"),
     "suite": ("kubernetes-admin", "kubeadm:cluster-admins"),
-    "manager": ("system:kube-controller-manager", "system:masters"),
-    "scheduler": ("system:kube-scheduler", "system:masters"),
-    "kubelet": (f"system:node:{NODE}", "system:nodes,system:masters"),
+    "manager": ("system:kube-controller-manager", "system:authenticated"),
+    "scheduler": ("system:kube-scheduler", "system:authenticated"),
 }
 # Writes, and also the reads of the release's accounts. Leases and Events never come to rest.
 AUDIT_POLICY = {"apiVersion": "audit.k8s.io/v1", "kind": "Policy", "omitStages": ["RequestReceived"], "rules": [
@@ -43,6 +43,11 @@ RBAC = "/apis/rbac.authorization.k8s.io/v1"
 
 def flags(options: Object) -> list[str]:
     return [f"--{name}={value}" for name, value in options.items()]
+
+
+def kubelet_of(node: str) -> Object:
+    """The user to impersonate. The Node authorizer and NodeRestriction confine it to that Node and its Pods."""
+    return {"username": f"system:node:{node}", "groups": ["system:nodes"]}
 
 
 def eventually(condition: Callable[[], object], seconds: float) -> bool:
@@ -66,6 +71,8 @@ def path_of(collection: str, item: Object) -> str:
 class ControlPlane:
     """Listens on fixed ports, so it needs a network namespace of its own."""
 
+    patience = 180  # seconds that `require` waits
+
     def __init__(self, work: pathlib.Path) -> None:
         self.work, self.binaries = work, str(programs.api_server())
         self.audit_log = work / "audit.log"
@@ -78,7 +85,7 @@ class ControlPlane:
         (work / "kuberc").write_text(json.dumps(KUBERC))
 
     def run(self, *command: str | pathlib.Path) -> str:
-        done = subprocess.run(command, env=self.environment, capture_output=True, text=True, timeout=300)
+        done = subprocess.run(command, env=self.environment, capture_output=True, text=True, timeout=self.patience + 120)
         if done.returncode:
             raise SystemExit(f"{command[0]}: {done.stderr}")
         return done.stdout
@@ -95,8 +102,20 @@ class ControlPlane:
                 os.killpg(process.pid, signal.SIGKILL)
             process.wait()
 
+    @contextlib.contextmanager
+    def tidied(self, keep_logs: bool) -> Iterator[None]:
+        """Removes the cluster's directory afterwards. The logs stay if something has failed."""
+        try:
+            yield
+        finally:
+            shutil.rmtree(self.work / "etcd", ignore_errors=True)
+        if stage.counts["failed"]:
+            print(f"the cluster's logs are in {self.work}")
+        elif not keep_logs:
+            shutil.rmtree(self.work, ignore_errors=True)
+
     def require(self, what: str, condition: Callable[[], object]) -> None:
-        if not eventually(condition, 180):
+        if not eventually(condition, self.patience):
             raise SystemExit(f"{what} is not ready; see the logs in {self.work}")
 
     def request(self, method: str, path: str, body: Object | None = None, user: Object | None = None) -> stage.Answer:
@@ -138,19 +157,21 @@ class ControlPlane:
         return self.call("POST", f"{RBAC}/clusterrolebindings", {
             "metadata": {"name": f"{name}:{role}"}, "roleRef": {"kind": "ClusterRole", "name": role}, "subjects": [{"kind": kind, "name": name}]})
 
-    def write_kubeconfig(self, user: str, token: str = "") -> str:
+    def write_kubeconfig(self, user: str, token: str = "", impersonated: Object | None = None) -> str:
         """`user`: one of USERS, or any name if there is a token."""
+        identity = {"as": impersonated["username"], "as-groups": impersonated["groups"]} if impersonated else {}
         authority = base64.b64encode((self.work / "pki/ca.crt").read_bytes()).decode()
         cluster = {"server": f"https://127.0.0.1:{server.PORTS.api}", "certificate-authority-data": authority}
         path = self.work / f"{user}.kubeconfig"
         path.write_text(json.dumps({
             "apiVersion": "v1", "kind": "Config", "current-context": "kind-kind", "clusters": [{"name": "kind-kind", "cluster": cluster}],
-            "users": [{"name": user, "user": {"token": token or user + "token"}}],
+            "users": [{"name": user, "user": {"token": token or user + "token"} | identity}],
             "contexts": [{"name": "kind-kind", "context": {"cluster": "kind-kind", "user": user}}]}))
         return str(path)
 
     @contextlib.contextmanager
-    def api_server(self, audit: bool) -> Iterator[None]:
+    def api_server(self, audit: bool, overrides: Object | None = None) -> Iterator[None]:
+        """`overrides`: flags that replace or add to these."""
         pki, tokens, audit_policy = self.work / "pki", self.work / "users.csv", self.work / "audited.json"
         tokens.write_text("".join(f'{user}token,{name},{user},"{groups}"\n' for user, (name, groups) in USERS.items()))
         audit_policy.write_text(json.dumps(AUDIT_POLICY))
@@ -161,7 +182,8 @@ class ControlPlane:
                 "enable-aggregator-routing": "true",  # there is no kube-proxy, so webhook calls go straight to a Service's endpoints
                 "tls-cert-file": pki / "hook.crt", "tls-private-key-file": pki / "hook.key", "client-ca-file": pki / "ca.crt",
                 "audit-policy-file": audit_policy, "audit-log-path": self.audit_log if audit else "", "audit-log-maxsize": 10_000,
-                "token-auth-file": tokens, "enable-priority-and-fairness": "false", "profiling": "false"})
+                "authorization-mode": "Node,RBAC", "enable-admission-plugins": "NodeRestriction", "enable-bootstrap-token-auth": "true",
+                "token-auth-file": tokens, "profiling": "false"} | (overrides or {}))
             self.require("the API server", lambda: self.call("GET", "/readyz") and self.bind("cluster-admin", "Group", USERS["suite"][1]))
             self.write_kubeconfig("suite")
             yield

@@ -4,7 +4,6 @@ import contextlib
 import functools
 import os
 import pathlib
-import shutil
 import sys
 import tempfile
 from collections.abc import Iterator
@@ -96,15 +95,8 @@ def whole_cluster(work: pathlib.Path | None = None, node_count: int = 2, audit: 
         sys.exit("a whole cluster needs a network namespace of its own: call isolate() first")
     cluster = WholeCluster((work or pathlib.Path(tempfile.mkdtemp(prefix="portcullis-cluster-"))).resolve())
     (cluster.work / "images").mkdir(exist_ok=True)
-    try:
-        with (cluster.api_server(audit), cluster.controllers(), nodes.running(cluster, node_count, kyverno.namespace if kyverno else None),
-              local_pods.running(cluster) as cluster.pods, contextlib.ExitStack() as stack):
-            if kyverno:
-                cluster.kyverno_pods = stack.enter_context(local_pods.running(cluster, kyverno.namespace, functools.partial(KyvernoPod, kyverno.directory)))
-            yield cluster
-    finally:
-        shutil.rmtree(cluster.work / "etcd", ignore_errors=True)
-    if stage.counts["failed"]:
-        print(f"the cluster's logs are in {cluster.work}")
-    elif not work:
-        shutil.rmtree(cluster.work, ignore_errors=True)
+    with (cluster.tidied(keep_logs=bool(work)), cluster.api_server(audit), cluster.controllers(),
+          nodes.running(cluster, node_count, kyverno.namespace if kyverno else None), local_pods.running(cluster) as cluster.pods, contextlib.ExitStack() as stack):
+        if kyverno:
+            cluster.kyverno_pods = stack.enter_context(local_pods.running(cluster, kyverno.namespace, functools.partial(KyvernoPod, kyverno.directory)))
+        yield cluster

@@ -17,11 +17,10 @@ from collections.abc import Callable, Iterator
 
 import stage
 
-from whole_cluster.control_plane import NO_ANSWER, USERS, ControlPlane, Object
+from whole_cluster.control_plane import NO_ANSWER, ControlPlane, Object, kubelet_of
 from whole_cluster.isolation import LOCAL_PODS
 
 NAMESPACE = "portcullis"
-KUBELET = {"username": USERS["kubelet"][0], "groups": USERS["kubelet"][1].split(",")}
 TOKEN_SECONDS = 7 * 24 * 3600
 VOLUME_SECONDS = 5  # between updates of a volume
 addresses = itertools.cycle(f"{LOCAL_PODS}.{number}" for number in range(2, 252))
@@ -32,6 +31,7 @@ class LocalPod(threading.Thread):
         super().__init__(daemon=True)
         self.cluster, self.pod, self.address = cluster, pod, address
         self.name = pod["metadata"]["name"]
+        self.kubelet = kubelet_of(pod["spec"]["nodeName"])
         self.base = f"/api/v1/namespaces/{pod['metadata']['namespace']}"
         self.container = pod["spec"]["containers"][0]
         self.folder = cluster.work / "pods" / self.name
@@ -108,7 +108,7 @@ class LocalPod(threading.Thread):
                   "conditions": [{"type": name, "status": str(ready), "lastTransitionTime": now} for name in ("ContainersReady", "Ready")],
                   "containerStatuses": [{"name": self.container["name"], "image": self.container["image"], "ready": ready,
                                          "restartCount": len(self.crashes), "state": state}]}
-        self.cluster.require("the API server", lambda: self.cluster.request("PATCH", f"{self.base}/pods/{self.name}/status", {"status": status}, KUBELET).status < 500)
+        self.cluster.require("the API server", lambda: self.cluster.request("PATCH", f"{self.base}/pods/{self.name}/status", {"status": status}, self.kubelet).status < 500)
 
     def run_container(self) -> int:
         self.write_volumes()
@@ -145,7 +145,7 @@ class LocalPod(threading.Thread):
                 self.deleted.wait(min(2 ** len(self.crashes), 60))
         self.life = (self.life[0], time.time())
         with contextlib.suppress(*NO_ANSWER):
-            self.cluster.call("DELETE", f"{self.base}/pods/{self.name}", {"gracePeriodSeconds": 0, "preconditions": {"uid": self.pod["metadata"]["uid"]}}, KUBELET)
+            self.cluster.call("DELETE", f"{self.base}/pods/{self.name}", {"gracePeriodSeconds": 0, "preconditions": {"uid": self.pod["metadata"]["uid"]}}, self.kubelet)
 
 
 @contextlib.contextmanager
