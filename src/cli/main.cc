@@ -38,6 +38,18 @@ void HoldStandardStreams() {
   }
 }
 
+// In a container the program is process 1, for which Linux drops every signal that has no handler.
+// `serve` replaces these handlers with its own, to finish the requests that are under way.
+void EndOnSignalsAsProcessOne() {
+  if (::getpid() != 1) return;
+  for (const int number : {SIGTERM, SIGINT, SIGHUP, SIGQUIT}) {
+    std::signal(number, [](int received) {
+      constexpr int kKilledBySignal = 128;  // the status that a shell would report
+      ::_exit(kKilledBySignal + received);
+    });
+  }
+}
+
 // Replaces git URLs with the paths of their clones.
 base::Result<void> FetchGitSources(Args& args, project::GitSources& sources) {
   if (!args.clones) return {};
@@ -59,6 +71,7 @@ base::Result<void> FetchGitSources(Args& args, project::GitSources& sources) {
 }  // namespace
 
 int Main(int argc, char** argv) {
+  EndOnSignalsAsProcessOne();
   HoldStandardStreams();
   Args args = ParseArgs(argc, argv, DeclareProgram);
   if (args.kubernetes != 0) schema::SetTargetKubernetes(args.kubernetes);
