@@ -18,6 +18,7 @@
 #include "policy/common/kinds.h"
 #include "provider/providers.h"
 #include "schema/schema.h"
+#include "server/policy_paths.h"
 #include "server/stand_in.h"
 #include "world/builder.h"
 #include "world/policy_notes.h"
@@ -32,7 +33,6 @@ using input::Document;
 // How often files are read again because they changed meanwhile. Who never stops writing is served
 // with what was read last.
 constexpr int kMaxReads = 5;
-constexpr int kMaxFolderDepth = 32;
 // The label with which Kyverno's policies ask for no reports, whatever its value.
 constexpr std::string_view kUnreported = "reports.kyverno.io/disabled";
 
@@ -86,39 +86,6 @@ bool IsUnknownPolicy(const Document& document, const engine::PolicySetBuilder& f
   }
   return schema::ParseApiVersion(document.api_version).group == "admissionregistration.k8s.io" &&
          schema::TypeTable::Builtin().FindKind(document.api_version, document.kind) == nullptr;
-}
-
-// The folder, those in it, and the same for links.
-void AddFolders(const fs::path& folder, int depth, std::set<std::string>& seen,
-                std::vector<std::string>& out) {
-  std::error_code error;
-  const fs::path canonical = fs::canonical(folder, error);
-  if (error || depth > kMaxFolderDepth || !seen.insert(canonical.string()).second) return;
-  out.push_back(folder.string());
-  fs::directory_iterator it(folder, error);
-  for (; !error && it != fs::directory_iterator(); it.increment(error)) {
-    std::error_code ignored;
-    if (it->path().filename().string().starts_with('.') || !it->is_directory(ignored)) continue;
-    AddFolders(it->path(), depth + 1, seen, out);
-  }
-}
-
-std::vector<std::string> FoldersOf(const std::vector<std::string>& paths) {
-  std::set<std::string> seen;
-  std::vector<std::string> out;
-  for (const std::string& path : paths) {
-    std::error_code error;
-    if (fs::is_directory(path, error)) {
-      AddFolders(path, 0, seen, out);
-      continue;
-    }
-    // A file is replaced in its folder, or where it is a link to.
-    for (const fs::path& file : {fs::absolute(path, error), fs::canonical(path, error)}) {
-      const std::string folder = file.parent_path().string();
-      if (!folder.empty() && seen.insert(folder).second) out.push_back(folder);
-    }
-  }
-  return out;
 }
 
 // Whether the document is a policy of Kyverno's that has a failurePolicy.
@@ -206,8 +173,10 @@ struct PolicyFolder::Attempt {
 
 std::vector<std::string> PolicyFolder::Stamps() const {
   input::Diagnostics ignored;
-  std::vector<std::string> out;
-  for (const input::InputFile& file : input::ExpandPaths(options_.paths, &ignored)) {
+  const std::vector<input::InputFile> files = input::ExpandPaths(options_.paths, &ignored);
+  const std::set<std::string> skipped = SkippedFiles(options_.paths, files);
+  std::vector<std::string> out(skipped.begin(), skipped.end());
+  for (const input::InputFile& file : files) {
     struct stat info{};
     if (::stat(file.path.c_str(), &info) != 0) continue;
     const timespec modified = base::ModificationTime(info);
@@ -510,6 +479,12 @@ LoadedPolicies PolicyFolder::Read(const ClusterPolicies& cluster) {
         return one.error.code == base::ErrorCode::kNotFound &&
                fs::is_directory(one.error.span.file, ignored);
       });
+    }
+    for (const std::string& path : SkippedFiles(options_.paths, files)) {
+      base::Error note(base::ErrorCode::kInvalid, "the file is not read, so it enforces nothing");
+      note.hint = "a policy file's name ends in .yaml, .yml or .json, and starts with no dot";
+      note.span.file = path;
+      out.diagnostics.push_back({input::Severity::kWarning, std::move(note)});
     }
     for (const auto& object : objects) {
       files.push_back(input::TextInput(object->place, object->text));

@@ -189,6 +189,25 @@ TEST_F(Folder, MountedConfigMaps) {
   EXPECT_EQ(Ask(folder.Load(), "2"), "allowed");
 }
 
+TEST_F(Folder, SkippedFilesAreNamed) {
+  WritePolicy("one", "'1'");
+  PolicyFolder folder({.paths = {path_.string()}});
+  EXPECT_TRUE(folder.Load().diagnostics.empty());
+  Write(".gitkeep", "");
+  fs::create_symlink("one.yaml", path_ / "same.yaml");
+  EXPECT_FALSE(folder.HasChanged());
+  for (const char* name : {"baseline", "two.yaml.txt", ".hidden.yaml"}) {
+    Write(name, "kind: ClusterPolicy");
+    EXPECT_TRUE(folder.HasChanged()) << name;
+    const LoadedPolicies loaded = folder.Load();
+    ASSERT_EQ(loaded.diagnostics.size(), 1U) << name;
+    EXPECT_EQ(loaded.diagnostics[0].severity, input::Severity::kWarning);
+    EXPECT_EQ(loaded.diagnostics[0].error.span.file, (path_ / name).string());
+    EXPECT_NE(Ask(loaded, "2"), "allowed");
+    fs::remove(path_ / name);
+  }
+}
+
 TEST_F(Folder, ExceptionsCountWhereTheOperatorSaysSo) {
   WritePolicy("one", "'1'");
   Write("exception.yaml", R"(apiVersion: policies.kyverno.io/v1
