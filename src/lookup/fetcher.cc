@@ -10,9 +10,13 @@ namespace portcullis::lookup {
 namespace {
 
 constexpr std::size_t kCallsPerLane = 16;
-constexpr unsigned kMaxAttempts = 3;
+constexpr unsigned kMaxFailures = 3;
+constexpr int kTooManyRequests = 429;
+constexpr int kGatewayTimeout = 504;
 // A pooled connection may be dead, so the first attempt of a GET does not get all the time.
 constexpr std::uint64_t kFirstAttempt = 1'500;
+// The last attempt is ended by the fetch's deadline, and not by the connection's own timeout.
+constexpr std::uint64_t kAfterDeadline = 1'000;
 constexpr const char* kOutOfMemory =
     "the response does not fit into the memory for lookups; see --memory-limit";
 
@@ -34,7 +38,11 @@ net::HttpResponse ResponseOfTask(const net::TaskResult& result) {
 
 bool IsTransient(const net::HttpResponse& response) {
   return !response.error.empty() || response.status == 401 || response.status == 410 ||
-         response.status == 429 || response.status >= 500;
+         response.status == kTooManyRequests || response.status >= 500;
+}
+
+bool IsOverloaded(const net::HttpResponse& response) {
+  return response.status == kTooManyRequests || response.status == kGatewayTimeout;
 }
 
 struct Fetcher::Call {
@@ -44,7 +52,7 @@ struct Fetcher::Call {
         deadline(owner.loop_,
                  [&owner, this] {
                    const std::string peer = fetch->pool == nullptr ? "the API server" : fetch->lane;
-                   owner.Finish(id, NoResponse(peer + " did not respond in time"));
+                   owner.Finish(id, {kGatewayTimeout, 0, {}, peer + " did not respond in time"});
                  }),
         retry(owner.loop_, [&owner, this] { owner.Send(*this); }) {}
 
@@ -53,6 +61,7 @@ struct Fetcher::Call {
   net::Timer deadline;
   net::Timer retry;
   unsigned attempts = 0;
+  unsigned failures = 0;  // the attempts that failed with anything but a 429
   kube::ApiClient::CallId sent = 0;
 };
 
@@ -138,7 +147,8 @@ void Fetcher::StartQueued(const std::string& name) {
 
 void Fetcher::Send(Call& call) {
   const Fetch& fetch = *call.fetch;
-  const bool is_retry = call.attempts++ != 0;
+  ++call.attempts;
+  const bool has_failed = call.failures != 0;
   const bool is_get = fetch.body.empty();
   const auto on_data = [this, &call](net::HttpResponse& response) {
     if (call.fetch->Reserve(response.body.size())) return;
@@ -148,15 +158,18 @@ void Fetcher::Send(Call& call) {
       {.target = fetch.target,
        .method = is_get ? "GET" : "POST",
        .body = fetch.body,
-       .silence = is_get && !is_retry ? kFirstAttempt : MillisecondsLeft(fetch),
-       .new_connection = is_retry},
+       .silence = is_get && !has_failed ? kFirstAttempt : MillisecondsLeft(fetch) + kAfterDeadline,
+       .new_connection = has_failed},
       {on_data, [this, &call](net::HttpResponse& response) { OnResponse(call, response); }});
 }
 
 void Fetcher::OnResponse(Call& call, net::HttpResponse& response) {
   const std::uint64_t pause = std::max(net::Backoff(call.attempts - 1) / 3, response.retry_after);
-  if (IsTransient(response) && call.fetch->body.empty() && call.attempts < kMaxAttempts &&
-      pause < MillisecondsLeft(*call.fetch)) {
+  // After a 429 the API server has done nothing, so a POST can be sent again too.
+  const bool repeats =
+      response.status == kTooManyRequests ||
+      (IsTransient(response) && call.fetch->body.empty() && ++call.failures < kMaxFailures);
+  if (repeats && response.retry_after < MillisecondsLeft(*call.fetch)) {
     call.retry.Start(pause);
   } else {
     Finish(call.id, std::move(response));

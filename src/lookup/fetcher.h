@@ -1,8 +1,9 @@
 #ifndef PORTCULLIS_LOOKUP_FETCHER_H_
 #define PORTCULLIS_LOOKUP_FETCHER_H_
 
-// Makes the API calls and starts the tasks that admission requests wait for. A GET is retried after
-// a transient failure; a POST is sent once. Thread of the client's loop, except for Submit.
+// Makes the API calls and starts the tasks that admission requests wait for. After a 429, a call
+// is repeated until its deadline. After another transient failure, a GET is tried twice more and a
+// POST is not. Thread of the client's loop, except for Submit.
 
 #include <atomic>
 #include <chrono>
@@ -85,6 +86,8 @@ class Fetcher {
 
 // Whether the response says nothing about what was asked, so that another attempt may succeed.
 bool IsTransient(const net::HttpResponse& response);
+// Whether the API server has turned the call away, or has kept it waiting until its deadline.
+bool IsOverloaded(const net::HttpResponse& response);
 
 }  // namespace portcullis::lookup
 

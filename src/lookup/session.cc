@@ -168,8 +168,10 @@ provider::Lookup Session::Get(const std::string& target, bool is_context) {
   const kube::ApiAnswer& answer = parsed_[response];
   if (answer.ok()) return provider::Lookup::Found(answer.object);
   if (answer.is_absent()) return provider::Lookup::NotFound();
-  if (is_context || IsTransient(*response) || answer.status == 403)
-    NoteUnanswered("GET " + target + ": " + answer.problem, !is_context);
+  // Anybody can overload the API server, so that must not choose a policy's `default` for them.
+  const bool voids_result = is_context || IsOverloaded(*response);
+  if (voids_result || IsTransient(*response) || answer.status == 403)
+    NoteUnanswered("GET " + target + ": " + answer.problem, /*was_error=*/!voids_result);
   return provider::Lookup::Failed(answer.problem);
 }
 
