@@ -88,6 +88,10 @@ Runtime::Runtime(RuntimeOptions options, std::unique_ptr<ClusterClient> client, 
     if (env_.enabled.role != controllers::Role::kWebhook) {
       parts_->manager.emplace(client_->api(), env_.complaints, env_.ns, env_.name + "-controllers",
                               std::move(catch_up));
+      parts_->manager->election().Share(kPausedAnnotation, [this](std::string_view shown) {
+        if (!parts_->manager->election().leads()) return std::string(shown);
+        return std::string(env_.shows_pause ? "true" : "");
+      });
     }
     Discover();
     Tick();

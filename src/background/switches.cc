@@ -41,12 +41,13 @@ void Switches::OnAnswer(const kube::ApiAnswer& answer) {
   if (!waits.has_value()) return timer_.Start(kPeriod / 4);
   const bool was_known = std::exchange(is_known_, true);
   if (answer.ok()) lease_.See(answer.object, 0);
-  const bool pauses = lease_.is_paused() || *waits;
+  const bool pauses = lease_.is_paused() || env_.tuning.paused || *waits;
   const bool has_toggled = env_.paused.exchange(pauses) != pauses;
   env_.shows_pause = pauses;
   if (was_known ? has_toggled : pauses) {
     env_.log.Write(telemetry::Level::kWarning,
-                   *waits   ? "the controllers are paused until those of Kyverno have stopped"
+                   env_.tuning.paused ? "the controllers are paused by --pause-controllers"
+                   : *waits ? "the controllers are paused until those of Kyverno have stopped"
                    : pauses ? "the controllers are paused"
                             : "the controllers are resumed",
                    {{"annotation", kube::kControllersSwitch}});

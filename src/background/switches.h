@@ -2,8 +2,8 @@
 #define PORTCULLIS_BACKGROUND_SWITCHES_H_
 
 // Follows the annotations with which an operator steers the controllers. They are on the Lease of
-// the webhooks, beside the emergency stop. A running Kyverno pauses the controllers too. Thread of
-// the loop only.
+// the webhooks, beside the emergency stop. --pause-controllers and a running Kyverno pause the
+// controllers too. Thread of the loop only.
 
 #include <functional>
 #include <string>
@@ -16,6 +16,9 @@ namespace portcullis::background {
 
 // Each new value of this annotation has all failed triggers tried again.
 inline constexpr std::string_view kRetryAnnotation = "portcullis/retry-triggers";
+// The leader sets this annotation of the controllers' own Lease to "true" while it is paused, for
+// whatever reason. It only informs `portcullis triggers`.
+inline constexpr std::string_view kPausedAnnotation = "portcullis/leader-is-paused";
 
 class Switches {
  public:

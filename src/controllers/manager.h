@@ -31,7 +31,8 @@ class Manager {
   bool may_write() const { return election_.leads() && has_caught_up_ && has_caught_up_(); }
 
   // Somebody has paused the controllers, or Kyverno does their work.
-  bool is_paused() const { return election_.is_paused() || waits_for_kyverno_; }
+  bool is_paused() const { return election_.is_paused() || stays_paused_ || waits_for_kyverno_; }
+  void StayPaused() { stays_paused_ = true; }
   void WaitForKyverno(bool waits) { waits_for_kyverno_ = waits; }
 
   // `beat` runs on every replica after each beat of the election.
@@ -48,6 +49,7 @@ class Manager {
   const CatchUp catch_up_;
   std::function<bool()> has_caught_up_;  // set while this replica leads
   bool was_writing_ = false;
+  bool stays_paused_ = false;  // --pause-controllers
   bool waits_for_kyverno_ = false;
   std::vector<std::function<void()>> beats_;
   std::deque<WorkQueue> queues_;

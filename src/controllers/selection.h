@@ -44,6 +44,7 @@ struct Tuning {
   std::vector<std::string> report_rule_types;  // empty: all
   std::vector<std::string> omitted_events;     // reasons
   bool success_events = false;
+  bool paused = false;  // for the life of the process, whatever the Lease's annotation says
   std::chrono::milliseconds resync{std::chrono::hours(1)};
   std::chrono::milliseconds deletion_grace{std::chrono::minutes(10)};
   std::string controllers_account;  // the user that runs the controllers; empty: this process

@@ -57,9 +57,14 @@ class StatusReader {
         "/apis/coordination.k8s.io/v1/namespaces/" + ns + "/leases/" + std::string(name), arena_);
   }
 
+  void NoteControllers(const Program& program) {
+    if (program.Flag("controllers").empty()) return;
+    out_.has_controllers = true;
+    if (!program.Switch("pause-controllers", false)) lacks_pause_flag_ = true;
+  }
+
   void CheckRollout(const Deployment& deployment) {
-    out_.has_controllers =
-        out_.has_controllers || !deployment.program().Flag("controllers").empty();
+    NoteControllers(deployment.program());
     if (deployment.IsRolledOut()) return;
     std::string reason = Describe(deployment.object) + " is not rolled out";
     for (const Value& condition : doc::Items(MapAt(deployment.object, "status"), "conditions")) {
@@ -71,13 +76,14 @@ class StatusReader {
 
   base::Result<void> ReadPortcullis() {
     Reasons& enforces = out_.portcullis_enforces;
-    PC_TRY(ForEachLivePod(
-        portcullis_.ns, "app.kubernetes.io/name in (portcullis,portcullis-controllers)",
-        [&](const Value& pod) {
-          const Program program(MapAt(pod, "spec"));
-          out_.has_controllers = out_.has_controllers || !program.Flag("controllers").empty();
-          if (program.Switch("observe", false)) enforces.assign({Describe(pod) + " only observes"});
-        }));
+    PC_TRY(ForEachLivePod(portcullis_.ns,
+                          "app.kubernetes.io/name in (portcullis,portcullis-controllers)",
+                          [&](const Value& pod) {
+                            const Program program(MapAt(pod, "spec"));
+                            NoteControllers(program);
+                            if (program.Switch("observe", false))
+                              enforces.assign({Describe(pod) + " only observes"});
+                          }));
     if (portcullis_.worker) CheckRollout(*portcullis_.worker);
     out_.has_portcullis = portcullis_.webhook.has_value();
     if (!portcullis_.webhook) {
@@ -91,7 +97,8 @@ class StatusReader {
     if (!portcullis_.webhook->IsAvailable())
       enforces.emplace_back("Portcullis has no available Pod");
     PC_ASSIGN(const Value lease, GetLease(portcullis_.ns, "portcullis"));
-    out_.is_paused = !lease.is_null() && kube::PausesControllers(lease);
+    out_.is_paused = (!lease.is_null() && kube::PausesControllers(lease)) ||
+                     (out_.has_controllers && !lacks_pause_flag_);
     if (AnnotationOf(lease, kube::kSwitch) == "off") {
       enforces.emplace_back("the emergency stop of Portcullis is on");
       out_.portcullis_is_ready.push_back(enforces.back());
@@ -225,6 +232,8 @@ class StatusReader {
   const Portcullis& portcullis_;
   base::Arena arena_;
   bool has_kyverno_webhooks_ = false;
+  // A Pod or Deployment has controllers, but no --pause-controllers.
+  bool lacks_pause_flag_ = false;
   Status out_;
 };
 

@@ -54,6 +54,7 @@ void ClusterLink::StartControllers(const ServerOptions& options, ServerState& st
   const webhooks::WebhookTarget& service = *options.service;
   manager_.emplace(client_, complaints_, service.service_namespace, service.service_name,
                    [&state] { return state.StartCatchUp(); });
+  if (options.tuning.paused) manager_->StayPaused();
   if (!options.observe) {
     status_.emplace(*manager_, state.log, std::bind_front(&ClusterWatch::Find, &watch_),
                     options.controllers.reports, options.tuning.controllers_account,

@@ -83,7 +83,10 @@ base::Result<int> RunTriggersIn(const Args& args, const webhooks::WebhookTarget&
                        "there is no Lease " + ns + "/" + target.service_name +
                            "-controllers; enable a controller, or check --service");
   PC_ASSIGN(const doc::Value lease, client.Get(path, arena));
-  if (kube::PausesControllers(lease)) std::fputs("warning: the controllers are paused\n", stderr);
+  const doc::Value told =
+      background::MapAt(background::MapAt(controllers, "metadata"), "annotations");
+  if (kube::PausesControllers(lease) || told.StringAt(background::kPausedAnnotation) == "true")
+    std::fputs("warning: the controllers are paused\n", stderr);
   constexpr std::int64_t kLongestSilence = 60;
   const std::int64_t renewed =
       background::SecondsOf(background::MapAt(controllers, "spec").StringAt("renewTime"));

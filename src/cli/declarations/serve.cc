@@ -57,6 +57,8 @@ void AddServeControllers(Command& command, ServeArgs& serve) {
             "cleanup, ttl, native-policies (default: none)");
   flags.Add("--controllers-role both|webhook|worker", &serve.controllers_role,
             "webhook and worker split the controllers into their own Deployment");
+  flags.Add("--pause-controllers", &tuning.paused,
+            "the controllers only collect triggers, and write nothing");
   flags.Add("--resync-interval,--backgroundScanInterval DURATION", &serve.resync_interval,
             "time between full scans and synchronizations");
   flags.Add("--deletion-grace-period DURATION", &serve.deletion_grace_period,

@@ -21,6 +21,10 @@ def arguments(pod):
     return [word for container in pod["spec"]["containers"] for word in container.get("args", [])]
 
 
+def runs_controllers(pod):
+    return "--pause-controllers" not in arguments(pod) and any(word.startswith("--controllers=") for word in arguments(pod))
+
+
 class Simulation(threading.Thread):
     def __init__(self, site, namespace):
         super().__init__(daemon=True)
@@ -87,7 +91,7 @@ class Simulation(threading.Thread):
         enforces = {"kyverno": self.running("kyverno-admission") and all(map(self.site.get, KYVERNO_WEBHOOKS)),
                     "portcullis": servers and self.site.get(OWN_WEBHOOKS) and not any("--observe" in arguments(pod) for pod in servers)}
         works = {"kyverno": len(self.running("kyverno-")) > len(self.running("kyverno-admission")),
-                 "portcullis": not is_paused and any(word.startswith("--controllers=") for pod in self.running("portcullis") for word in arguments(pod))}
+                 "portcullis": not is_paused and any(map(runs_controllers, self.running("portcullis")))}
         return [[name for name, holds in facts.items() if holds] for facts in (enforces, works)]
 
     def run(self):
