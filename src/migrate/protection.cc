@@ -2,8 +2,10 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <iterator>
 #include <map>
 #include <set>
+#include <span>
 #include <string_view>
 #include <utility>
 
@@ -215,6 +217,34 @@ base::Result<void> CheckFlux(background::ClusterClient& client, const std::strin
   });
 }
 
+// Argo CD runs a chart's deletion hooks before it lets an Application go, and marks that with
+// finalizers. Kyverno's hooks cannot run after uninstall.sh, which deletes their service account.
+std::string RemovalAdvice(const Value& application) {
+  const std::span<const Value> finalizers =
+      doc::Items(MapAt(application, "metadata"), "finalizers");
+  std::vector<Value> others;
+  std::ranges::copy_if(finalizers, std::back_inserter(others), [](const Value& finalizer) {
+    const std::string_view name = finalizer.is_string() ? finalizer.as_string() : "";
+    const std::string_view domain = name.substr(0, name.find('/'));
+    return domain != "pre-delete-finalizer.argocd.argoproj.io" &&
+           domain != "post-delete-finalizer.argocd.argoproj.io";
+  });
+  if (others.size() == finalizers.size()) return Describe(application).append(kStillInGit);
+  if (!IsBeingDeleted(application)) {
+    return Describe(application) +
+           " still deploys Kyverno, whose pre-delete hooks can no longer run; commit "
+           "webhooksCleanup.enabled: false to Kyverno's values, and then remove it from Git";
+  }
+  base::Arena arena;
+  const Value patch =
+      MapOf(arena, {{"metadata", MapOf(arena, {{"finalizers", doc::MakeList(arena, others)}})}});
+  return Describe(application) +
+         " waits for Kyverno's deletion hooks, which can no longer run; skip them with: kubectl " +
+         "--namespace " + std::string(MetadataField(application, "namespace")) +
+         " patch applications.argoproj.io " + NameOf(application) + " --type merge --patch '" +
+         json::ToString(patch) + "'";
+}
+
 base::Result<void> CheckArgo(background::ClusterClient& client, const Value& config,
                              std::vector<std::string>& out) {
   return ListAll(client, "argoproj.io", "applications", {}, [&](const Value& application) {
@@ -224,7 +254,7 @@ base::Result<void> CheckArgo(background::ClusterClient& client, const Value& con
       if (is_wanted && one.StringAt("kind") == "ConfigMap" &&
           one.StringAt("name") == MetadataField(config, "name") &&
           one.StringAt("namespace") == MetadataField(config, "namespace"))
-        out.push_back(Describe(application).append(kStillInGit));
+        out.push_back(RemovalAdvice(application));
       prunes = prunes || (IsPolicyGroup(one.StringAt("group")) &&
                           (!is_wanted || IsBeingDeleted(application)));
     }

@@ -24,9 +24,11 @@ by_namespace() {
 }
 
 # From Helm, Flux and Argo CD. Flux would remove the annotations of kubectl's own field managers.
+# Without IgnoreExtraneous, an Application that outlives Kyverno would stay OutOfSync.
 protect() {
   kubectl annotate --overwrite --field-manager portcullis-migration "$@" \
-    helm.sh/resource-policy=keep kustomize.toolkit.fluxcd.io/prune=disabled argocd.argoproj.io/sync-options=Prune=false,Delete=false
+    helm.sh/resource-policy=keep kustomize.toolkit.fluxcd.io/prune=disabled argocd.argoproj.io/sync-options=Prune=false,Delete=false \
+    argocd.argoproj.io/compare-options=IgnoreExtraneous
 }
 remove() { kubectl delete --ignore-not-found --timeout 5m "$@"; }
 
@@ -80,6 +82,9 @@ kubectl --namespace "$kyverno_namespace" delete --ignore-not-found "${kyverno_de
 remove_guard
 if [[ -n $synchronizer ]]; then
   require remove-from-git || fail "do not remove Kyverno from $synchronizer yet"
+  if [[ $synchronizer == 'Argo CD' ]]; then
+    echo "Kyverno's pre-delete hooks can no longer run, and Argo CD would wait for them. First commit webhooksCleanup.enabled: false to its values." >&2
+  fi
   echo "Now remove Kyverno from $synchronizer, without resuming it. Keep your policies and exceptions there. Then run finish.sh." >&2
 else
   status
