@@ -76,7 +76,7 @@ controllers:
   deletionGracePeriod: ""
   # Kyverno's namespace. The UpdateRequests that it has left pending there are run and deleted.
   updateRequestsFrom: ""
-  # The controllers only collect triggers, as during a cut-over from Kyverno.
+  # The controllers only collect triggers, as during a cut-over from Kyverno. A change restarts the Pods.
   paused: false
   deployment:
     # Run the controllers in a Deployment and service account of their own, so that the webhook's Pods cannot change your resources.

@@ -178,6 +178,9 @@ annotations: {{- toYaml . | nindent 2 }}
 {{- end }}
 {{- with include "portcullis.controllers" . }}
 - --controllers={{ . }}
+{{- if $.Values.controllers.paused }}
+- --pause-controllers
+{{- end }}
 {{- $grace := dig "deletionGracePeriod" "" $.Values.controllers | toString }}
 {{- if not (has $grace (list "" "<nil>")) }}
 - --deletion-grace-period={{ $grace }}

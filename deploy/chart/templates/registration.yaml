@@ -5,6 +5,7 @@ metadata:
   name: portcullis
   namespace: {{ .Release.Namespace }}
   labels: {{- include "portcullis.labels" . | nindent 4 }}
+  {{- /* This pauses the running Pods at once. Argo CD applies no Lease, so the Deployments have --pause-controllers too. */}}
   {{- if (.Values.controllers).paused }}
   annotations: {portcullis/controllers: "off"}
   {{- end }}
