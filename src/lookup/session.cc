@@ -110,20 +110,6 @@ TaskAnswer Session::StartTask(const std::string& key, net::Task task) {
                             : TaskAnswer{TaskAnswer::State::kUndecided, problem->error};
 }
 
-void Session::NoteUndecided(std::string_view why) {
-  if (policy_ == policy_with_unreadable_image_) return;
-  NoteUnanswered(std::string(why), /*was_error=*/true);
-  for (Unanswered& item : unanswered_) item.is_remote = item.is_remote || item.policy == policy_;
-}
-
-// That error stands, so another image's outage must not hand the policy to failurePolicy.
-void Session::NoteUnreadableImage() {
-  policy_with_unreadable_image_ = policy_;
-  std::erase_if(unanswered_, [this](const Unanswered& item) {
-    return item.policy == policy_ && item.is_remote && item.was_error;
-  });
-}
-
 provider::Lookup Session::ReadSecret(std::string_view ns, std::string_view name, SecretUser user) {
   using provider::Lookup;
   if (!access_.has_api_server) return Lookup::Unknown();
@@ -173,14 +159,6 @@ provider::Lookup Session::Get(const std::string& target, bool is_context) {
   if (voids_result || IsTransient(*response) || answer.status == 403)
     NoteUnanswered("GET " + target + ": " + answer.problem, /*was_error=*/!voids_result);
   return provider::Lookup::Failed(answer.problem);
-}
-
-void Session::NoteUnanswered(std::string why, bool was_error, bool is_access_review) {
-  const auto is_same = [&](const Unanswered& other) {
-    return other.policy == policy_ && other.was_error == was_error;
-  };
-  if (policy_ == nullptr || std::ranges::any_of(unanswered_, is_same)) return;
-  unanswered_.push_back({policy_, std::move(why), was_error, is_access_review});
 }
 
 }  // namespace portcullis::lookup

@@ -55,16 +55,6 @@ struct Memo {
   bool is_complete() const;
 };
 
-// A policy did not get an answer that exists.
-struct Unanswered {
-  const policy::PolicyInfo* policy = nullptr;
-  std::string why;
-  // The policy saw an error and can react to it. Otherwise its result means nothing.
-  bool was_error = false;
-  bool is_access_review = false;
-  bool is_remote = false;  // a registry or a service
-};
-
 // One evaluation of a request.
 class Session final : public TaskRunner, private provider::Clock {
  public:
@@ -86,8 +76,6 @@ class Session final : public TaskRunner, private provider::Clock {
   Memo& memo() const { return memo_; }
   base::Arena& arena() const override { return arena_; }
 
-  // The policy that asks from now on; null: none.
-  void SetPolicy(const policy::PolicyInfo* policy) { policy_ = policy; }
   // For calls that start from now on.
   void SetDeadline(std::chrono::steady_clock::time_point deadline) { deadline_ = deadline; }
   std::string_view tenant() const override {
@@ -100,11 +88,9 @@ class Session final : public TaskRunner, private provider::Clock {
   // A GET as a lookup. `is_context`: it is the Namespace of the request, whose failure policies
   // cannot see.
   provider::Lookup Get(const std::string& target, bool is_context = false);
-  void NoteUnanswered(std::string why, bool was_error, bool is_access_review = false);
 
   // The evaluation is void: wait until the memo is complete, and evaluate again.
   bool is_waiting() const override { return is_waiting_; }
-  const std::vector<Unanswered>& unanswered() const { return unanswered_; }
 
   // Gives `providers` a clock that shows the same time in all evaluations of the request.
   void FreezeClock(provider::Providers& providers);
@@ -112,8 +98,6 @@ class Session final : public TaskRunner, private provider::Clock {
   registry::Service* service() const override { return access_.remote.get(); }
   std::optional<TaskAnswer> FindTask(const std::string& key) override;
   TaskAnswer StartTask(const std::string& key, net::Task task) override;
-  void NoteUndecided(std::string_view why) override;
-  void NoteUnreadableImage() override;
   provider::Lookup ReadSecret(std::string_view ns, std::string_view name, SecretUser user) override;
 
  private:
@@ -127,12 +111,9 @@ class Session final : public TaskRunner, private provider::Clock {
   Memo& memo_;
   base::Arena& arena_;
   std::chrono::steady_clock::time_point deadline_;
-  const policy::PolicyInfo* policy_ = nullptr;
-  const policy::PolicyInfo* policy_with_unreadable_image_ = nullptr;
   const std::vector<AllowedLookUp>* cluster_allowed_ = nullptr;
   bool is_waiting_ = false;
   bool reads_everything_ = false;
-  std::vector<Unanswered> unanswered_;
   std::map<const net::HttpResponse*, kube::ApiAnswer> parsed_;
 };
 

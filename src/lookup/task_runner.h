@@ -8,9 +8,14 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "net/task_pool.h"
 #include "provider/providers.h"
+
+namespace portcullis::policy {
+struct PolicyInfo;
+}
 
 namespace portcullis::registry {
 class Service;
@@ -29,6 +34,16 @@ struct TaskAnswer {
     if (result.ok()) return State::kDone;
     return result.error().code == base::ErrorCode::kIo ? State::kUndecided : State::kRefused;
   }
+};
+
+// A policy did not get an answer that exists.
+struct Unanswered {
+  const policy::PolicyInfo* policy = nullptr;
+  std::string why;
+  // The policy saw an error and can react to it. Otherwise its result means nothing.
+  bool was_error = false;
+  bool is_access_review = false;
+  bool is_remote = false;  // a registry or a service
 };
 
 // Who named a Secret, which decides whether it may be read.
@@ -50,16 +65,30 @@ class TaskRunner {
   // The task that was started under `key`, if any.
   virtual std::optional<TaskAnswer> FindTask(const std::string& key) = 0;
   virtual TaskAnswer StartTask(const std::string& key, net::Task task) = 0;
-  // The current policy got a kUndecided answer.
-  virtual void NoteUndecided(std::string_view /*why*/) {}
-  // The current policy got an error that is no outage: an image is missing, or access is denied.
-  virtual void NoteUnreadableImage() {}
 
   // Unknown: there is no cluster. NotFound: `error` says why. Failed: no answer, or none yet.
   virtual provider::Lookup ReadSecret(std::string_view /*ns*/, std::string_view /*name*/,
                                       SecretUser /*user*/) {
     return provider::Lookup::Unknown();
   }
+
+  // The policy that asks from now on; null: none.
+  void SetPolicy(const policy::PolicyInfo* policy) { policy_ = policy; }
+  void NoteUnanswered(std::string why, bool was_error, bool is_access_review = false);
+  // The current policy got a kUndecided answer.
+  void NoteUndecided(std::string_view why);
+  // The current policy got an error that is no outage: an image is missing, or access is denied.
+  void NoteUnreadableImage();
+  const std::vector<Unanswered>& unanswered() const { return unanswered_; }
+  // The same, for a runner that goes on to another evaluation.
+  std::vector<Unanswered> TakeUnanswered();
+
+ protected:
+  const policy::PolicyInfo* policy_ = nullptr;
+
+ private:
+  const policy::PolicyInfo* policy_with_unreadable_image_ = nullptr;
+  std::vector<Unanswered> unanswered_;
 };
 
 }  // namespace portcullis::lookup

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "base/platform.h"
+#include "lookup/outages.h"
 
 namespace portcullis::server {
 namespace {
@@ -54,22 +55,12 @@ void FreeMemory(const Attempt::Inputs& in, const PolicyMeter& meter, const webho
                               Refusal::kMemory});
 }
 
-// The CEL kinds deny on an error even under Ignore, which is meant for an unavailable registry or
-// service. A verdict that the policy reached without the answer stands.
-bool IsIgnoredOutage(const lookup::Unanswered& item, const engine::Answer& answer) {
-  return item.is_remote && item.policy->fails_open &&
-         item.policy->type->family == policy::Family::kKyvernoCel &&
-         std::ranges::any_of(answer.rows, [&](const policy::ResultRow& row) {
-           return row.policy == item.policy && row.outcome == policy::Outcome::kError;
-         });
-}
-
 // Returns whether there were any.
 bool AddUndecided(std::span<const lookup::Unanswered> unanswered, const engine::Answer& answer,
                   Review& review) {
   const std::size_t before = review.undecided.size();
   for (const lookup::Unanswered& item : unanswered) {
-    if (!item.was_error || IsIgnoredOutage(item, answer))
+    if (lookup::MustBeLeftOut(item, answer))
       review.undecided.push_back(
           {item.policy, item.why,
            item.is_access_review ? Refusal::kUnauthorized : Refusal::kLookUp});
@@ -85,21 +76,6 @@ bool AddUnconverted(const engine::Answer& answer, Review& review) {
                                 "not get the object converted"});
   }
   return !answer.unconverted.empty();
-}
-
-// The failed lookup that is the only reason for a denial, or null.
-const lookup::Unanswered* OnlyReason(const Generation& generation,
-                                     std::span<const lookup::Unanswered> unanswered,
-                                     const engine::Answer& answer) {
-  if (unanswered.empty()) return nullptr;
-  const lookup::Unanswered* out = nullptr;
-  for (const policy::ResultRow& row : answer.rows) {
-    if (!Failed(row) || !Enforces(generation, *row.policy)) continue;
-    const auto cause = std::ranges::find(unanswered, row.policy, &lookup::Unanswered::policy);
-    if (row.outcome != policy::Outcome::kError || cause == unanswered.end()) return nullptr;
-    out = &*cause;
-  }
-  return out;
 }
 
 // A Deployment does not recognize a ReplicaSet whose template was changed, and creates another.
@@ -284,17 +260,18 @@ transport::HttpAnswer Reviewer::Conclude(const Attempt::Inputs& inputs, const At
     return arena_.Join({policy.kind, " ", policy.name, " could not be evaluated: ", why});
   };
   const bool caller_fails_closed = inputs.endpoint.fails_open() == false;
+  const auto enforces = [&](const policy::PolicyInfo& policy) {
+    return Enforces(inputs.generation, policy);
+  };
   for (const Review::Undecided& item : inputs.review.undecided) {
     const std::string_view why = report(*item.policy, item.why);
-    if (!reply.answer.allowed || !Enforces(inputs.generation, *item.policy)) continue;
-    // Under Ignore, an HTTP error must neither deny the request nor lose other policies' patches.
-    if (!item.policy->fails_open ||
-        !(caller_fails_closed || reply.answer.mutated || state_.ignores_failures))
+    if (enforces(*item.policy) &&
+        lookup::WithholdsVerdict(*item.policy, reply.answer,
+                                 caller_fails_closed || state_.ignores_failures))
       return NoVerdict(item.reason, why);
   }
   const lookup::Unanswered* cause =
-      reply.answer.allowed ? nullptr
-                           : OnlyReason(inputs.generation, attempt.unanswered(), reply.answer);
+      lookup::OnlyReason(attempt.unanswered(), reply.answer, enforces);
   // An outdated Ignore webhook also evaluates Fail policies, whose own webhook handles the failure.
   // Only the CEL kinds could have denied on an error in this one.
   const bool is_outdated =

@@ -2,6 +2,7 @@
 // standard output is the body that the API server would get.
 
 #include <unistd.h>
+#include <algorithm>
 #include <cstdio>
 #include <string>
 #include <vector>
@@ -14,9 +15,11 @@
 #include "go/text.h"
 #include "go/time.h"
 #include "json/json.h"
+#include "lookup/outages.h"
 #include "policy/common/context.h"
 #include "report/output.h"
 #include "webhooks/exchange.h"
+#include "webhooks/needs.h"
 #include "webhooks/post.h"
 #include "yaml/yaml.h"
 
@@ -132,10 +135,21 @@ class ReviewRun {
               webhooks::PostOptions options = {}) {
     UseProviders setup(session_.providers());
     options.setup = &setup;
-    arena_.Reset();
-    const webhooks::Reply reply =
-        webhooks::AnswerPost(session_.snapshot(), endpoint_, body, options, arena_);
-    Print(reply.body);
+    lookup::OutageWatch outages(session_.runner());
+    options.limits.timer = outages.timer();
+    webhooks::Reply reply;
+    do {
+      arena_.Reset();
+      reply = webhooks::AnswerPost(session_.snapshot(), endpoint_, body, options, arena_);
+    } while (outages.LeaveOut(reply.answer));
+    for (const lookup::Unanswered& item : outages.left_out()) {
+      base::Error warning(base::ErrorCode::kIo, NotEvaluated(item));
+      warning.span = place;
+      warning.hint = "its failurePolicy is Ignore, so it does not keep the request out";
+      sink_.Warning(warning);
+    }
+    const lookup::Unanswered* cause = ReasonForHttpError(outages, reply.answer);
+    Print(cause != nullptr ? secrets_.Masked(NotEvaluated(*cause)) : std::string(reply.body));
     if (!reply.problem.empty()) {
       base::Error error(base::ErrorCode::kInvalid, std::string(reply.problem));
       error.span = place;
@@ -148,7 +162,36 @@ class ReviewRun {
     if (!reply.answer.allowed) ++refused_;
     const webhooks::KyvernoEndpoint* kyverno = endpoint_.kyverno();
     const bool by_policies = kyverno == nullptr || kyverno->asks_policies();
-    if (!reply.answer.rows.empty() || !reply.answer.allowed || !by_policies) ++judged_;
+    if (!reply.answer.rows.empty() || !reply.answer.allowed || !by_policies ||
+        !outages.left_out().empty())
+      ++judged_;
+  }
+
+  static std::string NotEvaluated(const lookup::Unanswered& item) {
+    return item.policy->kind + " " + item.policy->name + " could not be evaluated: " + item.why;
+  }
+
+  // The outage for which the server would send an HTTP error in place of `answer`, or null.
+  const lookup::Unanswered* ReasonForHttpError(const lookup::OutageWatch& outages,
+                                               const engine::Answer& answer) {
+    if (outages.left_out().empty() && outages.unanswered().empty()) return nullptr;
+    const auto document_of = [this](const policy::PolicyInfo& policy) -> const Value* {
+      const world::PolicySource* source = session_.policies().Find(policy.span);
+      return source == nullptr ? nullptr : &source->document.root;
+    };
+    input::Diagnostics unused;
+    const std::vector<webhooks::PolicyNeed> needs =
+        webhooks::NeedsOf(session_.snapshot(), document_of, session_.policies().Attached(), unused);
+    const auto enforces = [&](const policy::PolicyInfo& policy) {
+      const auto need = std::ranges::find(needs, &policy, &webhooks::PolicyNeed::policy);
+      return need != needs.end() && (need->can_deny || need->changes);
+    };
+    const bool fails_closed = endpoint_.fails_open() == false;
+    for (const lookup::Unanswered& item : outages.left_out()) {
+      if (enforces(*item.policy) && lookup::WithholdsVerdict(*item.policy, answer, fails_closed))
+        return &item;
+    }
+    return fails_closed ? lookup::OnlyReason(outages.unanswered(), answer, enforces) : nullptr;
   }
 
   void Print(std::string_view body) {

@@ -59,6 +59,8 @@ class Outlook {
   }
   // Look-ups since the last call that could not tell which object is meant.
   std::vector<base::Error> TakeDoubts();
+  // Null unless registries or services may be contacted.
+  lookup::TaskRunner* runner() const { return runner_.get(); }
   // BlockingRunner::Prefetch, if registries or services may be contacted.
   void Prefetch(const doc::Value& resource, absl::FunctionRef<void()> evaluate) {
     if (runner_ != nullptr) runner_->Prefetch(resource, evaluate);

@@ -18,6 +18,7 @@
 #include "cli/run/validation_results.h"
 #include "cli/scan/cluster_kinds.h"
 #include "cli/scan/live_cluster.h"
+#include "lookup/outages.h"
 #include "world/object_checks.h"
 
 namespace portcullis::cli {
@@ -264,6 +265,8 @@ void Session::EvaluateAll(const Take& take, policy::ExpressionObserver* observer
       base::Arena discarded;
       static_cast<void>(values_.Evaluate(*snapshot_, visit.document, old_object, discarded, quiet));
     });
+    lookup::OutageWatch outages(worker.outlook.runner());
+    options.limits.timer = outages.timer();
     auto result =
         values_.Evaluate(*visit.snapshot, visit.document, old_object, visit.arena, options);
     if (!result.ok()) {
@@ -271,6 +274,7 @@ void Session::EvaluateAll(const Take& take, policy::ExpressionObserver* observer
       return;
     }
     visit.result.emplace(std::move(result).value());
+    outages.MarkIgnored(visit.result->answer, visit.arena);
     ValidateWithCatalog(visit, old_object, std::move(options));
     for (const policy::ResultRow& row : visit.result->answer.rows) {
       if (!PolicyUses::IsAboutOthers(row)) worker.known.NoteResult(*row.policy);

@@ -92,6 +92,7 @@ class Session {
   const engine::Snapshot& snapshot() const { return *snapshot_; }
   // Lookups as seen from the file of the last request.
   const provider::Providers& providers() const { return inputs_.outlook().providers(); }
+  lookup::TaskRunner* runner() const { return inputs_.outlook().runner(); }
   // Where the policies are written.
   world::PolicySources& policies() { return inputs_.builder().policies(); }
   const engine::PolicySet& set() const { return *snapshot_->policies; }

@@ -1,0 +1,35 @@
+#include "lookup/task_runner.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace portcullis::lookup {
+
+void TaskRunner::NoteUnanswered(std::string why, bool was_error, bool is_access_review) {
+  const auto is_same = [&](const Unanswered& other) {
+    return other.policy == policy_ && other.was_error == was_error;
+  };
+  if (policy_ == nullptr || std::ranges::any_of(unanswered_, is_same)) return;
+  unanswered_.push_back({policy_, std::move(why), was_error, is_access_review});
+}
+
+void TaskRunner::NoteUndecided(std::string_view why) {
+  if (policy_ == policy_with_unreadable_image_) return;
+  NoteUnanswered(std::string(why), /*was_error=*/true);
+  for (Unanswered& item : unanswered_) item.is_remote = item.is_remote || item.policy == policy_;
+}
+
+// That error stands, so another image's outage must not hand the policy to failurePolicy.
+void TaskRunner::NoteUnreadableImage() {
+  policy_with_unreadable_image_ = policy_;
+  std::erase_if(unanswered_, [this](const Unanswered& item) {
+    return item.policy == policy_ && item.is_remote && item.was_error;
+  });
+}
+
+std::vector<Unanswered> TaskRunner::TakeUnanswered() {
+  policy_with_unreadable_image_ = nullptr;
+  return std::exchange(unanswered_, {});
+}
+
+}  // namespace portcullis::lookup
