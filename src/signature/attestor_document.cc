@@ -58,6 +58,7 @@ base::Result<Attestor> ReadAttestor(const doc::Value& cosign, bool is_classic) {
   } else if (!At(cosign, "certificate").is_null()) {
     attestor.certificate = AttestorText(cosign, "certificate.cert.value");
     attestor.roots = AttestorText(cosign, "certificate.certChain.value");
+    attestor.hash = AttestorText(cosign, "certificate.hashAlgorithm");  // only from classic rules
     if (attestor.certificate.empty() && attestor.roots.empty()) {
       return Invalid("cert and certChain are both empty");
     }

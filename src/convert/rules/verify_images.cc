@@ -196,6 +196,8 @@ class ImageEntryConverter {
         MapAt(MapAt(MapAt(attestor, "cosign"), "keyless"), "additionalExtensions");
     if (base::HasWildcard(json::ToString(extensions)))
       job_.Decline("additionalExtensions of a CEL policy have no wildcards");
+    if (MapAt(MapAt(attestor, "cosign"), "certificate").Find("hashAlgorithm") != nullptr)
+      job_.Decline("a certificate of a CEL policy has no signatureAlgorithm");
     if (HasVariables(attestor))
       job_.Decline("of an attestor, only the public key may be a variable");
     const Value name = doc::MakeString(arena_, "attestor" + std::to_string(attestors_.size() + 1));

@@ -49,12 +49,16 @@ std::vector<Value> ExpandKeys(std::span<const Value> entries, base::Arena& arena
   return out;
 }
 
+// Both an entry and its keys default to sha256, so that value must not replace another.
+void SetHash(std::string_view algorithm, doc::MapBuilder& to) {
+  if (!algorithm.empty() && algorithm != "sha256")
+    to.Set("hashAlgorithm", Value::String(algorithm));
+}
+
 Value KeyOf(const Value& keys, std::string_view algorithm, base::Arena& arena) {
   doc::MapBuilder key;
   Rename(keys, {{"kms", "kms"}, {"signatureAlgorithm", "hashAlgorithm"}}, key);
-  // Both the entry and its keys default to sha256.
-  if (!algorithm.empty() && algorithm != "sha256")
-    key.Set("hashAlgorithm", Value::String(algorithm));
+  SetHash(algorithm, key);
   if (const std::string_view text = keys.StringAt("publicKeys"); !text.empty()) {
     // What is no key is the address of one.
     const bool is_key = text.find(kPemBegin) != std::string_view::npos;
@@ -87,8 +91,9 @@ Value TextAsValue(const Value& text, base::Arena& arena) {
   return doc::MakeMap(arena, entry);
 }
 
-Value CertificateOf(const Value& certificates, base::Arena& arena) {
+Value CertificateOf(const Value& certificates, std::string_view algorithm, base::Arena& arena) {
   doc::MapBuilder out;
+  SetHash(algorithm, out);
   for (const std::string_view name : {"cert", "certChain"}) {
     if (const Value* text = doc::Member(certificates, name)) {
       out.Set(name, TextAsValue(*text, arena));
@@ -116,7 +121,7 @@ Attestor ReadAttestor(const Value& entry, const AttestorDefaults& defaults, std:
   } else if (doc::Member(entry, "certificates") != nullptr) {
     out.member = ".certificates";
     who = MapAt(entry, "certificates");
-    cosign.Set("certificate", CertificateOf(who, arena));
+    cosign.Set("certificate", CertificateOf(who, entry.StringAt("signatureAlgorithm"), arena));
   } else if (doc::Member(entry, "keyless") != nullptr) {
     out.member = ".keyless";
     who = MapAt(entry, "keyless");

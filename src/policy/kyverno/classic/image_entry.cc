@@ -4,7 +4,6 @@
 #include <span>
 #include <utility>
 
-#include "json/json.h"
 #include "pattern/operators.h"
 #include "policy/common/field_errors.h"
 #include "policy/kyverno/classic/validate.h"
@@ -73,17 +72,6 @@ Value AttestationDocument(std::string_view name, std::string_view type, bool not
 // What nobody could find out is an error, and all else that is not verified a failure.
 Outcome OutcomeOf(const AttestorAnswer& answer) {
   return answer.state == ImageCheck::State::kRefused ? Outcome::kFail : Outcome::kError;
-}
-
-// What conditions see of an attested document.
-Value PredicateOf(const Value& payload, bool is_notary, base::Arena& arena) {
-  if (is_notary) return payload;
-  const Value predicate = MapAt(payload, "predicate");
-  if (payload.StringAt("predicateType") != "https://cosign.sigstore.dev/attestation/v1")
-    return predicate;
-  // Cosign wraps a custom predicate in a string.
-  const auto data = json::Parse(predicate.StringAt("Data"), arena);
-  return data.ok() && data->is_map() ? doc::WithEntry(arena, predicate, "Data", *data) : predicate;
 }
 
 // Asks about a signature if `attestation` is null. A verified attestation has payloads.
@@ -221,7 +209,8 @@ RuleResult ImageEntry::VerifyAttestations(RuleRun& run, const Value& who,
         [&](const Value& attestor) {
           ImageCheck check = AskVerifier(run, image, document, attestor, credentials);
           for (const Value& signed_document : check.payloads) {
-            const Value predicate = PredicateOf(signed_document, defaults.notary, arena);
+            const Value predicate =
+                defaults.notary ? signed_document : MapAt(signed_document, "predicate");
             ImageCheck holds = Conditional(run, rule, type, image, predicate);
             if (holds.state != ImageCheck::State::kVerified) return holds;
             if (payload.is_null()) payload = predicate;
