@@ -20,17 +20,34 @@ constexpr std::int64_t kTufRetrySeconds = 60;
 constexpr std::size_t kTrustedRootBytes = std::size_t{64} << 10;  // an estimate
 constexpr std::chrono::years kUntilEvicted(10);
 
+// No retry can mend the policy, so the failurePolicy must not decide.
+base::Error Mistake(std::string_view field, const base::Error& error) {
+  return {base::ErrorCode::kRefused, std::string(field) + ": " + error.message};
+}
+
+template <typename T>
+base::Result<T> OfField(std::string_view field, base::Result<T> result) {
+  if (result.ok()) return result;
+  return Mistake(field, result.error());
+}
+
+bool IsUrl(std::string_view path) {
+  return path.starts_with("https://") || path.starts_with("http://");
+}
+
 }  // namespace
 
 struct TrustedRoots::Mirror {
   std::string url;
+  std::string root_url;  // where the first root comes from, while `state` has none
+  bool is_of_policy = false;
   net::Guard guard;
   signature::TufState state;
   Root root;
   std::int64_t expires = 0;
   std::int64_t refresh_at = 0;
   bool is_updating = false;
-  std::string problem;  // of the last update
+  base::Error problem;  // of the last update
   std::condition_variable updated;
 };
 
@@ -38,7 +55,8 @@ base::Result<TrustedRoots::Root> TrustedRoots::Find(const doc::Value& cosign,
                                                     net::TaskBudget& budget) {
   const doc::Value given = ObjectField(cosign, "trustedRoot");
   // An expression that yields nothing must not fall back to the public root.
-  if (given.size() != 0) return FromText(std::string(given.StringAt("value")));
+  if (given.size() != 0)
+    return OfField("trustedRoot", FromText(std::string(given.StringAt("value"))));
   const doc::Value tuf = ObjectField(cosign, "tuf");
   if (tuf.size() == 0 && !options_.trusted_root.empty()) return FromFile(options_.trusted_root);
   return FromTuf(tuf, budget);
@@ -66,11 +84,25 @@ base::Result<TrustedRoots::Root> TrustedRoots::FromText(const std::string& text)
 
 base::Result<std::string> TrustedRoots::InitialTufRoot(const doc::Value& given) const {
   if (const std::string_view data = given.StringAt("data"); !data.empty())
-    return go::Base64Decode(data);
-  std::string path(given.StringAt("path"));
-  if (path.empty()) path = options_.tuf_root;
-  if (path.empty()) return std::string(signature::SigstoreTufRoot());
-  return base::ReadSmallFile(path);
+    return OfField("tuf.root.data", go::Base64Decode(data));
+  if (const std::string path(given.StringAt("path")); !path.empty())
+    return IsUrl(path) ? std::string() : OfField("tuf.root.path", base::ReadSmallFile(path));
+  if (!options_.tuf_root.empty()) return base::ReadSmallFile(options_.tuf_root);
+  return std::string(signature::SigstoreTufRoot());
+}
+
+base::Result<std::string> TrustedRoots::DownloadTufRoot(const std::string& url,
+                                                        net::TaskBudget& budget) {
+  PC_ASSIGN(const net::Endpoint endpoint, net::ParseEndpoint(url));
+  // Nothing but the connection vouches for the first root.
+  if (!endpoint.is_tls() && !options_.allow_insecure && !net::IsLoopbackHost(endpoint.host))
+    return base::Error(base::ErrorCode::kInvalid, "the URL of the root must use HTTPS");
+  PC_ASSIGN(signature::FetchResponse response,
+            client_.Fetcher(client_.GuardFor(endpoint.host), budget)({.url = url}));
+  if (response.status == 200) return std::move(response.body);
+  return base::Error(
+      net::IsWorthRepeating(response.status) ? base::ErrorCode::kIo : base::ErrorCode::kNotFound,
+      "GET " + endpoint.Shown() + ": status " + std::to_string(response.status));
 }
 
 base::Result<TrustedRoots::Root> TrustedRoots::FromTuf(const doc::Value& tuf,
@@ -78,15 +110,21 @@ base::Result<TrustedRoots::Root> TrustedRoots::FromTuf(const doc::Value& tuf,
   std::string url(tuf.StringAt("mirror"));
   if (url.empty()) url = options_.tuf_mirror;
   if (url.empty()) url = signature::kSigstoreMirror;
-  PC_ASSIGN(const net::Endpoint endpoint, net::ParseEndpoint(url));
-  PC_ASSIGN(const std::string initial, InitialTufRoot(ObjectField(tuf, "root")));
-  const std::string key = DigestOf(initial) + url;
+  PC_ASSIGN(const net::Endpoint endpoint, OfField("tuf.mirror", net::ParseEndpoint(url)));
+  const doc::Value first_root = ObjectField(tuf, "root");
+  PC_ASSIGN(const std::string initial, InitialTufRoot(first_root));
+  const std::string path(first_root.StringAt("path"));
+  const bool is_of_policy =
+      !tuf.StringAt("mirror").empty() || !first_root.StringAt("data").empty() || !path.empty();
+  const std::string key = DigestOf(initial) + DigestOf(path) + (is_of_policy ? "+" : "-") + url;
 
   std::unique_lock lock(mutex_);
   std::shared_ptr<Mirror> mirror = mirrors_.Find(key).value_or(nullptr);
   if (mirror == nullptr) {
     mirror = std::make_shared<Mirror>();
     mirror->url = url;
+    if (IsUrl(path)) mirror->root_url = path;
+    mirror->is_of_policy = is_of_policy;
     mirror->guard = client_.GuardFor(endpoint.host);
     mirror->state.root = initial;
     mirrors_.Put(key, mirror, kUntilEvicted, kTrustedRootBytes + initial.size());
@@ -110,15 +148,24 @@ base::Result<TrustedRoots::Root> TrustedRoots::FromTuf(const doc::Value& tuf,
   return mirror->root;
 }
 
+base::Result<signature::TufTarget> TrustedRoots::Download(const Mirror& mirror,
+                                                          net::TaskBudget& budget) {
+  signature::TufState state = mirror.state;
+  if (state.root.empty() && !mirror.root_url.empty()) {
+    PC_ASSIGN(state.root, DownloadTufRoot(mirror.root_url, budget));
+  }
+  return signature::FetchTufTarget(mirror.url, state, signature::kTrustedRootTarget, UnixTime(),
+                                   client_.Fetcher(mirror.guard, budget));
+}
+
 base::Result<TrustedRoots::Root> TrustedRoots::Update(Mirror& mirror, net::TaskBudget& budget) {
   std::unique_lock lock(mutex_);
   if (std::exchange(mirror.is_updating, true)) {
     mirror.updated.wait_until(lock, budget.deadline.load(), [&] { return !mirror.is_updating; });
   } else {
-    mirror.problem = "it did not respond in time";
+    mirror.problem = {base::ErrorCode::kIo, "it did not respond in time"};
     lock.unlock();
-    auto target = signature::FetchTufTarget(mirror.url, mirror.state, signature::kTrustedRootTarget,
-                                            UnixTime(), client_.Fetcher(mirror.guard, budget));
+    auto target = Download(mirror, budget);
     const base::Result<Root> root = !target.ok()  ? target.error()
                                     : target->pem ? signature::TrustedRootFromPem(*target->pem)
                                                   : FromText(target->content);
@@ -129,15 +176,19 @@ base::Result<TrustedRoots::Root> TrustedRoots::Update(Mirror& mirror, net::TaskB
       mirror.expires = target->expires;
       mirror.refresh_at = UnixTime() + kTufRefreshSeconds;
     } else {
-      mirror.problem = root.error().message;
+      mirror.problem = root.error();
     }
     mirror.is_updating = false;
     mirror.updated.notify_all();
   }
   if (UnixTime() < mirror.expires) return mirror.root;
-  return base::Error(base::ErrorCode::kIo,
-                     "no trusted root from the TUF mirror: " + mirror.problem +
-                         " (see --trusted-root and --tuf-mirror)");
+  const base::ErrorCode code = mirror.problem.code;
+  if (mirror.is_of_policy && code != base::ErrorCode::kIo) return Mistake("tuf", mirror.problem);
+  // kForbidden: the mirror's host is not allowed, which is no outage either.
+  return base::Error(
+      code == base::ErrorCode::kForbidden ? base::ErrorCode::kRefused : base::ErrorCode::kIo,
+      "no trusted root from the TUF mirror: " + mirror.problem.message +
+          " (see --trusted-root and --tuf-mirror)");
 }
 
 }  // namespace portcullis::registry

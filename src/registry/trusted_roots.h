@@ -10,6 +10,7 @@
 #include "registry/client.h"
 #include "registry/options.h"
 #include "signature/trusted_root.h"
+#include "signature/tuf.h"
 
 namespace portcullis::registry {
 
@@ -21,7 +22,8 @@ class TrustedRoots {
   TrustedRoots(const Options& options, Client& client, net::TaskPool& pool)
       : options_(options), client_(client), pool_(pool) {}
 
-  // `cosign` is that field of an attestor.
+  // `cosign` is that field of an attestor. The error kRefused means that the attestor is wrong or
+  // names a host that is not allowed. Any other error is an outage.
   base::Result<Root> Find(const doc::Value& cosign, net::TaskBudget& budget);
   base::Result<Root> FromFile(const std::string& path);
   // Changes when the file of --trusted-root is written, replaced or removed.
@@ -31,7 +33,10 @@ class TrustedRoots {
   struct Mirror;
 
   base::Result<Root> FromText(const std::string& text);
+  // Empty if the attestor gives a URL.
   base::Result<std::string> InitialTufRoot(const doc::Value& given) const;
+  base::Result<std::string> DownloadTufRoot(const std::string& url, net::TaskBudget& budget);
+  base::Result<signature::TufTarget> Download(const Mirror& mirror, net::TaskBudget& budget);
   base::Result<Root> FromTuf(const doc::Value& tuf, net::TaskBudget& budget);
   base::Result<Root> Update(Mirror& mirror, net::TaskBudget& budget);
 

@@ -136,8 +136,9 @@ base::Result<LogEntry> SearchLog(std::string_view url, const Material& material,
              .headers = {{"Content-Type", "application/json"}, {"Accept", "application/json"}},
              .body = R"({"entries":[)" + ProposedEntries(material, signing) + "]}"});
   if (!response.ok()) {
-    const bool is_blocked = response.error().code == base::ErrorCode::kForbidden;
-    return (is_blocked ? Invalid : Unavailable)("searching log query: " + response.error().message);
+    // Any other error means that the URL is invalid or not allowed.
+    const bool is_down = response.error().code == base::ErrorCode::kIo;
+    return (is_down ? Unavailable : Invalid)("searching log query: " + response.error().message);
   }
   if (const int status = response->status; status != 200) {
     const bool transient = status == 429 || (status >= 500 && status != 501);

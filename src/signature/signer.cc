@@ -1,6 +1,7 @@
 #include "signature/signer.h"
 
 #include <algorithm>
+#include <optional>
 
 #include "signature/decode.h"
 #include "signature/rekor.h"
@@ -53,12 +54,13 @@ class SignerCheck {
   template <typename T>
   base::Result<std::span<const T>> Trusted(std::vector<T> TrustedRoot::* part) {
     if (!(attestor_.given.*part).empty()) return std::span<const T>(attestor_.given.*part);
-    if (!root_problem_.empty()) return Unavailable(root_problem_);
+    if (root_problem_) return *root_problem_;
     if (!root_ && environment_.trusted_root) {
       const auto root = environment_.trusted_root();
       if (!root.ok()) {
-        root_problem_ = root.error().message;
-        return Unavailable(root_problem_);
+        const bool is_mistake = root.error().code == base::ErrorCode::kRefused;
+        root_problem_ = (is_mistake ? Invalid : Unavailable)(root.error().message);
+        return *root_problem_;
       }
       root_ = *root;
     }
@@ -212,8 +214,8 @@ class SignerCheck {
   const Environment& environment_;
   const bool needs_chain_;
   std::shared_ptr<const TrustedRoot> root_;
-  std::string root_problem_;  // so that it is fetched only once
-  Certificate certificate_;   // holds the signing key; null if the attestor gives a key
+  std::optional<base::Error> root_problem_;  // so that it is fetched only once
+  Certificate certificate_;  // holds the signing key; null if the attestor gives a key
   Signing signing_;
   std::vector<std::int64_t> times_;  // when the signature is known to have existed
   std::string timestamp_problem_;

@@ -85,8 +85,11 @@ class TufUpdate {
  private:
   // Object stores answer 403 for a missing file.
   base::Result<std::string> Download(const std::string& path, const doc::Value& listing) const {
-    auto response = fetch_({.url = mirror_ + path, .max_bytes = kLargestTufFile});
-    if (!response.ok()) return Unavailable(path + ": " + response.error().message);
+    auto response = Within(path, fetch_({.url = mirror_ + path, .max_bytes = kLargestTufFile}));
+    if (!response.ok()) {
+      const bool is_blocked = response.error().code == base::ErrorCode::kForbidden;
+      return is_blocked ? response.TakeError() : Unavailable(response.error().message);
+    }
     if (const int status = response->status; status != 200) {
       return base::Error(
           status == 404 || status == 403 ? base::ErrorCode::kNotFound : base::ErrorCode::kIo,
@@ -118,7 +121,7 @@ class TufUpdate {
 
   base::Result<void> CheckFresh(const TufMetadata& metadata) const {
     if (now_ < metadata.expires) return {};
-    return Invalid(metadata.role + ".json expired on " + TimeText(metadata.expires));
+    return Unavailable(metadata.role + ".json expired on " + TimeText(metadata.expires));
   }
 
   static base::Result<void> CheckNoRollback(const TufMetadata& old, const TufMetadata& current) {

@@ -42,7 +42,8 @@ struct TufTarget {
 };
 
 // Updates the metadata and downloads one target of the top-level targets role. If that is
-// kTrustedRootTarget and the repository lacks it, the result has the PEM targets.
+// kTrustedRootTarget and the repository lacks it, the result has the PEM targets. The error
+// kIo means that the mirror is unavailable or out of date.
 base::Result<TufTarget> FetchTufTarget(std::string_view mirror, const TufState& trusted,
                                        std::string_view name, std::int64_t now, const Fetch& fetch);
 
