@@ -60,7 +60,7 @@ void Fuzz(std::string_view reference, std::string_view header, std::string_view 
 
   base::Arena arena;
   const doc::Value document = json::Parse(body, arena).value_or({});
-  LoginsFor(ObjectField(document, "auths"), *image, "");
+  LoginsInConfig(document, *image, "");
   LoginsInSecret(document, *image, "");
   HelperFor(document, *image);
 }

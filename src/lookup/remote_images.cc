@@ -81,10 +81,12 @@ TaskAnswer RemoteImages::LoadCredentials(const registry::ImageName& image, const
       const TaskAnswer read = LoadSecret(name, user, secret);
       const std::string source(read.text);
       if (read.is_done()) {
-        const std::vector<registry::Login> logins = registry::LoginsInSecret(secret, image, source);
-        if (logins.empty()) out.unusable.push_back(source + " (no login for this repository)");
-        out.logins.insert(out.logins.end(), logins.begin(), logins.end());
-      } else if (read.state == TaskState::kRefused) {
+        using Owner = registry::Login::Owner;
+        out.Add(registry::LoginsInSecret(secret, image, source), source,
+                user == SecretUser::kPod ? Owner::kPod : Owner::kAdministrator);
+      } else if (read.state == TaskState::kRefused ||
+                 (read.state == TaskState::kUndecided && user == SecretUser::kPod)) {
+        // A Pod could name Secrets that are too large to read, so that is no outage either.
         out.unusable.push_back(source);
       } else {
         result = read;
@@ -226,7 +228,8 @@ ImageCheck RemoteImages::VerifyAttestation(std::string_view image, const Value& 
   if (answer.is_done()) answer = Verify(name, attestation, attestor, credentials);
   if (answer.state == TaskState::kRefused) {
     const TaskAnswer exists = must_exist ? AskDigest(name, credentials) : kSucceeded;
-    if (!exists.is_done()) return unreadable(exists);
+    // The refusal stands even if the registry has become unavailable since.
+    if (!exists.is_done() && exists.state != TaskState::kUndecided) return unreadable(exists);
     return {ImageCheck::State::kRefused, std::string(answer.text)};
   }
   if (!answer.is_done()) return error(answer.text);

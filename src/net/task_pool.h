@@ -29,13 +29,18 @@ struct TaskBudget {
   TaskBudget(Deadline until, base::ByteBudget& budget) : deadline(until), memory(budget) {}
 
   std::chrono::milliseconds TimeLeft() const {
-    return std::chrono::ceil<std::chrono::milliseconds>(deadline.load() - Deadline::clock::now());
+    return std::chrono::ceil<std::chrono::milliseconds>(deadline.load() - Deadline::clock::now()) -
+           reserved.load();
   }
   bool is_late() const { return TimeLeft().count() <= 0; }
-  // Charges memory until the task ends.
+  // Charges memory until the task ends, or releases it.
   base::Result<void> Charge(std::size_t more);
+  // Gives back what was charged since `bytes` had the value `earlier`.
+  void ReleaseTo(std::size_t earlier) { memory.Resize(bytes = earlier); }
 
   std::atomic<Deadline> deadline;  // the latest of all who wait for the task
+  // Kept for later steps of the task: the current step must end this long before the deadline.
+  std::atomic<std::chrono::milliseconds> reserved{};
   base::ByteBudget::Share memory;
   std::size_t bytes = 0;
 };

@@ -55,9 +55,7 @@ void AddDockerLogins(Client& client, const ImageName& image, Credentials& out,
       out.unusable.push_back(program + " (" + login.error().message + ")");
     }
   }
-  const std::vector<Login> logins = LoginsFor(ObjectField(*config, "auths"), image, path);
-  if (logins.empty()) out.unusable.push_back(path + " (no login for this repository)");
-  out.logins.insert(out.logins.end(), logins.begin(), logins.end());
+  out.Add(LoginsInConfig(*config, image, path), path, Login::Owner::kAdministrator);
 }
 
 }  // namespace
@@ -66,10 +64,24 @@ std::int64_t UnixTime() {
   return std::chrono::system_clock::to_time_t(std::chrono::system_clock::now());
 }
 
+void Credentials::Add(std::vector<Login> found, const std::string& source, Login::Owner owner) {
+  if (found.empty()) unusable.push_back(source + " (no login for this repository)");
+  for (Login& login : found) {
+    login.owner = owner;
+    if (login.is_malformed()) {
+      unusable.push_back(source + " (its registrytoken has a control character)");
+    } else {
+      logins.push_back(std::move(login));
+    }
+  }
+}
+
 std::string Credentials::Fingerprint() const {
   std::string out = allow_insecure ? "insecure" : "";
-  for (const Login& login : logins)
-    out.append(" ").append(login.source).append(login.Fingerprint());
+  for (const Login& login : logins) {
+    out.append(login.owner == Login::Owner::kPod ? " Pod " : " ");
+    out.append(login.source).append(login.Fingerprint());
+  }
   for (const std::string& source : unusable) out.append("\t").append(source);
   for (const std::string& provider : providers) out.append("\n").append(provider);
   return out;

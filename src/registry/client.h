@@ -25,6 +25,8 @@ struct Credentials {
   std::vector<std::string> providers;  // cloud identities
   bool allow_insecure = false;
 
+  // Adds the logins that `source` has for the repository, or notes why it has none to use.
+  void Add(std::vector<Login> found, const std::string& source, Login::Owner owner);
   std::string Fingerprint() const;
 };
 
@@ -62,6 +64,7 @@ struct Client {
   net::ExpiringCache<Storage> storage{kHostBytes};  // of the last signature that was verified
   net::ExpiringCache<Login> logins{kHostBytes};     // from helpers and providers
   // These are keyed by repository and credentials.
+  net::ExpiringCache<std::size_t> working_logins{2 * kHostBytes};  // the position among them
   net::ExpiringCache<std::string> authorizations{8 * kHostBytes};
   net::ExpiringCache<std::string> contents{8 * kHostBytes};  // and by digest
   ExpectedRepositories expected;

@@ -28,13 +28,19 @@ bool ConfigKeyMatches(std::string_view key, const ImageName& image) {
          ("/" + image.repository + "/").starts_with(path);
 }
 
-}  // namespace
+// As Go's JSON decoder finds a field: in any case, and the last one wins.
+doc::Value ConfigField(const doc::Value& object, std::string_view name) {
+  doc::Value out;
+  if (!object.is_map()) return out;
+  for (const auto& [key, value] : object.as_map()) {
+    if (key.is_string() && go::EqualFold(key.as_string(), name)) out = value;
+  }
+  return out;
+}
 
-std::string Login::Fingerprint() const {
-  std::string all;
-  for (const std::string* part : {&username, &password, &identity_token, &registry_token})
-    all.append(std::to_string(part->size())).append(":").append(*part);
-  return DigestOf(all);
+std::string ConfigText(const doc::Value& object, std::string_view name) {
+  const doc::Value value = ConfigField(object, name);
+  return value.is_string() ? std::string(value.as_string()) : std::string();
 }
 
 std::vector<Login> LoginsFor(const doc::Value& auths, const ImageName& image,
@@ -47,10 +53,9 @@ std::vector<Login> LoginsFor(const doc::Value& auths, const ImageName& image,
       matching[key.as_string()] = entry;
   }
   for (const auto& [key, entry] : matching) {
-    Login login{
-        source, std::string(entry.StringAt("username")), std::string(entry.StringAt("password")),
-        std::string(entry.StringAt("identitytoken")), std::string(entry.StringAt("registrytoken"))};
-    const std::string_view auth = entry.StringAt("auth");
+    Login login{source, ConfigText(entry, "username"), ConfigText(entry, "password"),
+                ConfigText(entry, "identitytoken"), ConfigText(entry, "registrytoken")};
+    const std::string auth = ConfigText(entry, "auth");
     const std::string pair =
         go::Base64Decode(auth.substr(0, auth.find('=')), go::Base64::kRawStd).value_or("");
     if (const std::size_t colon = pair.find(':'); colon != pair.npos) {
@@ -62,21 +67,41 @@ std::vector<Login> LoginsFor(const doc::Value& auths, const ImageName& image,
   return out;
 }
 
+}  // namespace
+
+std::string Login::Fingerprint() const {
+  std::string all;
+  for (const std::string* part : {&username, &password, &identity_token, &registry_token})
+    all.append(std::to_string(part->size())).append(":").append(*part);
+  return DigestOf(all);
+}
+
+bool Login::is_malformed() const {
+  return std::ranges::any_of(registry_token, [](unsigned char c) { return c < ' ' || c == 0x7f; });
+}
+
+std::vector<Login> LoginsInConfig(const doc::Value& config, const ImageName& image,
+                                  const std::string& source) {
+  return LoginsFor(ConfigField(config, "auths"), image, source);
+}
+
 std::vector<Login> LoginsInSecret(const doc::Value& secret, const ImageName& image,
                                   const std::string& source) {
   base::Arena arena;
-  const auto config = json::Parse(SecretValue(secret, ".dockerconfigjson"), arena);
-  return LoginsFor(config.ok() ? ObjectField(*config, "auths")
-                               : json::Parse(SecretValue(secret, ".dockercfg"), arena).value_or({}),
-                   image, source);
+  if (const auto config = json::Parse(SecretValue(secret, ".dockerconfigjson"), arena); config.ok())
+    return LoginsInConfig(*config, image, source);
+  return LoginsFor(json::Parse(SecretValue(secret, ".dockercfg"), arena).value_or({}), image,
+                   source);
 }
 
 std::string HelperFor(const doc::Value& config, const ImageName& image) {
-  for (const auto& [key, name] : ObjectField(config, "credHelpers").as_map()) {
-    if (key.is_string() && name.is_string() && ConfigKeyMatches(key.as_string(), image))
-      return std::string(name.as_string());
+  if (const doc::Value helpers = ConfigField(config, "credHelpers"); helpers.is_map()) {
+    for (const auto& [key, name] : helpers.as_map()) {
+      if (key.is_string() && name.is_string() && ConfigKeyMatches(key.as_string(), image))
+        return std::string(name.as_string());
+    }
   }
-  return std::string(config.StringAt("credsStore"));
+  return ConfigText(config, "credsStore");
 }
 
 std::string SecretValue(const doc::Value& secret, std::string_view key) {

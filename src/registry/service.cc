@@ -79,7 +79,8 @@ base::Result<Search> PlanSearch(const doc::Value& attestor, const doc::Value& at
   } else {
     out.formats = {classic->StringAt("type") == "SigstoreBundle" ? Format::kBundle
                                                                  : Format::kCosignTag};
-    if (IsTrue(*classic, "cosignOCI11") && out.formats[0] == Format::kCosignTag)
+    if (attestation.is_null() && IsTrue(*classic, "cosignOCI11") &&
+        out.formats[0] == Format::kCosignTag)
       out.formats.push_back(Format::kCosignReferrer);
   }
   if (attestation.is_null() || doc::Member(attestation, "blob") != nullptr) return out;
@@ -93,6 +94,7 @@ base::Result<Search> PlanSearch(const doc::Value& attestor, const doc::Value& at
     return base::Error(base::ErrorCode::kRefused,
                        "this attestor needs an attestation with " + field + ".type");
   out.attestation_type = is_notary || classic != nullptr ? type : PredicateType(type);
+  out.wants_only_newest = classic == nullptr;
   return out;
 }
 
@@ -158,7 +160,8 @@ base::Result<std::shared_ptr<Service>> Service::Create(const Options& options, s
 net::Task Service::Resolve(const ImageName& image, const Credentials& credentials) {
   return {"resolve " + image.Name() + ":" + image.reference() + " " + credentials.Fingerprint(),
           image.host, [=, this](net::TaskBudget& budget) -> net::TaskResult {
-            return Repository(client_, image, credentials, budget).Resolve(image.reference());
+            Repository repository(client_, image, credentials, budget);
+            return repository.TryLogins([&] { return repository.Resolve(image.reference()); });
           }};
 }
 
@@ -166,7 +169,8 @@ net::Task Service::Metadata(const ImageName& image, const Credentials& credentia
                             const std::string& written) {
   return {"metadata " + written + " " + image.digest + credentials.Fingerprint(), image.host,
           [=, this](net::TaskBudget& budget) {
-            return Repository(client_, image, credentials, budget).GetMetadata(written);
+            Repository repository(client_, image, credentials, budget);
+            return repository.TryLogins([&] { return repository.GetMetadata(written); });
           }};
 }
 

@@ -3,15 +3,20 @@
 #include <algorithm>
 #include <array>
 #include <chrono>
+#include <optional>
 #include <set>
 #include <utility>
 #include <vector>
+
+#include "go/time.h"
 
 namespace portcullis::registry {
 namespace {
 
 constexpr std::size_t kMaxCandidates = 1000;  // referrers of a digest, or layers of a manifest
 constexpr std::size_t kMaxReasons = 5;
+constexpr std::size_t kLargeLayer = std::size_t{1} << 20;  // no signature comes close to this
+constexpr std::string_view kSignaturePredicate = "https://sigstore.dev/cosign/sign/v1";
 constexpr std::string_view kBundleType = "application/vnd.dev.sigstore.bundle";
 
 Format FormatOf(std::string_view artifact_type) {
@@ -34,6 +39,28 @@ std::string_view ArtifactTypeOf(const doc::Value& manifest) {
   return IsUntyped(type) && !layers.empty() ? layers.front().StringAt("mediaType") : type;
 }
 
+// The predicate type in the annotations of a descriptor, manifest or layer; empty if there is none.
+// It is not signed, but whoever can forge it can also delete the attestation.
+std::string_view DeclaredType(const doc::Value& object) {
+  const doc::Value notes = ObjectField(object, "annotations");
+  return notes.StringAt("dev.sigstore.bundle.predicateType", notes.StringAt("predicateType"));
+}
+
+// In seconds since 1970, if the manifest tells.
+std::optional<std::int64_t> CreationTime(const doc::Value& manifest) {
+  const auto time = go::ParseRfc3339(
+      ObjectField(manifest, "annotations").StringAt("org.opencontainers.image.created"),
+      go::TimeRules::kLenient);
+  return time ? std::optional(time->seconds) : std::nullopt;
+}
+
+std::size_t DeclaredSize(const doc::Value& descriptor) {
+  const doc::Value* size = doc::Member(descriptor, "size");
+  return size != nullptr && size->is_int() && size->as_int() > 0
+             ? static_cast<std::size_t>(size->as_int())
+             : 0;
+}
+
 std::string TagOf(std::string digest) {
   std::ranges::replace(digest, ':', '-');
   return digest;
@@ -48,19 +75,16 @@ class Searcher {
         must_read_all_(wants_documents()) {}
 
   net::TaskResult Run() {
-    const std::string& host = repository_.image().host;
-    std::array order = {Storage::kReferrersApi, Storage::kCosignTag, Storage::kReferrersTag};
-    // Attestations keep one order, since policies may read only the first or the last.
-    if (const auto last = client_.storage.Find(host); last && !wants_documents()) {
-      std::iter_swap(order.begin(), std::ranges::find(order, *last));
-    }
-    for (const Storage storage : order) {
+    for (const Storage storage : Order()) {
       if (!Counts(storage)) continue;
       NoteUnread(storage == Storage::kCosignTag ? VisitTag() : VisitReferrers(storage));
-      if (!is_signed_) continue;
-      client_.storage.Put(host, storage, std::chrono::hours(1));
-      return std::string();
+      if (is_signed_) {
+        client_.storage.Put(repository_.image().host, storage, std::chrono::hours(1));
+        return std::string();
+      }
+      if (wants_documents() && (unread_ || !documents_.empty())) break;
     }
+    if (IsSignedByLargeBundle()) return std::string();
     if (unread_) return *unread_;
     // The tags were readable, so this is no outage of the registry. Unlike kRefused, it is not
     // cached.
@@ -109,8 +133,46 @@ class Searcher {
                                                         : Counts(FormatOf(type));
   }
 
+  std::array<Storage, 3> Order() const {
+    if (wants_documents())
+      return {Storage::kReferrersApi, Storage::kReferrersTag, Storage::kCosignTag};
+    // Any signature will do, so look first where this registry had the last one.
+    std::array order = {Storage::kReferrersApi, Storage::kCosignTag, Storage::kReferrersTag};
+    if (const auto last = client_.storage.Find(repository_.image().host))
+      std::iter_swap(order.begin(), std::ranges::find(order, *last));
+    return order;
+  }
+
+  bool IsOtherType(std::string_view predicate_type) const {
+    return !predicate_type.empty() && !Counts(Format::kNotary) &&
+           predicate_type != (wants_documents() ? search_.attestation_type : kSignaturePredicate);
+  }
+  // Whether the type rules an attestation out. As in cosign, any bundle counts as a signature.
+  bool Skips(std::string_view predicate_type) {
+    const bool skips = wants_documents() && IsOtherType(predicate_type);
+    has_other_types_ = has_other_types_ || skips;
+    return skips;
+  }
+
+  // The order of candidates must not decide whether this is an outage. An unavailable one might be
+  // the good signature, but it cannot make up for an attestation that is gone.
   void NoteUnread(base::Result<void> visited) {
-    if (!visited.ok() && !unread_) unread_ = visited.TakeError();
+    if (visited.ok()) return;
+    const auto decides = [this](const base::Error& error) {
+      return (error.code == base::ErrorCode::kIo) != wants_documents();
+    };
+    if (!unread_ || (decides(visited.error()) && !decides(*unread_))) unread_ = visited.TakeError();
+  }
+
+  // Judges one candidate. Of all that it reads, only the attested documents stay in memory.
+  void VisitCandidate(absl::FunctionRef<base::Result<void>()> visit) {
+    const std::size_t before = documents_.size();
+    {
+      const Repository::Scope scope(repository_);
+      NoteUnread(visit());
+    }
+    if (documents_.size() > before)
+      NoteUnread(repository_.budget().Charge(documents_.size() - before));
   }
 
   void NoteRejected(base::Error error) {
@@ -119,14 +181,23 @@ class Searcher {
     if (reasons_.size() < kMaxReasons) reasons_.insert(std::move(error.message));
   }
 
-  void AddDocument(std::string_view json) {
+  // Registries list referrers in any order, so the time in `manifest` tells which is the newest.
+  void AddDocument(std::string_view json, const doc::Value& manifest) {
+    if (search_.wants_only_newest) {
+      const std::optional<std::int64_t> created = CreationTime(manifest);
+      if (created && newest_ && *created < *newest_) return;
+      if (created) newest_ = created;
+      documents_.clear();
+    }
     documents_.append(documents_.empty() ? "" : ",").append(json);
   }
+
+  static Manifest EmptyManifest() { return {doc::Value::EmptyMap(), {}, 0}; }
 
   // A missing manifest reads as an empty one.
   static base::Result<Manifest> OrEmpty(base::Result<Manifest> manifest) {
     if (manifest.ok() || manifest.error().code != base::ErrorCode::kNotFound) return manifest;
-    return Manifest{doc::Value::EmptyMap(), {}, 0};
+    return EmptyManifest();
   }
 
   static base::Error TooMany(const std::string& what) {
@@ -143,42 +214,57 @@ class Searcher {
     return {};
   }
 
-  base::Result<void> VisitReferrers(Storage storage) {
-    std::vector<doc::Value> descriptors;
-    if (storage == Storage::kReferrersApi) {
-      auto listed = repository_.GetReferrers(search_.digest);
-      if (!listed.ok() && listed.error().code == base::ErrorCode::kIo && !repository_.is_late()) {
-        listing_failure_ = listed.error().message;
-        return {};
-      }
-      // Some registries without this API answer with 401 or 403.
-      if (!listed.ok() && listed.error().code != base::ErrorCode::kIo &&
-          listed.error().code != base::ErrorCode::kTooMany && !must_read_all_)
-        return {};
-      PC_ASSIGN(descriptors, std::move(listed));
-      has_listed_ = !descriptors.empty();
-    } else {
-      PC_ASSIGN(const Manifest index, OrEmpty(repository_.GetManifest(TagOf(search_.digest))));
-      for (const doc::Value& item : doc::Items(index.document, "manifests"))
-        descriptors.push_back(item);
+  // Some registries answer 401 or 403 for every tag that they do not have. A tag that cannot exist
+  // tells such a registry from one that withholds the fallback tag.
+  base::Result<Manifest> GetFallbackTag() {
+    const auto is_forbidden = [](const base::Result<Manifest>& manifest) {
+      return !manifest.ok() && manifest.error().code == base::ErrorCode::kForbidden;
+    };
+    base::Result<Manifest> index = OrEmpty(repository_.GetManifest(TagOf(search_.digest)));
+    if (must_read_all_ && is_forbidden(index) &&
+        is_forbidden(repository_.GetManifest(TagOf(DigestOf("")) + ".att")))
+      return EmptyManifest();
+    return index;
+  }
+
+  base::Result<std::vector<doc::Value>> ListReferrers(Storage storage) {
+    if (storage == Storage::kReferrersTag) {
+      PC_ASSIGN(const Manifest index, GetFallbackTag());
+      const auto items = doc::Items(index.document, "manifests");
+      return std::vector<doc::Value>(items.begin(), items.end());
     }
+    auto listed = repository_.GetReferrers(search_.digest);
+    if (listed.ok() || listed.error().code == base::ErrorCode::kTooMany) return listed;
+    if (listed.error().code == base::ErrorCode::kIo) {
+      if (repository_.budget().is_late()) return listed;
+      listing_failure_ = listed.error().message;
+    } else if (must_read_all_) {
+      return listed;
+    }
+    // Some registries without this API answer with 401 or 403.
+    return std::vector<doc::Value>();
+  }
+
+  base::Result<void> VisitReferrers(Storage storage) {
+    PC_ASSIGN(std::vector<doc::Value> descriptors, ListReferrers(storage));
+    std::ranges::stable_partition(
+        descriptors, [this](const doc::Value& item) { return !IsOtherType(DeclaredType(item)); });
     for (const doc::Value& descriptor : descriptors) {
       const std::string_view type = descriptor.StringAt("artifactType");
       others_.insert(FormatOf(type));
-      if (!IsUntyped(type) && !WantsArtifact(type)) continue;
+      if ((!IsUntyped(type) && !WantsArtifact(type)) || Skips(DeclaredType(descriptor))) continue;
       if (!visited_.insert(descriptor.StringAt("digest")).second) continue;
       if (visited_.size() > kMaxCandidates) return TooMany("referrers");
-      // Nobody updates the fallback tag once the registry has the API.
-      NoteUnread(VisitReferrer(descriptor, storage == Storage::kReferrersTag && has_listed_));
+      VisitCandidate([&] { return VisitReferrer(descriptor); });
       if (is_signed_) break;
     }
     return {};
   }
 
-  base::Result<void> VisitReferrer(const doc::Value& descriptor, bool may_be_outdated) {
+  base::Result<void> VisitReferrer(const doc::Value& descriptor) {
     base::Result<Manifest> child = repository_.GetChild(descriptor);
     // Conditions must hold for every attestation, so one that is listed must be readable.
-    if (!must_read_all_ || may_be_outdated) child = OrEmpty(std::move(child));
+    if (!must_read_all_) child = OrEmpty(std::move(child));
     PC_ASSIGN(const Manifest manifest, std::move(child));
     const std::string_view type = ArtifactTypeOf(manifest.document);
     others_.insert(FormatOf(type));
@@ -206,34 +292,67 @@ class Searcher {
       NoteRejected(result.TakeError());
       return {};
     }
-    PC_ASSIGN(const std::string content, repository_.GetBlob(layers.front()));
+    PC_ASSIGN(const std::string content, repository_.GetBlob(layers.front().StringAt("digest")));
     PC_TRY(repository_.Parse(content, "the attestation"));
-    AddDocument(content);
+    AddDocument(content, artifact.document);
     return {};
   }
 
   base::Result<void> VisitLayers(const doc::Value& manifest, Format format) {
-    const auto layers = doc::Items(manifest, "layers");
-    for (std::size_t i = 0; i < layers.size() && !is_signed_; ++i) {
-      if (i == kMaxCandidates) return TooMany("signatures");
-      NoteUnread(VisitLayer(layers[i], format));
+    std::size_t candidates = 0;
+    for (const doc::Value& layer : doc::Items(manifest, "layers")) {
+      const std::string_view type = DeclaredType(format == Format::kBundle ? manifest : layer);
+      if (Skips(type)) continue;
+      if (++candidates > kMaxCandidates) return TooMany("signatures");
+      VisitCandidate([&] { return VisitLayer(layer, manifest, format, !type.empty()); });
+      if (is_signed_) break;
     }
     return {};
   }
 
-  base::Result<void> VisitLayer(const doc::Value& layer, Format format) {
-    PC_ASSIGN(const std::string content, repository_.GetBlob(layer));
+  base::Result<void> VisitLayer(const doc::Value& layer, const doc::Value& manifest, Format format,
+                                bool declares_type) {
+    const std::string_view digest = layer.StringAt("digest");
+    const std::size_t size = DeclaredSize(layer);
+    if (size > kLargeLayer && !wants_documents() && format == Format::kBundle) {
+      large_bundles_.emplace_back(digest, size);
+      return {};
+    }
+    // It is probably an SBOM, which must not hand the verdict to the failurePolicy.
+    if (size > kLargeLayer && !declares_type && !repository_.HasRoomForBlob(size)) {
+      return base::Error(base::ErrorCode::kResourceLimit,
+                         "an attachment of " + std::to_string(size >> 20) +
+                             " MiB is too large to read, and no annotation names its type");
+    }
+    PC_ASSIGN(const std::string content, repository_.GetBlob(digest));
+    if (wants_documents() && !declares_type && Skips(signature::ClaimedPredicateType(content)))
+      return {};
     base::Result<signature::Verified> verified = Verify(layer, content, format);
     if (!verified.ok()) {
       NoteRejected(verified.TakeError());
     } else if (!wants_documents()) {
       is_signed_ = true;
     } else if (verified->predicate_type == search_.attestation_type) {
-      AddDocument(verified->payload);
+      AddDocument(verified->payload, manifest);
     } else {
       has_other_types_ = true;
     }
     return {};
+  }
+
+  // A large bundle is an attestation, which the policy did not ask for. It still counts as a
+  // signature, but it is read last, and a failure to read it is no outage.
+  bool IsSignedByLargeBundle() {
+    for (const auto& [digest, size] : large_bundles_) {
+      if (!repository_.HasRoomForBlob(size)) continue;
+      const Repository::Scope scope(repository_);
+      const base::Result<std::string> content = repository_.GetBlob(digest);
+      if (!content.ok()) continue;
+      base::Result<signature::Verified> verified = Verify({}, *content, Format::kBundle);
+      if (verified.ok()) return true;
+      NoteRejected(verified.TakeError());
+    }
+    return false;
   }
 
   base::Result<signature::Verified> Verify(const doc::Value& layer, std::string_view content,
@@ -266,7 +385,7 @@ class Searcher {
 
   // In the words of Kyverno and its libraries, including their spelling.
   std::string Refusal() const {
-    if (has_other_types_)
+    if (has_other_types_ && reasons_.empty())
       return "attestions not found for predicate type " + search_.attestation_type;
     if (!mismatch_.empty()) return mismatch_;
     std::string reasons;
@@ -289,10 +408,11 @@ class Searcher {
   Client& client_;
   bool must_read_all_;  // what is skipped could hide an attestation
   bool is_signed_ = false;
-  bool has_listed_ = false;  // the referrers API has named something
   bool has_other_types_ = false;
-  std::string documents_;              // separated by commas
-  std::optional<base::Error> unread_;  // the first candidate that could not be judged
+  std::string documents_;               // separated by commas
+  std::optional<std::int64_t> newest_;  // the latest creation time among them
+  std::optional<base::Error> unread_;   // a storage or candidate that could not be judged
+  std::vector<std::pair<std::string, std::size_t>> large_bundles_;  // digests and sizes
   std::string listing_failure_;
   std::set<std::string> reasons_;
   std::string mismatch_;  // a valid signature of another identity
@@ -303,10 +423,12 @@ class Searcher {
 }  // namespace
 
 net::TaskResult FindVerified(const Search& search, Repository& repository, Client& client) {
-  Searcher searcher(search, repository, client);
-  net::TaskResult result = searcher.Run();
-  if (result.ok() || result.error().code != base::ErrorCode::kRefused) return result;
-  return base::Error(base::ErrorCode::kRefused, result.error().message + searcher.Hint());
+  return repository.TryLogins([&]() -> net::TaskResult {
+    Searcher searcher(search, repository, client);
+    net::TaskResult result = searcher.Run();
+    if (result.ok() || result.error().code != base::ErrorCode::kRefused) return result;
+    return base::Error(base::ErrorCode::kRefused, result.error().message + searcher.Hint());
+  });
 }
 
 }  // namespace portcullis::registry

@@ -3,8 +3,11 @@
 
 // Finds the signatures and attestations of one digest in a repository, and verifies them.
 //
-// One good signature is enough, whatever else is there. Attestations are judged by their content,
-// so all of them must be readable: a lost one might be the one that fails a condition.
+// One good signature is enough, whatever else is there. Attestations come from the first storage
+// that has a verified one of the requested type: the referrers API, the fallback tag, then cosign's
+// tag. They are judged by their content, so all of them must be readable, in earlier storages too:
+// a lost one might be the one that fails a condition. Attestations that name another type are not
+// read.
 
 #include <cstdint>
 #include <string>
@@ -21,7 +24,8 @@ struct Search {
   std::string digest;
   std::vector<Format> formats;  // that count
   std::string tag_prefix;
-  std::string attestation_type;  // empty: a signature is wanted
+  std::string attestation_type;    // empty: a signature is wanted
+  bool wants_only_newest = false;  // of several attestations
   // The one that `formats` needs.
   const signature::Verifier* cosign = nullptr;
   const signature::NotaryVerifier* notary = nullptr;

@@ -66,6 +66,15 @@ base::Result<Verified> VerifyStatement(const CompiledAttestor& attestor, Materia
 
 }  // namespace
 
+std::string ClaimedPredicateType(std::string_view content) {
+  base::Arena arena;
+  const doc::Value document = ParseObject(content, "the attestation", arena).value_or({});
+  const doc::Value inner = At(document, "dsseEnvelope");
+  const std::string payload = FromBase64(TextAt(inner.is_null() ? document : inner, "payload"));
+  return std::string(
+      TextAt(ParseObject(payload, "the in-toto statement", arena).value_or({}), "predicateType"));
+}
+
 base::Result<Verifier> Verifier::Create(const Attestor& attestor) {
   const ErrorQueueGuard guard;
   auto compiled = std::make_shared<CompiledAttestor>();

@@ -57,7 +57,9 @@ struct Attestor {
 
 struct Environment {
   std::int64_t now = 0;  // seconds since 1970
-  // Called only when a signature needs material that the attestor neither gives nor ignores.
+  // Called only when a signature needs material that the attestor neither gives nor ignores. An
+  // error leaves the signature undecided, except kRefused, which stands for a mistake in the
+  // attestor.
   std::function<base::Result<std::shared_ptr<const TrustedRoot>>()> trusted_root = {};
   Fetch fetch = {};  // for Rekor searches, OCSP and CRLs; may be empty
 };
@@ -79,6 +81,9 @@ struct Verified {
   std::string subject;         // of the certificate, if one was verified
   std::string issuer;
 };
+
+// The predicate type that a DSSE envelope or a bundle claims, unverified. Empty if it has none.
+std::string ClaimedPredicateType(std::string_view content);
 
 struct CompiledAttestor;
 

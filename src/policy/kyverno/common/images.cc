@@ -276,7 +276,7 @@ doc::Value ImageVerification::VerifyAttestations(std::string_view image,
         }
         ImageCheck check =
             CheckAttestation(verifier, image, known->document, attestor, Credentials(), arena);
-        // Of several, Kyverno keeps the last.
+        // Of several, Kyverno keeps the last. A registry gives only the newest.
         if (!check.payloads.empty())
           attested_[{std::string(image), known->name}] = check.payloads.back();
         return check;
