@@ -121,11 +121,11 @@ class Registry:
         self.push(name, digest.replace(":", "-") + ".sig", layers)
         return digest
 
-    def attest(self, name: str, digest: str, key: Key, *predicates: Object) -> list[Object]:
-        """Replaces the attestations by statements of the type `scan`, and returns their layers."""
+    def attest(self, name: str, digest: str, key: Key, *predicates: Object, predicate_type: str = "scan") -> list[Object]:
+        """Replaces the attestations by statements of one type, and returns their layers."""
         layers, kind = [], "application/vnd.in-toto+json"
         for predicate in predicates:
-            statement = canonical({"_type": "https://in-toto.io/Statement/v0.1", "predicateType": "scan", "predicate": predicate,
+            statement = canonical({"_type": "https://in-toto.io/Statement/v0.1", "predicateType": predicate_type, "predicate": predicate,
                                    "subject": [{"name": name, "digest": {"sha256": digest[7:]}}]})
             signature = key.sign(f"DSSEv1 {len(kind)} {kind} {len(statement)} ".encode() + statement)
             layers.append(self.put_blob(name, canonical({"payloadType": kind, "payload": b64(statement), "signatures": [{"sig": b64(signature)}]})))
