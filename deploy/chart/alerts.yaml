@@ -20,6 +20,12 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: The webhook configurations or the certificate cannot be written. See /readyz?verbose.
+      - alert: PortcullisWebhooksWeakened
+        expr: max(portcullis_weakened_webhooks) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The API server edits or removes webhooks as they are written, so requests may bypass their policies. See /readyz?verbose.
       - alert: PortcullisRegistrationStopped
         expr: max(portcullis_registration_leader) == 0
         for: 5m

@@ -15,6 +15,7 @@ patches:
       - {op: replace, path: /spec/template/spec/automountServiceAccountToken, value: true}
       - {op: add, path: /spec/template/spec/containers/0/args/-, value: --in-cluster}
       - {op: add, path: /spec/template/spec/containers/0/args/-, value: --register=portcullis/portcullis}
+      - {op: add, path: /spec/template/spec/containers/0/args/-, value: --webhook-owner=portcullis}
   - target: {kind: NetworkPolicy, name: portcullis} # API servers have no Pods that a selector could name
     patch: |-
       - op: add

@@ -33,17 +33,24 @@ struct NativeForm {
   bool operator==(const NativeForm&) const = default;
 };
 
+class PartialPlanner;
+
 struct LoadedState {
   struct Policy {
     std::shared_ptr<const ClusterObject> object;
     std::string error;  // why it is not enforced as written
     NativeForm native = {};
     std::string unreachable = {};  // why no request reaches it
+    // Set by Registration: why the API server does not have the policy's webhooks, and how it has
+    // weakened those that it has.
+    std::string unregistered = {};
+    std::string weakened = {};
     bool operator==(const Policy&) const = default;
   };
 
   std::vector<std::string> webhooks;       // the configurations that the policies need, as JSON
   std::map<std::string, Policy> policies;  // of the cluster, by path
+  std::shared_ptr<const PartialPlanner> planner;  // for the policies of `webhooks`
 
   bool operator==(const LoadedState&) const = default;
 };

@@ -75,6 +75,7 @@ void ClusterLink::StartControllers(const ServerOptions& options, ServerState& st
   controllers::RegistrationOptions registration;
   registration.service_namespace = service.service_namespace;
   registration.service_name = service.service_name;
+  registration.owner = options.webhook_owner;
   registration.fails_open = options.observe;
   registration.other_writers = &state.other_writers;
   registration.certificate_life = options.certificate_life;

@@ -44,6 +44,7 @@ struct ServerOptions {
   std::chrono::seconds certificate_life{std::chrono::hours(24 * 365)};
   // PEM: whom API servers are to trust when there is a certificate_file. Empty: `ca.crt` beside it.
   std::string authority_file;
+  std::string webhook_owner;  // the name of a ClusterRole and its binding; empty: none
   std::vector<std::string> exception_namespaces;  // whose PolicyExceptions count; `*` for all
   bool self_service_exceptions = false;
   bool ignore_failures = false;         // Kyverno's policies, as if their failurePolicy were Ignore

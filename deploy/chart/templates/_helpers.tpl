@@ -123,6 +123,9 @@ annotations: {{- toYaml . | nindent 2 }}
 {{- end }}
 - --in-cluster
 - --register={{ .Release.Namespace }}/portcullis
+{{- if not (include "portcullis.hasArgument" (list $ "webhook-owner")) }}
+- --webhook-owner=portcullis
+{{- end }}
 {{- if .Values.tlsSecret }}
 - --cert=/tls/tls.crt
 - --key=/tls/tls.key

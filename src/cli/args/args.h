@@ -38,6 +38,7 @@ struct ServeArgs {
   std::size_t memory_limit = 0;
   std::string native = "skip";  // or evaluate
   std::string service;          // that is registered: NAMESPACE/NAME[:PORT]
+  std::string webhook_owner;
   std::string certificate_life = "8760h";
   std::vector<std::string> exception_namespaces;
   bool self_service_exceptions = false;

@@ -129,6 +129,11 @@ int RunServe(const Args& args) {
     options.service->generates_native = options.controllers.native_policies;
     options.service->kyverno_names = given.kyverno_compat;
   }
+  if (!given.webhook_owner.empty() && given.service.empty()) {
+    std::fputs("error: --webhook-owner requires --register\n", stderr);
+    return kExitInput;
+  }
+  options.webhook_owner = given.webhook_owner;
   std::chrono::milliseconds life;
   if (!ReadDuration("--certificate-life", given.certificate_life, &life)) return kExitInput;
   options.certificate_life = std::chrono::duration_cast<std::chrono::seconds>(life);

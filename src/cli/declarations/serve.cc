@@ -39,6 +39,9 @@ void AddServeRegistration(FlagGroup flags, Args& args) {
   flags.Add("--register NAMESPACE/NAME[:PORT]", &args.serve.service,
             "this server's Service: manage its certificate, its webhook configurations and policy "
             "status");
+  flags.Add("--webhook-owner NAME", &args.serve.webhook_owner,
+            "with --register: the ClusterRole and the ClusterRoleBinding of this name own the "
+            "webhook configurations, which Kubernetes deletes once both are gone");
   flags.Add("--certificate-life DURATION", &args.serve.certificate_life,
             "lifetime of the managed certificate; it is renewed after two thirds");
   flags.Add("--ca-bundle FILE", &args.ca_bundle,

@@ -99,7 +99,7 @@ void NativeController::OnRegistered(const LoadedState& registered) {
   for (auto& [path, source] : sources_) {
     const auto policy = registered.policies.find(path);
     if (policy == registered.policies.end() || policy->second.object != source.object ||
-        policy->second.native.is_enforced) {
+        policy->second.native.is_enforced || !policy->second.unregistered.empty()) {
       source.in_webhook_since.reset();
     } else if (!source.in_webhook_since) {
       source.in_webhook_since = Now();

@@ -14,6 +14,7 @@ namespace portcullis::controllers {
 namespace {
 
 using doc::Value;
+using Deed = WebhookChange::Deed;
 
 constexpr std::string_view kPartOf = "app.kubernetes.io/part-of";
 constexpr std::string_view kServiceAnnotation = "portcullis/service";
@@ -65,6 +66,29 @@ Value WithText(const Value& map, std::string_view name, std::string_view key, st
                                        Value::String(text)));
 }
 
+// References to other objects stay.
+Value WithOwners(const Value& metadata, const OwnerReferences& references, base::Arena& arena) {
+  if (references.owners.empty()) return metadata;
+  const std::span<const Value> stored = doc::Items(metadata, "ownerReferences");
+  std::vector<Value> all(stored.begin(), stored.end());
+  for (const OwnerReferences::Owner& owner : references.owners) {
+    doc::MapBuilder reference;
+    reference.Set("apiVersion", Value::String("rbac.authorization.k8s.io/v1"));
+    reference.Set("kind", Value::String(owner.kind));
+    reference.Set("name", Value::String(owner.name));
+    reference.Set("uid", Value::String(owner.uid));
+    const auto known = std::ranges::find_if(all, [&](const Value& one) {
+      return one.StringAt("kind") == owner.kind && one.StringAt("name") == owner.name;
+    });
+    if (known == all.end()) {
+      all.push_back(reference.Build(arena));
+    } else if (known->StringAt("uid") != owner.uid) {
+      *known = reference.Build(arena);
+    }
+  }
+  return doc::WithEntry(arena, metadata, "ownerReferences", doc::MakeList(arena, all));
+}
+
 }  // namespace
 
 bool IsOurs(const Value& object, std::string_view service) {
@@ -98,15 +122,15 @@ std::set<std::string> BundlesIn(const std::string& found, std::string_view servi
 }
 
 WebhookChange ChangeOf(const std::string& wanted, const std::string& found,
-                       std::string_view service, std::string_view authorities) {
-  using Deed = WebhookChange::Deed;
+                       std::string_view service, std::string_view authorities,
+                       const OwnerReferences& owners) {
   base::Arena arena;
   const Value old = found.empty() ? Value::EmptyMap() : *json::Parse(found, arena);
   const bool is_ours = !found.empty() && IsOurs(old, service);
   if (wanted.empty()) return {is_ours ? Deed::kDelete : Deed::kNone, {}};
   if (!found.empty() && !is_ours) return {Deed::kForeign, {}};
   Value made = WithTrust(*json::Parse(wanted, arena), old, authorities, arena);
-  const std::string hooks = StoredWebhooks(made, arena);
+  Deed deed = Deed::kCreate;
   if (is_ours) {
     // What a list has does not say what it is.
     Value known = doc::WithEntry(arena, old, "apiVersion", *made.Find("apiVersion"));
@@ -118,15 +142,37 @@ WebhookChange ChangeOf(const std::string& wanted, const std::string& found,
       for (const auto& [key, text] : pairs->as_map())
         metadata = WithText(metadata, field, key.as_string(), text.as_string(), arena);
     }
-    if (StoredWebhooks(known, arena) == hooks && doc::DataEqual(metadata, *old.Find("metadata")))
-      return {};
+    if (owners.all_exist) metadata = WithOwners(metadata, owners, arena);
+    const bool is_same = StoredWebhooks(known, arena) == StoredWebhooks(made, arena) &&
+                         doc::DataEqual(metadata, *old.Find("metadata"));
+    deed = is_same ? Deed::kNone : Deed::kReplace;
     known = doc::WithEntry(arena, known, "metadata", metadata);
     made = doc::WithEntry(arena, known, "webhooks", *made.Find("webhooks"));
   }
-  const Value metadata =
+  Value metadata =
       WithText(*made.Find("metadata"), "annotations", kServiceAnnotation, service, arena);
+  if (!is_ours) metadata = WithOwners(metadata, owners, arena);
   made = doc::WithEntry(arena, made, "metadata", metadata);
-  return {is_ours ? Deed::kReplace : Deed::kCreate, json::ToString(made)};
+  return {deed, json::ToString(made)};
+}
+
+std::string ManagedFields(const std::string& found, const std::string& wanted) {
+  base::Arena arena;
+  const Value stored = *json::Parse(found, arena);
+  const Value ours = *json::Parse(wanted, arena);
+  std::string out;
+  const auto add = [&out](const Value* value) {
+    json::Write(value == nullptr ? Value() : *value, &out, {.sort_keys = true});
+  };
+  add(doc::Member(stored, "webhooks"));
+  add(doc::LookupKeys(stored, {"metadata", "ownerReferences"}));
+  for (const std::string_view field : {"labels", "annotations"}) {
+    const Value* pairs = doc::LookupKeys(ours, {"metadata", field});
+    if (pairs == nullptr) continue;
+    for (const auto& [key, text] : pairs->as_map())
+      add(doc::LookupKeys(stored, {"metadata", field, key.as_string()}));
+  }
+  return out;
 }
 
 }  // namespace portcullis::controllers

@@ -23,18 +23,6 @@ std::uint64_t Propagation(std::chrono::milliseconds life) {
   return static_cast<std::uint64_t>(std::min(life / kShare, kLongest).count());
 }
 
-Value FailingOpen(const Value& configuration, base::Arena& arena) {
-  std::vector<Value> hooks;
-  for (const Value& hook : doc::Items(configuration, "webhooks"))
-    hooks.push_back(doc::WithEntry(arena, hook, "failurePolicy", Value::String("Ignore")));
-  return doc::WithEntry(arena, configuration, "webhooks", doc::MakeList(arena, hooks));
-}
-
-// `migrate status` reads it. The failure policies do not tell, because policies may choose Ignore.
-Value WithMode(const Value& configuration, std::string_view mode, base::Arena& arena) {
-  return kube::WithAnnotation(configuration, "portcullis/mode", mode, arena);
-}
-
 }  // namespace
 
 Registration::Registration(Manager& manager, RegistrationOptions options, telemetry::Log& log,
@@ -52,6 +40,8 @@ Registration::Registration(Manager& manager, RegistrationOptions options, teleme
       election_(manager.election()),
       gate_(identity, host_),
       started_(uv_now(client_.loop())),
+      weakened_(log, status.weakened, "the API server weakens a webhook",
+                "a webhook is no longer weakened"),
       has_identity_(options_.has_certificate) {
   status_.wanted = true;
   manager.OnBeat([this] { OnBeat(); });
@@ -67,8 +57,10 @@ Registration::Registration(Manager& manager, RegistrationOptions options, teleme
                                                                election_.Hurry();
                                                              });
   }
+  if (!options_.owner.empty())
+    owners_.emplace(client_, log_, options_.owner, [this] { election_.Hurry(); });
   if (options_.has_certificate) return;
-  secret_.watch = std::make_unique<kube::ObjectWatch>(
+  secret_ = std::make_unique<kube::ObjectWatch>(
       client_, complaints_, "/api/v1/namespaces/" + options_.service_namespace + "/secrets",
       options_.service_name + "-certificate", [this] { OnSecret(); });
 }
@@ -83,7 +75,7 @@ void Registration::Update() {
 
 void Registration::OnSecret() {
   base::Arena arena;
-  const std::string& text = secret_.watch->text();
+  const std::string& text = secret_->text();
   const Value secret = text.empty() ? Value::EmptyMap() : *json::Parse(text, arena);
   const SharedCertificates found = CertificatesIn(secret);
   is_foreign_ = !text.empty() && !IsOurs(secret, service_);
@@ -112,14 +104,14 @@ void Registration::OnSecret() {
     certificates_ = {found.authorities, {}, found.next};
     if (is_foreign_ || !found.shown.certificate.empty()) problem = made.error().message;
   }
-  complaints_.Tell("certificate in " + secret_.watch->path(), problem);
+  complaints_.Tell("certificate in " + secret_->path(), problem);
   election_.Hurry();
 }
 
 bool Registration::FollowTrust() {
   if (!has_identity_) return false;
   std::set<std::string> bundles;
-  for (Written& one : webhooks_) {
+  for (Configuration& one : webhooks_) {
     if (!one.watch->is_known() && !one.watch->has_failed()) return false;
     if (!one.bundles) one.bundles = BundlesIn(one.watch->text(), service_);
     bundles.insert(one.bundles->begin(), one.bundles->end());
@@ -136,12 +128,17 @@ void Registration::OnBeat() {
                                               : "this replica no longer registers the webhooks");
     trusted_since_ = 0;
     target_ = nullptr;
+    for (Configuration& one : webhooks_) one.writer.reset();
   }
-  const bool is_done = leads ? !writing_ && KeepCertificates() && KeepWebhooks()
+  const bool is_writing =
+      writes_secret_ || std::ranges::any_of(webhooks_, [](const Configuration& one) {
+        return one.writer && one.writer->is_writing();
+      });
+  const bool is_done = leads ? !is_writing && KeepCertificates() && KeepWebhooks()
                              : election_.is_decided() || HasWebhooks();
   // A leader whose certificate is given issues none, and this replica is to replace it.
   constexpr std::uint64_t kLeaderIssuesWithin = 5'000;
-  if (!leads && !status_.done && !writing_ && election_.is_decided() &&
+  if (!leads && !status_.done && !is_writing && election_.is_decided() &&
       uv_now(client_.loop()) - started_ >= kLeaderIssuesWithin)
     KeepCertificates();
   // Once ready, always ready: what happens later does not make the answers worse.
@@ -149,24 +146,14 @@ void Registration::OnBeat() {
   Report();
 }
 
-std::string Registration::Wanted(const LoadedState& state, std::size_t number) const {
-  if (election_.is_off()) return {};
-  for (const std::string& configuration : state.webhooks) {
-    base::Arena arena;
-    const Value read = *json::Parse(configuration, arena);
-    if (read.StringAt("kind") == kWebhookKinds[number].kind)
-      return json::ToString(options_.fails_open
-                                ? WithMode(FailingOpen(read, arena), "observe", arena)
-                                : WithMode(read, "enforce", arena));
-  }
-  return {};
-}
-
 bool Registration::HasWebhooks() const {
   const std::shared_ptr<const LoadedState> state = options_.loaded();
   if (state == nullptr) return false;
+  if (election_.is_off()) return true;
   for (std::size_t i = 0; i < webhooks_.size(); ++i) {
-    if (!Wanted(*state, i).empty() && webhooks_[i].watch->text().empty()) return false;
+    if (webhooks_[i].watch->text().empty() &&
+        !WantedConfiguration(state, kWebhookKinds[i], options_.fails_open).whole().empty())
+      return false;
   }
   return true;
 }
@@ -184,9 +171,9 @@ void Registration::Report() {
 
 bool Registration::KeepCertificates() {
   if (options_.has_certificate) return true;
-  if (!secret_.watch->is_known()) return false;
+  if (!secret_->is_known()) return false;
   const std::uint64_t now = uv_now(client_.loop());
-  if (is_foreign_ || Waits(secret_) || now < check_again_) return has_identity_;
+  if (is_foreign_ || now < write_secret_at_ || now < check_again_) return has_identity_;
   const std::string& service = options_.service_name;
   const std::string in_namespace = service + "." + options_.service_namespace;
   const std::string names[] = {in_namespace + ".svc", in_namespace, service};
@@ -197,7 +184,7 @@ bool Registration::KeepCertificates() {
   const base::Result<SharedCertificates> next = NextCertificates(certificates_, need);
   complaints_.Tell("issuing a certificate", next.ok() ? std::string() : next.error().message);
   base::Arena arena;
-  const std::string& text = secret_.watch->text();
+  const std::string& text = secret_->text();
   const Value found = text.empty() ? Value::EmptyMap() : *json::Parse(text, arena);
   if (!next.ok()) return has_identity_;
   if (*next == CertificatesIn(found)) {
@@ -220,7 +207,7 @@ bool Registration::KeepCertificates() {
   secret.Set("apiVersion", Value::String("v1"));
   secret.Set("kind", Value::String("Secret"));
   secret.Set("data", SecretData(*next, arena));
-  Write(secret_, text.empty() ? "POST" : "PUT", json::ToString(secret.Build(arena)));
+  WriteSecret(text.empty() ? "POST" : "PUT", json::ToString(secret.Build(arena)));
   return false;
 }
 
@@ -270,25 +257,40 @@ bool Registration::HasService() {
 }
 
 bool Registration::KeepWebhooks() {
-  if (!manager_.may_write() && !election_.is_off()) return false;
-  const bool is_known = std::all_of(webhooks_.begin(), webhooks_.end(),
-                                    [](const Written& one) { return one.watch->is_known(); });
+  using Progress = ConfigurationWriter::Progress;
+  const bool is_off = election_.is_off();
+  if (!is_off && (!manager_.may_write() || (owners_ && owners_->AreBeingRemoved()))) return false;
+  const bool is_known = std::ranges::all_of(
+      webhooks_, [](const Configuration& one) { return one.watch->is_known(); });
   if (target_ == nullptr) target_ = options_.loaded();
   if (target_ == nullptr || !is_known) return false;
   const std::string authorities = Authorities();
   const std::string bundle = authorities.empty() ? authorities : claims_.Bundle(authorities);
-  if (!election_.is_off() && (!IsTrusted(bundle) || !HasService())) return false;
+  if (!is_off && (!IsTrusted(bundle) || !HasService())) return false;
+  const ConfigurationWriter::Wish wish{is_off ? nullptr : target_, bundle,
+                                       owners_ ? owners_->References() : OwnerReferences()};
+  Shortfalls shortfalls;
+  bool is_searching = false;
+  bool is_delayed = false;
   for (std::size_t i = 0; i < webhooks_.size(); ++i) {
-    if (!KeepWebhook(i, Wanted(*target_, i), bundle)) return false;
+    std::optional<ConfigurationWriter>& writer = webhooks_[i].writer;
+    if (!writer) {
+      writer.emplace(
+          ConfigurationWriter::Context{manager_, log_, complaints_, weakened_,
+                                       options_.other_writers, service_, options_.fails_open},
+          kWebhookKinds[i], *webhooks_[i].watch);
+    }
+    const Progress progress = writer->Keep(wish);
+    if (progress == Progress::kWriting) return false;
+    is_searching = is_searching || progress == Progress::kSearching;
+    is_delayed = is_delayed || progress == Progress::kDelayed;
+    shortfalls[i] = writer->ShortfallAt(progress);
   }
-  const bool is_refused =
-      std::any_of(webhooks_.begin(), webhooks_.end(),
-                  [this](const Written& one) { return Waits(one) || one.is_contested; });
+  if (is_searching) return false;
   const std::shared_ptr<const LoadedState> written = std::exchange(target_, nullptr);
-  if (!is_refused && !election_.is_off() && std::ranges::none_of(webhooks_, &Written::is_foreign))
-    options_.registered(written);
+  if (!is_off) TellRegistered(written, std::move(shortfalls));
   if (written != options_.loaded()) election_.Hurry();
-  if (is_refused) {
+  if (is_delayed) {
     trusted_since_ = 0;
   } else if (trusted_since_ == 0 || trusted_ != authorities) {
     trusted_ = authorities;
@@ -297,93 +299,49 @@ bool Registration::KeepWebhooks() {
   return true;
 }
 
-bool Registration::KeepWebhook(std::size_t number, const std::string& wanted,
-                               const std::string& authorities) {
-  using Deed = WebhookChange::Deed;
-  Written& object = webhooks_[number];
-  if (Waits(object)) return true;
-  const WebhookChange change =
-      ChangeOf(object.rejected.Without(wanted), object.watch->text(), service_, authorities);
-  complaints_.Tell("match conditions in " + object.watch->path(), object.rejected.Describe());
-  const std::string what = "owner of " + object.watch->path();
-  complaints_.Tell(what, change.deed == Deed::kForeign ? "it is not managed by this server" : "");
-  object.is_foreign = change.deed == Deed::kForeign;
-  if (change.deed == Deed::kNone) complaints_.Tell("write " + object.watch->path(), "");
-  object.intent.reset();
-  object.is_contested = change.deed == Deed::kReplace && BacksOff(object, wanted + authorities);
-  if (object.is_contested) return true;
-  switch (change.deed) {
-    case Deed::kNone:
-    case Deed::kForeign:
-      return true;
-    case Deed::kCreate:
-      Write(object, "POST", change.body);
-      return false;
-    case Deed::kReplace:
-      Write(object, "PUT", change.body);
-      return false;
-    case Deed::kDelete:
-      Write(object, "DELETE", {});
-      return false;
+void Registration::TellRegistered(const std::shared_ptr<const LoadedState>& state,
+                                  Shortfalls shortfalls) {
+  if (state != registered_from_.lock() || shortfalls != shortfalls_) {
+    registered_from_ = state;
+    shortfalls_ = std::move(shortfalls);
+    auto out = std::make_shared<LoadedState>();
+    for (const auto& [path, policy] : state->policies) {
+      const std::string& name = policy.object->place;
+      const auto waits = [&](const Shortfall& one) { return one.pending.contains(name); };
+      if (std::ranges::any_of(shortfalls_, waits)) continue;
+      LoadedState::Policy& copy = out->policies[path] = policy;
+      for (const Shortfall& one : shortfalls_) {
+        if (one.unregistered.contains(name)) copy.unregistered = one.unregistered.at(name);
+        if (one.weakened.contains(name)) copy.weakened = one.weakened.at(name);
+      }
+    }
+    registered_ = std::move(out);
   }
-  return true;
+  options_.registered(registered_);
 }
 
-bool Registration::BacksOff(Written& object, const std::string& content) {
-  if (options_.other_writers == nullptr) return false;
-  base::Arena arena;
-  const Value stored = *json::Parse(object.watch->text(), arena);
-  const IntendedWrite& write = object.intent.emplace(
-      IntendedWrite{WriteType::kWebhooks, object.watch->path(), std::hash<std::string>()(content),
-                    std::string(stored.Find("metadata")->StringAt("resourceVersion"))});
-  const OtherWriters::Pause pause = options_.other_writers->Ask(write);
-  if (pause.is_first) {
-    client_.Send({.target = write.object, .accept = kube::kMetadataOnly},
-                 [this, write](const kube::ApiAnswer& answer) {
-                   options_.other_writers->Blame(write, answer.object);
-                 });
-  }
-  return pause.milliseconds != 0;
+void Registration::WriteSecret(std::string_view method, const std::string& body) {
+  writes_secret_ = true;
+  client_.Send({.target = method == "POST" ? secret_->folder() : secret_->path(),
+                .method = method,
+                .body = body},
+               [this, method](const kube::ApiAnswer& answer) { OnSecretWritten(method, answer); });
 }
 
-void Registration::Write(Written& to, std::string_view method, const std::string& body) {
-  writing_ = true;
-  const bool is_new = method == "POST";
-  const std::string path = to.watch->path();
-  client_.Send({.target = is_new ? to.watch->folder() : path, .method = method, .body = body},
-               [this, &to, path, method, body](const kube::ApiAnswer& answer) {
-                 OnWritten(to, path, method, body, answer);
-               });
-}
-
-void Registration::OnWritten(Written& to, const std::string& path, std::string_view method,
-                             const std::string& body, const kube::ApiAnswer& answer) {
-  writing_ = false;
+void Registration::OnSecretWritten(std::string_view method, const kube::ApiAnswer& answer) {
+  writes_secret_ = false;
   // Somebody else was faster: what there is now decides what is to be done.
   const bool is_late = answer.is_conflict() || (answer.is_absent() && method != "POST");
-  complaints_.Tell("write " + path, is_late ? std::string() : answer.problem);
-  if (answer.status == 422 && to.rejected.Learn(body, answer.object)) return election_.Hurry();
-  if (!answer.ok() && !is_late) {
-    to.try_again = uv_now(client_.loop()) + std::max(kAfterRefusal, answer.retry_after);
-  }
+  complaints_.Tell("write " + secret_->path(), is_late ? std::string() : answer.problem);
   if (!answer.ok()) {
-    to.watch->Refresh();
-    return;
+    if (!is_late)
+      write_secret_at_ = uv_now(client_.loop()) + std::max(kAfterRefusal, answer.retry_after);
+    return secret_->Refresh();
   }
   log_.Write(telemetry::Level::kInfo, "wrote a managed object",
-             {{"method", method}, {"path", path}});
-  if (to.intent) {
-    options_.other_writers->Wrote(*to.intent);
-  } else if (options_.other_writers != nullptr) {
-    options_.other_writers->Forget({WriteType::kWebhooks, path, 0, {}});
-  }
-  to.watch->Put(method == "DELETE" ? Value() : answer.object);
-  to.bundles.reset();
-  if (&to == &secret_) {
-    OnSecret();
-  } else {
-    election_.Hurry();
-  }
+             {{"method", method}, {"path", secret_->path()}});
+  secret_->Put(answer.object);
+  OnSecret();
 }
 
 }  // namespace portcullis::controllers

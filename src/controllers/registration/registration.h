@@ -7,7 +7,7 @@
 //   Secret SERVICE-certificate       shared_certificates.h; unless the certificate is given
 //   Lease SERVICE                    lease.h: who may write the rest, and the switch for all of it;
 //                                    authority_claims.h
-//   ...WebhookConfiguration SERVICE  own_webhooks.h
+//   ...WebhookConfiguration SERVICE  own_webhooks.h, configuration_writer.h, webhook_owners.h
 //
 // The replica that leads looks at what there is after each beat of the Lease (election.h), and
 // makes at most one change: it then has the Lease once more before the next. What the API server
@@ -31,10 +31,11 @@
 #include "controllers/other_writers.h"
 #include "controllers/registration/authority_claims.h"
 #include "controllers/registration/certificate_gate.h"
+#include "controllers/registration/configuration_writer.h"
 #include "controllers/registration/own_webhooks.h"
 #include "controllers/registration/registration_status.h"
-#include "controllers/registration/rejected_conditions.h"
 #include "controllers/registration/shared_certificates.h"
+#include "controllers/registration/webhook_owners.h"
 #include "kube/api_client.h"
 #include "kube/election.h"
 #include "kube/object_watch.h"
@@ -51,11 +52,15 @@ struct RegistrationOptions {
   // trust. Empty or missing: somebody else tells them.
   bool has_certificate = false;
   std::string authority_file;
+  // The name of the ClusterRole and the ClusterRoleBinding that own the configurations; empty:
+  // none.
+  std::string owner;
   bool fails_open = false;                // every webhook gets failurePolicy Ignore
   OtherWriters* other_writers = nullptr;  // borrowed
   // The policies in force; null before the first load.
   std::function<std::shared_ptr<const LoadedState>()> loaded;
-  // Called on the leader when the configurations for this state are in place.
+  // Called on the leader with the policies whose configurations are in place, and with what the
+  // API server has done to their webhooks.
   std::function<void(std::shared_ptr<const LoadedState>)> registered;
 };
 
@@ -72,35 +77,25 @@ class Registration {
   void Update();
 
  private:
-  // An object that the replica writes which leads.
-  struct Written {
+  struct Configuration {
     std::unique_ptr<kube::ObjectWatch> watch;
-    std::uint64_t try_again = 0;  // after a refusal: not before
-    RejectedConditions rejected;
-    std::optional<std::set<std::string>> bundles;  // of a configuration; unset after a change
-    bool is_foreign = false;
-    bool is_contested = false;            // its repair waits because of another writer
-    std::optional<IntendedWrite> intent;  // of the write under way
+    std::optional<std::set<std::string>> bundles;  // unset after a change
+    std::optional<ConfigurationWriter> writer;     // while this replica leads
   };
+  using Shortfalls = std::array<Shortfall, std::size(kWebhookKinds)>;
 
   void OnBeat();
   void OnSecret();
   // Returns whether API servers accept the certificate that this replica shows.
   bool FollowTrust();
-  // The configuration of kWebhookKinds[number] that there should be; empty: none.
-  std::string Wanted(const LoadedState& state, std::size_t number) const;
   // Whether there is one of each kind that there should be.
   bool HasWebhooks() const;
   // Each gives true when there is nothing to do, or nothing that would help.
   bool KeepCertificates();
   bool KeepWebhooks();
-  bool KeepWebhook(std::size_t number, const std::string& wanted, const std::string& authorities);
-  // Whether the repair of a configuration must wait because another writer keeps undoing it.
-  bool BacksOff(Written& object, const std::string& content);
-  void Write(Written& to, std::string_view method, const std::string& body);
-  void OnWritten(Written& to, const std::string& path, std::string_view method,
-                 const std::string& body, const kube::ApiAnswer& answer);
-  bool Waits(const Written& object) const { return uv_now(client_.loop()) < object.try_again; }
+  void WriteSecret(std::string_view method, const std::string& body);
+  void OnSecretWritten(std::string_view method, const kube::ApiAnswer& answer);
+  void TellRegistered(const std::shared_ptr<const LoadedState>& state, Shortfalls shortfalls);
   // Whether there is the Service that API servers would ask. Webhooks without one would refuse
   // everything.
   bool HasService();
@@ -124,13 +119,21 @@ class Registration {
   CertificateGate gate_;
   AuthorityClaims claims_;
   const std::uint64_t started_;
-  Written secret_;  // without a watch when the certificate is given
-  std::array<Written, std::size(kWebhookKinds)> webhooks_;
+  telemetry::Complaints weakened_;
+  std::unique_ptr<kube::ObjectWatch> secret_;  // null when the certificate is given
+  std::uint64_t write_secret_at_ = 0;          // after a refusal: not before
+  std::array<Configuration, std::size(kWebhookKinds)> webhooks_;
+  std::optional<WebhookOwners> owners_;
 
   std::shared_ptr<const LoadedState> seen_;
   // Kept until both configurations are written, so that constant changes to one cannot starve the
   // other.
   std::shared_ptr<const LoadedState> target_;
+  // What `registered` was last called with, and what that was made of.
+  std::shared_ptr<const LoadedState> registered_;
+  std::weak_ptr<const LoadedState> registered_from_;
+  Shortfalls shortfalls_;
+
   SharedCertificates certificates_;  // of the Secret, as it was last of use
   bool has_identity_ = false;        // that API servers can trust
   bool is_lost_ = false;             // somebody has emptied or broken the Secret
@@ -138,7 +141,7 @@ class Registration {
   std::uint64_t check_again_ = 0;    // the unchanged certificates: not before
   bool has_service_ = false;
   std::uint64_t look_again_ = 0;  // for the Service: not before
-  bool writing_ = false;
+  bool writes_secret_ = false;
   bool led_ = false;
 
   // Whom all configurations trust, and since when.

@@ -15,6 +15,7 @@ struct RegistrationStatus {
   std::atomic<bool> leads{false};   // this replica writes the configurations
   std::atomic<bool> is_off{false};  // somebody has switched the webhooks off
   telemetry::Troubles troubles;     // what keeps them from being as they should
+  telemetry::Troubles weakened;     // the webhooks that the API server weakens as it stores them
 };
 
 }  // namespace portcullis::controllers

@@ -106,6 +106,8 @@ void StatusController::Reconcile(const std::string& path, const WorkQueue::Done&
   const Value policy =
       doc::WithEntry(arena, *json::Parse(stored.object->text, arena), "status", status);
   policy::kyverno::StatusFacts facts{loaded->second.error, {}, std::time(nullptr)};
+  if (facts.error.empty()) facts.error = loaded->second.unregistered;
+  facts.weakened = loaded->second.weakened;
   facts.unreachable = loaded->second.unreachable;
   facts.generated = loaded->second.native.is_enforced;
   facts.not_generated = loaded->second.native.problem;
@@ -114,9 +116,9 @@ void StatusController::Reconcile(const std::string& path, const WorkQueue::Done&
   if (wanted.empty() || doc::DataEqual(*json::Parse(wanted, arena), status)) return done({});
   if (!OwnsStatus(path, done)) return;
   // The status has timestamps, so its inputs stand for its content.
-  const std::string inputs = stored.object->text + loaded->second.error + facts.unreachable +
-                             loaded->second.native.problem + (facts.generated ? "+" : "-") +
-                             std::to_string(facts.missing.size());
+  const std::string inputs = stored.object->text + facts.error + facts.unreachable +
+                             facts.weakened + loaded->second.native.problem +
+                             (facts.generated ? "+" : "-") + std::to_string(facts.missing.size());
   const IntendedWrite write{WriteType::kStatus, path, std::hash<std::string>()(inputs),
                             stored.resource_version};
   if (const std::uint64_t pause = PauseFor(write); pause != 0) return done({true, pause});

@@ -152,6 +152,8 @@ class PolicyStatusBuilder : DocumentLiterals {
   void AddProblems(const Value& stored, doc::ListBuilder& conditions) {
     if (!facts_.unreachable.empty())
       conditions.Add(Condition(stored, "Reachable", false, facts_.unreachable));
+    if (!facts_.weakened.empty())
+      conditions.Add(Condition(stored, "WebhookIntact", false, facts_.weakened));
     for (const Value& old : doc::Items(stored, "conditions")) {
       if (old.StringAt("type") == kTriggersCondition) conditions.Add(old);
     }

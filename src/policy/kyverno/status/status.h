@@ -47,6 +47,7 @@ struct StatusFacts {
   bool generated = false;                       // a native policy enforces it
   std::string not_generated = {};               // why it lacks the native policy that it asks for
   std::string unreachable = {};                 // why no request reaches it; empty if one can
+  std::string weakened = {};                    // how the API server has weakened its webhooks
 };
 
 // What the `resourceRules` of match constraints name, sorted and distinct.
