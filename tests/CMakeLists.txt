@@ -67,3 +67,10 @@ add_executable(pc_oracle_test oracle/oracle_test.cc oracle/naive_walker.cc)
 target_include_directories(pc_oracle_test PRIVATE ${CMAKE_CURRENT_SOURCE_DIR}/oracle)
 target_link_libraries(pc_oracle_test PRIVATE pc_cel pc_json pc_warnings pc_test_warnings GTest::gtest_main)
 add_test(NAME pc_oracle_test COMMAND pc_oracle_test WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
+
+# Every function of CEL and JMESPath with extreme values; see extremes/README.md.
+file(GLOB sources CONFIGURE_DEPENDS extremes/*.cc)
+pc_join(sources extremes ${PORTCULLIS_UNITY_BATCH} ${sources})
+add_executable(pc_extremes_test ${sources})
+target_link_libraries(pc_extremes_test PRIVATE pc_cel pc_jmespath pc_warnings pc_test_warnings GTest::gtest_main)
+add_test(NAME pc_extremes_test COMMAND pc_extremes_test)

@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <utility>
 
+#include "base/find_text.h"
 #include "base/hash.h"
 #include "base/text.h"
 #include "base/work_meter.h"
@@ -146,7 +147,7 @@ bool Regex::MayScan(std::size_t bytes) const {
 bool Regex::PartialMatch(std::string_view text) const {
   switch (literal_kind_) {
     case Literal::kContains:
-      return text.find(literal_) != std::string_view::npos;
+      return base::FindText(text, literal_) != std::string_view::npos;
     case Literal::kPrefix:
       return text.starts_with(literal_);
     case Literal::kSuffix:
@@ -170,7 +171,7 @@ bool Regex::MatchAt(std::string_view text, std::size_t start, std::vector<Group>
   if (literal_kind_ != Literal::kNone) {
     std::size_t at = std::string_view::npos;
     if (literal_kind_ == Literal::kContains) {
-      at = text.find(literal_, start);
+      at = base::FindText(text, literal_, start);
     } else if (PartialMatch(text)) {
       const bool from_end = literal_kind_ == Literal::kSuffix;
       at = from_end ? text.size() - literal_.size() : 0;
@@ -215,30 +216,25 @@ bool Regex::FindSubmatch(std::string_view text, std::vector<Group>& groups) cons
   return MatchAt(text, 0, groups);
 }
 
-std::vector<std::vector<Group>> Regex::FindAllSubmatch(std::string_view text,
-                                                       std::ptrdiff_t limit) const {
-  std::vector<std::vector<Group>> out;
-  if (text.data() == nullptr) text = "";
+std::string_view Regex::ForEachMatch(std::string_view text, std::ptrdiff_t limit,
+                                     Visit visit) const {
+  if (text.data() == nullptr) text = "";  // matches point into the text, so it needs an address
   std::vector<Group> groups(static_cast<std::size_t>(group_count_) + 1);
   std::size_t pos = 0;
-  std::size_t previous_end = std::string_view::npos;
-  while (pos <= text.size() && (limit < 0 || out.size() < static_cast<std::size_t>(limit))) {
-    if (!MatchAt(text, pos, groups)) break;
+  std::size_t visited = 0;  // where the last visited match ends
+  for (std::ptrdiff_t count = 0;
+       count != limit && pos <= text.size() && MatchAt(text, pos, groups);) {
     const std::string_view match = *groups[0];
     const auto begin = static_cast<std::size_t>(match.data() - text.data());
     const std::size_t end = begin + match.size();
-    const bool accept = end != pos || begin != previous_end;
     pos = end == pos ? pos + std::max<std::size_t>(1, base::DecodeRune(text, pos).size) : end;
-    previous_end = end;
-    if (accept) out.push_back(groups);
+    if (count != 0 && end == visited) continue;
+    const std::string_view before = text.substr(visited, begin - visited);
+    visited = end;
+    ++count;
+    if (!visit(before, groups)) break;
   }
-  return out;
-}
-
-std::vector<std::string_view> Regex::FindAll(std::string_view text, std::ptrdiff_t limit) const {
-  std::vector<std::string_view> out;
-  for (const std::vector<Group>& match : FindAllSubmatch(text, limit)) out.push_back(*match[0]);
-  return out;
+  return text.substr(visited);
 }
 
 const base::Result<std::shared_ptr<const Regex>>& Cached(std::string_view pattern) {

@@ -19,6 +19,7 @@
 #include <string_view>
 #include <vector>
 
+#include "absl/functional/function_ref.h"
 #include "base/error.h"
 
 namespace portcullis::go {
@@ -46,9 +47,12 @@ class Regex {
 
   // The leftmost match, as a view into `text`.
   std::optional<std::string_view> Find(std::string_view text) const;
-  // Non-overlapping matches, at most `limit` (negative: all), as Go's FindAllString: an empty match
-  // right after a match is not counted.
-  std::vector<std::string_view> FindAll(std::string_view text, std::ptrdiff_t limit = -1) const;
+  // Visits the non-overlapping matches, at most `limit` (negative: all), as Go's FindAllString: an
+  // empty match right after a match is not counted. `visit` gets the text since the previous match
+  // and the groups, of which [0] is the whole match; it returns false to stop. Returns the text
+  // after the last visited match.
+  using Visit = absl::FunctionRef<bool(std::string_view before, const std::vector<Group>& groups)>;
+  std::string_view ForEachMatch(std::string_view text, std::ptrdiff_t limit, Visit visit) const;
 
   // The text with all matches replaced. With `expand`, `$1`, `${1}` and `${name}` in `by` stand for
   // groups and `$$` for a dollar, as in ReplaceAllString; `$1x` is the group named "1x". False when
@@ -56,10 +60,8 @@ class Regex {
   bool ReplaceAll(std::string_view text, std::string_view by, bool expand, std::size_t max_size,
                   std::string& out) const;
 
-  // As above with groups: [0] is the whole match.
+  // The leftmost match with its groups: [0] is the whole match.
   bool FindSubmatch(std::string_view text, std::vector<Group>& groups) const;
-  std::vector<std::vector<Group>> FindAllSubmatch(std::string_view text,
-                                                  std::ptrdiff_t limit = -1) const;
 
   // Number of capturing groups, and their names by number - 1 ("" when unnamed).
   int group_count() const { return group_count_; }

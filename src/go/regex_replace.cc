@@ -2,6 +2,7 @@
 #include <string>
 
 #include "base/text.h"
+#include "base/work_meter.h"
 #include "go/regex.h"
 
 namespace portcullis::go {
@@ -43,8 +44,8 @@ int FindGroup(const Regex& regex, std::string_view name) {
 }
 
 void AppendExpanded(const Regex& regex, std::string_view by, const std::vector<Group>& groups,
-                    std::string& out) {
-  for (;;) {
+                    std::size_t max_size, std::string& out) {
+  while (out.size() <= max_size) {
     const std::size_t dollar = by.find('$');
     out += by.substr(0, dollar);
     if (dollar == std::string_view::npos) return;
@@ -70,21 +71,17 @@ void AppendExpanded(const Regex& regex, std::string_view by, const std::vector<G
 
 bool Regex::ReplaceAll(std::string_view text, std::string_view by, bool expand,
                        std::size_t max_size, std::string& out) const {
-  if (text.data() == nullptr) text = "";
-  std::size_t copied = 0;
-  for (const std::vector<Group>& groups : FindAllSubmatch(text)) {
-    const std::string_view match = *groups[0];
-    const auto at = static_cast<std::size_t>(match.data() - text.data());
-    out += text.substr(copied, at - copied);
-    if (expand) {
-      AppendExpanded(*this, by, groups, out);
-    } else {
-      out += by;
-    }
-    copied = at + match.size();
-    if (out.size() > max_size) return false;
-  }
-  out += text.substr(copied);
+  const std::string_view rest =
+      ForEachMatch(text, -1, [&](std::string_view before, const std::vector<Group>& groups) {
+        out += before;
+        if (!expand) {
+          out += by;
+        } else if (base::MayWork(by.size())) {
+          AppendExpanded(*this, by, groups, max_size, out);
+        }
+        return out.size() <= max_size && !base::WasWorkRefused();
+      });
+  out += rest;
   return out.size() <= max_size;
 }
 

@@ -63,14 +63,18 @@ TEST(RegexTest, MatchesLiteralsAndPatternsAlike) {
 TEST(RegexTest, FindAllSkipsEmptyMatchesAfterMatches) {
   const auto find = [](std::string_view pattern, std::string_view text, std::ptrdiff_t limit = -1) {
     std::string out;
-    for (const auto match : Regex::Compile(pattern).value()->FindAll(text, limit)) {
-      out += "<" + std::string(match) + ">";
-    }
+    Regex::Compile(pattern).value()->ForEachMatch(text, limit,
+                                                  [&](std::string_view, const auto& groups) {
+                                                    out += "<" + std::string(*groups[0]) + ">";
+                                                    return true;
+                                                  });
     return out;
   };
   EXPECT_EQ(find("[^,]*", "a,b"), "<a><b>");
   EXPECT_EQ(find("", "abc"), "<><><><>");
   EXPECT_EQ(find("", ""), "<>");
+  EXPECT_EQ(find("-*$", std::string_view()), "<>");
+  EXPECT_EQ(find("b*", "abbab"), "<><bb><b>");
   EXPECT_EQ(find("a", "aaa", 2), "<a><a>");
   EXPECT_EQ(find("a", "aaa", 0), "");
   EXPECT_EQ(find("a$", "aba"), "<a>");

@@ -5,6 +5,7 @@
 #include <limits>
 #include <string>
 
+#include "base/find_text.h"
 #include "base/sort.h"
 #include "base/text.h"
 #include "doc/containers.h"
@@ -65,7 +66,8 @@ bool Contains(Call& call, Value& out) {
   const Value& part = call.args[1];
   bool found = false;
   if (whole.is_string()) {
-    found = part.is_string() && whole.as_string().find(part.as_string()) != std::string_view::npos;
+    found = part.is_string() &&
+            base::FindText(whole.as_string(), part.as_string()) != std::string_view::npos;
   } else {
     const std::span<const Value> items = whole.as_list();
     if (!call.Reserve(items.size())) return false;

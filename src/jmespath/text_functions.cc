@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "base/find_text.h"
 #include "base/text.h"
 #include "functions/crypto.h"
 #include "functions/image_reference.h"
@@ -47,7 +48,7 @@ bool ReplaceFirst(Call& call, std::size_t limit, Value& out) {
   const std::string_view by = call.Text(2);
   std::vector<std::size_t> places;
   for (std::size_t at = 0; places.size() < limit && at <= text.size();) {
-    at = text.find(old, at);
+    at = base::FindText(text, old, at);
     if (at == std::string_view::npos) break;
     places.push_back(at);
     at += !old.empty() ? old.size() : std::max<std::size_t>(1, base::DecodeRune(text, at).size);
@@ -86,13 +87,17 @@ bool ToLower(Call& call, Value& out) { return call.Return(go::ToLower(call.Text(
 bool Trim(Call& call, Value& out) {
   std::string_view text = call.Text(0);
   const std::string_view set = call.Text(1);
+  if (!call.Reserve(text.size() + set.size() * sizeof(char32_t))) return false;
+  auto* const codes = call.arena.AllocateArray<char32_t>(set.size());
+  auto* end = codes;
+  for (std::size_t at = 0; at < set.size();) {
+    const base::Rune member = base::DecodeRune(set, at);
+    *end++ = member.code;
+    at += member.size;
+  }
+  std::sort(codes, end);
   const auto is_in_set = [&](const base::Rune& rune) {
-    for (std::size_t at = 0; at < set.size();) {
-      const base::Rune member = base::DecodeRune(set, at);
-      if (member.code == rune.code) return true;
-      at += member.size;
-    }
-    return false;
+    return std::binary_search(codes, end, rune.code);
   };
   while (!text.empty() && is_in_set(base::DecodeRune(text))) {
     text.remove_prefix(base::DecodeRune(text).size);
@@ -101,7 +106,7 @@ bool Trim(Call& call, Value& out) {
     text.remove_suffix(base::DecodeLastRune(text).size);
   }
   out = Value::String(text);
-  return call.Reserve(call.Text(0).size() + set.size());
+  return true;
 }
 
 bool TrimPrefix(Call& call, Value& out) {
@@ -116,8 +121,8 @@ bool Split(Call& call, Value& out) {
   const std::string_view separator = call.Text(1);
   std::size_t count = separator.empty() ? base::CountCodePoints(text) : 1;
   if (!separator.empty()) {
-    for (std::size_t at = text.find(separator); at != std::string_view::npos;
-         at = text.find(separator, at + separator.size())) {
+    for (std::size_t at = base::FindText(text, separator); at != std::string_view::npos;
+         at = base::FindText(text, separator, at + separator.size())) {
       ++count;
     }
   }
@@ -125,8 +130,9 @@ bool Split(Call& call, Value& out) {
   auto* parts = call.arena.AllocateArray<Value>(count);
   std::string_view rest = text;
   for (std::size_t i = 0; i < count; ++i) {
-    const std::size_t size = separator.empty() ? base::DecodeRune(rest).size
-                                               : std::min(rest.find(separator), rest.size());
+    const std::size_t size = separator.empty()
+                                 ? base::DecodeRune(rest).size
+                                 : std::min(base::FindText(rest, separator), rest.size());
     parts[i] = Value::String(rest.substr(0, size));
     rest.remove_prefix(std::min(size + separator.size(), rest.size()));
   }

@@ -127,10 +127,12 @@ Value FindUpTo(CallContext& context, const Value& text, const Value& pattern, st
   const auto& compiled = go::Cached(pattern.as_string());
   if (!compiled.ok()) return IllegalRegex(context, compiled.error());
   ListBuilder found(context.arena);
-  for (const std::string_view match :
-       compiled.value()->FindAll(text.as_string(), static_cast<std::ptrdiff_t>(limit))) {
-    found.Add(Slice(text, match));
-  }
+  compiled.value()->ForEachMatch(text.as_string(), limit,
+                                 [&](std::string_view, const auto& groups) {
+                                   found.Add(Slice(text, *groups[0]));
+                                   return !context.arena.exhausted();
+                                 });
+  if (context.arena.exhausted()) return TooLarge(context, "findAll");
   return found.Finish();
 }
 

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "base/work_meter.h"
 #include "cel/eval/value_ops.h"
 #include "cel/lib/call_support.h"
 #include "cel/lib/libraries.h"
@@ -53,16 +54,13 @@ Value ExtractAll(CallContext& context, Args args) noexcept {
   if (pattern == nullptr) return error;
   if (pattern->group_count() > 1) return TooManyGroups(context, args[1]);
   ListBuilder found(context.arena);
-  if (pattern->group_count() == 0) {
-    for (const std::string_view match : pattern->FindAll(args[0].as_string())) {
-      found.Add(Slice(args[0], match));
-    }
-    return found.Finish();
-  }
-  for (const auto& groups : pattern->FindAllSubmatch(args[0].as_string())) {
-    const std::string_view captured = TextOf(groups[1]);
-    if (!captured.empty()) found.Add(Slice(args[0], captured));
-  }
+  pattern->ForEachMatch(args[0].as_string(), -1, [&](std::string_view, const auto& groups) {
+    // The whole match counts even if it is empty, but a group does not.
+    const std::string_view captured = TextOf(groups.back());
+    if (groups.size() == 1 || !captured.empty()) found.Add(Slice(args[0], captured));
+    return !context.arena.exhausted();
+  });
+  if (context.arena.exhausted()) return TooLarge(context, "regex.extractAll");
   return found.Finish();
 }
 
@@ -75,13 +73,12 @@ struct Piece {
 // Splits `\1`-style text into pieces; false with `error` set when it is malformed.
 bool ParseReplacement(CallContext& context, std::string_view text, int group_count,
                       std::vector<Piece>& pieces, Value& error) {
+  const auto invalid = [&] { return std::string("invalid replacement string: '").append(text); };
   std::size_t begin = 0;
   for (std::size_t at = text.find('\\'); at != std::string_view::npos;
        at = text.find('\\', begin)) {
-    // An escaped backslash starts the next literal: search behind it.
-    const std::string invalid = std::string("invalid replacement string: '").append(text);
     if (at + 1 == text.size()) {
-      error = context.Error(invalid + "' \\ not allowed at end");
+      error = context.Error(invalid() + "' \\ not allowed at end");
       return false;
     }
     const char next = text[at + 1];
@@ -96,7 +93,7 @@ bool ParseReplacement(CallContext& context, std::string_view text, int group_cou
       }
       pieces.push_back({text.substr(begin, at - begin), group});
     } else {
-      error = context.Error(invalid + "' \\ must be followed by a digit or \\");
+      error = context.Error(invalid() + "' \\ must be followed by a digit or \\");
       return false;
     }
     begin = at + 2;
@@ -116,22 +113,20 @@ Value Replace(CallContext& context, Args args) noexcept {
   if (!ParseReplacement(context, args[2].as_string(), pattern->group_count(), pieces, error)) {
     return error;
   }
-  const std::string_view text = args[0].as_string();
   std::string out;
-  std::size_t copied = 0;
-  for (const auto& groups :
-       pattern->FindAllSubmatch(text, limit < 0 ? -1 : static_cast<std::ptrdiff_t>(limit))) {
-    const std::string_view match = TextOf(groups[0]);
-    const auto at = static_cast<std::size_t>(match.data() - text.data());
-    out.append(text.substr(copied, at - copied));
+  const auto fits = [&] { return context.arena.Fits(out.size(), kMaxResultBytes); };
+  const auto replace = [&](std::string_view before, const std::vector<Group>& groups) {
+    out.append(before);
     for (const Piece& piece : pieces) {
       out.append(piece.literal);
       if (piece.group >= 0) out.append(TextOf(groups[static_cast<std::size_t>(piece.group)]));
+      if (!fits()) return false;
     }
-    copied = at + match.size();
-    if (!context.arena.Fits(out.size(), kMaxResultBytes)) return TooLarge(context, "regex.replace");
-  }
-  out.append(text.substr(copied));
+    return base::MayWork(pieces.size());
+  };
+  const std::string_view rest = pattern->ForEachMatch(args[0].as_string(), limit, replace);
+  out.append(rest);
+  if (!fits()) return TooLarge(context, "regex.replace");
   return context.String(out);
 }
 

@@ -2,6 +2,7 @@
 // behind them. The order of the rows is the order in which a call with unknown types tries them.
 // The evaluator computes operators itself; their functions here serve calls with unknown types.
 
+#include "base/find_text.h"
 #include "cel/eval/value_ops.h"
 #include "cel/lib/call_support.h"
 #include "cel/lib/libraries.h"
@@ -325,7 +326,8 @@ Value Size(CallContext& context, Args args) noexcept {
 
 Value Contains(CallContext& context, Args args) noexcept {
   if (!AreStrings(args)) return context.NoSuchOverload();
-  return Value::Bool(args[0].as_string().find(args[1].as_string()) != std::string_view::npos);
+  return Value::Bool(base::FindText(args[0].as_string(), args[1].as_string()) !=
+                     std::string_view::npos);
 }
 
 Value StartsWith(CallContext& context, Args args) noexcept {

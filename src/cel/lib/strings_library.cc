@@ -5,6 +5,7 @@
 #include <array>
 #include <string>
 
+#include "base/find_text.h"
 #include "base/text.h"
 #include "cel/eval/value_ops.h"
 #include "cel/lib/call_support.h"
@@ -102,8 +103,8 @@ Value Replace(CallContext& context, Args args) noexcept {
   if (old_part.empty()) {
     count = static_cast<std::size_t>(CodePoints(args[0])) + 1;
   } else {
-    for (std::size_t at = text.find(old_part); at != std::string_view::npos;
-         at = text.find(old_part, at + old_part.size())) {
+    for (std::size_t at = base::FindText(text, old_part); at != std::string_view::npos;
+         at = base::FindText(text, old_part, at + old_part.size())) {
       ++count;
     }
   }
@@ -119,7 +120,7 @@ Value Replace(CallContext& context, Args args) noexcept {
   for (std::size_t i = 0; i < count; ++i) {
     std::size_t hit = at;
     if (!old_part.empty()) {
-      hit = text.find(old_part, at);
+      hit = base::FindText(text, old_part, at);
     } else if (i != 0) {
       hit = NextRune(text, at);
     }
@@ -148,7 +149,7 @@ Value Split(CallContext& context, Args args) noexcept {
       hit = NextRune(text, at);
       if (hit == text.size()) break;
     } else {
-      hit = text.find(separator, at);
+      hit = base::FindText(text, separator, at);
       if (hit == std::string_view::npos) break;
     }
     if (context.arena.exhausted()) return TooLarge(context, "split");
@@ -245,7 +246,7 @@ Value IndexOf(CallContext& context, Args args) noexcept {
   if (from < 0) return OutOfRange(context, from);
   if (wanted.empty()) return Value::Int(std::min(from, length));
   if (from >= length) return Value::Int(-1);
-  const std::size_t found = text.as_string().find(wanted, Offset(text, from));
+  const std::size_t found = base::FindText(text.as_string(), wanted, Offset(text, from));
   return found == std::string_view::npos ? Value::Int(-1) : IndexAt(text, found);
 }
 
@@ -257,7 +258,8 @@ Value LastIndexOf(CallContext& context, Args args) noexcept {
   if (from < 0) return OutOfRange(context, from);
   if (wanted.empty()) return Value::Int(std::min(from, length));
   if (args.size() > 2 && from >= length) return Value::Int(-1);
-  const std::size_t found = text.as_string().rfind(wanted, Offset(text, std::min(from, length)));
+  const std::size_t found =
+      base::FindLastText(text.as_string(), wanted, Offset(text, std::min(from, length)));
   return found == std::string_view::npos ? Value::Int(-1) : IndexAt(text, found);
 }
 

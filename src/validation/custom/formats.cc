@@ -176,16 +176,20 @@ std::optional<std::int64_t> ParseSchemaDuration(std::string_view text) {
   std::int64_t count = 0;
   if (go::ParseGoDuration(text, count)) return count;
   std::optional<std::int64_t> total;
-  for (const std::vector<go::Group>& term :
-       (*go::Cached(R"((\d+)\s*([A-Za-zµ]+))"))->FindAllSubmatch(text)) {
-    if (go::ParseInt(term[1].value_or(""), count) != go::NumberStatus::kOk) return std::nullopt;
+  const auto add_term = [&](std::string_view /*before*/, const std::vector<go::Group>& term) {
+    if (go::ParseInt(term[1].value_or(""), count) != go::NumberStatus::kOk) {
+      total.reset();
+      return false;
+    }
     const std::string name = go::ToLower(term[2].value_or(""));
     for (const Unit& unit : kUnits) {
       if (!IsOneOf(name, unit.symbols) && !name.starts_with(unit.word)) continue;
       total = static_cast<std::int64_t>(static_cast<std::uint64_t>(total.value_or(0)) +
                                         static_cast<std::uint64_t>(count) * unit.nanoseconds);
     }
-  }
+    return true;
+  };
+  (*go::Cached(R"((\d+)\s*([A-Za-zµ]+))"))->ForEachMatch(text, -1, add_term);
   return total;
 }
 

@@ -1,0 +1,147 @@
+#include "guard.h"
+
+#include <sys/mman.h>
+#include <sys/time.h>
+#include <sys/wait.h>
+#include <unistd.h>
+#include <array>
+#include <chrono>
+#include <csignal>
+#include <cstdlib>
+#include <cstring>
+#include <new>
+
+#include "base/work_meter.h"
+#include "samples.h"
+
+namespace portcullis::extremes {
+namespace {
+
+using Clock = std::chrono::steady_clock;
+
+// A call is told to stop after kDeadline. It counts as hanging if it takes far more CPU time than
+// that. Linear work on the large values takes milliseconds, and quadratic work much longer.
+constexpr auto kDeadline = std::chrono::milliseconds(5);
+constexpr int kHangSeconds = 3;
+constexpr std::uint64_t kLargestWork = 10'000'000;
+
+// By default a policy has 32 MiB, and a value in a request about 1 MiB. The arena's limit keeps
+// that ratio. A call may pass it before it notices, and may need as much again on the heap.
+constexpr std::size_t kArenaPerByte = 32;
+constexpr std::size_t kHeapPerByte = 3 * kArenaPerByte;
+constexpr int kTooMuchMemory = 3;  // an exit status
+
+using Description = std::array<char, 1000>;
+
+// Shared with the child.
+Description& LastCall() {
+  static void* const memory = ::mmap(nullptr, sizeof(Description), PROT_READ | PROT_WRITE,
+                                     MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+  return *static_cast<Description*>(memory);
+}
+
+struct Heap {
+  std::size_t used = 0;
+  std::size_t limit = 0;  // 0: none
+} heap;
+
+class Meter final : public base::WorkMeter {
+ public:
+  bool Allows(std::uint64_t units) override {
+    has_refused_ = has_refused_ || units > kLargestWork || Clock::now() > deadline_;
+    return !has_refused_;
+  }
+  bool has_refused() const override { return has_refused_; }
+
+ private:
+  const Clock::time_point deadline_ = Clock::now() + kDeadline;
+  bool has_refused_ = false;
+};
+
+// SIGPROF ends the process after this much CPU time; 0: never.
+void LimitCpuTime(int seconds) {
+  static const char* const slowdown = std::getenv("PORTCULLIS_SLOWDOWN");
+  itimerval timer{};
+  timer.it_value.tv_sec = seconds * (slowdown != nullptr ? std::stol(slowdown) : 1);
+  ::setitimer(ITIMER_PROF, &timer, nullptr);
+}
+
+}  // namespace
+
+testing::AssertionResult Survives(const std::function<void()>& calls) {
+  LastCall() = {};
+  const pid_t child = ::fork();
+  if (child == 0) {
+    calls();
+    ::_exit(0);
+  }
+  int status = 0;
+  if (child < 0 || ::waitpid(child, &status, 0) != child) {
+    return testing::AssertionFailure() << "cannot start a process";
+  }
+  if (status == 0) return testing::AssertionSuccess();
+  const bool hangs = WIFSIGNALED(status) && WTERMSIG(status) == SIGPROF;
+  const bool is_greedy = WIFEXITED(status) && WEXITSTATUS(status) == kTooMuchMemory;
+  return testing::AssertionFailure() << LastCall().data()
+                                     << (hangs       ? " does not return"
+                                         : is_greedy ? " takes too much memory"
+                                                     : " crashes");
+}
+
+void Guarded(std::string_view description, const std::function<void(base::Arena&)>& call) {
+  static const std::size_t bytes = LargeBytes();
+  Description& last = LastCall();
+  last.at(description.copy(last.data(), last.size() - 1)) = '\0';
+  base::Arena arena;
+  arena.set_limit(bytes * kArenaPerByte);
+  Meter meter;
+  base::WorkMeter::current = &meter;
+  heap.limit = heap.used + bytes * kHeapPerByte;
+  LimitCpuTime(kHangSeconds);
+  call(arena);
+  heap.limit = 0;
+  base::WorkMeter::current = nullptr;
+}
+
+std::string_view Interruption() {
+  base::WorkMeter* const meter = base::WorkMeter::current;
+  return meter == nullptr || meter->Allows(0) ? "" : "operation interrupted";
+}
+
+}  // namespace portcullis::extremes
+
+// Each block begins with its size, so that the heap in use is known.
+namespace {
+constexpr std::size_t kBlockHeader = alignof(std::max_align_t);
+}  // namespace
+
+__attribute__((noinline)) void* operator new(std::size_t size) {
+  using portcullis::extremes::heap;
+  heap.used += size;
+  if (heap.limit != 0 && heap.used > heap.limit) ::_exit(portcullis::extremes::kTooMuchMemory);
+  char* const block = static_cast<char*>(std::malloc(size + kBlockHeader));
+  if (block == nullptr) std::abort();
+  std::memcpy(block, &size, sizeof size);
+  return block + kBlockHeader;
+}
+
+__attribute__((noinline)) void operator delete(void* memory) noexcept {
+  if (memory == nullptr) return;
+  char* const block = static_cast<char*>(memory) - kBlockHeader;
+  std::size_t size = 0;
+  std::memcpy(&size, block, sizeof size);
+  portcullis::extremes::heap.used -= size;
+  std::free(block);
+}
+
+// The sanitizers replace each of the other forms, which would otherwise call the two above.
+void* operator new[](std::size_t size) { return operator new(size); }
+void* operator new(std::size_t size, const std::nothrow_t& /*tag*/) noexcept {
+  return operator new(size);
+}
+void* operator new[](std::size_t size, const std::nothrow_t& /*tag*/) noexcept {
+  return operator new(size);
+}
+void operator delete(void* memory, std::size_t /*size*/) noexcept { operator delete(memory); }
+void operator delete[](void* memory) noexcept { operator delete(memory); }
+void operator delete[](void* memory, std::size_t /*size*/) noexcept { operator delete(memory); }
