@@ -8,8 +8,6 @@
 
 #include "go/time.h"
 #include "input/document_stream.h"
-#include "project/files/file_kind.h"
-#include "project/files/search.h"
 #include "project/graph/kustomization.h"
 #include "project/system/paths.h"
 #include "report/output.h"
@@ -35,6 +33,7 @@ bool IsResultDocument(const std::string& path) {
                                           R"({"apiVersion":"openreports.io/)",
                                           "apiVersion: openreports.io/",
                                           R"([{"type":"issue")",
+                                          "[]\n",
                                           "<?xml ",
                                           "<!doctype html>",
                                           "## Portcullis",
@@ -55,38 +54,27 @@ bool IsResultDocument(const std::string& path) {
   return false;
 }
 
-// Whether the run may read the file as values, a patch, a template or the like.
-bool IsDataOfInputs(const std::string& path, const Args& args) {
-  const std::string file = project::AbsolutePath(path);
-  project::InputPaths inputs;
-  inputs.Add(InputPathsOf(args));
-  if (!(input::HasManifestExtension(file) || project::IsKustomizationName(file)) ||
-      !inputs.Contains(file))
-    return false;
-  const std::string text = project::FileText(file);
-  const auto has_items = [](const input::Document& one) {
-    return one.root.is_list() && one.root.size() != 0;
-  };
-  base::Arena arena;
-  return !project::OuterKeys(text).empty() || project::HasTemplateActions(text) ||
-         std::ranges::any_of(project::ReadValues({.path = file}, arena), has_items);
+bool IsDataName(const std::string& path) {
+  return input::HasManifestExtension(path) || project::IsKustomizationName(path);
 }
 
-// Whether the file holds an object that somebody wrote, or a part of one. Reports are objects, too,
-// and may be renewed.
-bool HoldsManifest(const std::string& path, const Args& args) {
+// Why a report must not replace the file; empty if it may. Values and patches have no mark by which
+// to know them, so a YAML or JSON file is kept unless it is empty or is a report itself.
+std::string_view ReasonToKeep(const std::string& path) {
   std::error_code error;
-  if (!std::filesystem::is_regular_file(path, error) || IsResultDocument(path)) return false;
+  if (!std::filesystem::is_regular_file(path, error) || IsResultDocument(path)) return {};
   std::vector<input::InputFile> files;
   files.push_back({.path = path});
   input::DocumentStream stream(std::move(files), {.keep_limit = 0});
-  input::Document document;
   bool is_report = false;
-  while (stream.Next(&document)) {
+  for (input::Document document; stream.Next(&document);) {
     is_report = document.kind.ends_with("Report");
-    if (!is_report) return true;
+    if (!is_report) return "the file contains a manifest";
   }
-  return !is_report && IsDataOfInputs(path, args);
+  if (is_report && stream.diagnostics().empty()) return {};
+  if (!IsDataName(path) && !IsDataName(project::ResolveLinks(path).value_or(path))) return {};
+  const bool is_blank = project::FileText(path).find_first_not_of(" \t\r\n") == std::string::npos;
+  return is_blank ? "" : "the file contains something other than a report";
 }
 
 }  // namespace
@@ -143,10 +131,10 @@ ResultOutputs::ResultOutputs(const Args& args, const input::SecretMask& secrets)
       problems_.push_back(std::move(error));
       continue;
     }
-    if (HoldsManifest(wanted.path, args)) {
+    if (const std::string_view reason = ReasonToKeep(wanted.path); !reason.empty()) {
       base::Error error =
-          project::OutputError(wanted.path, "the file contains a manifest and was not overwritten");
-      error.hint = "choose another file for the results";
+          project::OutputError(wanted.path, std::string(reason) + " and was not overwritten");
+      error.hint = "choose another file for the results, or delete this one";
       problems_.push_back(std::move(error));
       continue;
     }
