@@ -27,8 +27,9 @@ jobs:
         run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git gh bzip2
       - uses: actions/checkout@d23441a48e516b6c34aea4fa41551a30e30af803 # v6.1.0
         with: {persist-credentials: false}
-      - uses: mamba-org/setup-micromamba@add3a49764cedee8ee24e82dfde87f5bc2914462 # v2.0.7; Helm and cosign are installed with it
+      - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0; Helm and cosign are installed with it
         with: {init-shell: none}
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE" # the executable names its commit
       - name: Check that the tag is the version
         run: grep -qF "project(portcullis VERSION ${GITHUB_REF_NAME#v} " CMakeLists.txt
       # Here alone the build for arm64 is made and tried.

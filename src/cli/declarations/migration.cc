@@ -68,7 +68,7 @@ void DeclareMigratePlan(Command& migrate, Parsed& parsed) {
        .statuses = {"nothing needs attention", "something does",
                     "something could not be read, or Kyverno is not installed"},
        .examples = {"portcullis migrate plan",
-                    "portcullis migrate plan -o migration --image example.com/portcullis:0.1.0"},
+                    "portcullis migrate plan -o migration --image example.com/portcullis:TAG"},
        .common = {"--output", "--image", "--chart", "--context", "--namespace", "--registry",
                   "--quiet"}});
   const FlagGroup flags = command.Group();

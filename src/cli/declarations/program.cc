@@ -7,6 +7,7 @@
 #include "cli/commands/commands.h"
 #include "cli/declarations/declarations.h"
 #include "cli/declarations/shared_flags.h"
+#include "cli/source_commit.h"
 #include "schema/kubernetes_version.h"
 
 namespace portcullis::cli {
@@ -14,15 +15,19 @@ namespace {
 
 int RunVersion(const Args& args) {
   const std::string newest = schema::KubernetesName(schema::kNewestKubernetes);
+  const char* const commit = SourceCommit();
   if (args.format == "json") {
-    std::printf("{\"version\": \"" PORTCULLIS_VERSION "\", \"kubernetes\": \"%s\"}\n",
-                newest.c_str());
+    std::printf("{\"version\": \"" PORTCULLIS_VERSION
+                "\", \"kubernetes\": \"%s\", \"commit\": \"%s\"}\n",
+                newest.c_str(), commit);
   } else if (args.format == "yaml") {
-    std::printf("version: " PORTCULLIS_VERSION "\nkubernetes: \"%s\"\n", newest.c_str());
+    std::printf("version: " PORTCULLIS_VERSION "\nkubernetes: \"%s\"\ncommit: \"%s\"\n",
+                newest.c_str(), commit);
   } else {
     std::printf("portcullis " PORTCULLIS_VERSION " (Kubernetes %s)\nVersion: " PORTCULLIS_VERSION
                 "\n",
                 newest.c_str());
+    if (*commit != '\0') std::printf("Git commit ID: %s\n", commit);
   }
   return kExitClean;
 }
