@@ -11,6 +11,10 @@ endif()
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   # -Wrestrict of g++ 12 reports std::string concatenation (GCC bug 105651).
   target_compile_options(pc_warnings INTERFACE -Wno-restrict)
+  if(CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 13)
+    # It reports any function that takes a temporary, such as a key, and returns a reference to something else.
+    target_compile_options(pc_warnings INTERFACE -Wno-dangling-reference)
+  endif()
 else()
   # std::stable_sort of libstdc++ 12 uses a function that the library itself deprecates.
   target_compile_options(pc_warnings INTERFACE -Wno-deprecated-declarations)

@@ -6,18 +6,21 @@ import subprocess
 # With their licences. The C++ library comes with the compiler.
 LINKED = {
     "libabsl-dev": "Apache-2.0", "libcli11-dev": "BSD-3-Clause", "libre2-dev": "BSD-3-Clause",
-    "libssl-dev": "Apache-2.0", "libuv1-dev": "MIT", "libyaml-dev": "MIT", "node-llhttp": "MIT", "zlib1g-dev": "Zlib",
+    "libssl-dev": "Apache-2.0", "libuv1-dev": "MIT", "libyaml-dev": "MIT", "zlib1g-dev": "Zlib",
     "libc6-dev": "LGPL-2.1-or-later", "curl": "curl",
 }
 ELSEWHERE = {"libsimde-dev": "MIT"}  # in builds for other machines than x86-64
-LIBSTDCXX = "libstdc++-12-dev"
+# The packages that differ between releases of Debian, and the name of the C++ library.
+IN_DEBIAN_12 = {"node-llhttp": "MIT"}, "libstdc++-12-dev"
+IN_DEBIAN_13 = {"libllhttp-dev": "MIT", "libzstd-dev": "BSD-3-Clause"}, "libstdc++-14-dev"
 LIBSTDCXX_LICENCE = "GPL-3.0-or-later WITH GCC-exception-3.1"
 
 
 def licences(architecture: str, libraries: pathlib.Path | None) -> dict[str, str]:
     """`libraries`: the folder of package/sysroot, in a cross build."""
-    compiler = LIBSTDCXX + (f"-{architecture}-cross" if libraries else "")
-    return {**LINKED, **({} if architecture == "amd64" else ELSEWHERE), compiler: LIBSTDCXX_LICENCE}
+    of_release, libstdcxx = IN_DEBIAN_12 if debian_version().startswith("12") else IN_DEBIAN_13
+    compiler = libstdcxx + (f"-{architecture}-cross" if libraries else "")
+    return {**LINKED, **of_release, **({} if architecture == "amd64" else ELSEWHERE), compiler: LIBSTDCXX_LICENCE}
 
 
 def installed(fields: str) -> dict[str, str]:

@@ -3,6 +3,7 @@ target_link_libraries(portcullis PRIVATE pc_cli pc_warnings)
 pc_link_fastest_first(portcullis)
 if(PORTCULLIS_STATIC)
   target_link_options(portcullis PRIVATE -static-pie -Wl,-z,relro,-z,now -Wl,--gc-sections -s)
+  include(StaticLibc)
   # The table of relocations stays resident after the start. Packing it saves a megabyte, but the
   # linker and the C library must both support that.
   include(CheckCXXSymbolExists)
