@@ -92,6 +92,25 @@ bool MayCompile(std::string_view pattern) {
          base::MayWork(kLargestProgramUnits);
 }
 
+// RE2 needs up to 700 bytes of memory for each byte of a pattern, and a request can bring a
+// megabyte.
+base::Result<std::shared_ptr<const Regex>> CompileComputed(std::string_view pattern) {
+  constexpr std::size_t kLongest = std::size_t{64} << 10;
+  if (pattern.size() <= kLongest || AsPlainText(pattern)) return Regex::Compile(pattern);
+  return base::Error(base::ErrorCode::kResourceLimit,
+                     "error parsing regexp: expression too large: it has more than 64 KiB");
+}
+
+// RE2 keeps the syntax tree beside the program.
+std::size_t EstimatedBytes(std::string_view pattern,
+                           const base::Result<std::shared_ptr<const Regex>>& regex) {
+  constexpr std::size_t kBytesPerCharacter = 64;
+  constexpr std::size_t kBytesPerInstruction = 16;
+  const int instructions = regex.ok() && *regex != nullptr ? (*regex)->instructions() : 0;
+  return pattern.size() * kBytesPerCharacter +
+         static_cast<std::size_t>(instructions) * kBytesPerInstruction;
+}
+
 }  // namespace
 
 struct Regex::Engine {
@@ -263,9 +282,14 @@ const base::Result<std::shared_ptr<const Regex>>& Cached(std::string_view patter
     static const auto placeholder = Regex::Compile("^interrupted$");
     return placeholder;
   }
-  oldest->pattern = pattern;
-  oldest->used = ++tick;
-  oldest->result = Regex::Compile(pattern);
+  *oldest = {std::string(pattern), ++tick, CompileComputed(pattern)};
+  // Requests must not fill the memory with large patterns. If they try, only the newest one stays.
+  constexpr std::size_t kMaxBytes = std::size_t{16} << 20;
+  std::size_t bytes = 0;
+  for (const Entry& entry : entries) bytes += EstimatedBytes(entry.pattern, entry.result);
+  for (Entry& entry : entries) {
+    if (bytes > kMaxBytes && &entry != oldest) entry = Entry();
+  }
   return oldest->result;
 }
 

@@ -81,6 +81,19 @@ TEST(RegexTest, FindAllSkipsEmptyMatchesAfterMatches) {
   EXPECT_EQ(find("^a", "aaa"), "<a>");
 }
 
+TEST(RegexTest, ComputedPatternsTakeBoundedMemory) {
+  const std::string letters(70'000, 'a');
+  EXPECT_TRUE(Cached(letters).ok());
+  EXPECT_EQ(Cached(letters + "+").error().code, base::ErrorCode::kResourceLimit);
+
+  const std::weak_ptr<const Regex> first = Cached("b+").value();
+  EXPECT_TRUE(Cached("c+").ok());
+  EXPECT_FALSE(first.expired());
+  const std::weak_ptr<const Regex> large = Cached(std::string(300'000, 'a')).value();
+  EXPECT_TRUE(first.expired());
+  EXPECT_FALSE(large.expired());
+}
+
 TEST(RegexTest, GroupsThatTakeNoPartAreAbsent) {
   const auto regex = Regex::Compile("(?<x>a)|(b)").value();
   std::vector<Group> groups;

@@ -7,6 +7,7 @@
 
 #include "base/error.h"
 #include "base/text.h"
+#include "base/work_meter.h"
 #include "doc/path.h"
 #include "go/text.h"
 #include "yaml/yaml.h"
@@ -294,7 +295,9 @@ bool EventReader::Enter(bool is_flow, const Mark& mark) {
   flow_.push_back(is_flow);
   if (is_flow) ++flow_depth_;
   scan_work_ += flow_depth_;
-  return true;
+  if (base::MayWork(flow_depth_)) return true;
+  FailAt("operation interrupted", mark, true, base::ErrorCode::kResourceLimit);
+  return false;
 }
 
 void EventReader::Leave() {
@@ -304,7 +307,7 @@ void EventReader::Leave() {
 
 bool EventReader::Check(Event* event) {
   scan_work_ += flow_depth_;
-  if (scan_work_ > kMaxScanWork) {
+  if (scan_work_ > kMaxScanWork || !base::MayWork(flow_depth_)) {
     FailAt("document is nested too deeply for its size", event->start, true,
            base::ErrorCode::kResourceLimit);
     return false;
