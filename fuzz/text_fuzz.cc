@@ -109,9 +109,17 @@ void Patterns(std::string_view input) {
   const bool partial = (*regex)->PartialMatch(text);
   Require(!(*regex)->FullMatch(text) || partial);
   Require((*regex)->Find(text).has_value() == partial);
-  const auto all = (*regex)->FindAll(text);
-  Require(all.empty() != partial);
-  Require((*regex)->FindAllSubmatch(text).size() == all.size());
+  // The matches and the text between them make up the whole text.
+  std::string pieces;
+  bool has_match = false;
+  const std::string_view rest =
+      (*regex)->ForEachMatch(text, -1, [&](std::string_view before, const auto& groups) {
+        pieces.append(before).append(*groups[0]);
+        has_match = true;
+        return true;
+      });
+  Require(has_match == partial);
+  Require(pieces.append(rest) == text);
 }
 
 }  // namespace
