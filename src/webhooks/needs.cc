@@ -159,7 +159,7 @@ class Collector {
       if (notes_idle_) Warn(info, " does nothing at admission: it gets no webhook", {});
       return;
     }
-    const IndexEntry entry = set.index_entry(number);
+    const IndexEntry entry = set.webhook_entry(number);
     std::vector<std::string> unknown;
     need.rules = ResourceRulesOf(info, entry, types_, unknown);
     for (const std::string& kind : unknown) {

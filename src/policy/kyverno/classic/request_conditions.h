@@ -29,6 +29,7 @@ class RequestConditions {
   static RequestConditions Compile(const doc::Value& spec, FieldErrors& errors);
 
   ConditionsResult Evaluate(RequestContext& context) const;
+  bool empty() const { return core_.match_conditions.empty(); }
   Reads reads() const { return ReadsOf(core_.match_conditions); }
 
  private:

@@ -14,6 +14,35 @@ namespace portcullis::policy::kyverno::classic {
 
 namespace {
 
+// Whether the rule names DELETE, or could deny one. A pattern says nothing without a new object,
+// but what is evaluated before it can still fail.
+bool MayJudgeDeletions(const Policy& policy, const Rule& rule) {
+  const auto names_delete = [](const Filter& filter) {
+    return std::ranges::count(filter.operations, match::Operation::kDelete) != 0;
+  };
+  if (!policy.request_conditions.empty() || std::ranges::any_of(rule.match.filters(), names_delete))
+    return true;
+  if (rule.kind != RuleKind::kValidate) return rule.kind == RuleKind::kVerifyImages;
+  return !rule.body->is_pattern() || !rule.entries.entries().empty() ||
+         doc::Member(rule.computed.rule, "preconditions") != nullptr;
+}
+
+IndexEntry EntryOfRules(const Policy& policy, absl::FunctionRef<bool(const Rule&)> keeps_delete) {
+  constexpr auto kOthers = static_cast<std::uint8_t>(~match::BitOf(match::Operation::kDelete));
+  IndexEntry out;
+  out.equivalent = true;
+  for (const auto& rule : policy.rules) {
+    const std::size_t first = out.kinds.size();
+    AddToIndex(rule->match, out);
+    if (keeps_delete(*rule)) continue;
+    for (IndexEntry::KindUse& use : std::span(out.kinds).subspan(first)) use.operations &= kOthers;
+  }
+  if (policy.info.rejudges_updates) AddUpdates(out);
+  // Without rules it meets no request.
+  if (out.kinds.empty()) out.rules.emplace_back();
+  return out;
+}
+
 bool SelectsNamespaces(const Policy& policy) {
   return std::ranges::any_of(policy.rules, [](const auto& rule) {
     return std::ranges::any_of(
@@ -61,13 +90,12 @@ bool ClassicSet::LacksNamespace(std::span<const std::uint32_t> candidates, Reque
 }
 
 IndexEntry ClassicSet::index_entry(std::size_t policy) const {
-  IndexEntry out;
-  out.equivalent = true;
-  for (const auto& rule : policies_[policy]->rules) AddToIndex(rule->match, out);
-  if (policies_[policy]->info.rejudges_updates) AddUpdates(out);
-  // Without rules it meets no request.
-  if (out.kinds.empty()) out.rules.emplace_back();
-  return out;
+  return EntryOfRules(*policies_[policy], [](const Rule& /*rule*/) { return true; });
+}
+
+IndexEntry ClassicSet::webhook_entry(std::size_t policy) const {
+  const Policy& own = *policies_[policy];
+  return EntryOfRules(own, [&](const Rule& rule) { return MayJudgeDeletions(own, rule); });
 }
 
 std::vector<std::string_view> ClassicSet::rule_names(std::size_t policy) const {

@@ -21,6 +21,7 @@ class ClassicSet final : public FamilySet {
   std::size_t size() const override { return policies_.size(); }
   const PolicyInfo& info(std::size_t policy) const override { return policies_[policy]->info; }
   IndexEntry index_entry(std::size_t policy) const override;
+  IndexEntry webhook_entry(std::size_t policy) const override;
   std::vector<std::string_view> rule_names(std::size_t policy) const override;
   std::span<const base::Error> notes() const override { return notes_; }
 

@@ -80,6 +80,8 @@ class PatternCheck final : public Check {
     return Match(run, subject, Matchers(pattern.value, run.arena()), pattern.value);
   }
 
+  bool is_pattern() const override { return true; }
+
  private:
   using MatcherList = std::span<const Matcher* const>;
 
@@ -373,6 +375,7 @@ class ValidateBody final : public RuleBody {
       : check_(std::move(check)), allow_existing_(allow_existing), partial_(partial) {}
 
   bool takes_partial_exceptions() const override { return partial_; }
+  bool is_pattern() const override { return check_->is_pattern(); }
 
   void Run(RuleRun& run, RuleResults& out) const override {
     std::optional<RuleResult> result = check_->Evaluate(run, run.request.request.object);

@@ -25,6 +25,8 @@ class Check {
   virtual ~Check() = default;
   // Nothing: the check has nothing to say about `subject`.
   virtual std::optional<RuleResult> Evaluate(RuleRun& run, const doc::Value& subject) const = 0;
+  // Whether it is a `pattern` or an `anyPattern`.
+  virtual bool is_pattern() const { return false; }
 };
 
 // What checks are compiled with.
