@@ -8,6 +8,7 @@
 #include <string_view>
 #include <utility>
 
+#include "absl/functional/function_ref.h"
 #include "doc/path.h"
 #include "json/json.h"
 #include "webhooks/merge_rules.h"
@@ -85,6 +86,38 @@ std::vector<match::Rule> InNamespacesOnly(const std::vector<match::Rule>& rules)
   return out;
 }
 
+// For each webhook, the largest sum of weights on a chain through it. A chain is the mutating
+// Ignore webhooks that one request may meet, one after the other. Other webhooks get 0.
+std::vector<int> HeaviestChains(std::span<const HookPlan> hooks,
+                                absl::FunctionRef<int(const HookPlan&)> weight) {
+  std::vector<std::size_t> order;
+  for (std::size_t i = 0; i < hooks.size(); ++i) {
+    if (hooks[i].mutating && hooks[i].fails_open) order.push_back(i);
+  }
+  const auto sums_in_order = [&] {
+    std::vector<int> sums(hooks.size());
+    for (const std::size_t i : order) {
+      int before = 0;
+      for (const std::size_t k : order) {
+        if (sums[k] > before && MayMeet(hooks[k], hooks[i])) before = sums[k];
+      }
+      sums[i] = before + weight(hooks[i]);
+    }
+    return sums;
+  };
+  std::vector<int> out = sums_in_order();
+  std::ranges::reverse(order);
+  const std::vector<int> backwards = sums_in_order();
+  for (const std::size_t i : order) out[i] += backwards[i] - weight(hooks[i]);
+  return out;
+}
+
+void SetTimeout(HookPlan& hook, int under_ignore, const PlanOptions& options) {
+  const int usual = hook.fails_open ? under_ignore : options.timeout_seconds;
+  for (const PolicyNeed* need : hook.policies)
+    hook.timeout_seconds = std::max(hook.timeout_seconds, need->TimeoutOr(usual));
+}
+
 class MutationPlanner {
  public:
   MutationPlanner(const Grouping& grouping, const PlanOptions& options)
@@ -107,14 +140,22 @@ class MutationPlanner {
       if (!hook.only_in.empty() && std::ranges::any_of(cluster_wide, interferes))
         apart.insert(*hook.only_in.begin());
     }
+    AddPhases(cluster_wide);
+    under_ignore_ = TimeoutUnderIgnore(out_, options_.timeout_seconds);
+    for (HookPlan& hook : out_) {
+      hook.not_in = apart;
+      SetTimeout(hook, under_ignore_, options_);
+    }
+    const std::vector<HookPlan> without_tenants = out_;
     if (apart.size() > kMaxNamespacesApart) {
+      out_.clear();
       AddPhases(singles);
+      SetTimeoutsBesideTenants(without_tenants, 0);
       return std::move(out_);
     }
     const auto is_apart = [&](const HookPlan& hook) {
       return hook.only_in.empty() || apart.contains(*hook.only_in.begin());
     };
-    for (HookPlan& hook : AddPhases(cluster_wide)) hook.not_in = apart;
     if (!apart.empty()) {
       std::vector<HookPlan> together = where(is_apart);
       for (HookPlan& hook : together) hook.rules = InNamespacesOnly(hook.rules);
@@ -124,10 +165,39 @@ class MutationPlanner {
       }
     }
     AddPhases(where([&](const HookPlan& hook) { return !is_apart(hook); }));
+    SetTimeoutsBesideTenants(without_tenants, without_tenants.size());
     return std::move(out_);
   }
 
+  // After Plan: the timeout of cluster-wide Ignore policies that set none.
+  int under_ignore() const { return under_ignore_; }
+
  private:
+  // For the webhooks from `first` on. A cluster-wide policy keeps the timeout that it has without
+  // tenants, and the webhooks that only tenants need share the time that remains.
+  void SetTimeoutsBesideTenants(std::span<const HookPlan> without_tenants, std::size_t first) {
+    const std::span<HookPlan> added = std::span(out_).subspan(first);
+    if (added.empty()) return;
+    for (HookPlan& hook : added) {
+      for (const HookPlan& own : without_tenants) {
+        if (std::ranges::find_first_of(hook.policies, own.policies) != hook.policies.end() &&
+            MayOverlap(hook.rules, own.rules))
+          hook.timeout_seconds = std::max(hook.timeout_seconds, own.timeout_seconds);
+      }
+    }
+    const std::vector<int> spent =
+        HeaviestChains(out_, [](const HookPlan& hook) { return hook.timeout_seconds; });
+    const std::vector<int> sharers = HeaviestChains(
+        out_, [](const HookPlan& hook) { return hook.timeout_seconds == 0 ? 1 : 0; });
+    for (std::size_t i = first; i < out_.size(); ++i) {
+      // Validating webhooks wait together.
+      const int left = kSecondsWithoutAnswers - under_ignore_ - spent[i];
+      const int share = std::clamp(left / std::max(sharers[i], 1), 1, options_.timeout_seconds);
+      const int inherited = out_[i].timeout_seconds;
+      SetTimeout(out_[i], inherited != 0 ? inherited : share, options_);
+    }
+  }
+
   std::vector<HookPlan> NextPhase(std::vector<HookPlan> hooks) {
     ++phase_;
     for (HookPlan& hook : hooks) hook.phase = phase_;
@@ -184,6 +254,7 @@ class MutationPlanner {
   const Grouping& grouping_;
   const PlanOptions& options_;
   int phase_ = 0;
+  int under_ignore_ = 0;
   std::vector<HookPlan> out_;
 };
 
@@ -204,8 +275,8 @@ std::string DigestOf(const Value& document) {
 std::vector<HookPlan> PlanHooks(std::span<const PolicyNeed> needs, const PlanOptions& options,
                                 const schema::TypeTable& types) {
   Grouping mutations(options, types);
-  std::vector<HookPlan> out =
-      MutationPlanner(mutations, options).Plan(mutations.MutatingHooksOf(needs));
+  MutationPlanner planner(mutations, options);
+  std::vector<HookPlan> out = planner.Plan(mutations.MutatingHooksOf(needs));
   Grouping validations(options, types);
   std::vector<HookPlan> singles;
   for (const PolicyNeed& need : needs) {
@@ -213,26 +284,18 @@ std::vector<HookPlan> PlanHooks(std::span<const PolicyNeed> needs, const PlanOpt
     if (need.new_images != nullptr)
       singles.push_back(validations.HookOf(*need.new_images, /*mutating=*/false));
   }
-  std::ranges::move(validations.Validating(std::move(singles)), std::back_inserter(out));
-  const int under_ignore = TimeoutUnderIgnore(out, options.timeout_seconds);
-  for (HookPlan& hook : out) {
-    const int usual = hook.fails_open ? under_ignore : options.timeout_seconds;
-    for (const PolicyNeed* need : hook.policies)
-      hook.timeout_seconds = std::max(hook.timeout_seconds, need->TimeoutOr(usual));
+  for (HookPlan& hook : validations.Validating(std::move(singles))) {
+    SetTimeout(hook, planner.under_ignore(), options);
+    out.push_back(std::move(hook));
   }
   return out;
 }
 
 int TimeoutUnderIgnore(std::span<const HookPlan> hooks, int usual) {
-  std::vector<int> waits(hooks.size());  // of a request, until it has passed that webhook
   int longest = 0;
-  for (std::size_t i = 0; i < hooks.size(); ++i) {
-    if (!hooks[i].mutating || !hooks[i].fails_open) continue;
-    for (std::size_t k = 0; k < i; ++k) {
-      if (waits[k] > waits[i] && MayMeet(hooks[k], hooks[i])) waits[i] = waits[k];
-    }
-    longest = std::max(longest, ++waits[i]);
-  }
+  const auto if_cluster_wide = [](const HookPlan& hook) { return hook.only_in.empty() ? 1 : 0; };
+  for (const int length : HeaviestChains(hooks, if_cluster_wide))
+    longest = std::max(longest, length);
   // Validating webhooks wait together.
   return std::clamp(kSecondsWithoutAnswers / (longest + 1), 1, usual);
 }

@@ -27,8 +27,9 @@ namespace portcullis::webhooks {
 std::vector<HookPlan> PlanHooks(std::span<const PolicyNeed> needs, const PlanOptions& options,
                                 const schema::TypeTable& types);
 
-// The timeout of an Ignore webhook whose policies set none. It is at most `usual`, and so short
-// that a request is admitted within 25 seconds if no webhook answers.
+// The timeout of a cluster-wide Ignore webhook whose policies set none. It is at most `usual`, and
+// so short that a request is admitted within 25 seconds if no such webhook answers. The webhooks of
+// tenants do not count.
 int TimeoutUnderIgnore(std::span<const HookPlan> hooks, int usual);
 
 // Sets the revisions. `attached` are the documents that change what policies do: exceptions and
