@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Writes docs/reference from the definitions of flags, chart values, metrics, alerts and finding codes.
+"""Writes docs/reference from the definitions of flags, chart values, metrics, alerts, finding codes and housekeeping requests.
 
 The flags come from the executable that PORTCULLIS names, or from build/release. With --check it writes
 nothing, and fails if a page is out of date. A definition without a description is an error.
@@ -143,8 +143,23 @@ def finding_codes() -> str:
     return out
 
 
+def housekeeping() -> str:
+    entries = yaml.safe_load((ROOT / "src/webhooks/housekeeping.yaml").read_text())
+    out = head("Housekeeping requests", "src/webhooks/housekeeping.yaml",
+               "Kubernetes sends these requests to end Pods and to keep nodes in service. "
+               "[The webhook's guarantees](../server-guarantees.md#4-no-lock-out) explain why policies do not stand in their way.")
+    for effect, title, text in (
+            ("never-denied", "Never denied", "No policy validates or mutates these requests. They still trigger generate and mutate-existing rules."),
+            ("admitted-in-outage", "Admitted during an outage",
+             "Policies judge these requests while a replica answers. If none answers within three seconds, they are admitted, even under `failurePolicy: Fail`.")):
+        rows = ([markdown(entry["sender"]), markdown(entry["change"])] for entry in entries if entry["effect"] == effect)
+        out += f"\n## {title}\n\n{text}\n" + table(["Sender", "Request"], rows)
+    return out
+
+
 def main() -> int:
-    pages = {"flags.md": flags(), "chart-values.md": chart_values(), "metrics.md": metrics(), "finding-codes.md": finding_codes()}
+    pages = {"flags.md": flags(), "chart-values.md": chart_values(), "metrics.md": metrics(), "finding-codes.md": finding_codes(),
+             "housekeeping.md": housekeeping()}
     paths = {ROOT / "docs/reference" / name: text for name, text in pages.items()}
     stale = {path: text for path, text in paths.items() if not path.exists() or path.read_text() != text}
     if "--check" in sys.argv:

@@ -1,1 +1,6 @@
-pc_library(webhooks DEPS pc_engine pc_account)
+pc_library(webhooks DEPS pc_engine pc_account pc_yaml)
+
+file(READ housekeeping.yaml housekeeping)
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS housekeeping.yaml)
+configure_file(housekeeping_yaml.cc.in housekeeping_yaml.cc @ONLY)
+target_sources(pc_webhooks PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/housekeeping_yaml.cc)

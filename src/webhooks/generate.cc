@@ -14,6 +14,7 @@
 #include "go/text.h"
 #include "json/json.h"
 #include "schema/names.h"
+#include "webhooks/housekeeping.h"
 #include "webhooks/merge_rules.h"
 #include "webhooks/protected_requests.h"
 #include "webhooks/recovery.h"
@@ -73,14 +74,41 @@ struct HookPart {
   bool fails_open = false;
   int timeout_seconds = 0;
   std::map<std::string_view, std::string> conditions;  // by name
+  std::vector<match::Rule> rules = {};                 // empty: those of the plan
 };
 
 bool SkipsNodes(const PolicyNeed* need) { return need->SkipsNodes(); }
 
-// Parts that exclude each other.
-std::vector<HookPart> PartsOf(const HookPlan& plan, const WebhookTarget& target) {
+// Moves the requests that must pass during an outage from the first of `parts`, which fails closed,
+// to a new one that fails open.
+void AddRecoveryPart(const HookPlan& plan, const WebhookTarget& target,
+                     std::vector<HookPart>& parts) {
   // A kubelet gives up after ten seconds, and its request may meet three webhooks.
   constexpr int kRecoveryTimeout = 3;
+  HousekeepingMatch housekeeping = HousekeepingAmong(plan.rules);
+  std::vector<std::string> conditions;
+  if (!plan.is_shared && std::ranges::any_of(plan.policies, [](const PolicyNeed* need) {
+        return ReachesNodes(need->rules);
+      })) {
+    if (std::ranges::all_of(plan.policies, SkipsNodes)) {
+      parts[0].conditions["not-by-nodes"] = "!" + std::string(kByNodeCondition);
+    } else {
+      conditions.emplace_back(kByNodeCondition);
+    }
+    conditions.push_back(NodeSetupCondition(ExcludedNamespaces(target)));
+    housekeeping.rules.clear();  // these two conditions are about any resource
+  }
+  if (!housekeeping.condition.empty()) conditions.push_back(housekeeping.condition);
+  if (conditions.empty()) return;
+  const std::string recovery = base::Join(conditions, " || ");
+  parts.push_back({true, std::min(plan.timeout_seconds, kRecoveryTimeout), parts[0].conditions,
+                   std::move(housekeeping.rules)});
+  parts.back().conditions["portcullis/recovery"] = recovery;
+  parts[0].conditions["portcullis/not-recovery"] = "!(" + recovery + ")";
+}
+
+// Parts that exclude each other.
+std::vector<HookPart> PartsOf(const HookPlan& plan, const WebhookTarget& target) {
   std::vector<HookPart> out = {{plan.fails_open, plan.timeout_seconds, {}}};
   if (!plan.skipped.empty())
     out[0].conditions["portcullis/not-shared"] = ConditionExcept(plan.skipped);
@@ -99,20 +127,7 @@ std::vector<HookPart> PartsOf(const HookPlan& plan, const WebhookTarget& target)
   }
   if (skipped != 0)
     out[0].conditions["portcullis/not-protected"] = "!(" + ProtectedCondition(skipped) + ")";
-  if (plan.fails_open || !std::ranges::any_of(plan.policies, [&](const PolicyNeed* need) {
-        return !plan.is_shared && ReachesNodes(need->rules);
-      }))
-    return out;
-  const std::string by_node(kByNodeCondition);
-  std::string recovery = NodeSetupCondition(ExcludedNamespaces(target));
-  if (std::ranges::all_of(plan.policies, SkipsNodes)) {
-    out[0].conditions["not-by-nodes"] = "!" + by_node;
-  } else {
-    recovery = by_node + " || " + recovery;
-  }
-  out.push_back({true, std::min(plan.timeout_seconds, kRecoveryTimeout), out[0].conditions});
-  out.back().conditions["portcullis/recovery"] = recovery;
-  out[0].conditions["portcullis/not-recovery"] = "!(" + recovery + ")";
+  if (!plan.fails_open) AddRecoveryPart(plan, target, out);
   return out;
 }
 
@@ -201,7 +216,9 @@ class Generator {
       const Value rules = MergedRules(plan->rules, types_, mutating, arena_);
       if (rules.size() == 0) continue;
       for (const HookPart& part : PartsOf(*plan, target_)) {
-        hooks.push_back(HookOf(*plan, part, rules, PathOf(*plan, part, plans)));
+        const Value own =
+            part.rules.empty() ? rules : MergedRules(part.rules, types_, mutating, arena_);
+        hooks.push_back(HookOf(*plan, part, own, PathOf(*plan, part, plans)));
       }
     }
     check_timeout_ = TimeoutUnderIgnore(all, target_.timeout_seconds);

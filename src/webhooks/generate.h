@@ -4,10 +4,10 @@
 // The narrowest webhook configurations under which every request meets the policies that are about
 // it.
 //
-// plan.h divides the policies among webhooks. Some
-// namespaces are never seen, and what new nodes need never fails closed: the webhook
-// must not be why a cluster is down (recovery.h). The result depends on the policies alone and not
-// on their order, and a change of one policy changes little of it.
+// plan.h divides the policies among webhooks. The webhook must not be why a cluster is down, so
+// some namespaces are never seen, and the requests of housekeeping.h and recovery.h never fail
+// closed. The result depends on the policies alone and not on their order, and a change of one
+// policy changes little of it.
 
 #include <cstdint>
 #include <set>

@@ -20,7 +20,8 @@ using doc::Value;
 // With these bounds a configuration stays below etcd's limit for one object.
 constexpr std::size_t kMaxFilters = 128;
 constexpr std::size_t kMaxFilterBytes = 4096;
-constexpr std::size_t kMaxTenantHooks = 24;  // for each kind
+constexpr std::size_t kMaxAllFilterBytes = std::size_t{192} << 10;  // recovery webhooks repeat them
+constexpr std::size_t kMaxTenantHooks = 24;                         // for each kind
 constexpr std::size_t kMaxTenantRules = 32;
 constexpr std::size_t kMaxTenantCalls = 4;  // for the mutations of one kind in a namespace
 constexpr std::size_t kMaxSkippedRules = 2000;
@@ -157,7 +158,9 @@ HookFilter Grouping::Usable(HookFilter filter) {
   for (Value* part : {&filter.conditions, &filter.object_selector, &filter.namespace_selector}) {
     std::string text = FilterText(filter);
     if (text.empty() || filters_.contains(text)) break;
-    if (filters_.size() < kMaxFilters && text.size() <= kMaxFilterBytes && IsValidFilter(filter)) {
+    if (filters_.size() < kMaxFilters && text.size() <= kMaxFilterBytes &&
+        filter_bytes_ + text.size() <= kMaxAllFilterBytes && IsValidFilter(filter)) {
+      filter_bytes_ += text.size();
       filters_.insert(std::move(text));
       break;
     }

@@ -83,6 +83,7 @@ class Grouping {
   const PlanOptions& options_;
   const schema::TypeTable& types_;
   std::set<std::string> filters_;
+  std::size_t filter_bytes_ = 0;
 };
 
 // Whether a match condition has one of the names that are reserved for those that we add.

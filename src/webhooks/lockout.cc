@@ -7,9 +7,9 @@
 
 #include "doc/edit.h"
 #include "doc/path.h"
-#include "json/json.h"
 #include "provider/providers.h"
 #include "webhooks/dispatch.h"
+#include "webhooks/housekeeping.h"
 
 namespace portcullis::webhooks {
 namespace {
@@ -27,7 +27,6 @@ struct Probe {
   std::string_view name;
   std::string_view user;
   std::string_view user_group;
-  std::string_view taint = {};  // that the request removes from a Node
   Value pod_template = {};
 };
 
@@ -40,6 +39,7 @@ constexpr std::string_view kDaemons = "system:serviceaccount:kube-system:daemon-
 
 using enum match::Operation;
 
+// What the table of housekeeping.h lacks, because our own webhooks leave these namespaces out.
 // clang-format off
 constexpr Probe kProbes[] = {
     {"Pods cannot be created in its own namespace %s, so it cannot recover",
@@ -52,22 +52,6 @@ constexpr Probe kProbes[] = {
      kUpdate, "coordination.k8s.io", "v1", "leases", "Lease", "", "kube-node-lease", "node-1", "system:node:node-1", kNodes},
     {"controllers and the scheduler lose their leases and stop",
      kUpdate, "coordination.k8s.io", "v1", "leases", "Lease", "", "kube-system", "kube-scheduler", "system:kube-scheduler", "system:authenticated"},
-    {"no node can join the cluster",
-     kCreate, "", "v1", "nodes", "Node", "", "", "node-1", "system:node:node-1", kNodes},
-    {"nodes cannot report their status",
-     kUpdate, "", "v1", "nodes", "Node", "status", "", "node-1", "system:node:node-1", kNodes},
-    {"new nodes keep the taint node.kubernetes.io/not-ready, so no Pod is scheduled",
-     kUpdate, "", "v1", "nodes", "Node", "", "", "node-1", "system:serviceaccount:kube-system:node-controller", kAccounts, "node.kubernetes.io/not-ready"},
-    {"the cloud provider cannot remove its start-up taint from new nodes",
-     kUpdate, "", "v1", "nodes", "Node", "", "", "node-1", "system:cloud-controller-manager", "system:authenticated", "node.cloudprovider.kubernetes.io/uninitialized"},
-    {"a network plug-in cannot remove its start-up taint from new nodes",
-     kUpdate, "", "v1", "nodes", "Node", "", "", "node-1", "system:serviceaccount:cilium:cilium-operator", kAccounts, "node.cilium.io/agent-not-ready"},
-    {"new nodes cannot create their CSINode, and stay NotReady",
-     kCreate, "storage.k8s.io", "v1", "csinodes", "CSINode", "", "", "node-1", "system:node:node-1", kNodes},
-    {"nodes cannot request certificates",
-     kCreate, "certificates.k8s.io", "v1", "certificatesigningrequests", "CertificateSigningRequest", "", "", "csr-1", "system:bootstrap:abcdef", "system:bootstrappers"},
-    {"the certificates of new nodes cannot be approved",
-     kUpdate, "certificates.k8s.io", "v1", "certificatesigningrequests", "CertificateSigningRequest", "approval", "", "csr-1", "system:serviceaccount:kube-system:certificate-controller", kAccounts},
     {"Pods cannot get ServiceAccount tokens",
      kCreate, "", "v1", "serviceaccounts", "TokenRequest", "token", "kube-system", "coredns", "system:node:node-1", kNodes},
 };
@@ -104,8 +88,7 @@ Value ObjectOf(const Probe& probe, const match::AdmissionRequest& request, base:
   return object.Build(arena);
 }
 
-bool IsAsked(const Hook& hook, const Probe& probe, const schema::TypeTable& types) {
-  base::Arena arena;
+match::AdmissionRequest RequestOf(const Probe& probe, const Hook& hook, base::Arena& arena) {
   match::AdmissionRequest request;
   request.operation = probe.operation;
   request.resource = {probe.group, probe.version, probe.resource};
@@ -119,14 +102,6 @@ bool IsAsked(const Hook& hook, const Probe& probe, const schema::TypeTable& type
   request.ns = probe.ns == kOwn ? std::string_view(hook.service_namespace) : probe.ns;
   request.object = ObjectOf(probe, request, arena);
   if (probe.operation == kUpdate) request.old_object = request.object;
-  if (!probe.taint.empty()) {
-    request.object = doc::WithEntry(arena, request.object, "spec", Value::EmptyMap());
-    request.old_object = doc::WithEntry(
-        arena, request.old_object, "spec",
-        *json::Parse(
-            arena.Join({R"({"taints":[{"effect":"NoSchedule","key":")", probe.taint, "\"}]}"}),
-            arena));
-  }
   std::vector<Value> groups = {Value::String(probe.user_group),
                                Value::String("system:authenticated")};
   if (probe.user_group == kAccounts) {
@@ -136,6 +111,11 @@ bool IsAsked(const Hook& hook, const Probe& probe, const schema::TypeTable& type
   const doc::MapEntry user[] = {{Value::String("username"), Value::String(probe.user)},
                                 {Value::String("groups"), doc::MakeList(arena, groups)}};
   request.user_info = doc::MakeMap(arena, user);
+  return request;
+}
+
+bool IsAsked(const Hook& hook, match::AdmissionRequest request, const schema::TypeTable& types,
+             base::Arena& arena) {
   const NamedNamespaces namespaces(arena);
   provider::Providers providers;
   providers.namespaces = &namespaces;
@@ -143,17 +123,20 @@ bool IsAsked(const Hook& hook, const Probe& probe, const schema::TypeTable& type
   return MatchHook(hook, request.kind, context).state == HookMatch::State::kAsked;
 }
 
-// How the webhook lets the request alone.
-std::string FixOf(const Hook& hook, const Probe& probe) {
-  if (!probe.ns.empty()) {
-    const std::string ns(probe.ns == kOwn ? std::string_view(hook.service_namespace) : probe.ns);
-    return "exclude the namespace: namespaceSelector: {matchExpressions: [{key: "
-           "kubernetes.io/metadata.name, operator: NotIn, values: [" +
-           ns + "]}]}";
+std::string ExcludeNamespace(std::string_view ns) {
+  return "exclude the namespace: namespaceSelector: {matchExpressions: [{key: "
+         "kubernetes.io/metadata.name, operator: NotIn, values: [" +
+         std::string(ns) + "]}]}";
+}
+
+std::string ExcludeHousekeeping(const Hook& hook, const HousekeepingEntry& entry) {
+  if (entry.example.ns.empty()) {
+    return "a namespaceSelector cannot exclude this: list the resources that the webhook needs, or "
+           "add a match condition such as request.resource.resource != '" +
+           std::string(entry.example.resource.resource) + "'";
   }
-  return "a namespaceSelector cannot exclude this: list the resources that the webhook needs, or "
-         "add a match condition such as request.resource.resource != '" +
-         std::string(probe.resource) + "'";
+  return "leave out DELETE of pods and UPDATE of pods/status, or add the match condition !(" +
+         HousekeepingAmong(hook.core.constraints.rules).condition + ")";
 }
 
 std::vector<Probe> ProbesFor(std::span<const Value> daemon_sets, base::Arena& arena) {
@@ -171,7 +154,7 @@ std::vector<Probe> ProbesFor(std::span<const Value> daemon_sets, base::Arena& ar
     const std::string_view effect =
         arena.Join({"new nodes cannot start the node-critical DaemonSet ", ns, "/", name});
     out.push_back(
-        {effect, kCreate, "", "v1", "pods", "Pod", "", ns, name, kDaemons, kAccounts, {}, *pod});
+        {effect, kCreate, "", "v1", "pods", "Pod", "", ns, name, kDaemons, kAccounts, *pod});
   }
   return out;
 }
@@ -183,15 +166,22 @@ std::vector<Lockout> FindLockouts(const Hook& hook, const schema::TypeTable& typ
   base::Arena arena;
   std::vector<Lockout> out;
   std::set<std::string> fixes;
+  // One way out is told once, with the first effect: that is the worst.
+  const auto add = [&](std::string effect, std::string fix) {
+    if (fixes.insert(fix).second) out.push_back({std::move(effect), std::move(fix)});
+  };
   for (const Probe& probe : ProbesFor(daemon_sets, arena)) {
     if (probe.ns == kOwn && hook.service_namespace.empty()) continue;
-    if (!IsAsked(hook, probe, types)) continue;
-    Lockout lockout{std::string(probe.effect), FixOf(hook, probe)};
-    if (const std::size_t at = lockout.effect.find("%s"); at != std::string::npos) {
-      lockout.effect.replace(at, 2, hook.service_namespace);
-    }
-    // One way out is told once, with the first effect: that is the worst.
-    if (fixes.insert(lockout.fix).second) out.push_back(std::move(lockout));
+    const match::AdmissionRequest request = RequestOf(probe, hook, arena);
+    if (!IsAsked(hook, request, types, arena)) continue;
+    std::string effect(probe.effect);
+    if (const std::size_t at = effect.find("%s"); at != std::string::npos)
+      effect.replace(at, 2, hook.service_namespace);
+    add(std::move(effect), ExcludeNamespace(request.ns));
+  }
+  for (const HousekeepingEntry& entry : HousekeepingTable()) {
+    if (IsAsked(hook, entry.example, types, arena))
+      add(std::string(entry.blocked), ExcludeHousekeeping(hook, entry));
   }
   return out;
 }

@@ -164,8 +164,9 @@ Route::Call CallOf(const Endpoint& endpoint) {
 }
 
 base::Result<engine::Answer> Ask(const engine::Snapshot& snapshot, const Endpoint& endpoint,
-                                 const Value& review, const PostOptions& posted,
-                                 match::AdmissionRequest* request, base::Arena& arena) {
+                                 const Value& review, const PostOptions& posted, Reply& reply,
+                                 base::Arena& arena) {
+  match::AdmissionRequest* request = &reply.request;
   const KyvernoEndpoint* kyverno = endpoint.kyverno();
   base::Result<match::AdmissionRequest> read = engine::ReadReview(review);
   if (!read.ok()) {
@@ -189,6 +190,10 @@ base::Result<engine::Answer> Ask(const engine::Snapshot& snapshot, const Endpoin
     return endpoint.Concerns(policy);
   };
   const bool asks_policies = kyverno == nullptr || kyverno->asks_policies();
+  // Housekeeping is still recorded, so that it triggers generate rules.
+  if (asks_policies && !(endpoint.route() && endpoint.route()->records()))
+    reply.housekeeping = FindNeverDenied(*request, arena);
+  if (reply.housekeeping != nullptr) return engine::Answer();
   if (asks_policies && posted.setup != nullptr && !posted.setup->Prepare(*request, options))
     return engine::Answer();
   if (options.is_reinvoked && posted.observes) return engine::Answer();
@@ -253,8 +258,7 @@ Reply AnswerPost(const engine::Snapshot& snapshot, const Endpoint& endpoint, std
     reply.body = ReviewText(*review, reply.request.uid, {}, reply.answer, arena);
     return reply;
   }
-  base::Result<engine::Answer> answer =
-      Ask(snapshot, endpoint, *review, options, &reply.request, arena);
+  base::Result<engine::Answer> answer = Ask(snapshot, endpoint, *review, options, reply, arena);
   if (answer.ok()) {
     reply.answer = *answer;
   } else {

@@ -21,6 +21,7 @@
 #include "engine/snapshot.h"
 #include "match/request.h"
 #include "webhooks/endpoint.h"
+#include "webhooks/housekeeping.h"
 
 namespace portcullis::webhooks {
 
@@ -64,6 +65,8 @@ struct Reply {
   // took part, also for those that only audit. For logs and metrics.
   match::AdmissionRequest request;
   engine::Answer answer;
+  // If set, no policy was asked, because this entry says that the request is never denied.
+  const HousekeepingEntry* housekeeping = nullptr;
 };
 
 // Bodies that are no JSON or have no request, and paths that name a policy that does not exist, are

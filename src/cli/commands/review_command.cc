@@ -159,6 +159,12 @@ class ReviewRun {
     for (const policy::ResultRow& row : reply.answer.rows) {
       if (options.object_is_input) uses_.Note(row, secrets_);
     }
+    if (const webhooks::HousekeepingEntry* entry = reply.housekeeping) {
+      const std::string text = "no policy is asked, because Kubernetes is tidying up. " +
+                               std::string(entry->sender) + ": " + std::string(entry->change);
+      std::fprintf(stderr, "%s\n", text.c_str());
+      ++judged_;
+    }
     if (!reply.answer.allowed) ++refused_;
     const webhooks::KyvernoEndpoint* kyverno = endpoint_.kyverno();
     const bool by_policies = kyverno == nullptr || kyverno->asks_policies();

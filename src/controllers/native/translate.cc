@@ -23,6 +23,7 @@
 #include "policy/kyverno/cel/load.h"
 #include "policy/kyverno/common/exception_scope.h"
 #include "policy/kyverno/common/literals.h"
+#include "webhooks/housekeeping.h"
 #include "webhooks/needs.h"
 
 namespace portcullis::controllers {
@@ -109,6 +110,7 @@ class NativeBuilder : protected policy::kyverno::DocumentLiterals {
     out.problem = problem_;
     if (!problem_.empty()) return out;
     const std::string name = NativeName(policy_.StringAt("kind"), name_);
+    SpareHousekeeping();
     spec_.Set("matchConditions", conditions_.Build(arena()));
     binding_.Set("policyName", Text(name));
     out.objects = {Document(name, owner_version, spec_),
@@ -123,6 +125,17 @@ class NativeBuilder : protected policy::kyverno::DocumentLiterals {
   doc::MapBuilder binding_;
 
  private:
+  // The API server enforces the policy, so it must leave alone what our server never denies.
+  void SpareHousekeeping() {
+    std::vector<match::Rule> rules;
+    if (const Value* constraints = spec_.Find("matchConstraints")) {
+      for (const Value& rule : doc::Items(*constraints, "resourceRules"))
+        rules.push_back(match::Rule::FromValue(rule));
+    }
+    const std::string condition = webhooks::NeverDeniedAmong(rules).condition;
+    if (!condition.empty()) AddCondition("portcullis/not-housekeeping", "!(" + condition + ")");
+  }
+
   std::string Document(std::string_view name, std::string_view owner_version,
                        const doc::MapBuilder& spec) const {
     const Value owner = Object({{"apiVersion", Text(owner_version)},

@@ -140,6 +140,26 @@
   what: the request is admitted. Kyverno's chart filters reviews and Events too
   reason: "[No lock-out](server-guarantees.md#4-no-lock-out)"
   directions: [admits-more]
+- id: finished-deletions
+  about: A policy that denies the deletion of a Pod that is already terminating, by its kubelet or by the Pod garbage collector
+  what: the deletion is admitted. Kyverno denies it to the garbage collector, and to the kubelet unless `system:nodes` is excluded, as in its chart
+  reason: The Pod's containers have already stopped, and [a drain would never end](server-guarantees.md#kubernetes-can-always-tidy-up)
+  directions: [admits-more]
+- id: health-taints
+  about: A policy for Nodes, when the node controller changes only taints under `node.kubernetes.io/`
+  what: the policy neither denies nor mutates that update. Kyverno's does, unless Nodes are filtered, as in its chart
+  reason: A node that has come back [would never take Pods again](server-guarantees.md#kubernetes-can-always-tidy-up)
+  directions: [admits-more, other-object]
+- id: housekeeping-in-outages
+  about: A preemption or the start of a node under a `Fail` policy, while no replica answers
+  what: the [requests that they need](reference/housekeeping.md#admitted-during-an-outage) are admitted; Kyverno's webhook blocks them
+  reason: Portcullis could not start again on full or new nodes
+  directions: [admits-more]
+- id: deletions-in-outages
+  about: A deletion under a `pattern` or `anyPattern` rule without `operations`, while no replica answers
+  what: it is admitted; Kyverno's webhook blocks it
+  reason: Such a rule never denies a deletion
+  directions: [admits-more]
 - id: warnings-of-denials
   about: Warnings on a denied request
   what: they include those of Audit policies with `emitWarning`; Kyverno's can lack them

@@ -1,0 +1,155 @@
+#include "webhooks/housekeeping.h"
+
+#include <algorithm>
+#include <cstddef>
+#include <map>
+
+#include "base/join.h"
+#include "doc/edit.h"
+#include "engine/review.h"
+#include "policy/common/context.h"
+#include "policy/common/field_errors.h"
+#include "policy/native/common/invocation.h"
+#include "policy/native/common/scope.h"
+#include "provider/providers.h"
+#include "webhooks/risks.h"
+#include "yaml/yaml.h"
+
+namespace portcullis::webhooks {
+namespace {
+
+using doc::Value;
+
+bool IsNeverDenied(const HousekeepingEntry& entry) {
+  return entry.effect == HousekeepingEffect::kNeverDenied;
+}
+
+// CEL: the request has the resource and the operation of `example`.
+std::string SameTargetAs(const match::AdmissionRequest& example) {
+  return "request.operation == '" + std::string(match::OperationName(example.operation)) +
+         "' && request.resource.group == '" + std::string(example.resource.group) +
+         "' && request.resource.resource == '" + std::string(example.resource.resource) +
+         "' && (has(request.subResource) ? request.subResource : '') == '" +
+         std::string(example.sub_resource) +
+         "' && oldObject != null && has(request.userInfo.username)";
+}
+
+// CEL: an update changes nothing but `field`, which is `status` or a field of `spec`. The API
+// server itself writes `managedFields`.
+std::string ChangesOnly(std::string_view field) {
+  return "['metadata', 'spec', 'status'].all(p, p == '" + std::string(field) +
+         "' || [object, oldObject].all(o, o[?p].orValue({}).all(k, k in ['managedFields', '" +
+         std::string(field) + "'] || object[?p][?k] == oldObject[?p][?k])))";
+}
+
+HousekeepingEntry ReadEntry(const Value& written) {
+  HousekeepingEntry entry;
+  entry.sender = written.StringAt("sender");
+  entry.change = written.StringAt("change");
+  entry.blocked = written.StringAt("blocked");
+  if (written.StringAt("effect") == "never-denied") entry.effect = HousekeepingEffect::kNeverDenied;
+  entry.example = *engine::ReadRequest(*written.Find("example"));
+  const match::AdmissionRequest& example = entry.example;
+  entry.rule = {{std::string(example.resource.group)},
+                {std::string(example.resource.version)},
+                {{std::string(example.resource.resource), std::string(example.sub_resource)}},
+                {},
+                match::BitOf(example.operation),
+                example.ns.empty() ? match::Scope::kCluster : match::Scope::kNamespaced};
+  entry.condition = written.StringAt("condition");
+  if (const std::string_view field = written.StringAt("changes"); !field.empty())
+    entry.condition += " && " + ChangesOnly(field);
+  return entry;
+}
+
+struct ParsedHousekeeping {
+  ParsedHousekeeping() {
+    const Value written = *yaml::Parse(HousekeepingYaml(), arena);
+    for (const Value& entry : written.as_list()) entries.push_back(ReadEntry(entry));
+  }
+
+  base::Arena arena;
+  std::vector<HousekeepingEntry> entries;
+};
+
+// For each entry that is never denied, its condition as the match condition of a webhook.
+struct CompiledHousekeeping {
+  CompiledHousekeeping() {
+    for (const HousekeepingEntry& entry : HousekeepingTable()) {
+      std::vector<Value> written;
+      if (IsNeverDenied(entry)) {
+        const doc::MapEntry members[] = {
+            {Value::String("name"), Value::String("housekeeping")},
+            {Value::String("expression"), Value::String(entry.condition)}};
+        written.push_back(doc::MakeMap(arena, members));
+      }
+      policy::native::PolicyScope scope(false);
+      policy::FieldErrors errors;
+      conditions.emplace_back().match_conditions =
+          policy::native::LoadMatchConditions(scope, doc::MakeList(arena, written), {}, errors);
+    }
+  }
+
+  base::Arena arena;
+  std::vector<policy::native::PolicyCore> conditions;
+};
+
+bool FitsEntry(std::size_t number, match::AdmissionRequest request, base::Arena& arena) {
+  static const CompiledHousekeeping& compiled = *new CompiledHousekeeping;
+  const provider::Providers none;
+  policy::RequestContext context(request, none, &schema::TypeTable::Builtin(), arena);
+  policy::native::MatchedView view;
+  view.kind = request.kind;
+  view.resource = request.resource;
+  view.object = request.object;
+  view.old_object = request.old_object;
+  view.request = context.RequestValue(view.kind, view.resource);
+  return policy::native::EvaluateMatchConditions(compiled.conditions[number], {}, view, context)
+             .state == policy::ConditionsResult::State::kTrue;
+}
+
+template <typename Predicate>
+HousekeepingMatch EntriesAmong(std::span<const match::Rule> rules, const Predicate& is_wanted) {
+  HousekeepingMatch out;
+  std::map<std::string, std::vector<std::string_view>> conditions;  // by resource and operation
+  for (const HousekeepingEntry& entry : HousekeepingTable()) {
+    const auto overlaps = [&](const match::Rule& rule) { return Overlap(rule, entry.rule); };
+    if (entry.condition.empty() || !is_wanted(entry) || std::ranges::none_of(rules, overlaps))
+      continue;
+    std::vector<std::string_view>& same_target = conditions[SameTargetAs(entry.example)];
+    if (same_target.empty()) out.rules.push_back(entry.rule);
+    same_target.push_back(entry.condition);
+  }
+  out.condition = base::Join(conditions, " || ", [](const auto& item) {
+    return item.first + " && (" + base::Join(item.second, " || ") + ")";
+  });
+  return out;
+}
+
+}  // namespace
+
+std::span<const HousekeepingEntry> HousekeepingTable() {
+  static const ParsedHousekeeping& parsed = *new ParsedHousekeeping;
+  return parsed.entries;
+}
+
+const HousekeepingEntry* FindNeverDenied(const match::AdmissionRequest& request,
+                                         base::Arena& arena) {
+  const std::span<const HousekeepingEntry> table = HousekeepingTable();
+  for (std::size_t i = 0; i < table.size(); ++i) {
+    if (IsNeverDenied(table[i]) && table[i].rule.MatchesResource(request, request.resource) &&
+        FitsEntry(i, request, arena))
+      return &table[i];
+  }
+  return nullptr;
+}
+
+HousekeepingMatch HousekeepingAmong(std::span<const match::Rule> rules) {
+  return EntriesAmong(rules, [](const HousekeepingEntry& /*entry*/) { return true; });
+}
+
+HousekeepingMatch NeverDeniedAmong(std::span<const match::Rule> rules) {
+  return EntriesAmong(rules, IsNeverDenied);
+}
+
+}  // namespace portcullis::webhooks
