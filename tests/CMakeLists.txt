@@ -58,7 +58,8 @@ target_link_libraries(pc_journal_test PRIVATE pc_background pc_warnings pc_test_
 add_test(NAME pc_journal_test COMMAND pc_journal_test WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
 
 # From policies to webhooks and back; see chain/README.md.
-add_executable(chain_simulator chain/main.cc chain/simulated_cluster.cc)
+add_executable(chain_simulator chain/main.cc chain/housekeeping_check.cc chain/simulated_cluster.cc
+               chain/tenants_check.cc)
 target_link_libraries(chain_simulator PRIVATE pc_server pc_warnings pc_test_warnings)
 add_test(NAME chain COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/chain/run $<TARGET_FILE:chain_simulator>)
 

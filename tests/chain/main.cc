@@ -11,8 +11,10 @@
 #include "doc/edit.h"
 #include "doc/path.h"
 #include "engine/review.h"
+#include "housekeeping_check.h"
 #include "json/json.h"
 #include "simulated_cluster.h"
+#include "tenants_check.h"
 #include "webhooks/reach.h"
 
 namespace portcullis::chain {
@@ -51,19 +53,11 @@ std::string Marks(const Value& object) {
          json::ToString(*metadata->Find("annotations"), {.sort_keys = true});
 }
 
-// Whether `apply` has warned of the error with which the API server's own conditions deny.
-bool IsAnnounced(const Outcome& got, const engine::Answer& wanted) {
-  return got.message.find("is forbidden: expression") != std::string::npos &&
-         std::ranges::any_of(wanted.rows, [](const policy::ResultRow& row) {
-           return row.outcome == policy::Outcome::kWarn &&
-                  row.message.starts_with("the API server may deny");
-         });
-}
-
 struct Totals {
   long requests = 0, denied = 0, mutated = 0, blocked = 0, unreachable = 0, announced = 0;
   long exempt = 0;
   long mutating_calls = 0, validating_calls = 0;
+  HousekeepingTotals housekeeping;
 };
 
 class SetCheck {
@@ -81,8 +75,16 @@ class SetCheck {
       with_exceptions_.emplace(objects, With(With(policies_, crowd), exceptions), target_, known);
     // The simulated conversion webhook changes nothing but the version.
     offline_.emplace(With(With(given, {*common.Find("unconverted")}), policies_), world::Options());
-    for (const Value& policy : policies_)
+    Documents cluster_wide;
+    for (const Value& policy : policies_) {
       alone_.emplace_back(objects, Documents{policy}, target_, known);
+      if (Metadata(policy, "namespace").empty()) cluster_wide.push_back(policy);
+    }
+    if (has_crowd_ || cluster_wide.size() != policies_.size())
+      without_tenants_.emplace(objects, cluster_wide, target_, known);
+    for (const Value& policy : With(policies_, crowd)) {
+      if (Mutates(policy)) mutating_tenants_.emplace(Metadata(policy, "namespace"));
+    }
   }
 
   // The first rule that is broken, or an empty text.
@@ -93,15 +95,26 @@ class SetCheck {
     if (with_exceptions_ &&
         with_exceptions_->routing().configurations() != cluster_->routing().configurations())
       return "a tenant's exception changes a webhook configuration";
+    if (without_tenants_) {
+      std::string problem = CheckSameWebhooks(*cluster_, *without_tenants_, mutating_tenants_);
+      if (!problem.empty()) return problem;
+    }
     for (const Value& written : doc::Items(set_, "requests")) {
       base::Arena arena;
       const match::AdmissionRequest request = *engine::ReadRequest(written);
       std::string problem = CheckDecision(request, arena);
       if (problem.empty()) problem = CheckOutage(request, ItemsOf(written, "selected"), arena);
       if (problem.empty()) problem = CheckSelfService(request, ItemsOf(written, "exempt"), arena);
+      if (problem.empty() && without_tenants_)
+        problem = CheckSameTimeouts(*cluster_, *without_tenants_, request, arena);
       if (!problem.empty()) return problem + "\n  " + json::ToString(written);
     }
-    return CheckReach();
+    for (const Value& written : doc::Items(set_, "housekeeping")) {
+      std::string problem =
+          CheckHousekeeping(*cluster_, *offline_->snapshot, written, totals_.housekeeping);
+      if (!problem.empty()) return problem;
+    }
+    return set_.Find("unreachable") == nullptr ? "" : CheckReach();
   }
 
  private:
@@ -179,8 +192,11 @@ class SetCheck {
     if (!is_needed && !down.allowed && !may_share)
       return "an outage blocks what no Fail policy selects: " + down.message;
     const Outcome silent = cluster_->Send(request, Server::kSilent, arena);
-    constexpr std::int64_t kLongest = 25'000;
-    if (down.allowed && (!silent.allowed || silent.milliseconds > kLongest))
+    // A tenant's mutations add their own webhooks, and one for the second run of the others.
+    const std::int64_t longest =
+        mutating_tenants_.contains(std::string(request.ns)) && !request.ns.empty() ? 34'000
+                                                                                   : 25'000;
+    if (down.allowed && (!silent.allowed || silent.milliseconds > longest))
       return "a silent server delays the request by " + std::to_string(silent.milliseconds) + " ms";
     return {};
   }
@@ -211,7 +227,8 @@ class SetCheck {
   const Documents policies_;
   webhooks::WebhookTarget target_;
   bool has_crowd_ = false;
-  std::optional<SimulatedCluster> cluster_, with_exceptions_;
+  std::optional<SimulatedCluster> cluster_, with_exceptions_, without_tenants_;
+  std::set<std::string> mutating_tenants_;
   std::optional<World> offline_;
   std::deque<SimulatedCluster> alone_;
 };
@@ -239,8 +256,17 @@ int main() {
   std::printf(
       "%ld requests: %ld denied, %ld mutated, %ld blocked by an outage; %ld mutating and %ld "
       "validating calls; %ld unreachable policies; %ld denials by conditions that apply warns of; "
-      "%ld exempt\n%ld passed, %ld failed\n",
+      "%ld exempt\n",
       totals.requests, totals.denied, totals.mutated, totals.blocked, totals.mutating_calls,
-      totals.validating_calls, totals.unreachable, totals.announced, totals.exempt, passed, failed);
-  return failed == 0 && totals.denied > 0 && totals.mutated > 0 ? 0 : 1;
+      totals.validating_calls, totals.unreachable, totals.announced, totals.exempt);
+  const chain::HousekeepingTotals& recorded = totals.housekeeping;
+  std::printf(
+      "%ld recorded requests and near misses: %ld spared a denial, %ld passed an outage; %ld "
+      "stayed "
+      "denied, %ld stayed blocked\n%ld passed, %ld failed\n",
+      recorded.requests, recorded.spared, recorded.passed, recorded.denied, recorded.blocked,
+      passed, failed);
+  const bool has_bitten = (totals.requests == 0 || (totals.denied > 0 && totals.mutated > 0)) &&
+                          recorded.spared > 0 && recorded.passed > 0 && recorded.denied > 0;
+  return failed == 0 && has_bitten ? 0 : 1;
 }

@@ -103,6 +103,7 @@ class Draw:
             self.resources = [resource for resource in RESOURCES if resource.kind == "Pod"]
         if theme == "versions":
             self.resources = [self.pick(*(resource for resource in RESOURCES if len(resource.versions) > 1))]
+        self.resources = self.narrowed(self.resources)
         self.has_crowd = self.chance(0.1)
         self.namespaces = [*SHOPS] if not self.has_crowd else ["shop", TENANTS[-1], TENANTS[-2]]
         self.unreachable, self.outdated, self.denying = [], [], ""
@@ -118,6 +119,10 @@ class Draw:
                         for policy in self.policies if policy["metadata"]["name"][-1] in self.denying and self.updates.random() < 0.1]
         for request in self.requests:
             request["selected"] = [self.selects(policy, request) for policy in self.policies]
+
+    def narrowed(self, resources):
+        """The resources that the set is about."""
+        return resources
 
     def selects(self, policy, request):
         """Whether an outage may block the request on behalf of the policy, whatever its selectors and conditions are."""

@@ -1,5 +1,7 @@
 #include "simulated_cluster.h"
 
+#include <algorithm>
+#include <set>
 #include <utility>
 
 #include "engine/evaluate.h"
@@ -33,18 +35,33 @@ class Selection final : public webhooks::RequestSetup {
 
   bool Prepare(const match::AdmissionRequest& request, engine::Options& options) override {
     routed_.emplace(routing_, endpoint_, request);
-    options.only = [this](const policy::PolicyInfo& policy) { return routed_->Includes(policy); };
+    options.only = [this](const policy::PolicyInfo& policy) {
+      const bool is_included = routed_->Includes(policy);
+      if (is_included && policy.ns.empty()) asked_.insert(policy.name);
+      return is_included;
+    };
     return true;
   }
   bool needs_conversion() const { return routed_->NeedsConversion(); }
+  // The cluster-wide policies that may match the request.
+  const std::set<std::string>& asked() const { return asked_; }
 
  private:
   const server::Routing& routing_;
   const webhooks::Endpoint& endpoint_;
   std::optional<server::RoutedPolicies> routed_;
+  std::set<std::string> asked_;
 };
 
 }  // namespace
+
+bool IsAnnounced(const Outcome& got, const engine::Answer& wanted) {
+  return got.message.find("is forbidden: expression") != std::string::npos &&
+         std::ranges::any_of(wanted.rows, [](const policy::ResultRow& row) {
+           return row.outcome == policy::Outcome::kWarn &&
+                  row.message.starts_with("the API server may deny");
+         });
+}
 
 World::World(const std::vector<doc::Value>& documents, world::Options options)
     : stream(FilesOf(documents, texts), {input::kKeepAll}),
@@ -117,6 +134,10 @@ webhooks::HookReply SimulatedCluster::Post(const webhooks::HookCall& call) {
   if (!reply.answer.unconverted.empty() && endpoint->route() &&
       endpoint->route()->call == webhooks::Route::Call::kAgain)
     outcome_.lacks_second_run = true;
+  for (const std::string& policy : selection.asked()) {
+    int& shortest = outcome_.timeouts.try_emplace(policy, call.hook.timeout_seconds).first->second;
+    shortest = std::min(shortest, call.hook.timeout_seconds);
+  }
   out.http_status = reply.http_status;
   out.body = reply.body;
   return out;

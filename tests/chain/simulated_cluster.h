@@ -4,6 +4,7 @@
 // The simulated API server in front of the server's own plan, routing and answers. One thread.
 
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -34,7 +35,11 @@ struct Outcome {
   std::int64_t milliseconds = 0;
   bool is_unconverted = false;  // some policy was not evaluated
   bool lacks_second_run = false;
+  std::map<std::string, int> timeouts;  // the shortest of each cluster-wide policy that was asked
 };
+
+// Whether `apply` has warned of the error with which the API server's own conditions deny.
+bool IsAnnounced(const Outcome& got, const engine::Answer& wanted);
 
 class SimulatedCluster final : private webhooks::HookServer {
  public:

@@ -11,7 +11,7 @@ import time
 from background.common import ALL, account, becomes, data_of, generates, journal, on_delete, settle, start, stop, stored, writes
 from background.generating import V1, V2
 from safety.installation import eventually
-from safety.objects import rules, thing, validating
+from safety.objects import classic, rules, thing, validating
 from stage import check
 
 REQUEST_SHARDS = [journal(4), journal(5)]
@@ -207,3 +207,16 @@ def test_a_rejected_update_displaces_no_stored_one(site, ns):
     work_off_requests(site)
     lost = [name for name, (_, kept) in cases.items() if data_of(site, f"{name}-{kept}", ns) != V1]
     check("a rule runs for every stored update", not lost, lost)
+
+
+def test_a_kubelets_deletion_triggers_rules(site, ns):
+    """No policy denies that request, but it is still recorded."""
+    start(site)
+    pod = thing("Pod", "evicted", ns, spec={"nodeName": "one", "containers": [{"name": "c", "image": "app:1"}]})
+    site.put(pod)
+    site.api.req("DELETE", site.api.obj_path(pod))
+    deletions = {"kinds": ["Pod"], "operations": ["DELETE"]}
+    site.enact(generates("gone", ns, {"by": "{{ request.userInfo.username }}"}, deletions, synchronize=False), classic("keeps", match=deletions))
+    kubelet = {"username": "system:node:one", "groups": ["system:nodes", "system:masters"]}
+    check("the kubelet removes the Pod", site.api.req("DELETE", site.api.obj_path(pod) + "?gracePeriodSeconds=0", user=kubelet)[0] == 200)
+    becomes("the rule runs for its request", lambda: data_of(site, "gone-evicted", ns), {"by": kubelet["username"]})

@@ -73,16 +73,10 @@ class Policy:
                     found["good" in path.name + str(o.get("metadata", {}).get("name"))].setdefault(repr(variant), variant)
         return [plain(), *(variant for group in found.values() for variant in list(group.values())[:MAX_VARIANTS // 2])]
 
-    def confined(self, namespace: str, enforces: bool) -> Object:
-        """A copy that matches only in the Namespace. Neither change affects autogen."""
+    def enforcing(self, enforces: bool = True) -> Object:
+        """A copy that denies violations, or only audits them."""
         o = copy.deepcopy(self.document)
-        o["metadata"]["name"] = f"{namespace}-{o['metadata']['name']}"[:60].rstrip("-")
         spec = o["spec"]
-        if "matchConstraints" in spec:
-            spec["matchConstraints"]["namespaceSelector"] = {"matchLabels": {"kubernetes.io/metadata.name": namespace}}
-        for one in filters(o):
-            one.setdefault("resources", {})["namespaces"] = [namespace]
-            one["resources"].pop("namespaceSelector", None)
         if o["kind"].endswith("ValidatingPolicy"):
             spec["validationActions"] = ["Deny" if enforces else "Audit"]
         elif o["kind"] == "ClusterPolicy":
@@ -94,6 +88,18 @@ class Policy:
                     body.pop("failureActionOverrides", None)
                 for entry in rule.get("verifyImages", []) if not enforces else []:
                     entry["mutateDigest"] = False  # Audit allows nothing else
+        return o
+
+    def confined(self, namespace: str, enforces: bool) -> Object:
+        """A copy that matches only in the Namespace. Neither change affects autogen."""
+        o = self.enforcing(enforces)
+        o["metadata"]["name"] = f"{namespace}-{o['metadata']['name']}"[:60].rstrip("-")
+        spec = o["spec"]
+        if "matchConstraints" in spec:
+            spec["matchConstraints"]["namespaceSelector"] = {"matchLabels": {"kubernetes.io/metadata.name": namespace}}
+        for one in filters(o):
+            one.setdefault("resources", {})["namespaces"] = [namespace]
+            one["resources"].pop("namespaceSelector", None)
         if "schedule" in spec:
             spec["schedule"] = "* * * * *"
         return o
