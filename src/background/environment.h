@@ -26,6 +26,7 @@
 #include "background/policy_metrics.h"
 #include "background/violation_counts.h"
 #include "controllers/work_queue.h"
+#include "kube/watch_limit.h"
 #include "telemetry/complaints.h"
 
 namespace portcullis::background {
@@ -80,6 +81,7 @@ struct RuntimeOptions {
   KyvernoMetrics* kyverno_metrics = nullptr;           // the same; null without --kyverno-compat
   // The same. Whether Kyverno does the work of `enabled`; no value until that is known.
   const std::atomic<std::optional<bool>>* waits_for_kyverno = nullptr;
+  std::size_t max_watches = 512;  // see Environment::watch_limit
 };
 
 // It outlives all controllers and their jobs.
@@ -109,6 +111,7 @@ struct Environment : RuntimeOptions {
   std::atomic<bool> shows_pause{false};  // the same, once the annotation has been read
   std::atomic<double> journal_usage{0};  // of the fullest Secret for requests or kept triggers
   std::atomic<std::size_t> scan_problems{0};  // ReportScanner::problems
+  std::atomic<std::size_t> polled{0};         // WatchLimit::polled
   PolicyMetrics policy_metrics;
   ViolationCounts violations;
   const std::int64_t started = std::time(nullptr);
@@ -118,6 +121,8 @@ struct Environment : RuntimeOptions {
   // Thread of the loop only.
   ViewPtr view;
   EventRecorder* events = nullptr;
+  // For every informer of which there is one for each resource.
+  kube::WatchLimit* watch_limit = nullptr;
 };
 
 // Controllers keep their state on the loop, without locks. What blocks runs as a job in the pool.

@@ -35,11 +35,31 @@ std::string VersionProblems(const Environment& env, const ApiResources& served) 
   return base::Join(out, "; ");
 }
 
+// Milliseconds after which a resource without a watch is listed again.
+std::uint64_t PollPeriod(const controllers::Tuning& tuning) {
+  constexpr std::chrono::milliseconds kLongest = std::chrono::seconds(30);
+  return static_cast<std::uint64_t>(std::min(kLongest, tuning.resync).count());
+}
+
+void PublishPolling(Environment& env) {
+  const std::size_t polled = env.watch_limit->polled();
+  if ((env.polled.exchange(polled) == 0) == (polled == 0)) return;
+  if (polled == 0) return env.log.Write(telemetry::Level::kInfo, "no resource is polled any more");
+  env.log.Write(telemetry::Level::kWarning,
+                "there are too many resources to watch, so some are polled and their changes are "
+                "noticed later",
+                {{"maxWatches", env.watch_limit->watches()},
+                 {"hint",
+                  "raise the memory limit or the limit of open files, or let policies and RBAC "
+                  "cover fewer kinds"}});
+}
+
 }  // namespace
 
 struct Runtime::Parts {
   explicit Parts(Runtime& runtime)
-      : events(runtime.env_),
+      : watch_limit(runtime.env_.loop(), runtime.env_.max_watches, PollPeriod(runtime.env_.tuning)),
+        events(runtime.env_),
         reports(runtime.env_),
         recorder(runtime.env_),
         jobs(runtime.env_),
@@ -59,6 +79,7 @@ struct Runtime::Parts {
     std::optional<TtlController> ttl;
   };
 
+  kube::WatchLimit watch_limit;
   EventRecorder events;
   ReportQueue reports;
   RequestRecorder recorder;
@@ -85,6 +106,7 @@ Runtime::Runtime(RuntimeOptions options, std::unique_ptr<ClusterClient> client, 
   client_->RunOnLoop([&] {
     parts_ = std::make_unique<Parts>(*this);
     env_.events = &parts_->events;
+    env_.watch_limit = &parts_->watch_limit;
     if (env_.enabled.role != controllers::Role::kWebhook) {
       parts_->manager.emplace(client_->api(), env_.complaints, env_.ns, env_.name + "-controllers",
                               std::move(catch_up));
@@ -197,6 +219,7 @@ void Runtime::Tick() {
     queued += parts.leader->triggers->queued();
   }
   queued_ = queued;
+  PublishPolling(env_);
   parts.peak_queued = std::max(parts.peak_queued, queued);
   if (queued == 0 && std::exchange(parts.peak_queued, 0) > 100) base::TrimHeap();
 }
@@ -334,6 +357,10 @@ void Runtime::AddMetrics(telemetry::MetricsText& out) const {
   out.Single("portcullis_controller_scan_problems", "gauge",
              "Resources that cannot be scanned, and reports that cannot be read or written.",
              static_cast<double>(env_.scan_problems.load()));
+  out.Single("portcullis_controller_polled_resources", "gauge",
+             "Resources that are listed periodically because the limit of watches is reached. Each "
+             "counts once for each use, such as reports or TTL.",
+             static_cast<double>(env_.polled.load()));
   out.Single("portcullis_controller_problems", "gauge",
              "Watches and calls of the controllers that keep failing.",
              static_cast<double>(env_.troubles.count()));

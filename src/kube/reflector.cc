@@ -65,6 +65,7 @@ Reflector::~Reflector() {
   client_.Cancel(call_);
   StopWatching();
   HandOverHeartbeat();
+  if (target_.limit != nullptr) target_.limit->Remove(*this);
   complaints_.Forget(target_.Describe());
 }
 
@@ -97,11 +98,39 @@ void Reflector::Move(std::string path) {
 void Reflector::Next() {
   client_.Cancel(call_);
   timer_.Stop();
+  is_polled_ = target_.limit != nullptr && !target_.limit->Claim(*this);
+  if (is_polled_) return AwaitPoll();
   if (!version_.empty() && epoch_ == wanted_epoch_) return Watch();
   StopWatching();
+  StartList();
+}
+
+void Reflector::StartList() {
   listing_epoch_ = wanted_epoch_;
   BeginList();
   List({});
+}
+
+// Only the first attempt is in a hurry. A failed list is repeated in the next round.
+void Reflector::AwaitPoll() {
+  target_.limit->Poll(*this, /*is_due=*/!is_synced_ && problem_.empty());
+}
+
+// Polling a resource without objects costs next to nothing, and rarely delays anything.
+int Reflector::rank() const {
+  if (!is_synced_ && !problem_.empty()) return 0;
+  return 1 + (target_.is_urgent ? 1 : 0) + (has_had_objects_ ? 2 : 0);
+}
+
+std::string Reflector::api_group() const { return target_.path.substr(0, target_.path.rfind('/')); }
+
+void Reflector::YieldWatch() {
+  client_.Cancel(call_);
+  timer_.Stop();
+  StopWatching();
+  HandOverHeartbeat();
+  is_polled_ = true;
+  AwaitPoll();
 }
 
 std::string Reflector::Query() const {
@@ -130,7 +159,9 @@ void Reflector::OnPage(const std::string& page, int limit, const ApiAnswer& answ
   const std::string_view version = MetadataField(answer.object, "resourceVersion");
   if (version.empty()) return Retry({answer.status, "the list has no resourceVersion", {}});
   for (const doc::Value& item : doc::Items(answer.object, "items")) AddListed(item);
-  page_size_.Learn(doc::Items(answer.object, "items").size(), answer.bytes);
+  const std::size_t count = doc::Items(answer.object, "items").size();
+  page_size_.Learn(count, answer.bytes);
+  has_had_objects_ = has_had_objects_ || count != 0;
   const std::string next(MetadataField(answer.object, "continue"));
   if (!next.empty()) return List(next);
   EndList();
@@ -191,7 +222,9 @@ void Reflector::OnEvents(net::HttpResponse& response) {
     version_ = MetadataField(*object, "resourceVersion");
     const std::string_view type = event->StringAt("type");
     has_bookmarks_ = has_bookmarks_ || type == "BOOKMARK";
-    if (type != "BOOKMARK") changed = Apply(*object, type == "DELETED") || changed;
+    if (type == "BOOKMARK") continue;
+    has_had_objects_ = true;
+    changed = Apply(*object, type == "DELETED") || changed;
   }
   if (client_.watches().heartbeat == this) {
     silence_.Start(kDeadAfter);
@@ -241,9 +274,13 @@ void Reflector::Retry(const ApiAnswer& failure) {
   HandOverHeartbeat();
   version_.clear();
   new_connection_ = new_connection_ || failure.status == 0;
-  timer_.Start(std::max(net::Backoff(failures_++), failure.retry_after));
+  if (is_polled_) {
+    target_.limit->Poll(*this, /*is_due=*/false);
+  } else {
+    timer_.Start(std::max(net::Backoff(failures_++), failure.retry_after));
+  }
   // An expired resourceVersion is routine, unless it keeps happening.
-  const bool is_routine = failure.status == kGone && failures_ < 3;
+  const bool is_routine = failure.status == kGone && failures_ < 3 && !is_polled_;
   if (!is_routine && SetProblem(failure.problem, failure.status)) changed_();
 }
 

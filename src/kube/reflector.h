@@ -13,6 +13,7 @@
 // - A server or proxy that hangs still answers keep-alive probes. So one watch of each client, the
 //   heartbeat, asks to be ended within 36 s. If it is silent for 40 s, all reflectors list again.
 // - A watch that has had a bookmark gets one every minute, and fails if they stop.
+// - Beyond a WatchLimit, it lists periodically instead of watching.
 //
 // Thread of the loop only.
 
@@ -25,6 +26,7 @@
 #include "doc/value.h"
 #include "kube/api_client.h"
 #include "kube/page_size.h"
+#include "kube/watch_limit.h"
 #include "net/event_loop.h"
 #include "telemetry/complaints.h"
 
@@ -37,6 +39,8 @@ struct WatchTarget {
   std::string label_selector = {};
   bool is_bulk = false;  // events may arrive a moment later; see net::HttpRequest
   bool metadata_only = false;
+  WatchLimit* limit = nullptr;  // borrowed; null: it is always watched
+  bool is_urgent = false;       // users wait for its changes, so the limit prefers it
 
   std::string Describe() const {
     return (name.empty() ? path : path + "/" + name) +
@@ -44,7 +48,7 @@ struct WatchTarget {
   }
 };
 
-class Reflector {
+class Reflector : private WatchLimit::Member {
  public:
   // `client` and `complaints` are borrowed. `changed` runs when objects or any of the states below
   // have changed, never from a call of this class; it must not destroy the reflector.
@@ -79,7 +83,13 @@ class Reflector {
  private:
   friend struct OpenWatches;
 
+  int rank() const override;
+  std::string api_group() const override;
+  void YieldWatch() override;
+  void StartList() override;
+
   void Next();
+  void AwaitPoll();
   void ListSoon();
   void List(const std::string& page);
   void OnPage(const std::string& page, int limit, const ApiAnswer& answer);
@@ -113,6 +123,8 @@ class Reflector {
   std::uint64_t listing_epoch_ = 0;
   std::uint64_t epoch_ = 0;
   bool is_synced_ = false;
+  bool is_polled_ = false;  // the limit has no watch for it
+  bool has_had_objects_ = false;
   std::string problem_;
   int problem_status_ = 0;
 };

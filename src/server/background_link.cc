@@ -51,8 +51,8 @@ BackgroundLink::BackgroundLink(uv_loop_t* loop, kube::ApiServer server,
       runtime_(
           {options.controllers, options.tuning, options.service->service_namespace,
            options.service->service_name, options.native, &state.other_writers,
-           state.kyverno_metrics.get(),
-           options.kyverno_compat ? &state.waits_for_kyverno : nullptr},
+           state.kyverno_metrics.get(), options.kyverno_compat ? &state.waits_for_kyverno : nullptr,
+           state.budgets.watches},
           NewBackgroundClient(std::move(server), state), state.log,
           [&state] { return state.StartCatchUp(); },
           [&options, &state] { return ViewOf(options, state); }, [this] { recorded_.Send(); }) {

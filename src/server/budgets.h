@@ -39,6 +39,7 @@ struct Budgets {
         look_ups(limit / 8),
         lists(std::max(limit / 8, 8 * kMiB)),
         cache(limit / 16 * 3),
+        watches(limit / (kMiB / 2)),
         heavy_memory(std::min(limit / 8 * 3 / (heavy_workers + 1), 384 * kMiB)),
         policy_memory(heavy_memory / 3 * 2),
         light_memory(std::min(limit / 8 / (2 * threads + 1), policy_memory / 2)) {}
@@ -61,6 +62,7 @@ struct Budgets {
   std::size_t look_ups;  // responses of the API server
   std::size_t lists;     // pages that an API client is receiving
   std::size_t cache;     // objects that are watched because policies read them
+  std::size_t watches;   // how many the controllers may hold; one takes about 80 KiB
   std::size_t heavy_memory;
   std::size_t policy_memory;
   std::size_t light_memory;

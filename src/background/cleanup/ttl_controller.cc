@@ -45,7 +45,8 @@ void TtlController::Watch(const ResourcePtr& resource) {
       env_.client.api(), env_.complaints,
       kube::WatchTarget{.path = resource->Path(),
                         .label_selector = std::string(policy::kyverno::kTtlLabel),
-                        .metadata_only = true},
+                        .metadata_only = true,
+                        .limit = env_.watch_limit},
       [](const doc::Value& object, const Expiry*) { return ExpiryOf(object); }, [] {});
   watched.expiries->Observe(
       [this, resource](const auto& key, const Expiry* before, const Expiry* after) {

@@ -210,7 +210,7 @@ void ReportScanner::Watch(const ResourcePtr& resource, Watched& watched) {
   watched.resource = resource;
   watched.objects.emplace(
       env_.client.api(), env_.complaints,
-      kube::WatchTarget{.path = resource->Path(), .page_size = 100},
+      kube::WatchTarget{.path = resource->Path(), .page_size = 100, .limit = env_.watch_limit},
       [](const doc::Value& object, const Object*) {
         return Object{std::string(MetadataField(object, "uid")), ContentHash(object)};
       },

@@ -73,7 +73,9 @@ void GeneratedObjects::Watch(const ResourcePtr& resource) {
   watched.informer.emplace(env_.client.api(), env_.complaints,
                            kube::WatchTarget{.path = resource->Path(),
                                              .page_size = 100,
-                                             .label_selector = std::string(kPolicyNameLabel)},
+                                             .label_selector = std::string(kPolicyNameLabel),
+                                             .limit = env_.watch_limit,
+                                             .is_urgent = true},
                            store, [this, &watched, was_synced = false]() mutable {
                              if (!std::exchange(was_synced, watched.informer->is_synced()))
                                synced_();
@@ -340,7 +342,10 @@ void GeneratedObjects::Depend(const Owner& owner, const ObjectRef& source, std::
     };
     sources.informer.emplace(
         env_.client.api(), env_.complaints,
-        kube::WatchTarget{.path = source.resource->Path(), .metadata_only = true},
+        kube::WatchTarget{.path = source.resource->Path(),
+                          .metadata_only = true,
+                          .limit = env_.watch_limit,
+                          .is_urgent = true},
         [](const doc::Value&, const bool*) { return true; }, changed);
     sources.informer->Observe([this, &sources](const Key& key, const bool*, const bool*) {
       OnSource(sources, {sources.resource, key.first, key.second});

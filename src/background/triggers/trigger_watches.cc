@@ -28,7 +28,9 @@ void TriggerWatches::Want(const std::map<std::string, ResourcePtr>& resources) {
       return out;
     };
     watched.informer.emplace(
-        env_.client.api(), env_.complaints, kube::WatchTarget{.path = path, .page_size = 100},
+        env_.client.api(), env_.complaints,
+        kube::WatchTarget{
+            .path = path, .page_size = 100, .limit = env_.watch_limit, .is_urgent = true},
         store, [this, &watched, was_synced = false]() mutable {
           if (watched.informer->is_synced() && !std::exchange(was_synced, true)) synced_();
         });

@@ -1,0 +1,87 @@
+#include "kube/watch_limit.h"
+
+#include <sys/resource.h>
+
+#include <algorithm>
+
+namespace portcullis::kube {
+namespace {
+
+// The other files are for the connections of the webhook and its lookups.
+std::size_t WithinFileLimit(std::size_t watches) {
+  rlimit files{};
+  if (::getrlimit(RLIMIT_NOFILE, &files) != 0) return watches;
+  return static_cast<std::size_t>(std::min<rlim_t>(watches, files.rlim_cur / 4));
+}
+
+}  // namespace
+
+WatchLimit::WatchLimit(uv_loop_t* loop, std::size_t watches, std::uint64_t period)
+    : watches_(WithinFileLimit(watches)),
+      period_(period),
+      tick_(loop, [this] { Tick(); }),
+      start_(loop, [this] { StartLists(); }) {}
+
+bool WatchLimit::Claim(Member& member) {
+  if (std::ranges::find(watching_, &member) != watching_.end()) return true;
+  Remove(member);
+  if (watching_.size() < watches_) {
+    watching_.push_back(&member);
+    return true;
+  }
+  const auto lowest = std::ranges::min_element(watching_, {}, &Member::rank);
+  if (lowest == watching_.end() || (*lowest)->rank() >= member.rank()) return false;
+  Member* const loser = *lowest;
+  *lowest = &member;
+  loser->YieldWatch();
+  return true;
+}
+
+void WatchLimit::Poll(Member& member, bool is_due) {
+  Remove(member);
+  if (is_due) return MakeDue(member);
+  waiting_.push_back(&member);
+  tick_.StartWithin(Spacing());
+}
+
+void WatchLimit::Remove(Member& member) {
+  if (listing_.erase(&member) != 0) return start_.StartWithin(0);
+  std::erase(watching_, &member);
+  std::erase(waiting_, &member);
+  for (auto& [group, members] : due_) due_count_ -= std::erase(members, &member);
+}
+
+void WatchLimit::MakeDue(Member& member) {
+  due_[member.api_group()].push_back(&member);
+  ++due_count_;
+  start_.StartWithin(0);
+}
+
+std::uint64_t WatchLimit::Spacing() const {
+  return std::max<std::uint64_t>(kPollSpacing, period_ / std::max<std::size_t>(waiting_.size(), 1));
+}
+
+void WatchLimit::Tick() {
+  if (waiting_.empty()) return;
+  Member* const next = waiting_.front();
+  waiting_.pop_front();
+  MakeDue(*next);
+  tick_.Start(Spacing());
+}
+
+void WatchLimit::StartLists() {
+  for (auto& [group, members] : due_) {
+    const auto is_of_group = [&name = group](const auto& item) { return item.second == name; };
+    while (!members.empty() && listing_.size() < kListsAtOnce &&
+           static_cast<std::size_t>(std::ranges::count_if(listing_, is_of_group)) < kListsOfGroup) {
+      Member* const next = members.front();
+      members.pop_front();
+      --due_count_;
+      listing_.emplace(next, group);
+      next->StartList();
+    }
+  }
+  std::erase_if(due_, [](const auto& item) { return item.second.empty(); });
+}
+
+}  // namespace portcullis::kube
