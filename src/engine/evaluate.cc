@@ -17,6 +17,7 @@
 #include "engine/cluster_before.h"
 #include "engine/validate_object.h"
 #include "engine/versions.h"
+#include "patch/undeclared_fields.h"
 #include "policy/common/status.h"
 
 namespace portcullis::engine {
@@ -210,6 +211,11 @@ class Run {
   void AddDefaults(std::span<TurnState> states) {
     if (doc::DataEqual(defaulted_, request_.object)) return;
     defaulted_ = apiserver::CompleteMutated(request_.object, request_.kind, types_, context_.arena);
+    if (const schema::Kind* kind = types_->FindKindOf(request_.object);
+        kind != nullptr && kind->schema != nullptr && !kind->custom) {
+      defaulted_ =
+          patch::KeepUndeclaredFields(context_.arena, *kind->schema, request_.object, defaulted_);
+    }
     for (TurnState& state : states) {
       if (doc::DataEqual(state.settled, request_.object)) state.settled = defaulted_;
     }

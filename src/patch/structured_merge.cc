@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <charconv>
 #include <cstring>
+#include <optional>
 #include <vector>
 
 #include "doc/edit.h"
@@ -31,11 +32,23 @@ bool HasEmptyList(const doc::Value& value) {
                      [](const doc::MapEntry& entry) { return HasEmptyList(entry.value); });
 }
 
+// Whether `whole` has all items of `part`, in their order.
+bool HasItemsOf(const doc::Value& whole, const doc::Value& part) {
+  std::size_t found = 0;
+  for (const doc::Value& item : whole.as_list()) {
+    if (found < part.size() && doc::DataEqual(item, part.as_list()[found])) ++found;
+  }
+  return found == part.size();
+}
+
 class Merger {
  public:
   Merger(base::Arena& arena, const MergeOptions& options) : arena_(arena), options_(options) {}
 
-  // Both values are checked documents of `type`.
+  // The path of a list that MergeOptions::is_schema_partial protects. The result is void then.
+  const std::optional<std::string>& refused_list() const { return refused_list_; }
+
+  // `patch` is a checked document of `type`.
   doc::Value Merge(const TypeRef& type, const doc::Value& live, const doc::Value& patch) {
     if (live.is_map() && patch.is_map()) return MergeMaps(Resolve(type), live, patch);
     if (live.is_list() && patch.is_list()) return MergeLists(Resolve(type), live, patch);
@@ -69,11 +82,17 @@ class Merger {
       out.Set(entry.key, held != nullptr && type.kind != TypeRef::Kind::kNothing
                              ? Merge(type, *held, entry.value)
                              : Taken(entry.value));
+      if (refused_list_) {
+        refused_list_ = "." + std::string(name) + *refused_list_;
+        break;
+      }
     }
     return out.Build(arena_);
   }
 
   doc::Value MergeLists(const Atom& atom, const doc::Value& live, const doc::Value& patch) {
+    if (options_.is_schema_partial && atom.node == nullptr && !HasItemsOf(patch, live))
+      refused_list_.emplace();
     if (atom.list == ListRelation::kAtomic) return Taken(patch);
     if (patch.size() == 0) return live.size() == 0 ? Taken(patch) : live;
     const Side left = SideOf(atom, live);
@@ -143,11 +162,12 @@ class Merger {
     const std::size_t l = left.keys.Find(right.keys.key(r));
     // Live items that share a key are not merged: the patch's item replaces them.
     if (l == kNone || left.keys.Repeated(l)) return Taken(right.items[r]);
-    return Merge(atom.list_element, left.items[l], right.items[r]);
+    return refused_list_ ? left.items[l] : Merge(atom.list_element, left.items[l], right.items[r]);
   }
 
   base::Arena& arena_;
   const MergeOptions& options_;
+  std::optional<std::string> refused_list_;
 };
 
 }  // namespace
@@ -173,12 +193,16 @@ MergeResult ApplyConfiguration(base::Arena& arena, const schema::Schema& schema,
     }
     return result;
   }
-  error = CheckTyped(arena, root, live, {.allow_duplicates = true, .null_is_absent = true});
+  if (options.checks_live)
+    error = CheckTyped(arena, root, live, {.allow_duplicates = true, .allow_undeclared = true});
   if (!error.empty()) {
     result.error = "failed to convert original object to typed object: " + error;
     return result;
   }
-  result.value = Merger(arena, options).Merge(root, live, patch);
+  Merger merger(arena, options);
+  result.value = merger.Merge(root, live, patch);
+  if (merger.refused_list())
+    result.error = *merger.refused_list() + ": cannot merge into this list without its schema";
   return result;
 }
 

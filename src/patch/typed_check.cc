@@ -70,7 +70,7 @@ class Checker {
     // here what stands before the field in alphabetical order is still looked at.
     const doc::MapEntry* undeclared = nullptr;
     for (const doc::MapEntry& entry : value.as_map()) {
-      if (TypeOf(atom, entry).kind == TypeRef::Kind::kNothing &&
+      if (!options_.allow_undeclared && TypeOf(atom, entry).kind == TypeRef::Kind::kNothing &&
           (undeclared == nullptr || entry.key.as_string() < undeclared->key.as_string())) {
         undeclared = &entry;
       }
@@ -78,10 +78,12 @@ class Checker {
     for (const doc::MapEntry& entry : value.as_map()) {
       const std::string_view name = entry.key.as_string();
       if (undeclared != nullptr && name >= undeclared->key.as_string()) continue;
+      const TypeRef type = TypeOf(atom, entry);
+      if (type.kind == TypeRef::Kind::kNothing) continue;
       const std::size_t mark = path_.size();
       path_ += '.';
       path_ += name;
-      Check(TypeOf(atom, entry), entry.value, depth + 1);
+      Check(type, entry.value, depth + 1);
       path_.resize(mark);
     }
     if (undeclared == nullptr) return;

@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <vector>
 
+#include "schema/cluster_schemas.h"
 #include "schema/version_table.h"
 
 namespace portcullis::schema {
@@ -99,6 +100,7 @@ std::string TargetServer(const doc::Value& version, bool limits_policies) {
   if (!minor) return "the server's version is unknown; assuming Kubernetes " + KubernetesName();
   const int nearest = std::clamp(*minor, kOldestKubernetes, kNewestKubernetes);
   SetTargetKubernetes(nearest, limits_policies);
+  SetTargetNewer(*minor > kNewestKubernetes);
   if (nearest == *minor) return {};
   return "Kubernetes " + KubernetesName(*minor) + " is not a known version; using the rules of " +
          KubernetesName(nearest);

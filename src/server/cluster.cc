@@ -306,10 +306,14 @@ bool ClusterWatch::IsComplete() const {
 }
 
 // A CRD says more about its kind than discovery does, and says it sooner.
-void ClusterWatch::AddServedKinds(ClusterPolicies& out) const {
+void ClusterWatch::AddServedKinds(ClusterPolicies& out) {
+  std::set<std::string> groups;
   for (const auto& [name, definition] : discovery_.served()) {
-    if (Find(definition->path).object == nullptr) out.objects.push_back(definition);
+    if (Find(definition->path).object != nullptr) continue;
+    out.objects.push_back(definition);
+    groups.insert(name.substr(name.find('.') + 1));
   }
+  schemas_.SetUnknownGroups(std::move(groups));
 }
 
 void ClusterWatch::Publish() {

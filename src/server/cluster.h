@@ -21,6 +21,7 @@
 #include "controllers/status/status_controller.h"
 #include "server/cluster_source.h"
 #include "server/discovery.h"
+#include "server/published_schemas.h"
 #include "server/server_version.h"
 #include "server/stored_objects.h"
 
@@ -52,6 +53,10 @@ class ClusterWatch final : public ClusterSource {
   // Any thread.
   std::optional<ClusterPolicies> Policies() override;
   lookup::Cache Objects(const lookup::WantedObjects& wanted) override;
+  // The thread that loads policies.
+  schema::ClusterSchemaSource Schemas(const std::set<std::string>& merged) override {
+    return schemas_.Follow(merged);
+  }
   // Any thread. Policies of the returned epoch include every write that preceded this call, however
   // far the watches lag. Calls are combined, so that policies are listed at most twice a second.
   std::uint64_t CatchUp();
@@ -78,7 +83,7 @@ class ClusterWatch final : public ClusterSource {
   void BeginEpoch();
   bool AwaitsKinds();
   bool IsComplete() const;
-  void AddServedKinds(ClusterPolicies& out) const;
+  void AddServedKinds(ClusterPolicies& out);
   void Publish();
   std::uint64_t Now() const { return uv_now(client_.loop()); }
 
@@ -88,7 +93,8 @@ class ClusterWatch final : public ClusterSource {
   const std::shared_ptr<base::ByteBudget> cache_budget_;
   telemetry::Complaints complaints_;
   Discovery discovery_;
-  ServerVersion version_{client_, log_};
+  PublishedSchemas schemas_{client_, log_, cache_budget_};
+  ServerVersion version_{client_, log_, [this] { Publish(); }};
   net::Wakeup wakeup_;
   net::Timer next_epoch_;
   std::uint64_t epoch_began_ = 0;

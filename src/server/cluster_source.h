@@ -6,12 +6,14 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
 #include "controllers/loaded_state.h"
 #include "lookup/cache.h"
 #include "lookup/look_ups.h"
+#include "schema/cluster_schemas.h"
 
 namespace portcullis::server {
 
@@ -31,6 +33,10 @@ class ClusterSource {
   virtual std::optional<ClusterPolicies> Policies() = 0;
   // Watches `wanted` from now on, and returns what is known so far, without `roles`.
   virtual lookup::Cache Objects(const lookup::WantedObjects& wanted) = 0;
+  // As PublishedSchemas::Follow. Empty: the cluster publishes none.
+  virtual schema::ClusterSchemaSource Schemas(const std::set<std::string>& /*merged*/) {
+    return {};
+  }
 };
 
 }  // namespace portcullis::server

@@ -91,9 +91,23 @@ std::shared_ptr<const schema::TypeTable> CrdSchemas::TypesFor(
   if (!text.ok()) return nullptr;
   base::Arena arena;
   auto types = std::make_shared<schema::TypeTable>(types_.get());
-  types->AddCrd(*json::Parse(*text, arena, {.input_outlives = true}));
+  if (!types->AddCrd(*json::Parse(*text, arena, {.input_outlives = true})).empty()) types = nullptr;
   if (unpacked_.size() == kMaxUnpacked) unpacked_.clear();
   return unpacked_[crd->first] = std::move(types);
+}
+
+schema::ClusterSchemaSource CrdSchemas::SourceOf(std::shared_ptr<const CrdSchemas> crds,
+                                                 schema::ClusterSchemaSource published) {
+  return [crds = std::move(crds), published = std::move(published)](
+             schema::GroupVersion version, std::string_view name) -> schema::ClusterSchema {
+    const schema::Kind* kind = crds->types_->FindKind(version.group, version.version, name);
+    const auto types = kind == nullptr || !kind->custom
+                           ? nullptr
+                           : crds->TypesFor({kind->group, kind->version, kind->plural});
+    kind = types == nullptr ? nullptr : types->FindKind(version.group, version.version, name);
+    if (kind != nullptr) return {.root = {types, kind->schema}};
+    return published ? published(version, name) : schema::ClusterSchema();
+  };
 }
 
 }  // namespace portcullis::server

@@ -12,6 +12,7 @@
 
 #include "controllers/loaded_state.h"
 #include "match/request.h"
+#include "schema/cluster_schemas.h"
 #include "schema/schema.h"
 
 namespace portcullis::server {
@@ -27,9 +28,14 @@ class CrdSchemas {
   CrdSchemas(std::shared_ptr<const schema::TypeTable> types,
              std::span<const std::shared_ptr<const controllers::ClusterObject>> objects);
 
-  // The kinds, with the schema of this custom resource. Null: it is none.
+  // The kinds, with the schema of this custom resource. Null: it is none, or its schema is
+  // unusable.
   std::shared_ptr<const schema::TypeTable> TypesFor(
       const match::GroupVersionResource& resource) const;
+
+  // Answers from `crds`, and asks `published` about the kinds that have no CRD.
+  static schema::ClusterSchemaSource SourceOf(std::shared_ptr<const CrdSchemas> crds,
+                                              schema::ClusterSchemaSource published);
 
  private:
   const std::shared_ptr<const schema::TypeTable> types_;

@@ -20,6 +20,7 @@
 #include "schema/schema.h"
 #include "server/partial_plans.h"
 #include "server/policy_paths.h"
+#include "server/published_schemas.h"
 #include "server/stand_in.h"
 #include "world/builder.h"
 #include "world/policy_notes.h"
@@ -366,6 +367,7 @@ bool PolicyFolder::Build(const std::vector<Document>& documents, const ClusterOb
       is_final = is_final && attempt.replaced[key].text.empty();
       continue;
     }
+    AddMergedGroups(document.root, loaded.merged_groups);
     if (const Value* labels = doc::LookupKeys(document.root, {"metadata", "labels"});
         labels != nullptr && labels->is_map() && labels->Find(kUnreported) != nullptr) {
       loaded.unreported.insert(key.substr(key.find('\n') + 1));
@@ -427,6 +429,8 @@ LoadedPolicies PolicyFolder::Load() {
     LoadedPolicies read = Read(*cluster);
     if (read.snapshot == nullptr) return read;
     read.schemas = std::make_shared<CrdSchemas>(read.snapshot->types, cluster->objects);
+    schema::SetClusterSchemas(
+        CrdSchemas::SourceOf(read.schemas, cluster_->Schemas(read.merged_groups)));
     read.for_controllers = StateOf(read, cluster->objects);
     policies_ = *cluster;
     compiled_ = std::move(read);

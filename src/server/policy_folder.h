@@ -81,8 +81,9 @@ struct LoadedPolicies : ServedPolicies {
   std::vector<std::string> idle;   // Catalog::Idle
   // Policies whose label asks for no reports: "ClusterPolicy\n\nadd-network-policy".
   std::set<std::string, std::less<>> unreported;
-  std::vector<std::string> folders;  // in which a change may change what is loaded
-  std::uint64_t epoch = 0;           // of ClusterPolicies
+  std::set<std::string> merged_groups;  // see AddMergedGroups
+  std::vector<std::string> folders;     // in which a change may change what is loaded
+  std::uint64_t epoch = 0;              // of ClusterPolicies
   // What policies read of the cluster in vain: their failurePolicy decides.
   std::vector<lookup::Unreadable> unreadable;
   bool has_new_objects = false;  // something in the cluster has changed

@@ -5,8 +5,10 @@
 // the loop's thread.
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
+#include <utility>
 
 #include "kube/api_client.h"
 #include "schema/version_table.h"
@@ -16,8 +18,9 @@ namespace portcullis::server {
 
 class ServerVersion {
  public:
-  // Both are borrowed.
-  ServerVersion(kube::ApiClient& client, telemetry::Log& log) : client_(client), log_(log) {}
+  // `client` and `log` are borrowed. `answered` runs when the target has been set.
+  ServerVersion(kube::ApiClient& client, telemetry::Log& log, std::function<void()> answered = {})
+      : client_(client), log_(log), on_answer_(std::move(answered)) {}
   ~ServerVersion() { client_.Cancel(call_); }
   ServerVersion(const ServerVersion&) = delete;
   ServerVersion& operator=(const ServerVersion&) = delete;
@@ -31,12 +34,14 @@ class ServerVersion {
       answered_ = epoch;
       const std::string doubt = schema::TargetServer(answer.object, /*limits_policies=*/false);
       if (!doubt.empty()) log_.Write(telemetry::Level::kWarning, doubt, {});
+      if (on_answer_) on_answer_();
     });
   }
 
  private:
   kube::ApiClient& client_;
   telemetry::Log& log_;
+  const std::function<void()> on_answer_;
   kube::ApiClient::CallId call_ = 0;
   std::optional<std::uint64_t> answered_;
 };

@@ -5,7 +5,9 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdio>
+#include <map>
 #include <memory>
+#include <mutex>
 #include <set>
 #include <string>
 #include <string_view>
@@ -22,6 +24,7 @@
 #include "report/findings.h"
 #include "report/output.h"
 #include "schema/kubernetes_version.h"
+#include "schema/openapi_document.h"
 #include "server/crd_schemas.h"
 #include "server/discovery.h"
 #include "server/stored_objects.h"
@@ -85,6 +88,41 @@ std::string StoredPath(const ApiResource& resource, const std::string& ns,
                        const std::string& name) {
   return resource.name() + "/" + (ns.empty() ? "" : ns + "/") + name;
 }
+
+namespace {
+
+// Reads an OpenAPI document when a mutation first needs it. Blocks; thread-safe.
+class SchemasOnDemand {
+ public:
+  explicit SchemasOnDemand(std::weak_ptr<LiveCluster> cluster) : cluster_(std::move(cluster)) {}
+
+  schema::ClusterSchema Find(schema::GroupVersion version, std::string_view kind) {
+    const std::string path = schema::OpenApiDocument::PathOf(version);
+    const std::lock_guard lock(mutex_);
+    if (!documents_.contains(path)) documents_.emplace(path, Read(path));
+    const Document& document = documents_.at(path);
+    if (!document.ok()) return {.problem = document.error().message};
+    return schema::OpenApiDocument::Find(*document, version, kind);
+  }
+
+ private:
+  using Document = base::Result<std::shared_ptr<const schema::OpenApiDocument>>;
+
+  Document Read(const std::string& path) const {
+    const std::shared_ptr<LiveCluster> cluster = cluster_.lock();
+    if (cluster == nullptr) return background::Transient("the cluster is no longer connected");
+    base::Arena arena;
+    const kube::ApiAnswer answer = cluster->client().Call({.target = path}, arena);
+    if (!answer.ok()) return background::ErrorOf("read " + path, answer);
+    return schema::OpenApiDocument::Read(answer.object);
+  }
+
+  const std::weak_ptr<LiveCluster> cluster_;
+  std::mutex mutex_;
+  std::map<std::string, Document> documents_;  // by path
+};
+
+}  // namespace
 
 std::shared_ptr<LiveCluster> LiveCluster::Connect(const Args& args, DiagnosticSink& sink) {
   const auto fail = [&](const base::Error& error) {
@@ -226,8 +264,11 @@ std::shared_ptr<const engine::Snapshot> LiveCluster::Load(Inputs& inputs) {
   const StoredObjects crds = AddDefinitions(inputs);
   std::shared_ptr<const engine::Snapshot> snapshot = inputs.Build();
   view_.catalog = std::make_shared<background::Catalog>(inputs.builder(), snapshot);
-  view_.types_for = std::bind_front(&server::CrdSchemas::TypesFor,
-                                    std::make_shared<server::CrdSchemas>(snapshot->types, crds));
+  const auto schemas = std::make_shared<server::CrdSchemas>(snapshot->types, crds);
+  view_.types_for = std::bind_front(&server::CrdSchemas::TypesFor, schemas);
+  schema::SetClusterSchemas(server::CrdSchemas::SourceOf(
+      schemas, std::bind_front(&SchemasOnDemand::Find,
+                               std::make_shared<SchemasOnDemand>(weak_from_this()))));
   LoadSettings();
   inputs.ReportFound(args_.verbose);
   if (args_.scan.cluster_policies && view_.catalog->policies().empty() && sink_.errors() == 0)

@@ -29,7 +29,7 @@ std::string StoredYaml(const doc::Value& object);
 std::string StoredPath(const background::ApiResource& resource, const std::string& ns,
                        const std::string& name);
 
-class LiveCluster {
+class LiveCluster : public std::enable_shared_from_this<LiveCluster> {
  public:
   // Both are borrowed. Null after an error.
   static std::shared_ptr<LiveCluster> Connect(const Args& args, DiagnosticSink& sink);

@@ -10,6 +10,7 @@
 #include "patch/merge_parts.h"
 #include "patch/structured_merge.h"
 #include "policy/common/reinvocation.h"
+#include "schema/cluster_schemas.h"
 
 namespace portcullis::policy {
 namespace {
@@ -312,7 +313,10 @@ AppliedMutation ApplyObject(base::Arena& arena, const doc::Value& value, const d
     return Failed("invalid return type: *dynamic.ObjectVal");
   }
   constexpr std::string_view kPrefix = "error applying patch: ";
-  if (how.schema == nullptr) {
+  const schema::ClusterSchema of_cluster =
+      schema::FindClusterSchema(how.schema, {how.kind.group, how.kind.version}, how.kind.kind);
+  const schema::Schema* type = of_cluster.root != nullptr ? of_cluster.root.get() : how.schema;
+  if (type == nullptr) {
     return Failed(std::string(kPrefix) +
                   "failed to convert patch object to typed object: no corresponding type for " +
                   match::ToString(how.kind));
@@ -324,8 +328,14 @@ AppliedMutation ApplyObject(base::Arena& arena, const doc::Value& value, const d
   patch::MergeOptions options;
   options.replace_atomics = how.replace_atomics;
   options.keep_empty_lists = how.keep_empty_lists;
-  const patch::MergeResult merged =
-      patch::ApplyConfiguration(arena, *how.schema, object, patch.Build(arena), options);
+  options.checks_live = !of_cluster.is_published;
+  options.is_schema_partial = !of_cluster.problem.empty();
+  patch::MergeResult merged =
+      patch::ApplyConfiguration(arena, *type, object, patch.Build(arena), options);
+  if (!merged.ok() && options.is_schema_partial) {
+    merged.error += " (the cluster's schema of " + std::string(how.kind.kind) +
+                    " is not known: " + of_cluster.problem + ")";
+  }
   if (!merged.ok()) return Failed(std::string(kPrefix) + merged.error);
   AppliedMutation out;
   out.object = merged.value;

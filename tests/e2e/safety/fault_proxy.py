@@ -21,7 +21,8 @@ class FaultProxy(http.server.ThreadingHTTPServer):
     Watches that get a status end; with 410 and 500 they send an ERROR event. `calls`: (method, target) of all requests.
     `watches`: the target of each watch so far, by the client's port. Those whose port is in `stalled` fall silent and stay open.
     `cuts`: from the target of a watch to whether it ends normally after its first event.
-    `rejects`: from a method and a target to whether the request gets status 500. `rejected`: whether one has, since `heal`."""
+    `rejects`: from a method and a target to whether the request gets status 500. `rejected`: whether one has, since `heal`.
+    `rewrite`: from a target and the body of its response to the body that the replica gets; not for watches."""
 
     request_queue_size = 128
 
@@ -38,6 +39,7 @@ class FaultProxy(http.server.ThreadingHTTPServer):
     def heal(self):
         self.lag, self.fault, self.cuts = 0, lambda target: None, lambda target: False
         self.rejects, self.rejected = lambda method, target: False, False
+        self.rewrite = lambda target, body: body
 
     def fail(self, part, status):
         self.fault = lambda target: status if part in target else None
@@ -91,7 +93,7 @@ class Forwarder(http.server.BaseHTTPRequestHandler):
             if is_watch:
                 self.stream(response)
             else:
-                self.chunk(response.read())
+                self.chunk(self.server.rewrite(self.path, response.read()))
         self.chunk(b"")
 
     do_GET = do_POST = do_PUT = do_PATCH = do_DELETE = forward

@@ -16,6 +16,7 @@
 #include "policy/common/mutation.h"
 #include "policy/native/common/invocation.h"
 #include "policy/native/mutating/policy.h"
+#include "schema/cluster_schemas.h"
 #include "schema/schema.h"
 
 namespace portcullis::policy::native {
@@ -285,6 +286,12 @@ class Mutator {
     return true;
   }
 
+  // Only the API server can then tell a newer field from a misspelt one.
+  bool MayHaveNewerFields() const {
+    return schema::IsTargetNewer() ||
+           !apiserver::CheckDecode(*kind_->schema, view_.object).unknown_fields.empty();
+  }
+
   // The patched document of a built-in kind is decoded strictly, as the kind that it names now.
   bool DecodeNative() {
     const Value& object = result_.object;
@@ -303,7 +310,9 @@ class Mutator {
                             go::GoQuote(match::ApiVersionString(now.group, now.version)) +
                             " in scheme \"k8s.io/kubernetes/pkg/api/legacyscheme/scheme.go:30\"");
     }
-    const std::string error = apiserver::StrictDecodeError(*kind->schema, result_.object);
+    std::string error = apiserver::StrictDecodeError(*kind->schema, result_.object);
+    if (!error.empty() && MayHaveNewerFields())
+      error = apiserver::CheckDecode(*kind->schema, result_.object).error;
     if (!error.empty()) return FailInternally(error);
     if (now.group != view_.kind.group || now.version != view_.kind.version) {
       return Fail(GoTypeName(now) + " is not suitable for converting to " +
