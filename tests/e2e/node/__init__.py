@@ -1,0 +1,1 @@
+"""A real node in a QEMU guest. See README.md."""
