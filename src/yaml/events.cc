@@ -10,6 +10,7 @@
 #include "base/work_meter.h"
 #include "doc/path.h"
 #include "go/text.h"
+#include "yaml/line_breaks.h"
 #include "yaml/yaml.h"
 
 namespace portcullis::yaml {
@@ -378,6 +379,18 @@ std::string_view TrimSpace(std::string_view text) {
   return text.substr(from, text.find_last_not_of(kSpace) - from + 1);
 }
 
+// Whether a second document begins inside of what ends in one LF. The parser reads only the first.
+bool HidesDocument(std::string_view text, bool has_content) {
+  if (text.find("---", 1) == std::string_view::npos) return false;
+  while (!text.empty()) {
+    const std::string_view line = TakeLine(text);
+    const bool is_separator = line == "---" || line.starts_with("--- ");
+    if (is_separator && has_content && HasContent(text)) return true;
+    has_content = has_content || (!is_separator && HasContent(line));
+  }
+  return false;
+}
+
 }  // namespace
 
 base::Result<bool> Splitter::Next(Chunk* chunk) {
@@ -406,10 +419,14 @@ base::Result<bool> Splitter::Next(Chunk* chunk) {
         return true;
       }
     }
-    if (!chunk->has_content) {
-      const std::string_view body = TrimSpace(line);
-      chunk->has_content = !body.empty() && body.front() != '#';
+    if (HidesDocument(line, chunk->has_content)) {
+      base::Error error(base::ErrorCode::kSyntax,
+                        "the line before a document separator does not end in LF");
+      error.span.line = line_;
+      rest_ = {};
+      return error;
     }
+    chunk->has_content = chunk->has_content || HasContent(line);
     size = end;
     ++line_;
   }

@@ -5,6 +5,7 @@
 
 #include "base/text.h"
 #include "project/system/paths.h"
+#include "yaml/line_breaks.h"
 #include "yaml/yaml.h"
 
 namespace portcullis::project {
@@ -110,17 +111,13 @@ std::string_view WithoutHead(std::string_view text) {
     const std::size_t start = text.find_first_not_of(" \t\r\n");
     if (start == std::string_view::npos) return {};
     text.remove_prefix(start);
-    std::size_t end = 0;
     if (text.starts_with('#') || text.starts_with("//") || text.starts_with("---")) {
-      end = text.find('\n');
+      yaml::TakeLine(text);
     } else if (text.starts_with("/*")) {
-      end = text.find("*/");
-      if (end != std::string_view::npos) ++end;
+      text.remove_prefix(std::min(text.find("*/"), text.size() - 2) + 2);
     } else {
       return text;
     }
-    if (end == std::string_view::npos) return {};
-    text.remove_prefix(end + 1);
   }
 }
 
@@ -290,8 +287,9 @@ bool HasActionsInComments(std::string_view text) {
   });
 }
 
-FileKind KindOfFile(std::string_view path, std::string_view text, bool is_broken) {
+FileKind KindOfFile(std::string_view path, std::string_view written, bool is_broken) {
   using Role = FileKind::Role;
+  const std::string text = yaml::WithLineFeeds(written);
   if (text.find('\0') != std::string_view::npos) return {Role::kOther, kNotText};
   if (HoldsNothing(text)) return {Role::kOther, "only comments"};
   const std::vector<std::string> keys = OuterKeys(text);
