@@ -1,6 +1,7 @@
 #include "project/git/revisions.h"
 
 #include <algorithm>
+#include <set>
 #include <vector>
 
 #include "input/files.h"
@@ -22,13 +23,24 @@ base::Result<std::string> RepositoryWith(const std::string& folder) {
 base::Result<std::string> CommitOf(const std::string& revision, const std::string& repository) {
   auto commit = RunGit(
       repository, {"rev-parse", "--verify", "--quiet", "--end-of-options", revision + "^{commit}"});
-  if (!commit.ok()) {
-    if (commit.error().code == base::ErrorCode::kNotFound) return commit.TakeError();
-    base::Error error(base::ErrorCode::kNotFound, "unknown git revision \"" + revision + "\"");
-    error.hint = "in a shallow clone, fetch it first";
-    return error;
+  if (commit.ok()) return commit->substr(0, commit->find('\n'));
+  if (commit.error().code == base::ErrorCode::kNotFound) return commit.TakeError();
+  // CI systems check out a commit, and have branches only as `origin/main`.
+  const std::string branches =
+      RunGit(repository,
+             {"for-each-ref", "--format=%(objectname) %(refname:lstrip=3)", "refs/remotes"})
+          .value_or("");
+  std::set<std::string> commits;
+  for (const std::string_view line : Split(branches, '\n')) {
+    const std::size_t space = line.find(' ');
+    if (line.substr(space + 1) == revision) commits.emplace(line.substr(0, space));
   }
-  return commit->substr(0, commit->find('\n'));
+  if (commits.size() == 1) return *commits.begin();
+  base::Error error(base::ErrorCode::kNotFound, "unknown git revision \"" + revision + "\"");
+  error.hint = commits.empty()
+                   ? "in a shallow clone, fetch it first"
+                   : "several remotes have that branch; name one, as REMOTE/" + revision;
+  return error;
 }
 
 // The target of a pull request, or else the branch that is built: CI systems detach HEAD.
