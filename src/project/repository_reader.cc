@@ -12,6 +12,7 @@
 #include "project/coverage/flux_paths.h"
 #include "project/coverage/outside_releases.h"
 #include "project/discovery/repeated_objects.h"
+#include "project/gitops/application_sets.h"
 #include "project/gitops/release_renderer.h"
 #include "project/gitops/release_revisions.h"
 #include "project/gitops/release_sources.h"
@@ -292,7 +293,8 @@ std::string RepositoryReader::RepairerOf(const input::Document& document,
                                          const InvalidField& field) {
   // Where an invalid object is only a warning, it is enough that the variable's release is counted.
   const doc::Value* value = doc::Lookup(document.root, field.path);
-  if (!options_.validates && value != nullptr && value->is_string() &&
+  const bool fails = options_.validates || (options_.fails_invalid && !options_.reads_as_version_2);
+  if (!fails && value != nullptr && value->is_string() &&
       value->as_string().find("${") != std::string_view::npos)
     return {};
   return options_.gitops ? repairs_.Find(document, field) : std::string();
@@ -357,7 +359,27 @@ bool RepositoryReader::GetsNoNamespace(const input::Document& document) {
 
 // All reasons, so that one that a baseline accepts hides no other.
 std::vector<HoleReason> RepositoryReader::WhyUnchecked(const input::Document& release) {
-  const ReleasePlan plan = PlanRelease(release, index_);
+  std::vector<HoleReason> reasons;
+  base::Arena arena;
+  // An outside release that patches an input is recorded itself.
+  const std::vector<OutsideChange> changes = index_.ChangesTo(release);
+  const auto change = std::ranges::find(changes, false, &OutsideChange::is_by_release);
+  const std::string patched_by = change == changes.end() ? "" : change->file;
+  for (const input::Document& one : ExpandRelease(release, index_, arena)) {
+    for (HoleReason& reason : WhyUnchecked(one, patched_by)) {
+      if (one.kind != release.kind) {
+        reason.code.append(" in ").append(one.name());
+        reason.text.insert(0, "in its Application " + std::string(one.name()) + ", ");
+      }
+      reasons.push_back(std::move(reason));
+    }
+  }
+  return reasons;
+}
+
+std::vector<HoleReason> RepositoryReader::WhyUnchecked(const input::Document& release,
+                                                       const std::string& patched_by) {
+  const ReleasePlan plan = PlanRelease(release, index_, {&variables_});
   std::vector<HoleReason> reasons;
   const auto add = [&](const std::string& code, const std::string& text) {
     reasons.push_back({Gap::kRelease, code, text});
@@ -367,14 +389,11 @@ std::vector<HoleReason> RepositoryReader::WhyUnchecked(const input::Document& re
   if (!options_.render && !plan.charts.empty())
     add("local-chart", "its chart is local; use --render");
   std::ranges::copy(plan.unchecked, std::back_inserter(reasons));
-  if (plan.remote_charts.empty() || !plan.paths.empty() || !plan.charts.empty()) {
-    // An outside release that patches an input is recorded itself.
-    const std::vector<OutsideChange> changes = index_.ChangesTo(release);
-    const auto change = std::ranges::find(changes, false, &OutsideChange::is_by_release);
-    if (change != changes.end())
-      add("patched",
-          "it is patched by " + ShownPath(change->file) +
-              ", which was not applied; add that directory to the resources and use --render");
+  if (!patched_by.empty() &&
+      (plan.remote_charts.empty() || !plan.paths.empty() || !plan.charts.empty())) {
+    add("patched",
+        "it is patched by " + ShownPath(patched_by) +
+            ", which was not applied; add that directory to the resources and use --render");
   }
   for (const ReleasePlan::Path& path : plan.paths) {
     if (path.changes_objects() || bases_.contains(path.source)) continue;  // it was built whole

@@ -89,6 +89,10 @@ class RepositoryReader {
   void RecordChangedBases(const FoundFiles::Sorted& sorted,
                           const std::vector<input::InputFile>& files);
   std::vector<HoleReason> WhyUnchecked(const input::Document& release);
+  // For one release that is no expanded set. `patched_by` is the file of a patch that was not
+  // applied to it, or empty.
+  std::vector<HoleReason> WhyUnchecked(const input::Document& release,
+                                       const std::string& patched_by);
 
   SearchOptions options_;
   SearchFilter filter_;

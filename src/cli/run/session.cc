@@ -76,6 +76,7 @@ world::Options OptionsOf(const Args& args) {
 project::SearchOptions SearchOf(const Args& args) {
   project::SearchOptions search = args.search;
   search.whole_charts = std::ranges::count(args.apply.fail_on, "remote-charts") != 0;
+  search.fails_invalid = args.apply.validate == ValidateMode::kStrict;
   return search;
 }
 
@@ -350,6 +351,7 @@ void Session::ForEachResource(std::size_t threads, const Work& work,
         if (hides) *sink_.secrets() = visit.secrets.Take();
         sink_.About(&visit.document);
         ReportVariables(visit);
+        DropRepairableWarning(visit);
         TellProblems(visit);
         current_ = &visit;
         if (visit.is_usable) tell(visit);

@@ -202,6 +202,7 @@ class Session {
   void ChooseSchemas(Visit& visit) const;
   void ValidateWithCatalog(Visit& visit, const doc::Value& old_object,
                            engine::ManifestOptions options) const;
+  void DropRepairableWarning(Visit& visit);
   void AccountForRepairs(Visit& visit);
   void ReportRepairable();
   void WarnOfMissingNamespace(const Visit& visit);

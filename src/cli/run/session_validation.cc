@@ -144,6 +144,23 @@ void Session::AddValidation(Visit& visit, const Worker& worker) const {
       *visit.schemas->types, *visit.result, visit.arena);
 }
 
+// If something may add all the required fields that the object lacks, it is unchecked and no more.
+void Session::DropRepairableWarning(Visit& visit) {
+  const auto is_about_missing = [](const input::Diagnostic& problem) {
+    return problem.severity == input::Severity::kWarning &&
+           problem.error.code == base::ErrorCode::kRequired;
+  };
+  if (!visit.result || std::ranges::none_of(visit.problems, is_about_missing)) return;
+  bool is_repairable = false;
+  for (const validation::FieldError& error : visit.result->answer.validation.errors) {
+    if (error.reason != validation::Reason::kRequired) continue;
+    const project::InvalidField field{doc::ParsePath(error.source).value_or({}), true};
+    is_repairable = !inputs_.reader().RepairerOf(visit.document, field).empty();
+    if (!is_repairable) return;
+  }
+  if (is_repairable) std::erase_if(visit.problems, is_about_missing);
+}
+
 void Session::AccountForRepairs(Visit& visit) {
   std::string first;                           // without the value, which may be a secret
   std::map<std::string, std::string> reasons;  // by code

@@ -9,6 +9,7 @@
 #include "base/join.h"
 #include "project/discovery/other_tools.h"
 #include "project/files/file_kind.h"
+#include "project/gitops/application_sets.h"
 #include "project/gitops/release_fields.h"
 
 namespace portcullis::project {
@@ -157,14 +158,21 @@ std::set<std::string> ValuesFilesOfReleases(GitOpsIndex& index) {
       }
     }
   }
-  for (const GitOpsIndex::Object& object : index.OfKind("Application")) {
-    for (const doc::Value& source : ArgoSources(FieldAt(object.document.root, {"spec"}))) {
+  base::Arena arena;
+  std::vector<input::Document> applications;
+  for (const char* kind : {"Application", "ApplicationSet"}) {
+    for (const GitOpsIndex::Object& object : index.OfKind(kind))
+      std::ranges::move(ExpandRelease(object.document, index, arena),
+                        std::back_inserter(applications));
+  }
+  for (const input::Document& application : applications) {
+    for (const doc::Value& source : ArgoSources(FieldAt(application.root, {"spec"}))) {
       for (const doc::Value& file : doc::Items(FieldAt(source, {"helm"}), "valueFiles")) {
         const std::string_view name = file.is_string() ? file.as_string() : "";
         if (name.starts_with('$')) {  // another source
-          add(object.document, name.substr(name.find('/') + 1));
+          add(application, name.substr(name.find('/') + 1));
         } else if (!name.empty() && source.StringAt("chart").empty()) {
-          add(object.document, std::filesystem::path(source.StringAt("path")) / name);
+          add(application, std::filesystem::path(source.StringAt("path")) / name);
         }
       }
     }

@@ -11,6 +11,7 @@
 #include "input/document_stream.h"
 #include "project/coverage/chart_coverage.h"
 #include "project/files/file_kind.h"
+#include "project/gitops/application_sets.h"
 #include "project/gitops/release_revisions.h"
 #include "project/gitops/release_sources.h"
 #include "project/gitops/releases.h"
@@ -207,7 +208,8 @@ class OutsideSearch {
              ", which was not applied; add that directory to the resources and use --render";
     }
     if (release.object.document.kind.ends_with("Set"))
-      return "it may deploy the resources with changes, and its generators are not evaluated";
+      return "it may deploy the resources with changes; add this file to the resources and use "
+             "--render";
     return "it deploys the resources with an overlay, patches, values or a namespace, which was "
            "not applied; add this file and its path to the resources and use --render";
   }
@@ -253,9 +255,12 @@ class OutsideSearch {
     for (const Release& release : releases_) outside.insert(release.object.path);
     for (const GitOpsIndex::Object& object : index_.Releases()) {
       if (!object.is_input || outside.contains(object.path)) continue;
-      ReleasePlan plan = PlanRelease(object.document, index_);
-      for (ReleasePlan::Path& planned : plan.paths) selected_->merge(planned.parts);
-      for (const ReleasePlan::Chart& chart : plan.charts) selected_->insert(chart.directory);
+      base::Arena arena;
+      for (const input::Document& release : ExpandRelease(object.document, index_, arena)) {
+        ReleasePlan plan = PlanRelease(release, index_);
+        for (ReleasePlan::Path& planned : plan.paths) selected_->merge(planned.parts);
+        for (const ReleasePlan::Chart& chart : plan.charts) selected_->insert(chart.directory);
+      }
     }
     return selected_->contains(path);
   }

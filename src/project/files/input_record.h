@@ -70,6 +70,9 @@ struct HoleReason {
   // Baselines store it, so it never changes, and holds no path from the working directory.
   std::string code;
   std::string text;  // for people
+  // The values, patches or templates that nothing has checked, as texts. A baseline accepts the
+  // hole only while they stay as they are.
+  std::vector<std::string> unread = {};
 };
 
 // One thing that was not checked.

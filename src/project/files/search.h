@@ -37,10 +37,18 @@ struct SearchOptions {
   std::string default_namespace = {};            // of a chart whose release names none
   std::vector<std::string> flux_variables = {};  // NAME=VALUE
   std::vector<std::string> kustomize_flags = {};
-  bool fetch_charts = false;  // with `render`: pull remote charts and dependencies
-  bool whole_charts = false;  // a chart that lacks a dependency gives no objects
-  bool cache = true;          // see cache.h
-  bool validates = false;     // the command is `validate`
+  bool fetch_charts = false;   // with `render`: pull remote charts and dependencies
+  bool whole_charts = false;   // a chart that lacks a dependency gives no objects
+  bool cache = true;           // see cache.h
+  bool validates = false;      // the command is `validate`
+  bool fails_invalid = false;  // an invalid object fails the run, and is not only warned of
+  // Leaves unchecked what the releases that wrote baseline versions 1 and 2 left unchecked, such as
+  // ApplicationSets. Such a baseline has no entries for what is behind those inputs.
+  bool reads_as_version_2 = false;
+
+  // Whether to take what kubectl and Flux take, although YAML and Kustomize do not: a repeated key,
+  // and a kustomization that lists a file outside its directory.
+  bool IsLenient() const { return validates || (gitops && !reads_as_version_2); }
 };
 
 class SearchFilter final : public input::FolderFilter {

@@ -142,6 +142,19 @@ Substituted FluxVariables::PostBuildOf(const Release& kustomization) {
   return result;
 }
 
+// A source of variables may have variables itself. They stay unknown unless one Kustomization sets
+// them all.
+Value FluxVariables::AsDeployed(const GitOpsIndex::Object& source) {
+  const Value& written = source.document.root;
+  std::vector<const VariableScope*> scopes;
+  for (const std::size_t number : roots_.Of(source.path))
+    scopes.push_back(kustomizations_[number].scope);
+  if (scopes.size() != 1 || scopes[0] == nullptr || index_.options().reads_as_version_2)
+    return written;
+  const Substituted deployed = Substitute(written, *scopes[0], arena_);
+  return deployed.unresolved.empty() ? deployed.object : written;
+}
+
 const VariableScope* FluxVariables::MakeScope(const Release& kustomization) {
   const Substituted inherited = PostBuildOf(kustomization);
   const Value& post_build = inherited.object;
@@ -168,7 +181,7 @@ const VariableScope* FluxVariables::MakeScope(const Release& kustomization) {
     }
     scope.files.push_back(source->path);
     if (source->document.kind == "Secret") scope.secrets.push_back(source->document.root);
-    for (const auto& [name, value] : DataOf(source->document.root)) set(name, value);
+    for (const auto& [name, value] : DataOf(AsDeployed(*source))) set(name, value);
   }
   if (const Value listed = FieldAt(post_build, {"substitute"}); listed.is_map()) {
     for (const auto& [name, value] : listed.as_map()) {
@@ -235,8 +248,8 @@ bool FluxVariables::Deploys(std::string_view input) {
   return !roots_.empty() && !roots_.Of(SourcePath(input)).empty();
 }
 
-std::vector<Substituted> FluxVariables::Variants(const input::Document& document,
-                                                 base::Arena& arena) {
+std::vector<Substituted> FluxVariables::VariantsByScope(const input::Document& document,
+                                                        base::Arena& arena) {
   std::vector<Substituted> variants;
   // The items of a List share one text, which must not be searched once for each of them.
   const bool has_variables =
@@ -245,10 +258,6 @@ std::vector<Substituted> FluxVariables::Variants(const input::Document& document
   if (!has_variables) return variants;
   for (const VariableScope* scope : ScopesOf(document.input)) {
     Substituted variant = Substitute(document.root, *scope, arena);
-    const auto is_same = [&](const Substituted& other) {
-      return other.unknown.size() == variant.unknown.size() &&
-             doc::DataEqual(other.object, variant.object);
-    };
     if (scope->mode == VariableScope::Mode::kTypedFields && !variants.empty()) {
       // A plain release. Its form is checked as written, unless a field cannot hold the variable.
       if (variant.scope != nullptr) {
@@ -258,7 +267,19 @@ std::vector<Substituted> FluxVariables::Variants(const input::Document& document
       }
       variant.scope = scope;
     }
-    if (variant.scope == nullptr) continue;
+    if (variant.scope != nullptr) variants.push_back(std::move(variant));
+  }
+  return variants;
+}
+
+std::vector<Substituted> FluxVariables::Variants(const input::Document& document,
+                                                 base::Arena& arena) {
+  std::vector<Substituted> variants;
+  for (Substituted& variant : VariantsByScope(document, arena)) {
+    const auto is_same = [&](const Substituted& other) {
+      return other.unknown.size() == variant.unknown.size() &&
+             doc::DataEqual(other.object, variant.object);
+    };
     const auto same = std::ranges::find_if(variants, is_same);
     if (same == variants.end()) {
       variants.push_back(std::move(variant));

@@ -30,6 +30,9 @@ class FluxVariables {
   // The object as each Kustomization deploys it; empty if it has no variables.
   std::vector<Substituted> Variants(const input::Document& document, base::Arena& arena);
 
+  // The same, but with one variant for each Kustomization, also if their results are equal.
+  std::vector<Substituted> VariantsByScope(const input::Document& document, base::Arena& arena);
+
   // Whether a Kustomization applies the objects of this file or rendered output.
   bool Deploys(std::string_view input);
 
@@ -54,6 +57,7 @@ class FluxVariables {
   void AddPath(std::size_t number, const std::string& directory, const doc::Value& spec);
   void ResolvePath(std::size_t number, bool guesses);
   Substituted PostBuildOf(const Release& kustomization);
+  doc::Value AsDeployed(const GitOpsIndex::Object& source);
   const VariableScope* MakeScope(const Release& kustomization);
   std::vector<const VariableScope*> ScopesOf(std::string_view input);
 

@@ -10,6 +10,7 @@
 #include "input/document_stream.h"
 #include "input/source_names.h"
 #include "project/files/file_kind.h"
+#include "project/gitops/application_sets.h"
 #include "project/gitops/chart_render.h"
 #include "project/gitops/release_fields.h"
 #include "project/gitops/release_sources.h"
@@ -47,7 +48,7 @@ std::function<base::Result<std::string>()> ReleaseRenderer::BuilderOf(const std:
   const auto is_flux = [](const GitOpsIndex::Object& one) {
     return IsRelease(one.document.api_version, one.document.kind);
   };
-  if (!options_.validates || !options_.kustomize_flags.empty() ||
+  if (!options_.IsLenient() || !options_.kustomize_flags.empty() ||
       !KustomizeBuild(graph, root, edits).NeedsWholeRepository() ||
       std::ranges::none_of(index_.OfKind("Kustomization"), is_flux))
     return [this, directory, edits] { return context_.builds.Build(directory, edits); };
@@ -168,35 +169,46 @@ ReleaseRenderer::Output ReleaseRenderer::Run(std::vector<input::InputFile> files
 void ReleaseRenderer::AddRelease(input::Document release, const std::set<std::string>& bases,
                                  Round& round) {
   const std::string id = ReleaseId(release);
+  std::vector<Substituted> variants;
+  // Variables that leave the release alike may still give it different values.
+  if (options_.gitops) variants = variables_.VariantsByScope(release, context_.arena);
+  if (variants.empty()) variants.emplace_back().object = release.root;
+  for (const Substituted& variant : variants) {
+    release.root = variant.object;
+    for (const input::Document& one : ExpandRelease(release, index_, context_.arena)) {
+      ReleasePlan plan = PlanRelease(one, index_, {&variables_, variant.scope});
+      for (ReleasePlan::Chart& chart : plan.charts)
+        std::ranges::copy(variant.unknown, std::back_inserter(chart.unknown));
+      AddPlan(plan, one, id, bases, round);
+    }
+  }
+}
+
+void ReleaseRenderer::AddPlan(const ReleasePlan& plan, const input::Document& release,
+                              const std::string& owner, const std::set<std::string>& bases,
+                              Round& round) {
   const auto shown = [&](const std::filesystem::path& path) {
     return (release.input.starts_with('/') ? path : path.lexically_proximate(AbsolutePath(".")))
         .string();
   };
-  std::vector<Substituted> variants;
-  if (options_.gitops) variants = variables_.Variants(release, context_.arena);
-  if (variants.empty()) variants.emplace_back().object = release.root;
-  for (const Substituted& variant : variants) {
-    release.root = variant.object;
-    const ReleasePlan plan = PlanRelease(release, index_);
-    for (const ReleasePlan::Chart& chart : plan.charts) {
-      round.charts.insert(chart.directory);
-      const std::string source = chart.directory.empty()
-                                     ? std::string(input::RenderedSource(release.input))
-                                     : shown(chart.directory);
-      AddChart(chart, source, round).unknown = variant.unknown;
-    }
-    for (const ReleasePlan::Path& path : plan.paths) {
-      (path.changes_objects() ? round.changed : round.unchanged)
-          .insert(path.parts.begin(), path.parts.end());
-      if (!path.changes_objects() && !bases.contains(path.source)) continue;
-      Build& build = AddPath(path, shown(path.source), round);
-      build.release = release.name();
-      if (build.owners.empty()) build.editor = release;
-      build.owners.insert(id);
-      build.edits = path.edits;
-      build.declared_in = SourcePath(release.input);
-      if (path.changes_objects()) build.parts = path.parts;
-    }
+  for (const ReleasePlan::Chart& chart : plan.charts) {
+    round.charts.insert(chart.directory);
+    const std::string source = chart.directory.empty()
+                                   ? std::string(input::RenderedSource(release.input))
+                                   : shown(chart.directory);
+    AddChart(chart, source, round).unknown = chart.unknown;
+  }
+  for (const ReleasePlan::Path& path : plan.paths) {
+    (path.changes_objects() ? round.changed : round.unchanged)
+        .insert(path.parts.begin(), path.parts.end());
+    if (!path.changes_objects() && !bases.contains(path.source)) continue;
+    Build& build = AddPath(path, shown(path.source), round);
+    build.release = release.name();
+    if (build.owners.empty()) build.editor = release;
+    build.owners.insert(owner);
+    build.edits = path.edits;
+    build.declared_in = SourcePath(release.input);
+    if (path.changes_objects()) build.parts = path.parts;
   }
 }
 

@@ -97,6 +97,8 @@ class ReleaseRenderer {
   bool BuildKustomizations(const std::vector<std::string>& directories);
   Round Plan(const std::vector<input::InputFile>& files, const FoundFiles::Sorted& sorted);
   void AddRelease(input::Document release, const std::set<std::string>& bases, Round& round);
+  void AddPlan(const ReleasePlan& plan, const input::Document& release, const std::string& owner,
+               const std::set<std::string>& bases, Round& round);
   void ScanCrds(std::span<const input::InputFile> files);
   Build& AddChart(ReleasePlan::Chart chart, const std::string& shown, Round& round);
   Build& AddPath(const ReleasePlan::Path& path, const std::string& shown, Round& round);

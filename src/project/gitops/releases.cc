@@ -1,15 +1,19 @@
 #include "project/gitops/releases.h"
 
 #include <algorithm>
+#include <deque>
 #include <filesystem>
+#include <iterator>
 #include <utility>
 
 #include "functions/crypto.h"
 #include "input/document_stream.h"
 #include "json/json.h"
 #include "project/discovery/found_files.h"
+#include "project/gitops/application_sets.h"
 #include "project/gitops/argo_source.h"
 #include "project/gitops/flux_values.h"
+#include "project/gitops/referenced_objects.h"
 #include "project/gitops/release_fields.h"
 #include "project/graph/build.h"
 #include "project/graph/graph.h"
@@ -95,8 +99,11 @@ constexpr std::string_view kSomeRevision = "0123456789ab";
 
 class ReleasePlanner {
  public:
-  ReleasePlanner(const input::Document& release, GitOpsIndex& index)
-      : release_(release), spec_(FieldAt(release.root, {"spec"})), index_(index) {}
+  ReleasePlanner(const input::Document& release, GitOpsIndex& index, ReferencedObjects& references)
+      : release_(release),
+        spec_(FieldAt(release.root, {"spec"})),
+        index_(index),
+        references_(references) {}
 
   ReleasePlan Plan() {
     if (!IsUnsupportedRelease(release_.api_version, release_.kind)) CheckFields(release_);
@@ -113,7 +120,8 @@ class ReleasePlanner {
     } else if (release_.kind == "FluxInstance") {
       AddFluxInstance();
     } else if (release_.kind == "ApplicationSet") {
-      Unchecked("kind", "its generators are not evaluated");
+      const auto applications = ApplicationsOf(release_, index_, arena_);
+      Unchecked("kind", applications.ok() ? "it was not expanded" : applications.error().message);
     } else {
       for (const Value& source : ArgoSources(spec_)) AddArgoSource(source);
     }
@@ -232,14 +240,31 @@ class ReleasePlanner {
                      "its values file " + path.string() + " is outside the chart");
   }
 
-  bool AddValuesFrom(const Value& reference, FluxValues& values) {
+  // The chart is still rendered, and only results that depend on the variable are skipped.
+  void NoteUnresolved(const Substituted& source, const std::string& name, const std::string& key,
+                      ReleasePlan::Chart& chart) {
+    if (index_.options().reads_as_version_2) return;
+    const auto is_in_key = [&key](const auto& one) {
+      return one.path.empty() || one.path.back().key == key;
+    };
+    std::ranges::copy_if(source.unknown, std::back_inserter(chart.unknown), is_in_key);
+    const auto variable = std::ranges::find_if(source.unresolved, is_in_key);
+    if (variable == source.unresolved.end()) return;
+    plan_.unchecked.push_back({Gap::kVariable, "values-from:" + name,
+                               "in its values from " + name + ", " + variable->reason});
+  }
+
+  bool AddValuesFrom(const Value& reference, FluxValues& values, ReleasePlan::Chart& chart) {
     const std::string kind(reference.StringAt("kind", "ConfigMap"));
     const std::string name(reference.StringAt("name"));
     const bool optional = IsTrue(FieldAt(reference, {"optional"}));
     const std::string subject = "its values in " + kind + " " + name;
     const GitOpsIndex::Object* source = index_.Find(kind, name, release_);
-    auto data = DataOf(source == nullptr ? Value::Null() : source->document.root);
+    const Substituted deployed =
+        source == nullptr ? Substituted() : references_.AsDeployed(source->document);
+    auto data = DataOf(deployed.object);
     const std::string key(reference.StringAt("valuesKey", "values.yaml"));
+    NoteUnresolved(deployed, name, key, chart);
     if (source != nullptr && optional && !data.contains(key)) return true;
     if (!data[key]) {
       Unchecked("values-from:" + name, subject + " are missing, ambiguous, patched or encrypted");
@@ -258,7 +283,9 @@ class ReleasePlanner {
       return nullptr;
     }
     CheckFields(source->document);
-    return &source->document;
+    input::Document& deployed = sources_.emplace_back(source->document);
+    deployed.root = references_.AsDeployed(source->document).object;
+    return &deployed;
   }
 
   // Flux may refuse or choose another artifact than the one that `helm pull` gets. That one is
@@ -348,7 +375,7 @@ class ReleasePlanner {
     options.release = FluxReleaseName(release_);
     FluxValues values(FieldAt(spec_, {"values"}));
     for (const Value& reference : doc::Items(spec_, "valuesFrom")) {
-      if (!AddValuesFrom(reference, values)) return;
+      if (!AddValuesFrom(reference, values, chart)) return;
     }
     values.AddTo(options);
     const auto is_on = [this](const char* action, const char* field) {
@@ -475,6 +502,8 @@ class ReleasePlanner {
   const input::Document& release_;
   Value spec_;
   GitOpsIndex& index_;
+  ReferencedObjects& references_;
+  std::deque<input::Document> sources_;  // of the chart, as they are deployed
   base::Arena arena_;
   ReleasePlan plan_;
 };
@@ -491,8 +520,25 @@ bool IsRelease(std::string_view api_version, std::string_view kind) {
          api_version.starts_with("argoproj.io/");
 }
 
-ReleasePlan PlanRelease(const input::Document& release, GitOpsIndex& index) {
-  return ReleasePlanner(release, index).Plan();
+ReleasePlan PlanRelease(const input::Document& release, GitOpsIndex& index,
+                        const ReferenceVariables& references) {
+  constexpr int kMostForms = 256;
+  ReferencedObjects objects(references.variables, references.scope);
+  ReleasePlan plan = ReleasePlanner(release, index, objects).Plan();
+  for (int forms = 1; objects.NextForm(); ++forms) {
+    if (forms == kMostForms) {
+      plan.unchecked.push_back(
+          {Gap::kVariable, "forms", "Flux's variables give its values too many forms"});
+      break;
+    }
+    ReleasePlan other = ReleasePlanner(release, index, objects).Plan();
+    std::ranges::move(other.charts, std::back_inserter(plan.charts));
+    for (HoleReason& reason : other.unchecked) {
+      if (std::ranges::count(plan.unchecked, reason.code, &HoleReason::code) == 0)
+        plan.unchecked.push_back(std::move(reason));
+    }
+  }
+  return plan;
 }
 
 std::string SyncDirectory(const input::Document& instance, GitOpsIndex& index) {

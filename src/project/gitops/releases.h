@@ -12,6 +12,7 @@
 
 #include "project/files/input_record.h"
 #include "project/gitops/gitops_index.h"
+#include "project/gitops/substitution.h"
 #include "project/render/charts.h"
 #include "project/render/render.h"
 
@@ -33,6 +34,7 @@ struct ReleasePlan {
     bool is_upgraded = true;          // Argo CD renders every sync as an installation
     bool has_other_values = false;    // that are not applied here
     std::string build_metadata = {};  // a placeholder for what Flux appends to the chart's version
+    std::vector<UnknownField> unknown = {};  // Flux variables in its values that have no value
   };
   // Manifests that the release deploys.
   struct Path {
@@ -49,7 +51,18 @@ struct ReleasePlan {
   std::vector<HoleReason> remote_charts = {};  // that are not fetched, and so not among `charts`
 };
 
-ReleasePlan PlanRelease(const input::Document& release, GitOpsIndex& index);
+class FluxVariables;
+
+// How Flux substitutes in the objects that a release refers to.
+struct ReferenceVariables {
+  FluxVariables* variables = nullptr;    // null: they are read as written
+  const VariableScope* scope = nullptr;  // that the release itself was substituted with, if any
+};
+
+// If several Kustomizations deploy a referenced object, the plan has a chart for each of its forms.
+// An ApplicationSet is unchecked: see ExpandRelease.
+ReleasePlan PlanRelease(const input::Document& release, GitOpsIndex& index,
+                        const ReferenceVariables& references = {});
 
 // The directory from which a FluxInstance syncs its cluster; empty if it is not in this repository.
 std::string SyncDirectory(const input::Document& instance, GitOpsIndex& index);
