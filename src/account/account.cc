@@ -1,6 +1,7 @@
 #include "account/account.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "account/flow.h"
 #include "autogen/rule_body.h"
@@ -100,6 +101,13 @@ std::vector<std::string> PathsOfCel(std::string_view expression) {
   std::vector<std::string> out;
   for (const auto& [path, read] : rule.reads) out.push_back(path);
   return out;
+}
+
+Texts VariablesOfCel(std::string_view expression) {
+  Rule rule;
+  Tracker tracker(rule);
+  tracker.Cel(expression);
+  return std::move(tracker.undefined_variables);
 }
 
 Outside OutsideOf(const Value& document) {

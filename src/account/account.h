@@ -57,6 +57,13 @@ struct Read {
   // Outside of messages, it decides something other than by being equal to one of `constants`, or
   // by starting with one. So no list of values reaches all that the rule may do with it.
   bool has_other_tests = false;
+
+  // How much of a map or list may decide a result, besides its members that have a path of their
+  // own.
+  bool is_whole = false;       // all of it: it is compared, or passed to a function
+  bool is_enumerated = false;  // it is counted or iterated: the keys of a map, the length of a list
+  bool is_ordered = false;     // an item is picked by its position
+  Texts tested_keys;           // whose presence `in` asks about
 };
 
 // A list item that a write leads through.
@@ -116,6 +123,7 @@ struct Rule {
   Texts constants;  // all strings of its fields and expressions, other than messages
   Texts products;   // the kinds or resources that it generates, or changes as targets
   bool checks_pod_security = false;
+  bool has_unknown_reads = false;  // it may read fields of the object that `reads` lacks
 
   std::set<Resource> resources;  // that it looks up by name
   Texts api_paths;               // that it gets
@@ -137,6 +145,9 @@ Rule ClassicRule(const doc::Value& document, const doc::Value& rule);
 
 // What one expression reads.
 std::vector<std::string> PathsOfCel(std::string_view expression);
+
+// The names of the `variables` that one expression uses.
+Texts VariablesOfCel(std::string_view expression);
 
 Outside OutsideOf(const doc::Value& document);
 // Whether some constant of the document has this text in it.

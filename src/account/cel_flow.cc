@@ -70,13 +70,14 @@ class CelReader {
   Flow Loop(const cel::Comprehension& loop) {
     const Flow range = Visit(loop.range);
     for (Flow::Entry* read : range.reads) read->second.is_list = true;
+    tracker_.Enumerate(range, /*by_position=*/!loop.iter_var2.empty());
     Flow out = Visit(loop.init);
     const std::string_view names[] = {loop.accu_var, loop.iter_var, loop.iter_var2};
     Tracker::Scope hidden;
     for (const std::string_view name : names) {
       if (const auto outer = tracker_.scope.find(name); outer != tracker_.scope.end())
         hidden.insert(*outer);
-      tracker_.scope[std::string(name)] = name == loop.accu_var ? out : range;
+      tracker_.scope[std::string(name)] = name == loop.accu_var ? out : range.Nested(-1);
     }
     if (!loop.iter_var2.empty()) tracker_.scope[std::string(loop.iter_var)].texts = Flow().texts;
     out.Add(Visit(loop.step));
@@ -98,7 +99,10 @@ class CelReader {
       if (is_kind) kinds = part.texts;
       is_kind = number++ % 2 == 0 && part.texts.front() == "kind";
     }
-    if (expr.kind == cel::ExprKind::kMap) out.kinds = std::move(kinds);
+    if (expr.kind == cel::ExprKind::kList) return out.Nested(1);
+    // What is later selected from the map is no member of its values.
+    tracker_.UseWhole(out);
+    out.kinds = std::move(kinds);
     return out;
   }
 
@@ -135,7 +139,7 @@ class CelReader {
     std::optional<std::string> item;
     for (const cel::Child& child : ast_.children(expr)) {
       if (!is_object) {
-        Visit(child.expr);
+        tracker_.UseWhole(Visit(child.expr));
       } else if (child.field == "name" && !path.ends_with("metadata") && expr.count > 1) {
         const std::string name = Visit(child.expr).texts.front();
         item = IsKnown(name) ? name : std::string(kAnyStep);
@@ -213,7 +217,10 @@ class CelReader {
       if (!std::exchange(is_selected, true)) out = member;
       out.Join(member);
     }
-    if (is_selected) return out;
+    if (is_selected) {
+      if (!std::ranges::all_of(key.texts, IsKnown)) tracker_.UseWhole(operand);
+      return out;
+    }
     // The key comes from a list of constants, or from the request.
     tracker_.NoteOtherTest(key);
     for (const std::string& name : key.constants) {
@@ -222,8 +229,34 @@ class CelReader {
     }
     for (Flow::Entry* read : operand.reads)
       read->second.is_indexed = read->second.is_indexed || !key.reads.empty();
-    if (out.reads.empty()) out.Add(operand);
+    if (out.reads.empty()) {
+      tracker_.Enumerate(operand, /*by_position=*/true);
+      out.Add(operand.Nested(-1));
+    } else if (!IsConstant(key)) {
+      tracker_.UseWhole(operand);
+    }
     return out;
+  }
+
+  // Whether the value is certainly one of its constants. A long list of those was cut short.
+  static bool IsConstant(const Flow& value) {
+    constexpr std::size_t kMostConstants = 100;
+    return !value.is_computed && value.reads.empty() && !value.constants.empty() &&
+           value.constants.size() <= kMostConstants;
+  }
+
+  // Notes how much of its arguments a function or comparison can see.
+  void UseArguments(std::string_view name, const std::vector<Flow>& args) {
+    if (name == "orValue" || name == "or") return;
+    const auto is_null = [](const Flow& arg) { return arg.is_null && arg.reads.empty(); };
+    if ((name == "_==_" || name == "_!=_") && std::ranges::any_of(args, is_null)) return;
+    if (name == "size") return tracker_.Enumerate(args[0]);
+    if (name == "@in" && IsConstant(args[0])) {
+      for (Flow::Entry* entry : args.back().reads)
+        entry->second.tested_keys.insert(args[0].constants.begin(), args[0].constants.end());
+      return;
+    }
+    for (const Flow& arg : args) tracker_.UseWhole(arg);
   }
 
   Flow Call(const cel::Expr& expr) {
@@ -234,7 +267,10 @@ class CelReader {
     if (name.find_first_of("_@") != 0 && !name.ends_with('_')) tracker_.rule.calls.insert(name);
     if (args.empty() || name == "_&&_" || name == "_||_" || name == "!_" || name == "hasValue")
       return {};
-    if (std::optional<Flow> result = LibraryCall(name, args)) return *std::move(result);
+    if (std::optional<Flow> result = LibraryCall(name, args)) {
+      UseArguments(name, args);
+      return *std::move(result);
+    }
     if (args.size() == 1 && (name == "dyn" || name == "string" || name == "value")) return args[0];
     if (args.size() == 2 && (name == "_?._" || name == "_[_]" || name == "_[?_]"))
       return Index(expr, args[0], args[1]);
@@ -256,8 +292,10 @@ class CelReader {
       read.is_counted = read.is_counted || name == "size";
       read.is_folded = read.is_folded || name == "lowerAscii" || name == "upperAscii";
     }
+    UseArguments(name, args);
     Flow out;
     for (const Flow& arg : args) out.Add(arg);
+    if (name == "size") out.nestings.clear();  // a number holds nothing of the value
     const bool selects = name == "orValue" || name == "or";
     const bool tests_equality = name == "_==_" || name == "_!=_" || name == "@in" ||
                                 (name == "startsWith" && args.back().reads.empty());
@@ -285,7 +323,10 @@ Flow Tracker::Cel(std::string_view text) {
   options.two_variable_macros = options.sort_by_macro = options.bind_macro = true;
   cel::Ast ast;
   cel::Issues issues;
-  if (!cel::Parse(text, options, ast, issues)) return {};
+  if (!cel::Parse(text, options, ast, issues)) {
+    rule.has_unknown_reads = true;
+    return {};
+  }
   return CelReader(*this, ast).Visit(ast.root);
 }
 

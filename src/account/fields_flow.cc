@@ -90,6 +90,7 @@ class RuleReader {
         Data(key);
         out.Add(Data(member));
       }
+      tracker_.UseWhole(out);  // what is later selected from the map is no member of its values
     }
     --depth_;
     return out;
@@ -173,7 +174,8 @@ class RuleReader {
         const Inside inside(*this, "list", list);
         const Flow elements = tracker_.Query(list.as_string(), nullptr);
         for (Flow::Entry* read : elements.reads) read->second.is_list = true;
-        tracker_.scope["element"] = tracker_.scope["element" + std::to_string(loops_++)] = elements;
+        tracker_.scope["element"] = tracker_.scope["element" + std::to_string(loops_++)] =
+            elements.Nested(-1);
       }
       for (const Value& entry : doc::Items(map, "context")) ContextEntry(entry);
       for (const auto& [name, value] : map.as_map()) {
@@ -190,6 +192,9 @@ class RuleReader {
 
   void ClassicField(std::string_view key, const Value& value) {
     AddOutside(key, value);
+    if (key == "assert" || key == "manifests" || key == "imageExtractors" ||
+        (key == "elementScope" && value.is_bool() && !value.as_bool()))
+      rule_.has_unknown_reads = true;
     if (key == "generate" || key == "targets" || key == "cloneList" ||
         tracker_.place == "generate/foreach") {
       ForMaps(value, [&](const Value& map) {
@@ -229,6 +234,7 @@ class RuleReader {
       const Flow side = Data(value);
       if (name.as_string() == "key" || name.as_string() == "value") sides.Add(side);
     }
+    tracker_.UseWhole(sides);
     tracker_.Relate(sides);
   }
 
@@ -270,7 +276,7 @@ class RuleReader {
   }
 
   void ApiCall(const Value& call) {
-    Data(FieldOf(call, "data"));
+    tracker_.UseWhole(Data(FieldOf(call, "data")));
     if (const Value service = FieldOf(call, "service"); service.is_map()) {
       Data(service);
       tracker_.AddUrl(tracker_.Template(service.StringAt("url")));
@@ -376,6 +382,7 @@ class RuleReader {
     } else {
       Flow sides = Data(pattern);
       sides.Add(at);
+      tracker_.UseWhole(sides);
       tracker_.Relate(sides);
     }
     --depth_;

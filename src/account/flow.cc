@@ -68,8 +68,15 @@ Flow Flow::Of(const doc::Value& constant) {
   return out;
 }
 
+Flow Flow::Nested(int depth) const {
+  Flow out = *this;
+  for (Nesting& nesting : out.nestings) nesting.depth += depth;
+  return out;
+}
+
 void Flow::Add(const Flow& other) {
   AddDistinct(reads, other.reads);
+  AddDistinct(nestings, other.nestings);
   AddDistinct(constants, other.constants);
   AddDistinct(kinds, other.kinds);
   is_http = is_http || other.is_http;
@@ -115,22 +122,23 @@ Flow Tracker::At(std::string_view path) {
     entry = &*rule.reads.try_emplace(std::string(path.substr(0, end))).first;
     Touch(*entry);
   }
-  return {.reads = {entry}};
+  return Flow::Of(*entry);
 }
 
 Flow Tracker::Select(const Flow& from, std::string_view name) {
   Flow out{.constants = from.constants, .is_computed = from.is_computed};
   if (name == "items") out.kinds = from.kinds;
+  if (from.reads.size() == kMaxParts) rule.has_unknown_reads = true;
   for (Flow::Entry* entry : from.reads) {
     const std::string& path = entry->first;
     if (entry->second.is_image || (path == "lookup" && name == "items")) {
-      out.Add({.reads = {entry}});
+      out.Add(Flow::Of(*entry));
     } else if (path == "request" && (name == "object" || name == "oldObject")) {
       out.Add(At(name));
     } else if (path.size() < kMaxTextSize) {
       Flow::Entry& member = *rule.reads.try_emplace(Below(path, name)).first;
       Touch(member);
-      out.Add({.reads = {&member}});
+      out.Add(Flow::Of(member));
     }
   }
   return out;
@@ -141,6 +149,8 @@ Flow Tracker::Variable(std::string_view name) {
     for (Flow::Entry* entry : known->second.reads) entry->second.places.insert(place);
     return known->second;
   }
+  if (constexpr std::string_view kPrefix = "variables."; name.starts_with(kPrefix))
+    undefined_variables.emplace(name.substr(kPrefix.size()));
   if (name == "http") return {.is_http = true};
   if (name == "images") {
     Flow out;
@@ -165,6 +175,24 @@ void Tracker::Relate(const Flow& parts, bool tests_equality) const {
 void Tracker::NoteOtherTest(const Flow& value) const {
   if (IsMessage(place)) return;
   for (Flow::Entry* entry : value.reads) entry->second.has_other_tests = true;
+}
+
+void Tracker::UseWhole(const Flow& value) const {
+  if (IsMessage(place)) return;
+  if (value.nestings.size() == kMaxParts) rule.has_unknown_reads = true;
+  for (const Flow::Nesting& nesting : value.nestings) nesting.entry->second.is_whole = true;
+}
+
+// A path has no step for an item, so what enumerates an item uses the whole list.
+void Tracker::Enumerate(const Flow& value, bool by_position) const {
+  if (IsMessage(place)) return;
+  if (value.nestings.size() == kMaxParts) rule.has_unknown_reads = true;
+  for (const auto& [entry, depth] : value.nestings) {
+    Read& read = entry->second;
+    read.is_whole = read.is_whole || depth < 0 || (depth > 0 && by_position);
+    read.is_enumerated = read.is_enumerated || depth == 0;
+    read.is_ordered = read.is_ordered || by_position;
+  }
 }
 
 Flow Tracker::Constant(const doc::Value& value) {

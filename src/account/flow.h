@@ -20,7 +20,15 @@ namespace portcullis::account {
 struct Flow {
   using Entry = std::pair<const std::string, Read>;
 
+  // One of `reads`, and how many lists are around it: 1 in `[x]`, and -1 for an item of `x`.
+  struct Nesting {
+    Entry* entry;
+    int depth;
+    bool operator==(const Nesting&) const = default;
+  };
+
   std::vector<Entry*> reads = {};
+  std::vector<Nesting> nestings = {};  // of those reads whose value it may hold
   std::vector<std::string> constants = {};
   std::vector<std::string> kinds = {};  // or resources, of the objects that it is
   // As a string, with kUnknown for the computed parts. Add leaves it alone.
@@ -31,6 +39,9 @@ struct Flow {
   bool is_computed = false;  // it may be something other than one of `reads` and `constants`
 
   static Flow Of(const doc::Value& constant);
+  static Flow Of(Entry& read) { return {.reads = {&read}, .nestings = {{&read, 0}}}; }
+  // With 1, a list of such values. With -1, an item of this list.
+  Flow Nested(int depth) const;
   void Add(const Flow& other);
   // The string `*this + other`.
   void Append(const Flow& other);
@@ -50,6 +61,9 @@ class Tracker {
   // The parts are compared with each other, or are the arguments of one function.
   void Relate(const Flow& parts, bool tests_equality = true) const;
   void NoteOtherTest(const Flow& value) const;
+  // These set Read::is_whole, and Read::is_enumerated or Read::is_ordered.
+  void UseWhole(const Flow& value) const;
+  void Enumerate(const Flow& value, bool by_position = false) const;
   Flow Constant(const doc::Value& value);
   void AddUrl(const Flow& url);
   void AddPatchOperation(const Flow& op, const Flow& pointer,
@@ -63,9 +77,10 @@ class Tracker {
 
   Rule& rule;
   Scope scope;
-  std::string here;        // the path that `{{@}}` means
-  std::string place;       // the field that is being read
-  std::size_t source = 0;  // a hash of it
+  Texts undefined_variables;  // the NAME of each `variables.NAME` that was not in scope
+  std::string here;           // the path that `{{@}}` means
+  std::string place;          // the field that is being read
+  std::size_t source = 0;     // a hash of it
 
  private:
   void Touch(Flow::Entry& entry) const;

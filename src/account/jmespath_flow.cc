@@ -32,14 +32,20 @@ class JmespathReader {
       case Kind::kValueProjection:
       case Kind::kSubexpression:
       case Kind::kPipe: {
-        const Flow left = Visit(*node.children[0], current);
-        if (node.kind == Kind::kFilterProjection) Visit(*node.children[2], &left);
-        if (node.kind == Kind::kFilterProjection || node.kind == Kind::kProjection) {
+        Flow left = Visit(*node.children[0], current);
+        const bool projects =
+            node.kind == Kind::kFilterProjection || node.kind == Kind::kProjection;
+        if (projects) {
           for (Flow::Entry* read : left.reads) read->second.is_list = true;
         }
+        if (node.kind == Kind::kValueProjection) tracker_.UseWhole(left);
+        if (node.kind == Kind::kIndexExpression) tracker_.Enumerate(left, /*by_position=*/true);
+        if (projects || node.kind == Kind::kIndexExpression) left = left.Nested(-1);
+        if (node.kind == Kind::kFilterProjection)
+          tracker_.Enumerate(Visit(*node.children[2], &left));  // an empty map is false
         Flow out;
         out.Add(Visit(*node.children[1], &left));
-        return out;
+        return projects ? out.Nested(1) : out;
       }
       case Kind::kCurrentNode:
         return current == nullptr ? Here() : *current;
@@ -49,7 +55,24 @@ class JmespathReader {
   }
 
  private:
-  Flow Here() { return tracker_.here.empty() ? Flow() : tracker_.At(tracker_.here); }
+  Flow Here() {
+    if (!tracker_.here.empty()) return tracker_.At(tracker_.here);
+    tracker_.rule.has_unknown_reads = true;
+    return {};
+  }
+
+  // Notes how much of its operands a node can see.
+  void UseOperands(const jmespath::syntax::Node& node, const Flow& operands, bool has_null) {
+    using Kind = jmespath::syntax::Kind;
+    const bool is_call = node.kind == Kind::kFunctionExpression;
+    if ((is_call && node.name == "length") || node.kind == Kind::kNotExpression ||
+        node.kind == Kind::kAndExpression) {
+      tracker_.Enumerate(operands);
+    } else if ((is_call && node.name != "not_null") || node.kind == Kind::kMultiSelectHash ||
+               (node.kind == Kind::kComparator && !has_null)) {
+      tracker_.UseWhole(operands);
+    }
+  }
 
   // A string with variables in it.
   Flow Quoted(const jmespath::syntax::Node& node) const {
@@ -71,6 +94,12 @@ class JmespathReader {
       const Flow part = Visit(*child, current);
       has_null = has_null || part.is_null;
       out.Add(part);
+    }
+    UseOperands(node, out, has_null);
+    if (is_call && node.name == "length") out.nestings.clear();  // a number holds nothing of it
+    if (node.kind == Kind::kMultiSelectList) out = out.Nested(1);
+    if (node.kind == Kind::kFlatten) {
+      for (Flow::Nesting& nesting : out.nestings) nesting.depth = std::min(nesting.depth, 0);
     }
     const bool folds =
         node.name == "to_lower" || node.name == "to_upper" || node.name == "equal_fold";
@@ -100,12 +129,16 @@ Flow ReadPieces(Tracker& tracker, const std::vector<variables::Piece>& pieces,
     if (!piece.hole.empty())
       holes.push_back(ReadPieces(tracker, piece.hole.front().pieces, nullptr));
   }
-  for (const Flow& hole : holes) tracker.NoteOtherTest(hole);
+  for (const Flow& hole : holes) {
+    tracker.NoteOtherTest(hole);
+    tracker.UseWhole(hole);
+  }
   Flow out;
   const auto tree = jmespath::syntax::Parse(text);
   if (tree.ok() && text != kUnknown)
     return JmespathReader(tracker, holes).Visit((*tree)->root(), current);
   // A variable supplies a part of the expression itself.
+  if (!IsMessage(tracker.place)) tracker.rule.has_unknown_reads = true;
   for (const Flow& hole : holes) out.Add(hole);
   return out;
 }

@@ -1,67 +1,194 @@
-#include "project/findings/excuses.h"
+#include "baseline/excuses.h"
 
+#include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include "base/count_text.h"
 #include "base/join.h"
+#include "baseline/digests.h"
+#include "baseline/file.h"
 #include "project/system/output_file.h"
 #include "project/system/paths.h"
 
-namespace portcullis::project {
+namespace portcullis::baseline {
+namespace {
+
+using project::OutputError;
+
+std::size_t CountIn(const std::vector<Entry>& entries, Section section) {
+  std::size_t count = 0;
+  for (const Entry& entry : entries)
+    count += entry.id.section == section ? static_cast<std::size_t>(entry.count) : 0;
+  return count;
+}
+
+}  // namespace
+
+Excuses::Excuses(ExcuseOptions options, input::Diagnostics& problems)
+    : options_(std::move(options)) {
+  Load(problems);
+}
 
 void Excuses::Load(input::Diagnostics& problems) {
-  if (options_.baseline.empty()) return;
-  if (!Exists(options_.baseline)) {
-    if (options_.update_baseline) return;
+  File file;
+  if (project::Exists(options_.baseline)) {
+    const std::size_t before = problems.size();
+    file = Read({.path = options_.baseline}, problems);
+    is_readable_ = problems.size() == before;
+  } else if (!options_.baseline.empty() && !options_.update_baseline) {
     base::Error missing = OutputError(options_.baseline, "baseline file not found");
     missing.hint = "create it with --update-baseline";
     problems.push_back({input::Severity::kError, std::move(missing)});
-    return;
   }
-  input::Diagnostics found = baseline_.Read(options_.baseline);
-  is_readable_ = found.empty();
-  problems.insert(problems.end(), found.begin(), found.end());
+  // These are the entries that an update by this run would convert, so one update ends it.
+  const auto is_unconverted = [&](const Entry& entry) {
+    const Scope& scope = entry.scope;
+    return file.version < kVersion ||
+           (entry.version < kVersion && entry.id.section == Section::kUnchecked &&
+            (scope.environment.empty() || scope.environment == options_.scope.environment) &&
+            (scope.command.empty() || scope.command == options_.scope.command) && Covers(entry.id));
+  };
+  needs_earlier_reading_ =
+      !options_.update_baseline && std::ranges::any_of(file.entries, is_unconverted);
+  std::vector<Entry> current;
+  std::vector<Entry> earlier;
+  for (Entry& entry : file.entries) {
+    const bool is_earlier = entry.version < kVersion && entry.id.section == Section::kFindings;
+    (is_earlier ? earlier : current).push_back(std::move(entry));
+  }
+  Coverage& coverage = *this;
+  comparison_.emplace(std::move(current), options_.scope, coverage);
+  earlier_.emplace(std::move(earlier), options_.scope.environment, coverage);
 }
 
-void Excuses::Start(const input::Document& document, std::string resource) {
+bool Excuses::IsGone(const Identity& entry) {
+  return resources_.IsGone(entry.source, entry.object);
+}
+
+bool Excuses::IsDefinedOutsideInputs(const Identity& entry) {
+  return resources_.IsDefinedOutsideInputs(entry.object);
+}
+
+bool Excuses::Covers(const Identity& entry) {
+  if (entry.section != Section::kFindings)
+    return is_whole_ && options_.looks_for(entry.check) && inputs_.IsCovered(entry.source);
+  return met_resources_.contains(entry.object) && policies_.contains(entry.check) &&
+         (entry.source.empty() || met_sources_.contains(entry.source) || IsGone(entry));
+}
+
+void Excuses::Have(const std::string& policy) {
+  policies_.insert(policy);
+  ignores_.Have(policy);
+}
+
+void Excuses::Start(const input::Document& document, std::string name, std::string stable_name) {
   if (options_.allow_ignores) ignores_.Start(document);
   if (options_.baseline.empty()) return;
   document_ = document;
-  resource_ = std::move(resource);
-  source_ = options_.is_cluster ? std::string(kClusterSource) : sources_.Of(document);
+  name_ = std::move(name);
+  stable_name_ = std::move(stable_name);
+  source_ = options_.is_cluster ? kClusterSource : resources_.Of(document);
   has_unnamed_source_ = has_unnamed_source_ || source_ == kStdinSource || options_.is_cluster;
-  baseline_.Meet(resource_, source_);
+  met_resources_.insert({name_, stable_name_});
+  met_sources_.insert(source_);
 }
 
-std::string Excuses::ReasonFor(std::string_view policy, std::string_view rule,
-                               std::string_view path, std::string_view digest, bool is_detail,
-                               bool is_error) {
-  if (options_.allow_ignores) {
-    const std::string* reason = ignores_.ReasonFor(policy, rule, path);
-    if (reason != nullptr) return *reason;
-  }
-  if (options_.baseline.empty()) return {};
-  const FindingId id{std::string(policy), std::string(rule),
-                     resource_,           StablePath(document_.root, path),
-                     std::string(digest), source_};
-  const Baseline::Match match = baseline_.Covers(
-      id, digest.empty() || is_error ? ValueDigest(document_.root, path) : "", is_detail, is_error);
-  const bool is_old = match == Baseline::Match::kOld;
-  if (match == Baseline::Match::kNew) {
-    for (std::string& source : baseline_.OtherSources(id)) other_sources_.insert(std::move(source));
-  } else if (!is_old) {
+// Entries for this very source decide. Otherwise the object may have moved here, or be new.
+bool Excuses::UsesCurrentVersion(const std::string& policy) const {
+  if (options_.baseline.empty()) return false;
+  const Identity id{.check = policy, .object = stable_name_, .source = source_};
+  return options_.update_baseline || comparison_->HasEntriesIn(id) ||
+         (comparison_->HasEntriesAnywhere(id) &&
+          !earlier_->HasEntriesAnywhere({.check = policy, .object = name_}));
+}
+
+bool Excuses::UsesEarlierVersion(const std::string& policy) const {
+  return !UsesCurrentVersion(policy) ||
+         (options_.update_baseline &&
+          earlier_->HasEntriesAnywhere({.check = policy, .object = name_}));
+}
+
+const std::string* Excuses::IgnoreFor(const Finding& finding) {
+  return options_.allow_ignores ? ignores_.ReasonFor(finding.policy, finding.rule, finding.path)
+                                : nullptr;
+}
+
+std::string Excuses::Conclude(Match match, const Identity& id,
+                              std::vector<std::string> other_sources) {
+  std::ranges::move(other_sources, std::inserter(other_sources_, other_sources_.end()));
+  if (match == Match::kChanged && id.field.empty()) {
+    changed_values_.push_back(OutputError(
+        options_.baseline, "a field that the rule reads has changed for " + id.ToString()));
+    changed_values_.back().hint = "fix the object, or accept it as it is with --update-baseline";
+  } else if (match == Match::kChanged) {
     changed_values_.push_back(OutputError(
         options_.baseline, "the baseline records a different value for " + id.ToString()));
     changed_values_.back().hint = "fix the field, or accept its new value with --update-baseline";
   }
-  return is_old || options_.update_baseline ? "in " + options_.baseline : std::string();
+  return match == Match::kAccepted || options_.update_baseline ? "in " + options_.baseline
+                                                               : std::string();
 }
 
-bool Excuses::IsSuppressedInVersion1(const std::string& policy, std::string_view rule,
-                                     std::string_view path) {
-  return (options_.allow_ignores && ignores_.ReasonFor(policy, rule, path) != nullptr) ||
-         baseline_.CoversInVersion1(
-             {policy, std::string(rule), resource_, StablePath(document_.root, path)});
+std::string Excuses::ReasonFor(const Finding& finding, const doc::Value& object) {
+  if (const std::string* reason = IgnoreFor(finding)) return *reason;
+  Identity id{.check = std::string(finding.policy),
+              .part = std::string(finding.rule),
+              .object = stable_name_,
+              .field = StablePath(object, finding.path),
+              .digest = finding.digest,
+              .value = finding.value,
+              .source = source_};
+  // Items without a name may change places. Their value tells them apart.
+  if (!id.value.empty()) id.field = WithoutIndexes(std::move(id.field));
+  if (!finding.is_detail) ++findings_;
+  const Match match = comparison_->Observe({id});
+  return Conclude(
+      match, id, match == Match::kNew ? comparison_->OtherSources(id) : std::vector<std::string>());
+}
+
+Identity Excuses::EarlierIdentityOf(const Finding& finding) const {
+  return {.check = std::string(finding.policy),
+          .part = std::string(finding.rule),
+          .object = name_,
+          .field = StablePath(document_.root, finding.path),
+          .digest = finding.digest,
+          .source = source_};
+}
+
+std::string Excuses::EarlierReasonFor(const Finding& finding, bool is_error) {
+  if (const std::string* reason = IgnoreFor(finding)) return *reason;
+  if (options_.baseline.empty()) return {};
+  Identity id = EarlierIdentityOf(finding);
+  if (id.digest.empty() || is_error) id.value = ValueDigest(document_.root, finding.path);
+  const Match match = earlier_->Covers(id, finding.is_detail, is_error);
+  return Conclude(match, id,
+                  match == Match::kNew ? earlier_->OtherSources(id) : std::vector<std::string>());
+}
+
+bool Excuses::UsesVersion1(const std::string& policy) const {
+  return !options_.update_baseline &&
+         earlier_->HasVersion1({.check = policy, .object = name_, .source = source_});
+}
+
+bool Excuses::IsSuppressedInVersion1(const Finding& finding) {
+  return IgnoreFor(finding) != nullptr || earlier_->CoversInVersion1(EarlierIdentityOf(finding));
+}
+
+// What an inline ignore suppresses is charged to no entry, and would look lost.
+bool Excuses::TakeLostDigest(const Finding& finding) {
+  const Identity id = EarlierIdentityOf(finding);
+  if (!earlier_->TakeLostDigest(id) || has_ignores() || options_.update_baseline) return false;
+  Conclude(Match::kChanged, {.check = id.check, .part = id.part, .object = id.object}, {});
+  return true;
+}
+
+Match Excuses::Observe(Observation observed) {
+  if (options_.baseline.empty() || observed.id.source.empty()) return Match::kNew;
+  observed.id.source = inputs_.Of(observed.id.source);
+  for (Identity& id : observed.earlier) id.source = observed.id.source;
+  const Match match = comparison_->Observe(observed);
+  return options_.update_baseline ? Match::kAccepted : match;
 }
 
 void Excuses::FinishIgnores(input::Diagnostics& problems) {
@@ -70,44 +197,42 @@ void Excuses::FinishIgnores(input::Diagnostics& problems) {
   problems.insert(problems.end(), ignores_.problems().begin(), ignores_.problems().end());
 }
 
-void Excuses::Finish(input::Diagnostics& problems, base::ErrorList& notes,
-                     const std::string& holes) {
+void Excuses::Finish(bool is_whole, input::Diagnostics& problems, base::ErrorList& notes) {
   FinishIgnores(problems);
+  is_whole_ = is_whole;
   if (options_.baseline.empty()) return;
-  if (options_.update_baseline) return WriteBaseline(problems, holes);
-  const auto loose = [&](const std::string& what, const std::string& how = "") {
-    notes.push_back(OutputError(options_.baseline, "some baseline entries suppress " + what));
-    notes.back().hint = "rewrite the file with --update-baseline " + how + "to make it stricter";
-  };
-  if (const std::size_t count = baseline_.tolerated(); count != 0) {
-    const std::string hidden = base::CountText(count, "violation", "violations");
-    notes.push_back(OutputError(
-        options_.baseline, "this version 1 baseline hides " + hidden + " that it does not list"));
-    notes.back().hint =
-        "rewrite it with --update-baseline to make it stricter: any later violation then fails the "
-        "run";
-  } else if (baseline_.without_value() != 0) {
-    loose("any value of their field");
-  } else if (baseline_.without_source() != 0) {
-    loose("their finding in any file", "on all inputs ");
-  }
-  if (baseline_.without_digest() != 0) loose("any validation error of their field");
+  if (options_.update_baseline) return WriteBaseline(problems);
+  NoteLooseEntries(notes);
   NoteSources(notes);
   notes.insert(notes.end(), changed_values_.begin(), changed_values_.end());
-  const std::vector<FindingId> outdated = baseline_.Outdated();
-  if (outdated.empty()) return;
-  const std::string gone = base::CountText(
-      outdated.size(), "baseline finding no longer occurs: --update-baseline removes it",
-      "baseline findings no longer occur: --update-baseline removes them");
-  base::Error note =
-      OutputError(options_.baseline, gone + (options_.lists ? "" : " (-v lists them)"));
-  if (options_.lists) note.hint = base::Join(outdated, "\n    ", &FindingId::ToString);
-  notes.push_back(std::move(note));
+  NoteOutdated(notes);
+}
+
+void Excuses::NoteLooseEntries(base::ErrorList& notes) const {
+  const EarlierFindings::Leniency& leniency = earlier_->leniency();
+  const std::size_t before = notes.size();
+  const auto loose = [&](const std::string& what, const std::string& how = "") {
+    notes.push_back(OutputError(options_.baseline, what));
+    notes.back().hint = "rewrite the file with --update-baseline " + how + "to make it stricter";
+  };
+  const std::string some = "some baseline entries suppress ";
+  if (leniency.tolerated != 0) {
+    loose("this version 1 baseline hides " +
+          base::CountText(leniency.tolerated, "violation", "violations") +
+          " that it does not list");
+  } else if (leniency.without_value != 0) {
+    loose(some + "any value of their field");
+  } else if (leniency.without_source != 0) {
+    loose(some + "their finding in any file", "on all inputs ");
+  }
+  if (leniency.without_digest != 0) loose(some + "any validation error of their field");
+  if (notes.size() == before && (needs_earlier_reading_ || leniency.accepted != 0))
+    loose("an earlier release wrote entries of this baseline, and they can hide new violations");
 }
 
 void Excuses::NoteSources(base::ErrorList& notes) const {
   constexpr std::size_t kMostSources = 3;
-  if (baseline_.moved() != 0) {
+  if (earlier_->leniency().moved + comparison_->moved() != 0) {
     notes.push_back(OutputError(options_.baseline,
                                 "some baseline entries suppress a finding in another file, because "
                                 "their source no longer defines the resource"));
@@ -126,7 +251,28 @@ void Excuses::NoteSources(base::ErrorList& notes) const {
             "give each stream its own baseline";
 }
 
-void Excuses::WriteBaseline(input::Diagnostics& problems, const std::string& holes) {
+void Excuses::NoteOutdated(base::ErrorList& notes) const {
+  std::vector<Identity> findings = earlier_->Outdated();
+  std::ranges::move(comparison_->Outdated(), std::back_inserter(findings));
+  const std::size_t holes =
+      std::erase_if(findings, [](const Identity& id) { return id.section != Section::kFindings; });
+  if (!findings.empty()) {
+    const std::string gone = base::CountText(
+        findings.size(), "baseline finding no longer occurs: --update-baseline removes it",
+        "baseline findings no longer occur: --update-baseline removes them");
+    notes.push_back(
+        OutputError(options_.baseline, gone + (options_.lists ? "" : " (-v lists them)")));
+    if (options_.lists) notes.back().hint = base::Join(findings, "\n    ", &Identity::ToString);
+  }
+  if (holes == 0) return;
+  notes.push_back(OutputError(
+      options_.baseline,
+      base::CountText(
+          holes, "unchecked input or warning no longer occurs: --update-baseline removes it",
+          "unchecked inputs or warnings no longer occur: --update-baseline removes them")));
+}
+
+void Excuses::WriteBaseline(input::Diagnostics& problems) {
   if (!is_readable_) {
     base::Error kept =
         OutputError(options_.baseline, "the file is not a valid baseline and was not overwritten");
@@ -134,18 +280,33 @@ void Excuses::WriteBaseline(input::Diagnostics& problems, const std::string& hol
     problems.push_back({input::Severity::kError, std::move(kept)});
     return;
   }
-  const std::string findings = base::CountText(baseline_.found(), "finding", "findings");
+  std::vector<Entry> entries = comparison_->Observed();
+  std::vector<std::string> holes;
+  if (const std::size_t count = CountIn(entries, Section::kUnchecked); count != 0)
+    holes.push_back(base::CountText(count, "unchecked input", "unchecked inputs"));
+  if (const std::size_t count = CountIn(entries, Section::kWarnings); count != 0)
+    holes.push_back(base::CountText(count, "warning", "warnings"));
+  const std::string also = holes.empty() ? "" : "; also " + base::Join(holes, " and ");
+  const std::string findings = base::CountText(findings_, "finding", "findings");
   if (options_.dry_run) {
     confirmation_ =
-        options_.baseline + ": baseline not written (dry run); this run has " + findings;
+        options_.baseline + ": baseline not written (dry run); this run has " + findings + also;
     return;
   }
-  if (auto written = WriteWhole(options_.baseline, baseline_.Text() + holes); !written.ok()) {
+  std::vector<Entry> kept = earlier_->Kept();
+  std::ranges::move(comparison_->Kept(), std::back_inserter(kept));
+  entries.insert(entries.end(), kept.begin(), kept.end());
+  if (auto written = project::WriteWhole(options_.baseline, Write(std::move(entries)));
+      !written.ok()) {
     problems.push_back({input::Severity::kError, written.TakeError()});
     return;
   }
   confirmation_ = options_.baseline + ": baseline written, with " + findings;
-  if (const std::size_t others = baseline_.untouched(); others != 0) {
+  std::erase_if(kept, [this](const Entry& entry) {
+    return !entry.scope.environment.empty() &&
+           entry.scope.environment != options_.scope.environment;
+  });
+  if (const std::size_t others = CountIn(kept, Section::kFindings); others != 0) {
     confirmation_ += " from this run, and " + std::to_string(others) + " kept for resources or " +
                      "policies outside it; remove the file first to start over";
   }
@@ -153,6 +314,7 @@ void Excuses::WriteBaseline(input::Diagnostics& problems, const std::string& hol
     confirmation_ += options_.is_cluster ? "; give each cluster its own baseline"
                                          : "; give each stream its own baseline";
   }
+  confirmation_ += also;
 }
 
-}  // namespace portcullis::project
+}  // namespace portcullis::baseline

@@ -1,103 +1,152 @@
-#ifndef PORTCULLIS_PROJECT_FINDINGS_EXCUSES_H_
-#define PORTCULLIS_PROJECT_FINDINGS_EXCUSES_H_
+#ifndef PORTCULLIS_BASELINE_EXCUSES_H_
+#define PORTCULLIS_BASELINE_EXCUSES_H_
 
-// Why a finding of `apply` does not count: its author excused it in the manifest, or it stands in
-// the baseline. This is the one place where findings are taken away, between the evaluation and
-// everything that shows or counts them.
+// Why a finding, an unchecked input or a warning does not count: its author excused it in the
+// manifest, or the baseline accepts it. This is the one place where they are taken away, between
+// the evaluation and everything that shows or counts them. It reads and writes the baseline, and
+// tells the comparison what the run has covered.
 //
-//   Excuses excuses({.baseline = "baseline.yaml", .allow_ignores = true});
-//   excuses.Load(problems);
-//   excuses.Start(document, "Pod/default/web");     // for each resource
-//   std::string reason = excuses.ReasonFor("tag", "", "spec.containers[0].image");
-//   excuses.Finish(problems);
+//   Excuses excuses({.baseline = "baseline.yaml"}, problems);
+//   excuses.Start(document, "Pod/default/web", "Pod/default/web");     // for each resource
+//   std::string reason = excuses.ReasonFor({.policy = "tag", .path = "spec.hostPID"});
+//   excuses.Finish(problems, notes);
 //
 // Resources come one after the other. One thread.
 
+#include <cstddef>
+#include <functional>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "baseline/comparison.h"
+#include "baseline/coverage.h"
+#include "baseline/earlier_findings.h"
+#include "baseline/sources.h"
 #include "input/document.h"
-#include "project/findings/baseline.h"
 #include "project/findings/ignores.h"
 
-namespace portcullis::project {
+namespace portcullis::baseline {
 
 struct ExcuseOptions {
   std::string baseline;  // a file; empty: none
-  // Write all findings of this run to that file. They are old ones from then on.
+  // Write all that this run observes to that file. It is accepted from then on.
   bool update_baseline = false;
-  bool dry_run = false;                  // only say what the update would write
-  bool allow_ignores = false;            // comments and annotations in manifests
-  bool lists = false;                    // name what is only counted otherwise
-  bool is_cluster = false;               // the resources come from a cluster
-  std::vector<std::string> inputs = {};  // or from these paths
-  std::string environment = {};
+  bool dry_run = false;                     // only say what the update would write
+  bool allow_ignores = false;               // comments and annotations in manifests
+  bool lists = false;                       // name what is only counted otherwise
+  bool is_cluster = false;                  // the resources come from a cluster
+  std::vector<std::string> resources = {};  // or from these paths
+  std::vector<std::string> inputs = {};     // all paths that the run reads, also those of policies
+  Scope scope = {};
+  // Whether the run would find an unchecked input of this class. That of a warning is empty.
+  std::function<bool(std::string_view)> looks_for = [](std::string_view) { return true; };
 };
 
-class Excuses {
+// A violation in the current resource.
+struct Finding {
+  std::string_view policy;
+  std::string_view rule = {};
+  std::string_view path = {};  // with list indexes
+  std::string digest = {};
+  std::string value = {};
+  bool is_detail = false;  // summaries do not count it; see project::Violation
+};
+
+class Excuses : private Coverage {
  public:
-  explicit Excuses(ExcuseOptions options) : options_(std::move(options)) {}
-
   // Reads the baseline.
-  void Load(input::Diagnostics& problems);
+  Excuses(ExcuseOptions options, input::Diagnostics& problems);
+  Excuses(const Excuses&) = delete;
+  Excuses& operator=(const Excuses&) = delete;
+
+  // See project::SearchOptions::reads_as_version_2. An update reads everything.
+  bool needs_earlier_reading() const { return needs_earlier_reading_; }
+
   // A policy of this run: the baseline may hold findings of others.
-  void Have(const std::string& policy) {
-    baseline_.Have(policy);
-    ignores_.Have(policy);
-  }
-  // The caller also asks about the violations behind each finding (violations.h).
-  void RecordDetails() { baseline_.RecordDetails(); }
+  void Have(const std::string& policy);
   // Whether anything could suppress a finding of the current resource.
-  bool is_active() const { return !options_.baseline.empty() || !ignores_.empty(); }
+  bool is_active() const { return !options_.baseline.empty() || has_ignores(); }
+  bool has_ignores() const { return !ignores_.empty(); }
 
-  // The next resource, and how results name it.
-  void Start(const input::Document& document, std::string resource);
+  // The next resource as it is written, and how results name it. `stable_name` is the same without
+  // the hash of a Kustomize generator.
+  void Start(const input::Document& document, std::string name, std::string stable_name);
 
-  // Why the finding does not count; empty if it does. Each finding is asked about once.
-  // `is_error`: the digest names a validation error, which older entries do not record.
-  std::string ReasonFor(std::string_view policy, std::string_view rule, std::string_view path,
-                        std::string_view digest = {}, bool is_detail = false,
-                        bool is_error = false);
+  // Whether findings of the policy on the current resource are to be passed to ReasonFor, and
+  // whether to EarlierReasonFor. An update does both where it converts entries.
+  bool UsesCurrentVersion(const std::string& policy) const;
+  bool UsesEarlierVersion(const std::string& policy) const;
+
+  // Why the finding does not count; empty if it does. Each finding is asked about once. `object` is
+  // the resource as entries may record it.
+  std::string ReasonFor(const Finding& finding, const doc::Value& object);
+  // The same for a finding as version 2 lists them, whose value is not needed. `is_error`: the
+  // digest names a validation error, which older entries do not record.
+  std::string EarlierReasonFor(const Finding& finding, bool is_error = false);
+  // The reason of an inline ignore alone; null if there is none.
+  const std::string* IgnoreFor(const Finding& finding);
 
   // Whether version 1 entries decide about this policy on the current resource.
-  bool UsesVersion1(const std::string& policy) const {
-    return !options_.update_baseline &&
-           baseline_.HasVersion1({policy, {}, resource_, {}, {}, source_});
-  }
+  bool UsesVersion1(const std::string& policy) const;
   // Whether they, or an inline ignore, suppress one more such finding.
-  bool IsSuppressedInVersion1(const std::string& policy, std::string_view rule,
-                              std::string_view path);
+  bool IsSuppressedInVersion1(const Finding& finding);
+  // See EarlierFindings::TakeLostDigest.
+  bool TakeLostDigest(const Finding& finding);
 
-  const std::vector<doc::Value>& holes() const { return baseline_.holes(); }
+  // Whether the baseline accepts one more such unchecked input or warning, or is about to.
+  Match Observe(Observation observed);
+
   // Tells which inline ignores were of no use, once.
   void FinishIgnores(input::Diagnostics& problems);
-  // The same for all excuses. Writes the baseline when asked to, with `holes` at its end. What is
-  // no problem, but worth knowing, goes to `notes`.
-  void Finish(input::Diagnostics& problems, base::ErrorList& notes, const std::string& holes = {});
+  // The same for all excuses. Writes the baseline when asked to. `is_whole`: the run saw all of its
+  // inputs, without an error. What is no problem, but worth knowing, goes to `notes`.
+  void Finish(bool is_whole, input::Diagnostics& problems, base::ErrorList& notes);
 
   // After Finish: a line about the update of the baseline; empty if there was none.
   const std::string& confirmation() const { return confirmation_; }
 
  private:
+  bool IsGone(const Identity& entry) override;
+  bool Covers(const Identity& entry) override;
+  bool IsDefinedOutsideInputs(const Identity& entry) override;
+
+  void Load(input::Diagnostics& problems);
+  Identity EarlierIdentityOf(const Finding& finding) const;
+  std::string Conclude(Match match, const Identity& id, std::vector<std::string> other_sources);
+  void NoteLooseEntries(base::ErrorList& notes) const;
   void NoteSources(base::ErrorList& notes) const;
-  void WriteBaseline(input::Diagnostics& problems, const std::string& holes);
+  void NoteOutdated(base::ErrorList& notes) const;
+  void WriteBaseline(input::Diagnostics& problems);
 
   ExcuseOptions options_;
-  BaselineSources sources_{options_.baseline, options_.inputs};
-  Baseline baseline_{sources_, options_.environment};
-  bool has_unnamed_source_ = false;  // a resource came from a stream or a cluster
-  bool is_readable_ = true;          // nobody's policies are replaced by a baseline
-  Ignores ignores_;
-  input::Document document_;
-  std::string resource_;
+  Sources resources_{options_.baseline, options_.resources};
+  Sources inputs_{options_.baseline, options_.inputs};
+  std::optional<Comparison> comparison_;
+  std::optional<EarlierFindings> earlier_;
+  bool is_readable_ = true;  // nobody's policies are replaced by a baseline
+  bool needs_earlier_reading_ = false;
+  project::Ignores ignores_;
+
+  input::Document document_;  // the current resource
+  std::string name_;
+  std::string stable_name_;
   std::string source_;
+
+  std::set<std::string> policies_;  // that took part, as did the next two
+  std::set<std::string> met_resources_;
+  std::set<std::string> met_sources_;
+  bool is_whole_ = true;
+  bool has_unnamed_source_ = false;  // a resource came from a stream or a cluster
+
+  std::size_t findings_ = 0;             // of this run, old and new
   std::set<std::string> other_sources_;  // whose entries did not cover a finding alike
-  std::string confirmation_;
   base::ErrorList changed_values_;
+  std::string confirmation_;
 };
 
-}  // namespace portcullis::project
+}  // namespace portcullis::baseline
 
-#endif  // PORTCULLIS_PROJECT_FINDINGS_EXCUSES_H_
+#endif  // PORTCULLIS_BASELINE_EXCUSES_H_

@@ -1,21 +1,23 @@
-#include "cli/run/known_holes.h"
+#include "baseline/holes.h"
 
 #include <algorithm>
-#include <vector>
+#include <filesystem>
+#include <initializer_list>
+#include <set>
+#include <utility>
 
-#include "base/arena.h"
-#include "base/count_text.h"
 #include "base/join.h"
-#include "cli/run/found_notes.h"
-#include "cli/run/result_outputs.h"
+#include "baseline/digests.h"
 #include "doc/edit.h"
 #include "doc/path.h"
 #include "input/document_stream.h"
 #include "input/source_names.h"
+#include "project/gitops/releases.h"
+#include "project/graph/build.h"
 #include "project/system/paths.h"
 #include "report/findings.h"
 
-namespace portcullis::cli {
+namespace portcullis::baseline {
 namespace {
 
 // The innermost field that begins at or before the place.
@@ -47,25 +49,39 @@ doc::Path FieldAtPlace(const input::Document& object, const base::SourceSpan& pl
   return path;
 }
 
-std::string HoleLine(const HoleEntry& hole, const std::string& reason,
-                     const std::string& environment, const std::string& command,
-                     std::int64_t count) {
-  doc::MapBuilder entry;
-  const auto add = [&entry](std::string_view key, std::string_view text) {
-    if (!text.empty()) entry.Set(key, doc::Value::String(text));
-  };
-  add("environment", environment);
-  add("path", hole.path);
-  add("object", hole.object);
-  add("class", hole.gap);
-  add("code", hole.code);
-  add("field", hole.field);
-  add("digest", hole.digest);
-  if (count > 1) entry.Set("count", doc::Value::Int(count));
-  add("command", command);
-  add("reason", reason);
-  base::Arena arena;
-  return project::BaselineLine(entry.Build(arena));
+// Version 2 has the same identity with one of these digests, or in its older entries with none.
+Observation WithEarlier(Identity id, std::initializer_list<std::string> digests) {
+  Observation observed{.id = id};
+  for (const std::string& digest : digests) {
+    id.digest = digest;
+    observed.earlier.push_back(id);
+  }
+  id.digest.clear();
+  observed.earlier.push_back(std::move(id));
+  return observed;
+}
+
+// The file itself, or all that the directory is built from.
+std::set<std::string> FilesOfInput(project::Graph& graph, const std::string& path) {
+  const std::string root = project::AbsolutePath(path);
+  if (graph.ChartIn(root) == nullptr) return project::KustomizeBuild(graph, root, {}).paths();
+  std::set<std::string> files;
+  for (const std::string& file : project::VisibleFilesBelow(root)) {
+    if (file.ends_with(".yaml") || file.ends_with(".yml") ||
+        !graph.ChartAround(std::filesystem::path(file).parent_path()).empty())
+      files.insert(file);
+  }
+  return files;
+}
+
+// In the order of the texts, which does not depend on where the checkout lies.
+std::vector<std::string> TextsOf(const std::set<std::string>& files) {
+  std::vector<std::string> texts;
+  for (const std::string& file : files) {
+    if (project::IsFile(file)) texts.push_back(project::FileText(file));
+  }
+  std::ranges::sort(texts);
+  return texts;
 }
 
 }  // namespace
@@ -84,28 +100,59 @@ std::string CodeName(base::ErrorCode code) {
   return "refused";
 }
 
-KnownHoles::KnownHoles(const Args& args)
-    : args_(args),
-      own_(args.environment, args.evaluation.baseline_scope),
-      sources_(args.apply.baseline, InputPathsOf(args)) {}
-
-void KnownHoles::Read(std::span<const doc::Value> entries) {
-  for (const doc::Value& entry : entries) {
-    if (!entry.is_map()) continue;
-    const auto text = [&entry](std::string_view key) { return std::string(entry.StringAt(key)); };
-    const doc::Value* count = entry.Find("count");
-    constexpr std::int64_t kMostAlike = 1'000'000'000;
-    Counts& counts = holes_[{text("path"), text("object"), text("class"), text("code"),
-                             text("field"), text("digest")}];
-    counts.reason = text("reason");
-    counts.known[{text("environment"), text("command")}] +=
-        count != nullptr && count->is_int()
-            ? std::clamp<std::int64_t>(count->as_int(), 0, kMostAlike)
-            : 1;
+Observation ObserveHole(const project::Hole& hole) {
+  const project::Gap gap = hole.reason.gap;
+  Identity id{.section = Section::kUnchecked,
+              .check = std::string(project::kGapNames[static_cast<std::size_t>(gap)]),
+              .part = hole.reason.code,
+              .object = hole.object,
+              .source = std::string(hole.file)};
+  const doc::Value& object = hole.unread;
+  if (!object.is_map()) {
+    // The actions of a template may stand in comments, or parse as something else.
+    const std::vector<std::string>& texts = hole.reason.unread;
+    if (!texts.empty())
+      id.digest = gap == project::Gap::kTemplate ? TextsDigest(texts) : UnreadDigest(texts);
+    return WithEarlier(std::move(id), {});
   }
+  if (gap == project::Gap::kSchema) {
+    // Policies see every value of such an object, so only misspelt fields could hide in it.
+    const std::string fields = FieldsDigest(object);
+    id.digest = project::IsRelease(object.StringAt("apiVersion"), object.StringAt("kind"))
+                    ? ReleaseFieldsDigest(object)
+                    : fields;
+    return WithEarlier(std::move(id), {fields});
+  }
+  base::Arena arena;
+  id.digest = UnreadDigest(doc::WithoutEntry(arena, object, "metadata"));
+  return WithEarlier(std::move(id), {EarlierValuesDigest(object), FieldsDigest(object)});
 }
 
-const input::Document* KnownHoles::ObjectAt(const base::SourceSpan& place) {
+Observation ObserveError(const base::Error& error, const input::Document* object,
+                         project::Graph& graph, const std::string& baseline) {
+  Identity id{.section = Section::kUnchecked,
+              .check = std::string(kInvalidClass),
+              .part = CodeName(error.code),
+              .source = error.span.file};
+  if (object != nullptr) {
+    base::Arena arena;
+    id.source = object->input;
+    id.object = report::IdOf(object->root).ToString();
+    id.digest = ObjectDigest(WithoutSecretValues(object->root, arena));
+    return WithEarlier(std::move(id), {ObjectDigest(object->root)});
+  }
+  std::set<std::string> files = FilesOfInput(graph, id.source);
+  files.erase(project::AbsolutePath(baseline));
+  const std::string all = base::Join(TextsOf(files), "\n---\n");
+  for (const std::string& directory : graph.Kustomizations()) {
+    for (const std::string& file : project::SecretFilesOf(*graph.KustomizationIn(directory)))
+      files.erase(file);
+  }
+  id.digest = TextsDigest(TextsOf(files));
+  return WithEarlier(std::move(id), {ObjectDigest(doc::Value::String(all))});
+}
+
+const input::Document* WarningObserver::ObjectAt(const base::SourceSpan& place) {
   if (place.line == 0 || !project::IsFile(place.file)) return nullptr;
   if (std::exchange(parsed_, place.file) != place.file) {
     objects_.clear();
@@ -123,97 +170,24 @@ const input::Document* KnownHoles::ObjectAt(const base::SourceSpan& place) {
   return after == objects_.begin() ? nullptr : &after[-1];
 }
 
-HoleEntry KnownHoles::EntryOf(const base::Error& warning, const input::Document* object) {
-  HoleEntry entry{warning.span.file, {}, {}, CodeName(warning.code), warning.path};
+Observation WarningObserver::Observe(const base::Error& warning, const input::Document* object) {
+  Identity id{.section = Section::kWarnings,
+              .part = CodeName(warning.code),
+              .field = warning.path,
+              .source = warning.span.file};
   if (object == nullptr || object->file != warning.span.file) object = ObjectAt(warning.span);
-  if (object == nullptr) {
-    // Its path will be that of the whole chart.
-    if (const auto source = input::RenderedSource(entry.path);
-        source != entry.path && project::IsFile(std::string(source)))
-      entry.object = project::FileNameOf(source);
-    return entry;
+  if (object != nullptr) {
+    const std::string field =
+        warning.path.empty() ? doc::RenderPath(FieldAtPlace(*object, warning.span)) : warning.path;
+    id.source = object->input;
+    id.object = report::IdOf(object->root).ToString();
+    id.field = StablePath(object->root, field);
+    id.digest = ValueDigest(object->root, field);
+  } else if (const std::string source(input::RenderedSource(id.source));
+             source != id.source && project::IsFile(source)) {
+    id.object = project::FileNameOf(source);  // its source will be the whole chart
   }
-  const std::string field =
-      warning.path.empty() ? doc::RenderPath(FieldAtPlace(*object, warning.span)) : warning.path;
-  entry.path = object->input;
-  entry.object = report::IdOf(object->root).ToString();
-  entry.field = project::StablePath(object->root, field);
-  entry.digest = project::ValueDigest(object->root, field);
-  return entry;
+  return WithEarlier(id, {id.digest});
 }
 
-KnownHoles::Match KnownHoles::Covers(HoleEntry hole, const std::string& reason,
-                                     const std::string& older_digest) {
-  if (args_.apply.baseline.empty() || hole.path.empty()) return Match::kNew;
-  if (last_.first != hole.path) last_ = {hole.path, sources_.NameOf(hole.path)};
-  hole.path = last_.second;
-  // An entry with a coarser digest, or none, keeps its meaning until the file is updated.
-  for (const std::string& digest : {older_digest, std::string()}) {
-    if (args_.apply.update_baseline || IsKnown(hole)) break;
-    HoleEntry coarse = hole;
-    coarse.digest = digest;
-    if (IsKnown(coarse)) hole = std::move(coarse);
-  }
-  Counts& counts = holes_[hole];
-  if (counts.reason.empty()) counts.reason = JoinedLine(reason);
-  ++counts.found;
-  if (args_.apply.update_baseline || std::ranges::any_of(counts.known, [&](const auto& known) {
-        return Applies(known.first) && counts.found <= known.second;
-      }))
-    return Match::kOld;
-  if (!counts.known.empty()) return Match::kNew;
-  hole.digest.clear();
-  for (auto other = holes_.lower_bound(hole); other != holes_.end(); ++other) {
-    hole.digest = other->first.digest;
-    if (other->first != hole) break;
-    if (!other->second.known.empty()) return Match::kOtherValue;
-  }
-  return Match::kNew;
-}
-
-// `apply` and `validate` share a file, and meet different holes.
-bool KnownHoles::IsReplaced(const HoleEntry& hole, const Scope& scope,
-                            const LooksFor& looks_for) const {
-  return Applies(scope) && (scope.second.empty() || scope.second == own_.second) &&
-         (holes_.at(hole).found != 0 || (looks_for(hole.gap) && sources_.IsCovered(hole.path)));
-}
-
-std::size_t KnownHoles::Outdated(const LooksFor& looks_for) const {
-  std::size_t outdated = 0;
-  for (const auto& [hole, counts] : holes_) {
-    for (const auto& [scope, known] : counts.known)
-      outdated += counts.found < known && IsReplaced(hole, scope, looks_for) ? 1 : 0;
-  }
-  return outdated;
-}
-
-std::string KnownHoles::Text(const LooksFor& looks_for) const {
-  std::string unchecked;
-  std::string warnings;
-  for (const auto& [hole, counts] : holes_) {
-    std::map<Scope, std::int64_t> scopes;
-    for (const auto& known : counts.known) {
-      if (known.second != 0 && !IsReplaced(hole, known.first, looks_for)) scopes.insert(known);
-    }
-    if (counts.found != 0) scopes[own_] = counts.found;
-    for (const auto& [scope, count] : scopes)
-      (hole.gap.empty() ? warnings : unchecked) +=
-          HoleLine(hole, counts.reason, scope.first, scope.second, count);
-  }
-  return (unchecked.empty() ? "" : "unchecked:\n" + unchecked) +
-         (warnings.empty() ? "" : "warnings:\n" + warnings);
-}
-
-std::string KnownHoles::FoundText() const {
-  std::size_t unchecked = 0;
-  std::size_t warnings = 0;
-  for (const auto& [hole, counts] : holes_)
-    (hole.gap.empty() ? warnings : unchecked) += static_cast<std::size_t>(counts.found);
-  std::vector<std::string> parts;
-  if (unchecked != 0)
-    parts.push_back(base::CountText(unchecked, "unchecked input", "unchecked inputs"));
-  if (warnings != 0) parts.push_back(base::CountText(warnings, "warning", "warnings"));
-  return base::Join(parts, " and ");
-}
-
-}  // namespace portcullis::cli
+}  // namespace portcullis::baseline

@@ -1,4 +1,4 @@
-#include "project/findings/baseline_sources.h"
+#include "baseline/sources.h"
 
 #include <algorithm>
 #include <cstddef>
@@ -10,11 +10,11 @@
 #include "input/source_names.h"
 #include "project/files/search.h"
 
-namespace portcullis::project {
+namespace portcullis::baseline {
 namespace {
 
 std::filesystem::path ResolvedPath(const std::filesystem::path& path) {
-  return JoinPath(AbsolutePath(path), "");
+  return project::JoinPath(project::AbsolutePath(path), "");
 }
 
 bool IsAtOrBelow(const std::filesystem::path& path, const std::filesystem::path& directory) {
@@ -23,32 +23,32 @@ bool IsAtOrBelow(const std::filesystem::path& path, const std::filesystem::path&
 
 // Objects may move between the templates of a chart, so the chart is their source.
 std::filesystem::path RenderedDirectory(const std::filesystem::path& path) {
-  if (IsDirectory(path)) return path;
+  if (project::IsDirectory(path)) return path;
   for (auto at = path.parent_path(); at.has_relative_path(); at = at.parent_path()) {
-    if (Exists(at / "Chart.yaml")) return at;
+    if (project::Exists(at / "Chart.yaml")) return at;
   }
   return path;
 }
 
 }  // namespace
 
-BaselineSources::BaselineSources(const std::string& baseline, std::vector<std::string> inputs)
+Sources::Sources(const std::string& baseline, std::vector<std::string> inputs)
     : inputs_(std::move(inputs)) {
   if (!baseline.empty()) directory_ = ResolvedPath(baseline).parent_path();
 }
 
-const std::string& BaselineSources::Of(const input::Document& document) {
-  const std::string_view input = document.input.empty() ? document.file : document.input;
+const std::string& Sources::Of(std::string_view input) {
   if (last_.first != input) last_ = {std::string(input), NameOf(std::string(input))};
   return last_.second;
 }
 
-std::string BaselineSources::NameOf(const std::string& input) const {
+std::string Sources::NameOf(const std::string& input) const {
   const bool is_rendered = input.ends_with(input::kRenderedMark);
   std::filesystem::path path = input::RenderedSource(input);
   if (is_rendered) {
     path = RenderedDirectory(path);
-  } else if (input == "-" || input == "/dev/stdin" || !(IsFile(path) || IsDirectory(path))) {
+  } else if (input == "-" || input == "/dev/stdin" ||
+             !(project::IsFile(path) || project::IsDirectory(path))) {
     return std::string(kStdinSource);
   }
   std::string name = input::WithCloneUrls(path.string());
@@ -56,17 +56,17 @@ std::string BaselineSources::NameOf(const std::string& input) const {
   return is_rendered ? input::RenderedName(name, {}) : name;
 }
 
-bool BaselineSources::IsCovered(const std::string& source) const {
+bool Sources::IsCovered(const std::string& source) const {
   const auto covers = [&](const std::string& input) {
     const std::filesystem::path path =
         directory_ / input::LocalPathOf(std::string(input::RenderedSource(source)));
     if (source == kStdinSource) return NameOf(input) == source;
-    return !Exists(path) || IsAtOrBelow(ResolvedPath(path), ResolvedPath(input));
+    return !project::Exists(path) || IsAtOrBelow(ResolvedPath(path), ResolvedPath(input));
   };
   return std::ranges::any_of(inputs_, covers);
 }
 
-void BaselineSources::Contents::Read(const std::string& path) {
+void Sources::Contents::Read(const std::string& path) {
   input::DocumentStream stream({{.path = path}}, {.keep_limit = input::kKeepAll});
   for (input::Document document; stream.Next(&document);) {
     std::string name(document.name());
@@ -78,7 +78,7 @@ void BaselineSources::Contents::Read(const std::string& path) {
   is_complete = is_complete && stream.diagnostics().empty();
 }
 
-bool BaselineSources::Contents::MayDefine(const std::string& resource) const {
+bool Sources::Contents::MayDefine(const std::string& resource) const {
   const std::size_t first = resource.find('/');
   if (first == std::string::npos) return true;
   const std::size_t last = resource.rfind('/');
@@ -88,7 +88,7 @@ bool BaselineSources::Contents::MayDefine(const std::string& resource) const {
           found->second.contains(resource.substr(first + 1, last - first - 1)));
 }
 
-bool BaselineSources::IsGone(const std::string& source, const std::string& resource) {
+bool Sources::IsGone(const std::string& source, const std::string& resource) {
   if (source == kStdinSource || source == kClusterSource) return false;
   const std::string local = input::LocalPathOf(std::string(input::RenderedSource(source)));
   if (local.find("://") != std::string::npos) return false;  // not cloned in this run
@@ -101,23 +101,23 @@ bool BaselineSources::IsGone(const std::string& source, const std::string& resou
   return file->second.is_complete && !file->second.MayDefine(resource);
 }
 
-bool BaselineSources::IsDefinedOutsideInputs(const std::string& resource) {
+bool Sources::IsDefinedOutsideInputs(const std::string& resource) {
   if (outside_) return outside_->MayDefine(resource);
   Contents& outside = outside_.emplace(Contents{});
   // A stream or a cluster may stand for any of the files.
   if (inputs_.empty() || std::ranges::count(inputs_, "-") != 0) return false;
-  InputPaths inputs;
+  project::InputPaths inputs;
   inputs.Add(inputs_);
   const std::filesystem::path current = ResolvedPath(".");
   const std::vector<std::string> roots = {
       (IsAtOrBelow(current, directory_) ? directory_ : current).string()};
-  const SearchOptions options;
-  SearchFilter filter(options);
+  const project::SearchOptions options;
+  project::SearchFilter filter(options);
   input::Diagnostics unreadable;
   for (const input::InputFile& file : input::ExpandPaths(roots, &unreadable, &filter)) {
-    if (!inputs.Contains(AbsolutePath(file.path))) outside.Read(file.path);
+    if (!inputs.Contains(project::AbsolutePath(file.path))) outside.Read(file.path);
   }
   return outside.MayDefine(resource);
 }
 
-}  // namespace portcullis::project
+}  // namespace portcullis::baseline

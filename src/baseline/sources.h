@@ -1,5 +1,5 @@
-#ifndef PORTCULLIS_PROJECT_FINDINGS_BASELINE_SOURCES_H_
-#define PORTCULLIS_PROJECT_FINDINGS_BASELINE_SOURCES_H_
+#ifndef PORTCULLIS_BASELINE_SOURCES_H_
+#define PORTCULLIS_BASELINE_SOURCES_H_
 
 // Where the resource of a baseline entry is defined, and whether it still is. A source is a file, a
 // rendered directory or a git URL; paths are relative to the baseline. Sources are stored in
@@ -14,21 +14,21 @@
 #include <utility>
 #include <vector>
 
+#include "baseline/entry.h"
 #include "input/document.h"
 
-namespace portcullis::project {
+namespace portcullis::baseline {
 
-inline constexpr std::string_view kStdinSource = "(stdin)";  // or any other pipe
-inline constexpr std::string_view kClusterSource = "(cluster)";
-
-class BaselineSources {
+class Sources {
  public:
   // `inputs` are the paths of the resources of this run.
-  BaselineSources(const std::string& baseline, std::vector<std::string> inputs);
+  Sources(const std::string& baseline, std::vector<std::string> inputs);
 
-  const std::string& Of(const input::Document& document);
+  const std::string& Of(const input::Document& document) {
+    return Of(document.input.empty() ? document.file : document.input);
+  }
   // The same for the name of any input, also of a directory.
-  std::string NameOf(const std::string& input) const;
+  const std::string& Of(std::string_view input);
   // Whether the inputs include the source, or it is gone.
   bool IsCovered(const std::string& source) const;
   // Whether the source certainly no longer defines the resource (Kind/namespace/name).
@@ -46,6 +46,8 @@ class BaselineSources {
     bool is_complete = true;
   };
 
+  std::string NameOf(const std::string& input) const;
+
   std::filesystem::path directory_;  // of the baseline
   std::vector<std::string> inputs_;
   std::pair<std::string, std::string> last_{"-", kStdinSource};  // an input and its source
@@ -53,6 +55,6 @@ class BaselineSources {
   std::optional<Contents> outside_;
 };
 
-}  // namespace portcullis::project
+}  // namespace portcullis::baseline
 
-#endif  // PORTCULLIS_PROJECT_FINDINGS_BASELINE_SOURCES_H_
+#endif  // PORTCULLIS_BASELINE_SOURCES_H_

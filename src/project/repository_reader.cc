@@ -16,6 +16,7 @@
 #include "project/gitops/release_renderer.h"
 #include "project/gitops/release_revisions.h"
 #include "project/gitops/release_sources.h"
+#include "project/gitops/release_values.h"
 #include "project/graph/build.h"
 #include "project/system/output_file.h"
 
@@ -148,8 +149,10 @@ void RepositoryReader::RecordHidden(std::span<const std::string> paths,
       if (found_.IsReplaced(file) || std::ranges::any_of(files, is_same)) continue;
       found_.AddUncheckedRelease(
           hidden.file, InputUse::kResources,
-          {Gap::kRelease, "hidden",
-           "a release deploys this file, but a search omits hidden names; add it to the inputs"});
+          {Gap::kRelease,
+           "hidden",
+           "a release deploys this file, but a search omits hidden names; add it to the inputs",
+           {FileText(file)}});
     }
   }
 }
@@ -406,6 +409,12 @@ std::vector<HoleReason> RepositoryReader::WhyUnchecked(const input::Document& re
   }
   std::ranges::move(WhyOtherRevision(release, index_), std::back_inserter(reasons));
   std::ranges::copy(plan.remote_charts, std::back_inserter(reasons));
+  // What was rendered in spite of a reason has been checked with its values.
+  const bool is_rendered = options_.render && !(plan.charts.empty() && plan.paths.empty());
+  for (HoleReason& reason : reasons) {
+    if (reason.gap == Gap::kRemoteChart || (reason.gap == Gap::kRelease && !is_rendered))
+      reason.unread = ValuesOf(release, index_, variables_);
+  }
   return reasons;
 }
 

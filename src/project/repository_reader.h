@@ -55,6 +55,10 @@ class RepositoryReader {
   std::optional<base::SourceSpan> OriginOf(const input::Document& document, std::string_view path) {
     return context_.origins.Locate(document, doc::ParsePath(path).value_or({}));
   }
+  // See Origins::WithoutHash.
+  std::string_view WithoutHash(const input::Document& document, std::string_view name) {
+    return context_.origins.WithoutHash(document, name);
+  }
   // Adds to the changes all that a changed or deleted kustomization, chart or release includes.
   // Returns what only the releases have added.
   PathSet AddIncludedFiles(ChangedFiles& changed);

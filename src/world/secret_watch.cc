@@ -6,21 +6,30 @@ namespace portcullis::world {
 
 using provider::Lookup;
 
-SecretWatch::SecretWatch(const provider::Providers& providers, input::SecretMask* mask)
-    : providers_(providers),
-      params_(providers.params, mask),
-      context_(providers.kyverno, mask),
-      texts_(mask) {
-  if (mask == nullptr || !mask->is_on()) return;
+SecretWatch::SecretWatch(const provider::Providers& providers, Observer observer)
+    : observer_(std::move(observer)),
+      providers_(providers),
+      params_(providers.params, observer_),
+      context_(providers.kyverno, observer_),
+      texts_(nullptr) {
   if (providers.params != nullptr) providers_.params = &params_;
   if (providers.kyverno != nullptr) providers_.kyverno = &context_;
+}
+
+SecretWatch::SecretWatch(const provider::Providers& providers, input::SecretMask* mask)
+    : SecretWatch(providers, [mask](const doc::Value& object) { mask->Learn(object); }) {
+  if (mask == nullptr || !mask->is_on()) {
+    providers_ = providers;
+    return;
+  }
+  texts_ = Texts(mask);
   providers_.texts = &texts_;
 }
 
 Lookup SecretWatch::WatchedParams::Find(std::string_view api_version, std::string_view kind,
                                         std::string_view ns, std::string_view name) const {
   Lookup answer = inner_->Find(api_version, kind, ns, name);
-  mask_->Learn(answer.object);
+  observer_(answer.object);
   return answer;
 }
 
@@ -37,7 +46,7 @@ std::vector<doc::Value> SecretWatch::WatchedParams::ListUncached(std::string_vie
 }
 
 std::vector<doc::Value> SecretWatch::WatchedParams::Seen(std::vector<doc::Value> objects) const {
-  for (const doc::Value& object : objects) mask_->Learn(object);
+  for (const doc::Value& object : objects) observer_(object);
   return objects;
 }
 
@@ -47,7 +56,7 @@ std::optional<bool> SecretWatch::WatchedParams::Namespaced(std::string_view api_
 }
 
 Lookup SecretWatch::WatchedContext::Seen(Lookup answer) const {
-  mask_->Learn(answer.object);
+  observer_(answer.object);
   return answer;
 }
 

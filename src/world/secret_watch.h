@@ -10,6 +10,7 @@
 //
 // One thread.
 
+#include <functional>
 #include <optional>
 #include <span>
 #include <string_view>
@@ -24,6 +25,9 @@ class SecretWatch {
  public:
   // All is borrowed. Without a mask nothing is watched.
   SecretWatch(const provider::Providers& providers, input::SecretMask* mask);
+  // Shows every object that policies look up to the observer, whether it is a Secret or not.
+  using Observer = std::function<void(const doc::Value&)>;
+  SecretWatch(const provider::Providers& providers, Observer observer);
   SecretWatch(const SecretWatch&) = delete;
   SecretWatch& operator=(const SecretWatch&) = delete;
 
@@ -33,8 +37,8 @@ class SecretWatch {
  private:
   class WatchedParams final : public provider::Params {
    public:
-    WatchedParams(const provider::Params* inner, input::SecretMask* mask)
-        : inner_(inner), mask_(mask) {}
+    WatchedParams(const provider::Params* inner, const Observer& observer)
+        : inner_(inner), observer_(observer) {}
     provider::Lookup Find(std::string_view api_version, std::string_view kind, std::string_view ns,
                           std::string_view name) const override;
     std::vector<doc::Value> List(std::string_view api_version, std::string_view kind,
@@ -49,13 +53,13 @@ class SecretWatch {
     std::vector<doc::Value> Seen(std::vector<doc::Value> objects) const;
 
     const provider::Params* inner_;
-    input::SecretMask* mask_;
+    const Observer& observer_;
   };
 
   class WatchedContext final : public provider::KyvernoContext {
    public:
-    WatchedContext(const provider::KyvernoContext* inner, input::SecretMask* mask)
-        : inner_(inner), mask_(mask) {}
+    WatchedContext(const provider::KyvernoContext* inner, const Observer& observer)
+        : inner_(inner), observer_(observer) {}
     provider::Lookup GetResource(const provider::ResourceName& resource, std::string_view ns,
                                  std::string_view name, base::Arena& arena) const override;
     provider::Lookup ListResources(const provider::ResourceName& resource, std::string_view ns,
@@ -77,7 +81,7 @@ class SecretWatch {
     provider::Lookup Seen(provider::Lookup answer) const;
 
     const provider::KyvernoContext* inner_;
-    input::SecretMask* mask_;
+    const Observer& observer_;
   };
 
   class Texts final : public provider::TextWatch {
@@ -91,6 +95,7 @@ class SecretWatch {
     input::SecretMask* mask_;
   };
 
+  Observer observer_;
   provider::Providers providers_;
   WatchedParams params_;
   WatchedContext context_;

@@ -18,6 +18,7 @@
 #include "base/count_text.h"
 #include "base/join.h"
 #include "base/text.h"
+#include "baseline/excuses.h"
 #include "cli/args/pod_security.h"
 #include "cli/commands/commands.h"
 #include "cli/run/assumed_namespace.h"
@@ -41,7 +42,6 @@
 #include "engine/policy_set.h"
 #include "input/source_names.h"
 #include "policy/common/kinds.h"
-#include "project/findings/excuses.h"
 #include "report/findings.h"
 #include "report/results.h"
 #include "report/validation_errors.h"
@@ -64,15 +64,18 @@ class ApplyRun {
         writer_(&gate.writer()),
         sink_(gate.sink()),
         summary_(gate.summary()),
-        session_(args, sink_),
         excuses_({.baseline = args.apply.baseline,
                   .update_baseline = args.apply.update_baseline,
                   .dry_run = args.apply.dry_run,
                   .allow_ignores = args.apply.allow_ignores,
                   .lists = args.verbose,
                   .is_cluster = args.scan.enabled,
-                  .inputs = args.resources,
-                  .environment = args.environment}),
+                  .resources = args.resources,
+                  .inputs = InputPathsOf(args),
+                  .scope = {args.environment, args.evaluation.baseline_scope},
+                  .looks_for = [&gate](std::string_view gap) { return gate.LooksFor(gap); }},
+                 excuse_problems_),
+        session_(args, sink_, excuses_.needs_earlier_reading()),
         mutated_(args.output_path),
         why_(session_, secrets_, report::Style(UseColor(args, STDERR_FILENO))) {}
 
@@ -80,7 +83,7 @@ class ApplyRun {
   const std::string& stream() const { return stream_; }
 
   void Run() {
-    gate_.Start(holes_, session_.record(), session_.reader().graph());
+    gate_.Start(excuses_, session_.reader());
     Told(mutated_.Check());
     mutated_.Protect(args_.policies);
     mutated_.Protect(args_.exceptions);
@@ -91,10 +94,6 @@ class ApplyRun {
     for (const std::string* path : {&args_.old_file, &args_.values_file, &args_.userinfo}) {
       if (!path->empty()) mutated_.ProtectAll({*path});
     }
-    input::Diagnostics problems;
-    excuses_.RecordDetails();
-    excuses_.Load(problems);
-    holes_.Read(excuses_.holes());
     std::size_t seen = 0;
     session_.Load();
     // What cannot be compiled takes no part.
@@ -112,8 +111,8 @@ class ApplyRun {
                                 const engine::ManifestResult& result) { Report(document, result); },
                          explains ? &why_ : nullptr,
                          explains ? static_cast<policy::SilenceObserver*>(&why_) : &uses_);
-    excuses_.FinishIgnores(problems);
-    sink_.Take(problems, &seen);
+    excuses_.FinishIgnores(excuse_problems_);
+    sink_.Take(excuse_problems_, &seen);
     Told(mutated_.Commit());
     WriteChanges();
     for (const std::string& note : mutated_.notes()) {
@@ -156,27 +155,16 @@ class ApplyRun {
  private:
   // When no more warning can come.
   void FinishBaseline() {
-    const auto looks_for = [this](std::string_view gap) {
-      return gate_.LooksFor(gap) && !IsPartial();
-    };
     input::Diagnostics problems;
     base::ErrorList notes;
-    const bool updates = args_.apply.update_baseline;
-    excuses_.Finish(problems, notes, updates ? holes_.Text(looks_for) : "");
+    // After an error the run may have missed anything.
+    excuses_.Finish(sink_.errors() == 0 && !IsPartial(), problems, notes);
     std::size_t seen = 0;
     sink_.Take(problems, &seen);
     for (const base::Error& note : notes) sink_.Advice(note);
-    if (const std::size_t count = updates ? 0 : holes_.Outdated(looks_for); count != 0) {
-      sink_.Advice(
-          project::OutputError(args_.apply.baseline,
-                               base::CountText(count, "unchecked input or warning no longer occurs",
-                                               "unchecked inputs or warnings no longer occur") +
-                                   ": --update-baseline removes " + (count == 1 ? "it" : "them")));
-    }
     if (excuses_.confirmation().empty()) return;
-    const std::string holes = holes_.FoundText();
     gate_.Say((args_.environment.empty() ? "" : args_.environment + ": ") +
-              excuses_.confirmation() + (holes.empty() ? "" : "; also " + holes));
+              excuses_.confirmation());
   }
 
   // False when none of the policies of --why is there.
@@ -219,10 +207,7 @@ class ApplyRun {
     bool explained = result.answer.allowed;
     arena_.Reset();
     const input::Document written = session_.Unsubstituted(document);
-    if (args_.apply.allow_ignores || !args_.apply.baseline.empty())
-      excuses_.Start(written, session_.IdOf(written).ToString());
-    std::vector<std::pair<const policy::ResultRow*, bool>>
-        findings;  // and whether it is suppressed
+    filter_.Start(document, result, args_.apply.allow_ignores || !args_.apply.baseline.empty());
     MutationCheck mutations(document.root, result.answer, session_.types());
     for (const policy::ResultRow& row : result.answer.rows) {
       if (PolicyUses::IsAboutOthers(row)) continue;
@@ -237,16 +222,7 @@ class ApplyRun {
       }
       Outcome outcome = Counted(row);
       std::string ignored;
-      if (report::IsFinding(outcome)) {
-        const bool is_error = excuses_.is_active() && report::IsValidationFailure(row);
-        ignored = excuses_.ReasonFor(row.policy->name, row.rule, row.path,
-                                     is_error ? ValidationDigest(row, written.root) : "", false,
-                                     is_error);
-        // Validation reports all its errors, so none can hide behind another.
-        if ((excuses_.is_active() || args_.apply.all_violations) &&
-            row.policy != &ValidationPolicy())
-          findings.emplace_back(&row, !ignored.empty());
-      }
+      if (report::IsFinding(outcome)) ignored = filter_.ReasonFor(row, IsAskedFor(*row.policy));
       if (!IsAskedFor(*row.policy)) {
         explained = explained || report::IsFinding(outcome);
         if (report::IsFinding(outcome) && ignored.empty()) ++left_out_;
@@ -310,15 +286,8 @@ class ApplyRun {
       if (!produced.is_unchanged) AddProduced(produced, out);
     }
     Write(document, out);
-    for (const auto& [row, is_suppressed] : findings) {
-      const bool counts = is_suppressed && IsAskedFor(*row->policy);
-      FindingFilter::Report report;
-      if (counts || (args_.apply.all_violations && IsAskedFor(*row->policy)))
-        report = [&](const policy::ResultRow& hidden) { ReportHidden(document, hidden); };
-      const std::size_t suppressed =
-          filter_.CheckHidden(document, *row, result.answer.rows, is_suppressed, report);
-      if (counts) summary_.ignored += suppressed;
-    }
+    summary_.ignored += filter_.ReportHidden(
+        [&](const policy::ResultRow& hidden) { ReportHidden(document, hidden); });
   }
 
   // Whether the run sees only a part of the resources, which may well be empty.
@@ -537,9 +506,9 @@ class ApplyRun {
   report::Writer* writer_;
   DiagnosticSink& sink_;
   report::Summary& summary_;  // of all environments
+  input::Diagnostics excuse_problems_;
+  baseline::Excuses excuses_;
   Session session_;
-  KnownHoles holes_{args_};
-  project::Excuses excuses_;
   FindingFilter filter_{session_, excuses_, args_.apply.all_violations};
   base::Arena arena_;  // for the current resource
   MutatedOutput mutated_;

@@ -1,5 +1,6 @@
 #include "cli/run/finding_filter.h"
 
+#include <algorithm>
 #include <cstddef>
 #include <set>
 #include <span>
@@ -7,10 +8,11 @@
 #include <string_view>
 #include <utility>
 
-#include <algorithm>
+#include "cli/run/validation_results.h"
 #include "policy/common/kinds.h"
 #include "report/findings.h"
 #include "report/output.h"
+#include "report/validation_errors.h"
 #include "world/object_checks.h"
 
 namespace portcullis::cli {
@@ -20,17 +22,6 @@ bool IsNativeRow(const policy::ResultRow& row) {
   return row.policy->type == nullptr || row.policy->type->family == policy::Family::kNative;
 }
 
-// The number of the failed validation, from 1; 0 if the rule has none.
-std::size_t ValidationOf(const policy::ResultRow& row) {
-  const doc::Path path = doc::ParsePath(row.policy_path).value_or({});
-  for (std::size_t i = path.size(); i-- > 1;) {
-    if (path[i].is_index() &&
-        (path[i - 1].key == "validations" || path[i - 1].key == "expressions"))
-      return static_cast<std::size_t>(path[i].index) + 1;
-  }
-  return 0;
-}
-
 // Native policies have one row for each failed validation, Kyverno's stop at the first.
 bool IsSameCheck(const policy::ResultRow& a, const policy::ResultRow& b) {
   return a.policy == b.policy && a.binding == b.binding &&
@@ -38,13 +29,19 @@ bool IsSameCheck(const policy::ResultRow& a, const policy::ResultRow& b) {
          (!IsNativeRow(a) || ValidationOf(a) == ValidationOf(b));
 }
 
-project::CheckResult CheckResultOf(const policy::ResultRow* row, std::size_t validation) {
-  using State = project::CheckResult::State;
-  if (row == nullptr || row->outcome == policy::Outcome::kSkip) return {State::kSkip, {}};
-  if (row->outcome == policy::Outcome::kPass || ValidationOf(*row) > validation)
-    return {State::kPass, {}};
-  return {row->outcome == policy::Outcome::kError ? State::kError : State::kFail,
-          std::string(row->path)};
+// The row of a trial on a cluster's object lives only until the next trial.
+policy::ResultRow CopyOfRow(const policy::ResultRow& row, base::Arena& arena) {
+  policy::ResultRow out = row;
+  for (std::string_view* text :
+       {&out.rule, &out.binding, &out.message, &out.action, &out.policy_path, &out.path, &out.value,
+        &out.expression, &out.expected})
+    *text = arena.CopyString(*text);
+  policy::TextPairs properties{base::ArenaAllocator<policy::TextPair>(arena)};
+  for (const auto& [name, text] : row.properties)
+    properties.emplace_back(arena.CopyString(name), arena.CopyString(text));
+  out.properties = properties;
+  out.exceptions = out.withheld_exceptions = out.used_exceptions = {};
+  return out;
 }
 
 // Not a guess about fields that the rule never reached, nor a part of what was told already.
@@ -57,17 +54,88 @@ bool IsNewViolation(const project::Violation& violation, const std::vector<std::
 
 }  // namespace
 
-const policy::ResultRow* FindingFilter::Reevaluate(input::Document document,
-                                                   const doc::Value& object,
+std::size_t ValidationOf(const policy::ResultRow& row) {
+  const doc::Path path = doc::ParsePath(row.policy_path).value_or({});
+  for (std::size_t i = path.size(); i-- > 1;) {
+    if (path[i].is_index() &&
+        (path[i - 1].key == "validations" || path[i - 1].key == "expressions"))
+      return static_cast<std::size_t>(path[i].index) + 1;
+  }
+  return 0;
+}
+
+std::size_t FirstValidationFor(const policy::ResultRow& row) {
+  return IsNativeRow(row) ? 0 : std::max<std::size_t>(ValidationOf(row), 1) - 1;
+}
+
+project::CheckResult CheckResultOf(const policy::ResultRow* row, std::size_t validation) {
+  using State = project::CheckResult::State;
+  if (row == nullptr || row->outcome == policy::Outcome::kSkip) return {State::kSkip, {}};
+  if (row->outcome == policy::Outcome::kPass || ValidationOf(*row) > validation)
+    return {State::kPass, {}};
+  return {row->outcome == policy::Outcome::kError ? State::kError : State::kFail,
+          std::string(row->path)};
+}
+
+void FindingFilter::Start(const input::Document& document, const engine::ManifestResult& result,
+                          bool has_excuses) {
+  document_ = &document;
+  result_ = &result;
+  recordable_.reset();
+  later_failures_.clear();
+  arena_.Reset();
+  if (!has_excuses) return;
+  const input::Document written = session_.Unsubstituted(document);
+  report::ResourceId id = session_.IdOf(written);
+  std::string name = id.ToString();
+  id.name.resize(session_.reader().WithoutHash(document, id.name).size());
+  excuses_.Start(written, std::move(name), id.ToString());
+}
+
+std::string FindingFilter::ReasonFor(const policy::ResultRow& row, bool is_shown) {
+  if (!excuses_.is_active() && !reports_all_) return {};
+  std::string reason;
+  if (excuses_.UsesEarlierVersion(row.policy->name)) {
+    const bool is_error = excuses_.is_active() && report::IsValidationFailure(row);
+    reason = excuses_.EarlierReasonFor(
+        {row.policy->name, row.rule, row.path,
+         is_error ? ValidationDigest(row, session_.Unsubstituted(*document_).root) : ""},
+        is_error);
+    // Validation reports all its errors, so none can hide behind another.
+    if (row.policy != &ValidationPolicy()) {
+      searched_.push_back(
+          {&row, !reason.empty(), is_shown && !excuses_.UsesCurrentVersion(row.policy->name)});
+    }
+  }
+  return excuses_.UsesCurrentVersion(row.policy->name) ? CurrentReasonFor(row, is_shown) : reason;
+}
+
+std::size_t FindingFilter::ReportHidden(const Report& report) {
+  for (const policy::ResultRow& row : std::exchange(hidden_, {})) report(row);
+  for (const Searched& one : searched_) {
+    const bool counts = one.is_suppressed && one.is_shown;
+    const std::size_t suppressed =
+        SearchHidden(one, counts || (reports_all_ && one.is_shown) ? report : nullptr);
+    if (counts) suppressed_ += suppressed;
+  }
+  for (const Searched& one : std::exchange(searched_, {})) {
+    if (excuses_.TakeLostDigest({one.row->policy->name, one.row->rule}) && one.is_shown)
+      report(*one.row);
+  }
+  return std::exchange(suppressed_, 0);
+}
+
+const policy::ResultRow* FindingFilter::Reevaluate(const doc::Value& object,
                                                    const policy::ResultRow& row,
                                                    std::size_t first_validation) {
   static const policy::ResultRow kPassed;
-  arena_.Reset();
+  scratch_.Reset();
+  input::Document document = *document_;
   document.root = object;
   Session::Trial trial = session_.TrialOf(row);
-  trial.first_validation = IsNativeRow(row) ? 0 : first_validation;
+  trial.first_validation = first_validation;
   const policy::ResultRow* found = nullptr;
-  const engine::ManifestResult result = session_.Try(document, trial, arena_);
+  const engine::ManifestResult result = session_.Try(document, trial, scratch_);
   for (const policy::ResultRow& other : result.answer.rows) {
     if (IsSameCheck(row, other)) {
       if (report::IsFinding(other.outcome)) return &other;
@@ -80,28 +148,62 @@ const policy::ResultRow* FindingFilter::Reevaluate(input::Document document,
   return found;
 }
 
-bool FindingFilter::CheckVersion1(const input::Document& document, const policy::ResultRow& row,
-                                  const Report& report) {
+project::ViolationSearch::Check FindingFilter::CheckOf(const policy::ResultRow& failed) {
+  return [this, &failed, validation = ValidationOf(failed),
+          first = FirstValidationFor(failed)](const doc::Value& object) {
+    // The engine expects objects that the API server can decode.
+    if (!world::CheckChangedObject(object, session_.types()).refusal.empty())
+      return project::CheckResult{project::CheckResult::State::kError, {}};
+    return CheckResultOf(Reevaluate(object, failed, first), validation);
+  };
+}
+
+const policy::ResultRow* FindingFilter::NextFailure(const policy::ResultRow& failed) {
+  const std::size_t validation = ValidationOf(failed);
+  if (validation == 0 || IsNativeRow(failed)) return nullptr;
+  const policy::ResultRow* next = Reevaluate(document_->root, failed, validation);
+  return next != nullptr && report::IsFinding(next->outcome) && ValidationOf(*next) > validation
+             ? &later_failures_.emplace_back(CopyOfRow(*next, arena_))
+             : nullptr;
+}
+
+policy::ResultRow FindingFilter::RowFor(const policy::ResultRow& failed, const doc::Value& object,
+                                        const std::string& path) {
+  constexpr std::size_t kLongestValue = 100;
+  const policy::ResultRow* again = Reevaluate(object, failed, FirstValidationFor(failed));
+  policy::ResultRow row =
+      again != nullptr && report::IsFinding(again->outcome) ? CopyOfRow(*again, arena_) : failed;
+  if (row.path == path) return row;
+  const doc::Value* value = doc::Lookup(document_->root, doc::ParsePath(path).value_or({}));
+  row.path = arena_.CopyString(path);
+  row.value = value == nullptr || path.empty() ? ""
+              : document_->kind == "Secret"
+                  ? "***"
+                  : arena_.CopyString(report::Shortened(report::JsonText(*value), kLongestValue));
+  return row;
+}
+
+bool FindingFilter::CheckVersion1(const policy::ResultRow& row, const Report& report) {
   constexpr int kMaxItems = 100;
   const auto validation_of = [](const policy::ResultRow& one) {
     return IsNativeRow(one) ? 0 : ValidationOf(one);
   };
   Session::Trial trial = session_.TrialOf(row);
-  trial.first_validation = std::max<std::size_t>(validation_of(row), 1) - 1;
-  project::Remainder rest(document.root);
-  input::Document reduced = document;
+  trial.first_validation = FirstValidationFor(row);
+  project::Remainder rest(document_->root);
+  input::Document reduced = *document_;
   policy::ResultRow current = row;
   for (int i = 0; i <= kMaxItems; ++i) {
     const std::string path = rest.Original(current.path);
-    if (!excuses_.IsSuppressedInVersion1(row.policy->name, row.rule, path)) {
+    if (!excuses_.IsSuppressedInVersion1({row.policy->name, row.rule, path})) {
       current.path = path;
       report(current);
       return true;
     }
     if (!rest.Remove(current.path)) break;
     reduced.root = rest.root();
-    arena_.Reset();
-    const auto rows = session_.Try(reduced, trial, arena_).answer.rows;
+    scratch_.Reset();
+    const auto rows = session_.Try(reduced, trial, scratch_).answer.rows;
     const auto next = std::ranges::find_if(rows, [&](const policy::ResultRow& other) {
       return other.policy == row.policy && other.rule == row.rule &&
              report::IsFinding(other.outcome) && other.path.find('[') != std::string_view::npos &&
@@ -113,17 +215,15 @@ bool FindingFilter::CheckVersion1(const input::Document& document, const policy:
   return false;
 }
 
-std::size_t FindingFilter::CheckHidden(const input::Document& document,
-                                       const policy::ResultRow& row,
-                                       std::span<const policy::ResultRow> rows, bool is_suppressed,
-                                       Report report) {
-  if (!excuses_.is_active() && !reports_all_) return 0;
+std::size_t FindingFilter::SearchHidden(const Searched& searched, Report report) {
+  const policy::ResultRow& row = *searched.row;
+  const std::span<const policy::ResultRow> rows = result_->answer.rows;
   if (!excuses_.is_active() && (row.policy->type == nullptr || !row.policy->type->validates()))
     return 0;
-  if (report && is_suppressed && excuses_.UsesVersion1(row.policy->name) &&
-      CheckVersion1(document, row, report))
+  if (report && searched.is_suppressed && excuses_.UsesVersion1(row.policy->name) &&
+      CheckVersion1(row, report))
     report = nullptr;
-  // The caller handles the findings that have rows of their own.
+  // ReasonFor has handled the findings that have rows of their own.
   std::set<std::string_view> visible;
   for (const policy::ResultRow& other : rows) {
     if (!report::IsFinding(other.outcome) || !IsSameCheck(row, other)) continue;
@@ -136,58 +236,32 @@ std::size_t FindingFilter::CheckHidden(const input::Document& document,
                            }) > 1;
   std::size_t suppressed = 0;
   bool has_reported = false;
-  for (const policy::ResultRow* failed = &row; failed != nullptr;) {
-    const std::size_t validation = ValidationOf(*failed);
-    const std::string rule(failed->rule);
-    const auto evaluate = [&](const doc::Value& object) {
-      return Reevaluate(document, object, row, validation == 0 ? 0 : validation - 1);
-    };
-    project::ViolationSearch search(
-        document.root, session_.TermsOf(*row.policy, row.rule),
-        [&](const doc::Value&
-                object) {  // The engine expects objects that the API server can decode.
-          if (!world::CheckChangedObject(object, session_.types()).refusal.empty())
-            return project::CheckResult{project::CheckResult::State::kError, {}};
-          return CheckResultOf(evaluate(object), validation);
-        });
+  for (const policy::ResultRow* failed = &row; failed != nullptr; failed = NextFailure(*failed)) {
+    project::ViolationSearch search(document_->root, session_.TermsOf(*row.policy, row.rule),
+                                    CheckOf(*failed));
     std::vector<std::string> told(visible.begin(), visible.end());  // paths
-    for (const project::Violation& violation : search.Run(CheckResultOf(failed, validation))) {
+    for (const project::Violation& violation :
+         search.Run(CheckResultOf(failed, ValidationOf(*failed)))) {
       if (violation.digest.empty() && visible.contains(violation.path)) continue;
       // Version 1 baselines are incomplete for a rule with several results, and past a change
       // between failure and error.
-      const bool is_detail = violation.is_detail || has_several || rule != row.rule;
-      if (!excuses_.ReasonFor(row.policy->name, rule, violation.path, violation.digest, is_detail)
-               .empty()) {
+      const bool is_detail = violation.is_detail || has_several || failed->rule != row.rule;
+      const std::string reason = excuses_.EarlierReasonFor({.policy = row.policy->name,
+                                                            .rule = failed->rule,
+                                                            .path = violation.path,
+                                                            .digest = violation.digest,
+                                                            .is_detail = is_detail});
+      if (!reason.empty()) {
         suppressed += is_detail ? 0 : 1;
-      } else if (report && (!reports_all_ || (is_suppressed && !has_reported) ||
+      } else if (report && (!reports_all_ || (searched.is_suppressed && !has_reported) ||
                             IsNewViolation(violation, told))) {
-        const policy::ResultRow* again = evaluate(violation.object);
-        policy::ResultRow shown =
-            again != nullptr && report::IsFinding(again->outcome) ? *again : row;
-        if (shown.path != violation.path) {
-          constexpr std::size_t kLongestValue = 100;
-          const doc::Value* value =
-              doc::Lookup(document.root, doc::ParsePath(violation.path).value_or({}));
-          const bool is_secret = document.kind == "Secret";
-          shown.path = violation.path;
-          shown.value =
-              value == nullptr || shown.path.empty() ? ""
-              : is_secret
-                  ? "***"
-                  : arena_.CopyString(report::Shortened(report::JsonText(*value), kLongestValue));
-        }
-        report(shown);
+        report(RowFor(*failed, violation.object, violation.path));
         told.push_back(violation.path);
         has_reported = true;
         if (!reports_all_) report = nullptr;
       }
     }
-    if (validation == 0 || IsNativeRow(row)) break;
     visible.clear();
-    failed = Reevaluate(document, document.root, row, validation);
-    if (failed != nullptr &&
-        (!report::IsFinding(failed->outcome) || ValidationOf(*failed) <= validation))
-      break;
   }
   return suppressed;
 }

@@ -2,15 +2,22 @@
 #define PORTCULLIS_CLI_RUN_FINDING_FILTER_H_
 
 // Applies the baseline and inline ignores to the results of one resource, including the violations
-// that a rule does not report because it stops at the first (project/findings/violations.h). One
-// thread.
+// that a rule does not report because it stops at the first. It runs the experiments that find
+// those violations; the library `baseline` decides about them. One thread.
 
 #include <cstddef>
+#include <deque>
 #include <functional>
+#include <map>
+#include <optional>
 #include <span>
+#include <string>
+#include <utility>
+#include <vector>
 
+#include "baseline/check_reads.h"
+#include "baseline/excuses.h"
 #include "cli/run/session.h"
-#include "project/findings/excuses.h"
 #include "project/findings/violations.h"
 
 namespace portcullis::cli {
@@ -19,31 +26,88 @@ class FindingFilter {
  public:
   using Report = std::function<void(const policy::ResultRow&)>;
 
-  FindingFilter(Session& session, project::Excuses& excuses, bool reports_all)
+  FindingFilter(Session& session, baseline::Excuses& excuses, bool reports_all)
       : session_(session), excuses_(excuses), reports_all_(reports_all) {}
 
-  // Checks the violations behind `row`, one of `rows`. Calls `report`, if set, for the first that
-  // is not suppressed, or with `reports_all` for each. Returns the number of further suppressed
-  // findings.
-  std::size_t CheckHidden(const input::Document& document, const policy::ResultRow& row,
-                          std::span<const policy::ResultRow> rows, bool is_suppressed,
-                          Report report);
+  // The next resource. Both are borrowed until ReportHidden has returned.
+  void Start(const input::Document& document, const engine::ManifestResult& result,
+             bool has_excuses);
+  // Why the finding, one of the result's rows, does not count; empty if it does. `is_shown`: the
+  // run reports the findings of its policy.
+  std::string ReasonFor(const policy::ResultRow& row, bool is_shown);
+  // After the rows: reports the first violation that each suppressed one was hiding, or with
+  // `reports_all` every violation. Returns the number of further suppressed findings.
+  std::size_t ReportHidden(const Report& report);
 
  private:
-  // Version 1 baselines hold what this simpler search finds: the first failure of the rule after
-  // each reported list item is removed. Returns whether it reported a finding that they lack.
-  bool CheckVersion1(const input::Document& document, const policy::ResultRow& row,
-                     const Report& report);
+  // A row that the baseline's earlier versions or inline ignores decide about.
+  struct Searched {
+    const policy::ResultRow* row;
+    bool is_suppressed;
+    bool is_shown;
+  };
+  struct KnownCheck {
+    baseline::CheckReads reads;
+    std::vector<doc::Value> candidates;
+  };
+  // What the baseline says about one failed check.
+  struct Judgement {
+    std::string reason;                     // why its row does not count; empty if it does
+    std::vector<policy::ResultRow> others;  // its other violations that count
+    std::size_t suppressed = 0;             // findings, as summaries count them
+  };
+
   // The row of the same rule for another form of the object; null if there is none. Valid until
   // the next call.
-  const policy::ResultRow* Reevaluate(input::Document document, const doc::Value& object,
-                                      const policy::ResultRow& row, std::size_t first_validation);
+  const policy::ResultRow* Reevaluate(const doc::Value& object, const policy::ResultRow& row,
+                                      std::size_t first_validation);
+  // Evaluates the check that gave `failed` on other forms of the object.
+  project::ViolationSearch::Check CheckOf(const policy::ResultRow& failed);
+  // The next failed validation of a policy that stops at the first; null if there is none.
+  const policy::ResultRow* NextFailure(const policy::ResultRow& failed);
+  // The row that reports the violation at `path`, which `object` has.
+  policy::ResultRow RowFor(const policy::ResultRow& failed, const doc::Value& object,
+                           const std::string& path);
+
+  // These are in finding_filter_current.cc, and apply version 3.
+  std::string CurrentReasonFor(const policy::ResultRow& row, bool is_shown);
+  Judgement Judge(const policy::ResultRow& failed);
+  Judgement JudgeAsWhole(const policy::ResultRow& failed, const baseline::CheckReads& reads,
+                         std::span<const doc::Value> lookups);
+  const KnownCheck& KnownCheckOf(const policy::ResultRow& failed);
+  std::vector<doc::Value> LookupsOf(const policy::ResultRow& failed);
+  // The resource, or a mutated form of it, as entries may record it.
+  const doc::Value& Recordable();
+  doc::Value Recordable(const doc::Value& object);
+
+  std::size_t SearchHidden(const Searched& searched, Report report);
+  // Version 1 baselines hold what this simpler search finds: the first failure of the rule after
+  // each reported list item is removed. Returns whether it reported a finding that they lack.
+  bool CheckVersion1(const policy::ResultRow& row, const Report& report);
 
   Session& session_;
-  project::Excuses& excuses_;
+  baseline::Excuses& excuses_;
   bool reports_all_;
+  std::map<std::pair<const policy::PolicyInfo*, baseline::Check>, KnownCheck> checks_;
+  base::Arena checks_arena_;
+
+  // Of the current resource.
+  const input::Document* document_ = nullptr;
+  const engine::ManifestResult* result_ = nullptr;
+  std::optional<doc::Value> recordable_;
+  std::vector<Searched> searched_;
+  std::deque<policy::ResultRow> later_failures_;  // that NextFailure has returned
+  std::vector<policy::ResultRow> hidden_;
+  std::size_t suppressed_ = 0;
   base::Arena arena_;
+  base::Arena scratch_;  // of one evaluation
 };
+
+// The number of the failed validation, from 1; 0 if the rule has none.
+std::size_t ValidationOf(const policy::ResultRow& row);
+// Where an evaluation must begin to reach that validation; see engine::Options.
+std::size_t FirstValidationFor(const policy::ResultRow& row);
+project::CheckResult CheckResultOf(const policy::ResultRow* row, std::size_t validation);
 
 }  // namespace portcullis::cli
 

@@ -6,17 +6,13 @@
 #include <filesystem>
 #include <functional>
 #include <iterator>
-#include <set>
 #include <system_error>
 #include <utility>
 
 #include "base/count_text.h"
 #include "base/join.h"
 #include "cli/run/outcome.h"
-#include "cli/run/validation_results.h"
 #include "doc/edit.h"
-#include "project/graph/build.h"
-#include "project/system/paths.h"
 #include "report/findings.h"
 
 namespace portcullis::cli {
@@ -38,29 +34,6 @@ bool IsMistakeInInput(const base::Error& error, const project::SearchOptions& se
           (!may_download && std::filesystem::is_directory(error.span.file, failure)));
 }
 
-// The text of a file, or of all that a directory is built from, apart from the baseline.
-std::string TextOfInput(project::Graph& graph, const std::string& path,
-                        const std::string& baseline) {
-  const std::string root = project::AbsolutePath(path);
-  std::set<std::string> files;
-  if (graph.ChartIn(root) == nullptr) {
-    files = project::KustomizeBuild(graph, root, {}).paths();
-  } else {
-    for (const std::string& file : project::VisibleFilesBelow(root)) {
-      if (file.ends_with(".yaml") || file.ends_with(".yml") ||
-          !graph.ChartAround(std::filesystem::path(file).parent_path()).empty())
-        files.insert(file);
-    }
-  }
-  files.erase(project::AbsolutePath(baseline));
-  // In the order of their texts, which does not depend on where the checkout lies.
-  std::multiset<std::string> texts;
-  for (const std::string& file : files) {
-    if (project::IsFile(file)) texts.insert(project::FileText(file));
-  }
-  return base::Join(texts, "\n---\n");
-}
-
 }  // namespace
 
 bool CountsWhenStrict(Gap gap, ValidateMode mode) {
@@ -80,12 +53,13 @@ Gate::Gate(const Args& args)
   summary_.only_validates = !args.evaluation.has_policies;
 }
 
-void Gate::Start(KnownHoles& known, project::InputRecord& record, project::Graph& graph) {
-  graph_ = &graph;
+void Gate::Start(baseline::Excuses& excuses, project::RepositoryReader& reader) {
+  excuses_ = &excuses;
+  reader_ = &reader;
   earlier_.merge(told_);
-  record.Observe([this, &known](const project::Hole& hole) { AddHole(hole, known); });
-  sink_.Start([this, &known](const input::Diagnostic& problem, const input::Document* object) {
-    return Excuses(problem, object, known);
+  reader.found().record().Observe([this](const project::Hole& hole) { AddHole(hole); });
+  sink_.Start([this](const input::Diagnostic& problem, const input::Document* object) {
+    return Excuses(problem, object);
   });
 }
 
@@ -97,17 +71,15 @@ bool Gate::IsNamed(Gap gap) const {
   return std::ranges::count(args_.apply.fail_on, NameOfGap(gap)) != 0;
 }
 
-// After an error the run may have missed anything.
 bool Gate::LooksFor(std::string_view gap) const {
   const auto index = static_cast<std::size_t>(std::ranges::find(project::kGapNames, gap) -
                                               project::kGapNames.begin());
-  if (sink_.errors() != 0) return false;
   if (index == project::kGapNames.size()) return true;
   const auto known = static_cast<Gap>(index);
   return CountsWhenStrict(known, args_.apply.validate) && !IsAccepted(known) && !IsNamed(known);
 }
 
-void Gate::AddHole(const project::Hole& hole, KnownHoles& known) {
+void Gate::AddHole(const project::Hole& hole) {
   constexpr std::size_t kMostHoles = 3;
   const Gap gap = hole.reason.gap;
   if (IsAccepted(gap)) return;
@@ -118,19 +90,14 @@ void Gate::AddHole(const project::Hole& hole, KnownHoles& known) {
   std::string reason = secrets_.Masked(hole.reason.text);
   const bool can_record = !is_named && !hole.file.empty();
   if (can_record && !args_.apply.baseline.empty()) {
-    // Policies see every value of an object without a schema. Nothing sees those of other holes.
-    const std::string fields = hole.unread.is_map() ? FieldsDigest(hole.unread) : "";
-    const bool has_values = !fields.empty() && gap != Gap::kSchema;
-    const auto match = known.Covers({std::string(hole.file),
-                                     hole.object,
-                                     std::string(NameOfGap(gap)),
-                                     secrets_.Masked(hole.reason.code),
-                                     {},
-                                     has_values ? ValuesDigest(hole.unread) : fields},
-                                    reason, fields);
-    if (match == KnownHoles::Match::kOld) return;
-    if (match == KnownHoles::Match::kOtherValue)
-      reason.insert(0, "its fields are not those that the baseline accepts: ");
+    project::Hole masked = hole;
+    masked.reason.code = secrets_.Masked(hole.reason.code);
+    const baseline::Match match = Observe(baseline::ObserveHole(masked), reason);
+    if (match == baseline::Match::kAccepted) return;
+    if (match == baseline::Match::kChanged) {
+      reason.insert(0, hole.unread.is_map() ? "its fields are not those that the baseline accepts: "
+                                            : "it has changed since the baseline accepted it: ");
+    }
   }
   if (!is_named && !args_.strict) return;
   base::Error example(base::ErrorCode::kUnsupported,
@@ -147,42 +114,42 @@ void Gate::AddHole(const project::Hole& hole, KnownHoles& known) {
     cause.examples.push_back(ExampleLine(example, args_.verbose));
 }
 
-bool Gate::IsRecorded(const input::Diagnostic& problem, const input::Document* object,
-                      KnownHoles& known) const {
+baseline::Match Gate::Observe(baseline::Observation observed, const std::string& reason) {
+  input::Document from;
+  from.input = observed.id.source;
+  std::string& object = observed.id.object;
+  const std::size_t name = object.rfind('/') + 1;
+  object.resize(name + reader_->WithoutHash(from, std::string_view(object).substr(name)).size());
+  observed.reason = JoinedLine(reason);
+  return excuses_->Observe(std::move(observed));
+}
+
+bool Gate::IsRecorded(const input::Diagnostic& problem, const input::Document* object) {
   if (args_.apply.baseline.empty()) return false;
   const base::Error& error = problem.error;
-  HoleEntry entry{error.span.file, {}, std::string(kInvalidClass), CodeName(error.code)};
-  // Nothing checks what is invalid, so any change to it is new.
-  if (problem.severity != input::Severity::kError) {
-    entry = known.EntryOf(error, object);
-  } else if (object != nullptr) {
-    entry.path = object->input;
-    entry.object = report::IdOf(object->root).ToString();
-    entry.digest = ObjectDigest(object->root);
-  } else {
-    entry.digest =
-        ObjectDigest(doc::Value::String(TextOfInput(*graph_, entry.path, args_.apply.baseline)));
-  }
+  const baseline::Observation observed =
+      problem.severity == input::Severity::kError
+          ? baseline::ObserveError(error, object, reader_->graph(), args_.apply.baseline)
+          : warnings_.Observe(error, object);
   const bool has_path = error.message.find(error.path) != std::string::npos;
   const std::string reason = (has_path ? "" : error.path + ": ") + error.message;
-  bool is_recorded = known.Covers(entry, reason) == KnownHoles::Match::kOld;
+  bool is_recorded = Observe(observed, reason) == baseline::Match::kAccepted;
   // The YAML reader tells all repeated keys of a document in one problem, a line for each.
   const auto lines =
       error.code == base::ErrorCode::kDuplicate ? std::ranges::count(reason, '\n') : 0;
   for (auto more = lines; more > 1; --more)
-    is_recorded = known.Covers(entry, reason) == KnownHoles::Match::kOld;
+    is_recorded = Observe(observed, reason) == baseline::Match::kAccepted;
   return is_recorded;
 }
 
-bool Gate::Excuses(const input::Diagnostic& problem, const input::Document* object,
-                   KnownHoles& known) {
+bool Gate::Excuses(const input::Diagnostic& problem, const input::Document* object) {
   const base::Error& error = problem.error;
   const bool is_error = problem.severity == input::Severity::kError;
   // What the machine or the network refused says nothing about the repository.
   if (error.code == base::ErrorCode::kIo || error.span.file.empty()) return false;
   const bool is_whole_input = is_error && object == nullptr;
   if (is_whole_input && !IsMistakeInInput(error, args_.search)) return false;
-  if (!IsRecorded(problem, object, known)) {
+  if (!IsRecorded(problem, object)) {
     can_record_ = can_record_ || (!is_error && args_.strict);
     return false;
   }

@@ -12,13 +12,14 @@
 #include <vector>
 
 #include "base/arena.h"
+#include "baseline/excuses.h"
+#include "baseline/holes.h"
 #include "cli/args/args.h"
 #include "cli/run/diagnostics.h"
-#include "cli/run/known_holes.h"
 #include "cli/run/result_outputs.h"
 #include "input/secrets.h"
 #include "project/files/input_record.h"
-#include "project/graph/graph.h"
+#include "project/repository_reader.h"
 #include "report/results.h"
 
 namespace portcullis::cli {
@@ -37,8 +38,8 @@ class Gate {
   DiagnosticSink& sink() { return sink_; }
   report::Summary& summary() { return summary_; }
 
-  // The next environment. All three are borrowed until the one after it.
-  void Start(KnownHoles& known, project::InputRecord& record, project::Graph& graph);
+  // The next environment. Both are borrowed until the one after it.
+  void Start(baseline::Excuses& excuses, project::RepositoryReader& reader);
   // Whether the run looks for holes of this class of a baseline.
   bool LooksFor(std::string_view gap) const;
   // Whether an earlier environment had this finding.
@@ -56,16 +57,18 @@ class Gate {
   int Finish(std::string_view stream);
 
  private:
-  void AddHole(const project::Hole& hole, KnownHoles& known);
-  bool IsRecorded(const input::Diagnostic& problem, const input::Document* object,
-                  KnownHoles& known) const;
-  bool Excuses(const input::Diagnostic& problem, const input::Document* object, KnownHoles& known);
+  baseline::Match Observe(baseline::Observation observed, const std::string& reason);
+  void AddHole(const project::Hole& hole);
+  bool IsRecorded(const input::Diagnostic& problem, const input::Document* object);
+  bool Excuses(const input::Diagnostic& problem, const input::Document* object);
   bool IsAccepted(project::Gap gap) const;
   bool IsNamed(project::Gap gap) const;
   const report::Summary& Judge();
 
   const Args& args_;
-  project::Graph* graph_ = nullptr;  // of the current environment
+  baseline::Excuses* excuses_ = nullptr;  // of the current environment, as is the next
+  project::RepositoryReader* reader_ = nullptr;
+  baseline::WarningObserver warnings_;
   input::SecretMask secrets_;
   ResultOutputs outputs_;
   DiagnosticSink sink_;

@@ -73,9 +73,10 @@ world::Options OptionsOf(const Args& args) {
 }
 
 // Who fails on remote charts asks for whole ones.
-project::SearchOptions SearchOf(const Args& args) {
+project::SearchOptions SearchOf(const Args& args, bool reads_as_version_2) {
   project::SearchOptions search = args.search;
   search.whole_charts = std::ranges::count(args.apply.fail_on, "remote-charts") != 0;
+  search.reads_as_version_2 = reads_as_version_2;
   search.fails_invalid = args.apply.validate == ValidateMode::kStrict;
   return search;
 }
@@ -128,8 +129,10 @@ bool IsUnderTest(const input::Document& document, const Args& args) {
 
 }  // namespace
 
-Session::Session(const Args& args, DiagnosticSink& sink)
-    : args_(args), sink_(sink), inputs_(OptionsOf(args), sink, SearchOf(args)) {}
+Session::Session(const Args& args, DiagnosticSink& sink, bool reads_as_version_2)
+    : args_(args),
+      sink_(sink),
+      inputs_(OptionsOf(args), sink, SearchOf(args, reads_as_version_2)) {}
 
 void Session::Load() {
   const std::vector<ClusterCrd> crds = ReadClusterKinds(args_, sink_);

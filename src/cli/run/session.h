@@ -45,7 +45,8 @@ class Session {
   using Take = std::function<void(const input::Document&, const engine::ManifestResult&)>;
 
   // `args` and `sink` are borrowed.
-  Session(const Args& args, DiagnosticSink& sink);
+  // For `reads_as_version_2`, see project::SearchOptions.
+  Session(const Args& args, DiagnosticSink& sink, bool reads_as_version_2 = false);
 
   // Loads policies and everything that evaluation may look up.
   void Load();
@@ -62,6 +63,8 @@ class Session {
     bool for_output = false;             // the mutated object is needed, not only the rows
     std::string_view default_namespace;  // of an object that names none; empty: as in the run
     std::string_view definitions;        // see Visit
+    // It is shown the object's Namespace, and each object that a policy looks up.
+    std::function<void(const doc::Value&)> on_lookup;
   };
   // One policy, and those that may mutate the object before it.
   Trial TrialOf(const policy::PolicyInfo& policy);

@@ -1,6 +1,7 @@
 // The extra evaluations of a Session, with which baselines, `--fix` and Flux variables experiment.
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -49,6 +50,12 @@ engine::ManifestResult Session::Try(const input::Document& document, const Trial
   const provider::FixedClock clock(providers.clock->NowNanoseconds() +
                                    (trial.round * kRoundNanoseconds));
   providers.clock = &clock;
+  std::optional<world::SecretWatch> watch;
+  if (trial.on_lookup) {
+    if (providers.namespaces != nullptr)
+      trial.on_lookup(providers.namespaces->Find(NamespaceOf(document)).object);
+    providers = watch.emplace(providers, trial.on_lookup).providers();
+  }
   engine::ManifestResult result;
   result.object = document.root;
   if (payload_form_) {

@@ -9,12 +9,12 @@
 
 #include "base/count_text.h"
 #include "base/join.h"
+#include "baseline/digests.h"
 #include "cli/args/pod_security.h"
 #include "cli/run/deployment_checks.h"
 #include "cli/run/session.h"
 #include "cli/run/validation_results.h"
 #include "cli/scan/cluster_kinds.h"
-#include "project/findings/baseline.h"
 #include "report/findings.h"
 #include "report/validation_errors.h"
 
@@ -176,7 +176,7 @@ void Session::AccountForRepairs(Visit& visit) {
             repairer;
         if (first.empty()) first = visit.document.Locate(field.path).ToString() + ": " + reason;
         reasons.emplace((field.is_missing ? "missing:" : "invalid:") +
-                            project::StablePath(visit.document.root, doc::RenderPath(field.path)),
+                            baseline::StablePath(visit.document.root, doc::RenderPath(field.path)),
                         reason);
         return repairer;
       },

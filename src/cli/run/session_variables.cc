@@ -6,9 +6,9 @@
 #include <cstdint>
 #include <string>
 
+#include "baseline/digests.h"
 #include "cli/run/session.h"
 #include "cli/run/unknown_values.h"
-#include "project/findings/baseline.h"
 #include "project/gitops/releases.h"
 
 namespace portcullis::cli {
@@ -59,7 +59,7 @@ void Session::AccountForVariables(Visit& visit) {
   const project::Substituted& variables = visit.variables;
   for (const project::UnresolvedVariable& variable : variables.unresolved) {
     const std::string field =
-        project::StablePath(visit.document.root, doc::RenderPath(variable.path));
+        baseline::StablePath(visit.document.root, doc::RenderPath(variable.path));
     const auto unknown =
         std::ranges::find(variables.unknown, variable.path, &project::UnknownField::path);
     const std::string code =

@@ -7,16 +7,14 @@
 #include "base/count_text.h"
 #include "base/join.h"
 #include "base/text.h"
-#include "doc/edit.h"
+#include "baseline/digests.h"
 #include "doc/path.h"
 #include "engine/validate_object.h"
-#include "functions/crypto.h"
 #include "json/json.h"
 #include "project/config/schema_locations.h"
 #include "report/findings.h"
 #include "report/validation_errors.h"
 #include "world/object_checks.h"
-#include "yaml/yaml.h"
 
 namespace portcullis::cli {
 namespace {
@@ -134,51 +132,6 @@ bool CannotBeServed(const input::Document& document, const schema::TypeTable& ty
          types.PreferredKind(group, document.kind) != nullptr;
 }
 
-std::string TextForDigest(const doc::Value& object) {
-  base::Arena arena;
-  const doc::Value shown =
-      object.StringAt("kind") != "Secret"
-          ? object
-          : doc::WithoutEntry(arena, doc::WithoutEntry(arena, object, "data"), "stringData");
-  return yaml::ToString(shown, {.sort_keys = true});
-}
-
-std::string ShortDigest(const std::string& text) {
-  constexpr std::size_t kDigits = 12;
-  return std::string(functions::Sha256(text).view().substr(0, kDigits));
-}
-
-// The items of a list share one path.
-void AddFields(const doc::Value& value, const std::string& path, std::set<std::string>& fields) {
-  if (path == "/metadata/labels" || path == "/metadata/annotations") return;
-  fields.insert(path + (value.is_string()   ? " string"
-                        : value.is_number() ? " number"
-                        : value.is_bool()   ? " boolean"
-                                            : ""));
-  if (value.is_list()) {
-    for (const doc::Value& item : value.as_list()) AddFields(item, path + "[]", fields);
-  } else if (value.is_map()) {
-    for (const auto& [key, member] : value.as_map())
-      AddFields(member, path + "/" + std::string(key.as_string()), fields);
-  }
-}
-
-doc::Value WithoutRoutineFields(const doc::Value& value, base::Arena& arena) {
-  if (value.is_list()) {
-    doc::ListBuilder items;
-    for (const doc::Value& item : value.as_list()) items.Add(WithoutRoutineFields(item, arena));
-    return items.Build(arena);
-  }
-  if (!value.is_map()) return value;
-  doc::MapBuilder members;
-  for (const auto& [key, member] : value.as_map()) {
-    const bool is_routine = (key.as_string() == "image" && member.is_string()) ||
-                            (key.as_string() == "replicas" && member.is_number());
-    if (!is_routine) members.Set(key.as_string(), WithoutRoutineFields(member, arena));
-  }
-  return members.Build(arena);
-}
-
 }  // namespace
 
 const policy::PolicyInfo& ValidationPolicy() {
@@ -294,20 +247,8 @@ std::string ValidationDigest(const policy::ResultRow& row, const doc::Value& obj
   const ValidationError kind = report::ValidationErrorOf(row);
   const bool hides =
       kind == ValidationError::kUndecodable || kind == ValidationError::kRulesSkipped;
-  return ShortDigest(report::WhatIsWrong(row.message) + (hides ? TextForDigest(object) : ""));
-}
-
-std::string ObjectDigest(const doc::Value& object) { return ShortDigest(TextForDigest(object)); }
-
-std::string FieldsDigest(const doc::Value& object) {
-  std::set<std::string> fields;
-  AddFields(object, "", fields);
-  return ShortDigest(base::Join(fields, "\n"));
-}
-
-std::string ValuesDigest(const doc::Value& object) {
-  base::Arena arena;
-  return ObjectDigest(WithoutRoutineFields(doc::WithoutEntry(arena, object, "metadata"), arena));
+  const std::string wrong = report::WhatIsWrong(row.message);
+  return hides ? baseline::ObjectDigest(object, wrong) : baseline::ShortDigest(wrong);
 }
 
 std::string NewValidationError(const doc::Value& written, const doc::Value& mutated,

@@ -53,14 +53,6 @@ std::string WithdrawRepairableErrors(
 // running includes the object, so that it can hide no later mistake.
 std::string ValidationDigest(const policy::ResultRow& row, const doc::Value& object);
 
-// The same for a whole object, without the values of a Secret.
-std::string ObjectDigest(const doc::Value& object);
-
-// A digest of the names and types of its fields, without labels and annotations.
-std::string FieldsDigest(const doc::Value& object);
-// A digest of all its values, apart from its metadata, images and numbers of replicas.
-std::string ValuesDigest(const doc::Value& object);
-
 // An error that the `mutated` manifest has and the `written` one does not; empty if there is none.
 std::string NewValidationError(const doc::Value& written, const doc::Value& mutated,
                                const schema::TypeTable& types, base::Arena& arena);

@@ -237,9 +237,13 @@ void RecordOtherValues(const ReleaseRenderer::Output& output, const InputPaths& 
     };
     std::vector<std::string> phrases;
     const auto add = [&, &chart = chart](const char* code, const char* start,
-                                         const std::vector<std::string>& names) {
-      for (const std::string& name : names)
-        found.record().AddGap({{Gap::kChartValues, code + name, start + name}, chart});
+                                         const std::vector<std::string>& names,
+                                         bool are_values = false) {
+      for (const std::string& name : names) {
+        HoleReason reason{Gap::kChartValues, code + name, start + name};
+        if (are_values) reason.unread = {FileText(JoinPath(root, name))};
+        found.record().AddGap({std::move(reason), chart});
+      }
       if (!names.empty()) phrases.push_back(start + base::JoinSome(names, kMostNames));
     };
     IdleTemplates idle;
@@ -247,14 +251,15 @@ void RecordOtherValues(const ReleaseRenderer::Output& output, const InputPaths& 
     add("idle:", "no object from ", idle.whole);
     add("partly-idle:", "no object from a part of ", idle.partly);
     const std::vector<std::string> unused = ValuesFilesOf(chart, loose, counts);
-    add("values-file:", use.has_release ? "no release uses " : "not used: ", unused);
+    add("values-file:", use.has_release ? "no release uses " : "not used: ", unused,
+        /*are_values=*/true);
     std::vector<std::string> tools;
     for (const auto& [file, tool, configured, has_remote_chart] : installers) {
       if (!configured.contains(root) && !configured.contains(JoinPath(root, "../*"))) continue;
       if (!is_wanted(file)) continue;
       phrases.push_back("it gets values from " + tools.emplace_back(ShownPath(file)));
       const std::string code = "tool:" + fs::path(file).lexically_relative(root).string();
-      found.record().AddGap({{Gap::kChartValues, code, phrases.back()}, chart});
+      found.record().AddGap({{Gap::kChartValues, code, phrases.back(), {FileText(file)}}, chart});
     }
     if (!use.has_release && use.values_files.empty() && index.options().helm_set.empty() &&
         !(tools.empty() && unused.empty()))

@@ -7,7 +7,9 @@
 #include "base/count_text.h"
 #include "base/join.h"
 #include "base/shell_word.h"
+#include "doc/edit.h"
 #include "input/template_names.h"
+#include "json/json.h"
 #include "project/discovery/other_tools.h"
 #include "project/files/file_kind.h"
 #include "project/files/search.h"
@@ -55,6 +57,20 @@ bool HasOtherTemplates(const std::string& chart) {
                              [](const std::string& entry) { return entry.ends_with(".tgz"); });
 }
 
+// How a kustomization changes its resources: its own fields, its patches and its data. The
+// resources themselves are checked as they are written.
+std::vector<std::string> ChangesIn(const Kustomization& kustomization) {
+  if (!kustomization.root.is_map()) return {FileText(kustomization.file)};
+  base::Arena arena;
+  std::vector<std::string> texts = {
+      json::ToString(doc::WithoutEntry(arena, kustomization.root, "resources"))};
+  const std::vector<std::string> secrets = SecretFilesOf(kustomization);
+  for (const Kustomization::File& file : kustomization.files) {
+    if (std::ranges::count(secrets, file.path) == 0) texts.push_back(FileText(file.path));
+  }
+  return texts;
+}
+
 }  // namespace
 
 const std::string& FoundFiles::FolderOf(const std::string& path) {
@@ -71,7 +87,8 @@ void FoundFiles::AddUnchecked(InputUse use, const std::string& file, const HoleR
 
 void FoundFiles::AddTemplate(const std::string& path, InputUse use) {
   templates_.insert(path);
-  AddUnchecked(use, path, {Gap::kTemplate, "template", "template that was not rendered"});
+  AddUnchecked(use, path,
+               {Gap::kTemplate, "template", "template that was not rendered", {FileText(path)}});
 }
 
 // Returns the paths that the chosen kustomizations include. Only those may be removed.
@@ -163,14 +180,16 @@ void FoundFiles::RecordUnbuilt(std::span<const input::InputFile> files,
     if (download == downloading_.end()) {
       kustomizations_.insert(shown);
       if (!is_complete || use == InputUse::kResources)
-        AddUnchecked(use, shown, {Gap::kKustomization, "unbuilt", reason});
+        AddUnchecked(use, shown,
+                     {Gap::kKustomization, "unbuilt", reason, ChangesIn(*kustomization)});
     } else if (use == InputUse::kPolicies) {
       // Policies that are not loaded would let everything pass.
       sorted.problems.push_back({input::Severity::kError,
                                  Note("these policies were not built", download->second, shown)});
       record_.Add(use, shown, InputState::kError);
     } else {
-      const HoleReason why{Gap::kKustomization, "download", reason + ": " + download->second};
+      const HoleReason why{Gap::kKustomization, "download", reason + ": " + download->second,
+                           ChangesIn(*kustomization)};
       AddUnchecked(use, shown, why);
       for (std::size_t i = 1; i < kustomization->urls.size(); ++i) record_.AddGap({why, shown});
     }
@@ -229,12 +248,15 @@ bool FoundFiles::TakeToolFile(const input::InputFile& file, const std::string& p
     Skip(file.path, std::string(read.tool) + " configuration", use);
   } else if (read.tool == kHelmfile) {
     AddUncheckedRelease(file.path, use,
-                        {Gap::kTemplate, "helmfile",
+                        {Gap::kTemplate,
+                         "helmfile",
                          "a Helmfile is not rendered; use: helmfile template -f " +
-                             base::ShellWord(file.path) + " | " + std::string(kPipeToApply)});
+                             base::ShellWord(file.path) + " | " + std::string(kPipeToApply),
+                         {text}});
   } else if (read.tool == kFleet) {
     fleet_bundles_.push_back(FolderOf(file.path) + "/");
-    AddUncheckedRelease(file.path, use, {Gap::kRelease, "fleet", "a Fleet bundle is not rendered"});
+    AddUncheckedRelease(file.path, use,
+                        {Gap::kRelease, "fleet", "a Fleet bundle is not rendered", {text}});
   } else if (is_template) {
     if (use != InputUse::kLookups && MayGiveManifests(text)) AddTemplate(file.path, use);
   } else if (!HasActionsInComments(text)) {
@@ -359,8 +381,10 @@ void FoundFiles::AddUncheckedRelease(const input::Document& release, InputUse us
   releases_.push_back(release.Locate({}).ToString() + ": " + text);
   examples_.try_emplace(reasons.front().gap, releases_.back());
   const std::string id = kind + "/" + (ns.empty() ? "" : ns + "/") + name;
-  for (const auto& [gap, code, why] : reasons)
-    record_.AddGap({{gap, code, ForCommand(why)}, release.input, id, unread});
+  for (HoleReason reason : reasons) {
+    reason.text = ForCommand(std::move(reason.text));
+    record_.AddGap({std::move(reason), release.input, id, unread});
+  }
 }
 
 void FoundFiles::AddUncheckedRelease(const std::string& file, InputUse use, HoleReason reason) {

@@ -1,9 +1,7 @@
-#include "project/findings/excuses.h"
+#include "project/findings/ignores.h"
 
 #include <gtest/gtest.h>
 #include <deque>
-#include <filesystem>
-#include <fstream>
 #include <string>
 #include <vector>
 
@@ -11,8 +9,6 @@
 
 namespace portcullis::project {
 namespace {
-
-namespace fs = std::filesystem;
 
 // Objects of a text, and what becomes of findings about them.
 class Manifest {
@@ -108,54 +104,6 @@ items:
   EXPECT_EQ(reasons, (std::vector<std::string>{"-", "b", "c", "-"}));
   ignores.Finish();
   EXPECT_NE(Texts(ignores.problems()).find("names no policy"), std::string::npos);
-}
-
-TEST(BaselineTest, KnowsFindingsByMemberNotByLine) {
-  std::string name = (fs::temp_directory_path() / "portcullis-baseline-XXXXXX").string();
-  const fs::path folder = ::mkdtemp(name.data());
-  const std::string path = (folder / "baseline.yaml").string();
-  const std::string head = "apiVersion: v1\nkind: Pod\nmetadata: {name: a}\nspec:\n  containers:\n";
-  const Manifest before(head + "  - {name: web, image: i}\n  - {name: db, image: i}\n");
-  const Manifest after("# moved\n" + head +
-                       "  - {name: db, image: i}\n  - {name: web, image: i}\n");
-  input::Diagnostics problems;
-  base::ErrorList notes;
-  {
-    Excuses excuses({.baseline = path, .update_baseline = true});
-    excuses.Load(problems);
-    excuses.Have("tag");
-    excuses.Start(before.at(0), "Pod/default/a");
-    EXPECT_NE(excuses.ReasonFor("tag", "", "spec.containers[1].image"), "");
-    EXPECT_NE(excuses.ReasonFor("tag", "r", ""), "");
-    EXPECT_NE(excuses.ReasonFor("tag", "r", ""), "");
-    excuses.Finish(problems, notes);
-  }
-  const auto text = input::ReadWhole({.path = path});
-  EXPECT_EQ(text.value_or("").substr(text.value_or("").find('\n') + 1),
-            "findings:\n"
-            "- {policy: tag, resource: Pod/default/a, path: \"spec.containers[db].image\", "
-            "source: (stdin)}\n"
-            "- {policy: tag, rule: r, resource: Pod/default/a, count: 2, source: (stdin)}\n");
-  {
-    Excuses excuses({.baseline = path, .lists = true});
-    excuses.Load(problems);
-    excuses.Have("tag");
-    excuses.Start(after.at(0), "Pod/default/a");
-    EXPECT_EQ(excuses.ReasonFor("tag", "", "spec.containers[0].image"), "in " + path);
-    EXPECT_EQ(excuses.ReasonFor("tag", "", "spec.containers[1].image"), "");
-    EXPECT_NE(excuses.ReasonFor("tag", "r", ""), "");
-    notes.clear();
-    excuses.Finish(problems, notes);
-    ASSERT_EQ(notes.size(), 1U);
-    EXPECT_EQ(notes[0].hint, "tag/r on Pod/default/a in (stdin)");
-  }
-  EXPECT_TRUE(problems.empty()) << Texts(problems);
-  std::ofstream(path) << "findings:\n- {policy: a, resorce: b}\n";
-  Excuses excuses({.baseline = path});
-  excuses.Load(problems);
-  excuses.Have("tag");
-  EXPECT_EQ(Texts(problems), "2:15 unknown key\n2:3 Required value\n");
-  fs::remove_all(folder);
 }
 
 }  // namespace

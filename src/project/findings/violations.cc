@@ -33,11 +33,6 @@ doc::Path InnermostItem(doc::Path path) {
   return path;
 }
 
-bool IsFieldAtOrBelow(std::string_view path, std::string_view parent) {
-  return path.starts_with(parent) && (parent.empty() || path.size() == parent.size() ||
-                                      path[parent.size()] == '.' || path[parent.size()] == '[');
-}
-
 // The mentioned fields as text that does not depend on the order of keys and items.
 std::string MentionedFields(const Value& node, const RuleTerms& terms) {
   if (!IsContainer(node)) return json::ToString(node);
@@ -60,6 +55,11 @@ std::string MentionedFields(const Value& node, const RuleTerms& terms) {
 }
 
 }  // namespace
+
+bool IsFieldAtOrBelow(std::string_view path, std::string_view parent) {
+  return path.starts_with(parent) && (parent.empty() || path.size() == parent.size() ||
+                                      path[parent.size()] == '.' || path[parent.size()] == '[');
+}
 
 std::string ViolationSearch::Digest(const Value& node) const {
   constexpr std::size_t kDigits = 12;

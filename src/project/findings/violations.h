@@ -1,15 +1,16 @@
 #ifndef PORTCULLIS_PROJECT_FINDINGS_VIOLATIONS_H_
 #define PORTCULLIS_PROJECT_FINDINGS_VIOLATIONS_H_
 
-// Finds all violations behind one failed check. A rule reports only the first, so a baseline entry
-// or an inline ignore for that one would otherwise hide the rest.
+// Finds the violations behind one failed check, for --all-violations, inline ignores and baselines
+// of version 2. A rule reports only the first, so an excuse for that one would otherwise hide the
+// rest. The list may be incomplete; baseline/violation_list.h gives one only if it is complete.
 //
 // The search treats the rule as a black box, and so works for every policy family. It repairs the
 // reported field and evaluates again. If the rule reports a map, a list or no field at all, it
 // narrows the failure down by leaving parts out. Where neither works, it falls back to a digest of
 // the fields that the rule mentions, so that any change to them counts as new.
 //
-// Paths and digests are stored in baseline files and must stay stable. One thread.
+// Paths and digests are stored in baselines of version 2, and must stay stable. One thread.
 
 #include <cstddef>
 #include <cstdint>
@@ -17,6 +18,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -26,6 +28,9 @@
 #include "project/findings/rule_terms.h"
 
 namespace portcullis::project {
+
+// Every field is below the empty path.
+bool IsFieldAtOrBelow(std::string_view path, std::string_view parent);
 
 struct CheckResult {
   enum class State : std::uint8_t { kPass, kSkip, kFail, kError };

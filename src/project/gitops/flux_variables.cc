@@ -49,6 +49,13 @@ std::string ReleaseId(const input::Document& release) {
       .append(release.name());
 }
 
+Value WithoutSecretVariables(const Value& written, VariableScope scope, base::Arena& arena) {
+  for (const Value& secret : scope.secrets) {
+    for (const auto& entry : DataOf(secret)) scope.values[entry.first] = std::nullopt;
+  }
+  return Substitute(written, scope, arena).object;
+}
+
 FluxVariables::FluxVariables(GitOpsIndex& index, std::span<const std::string> overrides)
     : index_(index) {
   if (overrides.empty()) fallback_.mode = VariableScope::Mode::kTypedFields;

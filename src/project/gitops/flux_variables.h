@@ -22,6 +22,10 @@ namespace portcullis::project {
 // Identifies a release among the inputs.
 std::string ReleaseId(const input::Document& release);
 
+// The object with the variables of the scope, except those that come from Secrets.
+doc::Value WithoutSecretVariables(const doc::Value& written, VariableScope scope,
+                                  base::Arena& arena);
+
 class FluxVariables {
  public:
   // `index` is borrowed. `overrides` are NAME=VALUE.

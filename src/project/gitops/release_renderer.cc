@@ -14,6 +14,7 @@
 #include "project/gitops/chart_render.h"
 #include "project/gitops/release_fields.h"
 #include "project/gitops/release_sources.h"
+#include "project/gitops/release_values.h"
 #include "project/graph/build.h"
 #include "project/system/parallel.h"
 #include "schema/kubernetes_version.h"
@@ -100,7 +101,7 @@ ReleaseRenderer::Round ReleaseRenderer::Plan(const std::vector<input::InputFile>
     defaults.flags.push_back("--set=" + assignment);
   for (const std::string& chart : sorted.charts) {
     if (!round.charts.contains(AbsolutePath(chart)))
-      AddChart({AbsolutePath(chart), defaults}, chart, round);
+      AddChart({AbsolutePath(chart), defaults}, chart, {}, round);
   }
   return round;
 }
@@ -196,7 +197,7 @@ void ReleaseRenderer::AddPlan(const ReleasePlan& plan, const input::Document& re
     const std::string source = chart.directory.empty()
                                    ? std::string(input::RenderedSource(release.input))
                                    : shown(chart.directory);
-    AddChart(chart, source, round).unknown = chart.unknown;
+    AddChart(chart, source, release, round).unknown = chart.unknown;
   }
   for (const ReleasePlan::Path& path : plan.paths) {
     (path.changes_objects() ? round.changed : round.unchanged)
@@ -232,7 +233,8 @@ void ReleaseRenderer::ScanCrds(std::span<const input::InputFile> files) {
 }
 
 ReleaseRenderer::Build& ReleaseRenderer::AddChart(ReleasePlan::Chart chart,
-                                                  const std::string& shown, Round& round) {
+                                                  const std::string& shown,
+                                                  const input::Document& release, Round& round) {
   ScanCrds(std::exchange(round.unscanned, {}));
   HelmOptions& helm = chart.options;
   // The cluster's list only grows, so its size identifies it.
@@ -257,6 +259,10 @@ ReleaseRenderer::Build& ReleaseRenderer::AddChart(ReleasePlan::Chart chart,
   build.has_other_values = chart.has_other_values;
   build.values_files = chart.default_values.value_or(std::vector<std::string>());
   std::ranges::copy(helm.values_files, std::back_inserter(build.values_files));
+  build.values = ValuesOf(release, index_, variables_);
+  if (release.kind.empty())
+    std::ranges::transform(build.values_files, std::back_inserter(build.values), FileText);
+  if (!build.is_remote) build.values.push_back(FileText(chart.directory + "/values.yaml"));
   build.run = [this, shown, planned = std::move(chart)] {
     ReleasePlan::Chart complete = planned;
     // For a chart without a release, the templates that gave nothing are counted anyway.
@@ -356,6 +362,8 @@ ReleaseRenderer::Output ReleaseRenderer::Assemble(const Round& round) {
 void ReleaseRenderer::AddUnchecked(const Build& build, HoleReason reason, Output& output) {
   if (!build.release.empty()) reason.code += " in " + build.release;
   reason.text = AsDeployedBy(build.release, reason.text);
+  if (build.is_chart && (reason.gap == Gap::kRemoteChart || reason.code.starts_with("unrendered")))
+    reason.unread = build.values;
   output.unchecked.emplace_back(build.source, std::move(reason));
 }
 

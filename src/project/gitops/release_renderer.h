@@ -82,6 +82,8 @@ class ReleaseRenderer {
     std::vector<std::string> values_files = {};
     std::string edits = {};  // of a path, and the release that has them
     input::Document editor = {};
+    // Of a chart: its values, for when it cannot be rendered whole. See HoleReason::unread.
+    std::vector<std::string> values = {};
   };
   // What the releases among the current files ask for.
   struct Round {
@@ -100,7 +102,9 @@ class ReleaseRenderer {
   void AddPlan(const ReleasePlan& plan, const input::Document& release, const std::string& owner,
                const std::set<std::string>& bases, Round& round);
   void ScanCrds(std::span<const input::InputFile> files);
-  Build& AddChart(ReleasePlan::Chart chart, const std::string& shown, Round& round);
+  // `release` is the one that installs it; empty if there is none.
+  Build& AddChart(ReleasePlan::Chart chart, const std::string& shown,
+                  const input::Document& release, Round& round);
   Build& AddPath(const ReleasePlan::Path& path, const std::string& shown, Round& round);
   void PostponeChildren(Round& round) const;
   void RunBuilds(const Round& round);

@@ -316,6 +316,22 @@ class PatchCollector {
 
 }  // namespace
 
+std::vector<std::string> SecretFilesOf(const Kustomization& kustomization) {
+  std::vector<std::string> files;
+  const auto add = [&](const Value& name) {
+    // It is PATH or KEY=PATH.
+    if (name.is_string())
+      files.push_back(JoinPath(kustomization.directory,
+                               name.as_string().substr(name.as_string().find('=') + 1)));
+  };
+  for (const Value& generator : doc::Items(kustomization.root, "secretGenerator")) {
+    add(FieldAt(generator, {"env"}));
+    for (const char* key : {"files", "envs"})
+      std::ranges::for_each(doc::Items(generator, key), add);
+  }
+  return files;
+}
+
 bool IsKustomizationName(std::string_view path) {
   return std::ranges::count(kKustomizationNames, FileNameOf(path)) != 0;
 }

@@ -55,6 +55,9 @@ inline bool SetsNamespace(const Kustomization* kustomization) {
   return kustomization != nullptr && !kustomization->root.StringAt("namespace").empty();
 }
 
+// Those of its files that hold the values of generated Secrets.
+std::vector<std::string> SecretFilesOf(const Kustomization& kustomization);
+
 bool IsKustomizationName(std::string_view path);
 bool HasKustomization(const std::string& directory);
 

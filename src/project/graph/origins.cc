@@ -153,22 +153,43 @@ const std::vector<Origins::Source>& Origins::SourcesIn(const std::string& path) 
   return known->second = std::move(sources);
 }
 
-const Origins::Source* Origins::SourceOf(const input::Document& object, Build& build) {
-  if (!build.sources) {
-    const std::string path = SourcePath(object.input);
-    const Kustomization& edits = graph_.EditsIn(path, build.edits);
-    std::vector<Source> sources = SourcesIn(path);
-    for (const std::string& part : edits.parts)
-      std::ranges::copy(SourcesIn(part), std::back_inserter(sources));
-    Apply(edits, sources);
-    build.sources.emplace();
-    // Some kinds keep their names, and a release may replace a prefix.
-    for (const Source& source : sources) {
-      for (const std::string& name :
-           std::set{source.name, std::string(source.document.name()), std::string()})
-        build.sources->emplace(std::string(source.kind) + "/" + name, source);
+void Origins::LoadSources(const input::Document& object, Build& build) {
+  if (build.sources) return;
+  const std::string path = SourcePath(object.input);
+  const Kustomization& edits = graph_.EditsIn(path, build.edits);
+  std::vector<Source> sources = SourcesIn(path);
+  for (const std::string& part : edits.parts)
+    std::ranges::copy(SourcesIn(part), std::back_inserter(sources));
+  Apply(edits, sources);
+  build.sources.emplace();
+  // Some kinds keep their names, and a release may replace a prefix.
+  for (const Source& source : sources) {
+    for (const std::string& name :
+         std::set{source.name, std::string(source.document.name()), std::string()})
+      build.sources->emplace(std::string(source.kind) + "/" + name, source);
+  }
+}
+
+std::string_view Origins::WithoutHash(const input::Document& object, std::string_view name) {
+  constexpr std::size_t kHashSize = 10;
+  const std::size_t dash = name.find_last_not_of("2456789bcdfghkmt");
+  if (dash == name.npos || dash == 0 || name[dash] != '-' || name.size() - dash != kHashSize + 1)
+    return name;
+  const auto build = builds_.find(object.input);
+  if (build == builds_.end()) return name;
+  LoadSources(object, build->second);
+  const std::string_view plain = name.substr(0, dash);
+  for (const std::string kind : {"ConfigMap/", "Secret/"}) {
+    for (auto [at, last] = build->second.sources->equal_range(kind + std::string(plain));
+         at != last; ++at) {
+      if (at->second.document.root.Find("kind") == nullptr) return plain;
     }
   }
+  return name;
+}
+
+const Origins::Source* Origins::SourceOf(const input::Document& object, Build& build) {
+  LoadSources(object, build);
   const std::string kind = std::string(object.kind) + "/";
   const std::string key =
       kind + std::string(FieldAt(object.written, {"metadata"}).StringAt("name"));

@@ -33,6 +33,10 @@ class Origins {
   // the object is not from such a build, or has no source in the graph.
   std::optional<base::SourceSpan> Locate(const input::Document& object, doc::PathView path);
 
+  // `name` without its hash, if a generator of the object's build has made that name. It is the
+  // object's own name, or one that the object refers to.
+  std::string_view WithoutHash(const input::Document& object, std::string_view name);
+
  private:
   struct Source {
     input::Document document;
@@ -49,6 +53,7 @@ class Origins {
 
   const std::vector<Source>& SourcesIn(const std::string& path);
   void Apply(const Kustomization& kustomization, std::vector<Source>& sources);
+  void LoadSources(const input::Document& object, Build& build);
   const Source* SourceOf(const input::Document& object, Build& build);
 
   Graph& graph_;

@@ -1,0 +1,215 @@
+#include "baseline/check_reads.h"
+
+#include <algorithm>
+#include <iterator>
+#include <optional>
+#include <span>
+#include <string_view>
+#include <utility>
+
+#include "account/account.h"
+#include "autogen/controllers.h"
+#include "base/arena.h"
+#include "doc/edit.h"
+#include "doc/path.h"
+#include "project/system/paths.h"
+
+namespace portcullis::baseline {
+namespace {
+
+using account::FieldOf;
+using doc::Value;
+using Keys = std::vector<std::string>;
+
+// A check fails only where these have let it run, so what they read does not add to its failure.
+constexpr std::string_view kSelectingFields[] = {
+    "match",           "exclude",          "preconditions",        "celPreconditions",
+    "matchConditions", "matchConstraints", "webhookConfiguration", "auditAnnotations"};
+
+// What `validate.podSecurity` reads, which no expression shows. Paths are separated by spaces.
+struct PodSecurityReads {
+  std::string_view pod;        // below the Pod's spec
+  std::string_view container;  // below each container
+  std::string_view context;    // below the securityContext of both
+};
+constexpr PodSecurityReads kBaselineLevel = {
+    "hostNetwork hostPID hostIPC hostUsers volumes/hostPath securityContext/sysctls/name",
+    "ports/hostPort securityContext/privileged securityContext/procMount "
+    "securityContext/capabilities/add *Probe/httpGet/host *Probe/tcpSocket/host "
+    "lifecycle/*/httpGet/host lifecycle/*/tcpSocket/host",
+    "appArmorProfile/type seccompProfile/type seLinuxOptions/type seLinuxOptions/user "
+    "seLinuxOptions/role windowsOptions/hostProcess"};
+constexpr PodSecurityReads kRestrictedLevel = {
+    "os/name volumes/gcePersistentDisk volumes/awsElasticBlockStore volumes/gitRepo volumes/nfs "
+    "volumes/iscsi volumes/glusterfs volumes/rbd volumes/flexVolume volumes/cinder volumes/cephfs "
+    "volumes/flocker volumes/fc volumes/azureFile volumes/vsphereVolume volumes/quobyte "
+    "volumes/azureDisk volumes/portworxVolume volumes/photonPersistentDisk volumes/scaleIO "
+    "volumes/storageos",
+    "securityContext/allowPrivilegeEscalation securityContext/capabilities/drop",
+    "runAsNonRoot runAsUser"};
+
+Keys KeysOfPath(std::string_view path) {
+  return doc::ParsePointer("/" + std::string(path)).value_or({});
+}
+
+void AddPodSecurity(const PodSecurityReads& level, ReadFields& pod) {
+  const auto add = [](ReadFields& parent, std::string_view paths) {
+    for (const std::string_view path : project::Split(paths, ' ')) parent.At(KeysOfPath(path));
+  };
+  ReadFields& spec = pod.members["spec"];
+  add(spec, level.pod);
+  add(spec.members["securityContext"], level.context);
+  for (const char* list : {"containers", "initContainers", "ephemeralContainers"}) {
+    add(spec.members[list], level.container);
+    add(spec.members[list].members["securityContext"], level.context);
+  }
+  pod.At(Keys{"metadata", "annotations", "*.security.*.kubernetes.io/*"});
+}
+
+// The keys that lead to the Pod template of a built-in workload. Nothing for other kinds.
+std::optional<Keys> TemplateKeysOf(std::string_view kind) {
+  constexpr std::string_view kWorkloads[] = {"Deployment", "DaemonSet", "StatefulSet",
+                                             "ReplicaSet", "Job",       "ReplicationController"};
+  if (kind == "Pod") return Keys();
+  if (kind != "CronJob" && std::ranges::count(kWorkloads, kind) == 0) return std::nullopt;
+  const auto steps = autogen::TemplateSteps(kind == "CronJob" ? autogen::Group::kCronJobs
+                                                              : autogen::Group::kDefaults);
+  return Keys(steps.begin(), steps.end());
+}
+
+// `block` has the list of validations at `key`, and the variables. What is returned has only the
+// one validation, and only the variables that it needs.
+Value WithOneValidation(const Value& block, std::string_view key, std::size_t number,
+                        base::Arena& arena) {
+  const std::span<const Value> validations = doc::Items(block, key);
+  if (number == 0 || number > validations.size()) return block;
+  const Value out =
+      doc::WithEntry(arena, block, key, doc::MakeList(arena, validations.subspan(number - 1, 1)));
+  account::Texts needed = account::VariablesOfCel(validations[number - 1].StringAt("expression"));
+  const std::span<const Value> variables = doc::Items(block, "variables");
+  doc::ListBuilder kept;
+  // A variable may use only those before it.
+  for (std::size_t i = variables.size(); i-- != 0;) {
+    if (!needed.contains(variables[i].StringAt("name"))) continue;
+    needed.merge(account::VariablesOfCel(variables[i].StringAt("expression")));
+    kept.Insert(0, variables[i]);
+  }
+  return doc::WithEntry(arena, out, "variables", kept.Build(arena));
+}
+
+class ReadsFinder {
+ public:
+  ReadsFinder(const Value& policy, const Check& check)
+      : policy_(policy), check_(check), template_(TemplateKeysOf(check.kind)) {}
+
+  CheckReads Find() {
+    const account::Rule rule = Account();
+    for (const auto& [path, read] : rule.reads) {
+      if (!std::ranges::all_of(read.places, account::IsMessage)) Add(KeysOfPath(path), read);
+    }
+    out_.constants.assign(rule.constants.begin(), rule.constants.end());
+    out_.calls_outside = rule.outside.images || rule.outside.http;
+    if (rule.checks_pod_security) {
+      ReadFields& pod = PodTemplate();
+      AddPodSecurity(kBaselineLevel, pod);
+      if (FieldOf(FieldOf(rule.spec, "validate"), "podSecurity").StringAt("level") != "baseline")
+        AddPodSecurity(kRestrictedLevel, pod);
+      out_.constants.insert(out_.constants.end(), {"RuntimeDefault", "ALL"});
+    }
+    // The fields of a request about a proxy have other names in expressions than in the payload.
+    const std::string_view mode = FieldOf(rule.spec, "evaluation").StringAt("mode");
+    if (rule.has_unknown_reads || mode == "HTTP" || mode == "Envoy") out_.object.is_whole = true;
+    return std::move(out_);
+  }
+
+ private:
+  Value WithoutSelection(Value spec) {
+    for (const std::string_view field : kSelectingFields) {
+      if (!check_.with_conditions) spec = doc::WithoutEntry(arena_, spec, field);
+    }
+    return spec;
+  }
+
+  static account::Rule Unknown() {
+    account::Rule rule;
+    rule.has_unknown_reads = true;
+    return rule;
+  }
+
+  account::Rule Account() {
+    const Value spec = FieldOf(policy_, "spec");
+    if (!spec.is_map()) return Unknown();
+    if (spec.Find("rules") == nullptr) {
+      is_moved_ = check_.kind != "Pod" &&
+                  policy_.StringAt("apiVersion").starts_with("policies.kyverno.io/") &&
+                  autogen::WhyNotEligible(spec).empty();
+      const Value one =
+          WithOneValidation(WithoutSelection(spec), "validations", check_.validation, arena_);
+      return std::move(account::RulesOf(doc::WithEntry(arena_, policy_, "spec", one)).front());
+    }
+    for (const char* prefix : {"", "autogen-", "autogen-cronjob-"}) {
+      for (const Value& written : doc::Items(spec, "rules")) {
+        if (prefix + std::string(written.StringAt("name")) != check_.rule) continue;
+        is_moved_ = *prefix != '\0';
+        Value rule = WithoutSelection(written);
+        if (const Value* cel = doc::LookupKeys(written, {"validate", "cel"})) {
+          const Value one = WithOneValidation(*cel, "expressions", check_.validation, arena_);
+          rule = doc::SetAt(arena_, rule, doc::Path{"validate", "cel"}, one).value();
+        }
+        return account::ClassicRule(policy_, rule);
+      }
+    }
+    return Unknown();
+  }
+
+  // Where a custom workload has its Pods is not known.
+  ReadFields& PodTemplate() {
+    if (template_) return out_.object.At(*template_);
+    out_.object.is_whole = true;
+    return out_.object;
+  }
+
+  static void Mark(ReadFields& node, const account::Read& read) {
+    node.is_whole = node.is_whole || read.is_whole;
+    node.is_enumerated = node.is_enumerated || read.is_enumerated;
+    node.is_ordered = node.is_ordered || read.is_ordered;
+    for (const std::string& key : read.tested_keys) node.members[key];
+  }
+
+  void Add(const Keys& keys, const account::Read& read) {
+    const std::string& root = keys.front();
+    const std::span<const std::string> below = std::span(keys).subspan(1);
+    if (root == "params" || root == "lookup" || root == "namespaceObject") {
+      Mark(out_.lookups.At(below), read);
+    } else if (root == "request") {
+      const bool may_be_object =
+          below.empty() ? read.is_whole || read.is_enumerated : below.front() == account::kAnyStep;
+      out_.object.is_whole = out_.object.is_whole || may_be_object;
+    } else if (root == "object") {
+      // Autogen moves the Pod's spec, labels and annotations to the template, and leaves the rest.
+      const bool is_of_workload =
+          below.size() > 1 && (below[0] == "spec" ? autogen::IsControllerField(below[1])
+                                                  : autogen::StaysWithWorkload(below[1]));
+      const bool is_of_pod = read.is_image || (is_moved_ && !is_of_workload && !below.empty() &&
+                                               (below[0] == "spec" || below[0] == "metadata"));
+      if (is_of_pod) Mark(PodTemplate().At(below), read);
+      const bool reaches_workload = below.size() == 1 && (read.is_whole || read.is_enumerated);
+      if (!is_of_pod || reaches_workload) Mark(out_.object.At(below), read);
+    }
+  }
+
+  const Value& policy_;
+  const Check& check_;
+  std::optional<Keys> template_;
+  bool is_moved_ = false;  // the rule is written for Pods, and applied to a workload
+  base::Arena arena_;
+  CheckReads out_;
+};
+
+}  // namespace
+
+CheckReads ReadsOf(const Value& policy, const Check& check) {
+  return ReadsFinder(policy, check).Find();
+}
+
+}  // namespace portcullis::baseline

@@ -1,0 +1,85 @@
+#ifndef PORTCULLIS_BASELINE_COMPARISON_H_
+#define PORTCULLIS_BASELINE_COMPARISON_H_
+
+// Compares what a baseline accepts with what a run observes. An observation is accepted if an entry
+// has exactly its identity and has not been used up. An entry also follows its object to another
+// file, but only if its own source is gone, and only once.
+//
+// It reads no file, and the same calls give the same answers. Observations come one at a time,
+// because a run is a stream. One thread.
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "baseline/coverage.h"
+#include "baseline/entry.h"
+
+namespace portcullis::baseline {
+
+struct Observation {
+  Identity id;
+  std::string reason = {};
+  // The identities under which version 2 recorded this unchecked input or warning.
+  std::vector<Identity> earlier = {};
+};
+
+class Comparison {
+ public:
+  // `accepted` has no findings of versions 1 and 2: see EarlierFindings. `coverage` is borrowed.
+  Comparison(std::vector<Entry> accepted, Scope scope, Coverage& coverage);
+
+  Match Observe(const Observation& observed);
+
+  // Whether a finding of the policy on the object is accepted: in that source, or in any.
+  bool HasEntriesIn(const Identity& finding) const;
+  bool HasEntriesAnywhere(const Identity& finding) const;
+  // The other sources in which the observation would be accepted.
+  std::vector<std::string> OtherSources(const Identity& id) const;
+  // How many observations were accepted by the entry of a source that is gone.
+  std::size_t moved() const { return moved_; }
+
+  // After the last observation: the entries that the run covered and did not use up.
+  std::vector<Identity> Outdated() const;
+  // The entries that an update leaves as they are, because the run says nothing about them.
+  std::vector<Entry> Kept() const;
+  // The entries that would accept all observations.
+  std::vector<Entry> Observed() const;
+
+ private:
+  struct Allowance {
+    std::int64_t count = 0;
+    std::int64_t used = 0;
+    std::string reason;
+  };
+  using Allowances = std::map<Identity, Allowance>;
+
+  bool Applies(const Entry& entry) const;
+  bool IsReplaced(const Entry& entry) const;
+  const Allowance& AllowanceOf(const Entry& entry) const;
+  // The entry that accepts the observation; null if there is none.
+  Allowance* Find(const Observation& observed);
+  Allowance* FindMoved(const Identity& id);
+
+  std::vector<Entry> accepted_;
+  Scope scope_;
+  Coverage& coverage_;
+  Allowances current_;            // of the entries that apply in this environment
+  Allowances earlier_;            // the same for version 2
+  std::set<Identity> subjects_;   // the check, object and source of each of `current_`
+  std::set<Identity> places_;     // the identities of both, without digest and value
+  std::set<Identity> converted_;  // those places for which this command has written version 3
+  Allowances observed_;
+  std::size_t moved_ = 0;
+};
+
+// Only the section, check, object and source of the identity.
+Identity SubjectOf(const Identity& id);
+
+}  // namespace portcullis::baseline
+
+#endif  // PORTCULLIS_BASELINE_COMPARISON_H_

@@ -1,0 +1,142 @@
+#include "baseline/comparison.h"
+
+#include <gtest/gtest.h>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "baseline/earlier_findings.h"
+#include "baseline/file.h"
+
+namespace portcullis::baseline {
+namespace {
+
+struct KnownCoverage : Coverage {
+  bool IsGone(const Identity& entry) override { return gone.contains(entry.source); }
+  bool Covers(const Identity& entry) override { return !outside.contains(entry.source); }
+  bool IsDefinedOutsideInputs(const Identity&) override { return !outside.empty(); }
+
+  std::set<std::string> gone;
+  std::set<std::string> outside;
+};
+
+Identity In(const std::string& source, Section section = Section::kFindings) {
+  return {section, "check", "part", "Pod/shop/web", "spec.hostPID", "digest", "", source};
+}
+
+Identity WithDigest(Identity id, const std::string& digest) {
+  id.digest = digest;
+  return id;
+}
+
+constexpr Section kAllSections[] = {Section::kFindings, Section::kUnchecked, Section::kWarnings};
+
+TEST(ComparisonTest, AnEntryAcceptsItsCountAndNoOtherDigest) {
+  for (const Section section : kAllSections) {
+    KnownCoverage coverage;
+    Comparison comparison({{.id = In("a", section), .count = 2}}, {}, coverage);
+    EXPECT_EQ(comparison.Observe({WithDigest(In("a", section), "other")}), Match::kChanged);
+    EXPECT_EQ(comparison.Observe({In("a", section)}), Match::kAccepted);
+    EXPECT_EQ(comparison.Outdated().size(), 1U);
+    EXPECT_EQ(comparison.Observe({In("a", section)}), Match::kAccepted);
+    EXPECT_TRUE(comparison.Outdated().empty());
+    EXPECT_EQ(comparison.Observe({In("a", section)}), Match::kNew);
+  }
+}
+
+TEST(ComparisonTest, AnEntryFollowsOneMoveAndNoCopy) {
+  for (const Section section : kAllSections) {
+    KnownCoverage coverage;
+    Comparison comparison({{In("old", section)}}, {}, coverage);
+    EXPECT_EQ(comparison.Observe({In("copy", section)}), Match::kNew);
+    coverage.gone = {"old"};
+    EXPECT_EQ(comparison.Observe({In(kStdinSource, section)}), Match::kNew);
+    EXPECT_EQ(comparison.Observe({In("new", section)}), Match::kAccepted);
+    EXPECT_EQ(comparison.Observe({In("second", section)}), Match::kNew);
+    EXPECT_TRUE(comparison.Kept().empty());
+  }
+}
+
+TEST(ComparisonTest, NothingMovesToASourceThatWasRecorded) {
+  KnownCoverage coverage;
+  coverage.gone = {"dev"};
+  Identity other = In("prod");
+  other.field = "spec.hostIPC";
+  Comparison comparison({{In("dev")}, {other}}, {}, coverage);
+  EXPECT_EQ(comparison.Observe({In("prod")}), Match::kNew);
+}
+
+TEST(ComparisonTest, AnUpdateConvertsOnlyWhatItCovered) {
+  const auto earlier = [](const std::string& source, Scope scope) {
+    return Entry{WithDigest(In(source, Section::kUnchecked), ""), std::move(scope), 1, 2, "agreed"};
+  };
+  const std::vector<Entry> untouched = {earlier("outside", {"", "apply"}),
+                                        earlier("a", {"prod", "apply"}),
+                                        earlier("a", {"", "validate"})};
+  std::vector<Entry> accepted = untouched;
+  accepted.push_back(earlier("a", {"", "apply"}));
+  accepted.push_back(earlier("repaired", {"", "apply"}));
+  KnownCoverage coverage;
+  coverage.outside = {"outside"};
+  Comparison comparison(accepted, {"", "apply"}, coverage);
+  const Identity id = In("a", Section::kUnchecked);
+  EXPECT_EQ(comparison.Observe({id, "new words", {WithDigest(id, "")}}), Match::kAccepted);
+  EXPECT_EQ(comparison.Kept(), untouched);
+  EXPECT_EQ(comparison.Observed(), (std::vector<Entry>{{id, {"", "apply"}, 1, 3, "agreed"}}));
+
+  std::vector<Entry> updated = untouched;
+  updated.push_back(comparison.Observed().front());
+  EXPECT_EQ(Comparison(updated, {"", "apply"}, coverage)
+                .Observe({WithDigest(id, "changed"), {}, {WithDigest(id, "")}}),
+            Match::kChanged);
+}
+
+TEST(EarlierFindingsTest, AVanishedDigestIsReportedWhereTheRuleStillFails) {
+  const Identity labels{.check = "p", .object = "o", .field = "metadata.labels", .source = "a"};
+  Identity team = WithDigest(labels, "digest");
+  team.field += ".team";
+  for (const bool has_team : {true, false}) {
+    KnownCoverage coverage;
+    EarlierFindings findings({{.id = labels, .version = 2}, {.id = team, .version = 2}}, "",
+                             coverage);
+    EXPECT_EQ(findings.Covers(labels, false), Match::kAccepted);
+    if (has_team) findings.Covers(team, true);
+    EXPECT_EQ(findings.TakeLostDigest(labels), !has_team);
+  }
+}
+
+TEST(FileTest, EntriesKeepTheirVersions) {
+  input::Diagnostics problems;
+  const File old = Read(input::TextInput("old.yaml", R"(version: 2
+findings:
+- {environment: prod, policy: a, resource: Pod/web, path: "spec.containers[a].image", count: 2}
+- {policy: b, resource: Pod/web, version: 1}
+warnings:
+- {path: a.yaml, code: duplicate, command: validate, reason: "a: b"}
+)"),
+                        problems);
+  const std::string text = Write(old.entries);
+  EXPECT_EQ(text.substr(text.find('\n') + 1), R"(version: 3
+findings:
+- {policy: b, resource: Pod/web, version: 1}
+- {environment: prod, policy: a, resource: Pod/web, path: "spec.containers[a].image", count: 2, version: 2}
+warnings:
+- {path: a.yaml, code: duplicate, version: 2, command: validate, reason: "a: b"}
+)");
+  EXPECT_EQ(Write(Read(input::TextInput("new.yaml", text), problems).entries), text);
+  EXPECT_TRUE(problems.empty());
+}
+
+TEST(FileTest, MistakesHaveTheirPlaces) {
+  input::Diagnostics problems;
+  Read(input::TextInput("a.yaml", "version: 4\nfindings:\n- {policy: a, resorce: b}\n"), problems);
+  std::string told;
+  for (const input::Diagnostic& problem : problems)
+    told += problem.error.span.ToString() + " " + problem.error.message + "\n";
+  EXPECT_EQ(told,
+            "a.yaml:3:15 unknown key\na.yaml:3:3 Required value\n"
+            "a.yaml:1:1 the baseline was written by a newer release\n");
+}
+
+}  // namespace
+}  // namespace portcullis::baseline

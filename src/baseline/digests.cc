@@ -1,0 +1,253 @@
+#include "baseline/digests.h"
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <set>
+#include <utility>
+
+#include "base/join.h"
+#include "doc/edit.h"
+#include "doc/path.h"
+#include "functions/crypto.h"
+#include "json/json.h"
+#include "project/files/file_kind.h"
+#include "yaml/yaml.h"
+
+namespace portcullis::baseline {
+namespace {
+
+using doc::Value;
+
+// Longer texts in lists are known by their places.
+constexpr std::size_t kMaxName = 100;
+
+std::string ScalarText(std::string_view key, const Value& value) {
+  if (!value.is_string()) return json::ToString(value);
+  return std::string(key == "image" ? RepositoryOfImage(value.as_string()) : value.as_string());
+}
+
+// The items of a list share one path.
+void AddFields(const Value& value, const std::string& path, bool is_release,
+               std::set<std::string>& fields) {
+  if (path == "/metadata/labels" || path == "/metadata/annotations") return;
+  if (is_release && (path == "/spec/values" || path.ends_with("/helm/valuesObject") ||
+                     path.ends_with("/list/elements") || path == "/spec/postBuild/substitute"))
+    return;
+  fields.insert(path + (value.is_string()   ? " string"
+                        : value.is_number() ? " number"
+                        : value.is_bool()   ? " boolean"
+                                            : ""));
+  if (value.is_list()) {
+    for (const Value& item : value.as_list()) AddFields(item, path + "[]", is_release, fields);
+  } else if (value.is_map()) {
+    for (const auto& [key, member] : value.as_map())
+      AddFields(member, path + "/" + std::string(key.as_string()), is_release, fields);
+  }
+}
+
+std::string DigestOfFields(const Value& object, bool is_release) {
+  std::set<std::string> fields;
+  AddFields(object, "", is_release, fields);
+  return ShortDigest(base::Join(fields, "\n"));
+}
+
+Value WithoutImagesAndReplicas(const Value& value, base::Arena& arena) {
+  if (value.is_list()) {
+    doc::ListBuilder items;
+    for (const Value& item : value.as_list()) items.Add(WithoutImagesAndReplicas(item, arena));
+    return items.Build(arena);
+  }
+  if (!value.is_map()) return value;
+  doc::MapBuilder members;
+  for (const auto& [key, member] : value.as_map()) {
+    const bool is_routine = (key.as_string() == "image" && member.is_string()) ||
+                            (key.as_string() == "replicas" && member.is_number());
+    if (!is_routine) members.Set(key.as_string(), WithoutImagesAndReplicas(member, arena));
+  }
+  return members.Build(arena);
+}
+
+// Whether the setting is the version of an image or a number of replicas, by the usual names.
+bool IsRoutineSetting(std::string_view name, const Value& value) {
+  constexpr std::string_view kNames[] = {"tag",      "newTag",       "imageTag",    "digest",
+                                         "replicas", "replicaCount", "minReplicas", "maxReplicas"};
+  return std::ranges::count(kNames, name.substr(name.rfind('.') + 1)) != 0 &&
+         (value.is_number() || (value.is_string() && value.as_string() != "latest"));
+}
+
+// Helm values and patches are often YAML in a string.
+Value ParsedIfYaml(const Value& value, base::Arena& arena) {
+  if (!value.is_string() || value.as_string().find('\n') == std::string_view::npos ||
+      value.as_string().find("\n---") != std::string_view::npos)
+    return value;
+  const Value parsed = yaml::Parse(value.as_string(), arena).value_or(value);
+  return parsed.is_map() || parsed.is_list() ? parsed : value;
+}
+
+// `key` is the nearest one above the value.
+Value WithoutRoutineSettings(const Value& written, std::string_view key, base::Arena& arena) {
+  const Value value = WithoutSecretValues(ParsedIfYaml(written, arena), arena);
+  if (value.is_string() && (key == "image" || key == "images") &&
+      !value.as_string().ends_with(":latest"))
+    return Value::String(RepositoryOfImage(value.as_string()));
+  if (value.is_list()) {
+    doc::ListBuilder items;
+    for (const Value& item : value.as_list()) {
+      // The Helm parameters of an Application.
+      const Value* setting = key == "parameters" ? item.Find("value") : nullptr;
+      if (setting == nullptr || !IsRoutineSetting(item.StringAt("name"), *setting))
+        items.Add(WithoutRoutineSettings(item, key, arena));
+    }
+    return items.Build(arena);
+  }
+  if (!value.is_map()) return value;
+  doc::MapBuilder members;
+  for (const auto& [name, member] : value.as_map()) {
+    if (!IsRoutineSetting(name.as_string(), member))
+      members.Set(name, WithoutRoutineSettings(member, name.as_string(), arena));
+  }
+  return members.Build(arena);
+}
+
+std::string SortedYaml(const Value& value) { return yaml::ToString(value, {.sort_keys = true}); }
+
+// What stands for one document of a text in a digest.
+std::string DocumentText(std::string_view text, bool is_verbatim) {
+  base::Arena arena;
+  const auto parsed = yaml::Parse(text, arena);
+  if (!parsed.ok()) return project::Mentions(text, "kind: Secret") ? "Secret" : std::string(text);
+  // The literals of a kustomization are the values of a Secret.
+  const bool generates = parsed->Find("secretGenerator") != nullptr;
+  const Value root = generates ? doc::WithoutEntry(arena, *parsed, "secretGenerator") : *parsed;
+  if (!is_verbatim) return SortedYaml(WithoutRoutineSettings(root, {}, arena));
+  return generates || root.StringAt("kind") == "Secret"
+             ? SortedYaml(WithoutSecretValues(root, arena))
+             : std::string(text);
+}
+
+std::string DigestOfTexts(std::span<const std::string> texts, bool is_verbatim) {
+  std::multiset<std::string> parts;
+  for (const std::string& text : texts) {
+    std::string part;
+    yaml::Splitter splitter(text);
+    for (std::string_view rest = text; !rest.empty(); rest = splitter.rest()) {
+      yaml::Chunk chunk;
+      if (!splitter.Next(&chunk).ok()) chunk.text = rest;
+      part += DocumentText(chunk.text, is_verbatim) + "\n---\n";
+    }
+    parts.insert(std::move(part));
+  }
+  return ShortDigest(base::Join(parts, "\n"));
+}
+
+}  // namespace
+
+std::string ShortDigest(std::string_view text) {
+  constexpr std::size_t kDigits = 12;
+  return std::string(functions::Sha256(text).view().substr(0, kDigits));
+}
+
+std::string StablePath(const Value& object, std::string_view path) {
+  const auto steps = doc::ParsePath(path);
+  if (!steps.ok()) return std::string(path);
+  std::string out;
+  const Value* at = &object;
+  for (const doc::PathStep& step : *steps) {
+    const Value* next = nullptr;
+    if (at != nullptr && step.is_index() && at->is_list() &&
+        static_cast<std::uint64_t>(step.index) < at->size()) {
+      next = &at->as_list()[static_cast<std::size_t>(step.index)];
+    } else if (at != nullptr && !step.is_index() && at->is_map()) {
+      next = at->Find(step.key);
+    }
+    // An item that is a text is its own name: another one in its place is another finding.
+    std::string_view name;
+    if (step.is_index() && next != nullptr) {
+      if (next->is_map()) name = next->StringAt("name");
+      if (next->is_string() && next->size() <= kMaxName) name = next->as_string();
+    }
+    if (name.empty()) {
+      doc::AppendStep(&out, step);
+    } else {
+      out.append("[").append(name).append("]");
+    }
+    at = next;
+  }
+  return out;
+}
+
+std::string WithoutIndexes(std::string path) {
+  for (std::size_t at = path.find('['); at != std::string::npos; at = path.find('[', at + 1)) {
+    const std::size_t end = path.find_first_not_of("0123456789", at + 1);
+    if (end != std::string::npos && path[end] == ']') path.erase(at + 1, end - at - 1);
+  }
+  return path;
+}
+
+std::string_view RepositoryOfImage(std::string_view image) {
+  return image.substr(0, image.find_first_of(":@", image.rfind('/') + 1));
+}
+
+Value WithoutSecretValues(const Value& object, base::Arena& arena) {
+  if (object.StringAt("kind") != "Secret") return object;
+  Value out = object;
+  for (const char* field : {"data", "stringData"}) {
+    const Value* data = object.Find(field);
+    if (data == nullptr) continue;
+    doc::MapBuilder keys;
+    for (std::size_t i = 0; data->is_map() && i < data->size(); ++i)
+      keys.Set(data->as_map()[i].key, Value::String("hidden"));
+    out = doc::WithEntry(arena, out, field, keys.Build(arena));
+  }
+  // kubectl keeps a copy of the values there.
+  const doc::Path copy = {"metadata", "annotations",
+                          "kubectl.kubernetes.io/last-applied-configuration"};
+  if (doc::Lookup(out, copy) == nullptr) return out;
+  return doc::SetAt(arena, out, copy, Value::String("hidden")).value();
+}
+
+std::string ValueDigest(const Value& object, std::string_view path) {
+  const doc::Path steps = doc::ParsePath(path).value_or({});
+  const Value* value = doc::Lookup(object, steps);
+  if (steps.empty() || value == nullptr || object.StringAt("kind") == "Secret") return {};
+  std::set<std::string> parts;
+  if (value->is_string() || value->is_number()) parts.insert(ScalarText(steps.back().key, *value));
+  for (std::size_t i = 0; value->is_map() && i < value->size(); ++i) {
+    const auto& [key, member] = value->as_map()[i];
+    if (member.is_map() || member.is_list() || steps.front().key == "metadata") return {};
+    parts.insert(std::string(key.as_string()) + ": " + ScalarText(key.as_string(), member));
+  }
+  if (parts.empty()) return {};
+  return ShortDigest(base::Join(parts, "\n"));
+}
+
+std::string ObjectDigest(const Value& object, std::string_view prefix) {
+  base::Arena arena;
+  const Value shown =
+      object.StringAt("kind") != "Secret"
+          ? object
+          : doc::WithoutEntry(arena, doc::WithoutEntry(arena, object, "data"), "stringData");
+  return ShortDigest(std::string(prefix) + SortedYaml(shown));
+}
+
+std::string FieldsDigest(const Value& object) { return DigestOfFields(object, false); }
+
+std::string ReleaseFieldsDigest(const Value& release) { return DigestOfFields(release, true); }
+
+std::string EarlierValuesDigest(const Value& object) {
+  base::Arena arena;
+  return ObjectDigest(
+      WithoutImagesAndReplicas(doc::WithoutEntry(arena, object, "metadata"), arena));
+}
+
+std::string UnreadDigest(const Value& values) {
+  base::Arena arena;
+  return ShortDigest(SortedYaml(WithoutRoutineSettings(values, {}, arena)));
+}
+
+std::string UnreadDigest(std::span<const std::string> texts) { return DigestOfTexts(texts, false); }
+
+std::string TextsDigest(std::span<const std::string> texts) { return DigestOfTexts(texts, true); }
+
+}  // namespace portcullis::baseline

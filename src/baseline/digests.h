@@ -1,0 +1,55 @@
+#ifndef PORTCULLIS_BASELINE_DIGESTS_H_
+#define PORTCULLIS_BASELINE_DIGESTS_H_
+
+// The paths and digests that entries hold. Baselines store them, so none may ever change. No digest
+// depends on a value of a Secret, which could otherwise be found by trying values. Pure functions.
+
+#include <span>
+#include <string>
+#include <string_view>
+
+#include "base/arena.h"
+#include "doc/value.h"
+
+namespace portcullis::baseline {
+
+std::string ShortDigest(std::string_view text);
+
+// The path with the names of list items in place of their numbers, where they have one:
+// `spec.containers[app].image`. The order of containers says nothing.
+std::string StablePath(const doc::Value& object, std::string_view path);
+// `ports[].port` for `ports[1].port`.
+std::string WithoutIndexes(std::string path);
+
+// `HOST/app` for `HOST/app:1@sha256:...`.
+std::string_view RepositoryOfImage(std::string_view image);
+
+// A Secret with the same keys, and no values. Any other object is returned as it is.
+doc::Value WithoutSecretValues(const doc::Value& object, base::Arena& arena);
+
+// A digest of the string, number or flat map (such as a hostPath) at `path`; empty for other values
+// and for Secrets. An image counts without tag and digest, so that a new version is no new finding.
+std::string ValueDigest(const doc::Value& object, std::string_view path);
+
+// A digest of a whole object, after `prefix`.
+std::string ObjectDigest(const doc::Value& object, std::string_view prefix = {});
+
+// A digest of the names and types of its fields, without labels and annotations.
+std::string FieldsDigest(const doc::Value& object);
+// The same without the free-form values of a release, about which no schema says anything.
+std::string ReleaseFieldsDigest(const doc::Value& release);
+
+// Version 2's digest of an object's values, apart from its metadata, images and replicas.
+std::string EarlierValuesDigest(const doc::Value& object);
+
+// A digest of values that nothing has checked. It leaves out what routine commits change: the
+// versions of images, unless that is `latest`, and the numbers of replicas.
+std::string UnreadDigest(const doc::Value& values);
+// The same for YAML texts, in any order. A text that cannot be parsed counts as it is written.
+std::string UnreadDigest(std::span<const std::string> texts);
+// A digest of texts as they are written, in any order, apart from the Secrets in them.
+std::string TextsDigest(std::span<const std::string> texts);
+
+}  // namespace portcullis::baseline
+
+#endif  // PORTCULLIS_BASELINE_DIGESTS_H_

@@ -1,0 +1,68 @@
+#ifndef PORTCULLIS_BASELINE_ENTRY_H_
+#define PORTCULLIS_BASELINE_ENTRY_H_
+
+// One line of a baseline (docs/baselines.md). Findings, unchecked inputs and warnings have the same
+// kind of identity, which never holds a line number, a message or the working directory. Plain
+// values.
+
+#include <compare>
+#include <cstdint>
+#include <string>
+
+namespace portcullis::baseline {
+
+// The version that this release writes. Entries of versions 1 and 2 keep their meaning.
+inline constexpr std::int64_t kVersion = 3;
+
+// The sources that are no files.
+inline constexpr const char* kStdinSource = "(stdin)";  // or any other pipe
+inline constexpr const char* kClusterSource = "(cluster)";
+
+enum class Section : std::uint8_t { kFindings, kUnchecked, kWarnings };
+
+struct Identity {
+  Section section = Section::kFindings;
+  std::string check = {};   // a policy, or a class of unchecked input; empty for a warning
+  std::string part = {};    // the policy's rule, or a code for the problem
+  std::string object = {};  // Kind/namespace/name; empty if the entry is about a whole file
+  std::string field = {};   // see StablePath
+  std::string digest = {};  // of all else that the entry depends on
+  std::string value = {};   // a digest of the field's value; empty if the field is absent
+  // The file or rendered directory. It comes last, so that entries that differ only in it are
+  // neighbours.
+  std::string source = {};
+
+  auto operator<=>(const Identity&) const = default;
+  // "policy/rule on Pod/shop/web at spec.hostPID in web.yaml"
+  std::string ToString() const;
+};
+
+// The run that recorded an entry.
+struct Scope {
+  std::string environment = {};  // empty: the entry holds in every environment
+  // `apply` and `validate` may share a file, and meet different unchecked inputs and warnings. Each
+  // replaces only its own. It is empty for findings.
+  std::string command = {};
+
+  auto operator<=>(const Scope&) const = default;
+};
+
+struct Entry {
+  Identity id;
+  Scope scope = {};
+  std::int64_t count = 1;  // how many alike it accepts
+  std::int64_t version = kVersion;
+  std::string reason = {};  // only for people
+
+  bool operator==(const Entry&) const = default;
+};
+
+enum class Match : std::uint8_t {
+  kAccepted,
+  kNew,
+  kChanged,  // new, because the baseline has another value or digest for it
+};
+
+}  // namespace portcullis::baseline
+
+#endif  // PORTCULLIS_BASELINE_ENTRY_H_

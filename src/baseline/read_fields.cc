@@ -1,0 +1,139 @@
+#include "baseline/read_fields.h"
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <set>
+#include <string_view>
+
+#include "base/join.h"
+#include "base/text.h"
+#include "json/json.h"
+
+namespace portcullis::baseline {
+namespace {
+
+using doc::Value;
+
+bool IsListOfMaps(const Value& value) {
+  return value.is_list() && std::ranges::any_of(value.as_list(), [](const Value& item) {
+           return item.is_map() || item.is_list();
+         });
+}
+
+// The nodes of the tree that one value of an object falls under. With wildcards there are several.
+class ReadCursor {
+ public:
+  explicit ReadCursor(const ReadFields& root) : nodes_{&root} {}
+
+  bool is_read() const { return is_whole_ || !nodes_.empty(); }
+  bool is_ordered() const { return is_whole() || Any(&ReadFields::is_ordered); }
+
+  ReadCursor Item() const {
+    ReadCursor item = *this;
+    item.is_item_ = true;
+    return item;
+  }
+
+  ReadCursor Member(std::string_view key) const {
+    ReadCursor member;
+    member.is_whole_ = is_whole() || (!is_item_ && Any(&ReadFields::is_enumerated));
+    for (const ReadFields* node : nodes_) {
+      for (const auto& [pattern, below] : node->members) {
+        if (base::WildcardMatch(pattern, key)) member.nodes_.push_back(&below);
+      }
+    }
+    return member;
+  }
+
+  // The keys that the rule asks for, and those of the map that it reads.
+  std::set<std::string_view> KeysOf(const Value& value) const {
+    std::set<std::string_view> keys;
+    for (const ReadFields* node : nodes_) {
+      for (const auto& member : node->members) keys.insert(member.first);
+    }
+    for (std::size_t i = 0; value.is_map() && i < value.size(); ++i) {
+      const std::string_view key = value.as_map()[i].key.as_string();
+      if (Member(key).is_read()) keys.insert(key);
+    }
+    return keys;
+  }
+
+ private:
+  ReadCursor() = default;
+  bool is_whole() const { return is_whole_ || Any(&ReadFields::is_whole); }
+  bool Any(bool ReadFields::* flag) const {
+    return std::ranges::any_of(nodes_, [flag](const ReadFields* node) { return node->*flag; });
+  }
+
+  std::vector<const ReadFields*> nodes_;
+  bool is_whole_ = false;  // a node above is
+  bool is_item_ = false;
+};
+
+std::string ReadText(const Value& value, const ReadCursor& cursor) {
+  std::vector<std::string> parts;
+  if (value.is_list()) {
+    // A violation that moves to an item of another name is another one.
+    for (const Value& item : value.as_list())
+      parts.push_back(std::string(item.StringAt("name")) + ReadText(item, cursor.Item()));
+    if (IsListOfMaps(value) && !cursor.is_ordered()) std::ranges::sort(parts);
+    return "[" + base::Join(parts, ",") + "]";
+  }
+  if (!value.is_map() && !value.is_null()) return json::ToString(value);
+  for (const std::string_view key : cursor.KeysOf(value)) {
+    const Value* member = value.Find(key);
+    parts.push_back(json::ToString(Value::String(key)) + ":" +
+                    ReadText(member == nullptr ? Value::Null() : *member, cursor.Member(key)));
+  }
+  return (value.is_map() ? "{" : "absent{") + base::Join(parts, ",") + "}";
+}
+
+void AddPlaces(const Value& value, const ReadCursor& cursor, doc::Path& path,
+               ReadFields::Places& places) {
+  if (IsListOfMaps(value)) {
+    places.lists.push_back(path);
+    for (std::size_t i = 0; i < value.size(); ++i) {
+      path.emplace_back(static_cast<std::int64_t>(i));
+      AddPlaces(value.as_list()[i], cursor.Item(), path, places);
+      path.pop_back();
+    }
+    return;
+  }
+  const std::set<std::string_view> keys = cursor.KeysOf(value);
+  if (!value.is_map() || keys.empty()) {
+    const bool is_empty = value.is_null() || (value.is_list() && value.size() == 0);
+    if (!is_empty && !path.empty()) places.leaves.push_back(path);
+    return;
+  }
+  for (const std::string_view key : keys) {
+    const Value* member = value.Find(key);
+    if (member == nullptr) continue;
+    path.emplace_back(std::string(key));
+    AddPlaces(*member, cursor.Member(key), path, places);
+    path.pop_back();
+  }
+}
+
+}  // namespace
+
+ReadFields& ReadFields::At(std::span<const std::string> keys) {
+  return keys.empty() ? *this : members[keys.front()].At(keys.subspan(1));
+}
+
+std::string ReadFields::Text(const Value& object, doc::PathView path) const {
+  ReadCursor cursor(*this);
+  for (const doc::PathStep& step : path)
+    cursor = step.is_index() ? cursor.Item() : cursor.Member(step.key);
+  const Value* value = doc::Lookup(object, path);
+  return ReadText(value == nullptr ? Value::Null() : *value, cursor);
+}
+
+ReadFields::Places ReadFields::PlacesIn(const Value& object) const {
+  Places places;
+  doc::Path path;
+  AddPlaces(object, ReadCursor(*this), path, places);
+  return places;
+}
+
+}  // namespace portcullis::baseline

@@ -1,0 +1,371 @@
+#include "baseline/violation_list.h"
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <string_view>
+#include <utility>
+
+#include "base/join.h"
+#include "baseline/digests.h"
+#include "doc/edit.h"
+#include "project/findings/rule_terms.h"
+#include "project/system/paths.h"
+
+namespace portcullis::baseline {
+namespace {
+
+using doc::Value;
+using project::CheckResult;
+using State = CheckResult::State;
+
+constexpr std::size_t kMostEvaluations = 2000;  // for one check on one object
+
+// A value for a field, or its removal.
+using Replacement = std::optional<Value>;
+
+struct Edit {
+  doc::Path path;  // in the original object
+  Replacement value;
+};
+using Edits = std::vector<Edit>;
+
+bool StartsWith(doc::PathView path, doc::PathView start) {
+  return path.size() >= start.size() && std::ranges::equal(path.first(start.size()), start);
+}
+
+bool RemovesItem(const Edit& edit) { return !edit.value && edit.path.back().is_index(); }
+
+doc::PathView ItemAround(doc::PathView path) {
+  while (!path.empty() && !path.back().is_index()) path = path.first(path.size() - 1);
+  return path;
+}
+
+// An entry holds these anyway.
+bool NamesTheObject(doc::PathView path) {
+  if (path.size() == 1)
+    return path[0].key == "kind" || path[0].key == "apiVersion" || path[0].key == "metadata";
+  return path.size() == 2 && path[0].key == "metadata" &&
+         (path[1].key == "name" || path[1].key == "namespace");
+}
+
+bool HoldsMaps(const Value& value) {
+  return value.is_list() && std::ranges::any_of(value.as_list(), &Value::is_map);
+}
+
+struct ImageParts {
+  explicit ImageParts(std::string_view image) : repository(RepositoryOfImage(image)) {
+    image.remove_prefix(repository.size());
+    tag = image.substr(0, image.find('@'));
+    digest = image.substr(tag.size());
+  }
+
+  std::string_view repository;
+  std::string_view tag;     // with its colon
+  std::string_view digest;  // with its @
+};
+
+bool IsImage(const Value& object, doc::PathView path) {
+  const Value* value = doc::Lookup(object, path);
+  return path.back().key == "image" && value != nullptr && value->is_string();
+}
+
+class RepairSearch {
+ public:
+  RepairSearch(const FailedCheck& check, base::Arena& arena)
+      : check_(check), arena_(arena), current_(check.result) {}
+
+  std::vector<Violation> Run() {
+    while (current_.is_finding() && RepairReportedField()) {
+    }
+    places_ = check_.reads.PlacesIn(check_.object);
+    std::erase_if(places_.leaves, NamesTheObject);
+    if (current_.is_finding() && !RepairUnreportedFields()) return {};
+    DropCreatedParents();
+    if (std::ranges::any_of(repairs_, [this](const Edit& one) { return StandsInForItems(one); }) ||
+        !std::ranges::all_of(places_.leaves,
+                             [this](const doc::Path& leaf) { return IsStillChecked(leaf); }))
+      return {};
+    std::vector<Violation> violations;
+    for (const Edit& repair : repairs_) {
+      Violation& violation =
+          violations.emplace_back(Violation{repair.path, Apply(Without(repair)).value_or({})});
+      if (IsImage(check_.object, repair.path)) BlameParts(repair, violation);
+    }
+    if (evaluations_ > kMostEvaluations) return {};
+    return violations;
+  }
+
+ private:
+  // Items are removed last, from the back, so that all paths stay those of the original.
+  base::Result<Value> Apply(Edits edits) {
+    const auto removals = std::ranges::stable_partition(edits, std::not_fn(RemovesItem));
+    std::ranges::sort(removals, [](const Edit& a, const Edit& b) {
+      return std::pair(a.path.size(), a.path.back().index) >
+             std::pair(b.path.size(), b.path.back().index);
+    });
+    Value object = check_.object;
+    for (const Edit& edit : edits) {
+      if (edit.value) {
+        PC_ASSIGN(object,
+                  doc::SetAt(arena_, object, edit.path, *edit.value, {.create_parents = true}));
+      } else {
+        object = doc::RemoveAt(arena_, object, edit.path).value_or(object);
+      }
+    }
+    return object;
+  }
+
+  CheckResult Evaluate(Edits edits) {
+    if (++evaluations_ > kMostEvaluations) return {State::kError, {}};
+    const auto object = Apply(std::move(edits));
+    return object.ok() ? check_.evaluate(*object) : CheckResult{State::kError, {}};
+  }
+
+  Edits Without(const Edit& edit) const {
+    Edits edits = repairs_;
+    std::erase_if(edits, [&edit](const Edit& other) { return other.path == edit.path; });
+    return edits;
+  }
+
+  Edits With(const Edit& edit) const {
+    Edits edits = Without(edit);
+    edits.push_back(edit);
+    return edits;
+  }
+
+  // The path in the original object of what a result names in the edited one.
+  static doc::Path OriginalPath(const CheckResult& result, const Edits& edits) {
+    doc::Path path = doc::ParsePath(result.path).value_or({});
+    for (std::size_t depth = 0; depth < path.size(); ++depth) {
+      if (!path[depth].is_index()) continue;
+      std::vector<std::int64_t> removed;
+      for (const Edit& edit : edits) {
+        if (RemovesItem(edit) && edit.path.size() == depth + 1 &&
+            StartsWith(edit.path, doc::PathView(path).first(depth)))
+          removed.push_back(edit.path.back().index);
+      }
+      std::ranges::sort(removed);
+      for (const std::int64_t index : removed) path[depth].index += index <= path[depth].index;
+    }
+    return path;
+  }
+
+  // What to try in a field that has the value `old`, or that is absent.
+  std::vector<Replacement> ReplacementsFor(const Value* old) {
+    const bool is_absent = old == nullptr || old->is_null();
+    std::vector<Replacement> out = {is_absent ? Replacement(Value::EmptyMap()) : std::nullopt};
+    for (const Value& candidate : check_.candidates) {
+      if (is_absent || (old->tag() == candidate.tag() && !doc::DataEqual(*old, candidate)))
+        out.emplace_back(candidate);
+    }
+    if (is_absent) {
+      // The API server drops empty maps and lists.
+      const Value named = doc::WithEntry(arena_, Value::EmptyMap(), "name", Value::String("1"));
+      out.insert(out.end(), {named, doc::MakeList(arena_, {&named, 1})});
+    }
+    for (const Value& candidate : check_.candidates) {
+      if (candidate.is_string() && (is_absent || old->is_list()))
+        out.emplace_back(doc::MakeList(arena_, {&candidate, 1}));
+    }
+    return out;
+  }
+
+  // Changes the field until the check passes or reports another one.
+  bool RepairReportedField() {
+    constexpr int kMostRepairs = 3;  // of one field, about which a check may have several demands
+    const doc::Path path = OriginalPath(current_, repairs_);
+    const Value* old = doc::Lookup(check_.object, path);
+    if (path.empty() || (old != nullptr && HoldsMaps(*old)) ||
+        ++times_repaired_[doc::RenderPath(path)] > kMostRepairs)
+      return false;
+    for (const Replacement& value : ReplacementsFor(old)) {
+      Edits edits = With({path, value});
+      CheckResult result = Evaluate(edits);
+      if (result.is_finding() && !HasMovedOn(path, OriginalPath(result, edits), result)) continue;
+      repairs_ = std::move(edits);
+      current_ = std::move(result);
+      return true;
+    }
+    return false;
+  }
+
+  static bool HasMovedOn(const doc::Path& from, const doc::Path& to, const CheckResult& result) {
+    if (to.empty()) return result.state == State::kFail;
+    // A new map may lack fields, but a complaint about a made-up item means a wrong guess.
+    if (StartsWith(to, from)) return to.size() > from.size() && !to[from.size()].is_index();
+    return !StartsWith(from, to);
+  }
+
+  bool IsRepaired(const doc::Path& leaf) const {
+    return std::ranges::any_of(repairs_,
+                               [&leaf](const Edit& one) { return StartsWith(leaf, one.path); });
+  }
+
+  // For a check that names no field: takes away all values that it reads, and puts back each one
+  // that it does not object to. An image is required, so it is replaced instead.
+  bool RepairUnreportedFields() {
+    std::vector<doc::Path> leaves = places_.leaves;
+    std::erase_if(leaves, [this](const doc::Path& leaf) { return IsRepaired(leaf); });
+    const auto is_image = [this](const doc::Path& leaf) { return IsImage(check_.object, leaf); };
+    std::vector<Replacement> images = {std::nullopt};
+    if (std::ranges::any_of(leaves, is_image)) {
+      const Value some = Value::String("");
+      images = ReplacementsFor(&some);
+    }
+    for (const Replacement& image : images) {
+      Edits edits = repairs_;
+      for (const doc::Path& leaf : leaves)
+        edits.push_back({leaf, is_image(leaf) ? image : std::nullopt});
+      if (Evaluate(edits).is_finding()) continue;
+      repairs_ = std::move(edits);
+      for (const doc::Path& leaf : leaves) {
+        if (Edits fewer = Without({leaf, {}}); !Evaluate(fewer).is_finding())
+          repairs_ = std::move(fewer);
+      }
+      return true;
+    }
+    return false;
+  }
+
+  // A missing securityContext is no violation of its own if a missing field in it is one.
+  void DropCreatedParents() {
+    const Edits all = repairs_;
+    std::erase_if(repairs_, [&](const Edit& parent) {
+      return parent.value && std::ranges::any_of(all, [&](const Edit& other) {
+               return other.path.size() > parent.path.size() && StartsWith(other.path, parent.path);
+             });
+    });
+  }
+
+  // A check may accept a setting on the Pod or on every container, and report the Pod's. That
+  // repair would also cover any container that is added later.
+  bool StandsInForItems(const Edit& repair) {
+    Edits edits = Without(repair);
+    const std::size_t others = edits.size();
+    for (const doc::Path& list : places_.lists) {
+      if (std::ranges::equal(ItemAround(list), ItemAround(repair.path)) &&
+          !StartsWith(repair.path, list) && !StartsWith(list, repair.path))
+        edits.push_back({list, Value::List({})});
+    }
+    return edits.size() != others && !Evaluate(std::move(edits)).is_finding();
+  }
+
+  // Whether the repaired object fails again if this field gets a wrong value.
+  bool IsStillChecked(const doc::Path& leaf) {
+    const auto fails_with = [&](const Replacement& value) {
+      return Evaluate(With({leaf, value})).state == State::kFail;
+    };
+    if (IsRepaired(leaf)) return true;
+    for (const Edit& repair : repairs_) {
+      // The check has objected to another item of this list as a whole.
+      const doc::PathView list = doc::PathView(repair.path).first(repair.path.size() - 1);
+      if (RemovesItem(repair) && StartsWith(leaf, list)) return true;
+      // What was wrong in the same field of another item is the best guess.
+      const Value* wrong = doc::Lookup(check_.object, repair.path);
+      if (wrong != nullptr && repair.path.back() == leaf.back() && fails_with(*wrong)) return true;
+    }
+    // An item of which nothing is read has no value that could be wrong.
+    if (leaf.back().is_index() && doc::Lookup(check_.object, leaf)->is_map()) return true;
+    return std::ranges::any_of(ReplacementsFor(doc::Lookup(check_.object, leaf)), fails_with);
+  }
+
+  // Looks for a repair of the image that keeps its tag and digest, or at least one of them.
+  void BlameParts(const Edit& repair, Violation& violation) {
+    const ImageParts old(doc::Lookup(check_.object, repair.path)->as_string());
+    const std::string some_digest = "@sha256:" + std::string(64, 'a');
+    const auto passes = [&](std::string_view repository, bool new_tag, bool new_digest) {
+      const std::string_view image = arena_.Join(
+          {repository, new_tag ? ":1.0.0" : old.tag, new_digest ? some_digest : old.digest});
+      if (Evaluate(With({repair.path, Value::String(image)})).is_finding()) return false;
+      violation.blames_tag = new_tag;
+      violation.blames_digest = new_digest;
+      return true;
+    };
+    if (passes(old.repository, true, false) || passes(old.repository, false, true)) return;
+    for (const Value& other : repair.value ? std::span(&*repair.value, 1) : check_.candidates) {
+      if (!other.is_string()) continue;
+      const std::string_view repository = RepositoryOfImage(other.as_string());
+      if (passes(repository, false, false) || passes(repository, false, true)) return;
+    }
+  }
+
+  const FailedCheck& check_;
+  base::Arena& arena_;
+  CheckResult current_;  // with `repairs_`
+  Edits repairs_;
+  ReadFields::Places places_;
+  std::map<std::string, int> times_repaired_;
+  std::size_t evaluations_ = 0;
+};
+
+// A text that a regular expression of literal parts would match.
+std::string WithoutRegexSyntax(std::string_view pattern) {
+  std::string out;
+  for (std::size_t i = 0; i < pattern.size(); ++i) {
+    const std::string_view rest = pattern.substr(i);
+    if (rest.starts_with(".*") || rest.starts_with(".+")) {
+      out += 'x';
+      ++i;
+    } else if (rest.find_first_of("^$\\()[]\"") != 0) {
+      out += rest.front();
+    }
+  }
+  return out;
+}
+
+}  // namespace
+
+std::vector<Violation> ListViolations(const FailedCheck& check, base::Arena& arena) {
+  return RepairSearch(check, arena).Run();
+}
+
+std::string DigestOfValue(const Violation& violation, const Value& object,
+                          const ReadFields& reads) {
+  const Value* value = doc::Lookup(object, violation.path);
+  if (value == nullptr || value->is_null()) return {};
+  if (IsImage(object, violation.path)) {
+    const ImageParts image(value->as_string());
+    std::string text(image.repository);
+    if (violation.blames_tag) text.append(" tag").append(image.tag);
+    if (violation.blames_digest) text.append(" digest").append(image.digest);
+    return ShortDigest(text);
+  }
+  std::string text = reads.Text(object, violation.path);
+  if (!value->is_map()) return ShortDigest(text);
+  // A check may only ask for the type of a volume, but another hostPath is another violation. A
+  // container has many settings that have nothing to do with why it is reported.
+  text += ValueDigest(object, doc::RenderPath(violation.path));
+  std::set<std::string> settings;
+  if (violation.path.back().is_index() && value->Find("image") == nullptr) {
+    for (const auto& [key, member] : value->as_map()) {
+      std::string path = doc::RenderPath(violation.path);
+      doc::AppendStep(&path, std::string(key.as_string()));
+      if (member.is_map()) settings.insert(ValueDigest(object, path));
+    }
+  }
+  return ShortDigest(text + base::Join(settings, ""));
+}
+
+std::vector<Value> CandidatesFor(std::span<const std::string> constants, base::Arena& arena) {
+  doc::ListBuilder pieces;
+  for (const std::string& constant : constants) {
+    std::string text = WithoutRegexSyntax(constant);
+    std::ranges::replace(text, '\n', ',');
+    for (const std::string_view piece : project::Split(text, ','))
+      pieces.Add(doc::MakeString(arena, piece));
+  }
+  const Value spec = doc::WithEntry(arena, Value::EmptyMap(), "values", pieces.Build(arena));
+  const project::RuleTerms terms(doc::WithEntry(arena, Value::EmptyMap(), "spec", spec), {});
+  std::vector<Value> candidates;
+  for (const Value& value : terms.candidates()) candidates.push_back(doc::DeepCopy(arena, value));
+  // These exceed most limits.
+  constexpr std::int64_t kLarge = 2'000'000'000;
+  candidates.insert(candidates.end(), {Value::Int(kLarge), Value::String("999999Gi")});
+  return candidates;
+}
+
+}  // namespace portcullis::baseline

@@ -1,0 +1,228 @@
+// The part of FindingFilter that compares findings with entries of version 3.
+
+#include <algorithm>
+#include <set>
+#include <string_view>
+
+#include "base/join.h"
+#include "baseline/digests.h"
+#include "baseline/violation_list.h"
+#include "cli/run/finding_filter.h"
+#include "cli/run/validation_results.h"
+#include "doc/edit.h"
+#include "json/json.h"
+
+namespace portcullis::cli {
+namespace {
+
+using doc::Value;
+
+using Rename = std::function<std::string_view(std::string_view)>;
+
+Value WithStringsRenamed(const Value& value, const Rename& rename, base::Arena& arena) {
+  if (value.is_string()) return Value::String(rename(value.as_string()));
+  if (value.is_list()) {
+    doc::ListBuilder items;
+    for (const Value& item : value.as_list()) items.Add(WithStringsRenamed(item, rename, arena));
+    return items.Build(arena);
+  }
+  if (!value.is_map()) return value;
+  doc::MapBuilder members;
+  for (const auto& [key, member] : value.as_map())
+    members.Set(key, WithStringsRenamed(member, rename, arena));
+  return members.Build(arena);
+}
+
+// These change in a cluster although nobody edits the object.
+Value WithoutServerFields(Value object, bool with_status, base::Arena& arena) {
+  for (const char* field : {"resourceVersion", "generation", "managedFields"})
+    object = doc::RemoveAt(arena, object, doc::Path{"metadata", field}).value_or(object);
+  return with_status || !object.is_map() ? object : doc::WithoutEntry(arena, object, "status");
+}
+
+std::string TextIn(const Value& value) {
+  return value.is_string() ? std::string(value.as_string()) : json::ToString(value);
+}
+
+std::string TextOfReads(const baseline::ReadFields& reads, const Value& object,
+                        base::Arena& arena) {
+  return reads.Text(WithoutServerFields(object, reads.members.contains("status"), arena));
+}
+
+}  // namespace
+
+Value FindingFilter::Recordable(const Value& object) {
+  const Value shown = baseline::WithoutSecretValues(object, arena_);
+  if (!project::IsRendered(document_->input)) return shown;
+  return WithStringsRenamed(
+      shown,
+      [this](std::string_view text) { return session_.reader().WithoutHash(*document_, text); },
+      arena_);
+}
+
+const Value& FindingFilter::Recordable() {
+  if (recordable_) return *recordable_;
+  const project::VariableScope* scope = session_.variables().scope;
+  return recordable_.emplace(
+      Recordable(scope == nullptr || scope->secrets.empty()
+                     ? document_->root
+                     : project::WithoutSecretVariables(session_.Unsubstituted(*document_).root,
+                                                       *scope, arena_)));
+}
+
+const FindingFilter::KnownCheck& FindingFilter::KnownCheckOf(const policy::ResultRow& failed) {
+  const std::size_t validation = ValidationOf(failed);
+  const baseline::Check check{std::string(failed.rule), validation, std::string(document_->kind),
+                              failed.outcome == policy::Outcome::kError && validation == 0};
+  const auto [known, is_new] = checks_.try_emplace({failed.policy, check});
+  if (is_new) {
+    const world::PolicySource* source = session_.policies().Find(failed.policy->span);
+    known->second.reads =
+        baseline::ReadsOf(source == nullptr ? Value::EmptyMap() : source->document.root, check);
+    known->second.candidates =
+        baseline::CandidatesFor(known->second.reads.constants, checks_arena_);
+  }
+  return known->second;
+}
+
+std::vector<Value> FindingFilter::LookupsOf(const policy::ResultRow& failed) {
+  std::vector<Value> lookups;
+  const auto add = [&](const Value& object) {
+    lookups.push_back(baseline::WithoutSecretValues(doc::DeepCopy(arena_, object), arena_));
+  };
+  Session::Trial trial = session_.TrialOf(failed);
+  trial.first_validation = FirstValidationFor(failed);
+  trial.on_lookup = [&](const Value& answer) {
+    if (answer.Find("items") == nullptr) return add(answer);
+    // The items of a list need not say what they are.
+    const bool are_secrets = answer.StringAt("kind") == "SecretList";
+    for (const Value& item : doc::Items(answer, "items")) {
+      add(are_secrets && item.is_map()
+              ? doc::WithEntry(arena_, item, "kind", Value::String("Secret"))
+              : item);
+    }
+  };
+  scratch_.Reset();
+  session_.Try(*document_, trial, scratch_);
+  return lookups;
+}
+
+// Without a complete list of violations, one entry stands for all that the check reads.
+FindingFilter::Judgement FindingFilter::JudgeAsWhole(const policy::ResultRow& failed,
+                                                     const baseline::CheckReads& reads,
+                                                     std::span<const Value> lookups) {
+  if (excuses_.has_ignores()) {
+    const std::string* reason = nullptr;
+    project::ViolationSearch search(document_->root, session_.TermsOf(*failed.policy, failed.rule),
+                                    CheckOf(failed));
+    const auto is_ignored = [&](const project::Violation& violation) {
+      reason = excuses_.IgnoreFor({failed.policy->name, failed.rule, violation.path});
+      return reason != nullptr;
+    };
+    if (std::ranges::all_of(search.Run(CheckResultOf(&failed, ValidationOf(failed))), is_ignored) &&
+        reason != nullptr)
+      return {*reason, {}, 1};
+  }
+  std::string text = TextOfReads(reads.object, Recordable(), arena_);
+  const project::VariableScope* scope = session_.variables().scope;
+  if (result_->changed && session_.cluster() == nullptr &&
+      (scope == nullptr || scope->secrets.empty())) {
+    // The check sees the mutated object. A time or a random text in it would never match again.
+    const auto text_in_round = [&](int round) {
+      Session::Trial trial = session_.TrialOf(failed);
+      trial.round = round;
+      return TextOfReads(reads.object, Recordable(session_.Try(*document_, trial, arena_).object),
+                         arena_);
+    };
+    if (std::string mutated = text_in_round(0); mutated == text_in_round(1))
+      text = std::move(mutated);
+  }
+  std::set<std::string> others;
+  for (const Value& lookup : lookups) others.insert(TextOfReads(reads.lookups, lookup, arena_));
+  Judgement out;
+  out.reason =
+      excuses_.ReasonFor({.policy = failed.policy->name,
+                          .rule = failed.rule,
+                          .digest = baseline::ShortDigest(text + "\n" + base::Join(others, "\n"))},
+                         Recordable());
+  out.suppressed = out.reason.empty() ? 0 : 1;
+  return out;
+}
+
+FindingFilter::Judgement FindingFilter::Judge(const policy::ResultRow& failed) {
+  const KnownCheck& check = KnownCheckOf(failed);
+  const baseline::CheckReads& reads = check.reads;
+  std::vector<Value> lookups;
+  std::vector<Value> own_candidates;
+  if (!reads.lookups.empty()) {
+    lookups = LookupsOf(failed);
+    std::erase_if(lookups,
+                  [&](const Value& one) { return reads.lookups.PlacesIn(one).leaves.empty(); });
+    // A parameter may hold the allowed values.
+    std::vector<std::string> constants = reads.constants;
+    for (const Value& lookup : lookups) {
+      for (const doc::Path& leaf : reads.lookups.PlacesIn(lookup).leaves)
+        constants.push_back(TextIn(*doc::Lookup(lookup, leaf)));
+    }
+    own_candidates = baseline::CandidatesFor(constants, arena_);
+  }
+  std::vector<baseline::Violation> violations;
+  if (!reads.calls_outside) {
+    violations = baseline::ListViolations(
+        {document_->root, CheckResultOf(&failed, ValidationOf(failed)), reads.object,
+         own_candidates.empty() ? check.candidates : own_candidates, CheckOf(failed)},
+        arena_);
+  }
+  if (violations.empty()) return JudgeAsWhole(failed, reads, lookups);
+  Judgement out;
+  std::set<std::string> items;  // summaries count one finding for each list item
+  bool row_counts = false;
+  for (const baseline::Violation& violation : violations) {
+    const std::string path = doc::RenderPath(violation.path);
+    const bool is_detail = !items.insert(path.substr(0, path.rfind(']') + 1)).second;
+    std::string reason =
+        excuses_.ReasonFor({.policy = failed.policy->name,
+                            .rule = failed.rule,
+                            .path = path,
+                            .value = baseline::DigestOfValue(violation, Recordable(), reads.object),
+                            .is_detail = is_detail},
+                           Recordable());
+    if (!reason.empty()) {
+      out.reason = std::move(reason);
+      out.suppressed += is_detail ? 0 : 1;
+    } else if (path == failed.path || violations.size() == 1) {
+      row_counts = true;
+    } else {
+      out.others.push_back(RowFor(failed, violation.alone, path));
+    }
+  }
+  if (row_counts) out.reason.clear();
+  return out;
+}
+
+std::string FindingFilter::CurrentReasonFor(const policy::ResultRow& row, bool is_shown) {
+  // Validation reports all its errors, so none can hide behind another.
+  if (row.policy == &ValidationPolicy()) {
+    return excuses_.ReasonFor({.policy = row.policy->name,
+                               .path = row.path,
+                               .digest = ValidationDigest(row, Recordable()),
+                               .value = baseline::ValueDigest(Recordable(), row.path)},
+                              Recordable());
+  }
+  Judgement all = Judge(row);
+  for (const policy::ResultRow* next = NextFailure(row); next != nullptr;
+       next = NextFailure(*next)) {
+    const Judgement later = Judge(*next);
+    if (later.reason.empty()) all.others.push_back(*next);
+    all.others.insert(all.others.end(), later.others.begin(), later.others.end());
+    all.suppressed += later.suppressed;
+  }
+  if (!is_shown) return all.others.empty() ? std::move(all.reason) : std::string();
+  const bool is_suppressed = !all.reason.empty();
+  if (is_suppressed) suppressed_ += std::max<std::size_t>(all.suppressed, 1) - 1;
+  if (!reports_all_) all.others.resize(is_suppressed && !all.others.empty() ? 1 : 0);
+  hidden_.insert(hidden_.end(), all.others.begin(), all.others.end());
+  return std::move(all.reason);
+}
+
+}  // namespace portcullis::cli
