@@ -13,6 +13,9 @@ inputs:
   arguments:
     description: Additional space-separated flags for `portcullis apply`.
     default: ""
+  trust-baseline:
+    description: In a pull request, use its own baseline instead of the target branch's, and list the entries that it adds in the job summary. Set this only if a change of that file needs an owner's review.
+    default: "false"
   version:
     description: Release to install, such as 0.2.0. Defaults to the action's own release. `none` uses portcullis from PATH.
     default: ""
@@ -37,6 +40,7 @@ runs:
         POLICIES: ${{ inputs.policies }}
         RESOURCES: ${{ inputs.resources }}
         ARGUMENTS: ${{ inputs.arguments }}
+        TRUST_BASELINE: ${{ inputs.trust-baseline }}
         JOB_TOKEN: ${{ github.token }}
       run: '"$GITHUB_ACTION_PATH/package/github-action" check'
     - name: Tell code scanning
