@@ -3,6 +3,7 @@
 The expectations are written here a second time, and not read from the product's table. See README.md.
 """
 
+import collections
 import copy
 import json
 import os
@@ -17,6 +18,7 @@ POD, NODE = (next(one for one in sets.RESOURCES if one.kind == kind) for kind in
 ACCOUNTS = "system:serviceaccount:kube-system:"
 EXCLUDED = (*sets.EXCLUDED, "kube-node-lease")
 NEVER_DENIED, ADMITTED_IN_OUTAGE, JUDGED = "never denied", "admitted in an outage", "judged"
+Case = collections.namedtuple("Case", ["what", "request", "effect"])
 WORKLOADS = ("deployments", "replicasets", "daemonsets", "jobs", "controllerrevisions")
 
 # Why the other recorded requests stay judged. Portcullis needs none of them to start, because no policy sees its own namespace.
@@ -128,16 +130,16 @@ def cases():
             yield from ((f"{what}, {how}", miss) for how, miss in near_misses(request))
 
 
-CASES = list(cases())
+CASES = [Case(what, request, effect_of(request)) for what, request in cases()]
 
 
-def expecting(what, request, namespace, spares_nodes, recovers_nodes):
+def expecting(case, namespace, spares_nodes, recovers_nodes):
     """The request in `namespace`, with what must happen while a replica is `up` and while all are `down`.
 
     `spares_nodes`: a wildcard policy fails closed, and so is not asked about kubelets. `recovers_nodes`: a policy for Nodes fails closed,
     and so blocks no request of a kubelet in an outage.
     """
-    effect, out = effect_of(request), copy.deepcopy(request) | {"what": what}
+    effect, out = case.effect, json.loads(json.dumps(case.request)) | {"what": case.what}
     if out.get("namespace") in EXCLUDED:
         return out | {"up": "admitted", "down": "admitted"}
     if out.get("namespace"):
@@ -156,11 +158,11 @@ class Draw(sets.Draw):
     def __init__(self, seed):
         super().__init__(f"housekeeping {seed}")
         failing = [resource for targets in self.failing.values() for resource, *_ in targets]
-        relevant = [case for case in CASES if case[1]["kind"]["kind"] in [resource.kind for resource in self.resources]]
-        entries = [case for case in relevant if effect_of(case[1]) != JUDGED]
-        chosen = self.random.sample(entries, 8) + self.random.sample(relevant, 12) + self.random.sample(CASES, 4)
-        self.housekeeping = [self.marked(expecting(what, request, self.pick(*self.namespaces), None in failing, None in failing or NODE in failing))
-                             for what, request in chosen]
+        relevant = [case for case in CASES if case.request["kind"]["kind"] in [resource.kind for resource in self.resources]]
+        chosen = self.random.sample(CASES, 4)
+        for effect, count in ((NEVER_DENIED, 4), (ADMITTED_IN_OUTAGE, 8), (JUDGED, 8)):
+            chosen += self.random.choices([case for case in relevant if case.effect == effect], k=count)
+        self.housekeeping = [self.marked(expecting(case, self.pick(*self.namespaces), None in failing, None in failing or NODE in failing)) for case in chosen]
 
     def marked(self, request):
         labels = {"tier": self.pick("web", "db")} | ({"rare": "yes"} if self.chance(0.7) else {})
@@ -173,9 +175,14 @@ class Draw(sets.Draw):
     def narrowed(self, _):
         return self.pick([POD], [POD], [NODE], [POD, NODE])
 
+    def policy(self, letter, mutates):
+        self.mutates = mutates
+        return super().policy(letter, mutates)
+
     def targets(self, namespace):
         everything = ["CREATE", "UPDATE", "DELETE"]
-        shapes = [("", everything), ("", everything), ("", ["DELETE"]), ("", ["UPDATE"]), ("status", ["UPDATE"]), ("status", ["UPDATE"]), ("*", everything)]
+        shapes = [("", everything), ("", everything), ("", ["UPDATE"]), ("status", ["UPDATE"]), ("status", ["UPDATE"]), ("*", everything)]
+        shapes += [] if self.mutates else [("", ["DELETE"])]
         out = [(self.pick(*self.resources), "*", *self.pick(*shapes)) for _ in range(self.pick(1, 1, 2))]
         if self.chance(0.12):
             out = [(None, "*", self.pick("", "*"), everything)]
@@ -206,5 +213,5 @@ def library():
             document = policy.enforcing()
             is_wild = policy.names("*")
             # Its conditions may tell users apart, so an outage is compared only where the request must pass.
-            requests = [expecting(what, request, "shop", is_wild, True) for what, request in CASES]
+            requests = [expecting(case, "shop", is_wild, True) for case in CASES]
             yield policy.name, document, [one | {"down": "any"} if one["down"] != "admitted" else one for one in requests]
