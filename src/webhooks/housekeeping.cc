@@ -35,11 +35,12 @@ std::string SameTargetAs(const match::AdmissionRequest& example) {
 }
 
 // CEL: an update changes nothing but `field`, which is `status` or a field of `spec`. The API
-// server itself writes `managedFields`.
+// server itself writes `managedFields`, and rejects another `resourceVersion` after the mutations.
 std::string ChangesOnly(std::string_view field) {
-  return "['metadata', 'spec', 'status'].all(p, p == '" + std::string(field) +
-         "' || [object, oldObject].all(o, o[?p].orValue({}).all(k, k in ['managedFields', '" +
-         std::string(field) + "'] || object[?p][?k] == oldObject[?p][?k])))";
+  const std::string name = "'" + std::string(field) + "'";
+  return "['metadata', 'spec', 'status'].all(p, p == " + name +
+         " || [object, oldObject].all(o, o[?p].orValue({}).all(k, k in [" + name +
+         ", 'managedFields', 'resourceVersion'] || object[?p][?k] == oldObject[?p][?k])))";
 }
 
 HousekeepingEntry ReadEntry(const Value& written) {

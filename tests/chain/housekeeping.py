@@ -48,7 +48,7 @@ def changes_only(request, keep):
     """Whether the new and the old object are equal once `keep` has removed what may change."""
     new, old = copy.deepcopy((request["object"], request["oldObject"]))
     for o in (new, old):
-        o["metadata"].pop("managedFields", None)
+        o["metadata"] |= {"managedFields": [], "resourceVersion": ""}
         keep(o)
     return new == old
 
@@ -118,10 +118,21 @@ def near_misses(request):
     yield "changing another field", edited(lambda node: node["spec"].update(unschedulable=not node["spec"].get("unschedulable")), "object")
 
 
-def cases():
-    """Pairs of a description and a request: those that were recorded, and the near misses of the entries that say who may change what."""
+def recorded():
+    """Pairs of a description and a request. The recording has a kubelet's report of a Pod's status only once, whatever the Pod's state."""
     for number, request in enumerate(RECORDED, 1):
         what = f"line {number} ({request['userInfo']['username']}: {request['operation']} {resource_of(request)})"
+        yield what, request
+        if is_by_node(request) and resource_of(request) == "pods/status":
+            ending = copy.deepcopy(request)
+            for key in ("object", "oldObject"):
+                ending[key]["metadata"]["deletionTimestamp"] = "2026-01-01T00:00:00Z"
+            yield what + " for a terminating Pod", ending
+
+
+def cases():
+    """Pairs of a description and a request: those that were recorded, and the near misses of the entries that say who may change what."""
+    for what, request in recorded():
         effect = effect_of(request)
         if effect == JUDGED and request.get("namespace") not in EXCLUDED and (request["operation"], resource_of(request)) not in REASONS:
             sys.exit(f"{what} has neither an entry nor a reason to stay judged")
