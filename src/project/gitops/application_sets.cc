@@ -97,7 +97,7 @@ class SetExpander {
 
  private:
   base::Result<Value> Fill(const Value& value, const Value& parameters) {
-    return FillTemplate(value, {parameters, is_go_template_}, arena_);
+    return FillParameters(value, {parameters, is_go_template_}, arena_);
   }
 
   // The labels and annotations of an Application do not reach what it deploys.

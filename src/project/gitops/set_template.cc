@@ -90,13 +90,13 @@ base::Result<Value> FillText(std::string_view text, const SetParameters& paramet
 
 }  // namespace
 
-base::Result<Value> FillTemplate(const Value& value, const SetParameters& parameters,
-                                 base::Arena& arena) {
+base::Result<Value> FillParameters(const Value& value, const SetParameters& parameters,
+                                   base::Arena& arena) {
   if (value.is_string()) return FillText(value.as_string(), parameters, arena);
   if (value.is_list()) {
     doc::ListBuilder items;
     for (const Value& item : value.as_list()) {
-      PC_ASSIGN(const Value filled, FillTemplate(item, parameters, arena));
+      PC_ASSIGN(const Value filled, FillParameters(item, parameters, arena));
       items.Add(filled);
     }
     return items.Build(arena);
@@ -104,8 +104,8 @@ base::Result<Value> FillTemplate(const Value& value, const SetParameters& parame
   if (!value.is_map()) return value;
   doc::MapBuilder members;
   for (const auto& [key, member] : value.as_map()) {
-    PC_ASSIGN(const Value name, FillTemplate(key, parameters, arena));
-    PC_ASSIGN(const Value filled, FillTemplate(member, parameters, arena));
+    PC_ASSIGN(const Value name, FillParameters(key, parameters, arena));
+    PC_ASSIGN(const Value filled, FillParameters(member, parameters, arena));
     members.Set(name, filled);
   }
   return members.Build(arena);

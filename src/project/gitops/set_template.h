@@ -22,8 +22,8 @@ struct SetParameters {
 
 // `value` with the actions in its strings and keys replaced. An error names the first action that
 // is no plain parameter, or that has no value.
-base::Result<doc::Value> FillTemplate(const doc::Value& value, const SetParameters& parameters,
-                                      base::Arena& arena);
+base::Result<doc::Value> FillParameters(const doc::Value& value, const SetParameters& parameters,
+                                        base::Arena& arena);
 
 }  // namespace portcullis::project
 
