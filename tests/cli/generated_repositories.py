@@ -214,7 +214,7 @@ class Repository:
         self.put("charts/cached/templates/pod.yaml", TEMPLATE.replace("NAME", "cached"))
         self.put("other/filled.yaml", YTT.replace("NAME", "filled") + "  hostIPC: true\n" * self.site("partly: ytt template", file="other/filled.yaml"))
         for language, first in ("ytt", YTT), ("Jinja", TEMPLATE):
-            second = yaml.safe_dump(shop_pod(language.lower())) + "  hostPID: false\n  hostPID: true\n" * self.site(f"partly: repeated key in a {language} template", 3)
+            second = yaml.safe_dump(shop_pod(language.lower())) + "  hostPID: false\n  hostPID: true\n" * self.site(f"partly: repeated key in a {language} template")
             self.put(f"other/two-{language}.yaml", first.replace("NAME", "first") + "---\n" + second)
         template = {"spec": shop_pod("rolling", self.site("partly: Pods of a custom resource", 3))["spec"]}
         self.put(f"other/{self.name('rolling')}", obj("argoproj.io/v1alpha1", "Rollout", "rolling", spec={"template": template}))

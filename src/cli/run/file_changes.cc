@@ -215,7 +215,9 @@ base::Result<std::string> FileChanges::Changed(const input::InputFile& input, co
     if (mask != nullptr) mask->Learn(now.root);
   }
   if (found != file.objects.size()) {
-    return Refusal(input.path, "it has changed since it was read");
+    return Refusal(input.path, before->diagnostics().empty()
+                                   ? "it has changed since it was read"
+                                   : "it has a repeated key, or another error");
   }
   if (after->Next(&now)) return Refusal(input.path, "the edited text would contain extra objects");
   return changed;

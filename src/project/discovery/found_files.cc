@@ -300,7 +300,9 @@ FoundFiles::Sorted FoundFiles::Sort(std::vector<input::InputFile>& files, InputU
   for (input::InputFile& file : files) {
     path.assign(FolderOf(file.path)).append("/").append(file.path, file.path.rfind('/') + 1);
     file.kustomized = graph_.IsListed(path);
-    file.may_repeat_keys = options_.IsLenient() && use == InputUse::kResources && !file.kustomized;
+    // In a file that `apply` is given by name, a repeated key is an error.
+    file.may_repeat_keys = (options_.validates || (options_.IsLenient() && file.from_folder)) &&
+                           use == InputUse::kResources && !file.kustomized;
     if (file.from_folder) {
       if (included.contains(path)) {
         record_.Add(use, file.path, InputState::kSkipped, "replaced by the built kustomization");
