@@ -56,7 +56,9 @@ class RandomPatternParser {
   explicit RandomPatternParser(std::string_view text) : whole_(text), rest_(text) {}
 
   base::Result<RandomPattern> Run() {
-    if (!base::IsValidUtf8(whole_)) {
+    if (whole_.size() > kMaxSize) {
+      Fail("expression too large", std::string(whole_.substr(0, 20)) + "...");
+    } else if (!base::IsValidUtf8(whole_)) {
       Fail("invalid UTF-8", whole_);
     } else if (ParseAlternatives(0, out_.root_) && !rest_.empty()) {
       Fail("unexpected )", whole_);
@@ -66,6 +68,7 @@ class RandomPatternParser {
   }
 
  private:
+  static constexpr std::size_t kMaxSize = std::size_t{64} << 10;  // each byte becomes a node
   static constexpr std::uint32_t kMaxHeight = 1000;
   static constexpr std::int32_t kMaxRepeat = 1000;
 

@@ -396,6 +396,7 @@ Quantity Quantity::Divide(const Quantity& divisor) const {
   base::Int128 by = divisor.mantissa();
   // What the dividend's mantissa must be multiplied by, for the quotient to count in 10^-decimals.
   const auto shift = [&] { return exponent_ + decimals - divisor.exponent_; };
+  decimals -= std::max<std::int64_t>(0, shift() - kMaxDigits);  // no larger shift can fit
   while (shift() > 0 && !ScaleUp(mantissa(), shift(), dividend)) --decimals;
   if (shift() == 0) dividend = mantissa();
   if (shift() < 0) {

@@ -263,18 +263,17 @@ void WalkOverload(const Environment& parent, const cel::OverloadDecl& overload,
   }
   const auto computed = Compile(environment, CallText(overload, names));
   ASSERT_NE(computed, nullptr) << "cannot compile " << CallText(overload, names);
-  EXPECT_TRUE(Survives([&] {
-    ForEachPair(parameters, [&](const Arguments& arguments) {
-      Guarded("computed " + CallText(overload, TextsOf(arguments)),
-              [&](base::Arena& arena) { Evaluate(*computed, arguments, arena); });
-    });
-    ForEachLiteral(parameters, [&](const Arguments& arguments) {
-      const std::string call = CallText(overload, TextsOf(arguments));
-      Guarded(call, [&](base::Arena& arena) {
-        if (const auto literal = Compile(environment, call)) Evaluate(*literal, {}, arena);
-      });
-    });
-  }));
+  Calls calls;
+  calls.text = [&](const std::vector<std::string>& operands) {
+    return CallText(overload, operands);
+  };
+  calls.computed = [&](const Arguments& arguments, base::Arena& arena) {
+    Evaluate(*computed, arguments, arena);
+  };
+  calls.literal = [&](const std::string& expression, base::Arena& arena) {
+    if (const auto literal = Compile(environment, expression)) Evaluate(*literal, {}, arena);
+  };
+  EXPECT_TRUE(Survives(parameters, calls));
 }
 
 std::vector<std::string> EnvironmentNames() {

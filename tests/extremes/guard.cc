@@ -4,6 +4,7 @@
 #include <sys/time.h>
 #include <sys/wait.h>
 #include <unistd.h>
+#include <algorithm>
 #include <array>
 #include <chrono>
 #include <csignal>
@@ -12,7 +13,6 @@
 #include <new>
 
 #include "base/work_meter.h"
-#include "samples.h"
 
 namespace portcullis::extremes {
 namespace {
@@ -26,18 +26,21 @@ constexpr int kHangSeconds = 3;
 constexpr std::uint64_t kLargestWork = 10'000'000;
 
 // By default a policy has 32 MiB, and a value in a request about 1 MiB. The arena's limit keeps
-// that ratio. A call may pass it before it notices, and may need as much again on the heap.
+// that ratio. A call may pass it before it notices, and may build its result on the heap first.
 constexpr std::size_t kArenaPerByte = 32;
-constexpr std::size_t kHeapPerByte = 3 * kArenaPerByte;
+constexpr std::size_t kHeapPerByte = 4 * kArenaPerByte;
 constexpr int kTooMuchMemory = 3;  // an exit status
 
-using Description = std::array<char, 1000>;
+// The child's current call. The parent has the samples at the same addresses.
+struct CurrentCall {
+  std::array<const Sample*, 16> arguments;
+  bool is_literal;
+};
 
-// Shared with the child.
-Description& LastCall() {
-  static void* const memory = ::mmap(nullptr, sizeof(Description), PROT_READ | PROT_WRITE,
+CurrentCall& SharedCall() {
+  static void* const memory = ::mmap(nullptr, sizeof(CurrentCall), PROT_READ | PROT_WRITE,
                                      MAP_SHARED | MAP_ANONYMOUS, -1, 0);
-  return *static_cast<Description*>(memory);
+  return *static_cast<CurrentCall*>(memory);
 }
 
 struct Heap {
@@ -66,32 +69,11 @@ void LimitCpuTime(int seconds) {
   ::setitimer(ITIMER_PROF, &timer, nullptr);
 }
 
-}  // namespace
-
-testing::AssertionResult Survives(const std::function<void()>& calls) {
-  LastCall() = {};
-  const pid_t child = ::fork();
-  if (child == 0) {
-    calls();
-    ::_exit(0);
-  }
-  int status = 0;
-  if (child < 0 || ::waitpid(child, &status, 0) != child) {
-    return testing::AssertionFailure() << "cannot start a process";
-  }
-  if (status == 0) return testing::AssertionSuccess();
-  const bool hangs = WIFSIGNALED(status) && WTERMSIG(status) == SIGPROF;
-  const bool is_greedy = WIFEXITED(status) && WEXITSTATUS(status) == kTooMuchMemory;
-  return testing::AssertionFailure() << LastCall().data()
-                                     << (hangs       ? " does not return"
-                                         : is_greedy ? " takes too much memory"
-                                                     : " crashes");
-}
-
-void Guarded(std::string_view description, const std::function<void(base::Arena&)>& call) {
+template <typename Call>
+void Guarded(const Arguments& arguments, bool is_literal, const Call& call) {
   static const std::size_t bytes = LargeBytes();
-  Description& last = LastCall();
-  last.at(description.copy(last.data(), last.size() - 1)) = '\0';
+  std::ranges::copy(arguments, SharedCall().arguments.begin());
+  SharedCall().is_literal = is_literal;
   base::Arena arena;
   arena.set_limit(bytes * kArenaPerByte);
   Meter meter;
@@ -101,6 +83,40 @@ void Guarded(std::string_view description, const std::function<void(base::Arena&
   call(arena);
   heap.limit = 0;
   base::WorkMeter::current = nullptr;
+}
+
+std::string_view FailureOf(int status) {
+  if (WIFSIGNALED(status) && WTERMSIG(status) == SIGPROF) return "does not return";
+  return WIFEXITED(status) && WEXITSTATUS(status) == kTooMuchMemory ? "takes too much memory"
+                                                                    : "crashes";
+}
+
+}  // namespace
+
+testing::AssertionResult Survives(const std::vector<Samples>& parameters, const Calls& calls) {
+  CurrentCall& current = SharedCall();
+  PC_CHECK(parameters.size() <= current.arguments.size());
+  const pid_t child = ::fork();
+  if (child == 0) {
+    ForEachPair(parameters, [&](const Arguments& arguments) {
+      Guarded(arguments, false, [&](base::Arena& arena) { calls.computed(arguments, arena); });
+    });
+    ForEachLiteral(parameters, [&](const Arguments& arguments) {
+      Guarded(arguments, true,
+              [&](base::Arena& arena) { calls.literal(calls.text(TextsOf(arguments)), arena); });
+    });
+    ::_exit(0);
+  }
+  int status = 0;
+  if (child < 0 || ::waitpid(child, &status, 0) != child) {
+    return testing::AssertionFailure() << "cannot start a process";
+  }
+  if (status == 0) return testing::AssertionSuccess();
+  const Arguments last(current.arguments.begin(),
+                       current.arguments.begin() + std::ssize(parameters));
+  return testing::AssertionFailure()
+         << calls.text(TextsOf(last)) << " " << FailureOf(status) << " with "
+         << (current.is_literal ? "literal" : "computed") << " arguments";
 }
 
 std::string_view Interruption() {

@@ -6,18 +6,26 @@
 
 #include <gtest/gtest.h>
 #include <functional>
+#include <string>
 #include <string_view>
+#include <vector>
 
 #include "base/arena.h"
+#include "samples.h"
 
 namespace portcullis::extremes {
 
-// Runs `calls` in a child process. A failure names the last call of Guarded.
-testing::AssertionResult Survives(const std::function<void()>& calls);
+// The two ways to call one signature.
+struct Calls {
+  // The expression that has these operands.
+  std::function<std::string(const std::vector<std::string>& operands)> text;
+  std::function<void(const Arguments& arguments, base::Arena& arena)> computed;
+  std::function<void(const std::string& expression, base::Arena& arena)> literal;
+};
 
-// Within Survives: runs one call with an arena that has a limit, and with a base::WorkMeter that
-// soon refuses more work.
-void Guarded(std::string_view description, const std::function<void(base::Arena&)>& call);
+// Makes the calls of ForEachPair and ForEachLiteral. Each has an arena with a limit, and a
+// base::WorkMeter that soon refuses more work.
+testing::AssertionResult Survives(const std::vector<Samples>& parameters, const Calls& calls);
 
 // Why the current call must end, as the server tells a loop; empty while it may go on.
 std::string_view Interruption();

@@ -56,44 +56,38 @@ std::vector<Samples> ParametersOf(const jmespath::Function& function) {
   return parameters;
 }
 
-// The call, with `operand` for each argument that is not an expression.
-std::string PathCall(const jmespath::Function& function, std::size_t count,
-                     const std::function<std::string(std::size_t)>& operand) {
-  std::vector<std::string> operands;
-  operands.reserve(count);
-  for (std::size_t i = 0; i < count; ++i)
-    operands.push_back(function.TakesExpression(i) ? "&@" : operand(i));
+// The call, with each operand that is not an expression between `open` and `close`.
+std::string PathCall(const jmespath::Function& function, std::vector<std::string> operands,
+                     char open, char close) {
+  for (std::size_t i = 0; i < operands.size(); ++i) {
+    operands[i] = function.TakesExpression(i) ? "&@" : open + operands[i] + close;
+  }
   return std::string(function.row->name) + "(" + absl::StrJoin(operands, ", ") + ")";
 }
 
 void WalkPathFunction(const jmespath::Function& function) {
   const std::vector<Samples> parameters = ParametersOf(function);
-  const std::size_t count = parameters.size();
   const jmespath::ParseOptions options{.variables = true};
-  PathHost host;
-
-  const auto computed = jmespath::Expression::Parse(
-      PathCall(function, count, [](std::size_t i) { return "[" + std::to_string(i) + "]"; }),
-      options);
+  std::vector<std::string> indexes;
+  while (indexes.size() < parameters.size()) indexes.push_back(std::to_string(indexes.size()));
+  const auto computed = jmespath::Expression::Parse(PathCall(function, indexes, '[', ']'), options);
   ASSERT_TRUE(computed.ok() && computed->unknown_functions().empty()) << function.row->name;
-  EXPECT_TRUE(Survives([&] {
-    ForEachPair(parameters, [&](const Arguments& arguments) {
-      const auto text = [&](std::size_t i) { return arguments[i]->text; };
-      Guarded("computed " + PathCall(function, count, text), [&](base::Arena& arena) {
-        std::vector<doc::Value> values;
-        for (const Sample* argument : arguments) values.push_back(argument->value);
-        computed->Evaluate(doc::Value::List(values), host, arena);
-      });
-    });
-    ForEachLiteral(parameters, [&](const Arguments& arguments) {
-      const std::string call =
-          PathCall(function, count, [&](std::size_t i) { return "`" + arguments[i]->text + "`"; });
-      Guarded(call, [&](base::Arena& arena) {
-        const auto literal = jmespath::Expression::Parse(call, options);
-        if (literal.ok()) literal->Evaluate(doc::Value::EmptyMap(), host, arena);
-      });
-    });
-  }));
+
+  PathHost host;
+  Calls calls;
+  calls.text = [&](const std::vector<std::string>& operands) {
+    return PathCall(function, operands, '`', '`');
+  };
+  calls.computed = [&](const Arguments& arguments, base::Arena& arena) {
+    auto* const values = arena.AllocateArray<doc::Value>(arguments.size());
+    for (std::size_t i = 0; i < arguments.size(); ++i) values[i] = arguments[i]->value;
+    computed->Evaluate(doc::Value::List({values, arguments.size()}), host, arena);
+  };
+  calls.literal = [&](const std::string& expression, base::Arena& arena) {
+    const auto literal = jmespath::Expression::Parse(expression, options);
+    if (literal.ok()) literal->Evaluate(doc::Value::EmptyMap(), host, arena);
+  };
+  EXPECT_TRUE(Survives(parameters, calls));
 }
 
 TEST(ExtremeValues, EveryJmespathFunctionReturns) {
