@@ -284,7 +284,8 @@ class Generator {
     if (objects.size() != 0) out.Set("objectSelector", objects);
     doc::ListBuilder conditions;
     if (plan.filter.conditions.is_list() && plan.filter.conditions.size() != 0) {
-      conditions = doc::ListBuilder(plan.filter.conditions);
+      // An error in them must deny, so a part that fails open leaves them to the server.
+      if (part.fails_open == plan.fails_open) conditions = doc::ListBuilder(plan.filter.conditions);
     } else if (target_.filter.conditions.is_list()) {  // as in Kyverno, a policy's own replace them
       for (const Value& one : target_.filter.conditions.as_list()) {
         conditions.Add(Condition("portcullis/configured-" + std::to_string(conditions.size()),
