@@ -121,7 +121,9 @@ class TufUpdate {
 
   base::Result<void> CheckFresh(const TufMetadata& metadata) const {
     if (now_ < metadata.expires) return {};
-    return Unavailable(metadata.role + ".json expired on " + TimeText(metadata.expires));
+    // A root that the mirror cannot bring up to date usually belongs to another repository.
+    return (metadata.role == "root" ? Invalid : Unavailable)(metadata.role + ".json expired on " +
+                                                             TimeText(metadata.expires));
   }
 
   static base::Result<void> CheckNoRollback(const TufMetadata& old, const TufMetadata& current) {
