@@ -182,7 +182,10 @@ class RepairSearch {
     if (path.empty() || (old != nullptr && HoldsMaps(*old)) ||
         ++times_repaired_[doc::RenderPath(path)] > kMostRepairs)
       return false;
-    for (const Replacement& value : ReplacementsFor(old)) {
+    std::vector<Replacement> values = ReplacementsFor(old);
+    // The error that a missing image causes may show only after all other items are repaired.
+    if (IsImage(check_.object, path)) std::ranges::rotate(values, values.begin() + 1);
+    for (const Replacement& value : values) {
       Edits edits = With({path, value});
       CheckResult result = Evaluate(edits);
       if (result.is_finding() && !HasMovedOn(path, OriginalPath(result, edits), result)) continue;
