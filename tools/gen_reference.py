@@ -149,7 +149,8 @@ def housekeeping() -> str:
                "Kubernetes sends these requests to end Pods and to keep nodes in service. "
                "[The webhook's guarantees](../server-guarantees.md#4-no-lock-out) explain why policies do not stand in their way.")
     for effect, title, text in (
-            ("never-denied", "Never denied", "No policy validates or mutates these requests. They still trigger generate and mutate-existing rules."),
+            ("never-denied", "Never denied", "No policy validates or mutates these requests. They still trigger generate and mutate-existing rules. "
+             "A rule for DELETE runs once for a Pod: at its first DELETE, or when it is removed after an eviction."),
             ("admitted-in-outage", "Admitted during an outage",
              "Policies judge these requests while a replica answers. If none answers within three seconds, they are admitted, even under `failurePolicy: Fail`.")):
         rows = ([markdown(entry["sender"]), markdown(entry["change"])] for entry in entries if entry["effect"] == effect)

@@ -9,6 +9,7 @@
 #include "engine/review.h"
 #include "json/json.h"
 #include "patch/json_patch.h"
+#include "webhooks/housekeeping.h"
 #include "webhooks/route.h"
 
 namespace portcullis::background {
@@ -124,13 +125,27 @@ JournalEntry WholeEntryFor(const match::AdmissionRequest& request,
                                                 request.ns.empty() ? "" : "/", name}))};
 }
 
+// An eviction is no DELETE, so the request that removes an evicted Pod is the first that rules see.
+// The API server asks about that request a second time, once it has set the grace period to zero.
+bool RemovesEvictedPod(const match::AdmissionRequest& request, base::Arena& arena) {
+  const auto is_eviction = [](const Value& condition) {
+    return condition.StringAt("type") == "DisruptionTarget" &&
+           condition.StringAt("reason") == "EvictionByEvictionAPI";
+  };
+  const Value& pod = request.old_object;
+  return IntegerAt(pod, {"metadata", "deletionGracePeriodSeconds"}) > 0 &&
+         std::ranges::any_of(doc::Items(FieldAt(pod, {"status"}), "conditions"), is_eviction) &&
+         webhooks::FindNeverDenied(request, arena) != nullptr;
+}
+
 }  // namespace
 
 bool HasNoEffect(const match::AdmissionRequest& request) {
   if (request.dry_run) return true;
-  // The kubelet deletes a Pod a second time when it has stopped.
-  if (request.operation == Operation::kDelete) return IsTerminating(request.old_object);
   base::Arena arena;
+  // The kubelet deletes a Pod a second time when it has stopped.
+  if (request.operation == Operation::kDelete)
+    return IsTerminating(request.old_object) && !RemovesEvictedPod(request, arena);
   return request.operation == Operation::kUpdate &&
          doc::DataEqual(WithoutManagedFields(request.object, arena),
                         WithoutManagedFields(request.old_object, arena));

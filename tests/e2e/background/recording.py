@@ -210,13 +210,13 @@ def test_a_rejected_update_displaces_no_stored_one(site, ns):
 
 
 def test_a_kubelets_deletion_triggers_rules(site, ns):
-    """No policy denies that request, but it is still recorded."""
+    """No policy denies the request that removes an evicted Pod, and it is the only DELETE that the Pod gets."""
     start(site)
     pod = thing("Pod", "evicted", ns, spec={"nodeName": "one", "containers": [{"name": "c", "image": "app:1"}]})
     site.put(pod)
-    site.api.req("DELETE", site.api.obj_path(pod))
     deletions = {"kinds": ["Pod"], "operations": ["DELETE"]}
     site.enact(generates("gone", ns, {"by": "{{ request.userInfo.username }}"}, deletions, synchronize=False), classic("keeps", match=deletions))
+    check("the Pod is evicted", site.api.req("POST", site.api.obj_path(pod) + "/eviction", thing("Eviction", "evicted", ns, "policy/v1"))[0] == 201)
     kubelet = {"username": "system:node:one", "groups": ["system:nodes", "system:masters"]}
-    check("the kubelet removes the Pod", site.api.req("DELETE", site.api.obj_path(pod) + "?gracePeriodSeconds=0", user=kubelet)[0] == 200)
+    check("the kubelet removes it", site.api.req("DELETE", site.api.obj_path(pod) + "?gracePeriodSeconds=0", user=kubelet)[0] == 200)
     becomes("the rule runs for its request", lambda: data_of(site, "gone-evicted", ns), {"by": kubelet["username"]})
