@@ -66,6 +66,7 @@ bool Items(Call& call, Value& out) {
   const auto members =
       from.is_map() ? SortedMembers(from, call.arena) : std::span<const doc::MapEntry>();
   for (std::size_t i = 0; i < from.size(); ++i) {
+    if (!call.Scan(call.Text(1).size() + call.Text(2).size())) return false;  // to hash the keys
     doc::MapEntry entries[] = {
         {call.args[1], from.is_map() ? members[i].key : Value::Int(static_cast<std::int64_t>(i))},
         {call.args[2], from.is_map() ? members[i].value : from.as_list()[i]}};

@@ -103,8 +103,21 @@ class Filler {
 };
 
 bool Meet(const Sample& a, const Sample& b) {
-  if (a.is_large == b.is_large) return !a.is_large || (a.is_common && b.is_common);
-  return (a.is_large ? b : a).is_common;
+  return (!a.is_large && !b.is_large) || (a.is_common && b.is_common);
+}
+
+// Puts each sample that `is_wanted` accepts into each position.
+template <typename Predicate>
+void ForEachSample(const std::vector<Samples>& parameters, Predicate is_wanted,
+                   const std::function<void(const Arguments&)>& visit) {
+  Filler filler(parameters);
+  for (std::size_t i = 0; i < parameters.size(); ++i) {
+    for (const Sample* sample : Those(parameters[i], is_wanted)) {
+      Arguments arguments = filler.Draw();
+      arguments[i] = sample;
+      visit(arguments);
+    }
+  }
 }
 
 }  // namespace
@@ -246,9 +259,7 @@ Samples Joined(std::initializer_list<Samples> parts) {
 void ForEachPair(const std::vector<Samples>& parameters,
                  const std::function<void(const Arguments&)>& visit) {
   if (parameters.empty()) visit({});
-  if (parameters.size() == 1) {
-    for (const Sample& sample : parameters[0]) visit({&sample});
-  }
+  ForEachSample(parameters, [](const Sample&) { return true; }, visit);
   Filler filler(parameters);
   for (std::size_t i = 0; i < parameters.size(); ++i) {
     for (std::size_t j = i + 1; j < parameters.size(); ++j) {
@@ -267,14 +278,7 @@ void ForEachPair(const std::vector<Samples>& parameters,
 
 void ForEachLiteral(const std::vector<Samples>& parameters,
                     const std::function<void(const Arguments&)>& visit) {
-  Filler filler(parameters);
-  for (std::size_t i = 0; i < parameters.size(); ++i) {
-    for (const Sample* sample : Those(parameters[i], std::mem_fn(&Sample::has_literal))) {
-      Arguments arguments = filler.Draw();
-      arguments[i] = sample;
-      visit(arguments);
-    }
-  }
+  ForEachSample(parameters, std::mem_fn(&Sample::has_literal), visit);
 }
 
 std::vector<std::string> TextsOf(const Arguments& arguments) {

@@ -18,7 +18,7 @@ struct Sample {
   std::string text;  // a literal, or in <> the description of a value that has none
   doc::Value value;  // built in an arena, like the result of a function
   bool is_large = false;
-  bool is_common = false;  // one of the few that are combined with large values
+  bool is_common = false;  // one of the few that meet each other even if they are large
 
   bool has_literal() const { return !text.starts_with('<'); }
 };
@@ -43,9 +43,9 @@ const Samples& WrongTypes();
 
 Samples Joined(std::initializer_list<Samples> parts);
 
-// Calls `visit` with argument lists in which any two small values meet, each large value meets the
-// common small ones, and the common large ones meet each other. Other arguments are common values,
-// drawn with a fixed seed.
+// Calls `visit` with argument lists that have each value in each position, and in which any two
+// small values meet, and any two common ones. Other arguments are small common values, drawn with a
+// fixed seed.
 void ForEachPair(const std::vector<Samples>& parameters,
                  const std::function<void(const Arguments&)>& visit);
 // Calls `visit` with argument lists of literals, which have each literal in each position.
