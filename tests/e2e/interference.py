@@ -107,17 +107,19 @@ class Platform(FaultProxy):
         self.writes, self.weakened = [], {}
         self.stamps = False  # whether its annotation changes with each write; if not, a repeated write changes no resourceVersion
 
-    def draw(self, seed, plurals):
+    def draw(self, seed, drawn):
         """Even seeds edit, and odd ones refuse. Consecutive seeds go through all edits and refusals."""
         dice = random.Random(f"platform {seed}")
         self.phases = dice.choice([("mutating",), ("validating",), *[("mutating", "validating")] * 3])
+        if len(drawn.denying) in (0, len(drawn.policies)):  # the other configuration has no policy
+            self.phases = ("validating",) if drawn.denying else ("mutating",)
         if seed % 2 == 0:
             self.edit, share = EDITS[seed // 2 % len(EDITS)], dice.choice([1, 1, 2])
             self.stamps = dice.random() < 0.5
             self.picks = lambda hook: zlib.crc32(f"{seed} {hook['name']}".encode()) % share == 0
             self.description = f"{self.edit.__name__} in {self.phases}"
         else:
-            choices = list(refusals(dice.choice(plurals)).items())
+            choices = list(refusals(dice.choice(drawn.resources).plural).items())
             (name, self.refuses), self.status = choices[seed // 2 % len(choices)], dice.choice([400, 403, 422])
             self.description = f"{self.status} for {name} in {self.phases}"
 
