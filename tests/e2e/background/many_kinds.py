@@ -44,6 +44,7 @@ def test_targets_are_merged_by_their_crd(site, ns):
     site.define(machines())
     site.put(*grant("machines", GROUP, "machines", "update patch"), machine("a"))
     start(site)
-    site.enact(mutating("adds", ADD_PART, match=rules("serviceaccounts"), targetMatchConstraints=rules("machines", GROUP)))
+    site.enact(mutating("adds", ADD_PART, match=rules("serviceaccounts"),
+                        evaluation={"mutateExisting": {"enabled": True}}, targetMatchConstraints=rules("machines", GROUP)))
     site.put(thing("ServiceAccount", "trigger", ns))
     becomes("the target keeps its item", lambda: site.get(machine())["parts"], machine("a", "b")["parts"])
