@@ -98,11 +98,14 @@ void Reflector::Move(std::string path) {
 void Reflector::Next() {
   client_.Cancel(call_);
   timer_.Stop();
-  is_polled_ = target_.limit != nullptr && !target_.limit->Claim(*this);
-  if (is_polled_) return AwaitPoll();
-  if (!version_.empty() && epoch_ == wanted_epoch_) return Watch();
-  StopWatching();
-  StartList();
+  WatchLimit* const limit = target_.limit;
+  if (version_.empty() || epoch_ != wanted_epoch_) {
+    StopWatching();
+    return limit == nullptr ? StartList() : limit->Poll(*this, /*is_due=*/true);
+  }
+  if (limit != nullptr && !limit->Claim(*this)) return YieldWatch();
+  is_polled_ = false;
+  Watch();
 }
 
 void Reflector::StartList() {
@@ -111,16 +114,8 @@ void Reflector::StartList() {
   List({});
 }
 
-// Only the first attempt is in a hurry. A failed list is repeated in the next round.
-void Reflector::AwaitPoll() {
-  target_.limit->Poll(*this, /*is_due=*/!is_synced_ && problem_.empty());
-}
-
 // Polling a resource without objects costs next to nothing, and rarely delays anything.
-int Reflector::rank() const {
-  if (!is_synced_ && !problem_.empty()) return 0;
-  return 1 + (target_.is_urgent ? 1 : 0) + (has_had_objects_ ? 2 : 0);
-}
+int Reflector::rank() const { return (has_had_objects_ ? 2 : 0) + (target_.is_urgent ? 1 : 0); }
 
 std::string Reflector::api_group() const { return target_.path.substr(0, target_.path.rfind('/')); }
 
@@ -130,7 +125,7 @@ void Reflector::YieldWatch() {
   StopWatching();
   HandOverHeartbeat();
   is_polled_ = true;
-  AwaitPoll();
+  target_.limit->Poll(*this, /*is_due=*/false);
 }
 
 std::string Reflector::Query() const {
@@ -277,6 +272,7 @@ void Reflector::Retry(const ApiAnswer& failure) {
   if (is_polled_) {
     target_.limit->Poll(*this, /*is_due=*/false);
   } else {
+    if (target_.limit != nullptr) target_.limit->Remove(*this);
     timer_.Start(std::max(net::Backoff(failures_++), failure.retry_after));
   }
   // An expired resourceVersion is routine, unless it keeps happening.

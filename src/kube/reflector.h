@@ -89,7 +89,6 @@ class Reflector : private WatchLimit::Member {
   void StartList() override;
 
   void Next();
-  void AwaitPoll();
   void ListSoon();
   void List(const std::string& page);
   void OnPage(const std::string& page, int limit, const ApiAnswer& answer);

@@ -38,22 +38,27 @@ bool WatchLimit::Claim(Member& member) {
 }
 
 void WatchLimit::Poll(Member& member, bool is_due) {
-  Remove(member);
+  Dequeue(member);
   if (is_due) return MakeDue(member);
+  polled_.insert(&member);
   waiting_.push_back(&member);
   tick_.StartWithin(Spacing());
 }
 
 void WatchLimit::Remove(Member& member) {
+  Dequeue(member);
+  polled_.erase(&member);
+}
+
+void WatchLimit::Dequeue(Member& member) {
   if (listing_.erase(&member) != 0) return start_.StartWithin(0);
   std::erase(watching_, &member);
   std::erase(waiting_, &member);
-  for (auto& [group, members] : due_) due_count_ -= std::erase(members, &member);
+  for (auto& [group, members] : due_) std::erase(members, &member);
 }
 
 void WatchLimit::MakeDue(Member& member) {
   due_[member.api_group()].push_back(&member);
-  ++due_count_;
   start_.StartWithin(0);
 }
 
@@ -70,16 +75,20 @@ void WatchLimit::Tick() {
 }
 
 void WatchLimit::StartLists() {
-  for (auto& [group, members] : due_) {
-    const auto is_of_group = [&name = group](const auto& item) { return item.second == name; };
-    while (!members.empty() && listing_.size() < kListsAtOnce &&
-           static_cast<std::size_t>(std::ranges::count_if(listing_, is_of_group)) < kListsOfGroup) {
-      Member* const next = members.front();
-      members.pop_front();
-      --due_count_;
-      listing_.emplace(next, group);
-      next->StartList();
-    }
+  const auto can_start = [this](const auto& due) {
+    const auto is_of_group = [&](const auto& listing) { return listing.second == due.first; };
+    return !due.second.empty() &&
+           static_cast<std::size_t>(std::ranges::count_if(listing_, is_of_group)) < kListsOfGroup;
+  };
+  while (listing_.size() < kListsAtOnce) {
+    auto group = std::find_if(due_.upper_bound(last_group_), due_.end(), can_start);
+    if (group == due_.end()) group = std::ranges::find_if(due_, can_start);
+    if (group == due_.end()) break;
+    last_group_ = group->first;
+    Member* const next = group->second.front();
+    group->second.pop_front();
+    listing_.emplace(next, last_group_);
+    next->StartList();
   }
   std::erase_if(due_, [](const auto& item) { return item.second.empty(); });
 }

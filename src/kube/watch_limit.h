@@ -4,13 +4,16 @@
 // Bounds the connections of a group of reflectors. Each watch holds one, with its TLS buffers, so
 // one watch for each of thousands of resources would exceed the memory limit.
 //
-// A reflector that gets no watch is polled: it lists its objects again whenever its turn comes. Its
-// user sees the same changes as after a broken watch, only later. Thread of the loop only.
+// Lists take turns, so that a burst of them cannot delay the renewal of a Lease. After its list, a
+// reflector claims a watch. One that gets none is polled: it lists its objects again whenever its
+// turn comes. Its user sees the same changes as after a broken watch, only later. Thread of the
+// loop only.
 
 #include <cstddef>
 #include <cstdint>
 #include <deque>
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -36,7 +39,7 @@ class WatchLimit {
     ~Member() = default;
   };
 
-  static constexpr std::size_t kListsAtOnce = 16;
+  static constexpr std::size_t kListsAtOnce = 32;
   static constexpr std::size_t kListsOfGroup = 4;
   static constexpr std::uint64_t kPollSpacing = 50;  // milliseconds between two polls, at least
 
@@ -45,16 +48,17 @@ class WatchLimit {
   WatchLimit(uv_loop_t* loop, std::size_t watches, std::uint64_t period);
 
   std::size_t watches() const { return watches_; }
-  std::size_t polled() const { return waiting_.size() + due_count_ + listing_.size(); }
+  std::size_t polled() const { return polled_.size(); }
 
-  // Whether the member may hold a connection from now on. If not, it must call Poll.
+  // Whether the member may watch. If not, it must call Poll.
   bool Claim(Member& member);
-  // The member lists in the next round, or as soon as possible if `is_due`.
+  // The member gives up its watch. It lists in the next round, or as soon as possible if `is_due`.
   void Poll(Member& member, bool is_due);
   // It gives up its watch, its turn or its place in the round.
   void Remove(Member& member);
 
  private:
+  void Dequeue(Member& member);
   void MakeDue(Member& member);
   void Tick();
   void StartLists();
@@ -67,7 +71,8 @@ class WatchLimit {
   std::deque<Member*> waiting_;
   std::map<std::string, std::deque<Member*>> due_;  // by API group
   std::map<Member*, std::string> listing_;          // with its API group
-  std::size_t due_count_ = 0;
+  std::set<Member*> polled_;                        // those that have been refused a watch
+  std::string last_group_;  // whose list has started last; the groups take turns
   net::Timer tick_;
   net::Timer start_;
 };

@@ -18,7 +18,7 @@ namespace {
 struct LimitedResource final : WatchLimit::Member {
   LimitedResource(WatchLimit& the_limit, int the_rank, std::string the_group)
       : limit(the_limit), own_rank(the_rank), group(std::move(the_group)) {
-    Next();
+    limit.Poll(*this, /*is_due=*/true);
   }
   ~LimitedResource() { limit.Remove(*this); }
 
@@ -26,12 +26,13 @@ struct LimitedResource final : WatchLimit::Member {
   std::string api_group() const override { return group; }
   void YieldWatch() override {
     is_watched = false;
-    limit.Poll(*this, lists == 0);
+    limit.Poll(*this, /*is_due=*/false);
   }
   void StartList() override { is_listing = true; }
 
-  void Next() {
-    if (std::exchange(is_listing, false)) ++lists;
+  void EndList() {
+    is_listing = false;
+    ++lists;
     is_watched = limit.Claim(*this);
     if (!is_watched) YieldWatch();
   }
@@ -68,17 +69,18 @@ TEST_F(WatchLimitTest, ConnectionsAreBoundedAndEveryResourceIsRead) {
   std::mt19937 random(1);
   limit_.emplace(&loop_, kWatches, 60'000);
   for (int i = 0; i < 300; ++i) {
-    all_.emplace_back(*limit_, static_cast<int>(random() % 4), std::to_string(random() % 8));
+    all_.emplace_back(*limit_, static_cast<int>(random() % 4), std::to_string(random() % 20));
     if (random() % 10 == 0) all_.pop_front();
   }
-  const auto is_read = [](const LimitedResource& one) { return one.is_watched || one.lists != 0; };
+  const auto is_read = [](const LimitedResource& one) { return one.lists != 0; };
   for (int step = 0; step < 1000 && !std::ranges::all_of(all_, is_read); ++step) {
     uv_run(&loop_, UV_RUN_NOWAIT);
     ASSERT_LE(Count(&LimitedResource::is_watched), kWatches);
     ASSERT_LE(Count(&LimitedResource::is_listing), WatchLimit::kListsAtOnce);
-    ASSERT_EQ(limit_->polled(), all_.size() - Count(&LimitedResource::is_watched));
+    const auto read = static_cast<std::size_t>(std::ranges::count_if(all_, is_read));
+    ASSERT_EQ(limit_->polled(), read - Count(&LimitedResource::is_watched));
     for (LimitedResource& one : all_) {
-      if (one.is_listing && random() % 2 == 0) one.Next();
+      if (one.is_listing && random() % 2 == 0) one.EndList();
     }
   }
   EXPECT_TRUE(std::ranges::all_of(all_, is_read));
@@ -93,7 +95,7 @@ TEST_F(WatchLimitTest, AGroupThatHangsHoldsUpNoOther) {
   // Its second list is a poll.
   for (int step = 0; step < 100 && healthy.lists < 2; ++step) {
     uv_run(&loop_, UV_RUN_ONCE);
-    if (healthy.is_listing) healthy.Next();
+    if (healthy.is_listing) healthy.EndList();
   }
   EXPECT_EQ(healthy.lists, 2);
   EXPECT_EQ(Count(&LimitedResource::is_listing), WatchLimit::kListsOfGroup);
