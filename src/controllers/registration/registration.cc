@@ -113,7 +113,8 @@ bool Registration::FollowTrust() {
   std::set<std::string> bundles;
   for (Configuration& one : webhooks_) {
     if (!one.watch->is_known() && !one.watch->has_failed()) return false;
-    if (!one.bundles) one.bundles = BundlesIn(one.watch->text(), service_);
+    // A writer puts its responses into the watch, which reports no change for them.
+    if (!one.bundles || one.writer) one.bundles = BundlesIn(one.watch->text(), service_);
     bundles.insert(one.bundles->begin(), one.bundles->end());
   }
   gate_.Update(Authorities(), std::move(bundles), uv_now(client_.loop()));
@@ -128,7 +129,10 @@ void Registration::OnBeat() {
                                               : "this replica no longer registers the webhooks");
     trusted_since_ = 0;
     target_ = nullptr;
-    for (Configuration& one : webhooks_) one.writer.reset();
+    for (Configuration& one : webhooks_) {
+      one.writer.reset();
+      one.bundles.reset();
+    }
   }
   const bool is_writing =
       writes_secret_ || std::ranges::any_of(webhooks_, [](const Configuration& one) {
