@@ -1,5 +1,6 @@
 """Images that have collected attachments from several tools, drawn from a seed, and registries on loopback that serve them from memory."""
 
+import contextlib
 import dataclasses
 import functools
 import hashlib
@@ -7,6 +8,7 @@ import itertools
 import pathlib
 import random
 import re
+import socket
 from typing import Any
 
 from registries import INDEX, MANIFEST, Front, Key, Registry, Request, Response, b64, canonical, cel_images, classic_images, digest_of, key_attestors, openssl, problem, reply
@@ -25,6 +27,7 @@ REFUSED_LOGINS = {"wrong": problem(401, "UNAUTHORIZED"), "disabled": problem(403
 # These accounts can log in, but the repository answers like this.
 USELESS_LOGINS = {"stranger": problem(404, "NAME_UNKNOWN"), "exhausted": THROTTLED}
 BAD_LOGINS = (*REFUSED_LOGINS, *USELESS_LOGINS, "malformed", "absent")
+USERS = {header: name for name in ("working", *BAD_LOGINS) for header in (f"Bearer {name}", "Basic " + b64(f"{name}:secret"))}
 
 
 class QuickKey(Key):
@@ -150,6 +153,16 @@ class Host(Front):
     def __repr__(self) -> str:
         return f"Host(referrers={self.referrers}, missing={self.missing}, login={self.login})"
 
+    def serve_forever(self, poll_interval: float = 0.5) -> None:
+        """Waits for connections without polling, which costs more than the requests when there are many hosts."""
+        with contextlib.suppress(OSError):
+            while True:
+                self.process_request(*self.get_request())
+
+    def shutdown(self) -> None:
+        with contextlib.suppress(OSError):  # only Linux ends a waiting accept like this
+            self.socket.shutdown(socket.SHUT_RDWR)
+
     @property
     def is_private(self) -> bool:
         return self.login in ("basic", "bearer")
@@ -163,7 +176,7 @@ class Host(Front):
 
     def answer(self, request: Request) -> Response:
         given = request.headers.get("Authorization", "")
-        user = next((name for name in ("working", *BAD_LOGINS) if given in (f"Bearer {name}", "Basic " + b64(f"{name}:secret"))), "")
+        user = USERS.get(given, "")
         if self.login != "none" and user in REFUSED_LOGINS:
             return REFUSED_LOGINS[user]
         if request.path.startswith("/token"):
