@@ -83,7 +83,12 @@ class RepairSearch {
     }
     places_ = check_.reads.PlacesIn(check_.object);
     std::erase_if(places_.leaves, NamesTheObject);
-    if (current_.is_finding() && !RepairUnreportedFields()) return {};
+    if (current_.is_finding() && !RepairUnreportedFields()) {
+      // A wrong guess may have turned a reported failure into an unreported one.
+      if (repairs_.empty()) return {};
+      repairs_.clear();
+      if (!RepairUnreportedFields()) return {};
+    }
     DropCreatedParents();
     if (std::ranges::any_of(repairs_, [this](const Edit& one) { return StandsInForItems(one); }) ||
         !std::ranges::all_of(places_.leaves,
@@ -182,10 +187,7 @@ class RepairSearch {
     if (path.empty() || (old != nullptr && HoldsMaps(*old)) ||
         ++times_repaired_[doc::RenderPath(path)] > kMostRepairs)
       return false;
-    std::vector<Replacement> values = ReplacementsFor(old);
-    // The error that a missing image causes may show only after all other items are repaired.
-    if (IsImage(check_.object, path)) std::ranges::rotate(values, values.begin() + 1);
-    for (const Replacement& value : values) {
+    for (const Replacement& value : ReplacementsFor(old)) {
       Edits edits = With({path, value});
       CheckResult result = Evaluate(edits);
       if (result.is_finding() && !HasMovedOn(path, OriginalPath(result, edits), result)) continue;
