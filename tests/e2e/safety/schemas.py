@@ -44,9 +44,13 @@ def test_published_schema(site):
     check("the first request is merged by the published keys", answer.document.get("parts") == machine("a", "b")["parts"], answer)
     check("only that group is read", {call[1] for call in proxy.calls if "openapi/v3/" in call[1]} == {DOCUMENT}, proxy.calls)
 
-    site.patch(machines(), {"spec": machines(spares=keyed_list())["spec"]})
-    assert eventually(lambda: "spares" in json.dumps(site.api.req("GET", DOCUMENT)[2]))
+    def listed():
+        return site.api.req("GET", "/openapi/v3")[2]["paths"][DOCUMENT.removeprefix("/openapi/v3/")]
+
+    before = listed()
     proxy.fault = lambda target: 403 if "customresourcedefinitions" in target else 503 if DOCUMENT in target else None
+    site.patch(machines(), {"spec": machines(spares=keyed_list())["spec"]})
+    assert eventually(lambda: listed() != before)
     # A policy for another group starts a round of reading at once.
     site.enact(mutating("other", LABEL, match=rules("roles", "rbac.authorization.k8s.io")))
     assert eventually(lambda: "schemas for mutations cannot be read" in site.webhooks[-1].log())
