@@ -4,7 +4,7 @@
 - sender: The kubelet of the Pod's node
   change: Deletes a Pod that is already terminating
   effect: never-denied
-  blocked: kubelets cannot remove evicted Pods, so no drain ends
+  blocked: kubelets cannot remove evicted or preempted Pods, so no drain ends and the webhook cannot come back on full nodes
   condition: >-
     has(oldObject.metadata.deletionTimestamp) && has(oldObject.spec.nodeName) &&
     request.userInfo.username == 'system:node:' + oldObject.spec.nodeName && 'system:nodes' in request.userInfo.groups

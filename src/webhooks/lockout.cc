@@ -167,8 +167,8 @@ std::vector<Lockout> FindLockouts(const Hook& hook, const schema::TypeTable& typ
   std::vector<Lockout> out;
   std::set<std::string> fixes;
   // One way out is told once, with the first effect: that is the worst.
-  const auto add = [&](std::string effect, std::string fix) {
-    if (fixes.insert(fix).second) out.push_back({std::move(effect), std::move(fix)});
+  const auto add = [&](Lockout lockout) {
+    if (fixes.insert(lockout.fix).second) out.push_back(std::move(lockout));
   };
   for (const Probe& probe : ProbesFor(daemon_sets, arena)) {
     if (probe.ns == kOwn && hook.service_namespace.empty()) continue;
@@ -177,11 +177,11 @@ std::vector<Lockout> FindLockouts(const Hook& hook, const schema::TypeTable& typ
     std::string effect(probe.effect);
     if (const std::size_t at = effect.find("%s"); at != std::string::npos)
       effect.replace(at, 2, hook.service_namespace);
-    add(std::move(effect), ExcludeNamespace(request.ns));
+    add({std::move(effect), ExcludeNamespace(request.ns)});
   }
   for (const HousekeepingEntry& entry : HousekeepingTable()) {
     if (IsAsked(hook, entry.example, types, arena))
-      add(std::string(entry.blocked), ExcludeHousekeeping(hook, entry));
+      add({std::string(entry.blocked), ExcludeHousekeeping(hook, entry), entry.example.ns.empty()});
   }
   return out;
 }

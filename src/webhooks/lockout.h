@@ -15,6 +15,8 @@ namespace portcullis::webhooks {
 struct Lockout {
   std::string effect;  // "no node can join the cluster"
   std::string fix;
+  // False if it takes more than the outage, such as a drain or full nodes.
+  bool is_certain = true;
 };
 
 // As if the hook failed closed, whatever its failurePolicy. Of `daemon_sets`, a node needs those

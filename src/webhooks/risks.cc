@@ -126,15 +126,18 @@ class Finder {
 
   void FindLockoutsOf(const Hook& hook) {
     const std::vector<Lockout> lockouts = FindLockouts(hook, types_, daemon_sets_);
+    const auto certain = std::ranges::find_if(lockouts, &Lockout::is_certain);
     if (hook.core.fail) {
       for (const Lockout& lockout : lockouts) {
-        Add(true, "", "locks the cluster out while it is down: " + lockout.effect, lockout.fix);
+        const std::string verb = lockout.is_certain ? "locks" : "can lock";
+        Add(lockout.is_certain, "", verb + " the cluster out while it is down: " + lockout.effect,
+            lockout.fix);
       }
-    } else if (!lockouts.empty()) {
+    } else if (certain != lockouts.end()) {
       Add(false, "timeoutSeconds",
           "matches cluster-critical requests: while it is unresponsive, each one waits for " +
               std::to_string(hook.timeout_seconds) + " s",
-          lockouts.front().fix);
+          certain->fix);
     }
     const auto& rules = hook.core.constraints.rules;
     const auto wide = std::find_if(rules.begin(), rules.end(), IsEverything);
