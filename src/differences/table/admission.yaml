@@ -135,6 +135,16 @@
   what: the request is admitted
   reason: Both settings ask for that
   directions: [admits-more]
+- id: throttled-lookups
+  about: The API server answers a lookup with status 429 until the request's deadline, or does not answer in time
+  what: the policy has no result, so `Ignore` admits the request. Kyverno uses an `apiCall`'s `default`, and a ValidatingPolicy denies on the error
+  reason: Anybody can [load the API server](server-lookups.md#under-load), so that must not choose the verdict
+  directions: [admits-more, denies-more]
+- id: long-computed-patterns
+  about: A regular expression of more than 64 KiB that is computed for a request, or passed to a JMESPath function
+  what: it is an evaluation error, so `failurePolicy` decides; Kyverno compiles it
+  reason: Compiling it could take more memory than the container has
+  directions: [admits-more, denies-more]
 - id: no-lock-out
   about: A wildcard rule meets a token or access review, an Event, or the UPDATE or DELETE of a policy; or one policy protects another while the server is down
   what: the request is admitted. Kyverno's chart filters reviews and Events too
