@@ -7,9 +7,9 @@
 set(PC_REQUEST_PATH yaml schema functions transport patch match podsecurity apiserver validation policy engine input
                     webhooks report telemetry server)
 
-# Our code throws no exceptions, and only src/cli catches any. A build for the executable alone
-# therefore needs no cleanup code elsewhere. A program that embeds the library may catch
-# std::bad_alloc, so other builds keep it.
+# Our code throws no exceptions, and only src/cli and src/pipeline catch any. A build for the
+# executable alone therefore needs no cleanup code elsewhere. A program that embeds the library may
+# catch std::bad_alloc, so other builds keep it.
 if(PORTCULLIS_STATIC OR SKBUILD)
   set(PC_NO_EXCEPTIONS -fno-exceptions)
 endif()
@@ -36,7 +36,7 @@ function(pc_optimize name hot)
     target_compile_options(pc_${name} PRIVATE -Wno-maybe-uninitialized)
   endif()
   set_property(GLOBAL APPEND PROPERTY PC_OBJECTS_${level} $<TARGET_OBJECTS:pc_${name}>)
-  if(NOT name STREQUAL "cli")
+  if(NOT name MATCHES "^(cli|pipeline)$")
     target_compile_options(pc_${name} PRIVATE ${PC_NO_EXCEPTIONS})
     if(NOT hot)
       pc_precompile(pc_${name} ${level})

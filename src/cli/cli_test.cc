@@ -8,9 +8,9 @@
 #include "cel/check/environments.h"
 #include "cel/eval/program.h"
 #include "cli/declarations/declarations.h"
-#include "cli/run/explain_tree.h"
-#include "cli/run/mutated_output.h"
 #include "json/json.h"
+#include "pipeline/changes/mutated_output.h"
+#include "pipeline/session/explain_tree.h"
 #include "project/config/config.h"
 
 namespace portcullis::cli {
@@ -24,8 +24,9 @@ doc::Value Json(base::Arena& arena, std::string_view text) {
 
 TEST(ChangesTest, ListsWhatWasAddedChangedAndRemoved) {
   base::Arena arena;
-  const auto changes = Changes(Json(arena, R"({"a": 1, "b": [1, 2], "c": {"d": true}})"),
-                               Json(arena, R"({"a": 2, "b": [1, 3, 4], "c": {}, "e.f": null})"));
+  const auto changes =
+      pipeline::Changes(Json(arena, R"({"a": 1, "b": [1, 2], "c": {"d": true}})"),
+                        Json(arena, R"({"a": 2, "b": [1, 3, 4], "c": {}, "e.f": null})"));
   std::string all;
   for (const report::Change& change : changes) {
     all += change.path + " " + change.before + ">" + change.after + "\n";
@@ -91,7 +92,7 @@ TEST(ExplainTreeTest, ShowsValuesAndWhatWasNotEvaluated) {
   cel::EvalOptions options;
   options.trace = &trace;
   cel::Evaluate(*program, activation, arena, options);
-  const ExplainNode tree = BuildTree(program->checked().ast, trace);
+  const pipeline::ExplainNode tree = BuildTree(program->checked().ast, trace);
   EXPECT_EQ(tree.value, "true");
   ASSERT_EQ(tree.children.size(), 2U);
   EXPECT_EQ(tree.children[0].text, "x.a == 1");

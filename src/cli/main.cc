@@ -12,6 +12,7 @@
 #include "cli/args/parser.h"
 #include "cli/commands/commands.h"
 #include "cli/declarations/declarations.h"
+#include "report/findings.h"
 #include "report/output.h"
 #include "schema/kubernetes_version.h"
 #include "world/lookups.h"
@@ -23,6 +24,15 @@ void PrintMachineDocument(const Args& args, const doc::Value& document) {
   const std::string text =
       args.format == "json" ? report::JsonText(document, 2) + "\n" : yaml::ToString(document);
   std::fwrite(text.data(), 1, text.size(), stdout);
+}
+
+int Conclude(const RunOutcome& outcome, const Args& args, bool shows_failures) {
+  report::Ending ending;
+  ending.causes = CausesOf(outcome, args);
+  if (shows_failures && !ending.has_other_causes()) return ending.status();
+  std::fflush(stdout);
+  std::fputs(report::ClosingLines(ending).c_str(), stderr);
+  return ending.status();
 }
 
 namespace {

@@ -9,7 +9,8 @@
 //   PC_TRY(editor->Change(written, wanted, &edits));
 //   std::string changed = yaml::WithEdits(text, edits);
 //
-// Nobody should trust the result unseen: read it again and compare (cli/run/file_changes.h does).
+// Nobody should trust the result unseen: read it again and compare (pipeline/changes/file_changes.h
+// does).
 
 #include <cstddef>
 #include <cstdint>

@@ -2,11 +2,11 @@
 
 #include "apiserver/defaulting/defaulting.h"
 #include "cases_part.h"
-#include "cli/run/diagnostics.h"
-#include "cli/run/inputs.h"
 #include "doc/edit.h"
 #include "engine/manifest.h"
 #include "patch/json_patch.h"
+#include "pipeline/inputs/diagnostics.h"
+#include "pipeline/inputs/inputs.h"
 
 namespace portcullis::conformance {
 namespace {
@@ -53,7 +53,7 @@ Outcome RunAdmit(const CaseRun& run, base::Arena& arena) {
     return out;
   };
   Collector collector(outcome.diagnostics);
-  cli::DiagnosticSink sink(&collector, false, nullptr);
+  pipeline::DiagnosticSink sink(&collector, {});
   using Answer = provider::AuthorizationDecision::Answer;
   const std::string answer = run.Word("authorizer");
   world::Options world_options;
@@ -62,7 +62,7 @@ Outcome RunAdmit(const CaseRun& run, base::Arena& arena) {
                                : answer == "deny" ? Answer::kDeny
                                                   : Answer::kNoOpinion;
   }
-  cli::Inputs inputs(std::move(world_options), sink);
+  pipeline::Inputs inputs(std::move(world_options), sink);
   inputs.AddPolicies(paths("policies"));
   inputs.AddPolicies(paths("exceptions"));
   inputs.AddCrds(paths("crds"));

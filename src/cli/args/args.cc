@@ -2,12 +2,8 @@
 
 #include <sys/ioctl.h>
 #include <unistd.h>
-#include <chrono>
 #include <cstdlib>
 #include <string_view>
-
-#include "base/processors.h"
-#include "go/unix_time.h"
 
 namespace portcullis::cli {
 namespace {
@@ -19,23 +15,20 @@ std::string_view Variable(const char* name) {
 
 }  // namespace
 
-std::size_t ThreadCount(const Args& args) {
-  return args.threads != 0 ? args.threads : base::Processors();
-}
-
-std::int64_t RunTime(const Args& args) {
-  if (const auto given = go::ParseUnixNanoseconds(args.now)) return *given;
-  using std::chrono::duration_cast;
-  using std::chrono::nanoseconds;
-  return duration_cast<nanoseconds>(std::chrono::system_clock::now().time_since_epoch()).count();
-}
-
 bool UseColor(const Args& args, int descriptor) {
   if (args.color != "auto") return args.color == "always";
   if (!Variable("NO_COLOR").empty()) return false;
   const std::string_view force = Variable("FORCE_COLOR");
   if (!force.empty()) return force != "0";
   return isatty(descriptor) == 1 && Variable("TERM") != "dumb";
+}
+
+pipeline::Console ConsoleOf(const Args& args) {
+  return {.problems = stderr,
+          .progress = stderr,
+          .results = stdout,
+          .color = UseColor(args, STDERR_FILENO),
+          .shows_counter = isatty(STDERR_FILENO) == 1 && isatty(STDOUT_FILENO) == 0};
 }
 
 std::size_t TerminalWidth(int descriptor) {

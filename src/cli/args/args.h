@@ -11,22 +11,30 @@
 
 #include <map>
 #include "controllers/selection.h"
-#include "project/files/search.h"
+#include "pipeline/inputs/console.h"
+#include "pipeline/inputs/options.h"
 #include "project/git/git_sources.h"
 #include "registry/options.h"
 
+namespace portcullis::pipeline {
+class DiagnosticSink;
+class Inputs;
+class Session;
+}  // namespace portcullis::pipeline
+
 namespace portcullis::cli {
+
+// What most commands make from their arguments.
+using pipeline::DiagnosticSink;
+using pipeline::Inputs;
+using pipeline::Session;
 
 // Of `serve`; texts of durations are as Go writes them: 500ms, 1m30s.
 struct ServeArgs {
-  std::string kubeconfig;
-  std::string context;
   bool in_cluster = false;
   std::vector<std::string> look_ups;
   bool cached_look_ups = false;
   registry::Options registry;
-  bool kyverno_compat = false;
-  std::string kyverno_config = "kyverno/kyverno";
   std::string kyverno_namespace;
   std::vector<std::string> controllers;
   std::string controllers_role = "both";
@@ -40,8 +48,6 @@ struct ServeArgs {
   std::string service;          // that is registered: NAMESPACE/NAME[:PORT]
   std::string webhook_owner;
   std::string certificate_life = "8760h";
-  std::vector<std::string> exception_namespaces;
-  bool self_service_exceptions = false;
   bool ignore_failures = false;
   bool observe = false;
   std::string listen = "0.0.0.0:9443";
@@ -61,70 +67,6 @@ struct ServeArgs {
 struct ResultFile {
   std::string format;
   std::string path;
-};
-
-// What becomes of the API server's own validation: nothing, warnings, or failures.
-enum class ValidateMode : std::uint8_t { kOff, kWarn, kStrict };
-
-// How a command uses the evaluation that several share (cli/run). That code asks for these
-// properties, and never which command runs.
-struct Evaluation {
-  bool has_policies = true;  // false: it needs none, and the results are about validity alone
-  bool assumes_pss = false;  // without policies, it checks the baseline Pod Security Standards
-  // Each document gets a verdict on its validity, also an exception, a CRD or an undecodable one.
-  bool judges_documents = false;
-  bool old_means_update = false;  // a manifest that has an old object is an UPDATE
-  bool needs_bindings = false;    // as in a cluster, a native policy without one does nothing
-  bool weighs_exceptions = true;  // if it sees a whole cluster
-  bool checks_rivals = true;      // evaluates with each of several equally near definitions
-  bool has_gate = false;          // its findings go to a Gate, which asks the baseline
-  const char* baseline_scope = "apply";  // stored with its unchecked inputs and warnings
-  const char* unread_hint = nullptr;     // for a manifest among the policies, if not the usual one
-  const char* no_resources =
-      "no resources given: pass them with -r, such as -r . for this directory";
-};
-
-struct ApplyArgs {
-  bool all_violations = false;
-  bool generate_exceptions = false;
-  bool exempts_containers = false;  // the generated exceptions
-  std::string exception_ttl = "720h";
-  ValidateMode validate = ValidateMode::kOff;
-  bool server_side = false;  // all manifests are deployed with server-side apply
-  bool audit_warn = false;
-  bool show_passes = false;
-  std::vector<std::string> why;  // policies whose decisions are explained beside the results
-  int warn_exit_code = 0;
-  bool warn_no_pass = false;
-  bool quiet_headings = false;  // Kyverno's -i: mutated objects alone, to be piped
-  bool fix = false;             // mutated objects are written back into their files
-  bool dry_run = false;         // with `fix`: as a diff only
-  bool post_renderer = false;   // all manifests are given back, mutated ones in place
-  std::string baseline;         // file with old findings, which do not count
-  bool update_baseline = false;
-  bool allow_ignores = false;  // comments and annotations in manifests may excuse findings
-  bool show_ignored = false;
-  std::vector<std::string> schemas;  // locations of JSON Schemas
-  bool from_cluster = false;         // take the version and the CRDs from the current cluster
-  std::vector<std::string> fail_on;  // of project::kGapNames
-  std::vector<std::string> accept;
-};
-
-// Of `scan` and `apply --cluster`. The flags that `serve` has too are in ServeArgs.
-struct ScanArgs {
-  bool enabled = false;
-  bool as_admission = false;  // `apply`: policies validate the mutated object, and rules generate
-  bool cluster_policies = false;
-  bool cluster_scoped_only = false;
-  std::vector<std::string> namespaces;
-  std::vector<std::string> names;
-  std::string selector;
-  std::uint32_t shard = 0;
-  std::uint32_t shards = 1;
-  std::string shard_by = "object";
-  int page_size = 100;
-  bool plan = false;
-  bool compare_reports = false;
 };
 
 struct MigrateArgs {
@@ -208,62 +150,34 @@ struct WebhooksArgs {
   int timeout_seconds = 10;
 };
 
-// Options that several commands share, followed by the options of each command.
-struct Args {
+// How the results of `apply`, `validate` and `scan` are shown.
+struct ResultArgs {
+  bool show_passes = false;
+  bool only_objects = false;  // Kyverno's -i: mutated objects alone, to be piped
+  bool generate_exceptions = false;
+  bool exempts_containers = false;  // the generated exceptions
+  std::string exception_ttl = "720h";
+};
+
+// The options of the pipeline, then what is about output, then the options of each command.
+struct Args : pipeline::Options {
   int (*run)(const Args&) = nullptr;  // null: help or an error was printed
   int status = 0;                     // then
-  Evaluation evaluation;
-  bool clones = true;  // git URLs among the paths
+  bool clones = true;                 // git URLs among the paths
+  project::GitOptions git;            // for those
+  std::vector<Args> environments;     // of portcullis.yaml that are to be checked, each whole
+  bool ignores_environments = false;  // there are some, but the command line names the manifests
 
-  // apply, check, explain
-  std::vector<std::string> policies;
-  bool static_manifests = false;  // `check`: `policies` are directories that an API server reads
-  int kubernetes = 0;             // minor number of --kubernetes-version; 0: not given
-  std::string pss;                // LEVEL[:VERSION] of the Pod Security Standards (pod_security.h)
-  std::vector<std::string> exceptions;  // files with PolicyExceptions
-  bool exceptions_within_resources = false;
-  std::vector<std::string> payloads;  // --json: documents of any form
-  std::vector<std::string> http_payloads;
-  std::vector<std::string> envoy_payloads;
-  std::vector<std::string> resources;
-  std::vector<std::string> params;
-  std::vector<std::string> crds;
-  std::vector<std::string> namespaces;
-  std::vector<std::string> context_files;
-  std::vector<std::string> targets;  // existing objects for policies that change such
-  std::string userinfo;
-  std::string values_file;
-  std::vector<std::string> set_values;  // KEY=VALUE
-  std::string authorizer;  // allow, deny, no-opinion; empty: RBAC objects, else no opinion
-  std::string operation = "CREATE";
-  std::string old_file;
-  std::string default_namespace;  // of objects that name none; empty: `default` is assumed
-  bool defaulting = true;
-  bool strict = false;
-  bool allow_empty = false;
-  bool verbose = false;       // -v: lists what is counted otherwise
-  bool show_secrets = false;  // also `test`: values of Secrets are not masked
   bool detailed_results = false;
   bool report_as_json = false;           // -o report: JSON instead of YAML
-  std::string now;                       // RFC 3339; empty: the time of the machine
   std::string format = "text";           // report::FormatNames; of standard output
   std::vector<ResultFile> result_files;  // the same results in files
   bool stats = false;                    // counts by policy first
-  bool quiet = false;                    // one line for each finding, and nothing else
   std::optional<std::size_t> limit;      // findings that `text` lists
-  std::string severity;                  // findings of policies below it do not count
-  std::vector<std::string> only;         // policies whose results count; empty: all
-  std::string output_path;               // Kyverno's -o PATH: file or folder for mutated objects
-  std::size_t threads = 0;               // also `test`; 0: one for each processor
   std::string color = "auto";            // or always, never
-  registry::Options registry;
-  project::GitOptions git;        // for URLs among the paths
-  project::SearchOptions search;  // of folders
-  std::string config_file;        // the portcullis.yaml that was read; empty: none
-  std::string changed_since;  // a git revision: only files that have changed since are evaluated
-  std::string environment;    // the name of this one, if it is among `environments`
-  std::vector<Args> environments;     // of portcullis.yaml that are to be checked, each whole
-  bool ignores_environments = false;  // there are some, but the command line names the manifests
+
+  // check
+  bool static_manifests = false;  // `policies` are directories that an API server reads
 
   // review, webhooks route: files with requests
   std::vector<std::string> requests;
@@ -272,10 +186,8 @@ struct Args {
   // webhooks
   std::string service = "portcullis/portcullis";  // NAMESPACE/NAME[:PORT]
   std::string ca_bundle;                          // PEM file
-  std::vector<std::string> excluded_namespaces;   // beside those that are always left out
 
-  ApplyArgs apply;
-  ScanArgs scan;
+  ResultArgs results;
   MigrateArgs migrate;
   DiffArgs diff;
   CreateArgs create;
@@ -293,12 +205,12 @@ struct Args {
   std::string shell;
 };
 
-// The time that policies see and reports carry, in nanoseconds since 1970: --now, else the clock of
-// the machine.
-std::int64_t RunTime(const Args& args);
+// Whether the inputs make sense together, which no parser of options can check. If not, it prints
+// why.
+bool CheckInputs(const Args& args);
 
-// How many threads evaluate: --threads, else one for each processor.
-std::size_t ThreadCount(const Args& args);
+// The standard streams, with problems on standard error.
+pipeline::Console ConsoleOf(const Args& args);
 
 // Colours on standard output (or standard error): asked for with --color or FORCE_COLOR, or a
 // terminal, and no NO_COLOR.

@@ -91,6 +91,8 @@ std::string SettleOutputs(const Command& command, Parsed& parsed) {
     }
     args.output_path = word;
   }
+  args.shows_objects = args.results.only_objects || args.format == "json" ||
+                       args.format == "yaml" || !args.result_files.empty();
   return {};
 }
 

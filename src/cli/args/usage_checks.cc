@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "cli/args/pod_security.h"
-#include "cli/run/session.h"
+#include "cli/args/args.h"
+#include "pipeline/inputs/pod_security.h"
 
 namespace portcullis::cli {
 
@@ -34,7 +34,7 @@ bool CheckInputs(const Args& args) {
         "nothing to check: pass manifests with -r, such as -r . for this directory; without "
         "policies, the Pod Security Standards are checked");
   }
-  if (args.policies.empty() && !PodSecurityOf(args) && args.evaluation.has_policies &&
+  if (args.policies.empty() && !pipeline::PodSecurityOf(args) && args.evaluation.has_policies &&
       !args.scan.enabled) {
     return fail("no policies given: pass files, directories, or - for standard input");
   }

@@ -12,11 +12,11 @@
 #include "autogen/native.h"
 #include "base/join.h"
 #include "cli/commands/commands.h"
-#include "cli/run/diagnostics.h"
 #include "doc/edit.h"
 #include "engine/policy_set.h"
 #include "input/document_stream.h"
 #include "json/json.h"
+#include "pipeline/inputs/diagnostics.h"
 #include "report/output.h"
 #include "yaml/yaml.h"
 
@@ -72,7 +72,7 @@ class AutogenRun {
         text_(args.format == "text"),
         color_(UseColor(args, STDOUT_FILENO)),
         style_(color_),
-        sink_(nullptr, UseColor(args, STDERR_FILENO)) {}
+        sink_(nullptr, ConsoleOf(args)) {}
 
   int Run() {
     input::Diagnostics found;

@@ -17,12 +17,12 @@
 #include "cel/k8s/libraries.h"
 #include "cel/kyverno/libraries.h"
 #include "cli/commands/commands.h"
-#include "cli/run/diagnostics.h"
 #include "doc/edit.h"
 #include "guide/error_help.h"
 #include "guide/plain_value.h"
 #include "input/document_stream.h"
 #include "json/json.h"
+#include "pipeline/inputs/diagnostics.h"
 #include "report/expression_error.h"
 #include "report/output.h"
 #include "report/results.h"
@@ -270,7 +270,7 @@ int RunCelEval(const Args& args) {
   if (!LoadVariables(args, arena, variables)) return kExitInput;
   if (args.resources.empty()) return EvaluateOnce(args, variables, {});
 
-  DiagnosticSink sink(nullptr, UseColor(args, STDERR_FILENO));
+  DiagnosticSink sink(nullptr, ConsoleOf(args));
   input::Diagnostics found;
   input::StreamOptions options;
   options.keep_limit = input::kKeepAll;

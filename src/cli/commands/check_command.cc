@@ -9,10 +9,10 @@
 #include "cli/commands/check_report.h"
 #include "cli/commands/commands.h"
 #include "cli/commands/static_manifests.h"
-#include "cli/run/exception_expiry.h"
-#include "cli/run/inputs.h"
 #include "guide/cel_trees.h"
 #include "guide/error_help.h"
+#include "pipeline/inputs/exception_expiry.h"
+#include "pipeline/inputs/inputs.h"
 #include "policy/native/validating/type_check.h"
 #include "webhooks/dispatch.h"
 #include "webhooks/reach.h"
@@ -98,7 +98,8 @@ class CheckCheckRun {
       }
       ++(document.role == input::DocumentRole::kException ? exceptions_ : count_);
       if (!source.loaded) continue;
-      if (const auto warning = ExpiryWarning(document, RunTime(args_))) sink_.Warning(*warning);
+      if (const auto warning = pipeline::ExpiryWarning(document, RunTime(args_)))
+        sink_.Warning(*warning);
       CheckMembers(document);
       for (const base::Error& mistake : world::FindMistakes(document, *snapshot_->types))
         sink_.Warning(mistake);

@@ -16,7 +16,9 @@ using doc::Value;
 CheckReport::CheckReport(const Args& args)
     : args_(args),
       machine_(args.format != "text"),
-      sink_(&collector_, UseColor(args, STDOUT_FILENO), machine_ ? nullptr : stdout) {
+      sink_(&collector_, {.problems = machine_ ? nullptr : stdout,
+                          .results = stdout,
+                          .color = UseColor(args, STDOUT_FILENO)}) {
   sink_.ShowDetails(args.verbose);
 }
 

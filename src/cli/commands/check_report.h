@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "cli/args/args.h"
-#include "cli/run/diagnostics.h"
+#include "pipeline/inputs/diagnostics.h"
 #include "report/results.h"
 
 namespace portcullis::cli {

@@ -5,10 +5,16 @@
 // diagnostics to standard error, and returns one of the exit statuses of its declaration.
 
 #include "cli/args/args.h"
-#include "cli/run/outcome.h"
 #include "doc/value.h"
+#include "pipeline/gate/outcome.h"
 
 namespace portcullis::cli {
+
+using pipeline::kExitClean;
+using pipeline::kExitFindings;
+using pipeline::kExitInput;
+using pipeline::kExitNothing;
+using pipeline::RunOutcome;
 
 // Evaluates every object and gives the findings to a Gate, as `Args::evaluation` says.
 int RunGate(const Args& args);
@@ -42,6 +48,10 @@ int RunWebhooksGenerate(const Args& args);
 int RunWebhooksRemove(const Args& args);
 int RunTriggersList(const Args& args);
 int RunTriggersRetry(const Args& args);
+
+// Names the causes on standard error, and returns the exit status. With `shows_failures`, the
+// output has ended with those, so they alone need no further line.
+int Conclude(const RunOutcome& outcome, const Args& args, bool shows_failures);
 
 // Prints a document on standard output as `-o json` or `-o yaml` asks.
 void PrintMachineDocument(const Args& args, const doc::Value& document);

@@ -12,10 +12,10 @@
 #include "base/join.h"
 #include "cli/commands/commands.h"
 #include "cli/commands/convert_files.h"
-#include "cli/run/inputs.h"
 #include "convert/convert.h"
 #include "convert/test_files.h"
 #include "doc/edit.h"
+#include "pipeline/inputs/inputs.h"
 #include "report/findings.h"
 #include "report/output.h"
 #include "world/policy_sources.h"
@@ -29,7 +29,7 @@ using convert::Conversion;
 class ConvertRun {
  public:
   explicit ConvertRun(const Args& args)
-      : args_(args), sink_(nullptr, UseColor(args, STDERR_FILENO)), inputs_(args, sink_) {
+      : args_(args), sink_(nullptr, ConsoleOf(args)), inputs_(args, sink_) {
     options_.is_native = args.convert.target == "native";
     options_.keeps_tolerance = !args.convert.denies_existing_violations;
     options_.keeps_init_order = args.convert.keeps_init_order;
@@ -92,7 +92,7 @@ class ConvertRun {
 
   // An exception that stays an object is still subject to the engine's setting.
   bool IsHonoured(const input::Document& exception) const {
-    const std::vector<std::string>& given = args_.serve.exception_namespaces;
+    const std::vector<std::string>& given = args_.exception_namespaces;
     if (!options_.is_native || (given.empty() && !args_.scan.enabled)) return true;
     const auto& granted = given.empty() ? inputs_.installation().exception_namespaces : given;
     return std::ranges::count(granted, "*") +
@@ -187,7 +187,7 @@ class ConvertRun {
     std::ranges::sort(files, std::greater(), [](const Path& file) { return file.native().size(); });
     for (const Path& file : files) {
       const Path place = inputs_.PlaceOf(file);
-      const base::Result<std::string> text = ReadText(file.string());
+      const base::Result<std::string> text = pipeline::ReadText(file.string());
       const doc::Value root =
           text.ok() ? yaml::Parse(arena_.CopyString(*text), arena_).value_or({}) : doc::Value();
       const auto is_written = [&](const doc::Value& name) {
@@ -230,7 +230,7 @@ class ConvertRun {
     const Path file = Path(test.input).parent_path() / name.as_string();
     const auto copy = [&](const Path& one) {
       const Path place = inputs_.PlaceOf(one);
-      const base::Result<std::string> text = ReadText(one.string());
+      const base::Result<std::string> text = pipeline::ReadText(one.string());
       if (place.empty() || !text.ok()) return false;
       if (!output_.Has(place) && (one == file.lexically_normal() || !IsLeftOut(one)))
         output_.Set(place, *text);

@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <cstdio>
 
-#include "cli/run/inputs.h"
-#include "cli/scan/live_cluster.h"
 #include "convert/convert.h"
 #include "doc/edit.h"
+#include "pipeline/cluster/live_cluster.h"
+#include "pipeline/inputs/inputs.h"
 
 namespace portcullis::cli {
 namespace {
@@ -119,7 +119,7 @@ std::vector<input::Document> ConvertInputs::Parse(const std::string& name, std::
 }
 
 std::vector<input::Document> ConvertInputs::Read(const fs::path& file, input::Shape shape) {
-  base::Result<std::string> text = ReadText(file.string());
+  base::Result<std::string> text = pipeline::ReadText(file.string());
   if (!text.ok()) {
     sink_.Error(text.error());
     return {};
@@ -148,7 +148,7 @@ void ConvertInputs::AddFile(const input::InputFile& input) {
   const bool is_named = !input.from_folder;
   const fs::path resolved = Resolved(file);
   if (!added_.insert(resolved).second) return;
-  base::Result<std::string> text = ReadText(input);
+  base::Result<std::string> text = pipeline::ReadText(input);
   if (!text.ok()) return sink_.Error(text.error());
   read_.insert(resolved);
   if (file != "-") {
@@ -199,7 +199,8 @@ void ConvertInputs::Take(const std::vector<input::Document>& documents, bool is_
 }
 
 void ConvertInputs::AddCluster(const Args& args) {
-  const std::shared_ptr<LiveCluster> cluster = LiveCluster::Connect(args, sink_);
+  const std::shared_ptr<pipeline::LiveCluster> cluster =
+      pipeline::LiveCluster::Connect(args, sink_);
   constexpr std::pair<const char*, const char*> kKinds[] = {
       {"kyverno.io/v1", "ClusterPolicy"},
       {"kyverno.io/v1", "Policy"},
@@ -222,9 +223,10 @@ void ConvertInputs::AddCluster(const Args& args) {
     const auto add = [&](const doc::Value& object) {
       base::Arena arena;
       const doc::Value* metadata = object.Find("metadata");
-      const std::string name = StoredPath(**resource, std::string(metadata->StringAt("namespace")),
-                                          std::string(metadata->StringAt("name")));
-      Take(Parse(name, StoredYaml(doc::WithoutEntry(arena, object, "status")),
+      const std::string name =
+          pipeline::StoredPath(**resource, std::string(metadata->StringAt("namespace")),
+                               std::string(metadata->StringAt("name")));
+      Take(Parse(name, pipeline::StoredYaml(doc::WithoutEntry(arena, object, "status")),
                  input::Shape::kObjects, true),
            true);
       return true;
@@ -256,7 +258,7 @@ void ConvertOutput::Write(const fs::path& directory, const ConvertInputs& inputs
     if (inputs.WasRead(file)) {
       sink.Error({base::ErrorCode::kForbidden,
                   file.string() + " is an input; choose another directory for -o"});
-    } else if (!replaces && ReadText(file.string()).value_or("") != text) {
+    } else if (!replaces && pipeline::ReadText(file.string()).value_or("") != text) {
       sink.Error({base::ErrorCode::kDuplicate,
                   file.string() + " exists with other contents; pass --force to replace it"});
     }

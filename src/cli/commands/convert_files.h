@@ -12,8 +12,8 @@
 
 #include "cli/args/args.h"
 #include "cli/commands/convert_installation.h"
-#include "cli/run/diagnostics.h"
 #include "input/document_stream.h"
+#include "pipeline/inputs/diagnostics.h"
 
 namespace portcullis::cli {
 

@@ -14,11 +14,11 @@
 #include "base/join.h"
 #include "cli/commands/commands.h"
 #include "cli/commands/create_parts.h"
-#include "cli/run/inputs.h"
 #include "doc/edit.h"
 #include "go/text.h"
 #include "go/unix_time.h"
 #include "json/json.h"
+#include "pipeline/inputs/inputs.h"
 #include "policy/common/kinds.h"
 #include "policy/kyverno/cel/exceptions.h"
 #include "policy/kyverno/common/ttl.h"
@@ -347,7 +347,7 @@ class Scaffold {
 // Only a document of the same kind is replaced. Recorded results never replace reviewed ones.
 base::Result<void> CheckReplaceable(const std::string& path, const Value& document, bool records) {
   if (std::error_code error; !std::filesystem::is_regular_file(path, error)) return {};
-  PC_ASSIGN(const std::string text, ReadText(path));
+  PC_ASSIGN(const std::string text, pipeline::ReadText(path));
   base::Arena arena;
   const Value old = yaml::Parse(text, arena).value_or({});
   const bool is_same_kind = old.is_map() && old.StringAt("kind") == document.StringAt("kind");

@@ -35,7 +35,7 @@ class ResultRecorder {
       : args_(args),
         arena_(arena),
         folder_(std::filesystem::path(args.create.output).parent_path()),
-        sink_(nullptr, /*color=*/false) {}
+        sink_(nullptr, {.problems = stderr, .results = stdout}) {}
 
   base::Result<Value> Run(const Value& scaffold) {
     doc::MapBuilder builder(scaffold);
@@ -51,7 +51,7 @@ class ResultRecorder {
 
     input::Document source;
     source.root = builder.Build(arena_);
-    const TestSource::Document document(source);
+    const pipeline::TestSource::Document document(source);
     testfile::Problems problems;
     testfile::TestFile test = testfile::DecodeTest(document.root, problems);
     testfile::Expectation update;

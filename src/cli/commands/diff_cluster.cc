@@ -12,8 +12,8 @@
 
 #include "background/cluster/objects.h"
 #include "cli/commands/diff_side.h"
-#include "cli/scan/live_cluster.h"
-#include "cli/scan/workloads.h"
+#include "pipeline/cluster/live_cluster.h"
+#include "pipeline/cluster/workloads.h"
 #include "report/findings.h"
 
 namespace portcullis::cli {
@@ -64,7 +64,7 @@ class ClusterSide {
     }
     const bool is_denied = decision.admission == search::Admission::kDenied;
     const report::ResourceId id = report::IdOf(request.object);
-    const std::string path = StoredPath(resource, id.ns, id.name);
+    const std::string path = pipeline::StoredPath(resource, id.ns, id.name);
     side_.Record(
         path, id.ToString(), *answer, std::move(decision),
         [&](std::string_view) { return base::SourceSpan{resource.name(), 0, 0}; }, secrets());
@@ -79,7 +79,7 @@ class ClusterSide {
   input::SecretMask& secrets() { return side_.args().show_secrets ? shown_ : evaluator_.secrets(); }
 
   DiffSide& side_;
-  LiveCluster& cluster_;
+  pipeline::LiveCluster& cluster_;
   background::Evaluator evaluator_;
   input::SecretMask shown_{false};
 };
@@ -100,7 +100,7 @@ class ClusterComparison {
     for (const auto& [name, kind] : kinds) matched_.insert(name);
     // A policy about Pods alone lets the workload through and stops its Pods.
     if (matched_.contains("pods") || matched_.contains("jobs.batch")) {
-      for (const WorkloadKind& workload : kWorkloadKinds) {
+      for (const pipeline::WorkloadKind& workload : pipeline::kWorkloadKinds) {
         const auto kind =
             session_.cluster()->client().resources()->FindKind(workload.api_version, workload.kind);
         if (kind != nullptr) kinds.emplace(kind->name(), kind);
@@ -127,10 +127,10 @@ class ClusterComparison {
   void Visit(const background::ApiResource& resource, const Value& object) {
     arena_.Reset();
     if (matched_.contains(resource.name())) CompareObject(resource, object);
-    if (!IsWorkload(object)) return;
+    if (!pipeline::IsWorkload(object)) return;
     const std::string name = report::IdOf(object).ToString();
     workloads_.insert(name);
-    for (const Replacement& next : ReplacementsOf(object, arena_)) {
+    for (const pipeline::Replacement& next : pipeline::ReplacementsOf(object, arena_)) {
       engine::ManifestOptions options;
       options.facts.user_info = next.user_info;
       const auto request = engine::RequestOf(session_.snapshot(), next.object, {}, arena_, options);
@@ -150,7 +150,7 @@ class ClusterComparison {
     }
     before_.Record(resource, request);
     const bool is_denied = after_.Record(resource, request);
-    const std::string owner = ControllerOfRunningPod(object);
+    const std::string owner = pipeline::ControllerOfRunningPod(object);
     if (owner.empty() || blocked_owners_.contains(owner) ||
         (!is_denied && facts_.operation == match::Operation::kCreate))
       return;

@@ -58,9 +58,10 @@ DiffSide::DiffSide(Args args, report::Writer& problems, ShownPath shown)
     : args_(std::move(args)),
       shown_(std::move(shown)),
       secrets_(!args_.show_secrets),
-      sink_(&problems, false, nullptr, &secrets_),
+      sink_(&problems, {.progress = stderr, .shows_counter = ConsoleOf(args_).shows_counter},
+            &secrets_),
       session_(args_, sink_) {
-  args_.format = "text";  // other formats make the session spell out defaults in mutated objects
+  args_.shows_objects = false;  // or the session would spell out defaults in mutated objects
   session_.Load();
 }
 

@@ -13,7 +13,7 @@
 
 #include "cli/commands/commands.h"
 #include "cli/commands/diff_report.h"
-#include "cli/run/session.h"
+#include "pipeline/session/session.h"
 
 namespace portcullis::cli {
 

@@ -6,9 +6,9 @@
 #include <vector>
 
 #include "cli/commands/commands.h"
-#include "cli/run/explainer.h"
-#include "cli/run/session.h"
 #include "doc/edit.h"
+#include "pipeline/session/explainer.h"
+#include "pipeline/session/session.h"
 #include "report/output.h"
 
 namespace portcullis::cli {
@@ -22,7 +22,7 @@ class ExplainRun {
       : args_(args),
         machine_(args.format == "json" || args.format == "yaml"),
         secrets_(!args.show_secrets),
-        sink_(nullptr, UseColor(args, STDERR_FILENO), stderr, &secrets_),
+        sink_(nullptr, ConsoleOf(args), &secrets_),
         style_(UseColor(args, STDOUT_FILENO)),
         session_(args, sink_),
         explainer_(session_, secrets_, style_) {}
@@ -114,7 +114,7 @@ class ExplainRun {
   DiagnosticSink sink_;
   report::Style style_;
   Session session_;
-  Explainer explainer_;
+  pipeline::Explainer explainer_;
   base::Arena arena_;
   doc::ListBuilder decisions_;
   doc::ListBuilder unmatched_;

@@ -9,14 +9,14 @@
 #include "base/arena.h"
 #include "base/text.h"
 #include "cli/commands/commands.h"
-#include "cli/run/diagnostics.h"
-#include "cli/run/inputs.h"
 #include "input/document_stream.h"
 #include "input/files.h"
 #include "jmespath/functions.h"
 #include "jmespath/jmespath.h"
 #include "jmespath/syntax.h"
 #include "json/json.h"
+#include "pipeline/inputs/diagnostics.h"
+#include "pipeline/inputs/inputs.h"
 #include "provider/providers.h"
 #include "yaml/yaml.h"
 
@@ -37,7 +37,7 @@ class JmespathHost final : public jmespath::Host {
 // What a command was asked about: the expressions on the command line and those in files.
 class Run {
  public:
-  explicit Run(const Args& args) : args_(args), problems_(nullptr, UseColor(args, STDERR_FILENO)) {
+  explicit Run(const Args& args) : args_(args), problems_(nullptr, ConsoleOf(args)) {
     for (const std::string& text : args.jp.expressions) Add(text);
     for (const std::string& path : args.jp.query_files) AddFile(path);
   }
@@ -49,7 +49,7 @@ class Run {
 
   void Add(std::string_view text) { expressions_.push_back(arena_.CopyString(text)); }
   void AddFile(const std::string& path) {
-    const auto text = ReadText(path);
+    const auto text = pipeline::ReadText(path);
     if (!text.ok()) {
       problems_.Error(text.error());
       return;
@@ -98,7 +98,7 @@ class Run {
 
 // The document that queries are about: JSON or YAML.
 base::Result<Value> ReadDocument(const std::string& path, base::Arena& arena) {
-  PC_ASSIGN(const std::string text, ReadText(path));
+  PC_ASSIGN(const std::string text, pipeline::ReadText(path));
   yaml::ReadOptions options;
   options.strict = true;
   auto document = yaml::Parse(arena.CopyString(text), arena, options);

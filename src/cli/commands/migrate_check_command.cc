@@ -11,10 +11,10 @@
 
 #include "cli/commands/commands.h"
 #include "cli/commands/migrate_findings.h"
-#include "cli/run/inputs.h"
 #include "differences/facts.h"
 #include "json/json.h"
 #include "migrate/policy_findings.h"
+#include "pipeline/inputs/inputs.h"
 
 namespace portcullis::cli {
 namespace {
@@ -30,7 +30,7 @@ base::Result<differences::Table> TableOf(const MigrateArgs& args) {
     return base::Error(base::ErrorCode::kNotFound, args.table + " has no files of the table");
   std::vector<differences::TableFile> files;
   for (const std::filesystem::path& path : paths) {
-    PC_ASSIGN(std::string text, ReadText(path.string()));
+    PC_ASSIGN(std::string text, pipeline::ReadText(path.string()));
     files.push_back({path.string(), std::move(text)});
   }
   return differences::Table::Parse(files);
@@ -48,7 +48,7 @@ doc::Value JudgementDocument(const differences::Judgement& judgement, base::Aren
 }
 
 base::Result<int> JudgeMismatches(const differences::Finder& finder, const std::string& path) {
-  PC_ASSIGN(const std::string text, ReadText(path));
+  PC_ASSIGN(const std::string text, pipeline::ReadText(path));
   int status = kExitClean;
   std::uint32_t number = 0;
   for (std::size_t at = 0; at < text.size();) {
@@ -144,7 +144,7 @@ base::Result<int> CheckWithTable(const Args& args, DiagnosticSink& sink) {
 }  // namespace
 
 int RunMigrateCheck(const Args& args) {
-  DiagnosticSink sink(nullptr, UseColor(args, STDERR_FILENO));
+  DiagnosticSink sink(nullptr, ConsoleOf(args));
   const base::Result<int> status = CheckWithTable(args, sink);
   if (!status.ok()) sink.Error(status.error());
   return status.value_or(kExitInput);

@@ -13,8 +13,7 @@
 #include "base/join.h"
 #include "cli/commands/commands.h"
 #include "cli/commands/migrate_findings.h"
-#include "cli/scan/compare_reports.h"
-#include "cli/scan/migration_site.h"
+#include "cli/commands/migration_site.h"
 #include "migrate/chart_admission.h"
 #include "migrate/controller_changes.h"
 #include "migrate/inventory.h"
@@ -23,6 +22,7 @@
 #include "migrate/own_values.h"
 #include "migrate/scripts.h"
 #include "migrate/stages.h"
+#include "pipeline/cluster/compare_reports.h"
 #include "project/render/render.h"
 #include "project/system/output_file.h"
 #include "report/output.h"
@@ -33,7 +33,7 @@ namespace {
 
 class MigrationPlanner {
  public:
-  MigrationPlanner(const Args& args, const migrate::Survey& survey, LiveCluster& cluster,
+  MigrationPlanner(const Args& args, const migrate::Survey& survey, pipeline::LiveCluster& cluster,
                    DiagnosticSink& sink)
       : args_(args), survey_(survey), cluster_(cluster), sink_(sink) {}
 
@@ -102,10 +102,10 @@ class MigrationPlanner {
                             .selects = [](std::string_view, std::string_view) { return true; },
                             .differs = std::bind_front(&migrate::ObjectChecks::Judge, &checks),
                             .agrees = std::bind_front(&migrate::ObjectChecks::Agree, &checks)});
-    if (ReadReports(cluster_, comparison) != StoredReports::kIncomplete) {
-      CompareObjects(cluster_, comparison,
-                     {migrate::ObjectChecks::Needs,
-                      std::bind_front(&migrate::ObjectChecks::AddObject, &checks)});
+    if (ReadReports(cluster_, comparison) != pipeline::StoredReports::kIncomplete) {
+      pipeline::CompareObjects(cluster_, comparison,
+                               {migrate::ObjectChecks::Needs,
+                                std::bind_front(&migrate::ObjectChecks::AddObject, &checks)});
     }
     checks.Finish(comparison);
     Check(migrate::FindPolicyDifferences(survey_, checks.examples(), findings_));
@@ -123,7 +123,7 @@ class MigrationPlanner {
     };
     const std::vector<migrate::PlanFile> files = migrate::PlanFiles(
         survey_, values_, leftovers_,
-        {absolute(args_.serve.kubeconfig), args_.serve.context, absolute(args_.migrate.chart)});
+        {absolute(args_.kubeconfig), args_.context, absolute(args_.migrate.chart)});
     const fs::path directory = args_.migrate.directory;
     const std::string summary = (directory / "plan.json").string();
     // A values.yaml that somebody wrote must not be lost.
@@ -210,7 +210,7 @@ class MigrationPlanner {
 
   const Args& args_;
   const migrate::Survey& survey_;
-  LiveCluster& cluster_;
+  pipeline::LiveCluster& cluster_;
   DiagnosticSink& sink_;
   base::Arena arena_;
   migrate::Findings findings_;
@@ -226,7 +226,7 @@ class MigrationPlanner {
 }  // namespace
 
 int RunMigratePlan(const Args& args) {
-  DiagnosticSink sink(nullptr, UseColor(args, STDERR_FILENO));
+  DiagnosticSink sink(nullptr, ConsoleOf(args));
   base::Arena arena;
   MigrationSite site(args, sink);
   if (!site.Connect()) return kExitInput;

@@ -12,7 +12,7 @@
 
 #include "base/join.h"
 #include "cli/commands/commands.h"
-#include "cli/scan/migration_site.h"
+#include "cli/commands/migration_site.h"
 #include "go/time.h"
 #include "go/url.h"
 #include "migrate/controller_changes.h"
@@ -160,7 +160,7 @@ int ListUnlabeledSources(MigrationSite& site, const migrate::Installation& found
 }  // namespace
 
 int RunMigrateStatus(const Args& args) {
-  DiagnosticSink sink(nullptr, UseColor(args, STDERR_FILENO));
+  DiagnosticSink sink(nullptr, ConsoleOf(args));
   sink.ShowErrorsOnly();
   std::int64_t wait = 0;
   if (!go::ParseGoDuration(args.migrate.wait, wait)) {

@@ -1,4 +1,4 @@
-#include "cli/scan/migration_site.h"
+#include "cli/commands/migration_site.h"
 
 #include <utility>
 
@@ -15,11 +15,11 @@ world::Options MigrationWorld(const Args& args) {
 
 MigrationSite::MigrationSite(Args args, DiagnosticSink& sink)
     : args_(std::move(args)), sink_(sink), inputs_(MigrationWorld(args_), unshown_) {
-  args_.scan.enabled = args_.scan.cluster_policies = args_.serve.kyverno_compat = true;
+  args_.scan.enabled = args_.scan.cluster_policies = args_.kyverno_compat = true;
 }
 
 bool MigrationSite::Connect() {
-  cluster_ = LiveCluster::Connect(args_, sink_);
+  cluster_ = pipeline::LiveCluster::Connect(args_, sink_);
   return cluster_ != nullptr;
 }
 
@@ -34,11 +34,11 @@ const migrate::Survey* MigrationSite::Survey(const migrate::Installation& found)
     sink_.Error(read.error());
     return nullptr;
   }
-  args_.serve.kyverno_config = found.kyverno.ns + "/" + found.kyverno.ConfigMapName();
+  args_.kyverno_config = found.kyverno.ns + "/" + found.kyverno.ConfigMapName();
   args_.excluded_namespaces = {found.portcullis.ns};
-  args_.serve.exception_namespaces = survey.exception_namespaces;
+  args_.exception_namespaces = survey.exception_namespaces;
   // A scan takes an empty list for all namespaces.
-  if (survey.exception_namespaces.empty()) args_.serve.exception_namespaces = {"-"};
+  if (survey.exception_namespaces.empty()) args_.exception_namespaces = {"-"};
   cluster_->Load(inputs_);
   survey.SetPolicies(inputs_.builder(), cluster_->view());
   return sink_.errors() == 0 ? &survey : nullptr;

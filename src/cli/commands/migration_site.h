@@ -1,5 +1,5 @@
-#ifndef PORTCULLIS_CLI_SCAN_MIGRATION_SITE_H_
-#define PORTCULLIS_CLI_SCAN_MIGRATION_SITE_H_
+#ifndef PORTCULLIS_CLI_COMMANDS_MIGRATION_SITE_H_
+#define PORTCULLIS_CLI_COMMANDS_MIGRATION_SITE_H_
 
 // The cluster of `migrate plan` and `migrate status`, with its policies loaded as the planned
 // server would load them. One thread.
@@ -7,9 +7,9 @@
 #include <memory>
 #include <optional>
 
-#include "cli/run/inputs.h"
-#include "cli/scan/live_cluster.h"
 #include "migrate/survey.h"
+#include "pipeline/cluster/live_cluster.h"
+#include "pipeline/inputs/inputs.h"
 
 namespace portcullis::cli {
 
@@ -20,7 +20,7 @@ class MigrationSite {
 
   // False after an error.
   bool Connect();
-  LiveCluster& cluster() { return *cluster_; }
+  pipeline::LiveCluster& cluster() { return *cluster_; }
   base::Result<migrate::Installation> ReadInstallation(base::Arena& arena);
   // Call it once. `found` is borrowed, and has Kyverno's admission controller. Null after an error.
   const migrate::Survey* Survey(const migrate::Installation& found);
@@ -29,12 +29,12 @@ class MigrationSite {
   Args args_;  // the cluster sees later changes
   DiagnosticSink& sink_;
   // A policy that does not load is a finding, and not an error of the run.
-  DiagnosticSink unshown_{nullptr, false, nullptr};
+  DiagnosticSink unshown_{nullptr, {}};
   Inputs inputs_;
-  std::shared_ptr<LiveCluster> cluster_;
+  std::shared_ptr<pipeline::LiveCluster> cluster_;
   std::optional<migrate::Survey> survey_;
 };
 
 }  // namespace portcullis::cli
 
-#endif  // PORTCULLIS_CLI_SCAN_MIGRATION_SITE_H_
+#endif  // PORTCULLIS_CLI_COMMANDS_MIGRATION_SITE_H_

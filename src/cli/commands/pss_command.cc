@@ -2,13 +2,13 @@
 
 #include <cstdio>
 
-#include "cli/args/pod_security.h"
 #include "cli/commands/commands.h"
+#include "pipeline/inputs/pod_security.h"
 
 namespace portcullis::cli {
 
 int RunPss(const Args& args) {
-  const auto question = ParsePodSecurity(args.pss.empty() ? "baseline" : args.pss);
+  const auto question = pipeline::ParsePodSecurity(args.pss.empty() ? "baseline" : args.pss);
   if (!question.ok()) return kExitInput;
   podsecurity::PolicyQuestion printed = *question;
   printed.binding = podsecurity::Binding::kWorkloads;

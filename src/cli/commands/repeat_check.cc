@@ -4,9 +4,9 @@
 #include <string>
 
 #include "account/effects.h"
-#include "cli/run/session.h"
 #include "engine/evaluate.h"
 #include "patch/json_patch.h"
+#include "pipeline/session/session.h"
 #include "policy/common/family.h"
 #include "report/output.h"
 

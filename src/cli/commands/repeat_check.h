@@ -5,7 +5,7 @@
 // one changed the object, and for every later update: what a policy adds each time piles up.
 
 #include "cli/args/args.h"
-#include "cli/run/diagnostics.h"
+#include "pipeline/inputs/diagnostics.h"
 
 namespace portcullis::cli {
 

@@ -9,13 +9,13 @@
 
 #include "apiserver/complete.h"
 #include "cli/commands/commands.h"
-#include "cli/run/policy_uses.h"
-#include "cli/run/session.h"
 #include "doc/edit.h"
 #include "go/text.h"
 #include "go/time.h"
 #include "json/json.h"
 #include "lookup/outages.h"
+#include "pipeline/session/policy_uses.h"
+#include "pipeline/session/session.h"
 #include "policy/common/context.h"
 #include "report/output.h"
 #include "webhooks/exchange.h"
@@ -46,7 +46,7 @@ class ReviewRun {
       : args_(args),
         endpoint_(endpoint),
         secrets_(!args.show_secrets),
-        sink_(nullptr, UseColor(args, STDERR_FILENO), stderr, &secrets_),
+        sink_(nullptr, ConsoleOf(args), &secrets_),
         session_(args, sink_) {}
 
   int Run() {
@@ -80,7 +80,7 @@ class ReviewRun {
 
   // JSON is posted as it is, so that nothing about it is mended. People also write YAML.
   void AnswerFile(const std::string& path) {
-    const auto text = ReadText(path);
+    const auto text = pipeline::ReadText(path);
     if (!text.ok()) {
       sink_.Error(text.error());
       return;
@@ -222,7 +222,7 @@ class ReviewRun {
   DiagnosticSink sink_;
   Session session_;
   base::Arena arena_;
-  PolicyUses uses_;  // for requests about manifests
+  pipeline::PolicyUses uses_;  // for requests about manifests
   std::size_t refused_ = 0;
   std::size_t judged_ = 0;  // answers in which policies had a say
   bool printed_ = false;

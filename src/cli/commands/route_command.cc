@@ -11,11 +11,11 @@
 
 #include "cli/commands/commands.h"
 #include "cli/commands/route_requests.h"
-#include "cli/run/inputs.h"
 #include "doc/edit.h"
 #include "engine/evaluate.h"
 #include "json/json.h"
 #include "patch/json_patch.h"
+#include "pipeline/inputs/inputs.h"
 #include "policy/common/kinds.h"
 #include "report/output.h"
 #include "webhooks/dispatch.h"
@@ -74,7 +74,7 @@ class RouteRun {
   explicit RouteRun(const Args& args)
       : args_(args),
         machine_(args.format == "json" || args.format == "yaml"),
-        sink_(nullptr, UseColor(args, STDERR_FILENO)),
+        sink_(nullptr, ConsoleOf(args)),
         style_(UseColor(args, STDOUT_FILENO)),
         inputs_(OptionsOfRoute(), sink_) {}
 

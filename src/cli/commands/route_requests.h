@@ -14,10 +14,10 @@
 #include <vector>
 
 #include "base/arena.h"
-#include "cli/run/diagnostics.h"
 #include "engine/snapshot.h"
 #include "input/document_stream.h"
 #include "match/request.h"
+#include "pipeline/inputs/diagnostics.h"
 
 namespace portcullis::cli {
 

@@ -8,10 +8,10 @@
 #include "background/cluster/objects.h"
 #include "base/join.h"
 #include "cli/commands/commands.h"
-#include "cli/run/registry_notice.h"
-#include "cli/run/session.h"
-#include "cli/scan/compare_reports.h"
-#include "cli/scan/item_output.h"
+#include "cli/output/item_output.h"
+#include "pipeline/cluster/compare_reports.h"
+#include "pipeline/inputs/registry_notice.h"
+#include "pipeline/session/session.h"
 #include "report/output.h"
 
 namespace portcullis::cli {
@@ -42,28 +42,28 @@ void PrintReportDifference(const Args& args,
 }  // namespace
 
 int RunScanCompare(const Args& args) {
-  DiagnosticSink sink(nullptr, UseColor(args, STDERR_FILENO));
+  DiagnosticSink sink(nullptr, ConsoleOf(args));
   if (args.quiet) sink.ShowErrorsOnly();
   sink.ShowDetails(args.verbose);
   Session session(args, sink);
   session.Load();
   if (session.cluster() == nullptr) return kExitInput;
-  LiveCluster& cluster = *session.cluster();
+  pipeline::LiveCluster& cluster = *session.cluster();
   ItemOutput output(args.format, "portcullis/report-comparison/v1", "differences");
-  RegistryNotice registry;
+  pipeline::RegistryNotice registry;
   migrate::ReportComparison comparison(
       *cluster.view().catalog,
       {.has_all_policies = args.scan.cluster_policies,
-       .selects = std::bind_front(&LiveCluster::Selects, &cluster),
+       .selects = std::bind_front(&pipeline::LiveCluster::Selects, &cluster),
        .differs = [&](const migrate::ReportComparison::Difference& difference) {
          registry.Add(difference.message);
          PrintReportDifference(args, difference, output);
          return true;
        }});
-  const StoredReports reports = ReadReports(cluster, comparison);
-  if (reports == StoredReports::kNotServed)
+  const pipeline::StoredReports reports = ReadReports(cluster, comparison);
+  if (reports == pipeline::StoredReports::kNotServed)
     sink.Error({base::ErrorCode::kNotFound, "the cluster has no PolicyReport or OpenReports CRD"});
-  if (reports == StoredReports::kRead) CompareObjects(cluster, comparison);
+  if (reports == pipeline::StoredReports::kRead) pipeline::CompareObjects(cluster, comparison);
 
   RunOutcome outcome;
   outcome.failures = output.size();

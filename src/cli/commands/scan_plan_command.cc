@@ -10,10 +10,10 @@
 #include "background/plan.h"
 #include "background/triggers/held_objects.h"
 #include "cli/commands/commands.h"
-#include "cli/run/session.h"
-#include "cli/run/text_diff.h"
-#include "cli/scan/item_output.h"
-#include "cli/scan/live_cluster.h"
+#include "cli/output/item_output.h"
+#include "pipeline/changes/text_diff.h"
+#include "pipeline/cluster/live_cluster.h"
+#include "pipeline/session/session.h"
 
 namespace portcullis::cli {
 namespace {
@@ -75,9 +75,10 @@ void PrintChange(const Args& args, const std::string& cause, const background::C
   std::string text = verb + " " + ref.Describe() + " (" + cause + ")";
   text += (change.reason.empty() ? "" : ": " + std::string(change.reason)) + "\n";
   if (!args.quiet && args.format == "text") {
-    const std::string old_text = before.is_map() ? StoredYaml(before) : "";
-    text += UnifiedDiff(StoredPath(*ref.resource, ref.ns, ref.name), old_text,
-                        LineEdits(old_text, after.is_map() ? StoredYaml(after) : ""));
+    const std::string old_text = before.is_map() ? pipeline::StoredYaml(before) : "";
+    text += pipeline::UnifiedDiff(
+        pipeline::StoredPath(*ref.resource, ref.ns, ref.name), old_text,
+        pipeline::LineEdits(old_text, after.is_map() ? pipeline::StoredYaml(after) : ""));
   }
   output.Add(text, background::MapOf(arena, {{"action", verb},
                                              {"resource", ResourceOfChange(ref, arena)},
@@ -90,7 +91,7 @@ void PrintChange(const Args& args, const std::string& cause, const background::C
 }  // namespace
 
 int RunScanPlan(const Args& args) {
-  DiagnosticSink sink(nullptr, UseColor(args, STDERR_FILENO));
+  DiagnosticSink sink(nullptr, ConsoleOf(args));
   if (args.quiet) sink.ShowErrorsOnly();
   sink.ShowDetails(args.verbose);
   const auto enabled = controllers::Selection::Parse(
@@ -102,7 +103,7 @@ int RunScanPlan(const Args& args) {
   Session session(args, sink);
   session.Load();
   if (session.cluster() == nullptr) return kExitInput;
-  LiveCluster& cluster = *session.cluster();
+  pipeline::LiveCluster& cluster = *session.cluster();
   ItemOutput output(args.format, "portcullis/plan/v1", "changes");
   std::size_t counts[std::size(kPlanVerbs)] = {};
   background::PlanSink plan;

@@ -97,14 +97,14 @@ int RunServe(const Args& args) {
     std::fputs("error: --cert and --key must be used together\n", stderr);
     return kExitInput;
   }
-  if (args.policies.empty() && given.kubeconfig.empty() && !given.in_cluster) {
+  if (args.policies.empty() && args.kubeconfig.empty() && !given.in_cluster) {
     std::fputs("error: no policies: pass --policies, --kubeconfig or --in-cluster\n", stderr);
     return kExitInput;
   }
   for (const auto& [flag, is_given] : {std::pair{"--look-up", !given.look_ups.empty()},
                                        std::pair{"--cached-look-ups", given.cached_look_ups},
-                                       std::pair{"--kyverno-compat", given.kyverno_compat}}) {
-    if (!is_given || !given.kubeconfig.empty() || given.in_cluster) continue;
+                                       std::pair{"--kyverno-compat", args.kyverno_compat}}) {
+    if (!is_given || !args.kubeconfig.empty() || given.in_cluster) continue;
     std::fprintf(stderr, "error: %s requires --kubeconfig or --in-cluster\n", flag);
     return kExitInput;
   }
@@ -112,7 +112,7 @@ int RunServe(const Args& args) {
     std::fputs("error: --memory-limit: at least 32MiB\n", stderr);
     return kExitInput;
   }
-  if (!given.context.empty() && given.kubeconfig.empty()) {
+  if (!args.context.empty() && args.kubeconfig.empty()) {
     std::fputs("error: --context requires --kubeconfig\n", stderr);
     return kExitInput;
   }
@@ -127,7 +127,7 @@ int RunServe(const Args& args) {
     options.service->checks_policies = true;
     options.service->checks_ttl = options.controllers.ttl;
     options.service->generates_native = options.controllers.native_policies;
-    options.service->kyverno_names = given.kyverno_compat;
+    options.service->kyverno_names = args.kyverno_compat;
   }
   if (!given.webhook_owner.empty() && given.service.empty()) {
     std::fputs("error: --webhook-owner requires --register\n", stderr);
@@ -143,16 +143,16 @@ int RunServe(const Args& args) {
   }
   options.authority_file = args.ca_bundle;
   options.policies = args.policies;
-  options.kubeconfig = given.kubeconfig;
-  options.context = given.context;
+  options.kubeconfig = args.kubeconfig;
+  options.context = args.context;
   options.in_cluster = given.in_cluster;
   options.look_ups = given.look_ups;
   options.registry = given.registry;
   if (options.service && options.registry.secret_namespace.empty())
     options.registry.secret_namespace = options.service->service_namespace;
   options.cached_look_ups = given.cached_look_ups;
-  options.kyverno_compat = given.kyverno_compat;
-  if (!ReadKyvernoConfig(given.kyverno_config, options)) return kExitInput;
+  options.kyverno_compat = args.kyverno_compat;
+  if (!ReadKyvernoConfig(args.kyverno_config, options)) return kExitInput;
   options.kyverno_namespace =
       given.kyverno_namespace.empty() ? options.kyverno_config_namespace : given.kyverno_namespace;
   if (!schema::IsDns1123Label(options.kyverno_namespace)) {
@@ -162,8 +162,8 @@ int RunServe(const Args& args) {
   }
   options.memory_limit = given.memory_limit;
   options.native = given.native == "evaluate";
-  options.exception_namespaces = given.exception_namespaces;
-  options.self_service_exceptions = given.self_service_exceptions;
+  options.exception_namespaces = args.exception_namespaces;
+  options.self_service_exceptions = args.self_service_exceptions;
   options.ignore_failures = given.ignore_failures;
   options.observe = given.observe;
   options.listen = given.listen;

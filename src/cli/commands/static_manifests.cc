@@ -62,7 +62,7 @@ std::vector<std::string> StaticFiles(const std::string& directory, DiagnosticSin
 
 // Unlike kubectl, the server does not skip a document that has only comments or a `---`.
 void CheckEmptyDocuments(const std::string& file, DiagnosticSink& sink) {
-  const std::string text = ReadText(file).value_or("") + "\n";
+  const std::string text = pipeline::ReadText(file).value_or("") + "\n";
   base::Error error(base::ErrorCode::kRequired, "a static manifest may not have an empty document");
   error.hint =
       "the API server does not start: remove the extra `---`, or move the comment below it";

@@ -7,8 +7,8 @@
 #include <span>
 #include <string>
 
-#include "cli/run/diagnostics.h"
-#include "cli/run/inputs.h"
+#include "pipeline/inputs/diagnostics.h"
+#include "pipeline/inputs/inputs.h"
 
 namespace portcullis::cli {
 

@@ -13,11 +13,11 @@
 
 #include "cli/commands/commands.h"
 #include "cli/commands/test_inputs.h"
-#include "cli/run/diagnostics.h"
-#include "cli/run/ordered_work.h"
-#include "cli/run/registry_notice.h"
-#include "cli/run/test_source.h"
 #include "input/source_names.h"
+#include "pipeline/inputs/diagnostics.h"
+#include "pipeline/inputs/ordered_work.h"
+#include "pipeline/inputs/registry_notice.h"
+#include "pipeline/inputs/test_source.h"
 #include "report/output.h"
 #include "report/test_report.h"
 #include "testfile/match.h"
@@ -52,7 +52,7 @@ class TestRun {
             report::MakeTestWriter(args.format, {UseColor(args, STDOUT_FILENO),
                                                  args.detailed_results, args.test.fail_only}),
             secrets_)),
-        sink_(&collector_, UseColor(args, STDERR_FILENO), stderr, &secrets_) {
+        sink_(&collector_, ConsoleOf(args), &secrets_) {
     sink_.ShowDetails(args.verbose);
   }
 
@@ -159,14 +159,14 @@ class TestRun {
   // A file on its way through a run.
   struct FileRun {
     std::string path;
-    std::unique_ptr<TestSource> source;
+    std::unique_ptr<pipeline::TestSource> source;
     std::vector<input::Diagnostic> told;  // about reading it
     std::vector<Part> parts;
   };
 
   void RunFiles() {
     constexpr std::size_t kAlone = 4;  // fewer are not worth a thread
-    OrderedWork<FileRun> run(
+    pipeline::OrderedWork<FileRun> run(
         ThreadCount(args_), kAlone, [this](FileRun& file, std::size_t) { Evaluate(file); },
         [this](FileRun& file) { Tell(file); });
     for (const std::string& path : files_) {
@@ -181,13 +181,13 @@ class TestRun {
   void Evaluate(FileRun& file) const {
     input::SecretMask secrets(!args_.show_secrets);
     TestCollector collector;
-    DiagnosticSink reading(&collector, false, nullptr, &secrets);
-    file.source = std::make_unique<TestSource>(file.path, reading);
+    DiagnosticSink reading(&collector, {}, &secrets);
+    file.source = std::make_unique<pipeline::TestSource>(file.path, reading);
     file.told = collector.Take();
     file.parts.clear();
-    for (const TestSource::Document& document : file.source->documents()) {
+    for (const pipeline::TestSource::Document& document : file.source->documents()) {
       Part& part = file.parts.emplace_back();
-      DiagnosticSink sink(&collector, false, nullptr, &secrets);
+      DiagnosticSink sink(&collector, {}, &secrets);
       part.outcome = RunTestDocument(args_, *file.source, document, selector_, sink);
       part.told = collector.Take();
       part.secrets = secrets.Take();
@@ -323,7 +323,7 @@ class TestRun {
   std::size_t documents_ = 0;
   std::vector<input::Diagnostic> general_;
   report::TestSummary summary_;
-  RegistryNotice registry_;
+  pipeline::RegistryNotice registry_;
   // By file, line and name.
   std::map<std::tuple<std::string, std::uint32_t, std::string>, report::TestedValidation>
       validations_;
@@ -347,8 +347,9 @@ bool Filter(const testfile::CaseSelector& selector, testfile::TestFile& test) {
 }
 
 // Nothing is expected: the document would pass whatever its policies do.
-void ReportEmpty(const Args& args, const TestSource& source, const TestSource::Document& document,
-                 DiagnosticSink& sink, report::TestSuite& out) {
+void ReportEmpty(const Args& args, const pipeline::TestSource& source,
+                 const pipeline::TestSource::Document& document, DiagnosticSink& sink,
+                 report::TestSuite& out) {
   base::Error note(base::ErrorCode::kRequired, "the test has no results: nothing is checked",
                    "results");
   note.span = document.Locate("");
@@ -378,8 +379,8 @@ void AddVacuousPolicies(std::span<const testfile::PolicyFact> policies, report::
 
 }  // namespace
 
-SuiteOutcome RunTestDocument(const Args& args, const TestSource& source,
-                             const TestSource::Document& document,
+SuiteOutcome RunTestDocument(const Args& args, const pipeline::TestSource& source,
+                             const pipeline::TestSource::Document& document,
                              const testfile::CaseSelector& selector, DiagnosticSink& sink) {
   SuiteOutcome out;
   out.report.file = source.path();

@@ -16,10 +16,10 @@
 
 #include "cli/args/args.h"
 #include "cli/commands/test_inputs.h"
-#include "cli/run/diagnostics.h"
-#include "cli/run/test_source.h"
 #include "engine/manifest.h"
 #include "input/document.h"
+#include "pipeline/inputs/diagnostics.h"
+#include "pipeline/inputs/test_source.h"
 #include "report/test_report.h"
 #include "testfile/match.h"
 
@@ -64,8 +64,8 @@ struct SuiteOutcome {
 };
 
 // Runs one document of `source`. Diagnostics go to `sink`.
-SuiteOutcome RunTestDocument(const Args& args, const TestSource& source,
-                             const TestSource::Document& document,
+SuiteOutcome RunTestDocument(const Args& args, const pipeline::TestSource& source,
+                             const pipeline::TestSource::Document& document,
                              const testfile::CaseSelector& selector, DiagnosticSink& sink);
 
 }  // namespace portcullis::cli

@@ -53,8 +53,9 @@ base::Error OtherOrderInCluster(const input::Document& resource) {
 
 }  // namespace
 
-TestInputs::TestInputs(const testfile::TestFile& test, const TestSource::Document& document,
-                       std::string folder, const Args& args, DiagnosticSink& sink)
+TestInputs::TestInputs(const testfile::TestFile& test,
+                       const pipeline::TestSource::Document& document, std::string folder,
+                       const Args& args, DiagnosticSink& sink)
     : test_(test),
       document_(document),
       folder_(std::move(folder)),
@@ -68,7 +69,7 @@ world::Options TestInputs::OptionsOf(const Args& args) const {
   out.unbound_deny = true;
   out.lenient = true;
   out.clock = clock_;
-  out.exceptions = {args.serve.exception_namespaces, args.serve.self_service_exceptions};
+  out.exceptions = {args.exception_namespaces, args.self_service_exceptions};
   return out;
 }
 
@@ -126,8 +127,8 @@ void TestInputs::LoadContext() {
   }
   document_.Report(problems, sink_);
   if (!test_.context.empty()) {
-    sources_.push_back(std::make_unique<TestSource>(PathOf(test_.context), sink_));
-    for (const TestSource::Document& document : sources_.back()->documents()) {
+    sources_.push_back(std::make_unique<pipeline::TestSource>(PathOf(test_.context), sink_));
+    for (const pipeline::TestSource::Document& document : sources_.back()->documents()) {
       testfile::Problems own;
       if (ExpectKind(document.root, "Context", own)) own.errors = builder.AddContext(document.root);
       document.Report(own, sink_);
@@ -149,8 +150,8 @@ void TestInputs::LoadPayloads() {
 
 void TestInputs::LoadClusterResources() {
   for (const std::string& file : test_.cluster_resources) {
-    sources_.push_back(std::make_unique<TestSource>(PathOf(file), sink_));
-    for (const TestSource::Document& document : sources_.back()->documents()) {
+    sources_.push_back(std::make_unique<pipeline::TestSource>(PathOf(file), sink_));
+    for (const pipeline::TestSource::Document& document : sources_.back()->documents()) {
       testfile::Problems problems;
       if (ExpectKind(document.root, "ClusterResource", problems)) {
         problems.errors = inputs_.builder().AddClusterResource(document.root);

@@ -13,13 +13,13 @@
 
 #include "base/arena.h"
 #include "cli/args/args.h"
-#include "cli/run/inputs.h"
-#include "cli/run/test_source.h"
-#include "cli/run/values_input.h"
 #include "engine/manifest.h"
 #include "engine/snapshot.h"
 #include "input/document_stream.h"
 #include "input/payloads.h"
+#include "pipeline/inputs/inputs.h"
+#include "pipeline/inputs/test_source.h"
+#include "pipeline/inputs/values_input.h"
 #include "report/test_report.h"
 #include "testfile/match.h"
 #include "testfile/test_file.h"
@@ -29,7 +29,7 @@ namespace portcullis::cli {
 class TestInputs final : public testfile::ExpectedObjects {
  public:
   // All are borrowed. `document` is where `test` was decoded from.
-  TestInputs(const testfile::TestFile& test, const TestSource::Document& document,
+  TestInputs(const testfile::TestFile& test, const pipeline::TestSource::Document& document,
              std::string folder, const Args& args, DiagnosticSink& sink);
 
   void UseRegistry(const registry::Options& options) { inputs_.UseRegistry(options); }
@@ -71,7 +71,7 @@ class TestInputs final : public testfile::ExpectedObjects {
   void AddEmptyResponses(testfile::Subject& subject) const;
 
   const testfile::TestFile& test_;
-  const TestSource::Document& document_;
+  const pipeline::TestSource::Document& document_;
   std::string folder_;
   DiagnosticSink& sink_;
   base::Arena arena_;    // values of all evaluations: the rows refer to them
@@ -79,8 +79,8 @@ class TestInputs final : public testfile::ExpectedObjects {
   std::shared_ptr<provider::FixedClock> clock_;  // set for each run
   Inputs inputs_;
   std::shared_ptr<const engine::Snapshot> snapshot_;
-  std::vector<std::unique_ptr<TestSource>> sources_;
-  ValuesInput values_;
+  std::vector<std::unique_ptr<pipeline::TestSource>> sources_;
+  pipeline::ValuesInput values_;
   std::vector<testfile::PolicyFact> facts_;
   std::vector<Policy> documents_;  // beside facts_
   std::vector<input::Document> resources_;

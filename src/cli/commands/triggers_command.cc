@@ -12,10 +12,10 @@
 #include "background/switches.h"
 #include "background/triggers/backlog.h"
 #include "cli/commands/commands.h"
-#include "cli/scan/item_output.h"
-#include "cli/scan/kubeconfig.h"
+#include "cli/output/item_output.h"
 #include "json/json.h"
 #include "kube/lease.h"
+#include "pipeline/cluster/kubeconfig.h"
 #include "webhooks/generate.h"
 
 namespace portcullis::cli {
@@ -72,7 +72,7 @@ base::Result<void> RequestRetry(background::ClusterClient& client, const std::st
 base::Result<int> RunTriggersIn(const Args& args, const webhooks::WebhookTarget& target,
                                 bool retries) {
   const std::string& ns = target.service_namespace;
-  PC_ASSIGN(kube::ApiServer server, FindApiServer(args.serve.kubeconfig, args.serve.context));
+  PC_ASSIGN(kube::ApiServer server, pipeline::FindApiServer(args.kubeconfig, args.context));
   telemetry::Log log(STDERR_FILENO, telemetry::LogFormat::kText);
   background::ClusterClient client(std::move(server), log, /*lookup_bytes=*/0);
   base::Arena arena;

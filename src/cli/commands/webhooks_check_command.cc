@@ -9,7 +9,7 @@
 #include "cli/commands/check_report.h"
 #include "cli/commands/commands.h"
 #include "cli/commands/repeat_check.h"
-#include "cli/run/inputs.h"
+#include "pipeline/inputs/inputs.h"
 #include "webhooks/hook.h"
 #include "webhooks/risks.h"
 #include "world/policy_notes.h"

@@ -6,9 +6,9 @@
 #include <vector>
 
 #include "cli/commands/commands.h"
-#include "cli/run/inputs.h"
 #include "functions/x509.h"
 #include "go/encoding.h"
+#include "pipeline/inputs/inputs.h"
 #include "report/output.h"
 #include "schema/names.h"
 #include "webhooks/generate.h"
@@ -23,9 +23,7 @@ using doc::Value;
 class GenerateRun {
  public:
   explicit GenerateRun(const Args& args)
-      : args_(args),
-        sink_(nullptr, UseColor(args, STDERR_FILENO)),
-        inputs_(OptionsOfGenerate(), sink_) {}
+      : args_(args), sink_(nullptr, ConsoleOf(args)), inputs_(OptionsOfGenerate(), sink_) {}
 
   int Run() {
     webhooks::WebhookTarget target;
@@ -82,7 +80,7 @@ class GenerateRun {
     target.excluded_namespaces = args_.excluded_namespaces;
     target.timeout_seconds = args_.webhooks.timeout_seconds;
     if (args_.ca_bundle.empty()) return true;
-    const auto pem = ReadText(args_.ca_bundle);
+    const auto pem = pipeline::ReadText(args_.ca_bundle);
     if (!pem.ok()) return Fail(pem.error().message);
     if (!functions::HasCertificate(*pem)) {
       return Fail(args_.ca_bundle + ": there is no certificate in the file");

@@ -15,16 +15,15 @@ int RunWebhooksRemove(const Args& args) {
     std::fputs("error: --service: NAMESPACE/NAME is expected\n", stderr);
     return kExitInput;
   }
-  if (args.serve.kubeconfig.empty() && !args.serve.in_cluster) {
+  if (args.kubeconfig.empty() && !args.serve.in_cluster) {
     std::fputs("error: no cluster given: pass --kubeconfig or --in-cluster\n", stderr);
     return kExitInput;
   }
   const auto remove = [&]() -> base::Result<void> {
     PC_ASSIGN(const kube::ApiServer cluster,
-              args.serve.in_cluster
-                  ? kube::InClusterServer()
-                  : kube::ReadKubeconfigs({args.serve.kubeconfig}, args.serve.context,
-                                          kube::Attendance::kAttended));
+              args.serve.in_cluster ? kube::InClusterServer()
+                                    : kube::ReadKubeconfigs({args.kubeconfig}, args.context,
+                                                            kube::Attendance::kAttended));
     return controllers::Unregister(
         cluster, target.service_namespace, target.service_name,
         [](std::string_view path) {

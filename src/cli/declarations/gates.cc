@@ -29,7 +29,7 @@ void AddReports(Command& command, Parsed& parsed, OutputUse use) {
 // Which results of policies count, and how they are shown.
 void AddPolicyResults(Command& command, Parsed& parsed) {
   Args& args = parsed.args;
-  ApplyArgs& apply = args.apply;
+  pipeline::ApplyOptions& apply = args.apply;
   AddReports(command, parsed, OutputUse::kObjects);
   const FlagGroup results = command.Group(kResultsGroup);
   results.Add("--stats", &args.stats, "start with finding counts per policy");
@@ -42,19 +42,19 @@ void AddPolicyResults(Command& command, Parsed& parsed) {
            "minimum policy severity to report (policies default to medium)")
       .OneOf({"critical", "high", "medium", "low", "info"});
   results.Add("--only POLICY...", &args.only, "report only these policies (wildcards allowed)");
-  results.Add("--show-passes", &apply.show_passes, "list passing results too");
+  results.Add("--show-passes", &args.results.show_passes, "list passing results too");
   results.Add("--why POLICY...", &apply.why,
               "explain these policies' verdicts, or why they did not match, on standard error");
   results.Add("--all-violations", &apply.all_violations,
               "report every violation of a rule in an object, not only the first");
-  results.Add("--generate-exceptions", &apply.generate_exceptions,
+  results.Add("--generate-exceptions", &args.results.generate_exceptions,
               "print a PolicyException for each failure instead of the results");
   results
-      .Add("--exempt-containers", &apply.exempts_containers,
+      .Add("--exempt-containers", &args.results.exempts_containers,
            "make each of those exceptions exempt only the failing container")
       .Needs("--generate-exceptions");
   results
-      .Add("--generated-exception-ttl DURATION", &apply.exception_ttl,
+      .Add("--generated-exception-ttl DURATION", &args.results.exception_ttl,
            "lifetime of those exceptions; 0 for none")
       .Check([](const std::string& word) {
         return go::ParseGoDuration(word).ok() ? "" : "expected a duration such as 48h";
@@ -84,7 +84,7 @@ void AddPolicyResults(Command& command, Parsed& parsed) {
       "exit 1 if any result is a warning");
 }
 
-void AddBaseline(Command& command, ApplyArgs& apply) {
+void AddBaseline(Command& command, pipeline::ApplyOptions& apply) {
   const FlagGroup flags = command.Group(kProjectGroup);
   flags.Add("--baseline FILE", &apply.baseline,
             "file of known findings, unchecked inputs and warnings");
@@ -124,7 +124,7 @@ void AddRepository(Command& command, Parsed& parsed, ConfigUse use) {
   AddThreads(command.Group(), args);
 }
 
-bool ParseShard(std::string_view text, ScanArgs& scan) {
+bool ParseShard(std::string_view text, pipeline::ScanOptions& scan) {
   const auto read = [](std::string_view part, std::uint32_t& out) {
     const auto [end, error] = std::from_chars(part.begin(), part.end(), out);
     return error == std::errc() && end == part.end();
@@ -178,7 +178,7 @@ void DeclareApply(Command& program, Parsed& parsed) {
   AddClusterFlag(command, args);
   AddRepository(command, parsed, ConfigUse::kOutputs);
   const FlagGroup kyverno = command.Group(kKyvernoGroup);
-  kyverno.Add("-i,--stdin", &args.apply.quiet_headings, "print mutated and generated objects only");
+  kyverno.Add("-i,--stdin", &args.results.only_objects, "print mutated and generated objects only");
   kyverno.Add("--continue-on-fail,--continue-on-error,--show-performance", &parsed.ignored_flag,
               "ignored: evaluation always continues");
   kyverno
@@ -192,8 +192,8 @@ void DeclareApply(Command& program, Parsed& parsed) {
     if (args.scan.enabled) {
       command.Refuse({"--operation"}, " cannot be combined with --cluster", parsed);
     } else if (parsed.validate != "off") {
-      args.apply.validate =
-          parsed.validate == "strict" ? ValidateMode::kStrict : ValidateMode::kWarn;
+      args.apply.validate = parsed.validate == "strict" ? pipeline::ValidateMode::kStrict
+                                                        : pipeline::ValidateMode::kWarn;
     }
     if (!args.apply.post_renderer) return;
     args.search.gitops = false;  // the output goes to the cluster without substitution
@@ -230,7 +230,7 @@ void DeclareValidate(Command& program, Parsed& parsed) {
   const FlagGroup results = command.Group(kResultsGroup);
   results.Add("-q,--quiet", &args.quiet, "one line for each error, and no summary");
   results.Add("--limit N", &args.limit, "list at most this many errors");
-  results.Add("--show-passes", &args.apply.show_passes, "list valid objects too");
+  results.Add("--show-passes", &args.results.show_passes, "list valid objects too");
   results.Add("--show-secrets", &args.show_secrets, "do not mask the values of Secrets");
   const FlagGroup failure = command.Group(kFailureGroup);
   failure.Add("--strict", &args.strict,
@@ -248,7 +248,7 @@ void DeclareValidate(Command& program, Parsed& parsed) {
         .has_gate = true,
         .baseline_scope = "validate",
         .no_resources = "no manifests given: name files or directories, or - for standard input"};
-    args.apply.validate = ValidateMode::kStrict;
+    args.apply.validate = pipeline::ValidateMode::kStrict;
     args.search.validates = true;
   };
 }
@@ -287,7 +287,7 @@ void DeclareScan(Command& program, Parsed& parsed) {
       .Add("--shard-by object|namespace", &args.scan.shard_by,
            "object splits evenly; namespace also splits the list requests")
       .Needs("--shard");
-  cluster.Add("--kyverno-compat", &args.serve.kyverno_compat,
+  cluster.Add("--kyverno-compat", &args.kyverno_compat,
               "follow the ConfigMap kyverno/kyverno, as serve does with this flag");
   const FlagGroup migration = command.Group("Migration");
   migration.Add("--plan", &args.scan.plan,

@@ -80,7 +80,7 @@ void DeclareTest(Command& program, Parsed& parsed) {
             "run only matching cases");
   AddSelfService(flags, args);
   flags
-      .Add("--exception-namespace NAMESPACE...", &args.serve.exception_namespaces,
+      .Add("--exception-namespace NAMESPACE...", &args.exception_namespaces,
            "namespaces whose PolicyExceptions are not self-service")
       .Needs("--self-service-exceptions");
   flags.Add("--strict", &args.strict, "fail test cases that check nothing");

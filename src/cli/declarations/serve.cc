@@ -12,8 +12,8 @@ void AddServeSources(Command& command, Args& args) {
   const FlagGroup flags = command.Group("Policies and lookups");
   flags.Add("--policies PATH...", &args.policies,
             "files and directories of policies and lookup data, reloaded when they change");
-  flags.Add("--kubeconfig FILE", &serve.kubeconfig, "also load policies from this cluster");
-  flags.Add("--context NAME", &serve.context, "kubeconfig context (default: the current one)");
+  flags.Add("--kubeconfig FILE", &args.kubeconfig, "also load policies from this cluster");
+  flags.Add("--context NAME", &args.context, "kubeconfig context (default: the current one)");
   flags.Add("--in-cluster", &serve.in_cluster,
             "load policies from the Pod's cluster, using its service account");
   flags.Add("--look-up RESOURCE...", &serve.look_ups,
@@ -24,7 +24,7 @@ void AddServeSources(Command& command, Args& args) {
   flags.Add(
       "--native skip|evaluate", &serve.native,
       "whether to evaluate the cluster's native policies, which the API server enforces itself");
-  flags.Add("--exception-namespace,--exceptionNamespace NAMESPACE...", &serve.exception_namespaces,
+  flags.Add("--exception-namespace,--exceptionNamespace NAMESPACE...", &args.exception_namespaces,
             "namespaces whose PolicyExceptions apply, or * for all (default: none)");
   AddSelfService(flags, args);
 
@@ -93,11 +93,12 @@ void AddServeControllers(Command& command, ServeArgs& serve) {
       .OneOf({"PolicyViolation", "PolicyApplied", "PolicyError", "PolicySkipped"});
 }
 
-void AddServeMigration(FlagGroup flags, ServeArgs& serve) {
-  flags.Add("--kyverno-compat", &serve.kyverno_compat,
+void AddServeMigration(FlagGroup flags, Args& args) {
+  ServeArgs& serve = args.serve;
+  flags.Add("--kyverno-compat", &args.kyverno_compat,
             "act as Kyverno does: follow its ConfigMap, use its webhook names, and delete and "
             "overwrite generated objects where it would");
-  flags.Add("--kyverno-config NAMESPACE/NAME", &serve.kyverno_config, "the ConfigMap to follow")
+  flags.Add("--kyverno-config NAMESPACE/NAME", &args.kyverno_config, "the ConfigMap to follow")
       .Needs("--kyverno-compat");
   flags
       .Add("--kyverno-namespace NAME", &serve.kyverno_namespace,
@@ -180,7 +181,7 @@ void DeclareServe(Command& program, Parsed& parsed) {
   AddServeSources(command, args);
   AddServeRegistration(command.Group("Registration"), args);
   AddServeControllers(command, args.serve);
-  AddServeMigration(command.Group("Migration"), args.serve);
+  AddServeMigration(command.Group("Migration"), args);
   AddServeExemptions(command.Group("Exemptions"), args.serve);
   AddServeAddress(command.Group("Address and TLS"), args.serve);
   AddServeLimits(command.Group("Limits"), args.serve);

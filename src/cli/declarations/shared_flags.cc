@@ -5,8 +5,8 @@
 #include <utility>
 
 #include "base/join.h"
-#include "cli/args/pod_security.h"
 #include "go/unix_time.h"
+#include "pipeline/inputs/pod_security.h"
 #include "project/config/config.h"
 #include "report/results.h"
 #include "schema/kubernetes_version.h"
@@ -15,7 +15,7 @@
 namespace portcullis::cli {
 
 std::string PodSecurityProblem(const std::string& word) {
-  const auto question = ParsePodSecurity(word);
+  const auto question = pipeline::ParsePodSecurity(word);
   return question.ok() ? std::string() : question.error().message;
 }
 
@@ -74,7 +74,7 @@ void AddUserInfo(FlagGroup group, Args& args) {
 }
 
 void AddSelfService(FlagGroup group, Args& args) {
-  group.Add("--self-service-exceptions", &args.serve.self_service_exceptions,
+  group.Add("--self-service-exceptions", &args.self_service_exceptions,
             "apply a PolicyException outside --exception-namespace to its own namespace, for "
             "policies that allow it");
 }
@@ -228,10 +228,10 @@ void AddConfig(Command& command, Parsed& parsed, ConfigUse use) {
 
 void AddKubeconfig(FlagGroup group, Args& args, std::string_view needs) {
   group
-      .Add("--kubeconfig FILE", &args.serve.kubeconfig,
+      .Add("--kubeconfig FILE", &args.kubeconfig,
            "kubeconfig file (default: $KUBECONFIG, ~/.kube/config, or the Pod's service account)")
       .Needs(needs);
-  group.Add("--context NAME", &args.serve.context, "kubeconfig context (default: the current one)")
+  group.Add("--context NAME", &args.context, "kubeconfig context (default: the current one)")
       .Needs(needs);
 }
 
@@ -244,7 +244,7 @@ void AddClusterSelection(Command& command, Args& args) {
             "read only cluster-scoped objects");
   flags.Add("--cluster-policies", &args.scan.cluster_policies,
             "evaluate the cluster's policies in addition to local ones or --pss");
-  flags.Add("--exception-namespace NAMESPACE...", &args.serve.exception_namespaces,
+  flags.Add("--exception-namespace NAMESPACE...", &args.exception_namespaces,
             "namespaces whose PolicyExceptions apply (default: all with the cluster's policies, "
             "otherwise none); generated exceptions are put in the first one");
   AddSelfService(command.Group(kInputsGroup), args);
@@ -275,7 +275,7 @@ void FinishClusterFlag(const Command& command, Parsed& parsed) {
     const std::string reason = " needs a cluster: add --cluster";
     if (!args.apply.from_cluster) command.Refuse({"--kubeconfig", "--context"}, reason, parsed);
     command.Refuse({"--namespace", "--cluster-policies"}, reason, parsed);
-    if (!args.apply.generate_exceptions && !args.serve.self_service_exceptions)
+    if (!args.results.generate_exceptions && !args.self_service_exceptions)
       command.Refuse({"--exception-namespace"}, reason, parsed);
     if (args.scan.cluster_scoped_only) parsed.refused = "--cluster-wide-resources" + reason;
     return;

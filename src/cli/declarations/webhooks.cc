@@ -108,8 +108,8 @@ void DeclareWebhooksRemove(Command& webhooks, Args& args) {
                     "portcullis webhooks remove --in-cluster --service policy/portcullis"}});
   const FlagGroup flags = command.Group();
   AddServiceFlag(flags, args);
-  flags.Add("--kubeconfig FILE", &args.serve.kubeconfig, "kubeconfig file");
-  flags.Add("--context NAME", &args.serve.context, "kubeconfig context (default: the current one)")
+  flags.Add("--kubeconfig FILE", &args.kubeconfig, "kubeconfig file");
+  flags.Add("--context NAME", &args.context, "kubeconfig context (default: the current one)")
       .Needs("--kubeconfig");
   flags.Add("--in-cluster", &args.serve.in_cluster, "use the Pod's service account")
       .Excludes({"--kubeconfig"});

@@ -1,4 +1,4 @@
-#include "cli/scan/item_output.h"
+#include "cli/output/item_output.h"
 
 #include <cstddef>
 #include <cstdio>

@@ -1,5 +1,5 @@
-#ifndef PORTCULLIS_CLI_SCAN_ITEM_OUTPUT_H_
-#define PORTCULLIS_CLI_SCAN_ITEM_OUTPUT_H_
+#ifndef PORTCULLIS_CLI_OUTPUT_ITEM_OUTPUT_H_
+#define PORTCULLIS_CLI_OUTPUT_ITEM_OUTPUT_H_
 
 // Streams the list that `scan --plan` or `--compare-reports` prints, as text, JSON or YAML. One
 // thread.
@@ -29,4 +29,4 @@ class ItemOutput {
 
 }  // namespace portcullis::cli
 
-#endif  // PORTCULLIS_CLI_SCAN_ITEM_OUTPUT_H_
+#endif  // PORTCULLIS_CLI_OUTPUT_ITEM_OUTPUT_H_

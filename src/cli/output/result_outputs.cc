@@ -1,4 +1,4 @@
-#include "cli/run/result_outputs.h"
+#include "cli/output/result_outputs.h"
 
 #include <unistd.h>
 #include <algorithm>
@@ -18,7 +18,7 @@ namespace {
 
 // An input that an output would replace; empty if there is none.
 std::string InputAt(const std::string& path, const Args& args) {
-  for (const std::string& input : InputPathsOf(args)) {
+  for (const std::string& input : pipeline::InputPathsOf(args)) {
     std::error_code error;
     if (std::filesystem::equivalent(path, input, error) && !error) return input;
   }
@@ -79,22 +79,9 @@ std::string_view ReasonToKeep(const std::string& path) {
 
 }  // namespace
 
-std::vector<std::string> InputPathsOf(const Args& args) {
-  std::vector<std::string> inputs = {args.old_file, args.values_file, args.userinfo,
-                                     args.apply.baseline, args.config_file};
-  for (const auto* list :
-       {&args.policies, &args.resources, &args.exceptions, &args.params, &args.crds,
-        &args.namespaces, &args.context_files, &args.targets, &args.payloads, &args.http_payloads,
-        &args.envoy_payloads, &args.search.helm_values}) {
-    inputs.insert(inputs.end(), list->begin(), list->end());
-  }
-  std::erase(inputs, "");
-  return inputs;
-}
-
 ResultOutputs::ResultOutputs(const Args& args, const input::SecretMask& secrets) {
   report::WriterOptions options;
-  options.show_passes = args.apply.show_passes;
+  options.show_passes = args.results.show_passes;
   options.show_ignored = args.apply.show_ignored;
   options.detailed = args.detailed_results;
   options.as_json = args.report_as_json;
@@ -110,17 +97,16 @@ ResultOutputs::ResultOutputs(const Args& args, const input::SecretMask& secrets)
   shown.color = UseColor(args, descriptor);
   shown.width = TerminalWidth(descriptor);
   shown.quiet = args.quiet;
-  const bool only_objects = args.apply.quiet_headings && args.format == "text";
+  const bool only_objects = args.results.only_objects && args.format == "text";
   options.is_file = true;
   writers_.push_back(report::MakeGuardedWriter(
-      args.apply.generate_exceptions
-          ? report::MakeExceptionWriter(shown,
-                                        go::ParseGoDuration(args.apply.exception_ttl).value_or(0),
-                                        args.serve.exception_namespaces.empty() ||
-                                                args.serve.exception_namespaces.front() == "*"
-                                            ? ""
-                                            : args.serve.exception_namespaces.front(),
-                                        args.apply.exempts_containers)
+      args.results.generate_exceptions
+          ? report::MakeExceptionWriter(
+                shown, go::ParseGoDuration(args.results.exception_ttl).value_or(0),
+                args.exception_namespaces.empty() || args.exception_namespaces.front() == "*"
+                    ? ""
+                    : args.exception_namespaces.front(),
+                args.results.exempts_containers)
       : only_objects ? report::MakeObjectsWriter(shown)
                      : report::MakeWriter(args.format, shown),
       secrets));

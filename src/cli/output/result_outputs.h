@@ -1,5 +1,5 @@
-#ifndef PORTCULLIS_CLI_RUN_RESULT_OUTPUTS_H_
-#define PORTCULLIS_CLI_RUN_RESULT_OUTPUTS_H_
+#ifndef PORTCULLIS_CLI_OUTPUT_RESULT_OUTPUTS_H_
+#define PORTCULLIS_CLI_OUTPUT_RESULT_OUTPUTS_H_
 
 // Where the results of `apply` go: one format to standard output and any number of others to files
 // (`-o text -o sarif=out.sarif`), all from one run. A file takes its place when it is whole. One
@@ -17,9 +17,6 @@
 #include "report/results.h"
 
 namespace portcullis::cli {
-
-// Every file and directory that the command line names for the run to read.
-std::vector<std::string> InputPathsOf(const Args& args);
 
 class ResultOutputs {
  public:
@@ -45,4 +42,4 @@ class ResultOutputs {
 
 }  // namespace portcullis::cli
 
-#endif  // PORTCULLIS_CLI_RUN_RESULT_OUTPUTS_H_
+#endif  // PORTCULLIS_CLI_OUTPUT_RESULT_OUTPUTS_H_

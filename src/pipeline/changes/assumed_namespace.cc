@@ -1,4 +1,4 @@
-#include "cli/run/assumed_namespace.h"
+#include "pipeline/changes/assumed_namespace.h"
 
 #include <algorithm>
 #include <set>
@@ -8,7 +8,7 @@
 #include "json/json.h"
 #include "report/findings.h"
 
-namespace portcullis::cli {
+namespace portcullis::pipeline {
 namespace {
 
 using doc::Value;
@@ -119,4 +119,4 @@ void AssumedNamespaceCheck::Check(const input::Document& document,
     Refuse(document, untried->name + " tests it by more than a name or a prefix");
 }
 
-}  // namespace portcullis::cli
+}  // namespace portcullis::pipeline

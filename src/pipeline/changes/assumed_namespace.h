@@ -1,5 +1,5 @@
-#ifndef PORTCULLIS_CLI_RUN_ASSUMED_NAMESPACE_H_
-#define PORTCULLIS_CLI_RUN_ASSUMED_NAMESPACE_H_
+#ifndef PORTCULLIS_PIPELINE_CHANGES_ASSUMED_NAMESPACE_H_
+#define PORTCULLIS_PIPELINE_CHANGES_ASSUMED_NAMESPACE_H_
 
 // An object without a namespace is evaluated in `default`, but may be deployed anywhere. What is
 // written for a cluster must not depend on that guess (docs/fix.md). One thread.
@@ -11,10 +11,10 @@
 #include <vector>
 
 #include "base/arena.h"
-#include "cli/run/diagnostics.h"
-#include "cli/run/session.h"
+#include "pipeline/inputs/diagnostics.h"
+#include "pipeline/session/session.h"
 
-namespace portcullis::cli {
+namespace portcullis::pipeline {
 
 // A namespace that no policy names.
 inline constexpr std::string_view kOtherNamespace = "portcullis-other-namespace";
@@ -47,6 +47,6 @@ class AssumedNamespaceCheck {
   base::Arena arena_;
 };
 
-}  // namespace portcullis::cli
+}  // namespace portcullis::pipeline
 
-#endif  // PORTCULLIS_CLI_RUN_ASSUMED_NAMESPACE_H_
+#endif  // PORTCULLIS_PIPELINE_CHANGES_ASSUMED_NAMESPACE_H_

@@ -1,18 +1,18 @@
-#include "cli/run/file_changes.h"
+#include "pipeline/changes/file_changes.h"
 
 #include <algorithm>
 #include <cstdio>
 #include <filesystem>
 #include <utility>
 
-#include "cli/run/inputs.h"
 #include "doc/edit.h"
 #include "engine/manifest.h"
 #include "input/document_stream.h"
+#include "pipeline/inputs/inputs.h"
 #include "project/files/file_kind.h"
 #include "project/system/output_file.h"
 
-namespace portcullis::cli {
+namespace portcullis::pipeline {
 namespace {
 
 using doc::Value;
@@ -316,4 +316,4 @@ std::string FileChanges::Stream(std::span<const input::InputFile> files, base::E
   return out;
 }
 
-}  // namespace portcullis::cli
+}  // namespace portcullis::pipeline

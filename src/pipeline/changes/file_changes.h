@@ -1,5 +1,5 @@
-#ifndef PORTCULLIS_CLI_RUN_FILE_CHANGES_H_
-#define PORTCULLIS_CLI_RUN_FILE_CHANGES_H_
+#ifndef PORTCULLIS_PIPELINE_CHANGES_FILE_CHANGES_H_
+#define PORTCULLIS_PIPELINE_CHANGES_FILE_CHANGES_H_
 
 // What mutating policies change, in the files in which the objects are written: `--fix` and
 // `--post-renderer`. Comments, order, quotes, indentation and line ends of everything else stay
@@ -22,15 +22,15 @@
 
 #include "base/arena.h"
 #include "base/error.h"
-#include "cli/run/text_diff.h"
 #include "doc/value.h"
 #include "input/document.h"
 #include "input/files.h"
 #include "input/secrets.h"
+#include "pipeline/changes/text_diff.h"
 #include "policy/common/verdict.h"
 #include "yaml/text_edits.h"
 
-namespace portcullis::cli {
+namespace portcullis::pipeline {
 
 // The policy that gave the member its last value; empty if none did. `rows` hold the object as each
 // policy left it.
@@ -94,6 +94,6 @@ class FileChanges {
   std::size_t written_objects_ = 0;
 };
 
-}  // namespace portcullis::cli
+}  // namespace portcullis::pipeline
 
-#endif  // PORTCULLIS_CLI_RUN_FILE_CHANGES_H_
+#endif  // PORTCULLIS_PIPELINE_CHANGES_FILE_CHANGES_H_

@@ -1,4 +1,4 @@
-#include "cli/run/fix_images.h"
+#include "pipeline/changes/fix_images.h"
 
 #include <algorithm>
 #include <span>
@@ -12,7 +12,7 @@
 #include "policy/common/kinds.h"
 #include "report/findings.h"
 
-namespace portcullis::cli {
+namespace portcullis::pipeline {
 namespace {
 
 bool IsImageCheck(const policy::ResultRow& row, world::PolicySources& sources) {
@@ -72,4 +72,4 @@ std::vector<const policy::PolicyInfo*> PoliciesThatMustNotPin(
   return policies;
 }
 
-}  // namespace portcullis::cli
+}  // namespace portcullis::pipeline

@@ -1,5 +1,5 @@
-#ifndef PORTCULLIS_CLI_RUN_FIX_IMAGES_H_
-#define PORTCULLIS_CLI_RUN_FIX_IMAGES_H_
+#ifndef PORTCULLIS_PIPELINE_CHANGES_FIX_IMAGES_H_
+#define PORTCULLIS_PIPELINE_CHANGES_FIX_IMAGES_H_
 
 // Which changes of image verification belong in a manifest: only the digests of verified images.
 // One thread.
@@ -12,7 +12,7 @@
 #include "policy/common/verdict.h"
 #include "world/policy_sources.h"
 
-namespace portcullis::cli {
+namespace portcullis::pipeline {
 
 // `mutated` with the verification annotations as `written` has them. They describe one admission.
 doc::Value WithoutVerificationNotes(const doc::Value& written, const doc::Value& mutated,
@@ -22,6 +22,6 @@ doc::Value WithoutVerificationNotes(const doc::Value& written, const doc::Value&
 std::vector<const policy::PolicyInfo*> PoliciesThatMustNotPin(
     std::span<const policy::ResultRow> rows, world::PolicySources& sources);
 
-}  // namespace portcullis::cli
+}  // namespace portcullis::pipeline
 
-#endif  // PORTCULLIS_CLI_RUN_FIX_IMAGES_H_
+#endif  // PORTCULLIS_PIPELINE_CHANGES_FIX_IMAGES_H_

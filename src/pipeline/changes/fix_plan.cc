@@ -1,4 +1,4 @@
-#include "cli/run/fix_plan.h"
+#include "pipeline/changes/fix_plan.h"
 
 #include <algorithm>
 #include <cstddef>
@@ -8,14 +8,14 @@
 #include <vector>
 
 #include "account/effects.h"
-#include "cli/run/assumed_namespace.h"
-#include "cli/run/fix_images.h"
-#include "cli/run/validation_results.h"
 #include "json/json.h"
+#include "pipeline/changes/assumed_namespace.h"
+#include "pipeline/changes/fix_images.h"
+#include "pipeline/session/validation_results.h"
 #include "policy/common/kinds.h"
 #include "world/object_checks.h"
 
-namespace portcullis::cli {
+namespace portcullis::pipeline {
 namespace {
 
 using engine::ManifestResult;
@@ -206,4 +206,4 @@ std::optional<ManifestResult> PlanFix(Session& session, const input::Document& d
   return result;
 }
 
-}  // namespace portcullis::cli
+}  // namespace portcullis::pipeline

@@ -1,4 +1,4 @@
-#include "cli/run/mutated_output.h"
+#include "pipeline/changes/mutated_output.h"
 
 #include <fcntl.h>
 #include <sys/stat.h>
@@ -20,7 +20,7 @@
 #include "yaml/text_edits.h"
 #include "yaml/yaml.h"
 
-namespace portcullis::cli {
+namespace portcullis::pipeline {
 namespace {
 
 namespace fs = std::filesystem;
@@ -437,4 +437,4 @@ std::vector<report::Change> Changes(const Value& before, const Value& after) {
   return out;
 }
 
-}  // namespace portcullis::cli
+}  // namespace portcullis::pipeline

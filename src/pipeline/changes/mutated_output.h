@@ -1,5 +1,5 @@
-#ifndef PORTCULLIS_CLI_RUN_MUTATED_OUTPUT_H_
-#define PORTCULLIS_CLI_RUN_MUTATED_OUTPUT_H_
+#ifndef PORTCULLIS_PIPELINE_CHANGES_MUTATED_OUTPUT_H_
+#define PORTCULLIS_PIPELINE_CHANGES_MUTATED_OUTPUT_H_
 
 // `-o PATH`: mutated and generated objects are written to one file (a name that ends in .yaml or
 // .yml) or to one file per object in a folder, as Kyverno's command line does. Also what changed,
@@ -22,7 +22,7 @@
 #include "input/document.h"
 #include "report/results.h"
 
-namespace portcullis::cli {
+namespace portcullis::pipeline {
 
 // What the names of files in a folder end with.
 inline constexpr std::string_view kMutatedFile = "-mutated.yaml";
@@ -106,6 +106,6 @@ class MutatedOutput {
 // How `after` differs from `before`, in document order; values as JSON.
 std::vector<report::Change> Changes(const doc::Value& before, const doc::Value& after);
 
-}  // namespace portcullis::cli
+}  // namespace portcullis::pipeline
 
-#endif  // PORTCULLIS_CLI_RUN_MUTATED_OUTPUT_H_
+#endif  // PORTCULLIS_PIPELINE_CHANGES_MUTATED_OUTPUT_H_

@@ -1,5 +1,5 @@
-#ifndef PORTCULLIS_CLI_RUN_MUTATION_CHECK_H_
-#define PORTCULLIS_CLI_RUN_MUTATION_CHECK_H_
+#ifndef PORTCULLIS_PIPELINE_CHANGES_MUTATION_CHECK_H_
+#define PORTCULLIS_PIPELINE_CHANGES_MUTATION_CHECK_H_
 
 // Whose rule made an object that no API server would store. Such a server refuses the request; the
 // families of Kyverno leave that to it. One thread.
@@ -15,7 +15,7 @@
 #include "engine/manifest.h"
 #include "world/object_checks.h"
 
-namespace portcullis::cli {
+namespace portcullis::pipeline {
 
 class MutationCheck {
  public:
@@ -66,6 +66,6 @@ class MutationCheck {
   std::vector<std::string> dropped_;
 };
 
-}  // namespace portcullis::cli
+}  // namespace portcullis::pipeline
 
-#endif  // PORTCULLIS_CLI_RUN_MUTATION_CHECK_H_
+#endif  // PORTCULLIS_PIPELINE_CHANGES_MUTATION_CHECK_H_

@@ -1,8 +1,8 @@
-#include "cli/run/text_diff.h"
+#include "pipeline/changes/text_diff.h"
 
 #include <algorithm>
 
-namespace portcullis::cli {
+namespace portcullis::pipeline {
 namespace {
 
 constexpr std::size_t kContext = 3;
@@ -192,4 +192,4 @@ std::string UnifiedDiff(const std::string& path, std::string_view text,
   return DiffMaker(text, edits).Run(path);
 }
 
-}  // namespace portcullis::cli
+}  // namespace portcullis::pipeline

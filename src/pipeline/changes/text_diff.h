@@ -1,5 +1,5 @@
-#ifndef PORTCULLIS_CLI_RUN_TEXT_DIFF_H_
-#define PORTCULLIS_CLI_RUN_TEXT_DIFF_H_
+#ifndef PORTCULLIS_PIPELINE_CHANGES_TEXT_DIFF_H_
+#define PORTCULLIS_PIPELINE_CHANGES_TEXT_DIFF_H_
 
 // Unified diffs, as `git apply` and `patch` read them. Pure functions.
 
@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-namespace portcullis::cli {
+namespace portcullis::pipeline {
 
 // The bytes from `begin` to `end` give way to `text`, because `cause` says so.
 struct CausedEdit {
@@ -27,6 +27,6 @@ std::vector<CausedEdit> LineEdits(std::string_view before, std::string_view afte
 std::string UnifiedDiff(const std::string& path, std::string_view text,
                         const std::vector<CausedEdit>& edits);
 
-}  // namespace portcullis::cli
+}  // namespace portcullis::pipeline
 
-#endif  // PORTCULLIS_CLI_RUN_TEXT_DIFF_H_
+#endif  // PORTCULLIS_PIPELINE_CHANGES_TEXT_DIFF_H_

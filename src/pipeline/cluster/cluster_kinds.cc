@@ -1,19 +1,18 @@
-#include "cli/scan/cluster_kinds.h"
+#include "pipeline/cluster/cluster_kinds.h"
 
-#include <unistd.h>
 #include <cstddef>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "background/cluster/cluster_client.h"
-#include "cli/scan/cluster_version.h"
-#include "cli/scan/kubeconfig.h"
 #include "doc/edit.h"
 #include "json/json.h"
+#include "pipeline/cluster/cluster_version.h"
+#include "pipeline/cluster/kubeconfig.h"
 #include "telemetry/log.h"
 
-namespace portcullis::cli {
+namespace portcullis::pipeline {
 namespace {
 
 ClusterCrd ClusterCrdOf(const doc::Value& object) {
@@ -33,12 +32,12 @@ ClusterCrd ClusterCrdOf(const doc::Value& object) {
   return crd;
 }
 
-base::Result<std::vector<ClusterCrd>> AskCluster(const Args& args, DiagnosticSink& sink) {
+base::Result<std::vector<ClusterCrd>> AskCluster(const Options& options, DiagnosticSink& sink) {
   constexpr int kCrdsPerPage = 20;  // one can exceed a megabyte
-  PC_ASSIGN(kube::ApiServer server, FindApiServer(args.serve.kubeconfig, args.serve.context));
-  telemetry::Log log(STDERR_FILENO, telemetry::LogFormat::kText);
+  PC_ASSIGN(kube::ApiServer server, FindApiServer(options.kubeconfig, options.context));
+  telemetry::Log log(sink.console().log_descriptor(), telemetry::LogFormat::kText);
   background::ClusterClient client(std::move(server), log, 0);
-  PC_TRY(TargetClusterVersion(args, client, sink));
+  PC_TRY(TargetClusterVersion(options, client, sink));
   const background::ApiResource resource{"apiextensions.k8s.io", "v1", "customresourcedefinitions",
                                          "CustomResourceDefinition"};
   std::vector<ClusterCrd> crds;
@@ -52,12 +51,12 @@ base::Result<std::vector<ClusterCrd>> AskCluster(const Args& args, DiagnosticSin
 
 }  // namespace
 
-std::vector<ClusterCrd> ReadClusterKinds(const Args& args, DiagnosticSink& sink) {
-  if (!args.apply.from_cluster) return {};
-  auto crds = AskCluster(args, sink);
+std::vector<ClusterCrd> ReadClusterKinds(const Options& options, DiagnosticSink& sink) {
+  if (!options.apply.from_cluster) return {};
+  auto crds = AskCluster(options, sink);
   if (crds.ok()) return std::move(crds).value();
   sink.Error({crds.error().code, "--from-cluster: " + crds.error().message});
   return {};
 }
 
-}  // namespace portcullis::cli
+}  // namespace portcullis::pipeline

@@ -1,15 +1,15 @@
-#ifndef PORTCULLIS_CLI_SCAN_CLUSTER_KINDS_H_
-#define PORTCULLIS_CLI_SCAN_CLUSTER_KINDS_H_
+#ifndef PORTCULLIS_PIPELINE_CLUSTER_CLUSTER_KINDS_H_
+#define PORTCULLIS_PIPELINE_CLUSTER_CLUSTER_KINDS_H_
 
 // `--from-cluster`: the version and the CRDs of the current cluster. Only reads.
 
 #include <string>
 #include <vector>
 
-#include "cli/args/args.h"
-#include "cli/run/diagnostics.h"
+#include "pipeline/inputs/diagnostics.h"
+#include "pipeline/inputs/options.h"
 
-namespace portcullis::cli {
+namespace portcullis::pipeline {
 
 struct ClusterCrd {
   std::string group;
@@ -18,9 +18,9 @@ struct ClusterCrd {
   std::string text;                   // JSON
 };
 
-// Makes the cluster's version the target, unless the arguments name one. Problems go to the sink.
-std::vector<ClusterCrd> ReadClusterKinds(const Args& args, DiagnosticSink& sink);
+// Makes the cluster's version the target, unless the options name one. Problems go to the sink.
+std::vector<ClusterCrd> ReadClusterKinds(const Options& options, DiagnosticSink& sink);
 
-}  // namespace portcullis::cli
+}  // namespace portcullis::pipeline
 
-#endif  // PORTCULLIS_CLI_SCAN_CLUSTER_KINDS_H_
+#endif  // PORTCULLIS_PIPELINE_CLUSTER_CLUSTER_KINDS_H_

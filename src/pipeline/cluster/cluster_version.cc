@@ -1,14 +1,14 @@
-#include "cli/scan/cluster_version.h"
+#include "pipeline/cluster/cluster_version.h"
 
 #include <string>
 
 #include "schema/version_table.h"
 
-namespace portcullis::cli {
+namespace portcullis::pipeline {
 
-base::Result<void> TargetClusterVersion(const Args& args, background::ClusterClient& client,
+base::Result<void> TargetClusterVersion(const Options& options, background::ClusterClient& client,
                                         DiagnosticSink& sink) {
-  if (args.kubernetes != 0) return {};
+  if (options.kubernetes != 0) return {};
   base::Arena arena;
   const kube::ApiAnswer answer = client.Call({.target = "/version"}, arena);
   if (!answer.ok()) return background::ErrorOf("read the version", answer);
@@ -17,4 +17,4 @@ base::Result<void> TargetClusterVersion(const Args& args, background::ClusterCli
   return {};
 }
 
-}  // namespace portcullis::cli
+}  // namespace portcullis::pipeline

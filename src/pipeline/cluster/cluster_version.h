@@ -1,18 +1,18 @@
-#ifndef PORTCULLIS_CLI_SCAN_CLUSTER_VERSION_H_
-#define PORTCULLIS_CLI_SCAN_CLUSTER_VERSION_H_
+#ifndef PORTCULLIS_PIPELINE_CLUSTER_CLUSTER_VERSION_H_
+#define PORTCULLIS_PIPELINE_CLUSTER_CLUSTER_VERSION_H_
 
 // Makes the version of the current cluster the target of a command. Only reads.
 
 #include "background/cluster/cluster_client.h"
-#include "cli/args/args.h"
-#include "cli/run/diagnostics.h"
+#include "pipeline/inputs/diagnostics.h"
+#include "pipeline/inputs/options.h"
 
-namespace portcullis::cli {
+namespace portcullis::pipeline {
 
-// Does nothing if the arguments name a version. For an unknown one it uses the nearest, and warns.
-base::Result<void> TargetClusterVersion(const Args& args, background::ClusterClient& client,
+// Does nothing if the options name a version. For an unknown one it uses the nearest, and warns.
+base::Result<void> TargetClusterVersion(const Options& options, background::ClusterClient& client,
                                         DiagnosticSink& sink);
 
-}  // namespace portcullis::cli
+}  // namespace portcullis::pipeline
 
-#endif  // PORTCULLIS_CLI_SCAN_CLUSTER_VERSION_H_
+#endif  // PORTCULLIS_PIPELINE_CLUSTER_CLUSTER_VERSION_H_

@@ -1,10 +1,10 @@
-#include "cli/scan/compare_reports.h"
+#include "pipeline/cluster/compare_reports.h"
 
 #include <vector>
 
 #include "background/reports/report_sync.h"
 
-namespace portcullis::cli {
+namespace portcullis::pipeline {
 
 StoredReports ReadReports(LiveCluster& cluster, migrate::ReportComparison& comparison) {
   bool is_served = false;
@@ -45,4 +45,4 @@ void CompareObjects(LiveCluster& cluster, migrate::ReportComparison& comparison,
   if (cluster.ForEachObject(is_wanted, visit)) comparison.Finish();
 }
 
-}  // namespace portcullis::cli
+}  // namespace portcullis::pipeline

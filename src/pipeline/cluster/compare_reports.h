@@ -1,5 +1,5 @@
-#ifndef PORTCULLIS_CLI_SCAN_COMPARE_REPORTS_H_
-#define PORTCULLIS_CLI_SCAN_COMPARE_REPORTS_H_
+#ifndef PORTCULLIS_PIPELINE_CLUSTER_COMPARE_REPORTS_H_
+#define PORTCULLIS_PIPELINE_CLUSTER_COMPARE_REPORTS_H_
 
 // Feeds a report comparison from a cluster. What cannot be read becomes an error of the run.
 
@@ -7,10 +7,10 @@
 #include <functional>
 #include <span>
 
-#include "cli/scan/live_cluster.h"
 #include "migrate/report_comparison.h"
+#include "pipeline/cluster/live_cluster.h"
 
-namespace portcullis::cli {
+namespace portcullis::pipeline {
 
 enum class StoredReports : std::uint8_t {
   kRead,
@@ -29,6 +29,6 @@ struct ScanExtras {
 void CompareObjects(LiveCluster& cluster, migrate::ReportComparison& comparison,
                     const ScanExtras& extras = {});
 
-}  // namespace portcullis::cli
+}  // namespace portcullis::pipeline
 
-#endif  // PORTCULLIS_CLI_SCAN_COMPARE_REPORTS_H_
+#endif  // PORTCULLIS_PIPELINE_CLUSTER_COMPARE_REPORTS_H_

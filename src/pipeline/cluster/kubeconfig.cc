@@ -1,4 +1,4 @@
-#include "cli/scan/kubeconfig.h"
+#include "pipeline/cluster/kubeconfig.h"
 
 #include <cstddef>
 #include <cstdlib>
@@ -7,7 +7,7 @@
 #include <system_error>
 #include <vector>
 
-namespace portcullis::cli {
+namespace portcullis::pipeline {
 
 base::Result<kube::ApiServer> FindApiServer(const std::string& path, const std::string& context) {
   if (!path.empty()) return kube::ReadKubeconfigs({path}, context, kube::Attendance::kAttended);
@@ -31,4 +31,4 @@ base::Result<kube::ApiServer> FindApiServer(const std::string& path, const std::
       "a cluster is needed, but there is no kubeconfig at " + paths + ": pass --kubeconfig");
 }
 
-}  // namespace portcullis::cli
+}  // namespace portcullis::pipeline

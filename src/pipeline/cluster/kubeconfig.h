@@ -1,5 +1,5 @@
-#ifndef PORTCULLIS_CLI_SCAN_KUBECONFIG_H_
-#define PORTCULLIS_CLI_SCAN_KUBECONFIG_H_
+#ifndef PORTCULLIS_PIPELINE_CLUSTER_KUBECONFIG_H_
+#define PORTCULLIS_PIPELINE_CLUSTER_KUBECONFIG_H_
 
 // Finds the cluster as kubectl does.
 
@@ -7,11 +7,11 @@
 
 #include "kube/config.h"
 
-namespace portcullis::cli {
+namespace portcullis::pipeline {
 
 // Uses `path`, or else $KUBECONFIG, ~/.kube/config or the service account of the Pod.
 base::Result<kube::ApiServer> FindApiServer(const std::string& path, const std::string& context);
 
-}  // namespace portcullis::cli
+}  // namespace portcullis::pipeline
 
-#endif  // PORTCULLIS_CLI_SCAN_KUBECONFIG_H_
+#endif  // PORTCULLIS_PIPELINE_CLUSTER_KUBECONFIG_H_

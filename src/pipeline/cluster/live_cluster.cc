@@ -1,10 +1,8 @@
-#include "cli/scan/live_cluster.h"
+#include "pipeline/cluster/live_cluster.h"
 
-#include <unistd.h>
 #include <algorithm>
 #include <chrono>
 #include <cstddef>
-#include <cstdio>
 #include <map>
 #include <memory>
 #include <mutex>
@@ -16,11 +14,11 @@
 
 #include "background/cluster/objects.h"
 #include "base/count_text.h"
-#include "cli/scan/cluster_version.h"
-#include "cli/scan/kubeconfig.h"
 #include "go/url.h"
 #include "json/json.h"
 #include "lookup/blocking_runner.h"
+#include "pipeline/cluster/cluster_version.h"
+#include "pipeline/cluster/kubeconfig.h"
 #include "report/findings.h"
 #include "report/output.h"
 #include "schema/kubernetes_version.h"
@@ -30,7 +28,7 @@
 #include "server/stored_objects.h"
 #include "yaml/yaml.h"
 
-namespace portcullis::cli {
+namespace portcullis::pipeline {
 namespace {
 
 using background::ApiResource;
@@ -124,16 +122,16 @@ class SchemasOnDemand {
 
 }  // namespace
 
-std::shared_ptr<LiveCluster> LiveCluster::Connect(const Args& args, DiagnosticSink& sink) {
+std::shared_ptr<LiveCluster> LiveCluster::Connect(const Options& options, DiagnosticSink& sink) {
   const auto fail = [&](const base::Error& error) {
     sink.Error(error);
     return nullptr;
   };
-  auto server = FindApiServer(args.serve.kubeconfig, args.serve.context);
+  auto server = FindApiServer(options.kubeconfig, options.context);
   if (!server.ok()) return fail(server.error());
   const std::string address = server->host + ":" + std::to_string(server->port);
-  auto cluster = std::make_shared<LiveCluster>(args, sink, std::move(server).value());
-  const auto remote = lookup::NewCommandService(args.registry);
+  auto cluster = std::make_shared<LiveCluster>(options, sink, std::move(server).value());
+  const auto remote = lookup::NewCommandService(options.registry);
   if (!remote.ok()) return fail(remote.error());
   cluster->client_.access().remote = *remote;
   if (const auto found = cluster->client_.Discover(); !found.ok()) {
@@ -148,31 +146,31 @@ std::shared_ptr<LiveCluster> LiveCluster::Connect(const Args& args, DiagnosticSi
       cluster->client_.Call({.target = "/apis", .accept = kube::kDiscoveryForm}, cluster->arena_);
   if (!groups.ok()) return fail(background::ErrorOf("discover resources", groups));
   cluster->discovery_ = groups.object;
-  if (const auto known = TargetClusterVersion(args, cluster->client_, sink); !known.ok())
+  if (const auto known = TargetClusterVersion(options, cluster->client_, sink); !known.ok())
     sink.Advice({known.error().code,
                  known.error().message + "; assuming Kubernetes " + schema::KubernetesName()});
   cluster->ChooseNamespaces();
   return cluster;
 }
 
-LiveCluster::LiveCluster(const Args& args, DiagnosticSink& sink, kube::ApiServer server)
-    : args_(args),
+LiveCluster::LiveCluster(const Options& options, DiagnosticSink& sink, kube::ApiServer server)
+    : options_(options),
       sink_(sink),
-      log_(STDERR_FILENO, telemetry::LogFormat::kText),
+      log_(sink.console().log_descriptor(), telemetry::LogFormat::kText),
       client_(std::move(server), log_, kScanLookupBytes) {
   client_.access().allowed = {{"", std::string(lookup::kEveryResource), ""}};
 }
 
 void LiveCluster::ChooseNamespaces() {
-  const bool by_namespace = args_.scan.shard_by == "namespace";
-  for (const std::string& name : args_.scan.namespaces) {
+  const bool by_namespace = options_.scan.shard_by == "namespace";
+  for (const std::string& name : options_.scan.namespaces) {
     // Listing a misspelled namespace succeeds. A tenant may lack the permission to find that out.
     const auto found = client_.Get("/api/v1/namespaces/" + go::PathEscape(name), arena_);
     if (found.ok() && found->is_null())
       sink_.Error({base::ErrorCode::kNotFound, "the cluster has no namespace " + name});
     if (!by_namespace || IsInShard(name, {})) namespaces_.insert(name);
   }
-  if (!args_.scan.namespaces.empty() || args_.scan.cluster_scoped_only) return;
+  if (!options_.scan.namespaces.empty() || options_.scan.cluster_scoped_only) return;
   if (!by_namespace) {
     namespaces_.emplace();
     return;
@@ -188,16 +186,16 @@ void LiveCluster::ChooseNamespaces() {
 
 LiveCluster::StoredObjects LiveCluster::AddDefinitions(Inputs& inputs) {
   StoredObjects crds;
-  if (!args_.scan.cluster_policies && args_.policies.empty()) return crds;
-  const world::ExceptionSettings settings{args_.serve.exception_namespaces,
-                                          args_.serve.self_service_exceptions};
+  if (!options_.scan.cluster_policies && options_.policies.empty()) return crds;
+  const world::ExceptionSettings settings{options_.exception_namespaces,
+                                          options_.self_service_exceptions};
   const bool is_told = settings.self_service || !settings.namespaces.empty();
   std::size_t exceptions = 0;
   for (const lookup::ClusterResource& kind : server::WantedResources(discovery_, /*native=*/true)) {
     const bool is_crd = kind.kind == "CustomResourceDefinition";
     const bool is_exception = kind.kind == "PolicyException";
     if (kind.is_data ||
-        (kind.required && !args_.scan.cluster_policies && (!is_exception || !is_told)))
+        (kind.required && !options_.scan.cluster_policies && (!is_exception || !is_told)))
       continue;
     const auto add = [&](const Value& object) {
       if (is_exception && is_told && !settings.Reads(MetadataField(object, "namespace")))
@@ -220,7 +218,7 @@ LiveCluster::StoredObjects LiveCluster::AddDefinitions(Inputs& inputs) {
                             : base::Result<void>(resource.error());
     if (listed.ok()) continue;
     // Tenants cannot list CRDs or GlobalContextEntries, and most policies need neither.
-    const bool is_optional = !kind.required && !args_.scan.namespaces.empty() &&
+    const bool is_optional = !kind.required && !options_.scan.namespaces.empty() &&
                              listed.error().code == base::ErrorCode::kForbidden;
     sink_.Add(listed.error(), is_optional ? input::Severity::kWarning : input::Severity::kError);
   }
@@ -235,8 +233,8 @@ LiveCluster::StoredObjects LiveCluster::AddDefinitions(Inputs& inputs) {
 
 void LiveCluster::LoadSettings() {
   std::string data;
-  if (args_.serve.kyverno_compat) {
-    const std::string& name = args_.serve.kyverno_config;
+  if (options_.kyverno_compat) {
+    const std::string& name = options_.kyverno_config;
     const std::size_t slash = name.find('/');
     const auto config = client_.Get("/api/v1/namespaces/" + go::PathEscape(name.substr(0, slash)) +
                                         "/configmaps/" + go::PathEscape(name.substr(slash + 1)),
@@ -251,12 +249,12 @@ void LiveCluster::LoadSettings() {
   settings_.emplace(webhooks::RequestFilter(), data, problems);
   std::size_t seen = 0;
   sink_.Take(problems, &seen);
-  view_.kyverno_compat = args_.serve.kyverno_compat;
+  view_.kyverno_compat = options_.kyverno_compat;
   view_.settings = &settings_->kyverno();
   view_.filter = &settings_->filter();
   view_.selectors = settings_->Completed({}).filter;
   webhooks::WebhookTarget target;
-  target.excluded_namespaces = args_.excluded_namespaces;
+  target.excluded_namespaces = options_.excluded_namespaces;
   view_.excluded_namespaces = webhooks::ExcludedNamespaces(target);
 }
 
@@ -270,17 +268,17 @@ std::shared_ptr<const engine::Snapshot> LiveCluster::Load(Inputs& inputs) {
       schemas, std::bind_front(&SchemasOnDemand::Find,
                                std::make_shared<SchemasOnDemand>(weak_from_this()))));
   LoadSettings();
-  inputs.ReportFound(args_.verbose);
-  if (args_.scan.cluster_policies && view_.catalog->policies().empty() && sink_.errors() == 0)
+  inputs.ReportFound(options_.verbose);
+  if (options_.scan.cluster_policies && view_.catalog->policies().empty() && sink_.errors() == 0)
     sink_.Advice({base::ErrorCode::kNotFound,
-                  args_.evaluation.has_gate
+                  options_.evaluation.has_gate
                       ? "the cluster has no policies; pass local ones, or --pss baseline"
                       : "the cluster has no policies"});
   return snapshot;
 }
 
 bool LiveCluster::Evaluates(const PolicyEntry& policy) const {
-  if (args_.scan.as_admission) return true;
+  if (options_.scan.as_admission) return true;
   const bool is_local = policy.uid.empty();
   return (policy.allows_scans || is_local) &&
          (policy.Has(RuleType::kValidate) || policy.Has(RuleType::kVerifyImages) ||
@@ -316,38 +314,38 @@ std::vector<ResourcePtr> LiveCluster::KindsOf(const PolicyFilter& wanted) {
 }
 
 bool LiveCluster::IsInShard(std::string_view ns, std::string_view name) const {
-  if (args_.scan.shards == 1) return true;
-  if (args_.scan.shard_by == "namespace" && !ns.empty()) name = {};
+  if (options_.scan.shards == 1) return true;
+  if (options_.scan.shard_by == "namespace" && !ns.empty()) name = {};
   const Value key[] = {Value::String(ns), Value::String(name)};
-  return background::HashOf(Value::List(key)) % args_.scan.shards == args_.scan.shard;
+  return background::HashOf(Value::List(key)) % options_.scan.shards == options_.scan.shard;
 }
 
 bool LiveCluster::Selects(std::string_view ns, std::string_view name) const {
   const auto allows = [](const std::vector<std::string>& list, std::string_view item) {
     return list.empty() || std::ranges::count(list, item) != 0;
   };
-  return allows(args_.scan.namespaces, ns) && allows(args_.scan.names, name) &&
-         (ns.empty() || !args_.scan.cluster_scoped_only) && IsInShard(ns, name);
+  return allows(options_.scan.namespaces, ns) && allows(options_.scan.names, name) &&
+         (ns.empty() || !options_.scan.cluster_scoped_only) && IsInShard(ns, name);
 }
 
 void LiveCluster::NoteProgress(std::string_view kind) {
   ++objects_;
   const auto now = std::chrono::steady_clock::now();
-  if (args_.quiet || now - last_progress_ < std::chrono::seconds(3)) return;
+  if (options_.quiet || now - last_progress_ < std::chrono::seconds(3)) return;
   last_progress_ = now;
-  std::fprintf(stderr, "scanning %s: %zu objects read so far\n",
-               report::PrintableLine(kind).c_str(), objects_);
+  sink_.console().ShowProgress("scanning " + report::PrintableLine(kind) + ": " +
+                               std::to_string(objects_) + " objects read so far\n");
 }
 
 bool LiveCluster::List(const ApiResource& resource, const Visit& visit) {
-  if (!resource.namespaced && !args_.scan.namespaces.empty()) return true;
+  if (!resource.namespaced && !options_.scan.namespaces.empty()) return true;
   const std::set<std::string> whole_cluster = {""};
   const std::size_t before = objects_;
   bool is_complete = true;
   for (const std::string& ns : resource.namespaced ? namespaces_ : whole_cluster) {
     const auto listed = client_.List(
         resource,
-        {.ns = ns, .label_selector = args_.scan.selector, .page_size = args_.scan.page_size},
+        {.ns = ns, .label_selector = options_.scan.selector, .page_size = options_.scan.page_size},
         [&](const Value& object) {
           NoteProgress(resource.kind);
           visit(resource, object);
@@ -356,9 +354,9 @@ bool LiveCluster::List(const ApiResource& resource, const Visit& visit) {
     if (!listed.ok()) sink_.Error(listed.error());
     is_complete = is_complete && listed.ok();
   }
-  if (args_.verbose)
-    std::fprintf(stderr, "%s: %zu read\n", report::PrintableLine(resource.name()).c_str(),
-                 objects_ - before);
+  if (options_.verbose)
+    sink_.console().ShowProgress(report::PrintableLine(resource.name()) + ": " +
+                                 std::to_string(objects_ - before) + " read\n");
   return is_complete;
 }
 
@@ -367,7 +365,7 @@ bool LiveCluster::ForEachObject(const PolicyFilter& wanted, const Visit& visit) 
 }
 
 bool LiveCluster::ForEachObjectOf(const std::vector<ResourcePtr>& kinds, const Visit& visit) {
-  std::set<std::string> missing(args_.scan.names.begin(), args_.scan.names.end());
+  std::set<std::string> missing(options_.scan.names.begin(), options_.scan.names.end());
   const Visit select = [&](const ApiResource& resource, const Value& object) {
     const std::string name(MetadataField(object, "name"));
     if (!Selects(MetadataField(object, "namespace"), name)) return;
@@ -390,7 +388,7 @@ bool LiveCluster::ForEachObjectOf(const std::vector<ResourcePtr>& kinds, const V
 
 void LiveCluster::ReportRepeating(const base::Error& error) {
   constexpr std::size_t kMaxShown = 20;
-  if (repeating_errors_ >= kMaxShown && !args_.verbose) return;
+  if (repeating_errors_ >= kMaxShown && !options_.verbose) return;
   const std::size_t before = sink_.errors();
   sink_.Error(error);
   repeating_errors_ += sink_.errors() - before;
@@ -410,4 +408,4 @@ void LiveCluster::ReportDeniedLookups(const background::Evaluator& evaluator) {
   }
 }
 
-}  // namespace portcullis::cli
+}  // namespace portcullis::pipeline

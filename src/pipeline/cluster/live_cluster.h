@@ -1,5 +1,5 @@
-#ifndef PORTCULLIS_CLI_SCAN_LIVE_CLUSTER_H_
-#define PORTCULLIS_CLI_SCAN_LIVE_CLUSTER_H_
+#ifndef PORTCULLIS_PIPELINE_CLUSTER_LIVE_CLUSTER_H_
+#define PORTCULLIS_PIPELINE_CLUSTER_LIVE_CLUSTER_H_
 
 // The cluster of a scan: its policies, and the objects that the command line selects
 // (docs/scan.md). Whatever cannot be read becomes an error of the run. It never writes. One thread.
@@ -15,13 +15,13 @@
 #include <vector>
 
 #include "background/evaluator.h"
-#include "cli/args/args.h"
-#include "cli/run/inputs.h"
 #include "controllers/loaded_state.h"
+#include "pipeline/inputs/inputs.h"
+#include "pipeline/inputs/options.h"
 #include "server/settings.h"
 #include "telemetry/log.h"
 
-namespace portcullis::cli {
+namespace portcullis::pipeline {
 
 // The object as `kubectl get -o yaml` shows it.
 std::string StoredYaml(const doc::Value& object);
@@ -32,8 +32,8 @@ std::string StoredPath(const background::ApiResource& resource, const std::strin
 class LiveCluster : public std::enable_shared_from_this<LiveCluster> {
  public:
   // Both are borrowed. Null after an error.
-  static std::shared_ptr<LiveCluster> Connect(const Args& args, DiagnosticSink& sink);
-  LiveCluster(const Args& args, DiagnosticSink& sink, kube::ApiServer server);
+  static std::shared_ptr<LiveCluster> Connect(const Options& options, DiagnosticSink& sink);
+  LiveCluster(const Options& options, DiagnosticSink& sink, kube::ApiServer server);
 
   // Adds the cluster's CRDs and policies to the local inputs, and builds them.
   std::shared_ptr<const engine::Snapshot> Load(Inputs& inputs);
@@ -43,7 +43,7 @@ class LiveCluster : public std::enable_shared_from_this<LiveCluster> {
   // Whether `scan` or `apply --cluster` evaluates the policy.
   bool Evaluates(const background::PolicyEntry& policy) const;
   // Whether there are kinds to scan, and other shards have a part of their objects.
-  bool is_one_of_shards() const { return has_kinds_ && args_.scan.shards > 1; }
+  bool is_one_of_shards() const { return has_kinds_ && options_.scan.shards > 1; }
 
   using PolicyFilter = std::function<bool(const background::PolicyEntry&)>;
   using Visit = std::function<void(const background::ApiResource&, const doc::Value&)>;
@@ -73,7 +73,7 @@ class LiveCluster : public std::enable_shared_from_this<LiveCluster> {
   // Many objects usually fail for one reason, so only the first errors are shown.
   void ReportRepeating(const base::Error& error);
 
-  const Args& args_;
+  const Options& options_;
   DiagnosticSink& sink_;
   telemetry::Log log_;
   background::ClusterClient client_;
@@ -89,6 +89,6 @@ class LiveCluster : public std::enable_shared_from_this<LiveCluster> {
   std::chrono::steady_clock::time_point last_progress_ = std::chrono::steady_clock::now();
 };
 
-}  // namespace portcullis::cli
+}  // namespace portcullis::pipeline
 
-#endif  // PORTCULLIS_CLI_SCAN_LIVE_CLUSTER_H_
+#endif  // PORTCULLIS_PIPELINE_CLUSTER_LIVE_CLUSTER_H_

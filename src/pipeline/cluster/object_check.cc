@@ -1,4 +1,4 @@
-#include "cli/scan/object_check.h"
+#include "pipeline/cluster/object_check.h"
 
 #include <algorithm>
 #include <optional>
@@ -8,17 +8,18 @@
 
 #include "policy/common/verdict.h"
 
-namespace portcullis::cli {
+namespace portcullis::pipeline {
 
 using background::RuleType;
 
-ObjectCheck::ObjectCheck(const Args& args, LiveCluster& cluster, const engine::RequestFacts& facts)
-    : args_(args),
+ObjectCheck::ObjectCheck(const Options& options, LiveCluster& cluster,
+                         const engine::RequestFacts& facts)
+    : options_(options),
       cluster_(cluster),
       facts_(facts),
       validator_(cluster.client(), cluster.view(), background::Evaluator::Use::kReport),
       mutator_(cluster.client(), cluster.view(), background::Evaluator::Use::kReport),
-      previews_mutations_(!args.scan.as_admission &&
+      previews_mutations_(!options.scan.as_admission &&
                           std::ranges::any_of(cluster.view().catalog->policies(),
                                               [](const background::PolicyEntry& policy) {
                                                 return policy.Has(RuleType::kMutate) ||
@@ -44,7 +45,7 @@ base::Result<engine::Answer> ObjectCheck::EvaluatePart(engine::Part part,
 
 // The output can use only one mask, which is that of the mutations.
 void ObjectCheck::MaskRow(policy::ResultRow& row) {
-  if (args_.show_secrets || validator_.secrets().empty()) return;
+  if (options_.show_secrets || validator_.secrets().empty()) return;
   const auto mask = [this](std::string_view& text) {
     text = arena_.CopyString(validator_.secrets().Masked(std::string(text)));
   };
@@ -60,16 +61,17 @@ base::Result<engine::Answer> ObjectCheck::Evaluate(const doc::Value& object,
                                                    const engine::Options& options) {
   const background::Catalog& catalog = *cluster_.view().catalog;
   match::AdmissionRequest request = background::RequestFor(*resource_, object);
-  if (!args_.userinfo.empty()) {
+  if (!options_.userinfo.empty()) {
     PC_ASSIGN(const auto simulated,
               engine::BuildRequest(object, {}, facts_, *catalog.snapshot().types, arena_));
     request.user_info = simulated.user_info;
     request.roles = simulated.roles;
     request.cluster_roles = simulated.cluster_roles;
   }
-  PC_ASSIGN(const engine::Answer validated,
-            EvaluatePart(args_.scan.as_admission ? engine::Part::kAll : engine::Part::kValidation,
-                         request, options));
+  PC_ASSIGN(
+      const engine::Answer validated,
+      EvaluatePart(options_.scan.as_admission ? engine::Part::kAll : engine::Part::kValidation,
+                   request, options));
   if (!previews_mutations_) return validated;
   PC_ASSIGN(engine::Answer answer, EvaluatePart(engine::Part::kMutation, request, options));
   base::ArenaVector<policy::ResultRow> rows(answer.rows.begin(), answer.rows.end(),
@@ -99,4 +101,4 @@ std::optional<engine::ManifestResult> ObjectCheck::Run(const doc::Value& object,
   return engine::ManifestResult{*answer, answer->object, answer->mutated};
 }
 
-}  // namespace portcullis::cli
+}  // namespace portcullis::pipeline

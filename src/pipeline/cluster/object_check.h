@@ -1,5 +1,5 @@
-#ifndef PORTCULLIS_CLI_SCAN_OBJECT_CHECK_H_
-#define PORTCULLIS_CLI_SCAN_OBJECT_CHECK_H_
+#ifndef PORTCULLIS_PIPELINE_CLUSTER_OBJECT_CHECK_H_
+#define PORTCULLIS_PIPELINE_CLUSTER_OBJECT_CHECK_H_
 
 // Evaluates a stored object for `scan` and `apply --cluster`. A scan validates the object as it is
 // stored, and previews mutations separately: a mutation that was never applied must not hide a
@@ -7,15 +7,15 @@
 
 #include <optional>
 
-#include "cli/scan/live_cluster.h"
 #include "engine/manifest.h"
+#include "pipeline/cluster/live_cluster.h"
 
-namespace portcullis::cli {
+namespace portcullis::pipeline {
 
 class ObjectCheck {
  public:
   // All are borrowed.
-  ObjectCheck(const Args& args, LiveCluster& cluster, const engine::RequestFacts& facts);
+  ObjectCheck(const Options& options, LiveCluster& cluster, const engine::RequestFacts& facts);
 
   // Valid until the next call. Nothing: the failure was reported. `secrets`, if given, learns the
   // values that the result may contain.
@@ -32,7 +32,7 @@ class ObjectCheck {
                                             engine::Options options);
   void MaskRow(policy::ResultRow& row);
 
-  const Args& args_;
+  const Options& options_;
   LiveCluster& cluster_;
   engine::RequestFacts facts_;
   const background::ApiResource* resource_ = nullptr;
@@ -42,6 +42,6 @@ class ObjectCheck {
   base::Arena arena_;
 };
 
-}  // namespace portcullis::cli
+}  // namespace portcullis::pipeline
 
-#endif  // PORTCULLIS_CLI_SCAN_OBJECT_CHECK_H_
+#endif  // PORTCULLIS_PIPELINE_CLUSTER_OBJECT_CHECK_H_

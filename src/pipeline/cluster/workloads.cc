@@ -1,11 +1,11 @@
-#include "cli/scan/workloads.h"
+#include "pipeline/cluster/workloads.h"
 
 #include <algorithm>
 
 #include "background/cluster/objects.h"
 #include "doc/edit.h"
 
-namespace portcullis::cli {
+namespace portcullis::pipeline {
 namespace {
 
 using background::MapAt;
@@ -138,4 +138,4 @@ std::string ControllerOfRunningPod(const Value& object) {
          std::string(owner.StringAt("name"));
 }
 
-}  // namespace portcullis::cli
+}  // namespace portcullis::pipeline

@@ -1,5 +1,5 @@
-#ifndef PORTCULLIS_CLI_SCAN_WORKLOADS_H_
-#define PORTCULLIS_CLI_SCAN_WORKLOADS_H_
+#ifndef PORTCULLIS_PIPELINE_CLUSTER_WORKLOADS_H_
+#define PORTCULLIS_PIPELINE_CLUSTER_WORKLOADS_H_
 
 // What Kubernetes' controllers would submit to replace a Pod of a stored workload. Pure functions.
 
@@ -10,7 +10,7 @@
 #include "base/arena.h"
 #include "doc/value.h"
 
-namespace portcullis::cli {
+namespace portcullis::pipeline {
 
 struct WorkloadKind {
   std::string_view api_version;
@@ -41,6 +41,6 @@ std::vector<Replacement> ReplacementsOf(const doc::Value& workload, base::Arena&
 // Kind/namespace/name of the controller of a Pod that has not finished; empty for other objects.
 std::string ControllerOfRunningPod(const doc::Value& object);
 
-}  // namespace portcullis::cli
+}  // namespace portcullis::pipeline
 
-#endif  // PORTCULLIS_CLI_SCAN_WORKLOADS_H_
+#endif  // PORTCULLIS_PIPELINE_CLUSTER_WORKLOADS_H_

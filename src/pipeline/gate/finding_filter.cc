@@ -1,4 +1,4 @@
-#include "cli/run/finding_filter.h"
+#include "pipeline/gate/finding_filter.h"
 
 #include <algorithm>
 #include <cstddef>
@@ -8,14 +8,14 @@
 #include <string_view>
 #include <utility>
 
-#include "cli/run/validation_results.h"
+#include "pipeline/session/validation_results.h"
 #include "policy/common/kinds.h"
 #include "report/findings.h"
 #include "report/output.h"
 #include "report/validation_errors.h"
 #include "world/object_checks.h"
 
-namespace portcullis::cli {
+namespace portcullis::pipeline {
 namespace {
 
 bool IsNativeRow(const policy::ResultRow& row) {
@@ -266,4 +266,4 @@ std::size_t FindingFilter::SearchHidden(const Searched& searched, Report report)
   return suppressed;
 }
 
-}  // namespace portcullis::cli
+}  // namespace portcullis::pipeline

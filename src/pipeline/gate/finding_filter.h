@@ -1,5 +1,5 @@
-#ifndef PORTCULLIS_CLI_RUN_FINDING_FILTER_H_
-#define PORTCULLIS_CLI_RUN_FINDING_FILTER_H_
+#ifndef PORTCULLIS_PIPELINE_GATE_FINDING_FILTER_H_
+#define PORTCULLIS_PIPELINE_GATE_FINDING_FILTER_H_
 
 // Applies the baseline and inline ignores to the results of one resource, including the violations
 // that a rule does not report because it stops at the first. It runs the experiments that find
@@ -17,10 +17,10 @@
 
 #include "baseline/check_reads.h"
 #include "baseline/excuses.h"
-#include "cli/run/session.h"
+#include "pipeline/session/session.h"
 #include "project/findings/violations.h"
 
-namespace portcullis::cli {
+namespace portcullis::pipeline {
 
 class FindingFilter {
  public:
@@ -109,6 +109,6 @@ std::size_t ValidationOf(const policy::ResultRow& row);
 std::size_t FirstValidationFor(const policy::ResultRow& row);
 project::CheckResult CheckResultOf(const policy::ResultRow* row, std::size_t validation);
 
-}  // namespace portcullis::cli
+}  // namespace portcullis::pipeline
 
-#endif  // PORTCULLIS_CLI_RUN_FINDING_FILTER_H_
+#endif  // PORTCULLIS_PIPELINE_GATE_FINDING_FILTER_H_

@@ -7,12 +7,12 @@
 #include "base/join.h"
 #include "baseline/digests.h"
 #include "baseline/violation_list.h"
-#include "cli/run/finding_filter.h"
-#include "cli/run/validation_results.h"
 #include "doc/edit.h"
 #include "json/json.h"
+#include "pipeline/gate/finding_filter.h"
+#include "pipeline/session/validation_results.h"
 
-namespace portcullis::cli {
+namespace portcullis::pipeline {
 namespace {
 
 using doc::Value;
@@ -225,4 +225,4 @@ std::string FindingFilter::CurrentReasonFor(const policy::ResultRow& row, bool i
   return std::move(all.reason);
 }
 
-}  // namespace portcullis::cli
+}  // namespace portcullis::pipeline

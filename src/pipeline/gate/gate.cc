@@ -1,8 +1,6 @@
-#include "cli/run/gate.h"
+#include "pipeline/gate/gate.h"
 
-#include <unistd.h>
 #include <algorithm>
-#include <cstdio>
 #include <filesystem>
 #include <functional>
 #include <iterator>
@@ -11,11 +9,11 @@
 
 #include "base/count_text.h"
 #include "base/join.h"
-#include "cli/run/outcome.h"
 #include "doc/edit.h"
+#include "pipeline/gate/outcome.h"
 #include "report/findings.h"
 
-namespace portcullis::cli {
+namespace portcullis::pipeline {
 namespace {
 
 using project::Gap;
@@ -41,16 +39,13 @@ bool CountsWhenStrict(Gap gap, ValidateMode mode) {
   return gap != Gap::kEncrypted;
 }
 
-Gate::Gate(const Args& args)
-    : args_(args),
-      secrets_(!args.show_secrets),
-      outputs_(args, secrets_),
-      sink_(outputs_.writer(), UseColor(args, STDERR_FILENO), stderr, &secrets_) {
-  if (args.quiet) sink_.ShowErrorsOnly();
-  sink_.ShowDetails(args.verbose);
-  sink_.PutCausesFirst(args.strict);
-  for (const base::Error& problem : outputs_.problems()) sink_.Error(problem);
-  summary_.only_validates = !args.evaluation.has_policies;
+Gate::Gate(const Options& options, std::size_t environments, ResultSink& output)
+    : options_(options),
+      has_several_environments_(environments > 1),
+      output_(output),
+      sink_(output.diagnostics()),
+      secrets_(output.secrets()) {
+  summary_.only_validates = !options.evaluation.has_policies;
 }
 
 void Gate::Start(baseline::Excuses& excuses, project::RepositoryReader& reader) {
@@ -64,11 +59,11 @@ void Gate::Start(baseline::Excuses& excuses, project::RepositoryReader& reader) 
 }
 
 bool Gate::IsAccepted(Gap gap) const {
-  return std::ranges::count(args_.apply.accept, NameOfGap(gap)) != 0;
+  return std::ranges::count(options_.apply.accept, NameOfGap(gap)) != 0;
 }
 
 bool Gate::IsNamed(Gap gap) const {
-  return std::ranges::count(args_.apply.fail_on, NameOfGap(gap)) != 0;
+  return std::ranges::count(options_.apply.fail_on, NameOfGap(gap)) != 0;
 }
 
 bool Gate::LooksFor(std::string_view gap) const {
@@ -76,7 +71,7 @@ bool Gate::LooksFor(std::string_view gap) const {
                                               project::kGapNames.begin());
   if (index == project::kGapNames.size()) return true;
   const auto known = static_cast<Gap>(index);
-  return CountsWhenStrict(known, args_.apply.validate) && !IsAccepted(known) && !IsNamed(known);
+  return CountsWhenStrict(known, options_.apply.validate) && !IsAccepted(known) && !IsNamed(known);
 }
 
 void Gate::AddHole(const project::Hole& hole) {
@@ -84,12 +79,12 @@ void Gate::AddHole(const project::Hole& hole) {
   const Gap gap = hole.reason.gap;
   if (IsAccepted(gap)) return;
   const bool is_named = IsNamed(gap);
-  if (!is_named && (!CountsWhenStrict(gap, args_.apply.validate) ||
-                    (!args_.strict && args_.apply.baseline.empty())))
+  if (!is_named && (!CountsWhenStrict(gap, options_.apply.validate) ||
+                    (!options_.strict && options_.apply.baseline.empty())))
     return;
   std::string reason = secrets_.Masked(hole.reason.text);
   const bool can_record = !is_named && !hole.file.empty();
-  if (can_record && !args_.apply.baseline.empty()) {
+  if (can_record && !options_.apply.baseline.empty()) {
     project::Hole masked = hole;
     masked.reason.code = secrets_.Masked(hole.reason.code);
     const baseline::Match match = Observe(baseline::ObserveHole(masked), reason);
@@ -99,19 +94,19 @@ void Gate::AddHole(const project::Hole& hole) {
                                             : "it has changed since the baseline accepted it: ");
     }
   }
-  if (!is_named && !args_.strict) return;
+  if (!is_named && !options_.strict) return;
   base::Error example(base::ErrorCode::kUnsupported,
                       hole.object.empty() ? reason : hole.object + ": " + reason);
   example.span.file = hole.file;
-  if (args_.environments.size() > 1) {
+  if (has_several_environments_) {
     const std::size_t hash = std::hash<std::string>()(example.span.file + '\n' + example.message);
     if (earlier_.contains(hash)) return;
     told_.insert(hash);
   }
   can_record_ = can_record_ || can_record;
   report::Cause& cause = unchecked_[static_cast<std::size_t>(gap)];
-  if (++cause.count <= kMostHoles || args_.verbose)
-    cause.examples.push_back(ExampleLine(example, args_.verbose));
+  if (++cause.count <= kMostHoles || options_.verbose)
+    cause.examples.push_back(ExampleLine(example, options_.verbose));
 }
 
 baseline::Match Gate::Observe(baseline::Observation observed, const std::string& reason) {
@@ -125,11 +120,11 @@ baseline::Match Gate::Observe(baseline::Observation observed, const std::string&
 }
 
 bool Gate::IsRecorded(const input::Diagnostic& problem, const input::Document* object) {
-  if (args_.apply.baseline.empty()) return false;
+  if (options_.apply.baseline.empty()) return false;
   const base::Error& error = problem.error;
   const baseline::Observation observed =
       problem.severity == input::Severity::kError
-          ? baseline::ObserveError(error, object, reader_->graph(), args_.apply.baseline)
+          ? baseline::ObserveError(error, object, reader_->graph(), options_.apply.baseline)
           : warnings_.Observe(error, object);
   const bool has_path = error.message.find(error.path) != std::string::npos;
   const std::string reason = (has_path ? "" : error.path + ": ") + error.message;
@@ -148,23 +143,23 @@ bool Gate::Excuses(const input::Diagnostic& problem, const input::Document* obje
   // What the machine or the network refused says nothing about the repository.
   if (error.code == base::ErrorCode::kIo || error.span.file.empty()) return false;
   const bool is_whole_input = is_error && object == nullptr;
-  if (is_whole_input && !IsMistakeInInput(error, args_.search)) return false;
+  if (is_whole_input && !IsMistakeInInput(error, options_.search)) return false;
   if (!IsRecorded(problem, object)) {
-    can_record_ = can_record_ || (!is_error && args_.strict);
+    can_record_ = can_record_ || (!is_error && options_.strict);
     return false;
   }
   if (is_whole_input) ++excused_inputs_;
-  if (is_error || args_.apply.show_ignored || args_.verbose) {
+  if (is_error || options_.apply.show_ignored || options_.verbose) {
     base::Error shown = error;
     shown.hint =
-        (is_error ? "not checked; the error is in " : "ignored: in ") + args_.apply.baseline;
+        (is_error ? "not checked; the error is in " : "ignored: in ") + options_.apply.baseline;
     sink_.Advice(shown);
   }
   return true;
 }
 
 bool Gate::IsRepeated(const report::ResourceId& resource, const report::Result& result) {
-  if (args_.environments.size() < 2) return false;
+  if (!has_several_environments_) return false;
   std::string key =
       report::RuleName(result) + '\n' + resource.ToString() + '\n' + result.place.ToString();
   for (const std::string_view part : {policy::OutcomeName(result.outcome), result.binding,
@@ -180,7 +175,7 @@ bool Gate::IsRepeated(const report::ResourceId& resource, const report::Result& 
 }
 
 void Gate::Say(std::string line) {
-  if (!args_.quiet && std::ranges::count(said_, line) == 0) said_.push_back(std::move(line));
+  if (!options_.quiet && std::ranges::count(said_, line) == 0) said_.push_back(std::move(line));
 }
 
 void Gate::End(const std::string& environment, const project::InputRecord& record,
@@ -199,7 +194,7 @@ void Gate::End(const std::string& environment, const project::InputRecord& recor
                                                    " with an earlier environment; --environment " +
                                                    environment + " lists all of its own"});
   }
-  if (!args_.verbose) return;
+  if (!options_.verbose) return;
   std::ranges::copy(record.ToDocument(arena_).as_list(), std::back_inserter(inputs_));
   summary_.inputs = doc::MakeList(arena_, inputs_);
 }
@@ -225,37 +220,22 @@ const report::Summary& Gate::Judge() {
         (" fails on " + base::CountText(cause.count, "input that was", "inputs that were")) +
         " not checked: " + cause.name;
   }
-  ending_.causes = CausesOf(outcome, args_);
+  ending_.causes = CausesOf(outcome, options_);
   ending_.errors = outcome.input_errors;
   if (can_record_) {
     ending_.hint =
         std::string("to accept what is there today and fail on anything new, run once with ") +
-        (args_.apply.baseline.empty() ? "--baseline FILE " : "") + "--update-baseline";
+        (options_.apply.baseline.empty() ? "--baseline FILE " : "") + "--update-baseline";
   }
   summary_.ending = ending_;
   return summary_;
 }
 
-int Gate::Finish(std::string_view stream) {
-  // Text ends with the findings or their count, so those alone need no further line.
-  const bool is_text = args_.format == "text" && !args_.apply.generate_exceptions;
-  const auto closing = [&] {
-    const report::Ending& ending = *Judge().ending;
-    return is_text && !ending.has_other_causes() ? "" : report::ClosingLines(ending);
-  };
-  outputs_.Finish([this]() -> const report::Summary& { return Judge(); },
-                  [this](const base::Error& error) { sink_.Error(error); },
-                  [&] { sink_.Finish(closing().empty() ? 0 : 1); });
-  // Nobody installs what was not checked as a whole.
-  if (Judge().ending->status() == kExitClean && !stream.empty())
-    std::fwrite(stream.data(), 1, stream.size(), stdout);
-  if (std::fflush(stdout) != 0 || std::ferror(stdout) != 0) {
-    sink_.Error({base::ErrorCode::kIo, "writing to standard output failed"});
-    std::clearerr(stdout);
-  }
-  for (const std::string& line : said_) std::fprintf(stderr, "%s\n", line.c_str());
-  std::fputs(closing().c_str(), stderr);
-  return summary_.ending->status();
+int Gate::Finish(std::string_view manifests) {
+  output_.Finish({.summary = [this]() -> const report::Summary& { return Judge(); },
+                  .remarks = said_,
+                  .manifests = manifests});
+  return Judge().ending->status();
 }
 
-}  // namespace portcullis::cli
+}  // namespace portcullis::pipeline

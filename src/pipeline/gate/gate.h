@@ -1,7 +1,7 @@
-#ifndef PORTCULLIS_CLI_RUN_GATE_H_
-#define PORTCULLIS_CLI_RUN_GATE_H_
+#ifndef PORTCULLIS_PIPELINE_GATE_GATE_H_
+#define PORTCULLIS_PIPELINE_GATE_GATE_H_
 
-// What all environments of one `apply`, `validate` or `scan` share: the outputs, the counts, and
+// What all environments of one `apply`, `validate` or `scan` share: the sink, the counts, and
 // the one ending from which the exit status, the last lines and every format come. One thread.
 
 #include <array>
@@ -14,15 +14,15 @@
 #include "base/arena.h"
 #include "baseline/excuses.h"
 #include "baseline/holes.h"
-#include "cli/args/args.h"
-#include "cli/run/diagnostics.h"
-#include "cli/run/result_outputs.h"
 #include "input/secrets.h"
+#include "pipeline/gate/result_sink.h"
+#include "pipeline/inputs/diagnostics.h"
+#include "pipeline/inputs/options.h"
 #include "project/files/input_record.h"
 #include "project/repository_reader.h"
 #include "report/results.h"
 
-namespace portcullis::cli {
+namespace portcullis::pipeline {
 
 // Whether --strict fails on the class. No run could check an encrypted object, and `apply` is about
 // schemas only if it is told so.
@@ -30,12 +30,10 @@ bool CountsWhenStrict(project::Gap gap, ValidateMode mode);
 
 class Gate {
  public:
-  // `args` is borrowed.
-  explicit Gate(const Args& args);
+  // `options` and `output` are borrowed. `environments`: how many will run.
+  Gate(const Options& options, std::size_t environments, ResultSink& output);
 
-  input::SecretMask& secrets() { return secrets_; }
-  report::Writer& writer() { return *outputs_.writer(); }
-  DiagnosticSink& sink() { return sink_; }
+  ResultSink& output() { return output_; }
   report::Summary& summary() { return summary_; }
 
   // The next environment. Both are borrowed until the one after it.
@@ -53,8 +51,8 @@ class Gate {
   void End(const std::string& environment, const project::InputRecord& record, std::size_t objects,
            bool evaluated_nothing);
 
-  // Writes the reports and the last lines, and `stream` if all is well. Returns the exit status.
-  int Finish(std::string_view stream);
+  // Gives the sink its Conclusion. Returns the exit status.
+  int Finish(std::string_view manifests);
 
  private:
   baseline::Match Observe(baseline::Observation observed, const std::string& reason);
@@ -65,13 +63,14 @@ class Gate {
   bool IsNamed(project::Gap gap) const;
   const report::Summary& Judge();
 
-  const Args& args_;
+  const Options& options_;
+  bool has_several_environments_;
+  ResultSink& output_;
+  DiagnosticSink& sink_;
+  input::SecretMask& secrets_;
   baseline::Excuses* excuses_ = nullptr;  // of the current environment, as is the next
   project::RepositoryReader* reader_ = nullptr;
   baseline::WarningObserver warnings_;
-  input::SecretMask secrets_;
-  ResultOutputs outputs_;
-  DiagnosticSink sink_;
   report::Summary summary_;
   report::Ending ending_;
   std::array<report::Cause, project::kGapNames.size()> unchecked_;  // that fail the run
@@ -88,6 +87,6 @@ class Gate {
   std::vector<doc::Value> inputs_;  // with -v
 };
 
-}  // namespace portcullis::cli
+}  // namespace portcullis::pipeline
 
-#endif  // PORTCULLIS_CLI_RUN_GATE_H_
+#endif  // PORTCULLIS_PIPELINE_GATE_GATE_H_

@@ -1,9 +1,6 @@
-// The run of `apply`, `validate` and `scan`: every check on every resource, as a stream. Memory
-// does not grow with the number of resources.
+#include "pipeline/gate/gate_run.h"
 
-#include <unistd.h>
 #include <algorithm>
-#include <csignal>
 #include <cstdint>
 #include <deque>
 #include <functional>
@@ -19,28 +16,27 @@
 #include "base/join.h"
 #include "base/text.h"
 #include "baseline/excuses.h"
-#include "cli/args/pod_security.h"
-#include "cli/commands/commands.h"
-#include "cli/run/assumed_namespace.h"
-#include "cli/run/exception_expiry.h"
-#include "cli/run/explainer.h"
-#include "cli/run/file_changes.h"
-#include "cli/run/finding_filter.h"
-#include "cli/run/fix_plan.h"
-#include "cli/run/gate.h"
-#include "cli/run/graph_findings.h"
-#include "cli/run/helm_mark.h"
-#include "cli/run/mutated_output.h"
-#include "cli/run/mutation_check.h"
-#include "cli/run/policy_uses.h"
-#include "cli/run/registry_notice.h"
-#include "cli/run/result_maker.h"
-#include "cli/run/session.h"
-#include "cli/run/validation_results.h"
-#include "cli/scan/live_cluster.h"
 #include "doc/path.h"
 #include "engine/policy_set.h"
 #include "input/source_names.h"
+#include "pipeline/changes/assumed_namespace.h"
+#include "pipeline/changes/file_changes.h"
+#include "pipeline/changes/fix_plan.h"
+#include "pipeline/changes/mutated_output.h"
+#include "pipeline/changes/mutation_check.h"
+#include "pipeline/cluster/live_cluster.h"
+#include "pipeline/gate/finding_filter.h"
+#include "pipeline/gate/gate.h"
+#include "pipeline/gate/result_maker.h"
+#include "pipeline/inputs/exception_expiry.h"
+#include "pipeline/inputs/pod_security.h"
+#include "pipeline/inputs/registry_notice.h"
+#include "pipeline/session/explainer.h"
+#include "pipeline/session/graph_findings.h"
+#include "pipeline/session/helm_mark.h"
+#include "pipeline/session/policy_uses.h"
+#include "pipeline/session/session.h"
+#include "pipeline/session/validation_results.h"
 #include "policy/common/kinds.h"
 #include "report/findings.h"
 #include "report/results.h"
@@ -48,7 +44,7 @@
 #include "schema/kubernetes_version.h"
 #include "world/lookups.h"
 
-namespace portcullis::cli {
+namespace portcullis::pipeline {
 namespace {
 
 using policy::Outcome;
@@ -57,27 +53,27 @@ using policy::Outcome;
 class ApplyRun {
  public:
   // Both are borrowed.
-  ApplyRun(const Args& args, Gate& gate)
-      : args_(args),
+  ApplyRun(const Options& options, Gate& gate)
+      : options_(options),
         gate_(gate),
-        secrets_(gate.secrets()),
-        writer_(&gate.writer()),
-        sink_(gate.sink()),
+        secrets_(gate.output().secrets()),
+        writer_(&gate.output().writer()),
+        sink_(gate.output().diagnostics()),
         summary_(gate.summary()),
-        excuses_({.baseline = args.apply.baseline,
-                  .update_baseline = args.apply.update_baseline,
-                  .dry_run = args.apply.dry_run,
-                  .allow_ignores = args.apply.allow_ignores,
-                  .lists = args.verbose,
-                  .is_cluster = args.scan.enabled,
-                  .resources = args.resources,
-                  .inputs = InputPathsOf(args),
-                  .scope = {args.environment, args.evaluation.baseline_scope},
+        excuses_({.baseline = options.apply.baseline,
+                  .update_baseline = options.apply.update_baseline,
+                  .dry_run = options.apply.dry_run,
+                  .allow_ignores = options.apply.allow_ignores,
+                  .lists = options.verbose,
+                  .is_cluster = options.scan.enabled,
+                  .resources = options.resources,
+                  .inputs = InputPathsOf(options),
+                  .scope = {options.environment, options.evaluation.baseline_scope},
                   .looks_for = [&gate](std::string_view gap) { return gate.LooksFor(gap); }},
                  excuse_problems_),
-        session_(args, sink_, excuses_.needs_earlier_reading()),
-        mutated_(args.output_path),
-        why_(session_, secrets_, report::Style(UseColor(args, STDERR_FILENO))) {}
+        session_(options, sink_, excuses_.needs_earlier_reading()),
+        mutated_(options.output_path),
+        why_(session_, secrets_, report::Style(sink_.console().color)) {}
 
   // What --post-renderer gives back.
   const std::string& stream() const { return stream_; }
@@ -85,13 +81,14 @@ class ApplyRun {
   void Run() {
     gate_.Start(excuses_, session_.reader());
     Told(mutated_.Check());
-    mutated_.Protect(args_.policies);
-    mutated_.Protect(args_.exceptions);
+    mutated_.Protect(options_.policies);
+    mutated_.Protect(options_.exceptions);
     for (const auto* paths :
-         {&args_.namespaces, &args_.params, &args_.crds, &args_.context_files}) {
+         {&options_.namespaces, &options_.params, &options_.crds, &options_.context_files}) {
       mutated_.ProtectAll(*paths);
     }
-    for (const std::string* path : {&args_.old_file, &args_.values_file, &args_.userinfo}) {
+    for (const std::string* path :
+         {&options_.old_file, &options_.values_file, &options_.userinfo}) {
       if (!path->empty()) mutated_.ProtectAll({*path});
     }
     std::size_t seen = 0;
@@ -102,11 +99,11 @@ class ApplyRun {
         excuses_.Have(family.set->info(i).name);
       }
     }
-    if (args_.apply.validate >= ValidateMode::kStrict) excuses_.Have(ValidationPolicy().name);
+    if (options_.apply.validate >= ValidateMode::kStrict) excuses_.Have(ValidationPolicy().name);
     CheckOnly();
     summary_.is_loaded = sink_.errors() == 0 && session_.cluster() == nullptr;
     summary_.policies = std::max(summary_.policies, session_.set().policy_count());
-    const bool explains = !args_.apply.why.empty() && ChooseExplained();
+    const bool explains = !options_.apply.why.empty() && ChooseExplained();
     session_.EvaluateAll([this](const input::Document& document,
                                 const engine::ManifestResult& result) { Report(document, result); },
                          explains ? &why_ : nullptr,
@@ -124,7 +121,7 @@ class ApplyRun {
     summary_.resources += session_.resources();
     if (LiveCluster* cluster = session_.cluster()) {
       for (const world::PolicySource& source : session_.policies().all()) {
-        if (const auto warning = ExpiryWarning(source.document, RunTime(args_)))
+        if (const auto warning = ExpiryWarning(source.document, RunTime(options_)))
           sink_.Warning(*warning);
       }
       for (const background::PolicyEntry& entry : cluster->view().catalog->policies()) {
@@ -133,8 +130,9 @@ class ApplyRun {
     }
     std::string reason;
     if (session_.resources() != 0 && !IsPartial()) {
-      reason = uses_.WarnUnused(session_.set(), session_.policies(),
-                                !args_.resources.empty() || session_.cluster() != nullptr, sink_);
+      reason =
+          uses_.WarnUnused(session_.set(), session_.policies(),
+                           !options_.resources.empty() || session_.cluster() != nullptr, sink_);
       if (!session_.has_user()) uses_.WarnOfUsers(session_.set(), session_.policies(), sink_);
     }
     validation_.Finish();
@@ -143,9 +141,9 @@ class ApplyRun {
     TellLeftOut();
     FinishBaseline();
     for (std::size_t i = 0; i < session_.rejected_objects(); ++i) gate_.CountObject(false);
-    gate_.End(args_.environment, session_.record(), session_.unchecked_objects(),
+    gate_.End(options_.environment, session_.record(), session_.unchecked_objects(),
               EvaluatedNothing());
-    if (args_.pss.empty() && PodSecurityOf(args_)) {
+    if (options_.pss.empty() && PodSecurityOf(options_)) {
       gate_.Say(
           "no policies given: checking the baseline Pod Security Standards (use --pss restricted "
           "for the stricter level)");
@@ -163,7 +161,7 @@ class ApplyRun {
     sink_.Take(problems, &seen);
     for (const base::Error& note : notes) sink_.Advice(note);
     if (excuses_.confirmation().empty()) return;
-    gate_.Say((args_.environment.empty() ? "" : args_.environment + ": ") +
+    gate_.Say((options_.environment.empty() ? "" : options_.environment + ": ") +
               excuses_.confirmation());
   }
 
@@ -173,7 +171,7 @@ class ApplyRun {
     std::vector<std::string> names;
     for (const policy::PolicyInfo* policy : why_.policies()) names.push_back(policy->name);
     std::vector<std::string> chosen;
-    for (const std::string& name : args_.apply.why) {
+    for (const std::string& name : options_.apply.why) {
       if (std::ranges::find(names, name) != names.end()) {
         chosen.push_back(name);
         continue;
@@ -189,25 +187,26 @@ class ApplyRun {
 
   void ShowWhy(const input::Document& document, const engine::ManifestResult& result) {
     why_.Take(document, result);
-    std::fflush(stdout);
+    sink_.console().FlushResults();
     for (const policy::PolicyInfo* policy : why_.policies()) {
-      std::fputs(("why: " + why_.Text(*policy)).c_str(), stderr);
+      sink_.console().ShowProgress("why: " + why_.Text(*policy));
     }
     why_.Clear();
   }
 
   void Report(const input::Document& document, const engine::ManifestResult& result) {
-    if (!args_.apply.why.empty() && why_.is_choosy()) ShowWhy(document, result);
+    if (!options_.apply.why.empty() && why_.is_choosy()) ShowWhy(document, result);
     report::ResourceResults out;
     uses_.NoteKind(document.kind);
     const auto gap = validation_.AddGap(document, result, !session_.variables().unknown.empty());
     gate_.CountObject(!session_.is_unchecked() &&
-                      !(gap && args_.apply.validate >= ValidateMode::kStrict));
+                      !(gap && options_.apply.validate >= ValidateMode::kStrict));
     validation_.Add(document, result);
     bool explained = result.answer.allowed;
     arena_.Reset();
     const input::Document written = session_.Unsubstituted(document);
-    filter_.Start(document, result, args_.apply.allow_ignores || !args_.apply.baseline.empty());
+    filter_.Start(document, result,
+                  options_.apply.allow_ignores || !options_.apply.baseline.empty());
     MutationCheck mutations(document.root, result.answer, session_.types());
     for (const policy::ResultRow& row : result.answer.rows) {
       if (PolicyUses::IsAboutOthers(row)) continue;
@@ -247,7 +246,7 @@ class ApplyRun {
       refusal.place = document.LocateField("");
       out.results.push_back(std::move(refusal));
     }
-    if (args_.apply.post_renderer) namespaces_.Check(document, result);
+    if (options_.apply.post_renderer) namespaces_.Check(document, result);
     Told(mutated_.Pass(written, result.changed));
     if (result.changed) {
       secrets_.Learn(result.object);
@@ -265,17 +264,17 @@ class ApplyRun {
         }
       }
       const policy::ResultRow* broken = FailedMutation(result.answer.rows);
-      if (broken != nullptr && args_.apply.fix) {
+      if (broken != nullptr && options_.apply.fix) {
         base::Error refused(base::ErrorCode::kInvalid,
                             "the object was not changed: " + broken->policy->name + " failed");
         refused.span = document.Locate({});
         sink_.Error(refused);
-      } else if (args_.apply.fix && project::IsRendered(document.input)) {
+      } else if (options_.apply.fix && project::IsRendered(document.input)) {
         unfixed_.emplace(input::RenderedSource(document.input));
-      } else if (args_.apply.fix) {
+      } else if (options_.apply.fix) {
         if (const auto fixed = PlanFix(session_, document, result, arena_, sink_))
           Told(changes_.Add(document, fixed->object, result.answer.rows));
-      } else if (args_.apply.post_renderer) {
+      } else if (options_.apply.post_renderer) {
         Told(changes_.Add(document, WithHelmMark(result.object, document.written, arena_),
                           result.answer.rows));
       }
@@ -302,7 +301,7 @@ class ApplyRun {
   }
 
   bool LacksPolicies() const {
-    return args_.evaluation.has_policies && session_.set().policy_count() == 0;
+    return options_.evaluation.has_policies && session_.set().policy_count() == 0;
   }
 
   void Write(const input::Document& document, report::ResourceResults& out) {
@@ -333,14 +332,15 @@ class ApplyRun {
                  std::string ignored, report::ResourceResults& out) {
     const bool is_finding = report::IsFinding(outcome);
     if (outcome == Outcome::kWarn && session_.is_privileged()) sink_.Warning(PrivilegedWarning());
-    if (is_finding || writer_->Wants(outcome) || (!ignored.empty() && args_.apply.show_ignored)) {
+    if (is_finding || writer_->Wants(outcome) ||
+        (!ignored.empty() && options_.apply.show_ignored)) {
       report::Result result =
           results_.Make(document, row, outcome, session_.policies(), session_.types(),
                         is_finding && writer_->ShowsSource(row));
       result.ignored = std::move(ignored);
       if (is_finding && report::IsValidationFailure(row))
         result.policy_place = session_.PlaceOfCrd(row);
-      result.environment = args_.environment;
+      result.environment = options_.environment;
       out.results.push_back(std::move(result));
     }
     if (!is_finding) summary_.Count(outcome);  // Write counts the others
@@ -378,18 +378,17 @@ class ApplyRun {
   // --fix and --post-renderer.
   void WriteChanges() {
     base::ErrorList errors;
-    if (args_.apply.post_renderer) {
+    if (options_.apply.post_renderer) {
       stream_ = changes_.Stream(session_.resource_files(), &errors);
-    } else if (args_.apply.dry_run) {
-      input::SecretMask mask(!args_.show_secrets);
-      const std::string diff = changes_.Diff(session_.resource_files(), mask, &errors);
-      std::fwrite(diff.data(), 1, diff.size(), stdout);
-    } else if (args_.apply.fix) {
+    } else if (options_.apply.dry_run) {
+      input::SecretMask mask(!options_.show_secrets);
+      gate_.output().AddDiff(changes_.Diff(session_.resource_files(), mask, &errors));
+    } else if (options_.apply.fix) {
       errors = changes_.Write(session_.resource_files());
       const std::string counts = base::CountText(changes_.written_objects(), "object", "objects") +
                                  " changed in " +
                                  base::CountText(changes_.written_files(), "file", "files");
-      std::fprintf(stderr, "%s\n", counts.c_str());
+      sink_.console().ShowProgress(counts + "\n");
     }
     for (const base::Error& error : errors) sink_.Error(error);
     if (unfixed_.empty()) return;
@@ -409,7 +408,7 @@ class ApplyRun {
 
   // Failures that a cluster lets pass count as warnings on demand.
   Outcome Counted(const policy::ResultRow& row) const {
-    if (row.outcome != Outcome::kFail || !args_.apply.audit_warn) return row.outcome;
+    if (row.outcome != Outcome::kFail || !options_.apply.audit_warn) return row.outcome;
     const bool refuses =
         row.action == "Enforce" || row.action.find("Deny") != std::string_view::npos;
     return refuses ? Outcome::kFail : Outcome::kWarn;
@@ -417,11 +416,12 @@ class ApplyRun {
 
   // --only and --severity
   bool IsAskedFor(const policy::PolicyInfo& policy) const {
-    if (!args_.severity.empty() &&
-        report::SeverityRank(policy.severity) > report::SeverityRank(args_.severity)) {
+    if (!options_.severity.empty() &&
+        report::SeverityRank(policy.severity) > report::SeverityRank(options_.severity)) {
       return false;
     }
-    return args_.only.empty() || std::ranges::any_of(args_.only, [&](const std::string& name) {
+    return options_.only.empty() ||
+           std::ranges::any_of(options_.only, [&](const std::string& name) {
              return IsNamed(name, policy.ns, policy.name);
            });
   }
@@ -433,7 +433,7 @@ class ApplyRun {
   // A name that is written wrong must not look like a run without findings.
   void CheckOnly() {
     std::vector<std::string> names;
-    for (const std::string& only : args_.only) {
+    for (const std::string& only : options_.only) {
       bool known = false;
       names.clear();
       for (const world::PolicySource& source : session_.policies().all()) {
@@ -459,20 +459,21 @@ class ApplyRun {
   // `reason`: why most of the policies matched nothing.
   void ReportNothing(std::string reason) {
     // Helm also calls a post-renderer for a chart that renders nothing, so this is no error.
-    if (args_.apply.post_renderer && session_.resources() == 0 && sink_.errors() == 0) {
+    if (options_.apply.post_renderer && session_.resources() == 0 && sink_.errors() == 0) {
       base::Error empty(base::ErrorCode::kNotFound,
                         "the input has no manifests: nothing was checked");
       empty.hint = "check that the command before --post-renderer succeeded";
       sink_.Warning(empty);
     }
-    if (args_.allow_empty || (args_.scan.enabled && (IsPartial() || sink_.errors() != 0))) return;
+    if (options_.allow_empty || (options_.scan.enabled && (IsPartial() || sink_.errors() != 0)))
+      return;
     const bool has_policies = session_.set().policy_count() != 0;
     if (session_.is_narrowed()) {
       if (!uses_.empty() || validation_.checked_any()) return;
       sink_.Advice({base::ErrorCode::kNotFound,
                     (has_policies ? "no manifest that a policy matches has changed since "
                                   : "no manifest with a schema has changed since ") +
-                        args_.changed_since});
+                        options_.changed_since});
       return;
     }
     if (LacksPolicies()) {
@@ -495,12 +496,12 @@ class ApplyRun {
   }
 
   bool CheckedAny() const {
-    const bool validates = args_.apply.validate == ValidateMode::kStrict && !LacksPolicies();
+    const bool validates = options_.apply.validate == ValidateMode::kStrict && !LacksPolicies();
     return (validates && validation_.checked_any()) || !uses_.empty();
   }
   bool EvaluatedNothing() { return !CheckedAny() && !IsPartial(); }
 
-  const Args& args_;
+  const Options& options_;
   Gate& gate_;
   input::SecretMask& secrets_;
   report::Writer* writer_;
@@ -509,7 +510,7 @@ class ApplyRun {
   input::Diagnostics excuse_problems_;
   baseline::Excuses excuses_;
   Session session_;
-  FindingFilter filter_{session_, excuses_, args_.apply.all_violations};
+  FindingFilter filter_{session_, excuses_, options_.apply.all_violations};
   base::Arena arena_;  // for the current resource
   MutatedOutput mutated_;
   AssumedNamespaceCheck namespaces_{session_, sink_};
@@ -521,42 +522,23 @@ class ApplyRun {
   std::set<std::string> unfixed_;  // sources of rendered objects that --fix would change
   RegistryNotice registry_;
   PolicyUses uses_;
-  ValidationNotes validation_{args_.apply.validate, sink_, session_.record()};
+  ValidationNotes validation_{options_.apply.validate, sink_, session_.record()};
 };
 
 }  // namespace
 
-int RunGate(const Args& args) {
-  // A file beyond the size limit is a failed write like any other.
-  std::signal(SIGXFSZ, SIG_IGN);
-  const std::span<const Args> environments =
-      args.environments.empty() ? std::span(&args, 1) : std::span(args.environments);
-  if (!std::ranges::all_of(environments, CheckInputs)) return kExitInput;
-  const bool gives_objects = args.apply.fix || args.apply.post_renderer ||
-                             args.apply.quiet_headings || !args.output_path.empty();
-  if (gives_objects && environments.size() > 1) {
-    std::fputs(
-        "error: objects are written for one environment at a time: choose it with --environment\n",
-        stderr);
-    return kExitInput;
-  }
-  Gate gate(args);
-  if (args.ignores_environments && !args.apply.post_renderer) {
-    gate.sink().Advice({base::ErrorCode::kUnsupported,
-                        "the environments of " + args.config_file +
-                            " are not used, because the command line names the manifests; "
-                            "--environment selects their settings"});
-  }
+int RunGate(const Options& shared, std::span<const Options* const> environments, ResultSink& sink) {
+  Gate gate(shared, environments.size(), sink);
   std::deque<ApplyRun> runs;  // the writers point into their policies
-  for (const Args& environment : environments) {
-    if (!args.environments.empty()) {
-      schema::SetTargetKubernetes(environment.kubernetes != 0 ? environment.kubernetes
-                                                              : schema::kNewestKubernetes);
-      world::SetDefaultNamespace(environment.default_namespace);
+  for (const Options* environment : environments) {
+    if (!environment->environment.empty()) {
+      schema::SetTargetKubernetes(environment->kubernetes != 0 ? environment->kubernetes
+                                                               : schema::kNewestKubernetes);
+      world::SetDefaultNamespace(environment->default_namespace);
     }
-    runs.emplace_back(environment, gate).Run();
+    runs.emplace_back(*environment, gate).Run();
   }
   return gate.Finish(runs.back().stream());
 }
 
-}  // namespace portcullis::cli
+}  // namespace portcullis::pipeline

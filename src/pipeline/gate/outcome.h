@@ -1,5 +1,5 @@
-#ifndef PORTCULLIS_CLI_RUN_OUTCOME_H_
-#define PORTCULLIS_CLI_RUN_OUTCOME_H_
+#ifndef PORTCULLIS_PIPELINE_GATE_OUTCOME_H_
+#define PORTCULLIS_PIPELINE_GATE_OUTCOME_H_
 
 // From what a run came to, to its exit status and the causes of it (docs/cli.md).
 
@@ -7,10 +7,10 @@
 #include <string>
 #include <vector>
 
-#include "cli/args/args.h"
+#include "pipeline/inputs/options.h"
 #include "report/ending.h"
 
-namespace portcullis::cli {
+namespace portcullis::pipeline {
 
 inline constexpr int kExitClean = 0;
 inline constexpr int kExitFindings = 1;
@@ -37,12 +37,9 @@ struct RunOutcome {
 };
 
 // In the order of their precedence.
-std::vector<report::Cause> CausesOf(const RunOutcome& outcome, const Args& args);
-int ExitStatus(const RunOutcome& outcome, const Args& args);
-// Names the causes on standard error, and returns the exit status. With `shows_failures`, the
-// output has ended with those, so they alone need no further line.
-int Conclude(const RunOutcome& outcome, const Args& args, bool shows_failures);
+std::vector<report::Cause> CausesOf(const RunOutcome& outcome, const Options& options);
+int ExitStatus(const RunOutcome& outcome, const Options& options);
 
-}  // namespace portcullis::cli
+}  // namespace portcullis::pipeline
 
-#endif  // PORTCULLIS_CLI_RUN_OUTCOME_H_
+#endif  // PORTCULLIS_PIPELINE_GATE_OUTCOME_H_

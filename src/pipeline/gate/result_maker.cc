@@ -1,10 +1,10 @@
-#include "cli/run/result_maker.h"
+#include "pipeline/gate/result_maker.h"
 
 #include "doc/path.h"
 #include "guide/error_help.h"
 #include "guide/members.h"
 
-namespace portcullis::cli {
+namespace portcullis::pipeline {
 
 namespace {
 
@@ -59,4 +59,4 @@ const report::PolicyTexts* ResultMaker::TextsOf(const policy::PolicyInfo& policy
   return &at->second;
 }
 
-}  // namespace portcullis::cli
+}  // namespace portcullis::pipeline

@@ -1,5 +1,5 @@
-#ifndef PORTCULLIS_CLI_RUN_RESULT_MAKER_H_
-#define PORTCULLIS_CLI_RUN_RESULT_MAKER_H_
+#ifndef PORTCULLIS_PIPELINE_GATE_RESULT_MAKER_H_
+#define PORTCULLIS_PIPELINE_GATE_RESULT_MAKER_H_
 
 // From the row that a policy wrote about a resource to the result that every format is made of:
 // with the places of both members, and for formats that people read the line of source and what to
@@ -13,7 +13,7 @@
 #include "report/results.h"
 #include "world/policy_sources.h"
 
-namespace portcullis::cli {
+namespace portcullis::pipeline {
 
 class ResultMaker {
  public:
@@ -31,6 +31,6 @@ class ResultMaker {
   report::Remedies remedies_;
 };
 
-}  // namespace portcullis::cli
+}  // namespace portcullis::pipeline
 
-#endif  // PORTCULLIS_CLI_RUN_RESULT_MAKER_H_
+#endif  // PORTCULLIS_PIPELINE_GATE_RESULT_MAKER_H_

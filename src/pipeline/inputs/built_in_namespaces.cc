@@ -1,10 +1,10 @@
-#include "cli/run/built_in_namespaces.h"
+#include "pipeline/inputs/built_in_namespaces.h"
 
 #include <string_view>
 
 #include "world/builder.h"
 
-namespace portcullis::cli {
+namespace portcullis::pipeline {
 
 provider::Lookup BuiltInNamespaces::Find(std::string_view name) const {
   provider::Lookup declared = declared_->Find(name);
@@ -19,4 +19,4 @@ provider::Lookup BuiltInNamespaces::Find(std::string_view name) const {
   return assumed.found() ? assumed : declared;
 }
 
-}  // namespace portcullis::cli
+}  // namespace portcullis::pipeline

@@ -1,5 +1,5 @@
-#ifndef PORTCULLIS_CLI_RUN_BUILT_IN_NAMESPACES_H_
-#define PORTCULLIS_CLI_RUN_BUILT_IN_NAMESPACES_H_
+#ifndef PORTCULLIS_PIPELINE_INPUTS_BUILT_IN_NAMESPACES_H_
+#define PORTCULLIS_PIPELINE_INPUTS_BUILT_IN_NAMESPACES_H_
 
 // The Namespaces that the API server creates itself, and that repositories therefore rarely
 // declare. One thread.
@@ -9,7 +9,7 @@
 
 #include "provider/providers.h"
 
-namespace portcullis::cli {
+namespace portcullis::pipeline {
 
 class BuiltInNamespaces final : public provider::Namespaces {
  public:
@@ -27,6 +27,6 @@ class BuiltInNamespaces final : public provider::Namespaces {
   std::string named_;
 };
 
-}  // namespace portcullis::cli
+}  // namespace portcullis::pipeline
 
-#endif  // PORTCULLIS_CLI_RUN_BUILT_IN_NAMESPACES_H_
+#endif  // PORTCULLIS_PIPELINE_INPUTS_BUILT_IN_NAMESPACES_H_

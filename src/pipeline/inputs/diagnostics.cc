@@ -1,4 +1,4 @@
-#include "cli/run/diagnostics.h"
+#include "pipeline/inputs/diagnostics.h"
 
 #include <algorithm>
 #include <functional>
@@ -8,7 +8,7 @@
 #include "project/render/render.h"
 #include "report/expression_error.h"
 
-namespace portcullis::cli {
+namespace portcullis::pipeline {
 namespace {
 
 constexpr std::size_t kMostExamples = 8;
@@ -64,8 +64,8 @@ std::vector<std::string> DiagnosticSink::WarningExamples() const {
 }
 
 void DiagnosticSink::Print(const std::string& text) {
-  std::fflush(stdout);  // keep the order on a terminal that shows both streams
-  std::fwrite(text.data(), 1, text.size(), stream_);
+  console_.FlushResults();
+  std::fwrite(text.data(), 1, text.size(), console_.problems);
   lines_ += static_cast<std::size_t>(std::ranges::count(text, '\n'));
 }
 
@@ -74,20 +74,20 @@ bool DiagnosticSink::IsFound(const std::string& file) const {
 }
 
 void DiagnosticSink::Show(const input::Diagnostic& diagnostic, bool is_cause) {
-  if (stream_ == nullptr) return;
+  if (console_.problems == nullptr) return;
   const bool is_warning = diagnostic.severity == input::Severity::kWarning;
   if (errors_only_ && is_warning) return;
   const bool is_summarized = !details_ && IsFound(diagnostic.error.span.file);
   if (is_summarized && found_notes_.CountRepeat(diagnostic)) return;
   const input::Diagnostic printable = report::Printable(diagnostic);
   std::string text;
-  if (!details_) text = report::ExpressionErrorText(printable, color_);
+  if (!details_) text = report::ExpressionErrorText(printable, console_.color);
   if (!details_ && text.empty() && printable.error.message.starts_with("yaml: ")) {
     std::string line = input::ShownLine(diagnostic.error.span);
     if (secrets_ != nullptr) secrets_->Mask(&line);
-    text = report::SyntaxErrorText(printable, line, color_);
+    text = report::SyntaxErrorText(printable, line, console_.color);
   }
-  if (text.empty()) text = report::DiagnosticText(printable, color_);
+  if (text.empty()) text = report::DiagnosticText(printable, console_.color);
   if (is_summarized) {
     found_notes_.Add(printable, text, is_cause);
   } else if (!details_ && is_warning && IsKnown(diagnostic.error.message)) {
@@ -144,10 +144,10 @@ void DiagnosticSink::Finish(std::size_t last_lines) {
   constexpr std::size_t kFewestLines = 2;  // for what was found, whatever else there is
   const std::size_t taken = lines_ + last_lines + (untold_ == 0 ? 0 : 1);
   const std::string found =
-      found_notes_.Take(kMostLines - std::min(kMostLines - kFewestLines, taken), color_);
-  if (holds_back_ && stream_ != nullptr) {
+      found_notes_.Take(kMostLines - std::min(kMostLines - kFewestLines, taken), console_.color);
+  if (holds_back_ && console_.problems != nullptr) {
     Print(found);
-    held_.Drain(stream_);
+    held_.Drain(console_.problems);
   }
   if (untold_ != 0) {
     input::Diagnostic diagnostic;
@@ -156,7 +156,7 @@ void DiagnosticSink::Finish(std::size_t last_lines) {
         std::to_string(untold_) +
         (untold_ == 1 ? " duplicate warning hidden" : " duplicate warnings hidden") +
         " (-v lists them)";
-    Print(report::DiagnosticText(diagnostic, color_));
+    Print(report::DiagnosticText(diagnostic, console_.color));
     untold_ = 0;
   }
   if (!holds_back_ && !found.empty()) Print(found);
@@ -168,4 +168,4 @@ void DiagnosticSink::Take(const input::Diagnostics& list, std::size_t* seen) {
   }
 }
 
-}  // namespace portcullis::cli
+}  // namespace portcullis::pipeline

@@ -1,11 +1,10 @@
-#ifndef PORTCULLIS_CLI_RUN_DIAGNOSTICS_H_
-#define PORTCULLIS_CLI_RUN_DIAGNOSTICS_H_
+#ifndef PORTCULLIS_PIPELINE_INPUTS_DIAGNOSTICS_H_
+#define PORTCULLIS_PIPELINE_INPUTS_DIAGNOSTICS_H_
 
-// Where every problem of a run goes: standard error for people, the `diagnostics` of machine
+// Where every problem of a run goes: the console for people, the `diagnostics` of machine
 // formats, and the counts that decide the exit status. One thread.
 
 #include <cstddef>
-#include <cstdio>
 #include <functional>
 #include <map>
 #include <set>
@@ -14,13 +13,14 @@
 #include <vector>
 
 #include "base/error.h"
-#include "cli/run/found_notes.h"
 #include "input/document.h"
 #include "input/secrets.h"
+#include "pipeline/inputs/console.h"
+#include "pipeline/inputs/found_notes.h"
 #include "report/output.h"
 #include "report/results.h"
 
-namespace portcullis::cli {
+namespace portcullis::pipeline {
 
 // `place: message` as the last lines of a run show it.
 std::string ExampleLine(const base::Error& error, bool is_whole);
@@ -30,10 +30,10 @@ class DiagnosticSink {
   // Whether a baseline covers a problem, which may be about an object. It is asked once for each.
   using Excuse = std::function<bool(const input::Diagnostic&, const input::Document*)>;
 
-  // `writer`, `stream` and `secrets` may be null. They are borrowed.
-  DiagnosticSink(report::Writer* writer, bool color, std::FILE* stream = stderr,
+  // `writer` and `secrets` may be null. They are borrowed.
+  DiagnosticSink(report::Writer* writer, const Console& console,
                  input::SecretMask* secrets = nullptr)
-      : writer_(writer), stream_(stream), secrets_(secrets), color_(color) {}
+      : writer_(writer), console_(console), secrets_(secrets) {}
   ~DiagnosticSink() { Finish(); }
   DiagnosticSink(const DiagnosticSink&) = delete;
   DiagnosticSink& operator=(const DiagnosticSink&) = delete;
@@ -66,6 +66,7 @@ class DiagnosticSink {
     if (secrets_ != nullptr) secrets_->Forget();
     HideValuesOf(object);
   }
+  const Console& console() const { return console_; }
   // May be null.
   input::SecretMask* secrets() { return secrets_; }
 
@@ -105,9 +106,8 @@ class DiagnosticSink {
   void Print(const std::string& text);
 
   report::Writer* writer_;
-  std::FILE* stream_;
+  Console console_;
   input::SecretMask* secrets_;
-  bool color_;
   bool errors_only_ = false;
   bool details_ = false;
   bool holds_back_ = false;
@@ -131,6 +131,6 @@ class DiagnosticSink {
   std::size_t lines_ = 0;  // that were printed
 };
 
-}  // namespace portcullis::cli
+}  // namespace portcullis::pipeline
 
-#endif  // PORTCULLIS_CLI_RUN_DIAGNOSTICS_H_
+#endif  // PORTCULLIS_PIPELINE_INPUTS_DIAGNOSTICS_H_

@@ -1,4 +1,4 @@
-#include "cli/run/exception_expiry.h"
+#include "pipeline/inputs/exception_expiry.h"
 
 #include <string>
 
@@ -8,7 +8,7 @@
 #include "policy/kyverno/common/objects.h"
 #include "policy/kyverno/common/ttl.h"
 
-namespace portcullis::cli {
+namespace portcullis::pipeline {
 
 std::optional<base::Error> ExpiryWarning(const input::Document& exception, std::int64_t now_ns) {
   using policy::kyverno::MapAt;
@@ -46,4 +46,4 @@ std::optional<base::Error> ExpiryWarning(const input::Document& exception, std::
   return warning;
 }
 
-}  // namespace portcullis::cli
+}  // namespace portcullis::pipeline

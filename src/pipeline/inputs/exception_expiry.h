@@ -1,5 +1,5 @@
-#ifndef PORTCULLIS_CLI_RUN_EXCEPTION_EXPIRY_H_
-#define PORTCULLIS_CLI_RUN_EXCEPTION_EXPIRY_H_
+#ifndef PORTCULLIS_PIPELINE_INPUTS_EXCEPTION_EXPIRY_H_
+#define PORTCULLIS_PIPELINE_INPUTS_EXCEPTION_EXPIRY_H_
 
 // The warning of `check` and `scan` about a PolicyException that has expired, or will within 14
 // days. Pure.
@@ -10,10 +10,10 @@
 #include "base/error.h"
 #include "input/document.h"
 
-namespace portcullis::cli {
+namespace portcullis::pipeline {
 
 std::optional<base::Error> ExpiryWarning(const input::Document& exception, std::int64_t now_ns);
 
-}  // namespace portcullis::cli
+}  // namespace portcullis::pipeline
 
-#endif  // PORTCULLIS_CLI_RUN_EXCEPTION_EXPIRY_H_
+#endif  // PORTCULLIS_PIPELINE_INPUTS_EXCEPTION_EXPIRY_H_

@@ -1,4 +1,4 @@
-#include "cli/run/found_notes.h"
+#include "pipeline/inputs/found_notes.h"
 
 #include <algorithm>
 #include <string_view>
@@ -7,7 +7,7 @@
 #include "base/text.h"
 #include "report/output.h"
 
-namespace portcullis::cli {
+namespace portcullis::pipeline {
 namespace {
 
 using input::Severity;
@@ -162,4 +162,4 @@ std::string FoundNotes::Take(std::size_t lines, bool color) {
   return out;
 }
 
-}  // namespace portcullis::cli
+}  // namespace portcullis::pipeline

@@ -1,5 +1,5 @@
-#ifndef PORTCULLIS_CLI_RUN_FOUND_NOTES_H_
-#define PORTCULLIS_CLI_RUN_FOUND_NOTES_H_
+#ifndef PORTCULLIS_PIPELINE_INPUTS_FOUND_NOTES_H_
+#define PORTCULLIS_PIPELINE_INPUTS_FOUND_NOTES_H_
 
 // Errors and warnings about files that nobody named, but a search of folders found. A repository
 // has hundreds of them, and people read ten lines: what fits is shown as it is, of more each kind
@@ -18,7 +18,7 @@
 #include "input/document.h"
 #include "report/results.h"
 
-namespace portcullis::cli {
+namespace portcullis::pipeline {
 
 // The text without what differs from file to file: quoted words, numbers, and words that are paths
 // or names of objects.
@@ -59,6 +59,6 @@ class FoundNotes {
   std::size_t other_warnings_ = 0;
 };
 
-}  // namespace portcullis::cli
+}  // namespace portcullis::pipeline
 
-#endif  // PORTCULLIS_CLI_RUN_FOUND_NOTES_H_
+#endif  // PORTCULLIS_PIPELINE_INPUTS_FOUND_NOTES_H_

@@ -1,4 +1,4 @@
-#include "cli/run/inputs.h"
+#include "pipeline/inputs/inputs.h"
 
 #include <algorithm>
 #include <filesystem>
@@ -7,14 +7,14 @@
 
 #include "base/count_text.h"
 #include "base/join.h"
-#include "cli/run/parallel_read.h"
 #include "input/files.h"
+#include "pipeline/inputs/parallel_read.h"
 #include "report/findings.h"
 #include "schema/version_table.h"
 #include "world/lookups.h"
 #include "world/policy_notes.h"
 
-namespace portcullis::cli {
+namespace portcullis::pipeline {
 namespace {
 
 using doc::Value;
@@ -483,4 +483,4 @@ void Inputs::LoadUser(const std::string& path) {
   document.Report(problems, sink_);
 }
 
-}  // namespace portcullis::cli
+}  // namespace portcullis::pipeline

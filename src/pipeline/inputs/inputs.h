@@ -1,5 +1,5 @@
-#ifndef PORTCULLIS_CLI_RUN_INPUTS_H_
-#define PORTCULLIS_CLI_RUN_INPUTS_H_
+#ifndef PORTCULLIS_PIPELINE_INPUTS_INPUTS_H_
+#define PORTCULLIS_PIPELINE_INPUTS_INPUTS_H_
 
 // The input files of a command line on their way into a world: reads them, hands their documents to
 // a world::Builder and every problem to the sink. Keeps what is about requests and not about the
@@ -17,15 +17,15 @@
 #include <vector>
 
 #include "base/arena.h"
-#include "cli/run/built_in_namespaces.h"
-#include "cli/run/diagnostics.h"
-#include "cli/run/privileged_namespaces.h"
-#include "cli/run/test_source.h"
 #include "doc/value.h"
 #include "engine/snapshot.h"
 #include "input/document_stream.h"
 #include "lookup/blocking_runner.h"
 #include "lookup/remote_providers.h"
+#include "pipeline/inputs/built_in_namespaces.h"
+#include "pipeline/inputs/diagnostics.h"
+#include "pipeline/inputs/privileged_namespaces.h"
+#include "pipeline/inputs/test_source.h"
 #include "project/files/search.h"
 #include "project/git/revisions.h"
 #include "project/repository_reader.h"
@@ -33,7 +33,7 @@
 #include "world/builder.h"
 #include "world/secret_watch.h"
 
-namespace portcullis::cli {
+namespace portcullis::pipeline {
 
 // The whole text of one file, or of standard input for `-`, as UTF-8 without a byte order mark.
 base::Result<std::string> ReadText(const std::string& path);
@@ -192,6 +192,6 @@ class Inputs {
   testfile::UserInfo user_;
 };
 
-}  // namespace portcullis::cli
+}  // namespace portcullis::pipeline
 
-#endif  // PORTCULLIS_CLI_RUN_INPUTS_H_
+#endif  // PORTCULLIS_PIPELINE_INPUTS_INPUTS_H_

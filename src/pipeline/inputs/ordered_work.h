@@ -1,5 +1,5 @@
-#ifndef PORTCULLIS_CLI_RUN_ORDERED_WORK_H_
-#define PORTCULLIS_CLI_RUN_ORDERED_WORK_H_
+#ifndef PORTCULLIS_PIPELINE_INPUTS_ORDERED_WORK_H_
+#define PORTCULLIS_PIPELINE_INPUTS_ORDERED_WORK_H_
 
 // Jobs that several threads do at the same time, and whose results come out in the order in which
 // the jobs were given:
@@ -28,7 +28,7 @@
 #include <utility>
 #include <vector>
 
-namespace portcullis::cli {
+namespace portcullis::pipeline {
 
 template <typename Job>
 class OrderedWork {
@@ -178,6 +178,6 @@ class OrderedWork {
   bool ends_ = false;
 };
 
-}  // namespace portcullis::cli
+}  // namespace portcullis::pipeline
 
-#endif  // PORTCULLIS_CLI_RUN_ORDERED_WORK_H_
+#endif  // PORTCULLIS_PIPELINE_INPUTS_ORDERED_WORK_H_

@@ -1,11 +1,11 @@
-#include "cli/run/ordered_work.h"
+#include "pipeline/inputs/ordered_work.h"
 
 #include <gtest/gtest.h>
 
 #include <atomic>
 #include <string>
 
-namespace portcullis::cli {
+namespace portcullis::pipeline {
 namespace {
 
 struct NumberJob {
@@ -82,4 +82,4 @@ TEST(OrderedWorkTest, EndsWithoutFinish) {
 }
 
 }  // namespace
-}  // namespace portcullis::cli
+}  // namespace portcullis::pipeline

@@ -1,4 +1,4 @@
-#include "cli/run/parallel_read.h"
+#include "pipeline/inputs/parallel_read.h"
 
 #include <algorithm>
 #include <cstddef>
@@ -9,9 +9,9 @@
 #include <utility>
 #include <vector>
 
-#include "cli/run/ordered_work.h"
+#include "pipeline/inputs/ordered_work.h"
 
-namespace portcullis::cli {
+namespace portcullis::pipeline {
 namespace {
 
 constexpr std::uint64_t kBatchBytes = std::uint64_t{16} << 10;
@@ -111,4 +111,4 @@ input::Diagnostics ReadInOrder(input::DocumentStream& stream, std::size_t thread
   return pending;
 }
 
-}  // namespace portcullis::cli
+}  // namespace portcullis::pipeline

@@ -1,5 +1,5 @@
-#ifndef PORTCULLIS_CLI_RUN_PARALLEL_READ_H_
-#define PORTCULLIS_CLI_RUN_PARALLEL_READ_H_
+#ifndef PORTCULLIS_PIPELINE_INPUTS_PARALLEL_READ_H_
+#define PORTCULLIS_PIPELINE_INPUTS_PARALLEL_READ_H_
 
 // Reads many small files on several threads. Documents and diagnostics arrive in file order,
 // whatever the number of threads, and memory does not grow with the number of files.
@@ -11,7 +11,7 @@
 
 #include "input/document_stream.h"
 
-namespace portcullis::cli {
+namespace portcullis::pipeline {
 
 // Fills InputFile::types, so that a pass that wants a few kinds opens only the files with them.
 void IndexTypes(std::span<input::InputFile> files, std::size_t threads);
@@ -25,6 +25,6 @@ using TakeDocument =
 input::Diagnostics ReadInOrder(input::DocumentStream& stream, std::size_t threads,
                                const TakeDocument& take);
 
-}  // namespace portcullis::cli
+}  // namespace portcullis::pipeline
 
-#endif  // PORTCULLIS_CLI_RUN_PARALLEL_READ_H_
+#endif  // PORTCULLIS_PIPELINE_INPUTS_PARALLEL_READ_H_

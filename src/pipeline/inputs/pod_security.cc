@@ -1,7 +1,7 @@
-#include "cli/args/pod_security.h"
+#include "pipeline/inputs/pod_security.h"
 #include "schema/kubernetes_version.h"
 
-namespace portcullis::cli {
+namespace portcullis::pipeline {
 namespace {
 
 // `latest` is the version of the target.
@@ -33,15 +33,15 @@ base::Result<podsecurity::PolicyQuestion> ParsePodSecurity(std::string_view word
       .level = *level, .version = *number == podsecurity::kLatest ? LatestStandards() : *number};
 }
 
-std::optional<podsecurity::PolicyQuestion> PodSecurityOf(const Args& args) {
-  if (args.pss.empty()) {
-    if (!args.evaluation.assumes_pss || !args.policies.empty() || args.resources.empty())
+std::optional<podsecurity::PolicyQuestion> PodSecurityOf(const Options& options) {
+  if (options.pss.empty()) {
+    if (!options.evaluation.assumes_pss || !options.policies.empty() || options.resources.empty())
       return std::nullopt;
     return podsecurity::PolicyQuestion{.version = LatestStandards()};
   }
   // The word was checked when it was read.
-  const auto question = ParsePodSecurity(args.pss);
+  const auto question = ParsePodSecurity(options.pss);
   return question.ok() ? std::optional(*question) : std::nullopt;
 }
 
-}  // namespace portcullis::cli
+}  // namespace portcullis::pipeline

@@ -1,5 +1,5 @@
-#ifndef PORTCULLIS_CLI_ARGS_POD_SECURITY_H_
-#define PORTCULLIS_CLI_ARGS_POD_SECURITY_H_
+#ifndef PORTCULLIS_PIPELINE_INPUTS_POD_SECURITY_H_
+#define PORTCULLIS_PIPELINE_INPUTS_POD_SECURITY_H_
 
 // The Pod Security Standards on the command line: `--pss LEVEL[:VERSION]` beside other policies,
 // and the level baseline when manifests are to be checked and no policy is named. Pure functions.
@@ -9,17 +9,17 @@
 #include <string_view>
 
 #include "base/error.h"
-#include "cli/args/args.h"
+#include "pipeline/inputs/options.h"
 #include "podsecurity/policies.h"
 
-namespace portcullis::cli {
+namespace portcullis::pipeline {
 
 // "baseline", "restricted:v1.30", "restricted:1.30", "baseline:latest".
 base::Result<podsecurity::PolicyQuestion> ParsePodSecurity(std::string_view word);
 
 // What a run checks of them; nothing if it has policies of its own and does not ask for more.
-std::optional<podsecurity::PolicyQuestion> PodSecurityOf(const Args& args);
+std::optional<podsecurity::PolicyQuestion> PodSecurityOf(const Options& options);
 
-}  // namespace portcullis::cli
+}  // namespace portcullis::pipeline
 
-#endif  // PORTCULLIS_CLI_ARGS_POD_SECURITY_H_
+#endif  // PORTCULLIS_PIPELINE_INPUTS_POD_SECURITY_H_

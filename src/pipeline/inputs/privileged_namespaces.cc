@@ -1,4 +1,4 @@
-#include "cli/run/privileged_namespaces.h"
+#include "pipeline/inputs/privileged_namespaces.h"
 
 #include <algorithm>
 #include <string>
@@ -9,7 +9,7 @@
 #include "validation/deployment_rules.h"
 #include "world/held_objects.h"
 
-namespace portcullis::cli {
+namespace portcullis::pipeline {
 
 void PrivilegedNamespaces::Add(std::string_view file, const doc::Value& object) {
   definitions_[std::string(project::FieldAt(object, {"metadata"}).StringAt("name"))].push_back(
@@ -30,4 +30,4 @@ bool PrivilegedNamespaces::Covers(std::string_view name, std::string_view file) 
          });
 }
 
-}  // namespace portcullis::cli
+}  // namespace portcullis::pipeline

@@ -1,5 +1,5 @@
-#ifndef PORTCULLIS_CLI_RUN_PRIVILEGED_NAMESPACES_H_
-#define PORTCULLIS_CLI_RUN_PRIVILEGED_NAMESPACES_H_
+#ifndef PORTCULLIS_PIPELINE_INPUTS_PRIVILEGED_NAMESPACES_H_
+#define PORTCULLIS_PIPELINE_INPUTS_PRIVILEGED_NAMESPACES_H_
 
 // Whether a Namespace that enforces the Pod Security level `privileged` is certainly that of an
 // object. A repository may hold several clusters, and names of directories do not always tell them
@@ -14,7 +14,7 @@
 
 #include "doc/value.h"
 
-namespace portcullis::cli {
+namespace portcullis::pipeline {
 
 class PrivilegedNamespaces {
  public:
@@ -37,6 +37,6 @@ class PrivilegedNamespaces {
   std::set<std::string, std::less<>> trusted_;
 };
 
-}  // namespace portcullis::cli
+}  // namespace portcullis::pipeline
 
-#endif  // PORTCULLIS_CLI_RUN_PRIVILEGED_NAMESPACES_H_
+#endif  // PORTCULLIS_PIPELINE_INPUTS_PRIVILEGED_NAMESPACES_H_

@@ -1,5 +1,5 @@
-#ifndef PORTCULLIS_CLI_RUN_REGISTRY_NOTICE_H_
-#define PORTCULLIS_CLI_RUN_REGISTRY_NOTICE_H_
+#ifndef PORTCULLIS_PIPELINE_INPUTS_REGISTRY_NOTICE_H_
+#define PORTCULLIS_PIPELINE_INPUTS_REGISTRY_NOTICE_H_
 
 // Names `--registry` once per run if a result needed it. The results cannot say so themselves,
 // because the engine that words them has no flags. One thread.
@@ -7,10 +7,10 @@
 #include <string_view>
 
 #include "base/error.h"
-#include "cli/run/diagnostics.h"
+#include "pipeline/inputs/diagnostics.h"
 #include "provider/no_registry.h"
 
-namespace portcullis::cli {
+namespace portcullis::pipeline {
 
 class RegistryNotice {
  public:
@@ -30,6 +30,6 @@ class RegistryNotice {
   bool is_needed_ = false;
 };
 
-}  // namespace portcullis::cli
+}  // namespace portcullis::pipeline
 
-#endif  // PORTCULLIS_CLI_RUN_REGISTRY_NOTICE_H_
+#endif  // PORTCULLIS_PIPELINE_INPUTS_REGISTRY_NOTICE_H_

@@ -1,4 +1,4 @@
-#include "cli/run/schema_catalog.h"
+#include "pipeline/inputs/schema_catalog.h"
 
 #include <algorithm>
 #include <chrono>
@@ -28,7 +28,7 @@
 #include "report/findings.h"
 #include "transport/trust_store.h"
 
-namespace portcullis::cli {
+namespace portcullis::pipeline {
 namespace {
 
 using doc::Value;
@@ -49,9 +49,9 @@ using SchemaSearches = std::vector<std::unique_ptr<SchemaSearch>>;
 // Thread-safe.
 class SchemaFinder {
  public:
-  SchemaFinder(const Args& args, std::shared_ptr<transport::TrustStore> trust)
-      : locations_(args.apply.schemas),
-        cache_("schemas", args.search.cache),
+  SchemaFinder(const Options& options, std::shared_ptr<transport::TrustStore> trust)
+      : locations_(options.apply.schemas),
+        cache_("schemas", options.search.cache),
         client_(std::move(trust)) {}
 
   base::Result<void> Find(SchemaSearch& search) {
@@ -236,13 +236,13 @@ base::ErrorList Define(SchemaSearch& search, doc::ListBuilder& versions, schema:
 
 }  // namespace
 
-std::unique_ptr<const engine::Snapshot> LoadSchemas(const Args& args,
+std::unique_ptr<const engine::Snapshot> LoadSchemas(const Options& options,
                                                     const engine::Snapshot& snapshot,
                                                     input::DocumentStream& resources,
                                                     DiagnosticSink& sink) {
   constexpr std::size_t kDownloads = 8;
-  if (args.apply.schemas.empty()) return nullptr;
-  for (const std::string& location : args.apply.schemas) {
+  if (options.apply.schemas.empty()) return nullptr;
+  for (const std::string& location : options.apply.schemas) {
     const auto checked = CheckLocation(location);
     if (checked.ok()) continue;
     sink.Error({checked.error().code, "--schemas " + location + ": " + checked.error().message});
@@ -254,12 +254,12 @@ std::unique_ptr<const engine::Snapshot> LoadSchemas(const Args& args,
     return nullptr;
   }
   const auto searches = KindsWithoutSchema(*snapshot.types, resources);
-  SchemaFinder finder(args, *trust);
+  SchemaFinder finder(options, *trust);
   project::RunInParallel(searches.size(), kDownloads, [&](std::size_t i) {
     if (auto found = finder.Find(*searches[i]); !found.ok()) searches[i]->error = found.TakeError();
   });
-  if (std::ranges::count(args.apply.accept, "missing-schemas") == 0) {
-    for (std::size_t i = 0; i < args.apply.schemas.size(); ++i) {
+  if (std::ranges::count(options.apply.accept, "missing-schemas") == 0) {
+    for (std::size_t i = 0; i < options.apply.schemas.size(); ++i) {
       if (const auto checked = finder.CheckUrl(i, searches); !checked.ok())
         sink.Error(checked.error());
     }
@@ -283,8 +283,8 @@ std::unique_ptr<const engine::Snapshot> LoadSchemas(const Args& args,
   if (!failures.empty()) {
     base::Error error(base::ErrorCode::kIo,
                       "cannot load " + base::CountText(failures.size(), "schema", "schemas") +
-                          (args.verbose || failures.size() == 1 ? "" : " (-v lists them)"));
-    error.hint = args.verbose ? base::Join(failures, "\n    ") : failures.front();
+                          (options.verbose || failures.size() == 1 ? "" : " (-v lists them)"));
+    error.hint = options.verbose ? base::Join(failures, "\n    ") : failures.front();
     sink.Error(error);
   }
   if (versions.empty()) return nullptr;
@@ -293,4 +293,4 @@ std::unique_ptr<const engine::Snapshot> LoadSchemas(const Args& args,
   return out;
 }
 
-}  // namespace portcullis::cli
+}  // namespace portcullis::pipeline

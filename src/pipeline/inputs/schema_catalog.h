@@ -1,25 +1,25 @@
-#ifndef PORTCULLIS_CLI_RUN_SCHEMA_CATALOG_H_
-#define PORTCULLIS_CLI_RUN_SCHEMA_CATALOG_H_
+#ifndef PORTCULLIS_PIPELINE_INPUTS_SCHEMA_CATALOG_H_
+#define PORTCULLIS_PIPELINE_INPUTS_SCHEMA_CATALOG_H_
 
 // The schemas that `--schemas` finds for custom resources without a CRD (docs/schemas.md). They
 // say nothing about a kind's plural or scope, so only validation uses them, and policies do not.
 
 #include <memory>
 
-#include "cli/args/args.h"
-#include "cli/run/diagnostics.h"
 #include "engine/snapshot.h"
 #include "input/document_stream.h"
+#include "pipeline/inputs/diagnostics.h"
+#include "pipeline/inputs/options.h"
 
-namespace portcullis::cli {
+namespace portcullis::pipeline {
 
 // `snapshot` with the kinds that were found for the resources; null if there are none. Rewinds the
 // stream.
-std::unique_ptr<const engine::Snapshot> LoadSchemas(const Args& args,
+std::unique_ptr<const engine::Snapshot> LoadSchemas(const Options& options,
                                                     const engine::Snapshot& snapshot,
                                                     input::DocumentStream& resources,
                                                     DiagnosticSink& sink);
 
-}  // namespace portcullis::cli
+}  // namespace portcullis::pipeline
 
-#endif  // PORTCULLIS_CLI_RUN_SCHEMA_CATALOG_H_
+#endif  // PORTCULLIS_PIPELINE_INPUTS_SCHEMA_CATALOG_H_

@@ -1,10 +1,10 @@
-#include "cli/run/test_source.h"
+#include "pipeline/inputs/test_source.h"
 
 #include <utility>
 
 #include "input/files.h"
 
-namespace portcullis::cli {
+namespace portcullis::pipeline {
 namespace {
 
 // None if it cannot be found, which is told.
@@ -39,4 +39,4 @@ TestSource::TestSource(std::string path, DiagnosticSink& sink)
   readable_ = !stream_.files().empty() && stream_.diagnostics().empty();
 }
 
-}  // namespace portcullis::cli
+}  // namespace portcullis::pipeline

@@ -1,5 +1,5 @@
-#ifndef PORTCULLIS_CLI_RUN_TEST_SOURCE_H_
-#define PORTCULLIS_CLI_RUN_TEST_SOURCE_H_
+#ifndef PORTCULLIS_PIPELINE_INPUTS_TEST_SOURCE_H_
+#define PORTCULLIS_PIPELINE_INPUTS_TEST_SOURCE_H_
 
 // A file of the test command as its documents: test, values, user information, context. They may
 // lack apiVersion and kind (old forms), so they are not read as API objects are. Owns the text and
@@ -10,12 +10,12 @@
 #include <utility>
 
 #include "base/error.h"
-#include "cli/run/diagnostics.h"
 #include "doc/value.h"
 #include "input/document_stream.h"
+#include "pipeline/inputs/diagnostics.h"
 #include "testfile/test_file.h"
 
-namespace portcullis::cli {
+namespace portcullis::pipeline {
 
 class TestSource {
  public:
@@ -50,6 +50,6 @@ class TestSource {
   bool readable_ = true;
 };
 
-}  // namespace portcullis::cli
+}  // namespace portcullis::pipeline
 
-#endif  // PORTCULLIS_CLI_RUN_TEST_SOURCE_H_
+#endif  // PORTCULLIS_PIPELINE_INPUTS_TEST_SOURCE_H_

@@ -1,4 +1,4 @@
-#include "cli/run/values_input.h"
+#include "pipeline/inputs/values_input.h"
 
 #include <algorithm>
 #include <map>
@@ -8,7 +8,7 @@
 #include "policy/common/family.h"
 #include "testfile/given_variables.h"
 
-namespace portcullis::cli {
+namespace portcullis::pipeline {
 namespace {
 
 using doc::Value;
@@ -185,4 +185,4 @@ base::Result<engine::ManifestResult> ValuesInput::Evaluate(
   return engine::EvaluateManifest(snapshot, document.root, old_object, arena, options);
 }
 
-}  // namespace portcullis::cli
+}  // namespace portcullis::pipeline

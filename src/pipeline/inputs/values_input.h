@@ -1,5 +1,5 @@
-#ifndef PORTCULLIS_CLI_RUN_VALUES_INPUT_H_
-#define PORTCULLIS_CLI_RUN_VALUES_INPUT_H_
+#ifndef PORTCULLIS_PIPELINE_INPUTS_VALUES_INPUT_H_
+#define PORTCULLIS_PIPELINE_INPUTS_VALUES_INPUT_H_
 
 // What a Values file says about a run (docs/spec/cli-and-server.md 2.5): namespaces, subresources,
 // and the operation of requests, which may differ by policy and resource. One thread.
@@ -12,15 +12,15 @@
 #include <vector>
 
 #include "base/arena.h"
-#include "cli/run/diagnostics.h"
-#include "cli/run/test_source.h"
 #include "engine/manifest.h"
 #include "engine/snapshot.h"
 #include "input/document.h"
+#include "pipeline/inputs/diagnostics.h"
+#include "pipeline/inputs/test_source.h"
 #include "testfile/test_file.h"
 #include "world/builder.h"
 
-namespace portcullis::cli {
+namespace portcullis::pipeline {
 
 class ValuesInput {
  public:
@@ -64,6 +64,6 @@ class ValuesInput {
   std::set<std::string, std::less<>> unmet_;  // names of a values file
 };
 
-}  // namespace portcullis::cli
+}  // namespace portcullis::pipeline
 
-#endif  // PORTCULLIS_CLI_RUN_VALUES_INPUT_H_
+#endif  // PORTCULLIS_PIPELINE_INPUTS_VALUES_INPUT_H_

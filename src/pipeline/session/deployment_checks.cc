@@ -1,4 +1,4 @@
-#include "cli/run/deployment_checks.h"
+#include "pipeline/session/deployment_checks.h"
 
 #include <algorithm>
 #include <string>
@@ -8,7 +8,7 @@
 #include "validation/builtin/older_versions.h"
 #include "validation/deployment_rules.h"
 
-namespace portcullis::cli {
+namespace portcullis::pipeline {
 namespace {
 
 using validation::Node;
@@ -123,10 +123,10 @@ void CheckBuiltInKind(const Deployment& deployment, const schema::Kind& kind, co
 
 }  // namespace
 
-bool IsServerSide(const Args& args, const input::Document& document,
+bool IsServerSide(const Options& options, const input::Document& document,
                   project::RepositoryReader& reader) {
-  if (args.apply.server_side) return true;
-  if (args.apply.validate < ValidateMode::kStrict) return false;
+  if (options.apply.server_side) return true;
+  if (options.apply.validate < ValidateMode::kStrict) return false;
   const schema::Kind* kind = schema::TypeTable::Builtin().FindKindOf(document.root);
   if (kind == nullptr || kind->schema == nullptr) return false;
   // Asking about Flux reads the whole repository, so ask only if the answer matters.
@@ -177,4 +177,4 @@ void ExcusePrivileged(engine::ManifestResult& result, base::Arena& arena) {
   answer.allowed = true;
 }
 
-}  // namespace portcullis::cli
+}  // namespace portcullis::pipeline

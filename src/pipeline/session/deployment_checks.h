@@ -1,5 +1,5 @@
-#ifndef PORTCULLIS_CLI_RUN_DEPLOYMENT_CHECKS_H_
-#define PORTCULLIS_CLI_RUN_DEPLOYMENT_CHECKS_H_
+#ifndef PORTCULLIS_PIPELINE_SESSION_DEPLOYMENT_CHECKS_H_
+#define PORTCULLIS_PIPELINE_SESSION_DEPLOYMENT_CHECKS_H_
 
 // What the target cluster would say about a manifest beyond the rules of its kind: whether it
 // serves the API, what the object's Namespace enforces, and what server-side apply rejects.
@@ -9,17 +9,17 @@
 #include <vector>
 
 #include "base/arena.h"
-#include "cli/args/args.h"
 #include "engine/manifest.h"
 #include "input/document.h"
+#include "pipeline/inputs/options.h"
 #include "project/repository_reader.h"
 #include "provider/providers.h"
 
-namespace portcullis::cli {
+namespace portcullis::pipeline {
 
 // Whether to apply the rules of server-side apply: on request, and where validation counts also to
 // what Flux deploys, or Argo CD with that option. For the thread that owns `reader`.
-bool IsServerSide(const Args& args, const input::Document& document,
+bool IsServerSide(const Options& options, const input::Document& document,
                   project::RepositoryReader& reader);
 
 struct Deployment {
@@ -43,6 +43,6 @@ std::string_view PrivilegedNamespaceOf(const Deployment& deployment,
 // failures into warnings.
 void ExcusePrivileged(engine::ManifestResult& result, base::Arena& arena);
 
-}  // namespace portcullis::cli
+}  // namespace portcullis::pipeline
 
-#endif  // PORTCULLIS_CLI_RUN_DEPLOYMENT_CHECKS_H_
+#endif  // PORTCULLIS_PIPELINE_SESSION_DEPLOYMENT_CHECKS_H_

@@ -1,4 +1,4 @@
-#include "cli/run/explain_tree.h"
+#include "pipeline/session/explain_tree.h"
 
 #include <algorithm>
 
@@ -9,7 +9,7 @@
 #include "json/json.h"
 #include "report/output.h"
 
-namespace portcullis::cli {
+namespace portcullis::pipeline {
 namespace {
 
 using cel::Expr;
@@ -214,4 +214,4 @@ std::string RenderTree(const ExplainNode& root, std::size_t indent) {
   return out;
 }
 
-}  // namespace portcullis::cli
+}  // namespace portcullis::pipeline

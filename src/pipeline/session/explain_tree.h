@@ -1,5 +1,5 @@
-#ifndef PORTCULLIS_CLI_RUN_EXPLAIN_TREE_H_
-#define PORTCULLIS_CLI_RUN_EXPLAIN_TREE_H_
+#ifndef PORTCULLIS_PIPELINE_SESSION_EXPLAIN_TREE_H_
+#define PORTCULLIS_PIPELINE_SESSION_EXPLAIN_TREE_H_
 
 // The tree of one evaluated expression: what was written, and the value that each part had.
 // Value types.
@@ -10,7 +10,7 @@
 #include "cel/eval/evaluator.h"
 #include "cel/syntax/ast.h"
 
-namespace portcullis::cli {
+namespace portcullis::pipeline {
 
 struct ExplainNode {
   std::string text;   // CEL, on one line
@@ -27,6 +27,6 @@ std::string RenderTree(const ExplainNode& root, std::size_t indent);
 // The text of a value for people, shortened to `max` bytes.
 std::string ValueText(const doc::Value& value, std::size_t max);
 
-}  // namespace portcullis::cli
+}  // namespace portcullis::pipeline
 
-#endif  // PORTCULLIS_CLI_RUN_EXPLAIN_TREE_H_
+#endif  // PORTCULLIS_PIPELINE_SESSION_EXPLAIN_TREE_H_

@@ -1,4 +1,4 @@
-#include "cli/run/explainer.h"
+#include "pipeline/session/explainer.h"
 
 #include <algorithm>
 
@@ -6,7 +6,7 @@
 #include "json/json.h"
 #include "world/policy_notes.h"
 
-namespace portcullis::cli {
+namespace portcullis::pipeline {
 
 using doc::Value;
 
@@ -328,4 +328,4 @@ Value Explainer::Data(const policy::PolicyInfo& policy, base::Arena& arena) cons
   return out.Build(arena);
 }
 
-}  // namespace portcullis::cli
+}  // namespace portcullis::pipeline

@@ -1,5 +1,5 @@
-#ifndef PORTCULLIS_CLI_RUN_EXPLAINER_H_
-#define PORTCULLIS_CLI_RUN_EXPLAINER_H_
+#ifndef PORTCULLIS_PIPELINE_SESSION_EXPLAINER_H_
+#define PORTCULLIS_PIPELINE_SESSION_EXPLAINER_H_
 
 // What decided about a resource: of policies that are about it each expression with the value of
 // every part, of the others the constraint that it does not meet.
@@ -20,14 +20,14 @@
 #include <utility>
 #include <vector>
 
-#include "cli/run/explain_tree.h"
-#include "cli/run/session.h"
 #include "engine/manifest.h"
 #include "input/secrets.h"
+#include "pipeline/session/explain_tree.h"
+#include "pipeline/session/session.h"
 #include "policy/common/context.h"
 #include "report/output.h"
 
-namespace portcullis::cli {
+namespace portcullis::pipeline {
 
 class Explainer final : public policy::ExpressionObserver, public policy::SilenceObserver {
  public:
@@ -104,6 +104,6 @@ class Explainer final : public policy::ExpressionObserver, public policy::Silenc
   std::map<std::string, std::map<std::string, Reason>> silences_;
 };
 
-}  // namespace portcullis::cli
+}  // namespace portcullis::pipeline
 
-#endif  // PORTCULLIS_CLI_RUN_EXPLAINER_H_
+#endif  // PORTCULLIS_PIPELINE_SESSION_EXPLAINER_H_

@@ -1,15 +1,15 @@
-#include "cli/run/graph_findings.h"
+#include "pipeline/session/graph_findings.h"
 
 #include <algorithm>
 #include <utility>
 #include <vector>
 
-#include "cli/run/validation_results.h"
 #include "json/json.h"
+#include "pipeline/session/validation_results.h"
 #include "report/findings.h"
 #include "report/validation_errors.h"
 
-namespace portcullis::cli {
+namespace portcullis::pipeline {
 
 void FailMissingPaths(project::RepositoryReader& reader, const input::Document& document,
                       engine::ManifestResult& result, base::Arena& arena) {
@@ -54,4 +54,4 @@ void PointToSources(project::RepositoryReader& reader, const input::Document& do
   }
 }
 
-}  // namespace portcullis::cli
+}  // namespace portcullis::pipeline

@@ -1,5 +1,5 @@
-#ifndef PORTCULLIS_CLI_RUN_GRAPH_FINDINGS_H_
-#define PORTCULLIS_CLI_RUN_GRAPH_FINDINGS_H_
+#ifndef PORTCULLIS_PIPELINE_SESSION_GRAPH_FINDINGS_H_
+#define PORTCULLIS_PIPELINE_SESSION_GRAPH_FINDINGS_H_
 
 // What the graph of a repository adds to the results of an object. One thread.
 
@@ -9,7 +9,7 @@
 #include "project/repository_reader.h"
 #include "report/results.h"
 
-namespace portcullis::cli {
+namespace portcullis::pipeline {
 
 // Fails a release for each of its paths that this repository does not have.
 void FailMissingPaths(project::RepositoryReader& reader, const input::Document& document,
@@ -23,6 +23,6 @@ bool HasLostPath(project::RepositoryReader& reader, const input::Document& docum
 void PointToSources(project::RepositoryReader& reader, const input::Document& document,
                     report::ResourceResults& out);
 
-}  // namespace portcullis::cli
+}  // namespace portcullis::pipeline
 
-#endif  // PORTCULLIS_CLI_RUN_GRAPH_FINDINGS_H_
+#endif  // PORTCULLIS_PIPELINE_SESSION_GRAPH_FINDINGS_H_

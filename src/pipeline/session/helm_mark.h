@@ -1,5 +1,5 @@
-#ifndef PORTCULLIS_CLI_RUN_HELM_MARK_H_
-#define PORTCULLIS_CLI_RUN_HELM_MARK_H_
+#ifndef PORTCULLIS_PIPELINE_SESSION_HELM_MARK_H_
+#define PORTCULLIS_PIPELINE_SESSION_HELM_MARK_H_
 
 // Helm 4 annotates each object for a post-renderer, and removes the annotation afterwards. No
 // cluster sees it, so policies must not, but Helm needs it back. Pure.
@@ -11,7 +11,7 @@
 #include "doc/path.h"
 #include "doc/value.h"
 
-namespace portcullis::cli {
+namespace portcullis::pipeline {
 
 inline constexpr std::string_view kHelmMark = "postrenderer.helm.sh/postrender-filename";
 
@@ -35,6 +35,6 @@ inline doc::Value WithHelmMark(const doc::Value& object, const doc::Value& writt
                                        doc::WithEntry(arena, *annotations, kHelmMark, *mark)));
 }
 
-}  // namespace portcullis::cli
+}  // namespace portcullis::pipeline
 
-#endif  // PORTCULLIS_CLI_RUN_HELM_MARK_H_
+#endif  // PORTCULLIS_PIPELINE_SESSION_HELM_MARK_H_

@@ -1,4 +1,4 @@
-#include "cli/run/policy_uses.h"
+#include "pipeline/session/policy_uses.h"
 
 #include <algorithm>
 #include <tuple>
@@ -10,7 +10,7 @@
 #include "base/arena.h"
 #include "world/policy_notes.h"
 
-namespace portcullis::cli {
+namespace portcullis::pipeline {
 
 void PolicyUses::Note(const policy::ResultRow& row, const input::SecretMask& secrets) {
   policies_.insert(row.policy);
@@ -291,4 +291,4 @@ std::string PolicyUses::WarnUnused(const engine::PolicySet& set, world::PolicySo
   return commonest->first + " (" + std::to_string(commonest->second) + " policies)";
 }
 
-}  // namespace portcullis::cli
+}  // namespace portcullis::pipeline

@@ -1,5 +1,5 @@
-#ifndef PORTCULLIS_CLI_RUN_POLICY_USES_H_
-#define PORTCULLIS_CLI_RUN_POLICY_USES_H_
+#ifndef PORTCULLIS_PIPELINE_SESSION_POLICY_USES_H_
+#define PORTCULLIS_PIPELINE_SESSION_POLICY_USES_H_
 
 // Which policies and exceptions a run had a use for, and warnings about the others: nothing that a
 // user wrote comes to nothing in silence. One thread.
@@ -12,14 +12,14 @@
 #include <utility>
 #include <vector>
 
-#include "cli/run/diagnostics.h"
 #include "engine/policy_set.h"
 #include "input/secrets.h"
+#include "pipeline/inputs/diagnostics.h"
 #include "policy/common/context.h"
 #include "policy/common/verdict.h"
 #include "world/policy_sources.h"
 
-namespace portcullis::cli {
+namespace portcullis::pipeline {
 
 class PolicyUses final : public policy::SilenceObserver {
  public:
@@ -99,6 +99,6 @@ class PolicyUses final : public policy::SilenceObserver {
   std::set<std::string, std::less<>> requests_;  // resource and operation
 };
 
-}  // namespace portcullis::cli
+}  // namespace portcullis::pipeline
 
-#endif  // PORTCULLIS_CLI_RUN_POLICY_USES_H_
+#endif  // PORTCULLIS_PIPELINE_SESSION_POLICY_USES_H_

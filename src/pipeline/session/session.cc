@@ -1,27 +1,25 @@
-#include "cli/run/session.h"
+#include "pipeline/session/session.h"
 
-#include <unistd.h>
 #include <algorithm>
 #include <chrono>
 #include <cstddef>
-#include <cstdio>
 #include <deque>
 #include <utility>
 
-#include "cli/args/pod_security.h"
-#include "cli/run/deployment_checks.h"
-#include "cli/run/graph_findings.h"
-#include "cli/run/helm_mark.h"
-#include "cli/run/ordered_work.h"
-#include "cli/run/parallel_read.h"
-#include "cli/run/schema_catalog.h"
-#include "cli/run/validation_results.h"
-#include "cli/scan/cluster_kinds.h"
-#include "cli/scan/live_cluster.h"
 #include "lookup/outages.h"
+#include "pipeline/cluster/cluster_kinds.h"
+#include "pipeline/cluster/live_cluster.h"
+#include "pipeline/inputs/ordered_work.h"
+#include "pipeline/inputs/parallel_read.h"
+#include "pipeline/inputs/pod_security.h"
+#include "pipeline/inputs/schema_catalog.h"
+#include "pipeline/session/deployment_checks.h"
+#include "pipeline/session/graph_findings.h"
+#include "pipeline/session/helm_mark.h"
+#include "pipeline/session/validation_results.h"
 #include "world/object_checks.h"
 
-namespace portcullis::cli {
+namespace portcullis::pipeline {
 namespace {
 
 using doc::Value;
@@ -29,55 +27,55 @@ using doc::Value;
 // The line on a terminal that says how far a long run is.
 class Progress {
  public:
-  Progress() : on_(isatty(STDERR_FILENO) == 1 && isatty(STDOUT_FILENO) == 0) {}
+  explicit Progress(const Console& console) : console_(console) {}
   ~Progress() {
-    if (shown_) std::fputs("\r\x1b[K", stderr);
+    if (shown_) console_.ShowProgress("\r\x1b[K");
   }
   Progress(const Progress&) = delete;
   Progress& operator=(const Progress&) = delete;
 
   void Step(std::size_t count) {
-    if (!on_ || count % 64 != 0) return;
+    if (!console_.shows_counter || count % 64 != 0) return;
     const auto now = std::chrono::steady_clock::now();
     if (now - last_ < std::chrono::milliseconds(shown_ ? 200 : 1000)) return;
     last_ = now;
     shown_ = true;
-    std::fprintf(stderr, "\r%zu resources", count);
+    console_.ShowProgress("\r" + std::to_string(count) + " resources");
   }
 
  private:
-  bool on_;
+  const Console& console_;
   bool shown_ = false;
   std::chrono::steady_clock::time_point last_ = std::chrono::steady_clock::now();
 };
 
-world::Options OptionsOf(const Args& args) {
+world::Options WorldOptionsOf(const Options& options) {
   using Answer = provider::AuthorizationDecision::Answer;
   world::Options out;
-  if (args.evaluation.unread_hint != nullptr) out.unread_hint = args.evaluation.unread_hint;
-  out.unbound_deny = !args.evaluation.needs_bindings && !args.scan.cluster_policies;
-  out.exceptions_within_resources = args.exceptions_within_resources;
-  const ScanArgs& scan = args.scan;
+  if (options.evaluation.unread_hint != nullptr) out.unread_hint = options.evaluation.unread_hint;
+  out.unbound_deny = !options.evaluation.needs_bindings && !options.scan.cluster_policies;
+  out.exceptions_within_resources = options.exceptions_within_resources;
+  const ScanOptions& scan = options.scan;
   const bool sees_all = scan.enabled && scan.namespaces.empty() && scan.names.empty() &&
                         scan.selector.empty() && !scan.cluster_scoped_only;
-  out.exceptions = {args.serve.exception_namespaces, args.serve.self_service_exceptions,
-                    /*weighs=*/sees_all && args.evaluation.weighs_exceptions};
-  out.validates_crds = args.evaluation.judges_documents;
-  out.clock = std::make_shared<provider::FixedClock>(RunTime(args));
-  if (!args.authorizer.empty()) {
-    out.authorizer = args.authorizer == "allow"  ? Answer::kAllow
-                     : args.authorizer == "deny" ? Answer::kDeny
-                                                 : Answer::kNoOpinion;
+  out.exceptions = {options.exception_namespaces, options.self_service_exceptions,
+                    /*weighs=*/sees_all && options.evaluation.weighs_exceptions};
+  out.validates_crds = options.evaluation.judges_documents;
+  out.clock = std::make_shared<provider::FixedClock>(RunTime(options));
+  if (!options.authorizer.empty()) {
+    out.authorizer = options.authorizer == "allow"  ? Answer::kAllow
+                     : options.authorizer == "deny" ? Answer::kDeny
+                                                    : Answer::kNoOpinion;
   }
   return out;
 }
 
 // Who fails on remote charts asks for whole ones.
-project::SearchOptions SearchOf(const Args& args, bool reads_as_version_2) {
-  project::SearchOptions search = args.search;
-  search.whole_charts = std::ranges::count(args.apply.fail_on, "remote-charts") != 0;
+project::SearchOptions SearchOf(const Options& options, bool reads_as_version_2) {
+  project::SearchOptions search = options.search;
+  search.whole_charts = std::ranges::count(options.apply.fail_on, "remote-charts") != 0;
   search.reads_as_version_2 = reads_as_version_2;
-  search.fails_invalid = args.apply.validate == ValidateMode::kStrict;
+  search.fails_invalid = options.apply.validate == ValidateMode::kStrict;
   return search;
 }
 
@@ -122,59 +120,59 @@ std::vector<std::string> Concat(const std::vector<std::string>& a,
 }
 
 // Files of tools are no objects under test, and usually exceptions are none.
-bool IsUnderTest(const input::Document& document, const Args& args) {
+bool IsUnderTest(const input::Document& document, const Options& options) {
   return document.role != input::DocumentRole::kToolConfig &&
-         (document.role != input::DocumentRole::kException || args.evaluation.judges_documents);
+         (document.role != input::DocumentRole::kException || options.evaluation.judges_documents);
 }
 
 }  // namespace
 
-Session::Session(const Args& args, DiagnosticSink& sink, bool reads_as_version_2)
-    : args_(args),
+Session::Session(const Options& options, DiagnosticSink& sink, bool reads_as_version_2)
+    : options_(options),
       sink_(sink),
-      inputs_(OptionsOf(args), sink, SearchOf(args, reads_as_version_2)) {}
+      inputs_(WorldOptionsOf(options), sink, SearchOf(options, reads_as_version_2)) {}
 
 void Session::Load() {
-  const std::vector<ClusterCrd> crds = ReadClusterKinds(args_, sink_);
-  inputs_.PassOver({args_.config_file, args_.apply.baseline});
-  inputs_.UseRegistry(args_.registry);
-  inputs_.AddPolicies(Concat(args_.policies, args_.exceptions));
-  inputs_.AddCrds(args_.crds);
-  inputs_.AddNamespaces(args_.namespaces);
-  inputs_.AddObjects(args_.params);
-  inputs_.AddContexts(args_.context_files);
-  inputs_.AddObjects(args_.targets);
-  inputs_.LoadUser(args_.userinfo);
-  if (!args_.values_file.empty()) values_.LoadFile(args_.values_file, sink_);
-  values_.Set(args_.set_values, sink_);
+  const std::vector<ClusterCrd> crds = ReadClusterKinds(options_, sink_);
+  inputs_.PassOver({options_.config_file, options_.apply.baseline});
+  inputs_.UseRegistry(options_.registry);
+  inputs_.AddPolicies(Concat(options_.policies, options_.exceptions));
+  inputs_.AddCrds(options_.crds);
+  inputs_.AddNamespaces(options_.namespaces);
+  inputs_.AddObjects(options_.params);
+  inputs_.AddContexts(options_.context_files);
+  inputs_.AddObjects(options_.targets);
+  inputs_.LoadUser(options_.userinfo);
+  if (!options_.values_file.empty()) values_.LoadFile(options_.values_file, sink_);
+  values_.Set(options_.set_values, sink_);
   values_.Fill(inputs_.builder(), false);
-  std::vector<std::string> paths = args_.resources;
-  if (paths.empty() && args_.operation == "DELETE" && !args_.old_file.empty())
-    paths.push_back(args_.old_file);
+  std::vector<std::string> paths = options_.resources;
+  if (paths.empty() && options_.operation == "DELETE" && !options_.old_file.empty())
+    paths.push_back(options_.old_file);
   LoadResources(paths, crds);
   for (const auto& [form, files] :
-       {std::pair{policy::DocumentForm::kAny, &args_.payloads},
-        std::pair{policy::DocumentForm::kHttpRequest, &args_.http_payloads},
-        std::pair{policy::DocumentForm::kEnvoyRequest, &args_.envoy_payloads}}) {
+       {std::pair{policy::DocumentForm::kAny, &options_.payloads},
+        std::pair{policy::DocumentForm::kHttpRequest, &options_.http_payloads},
+        std::pair{policy::DocumentForm::kEnvoyRequest, &options_.envoy_payloads}}) {
     if (files->empty()) continue;
     payloads_[form].Read(*files);
     std::size_t seen = 0;
     sink_.Take(payloads_[form].diagnostics(), &seen);
   }
-  if (!args_.changed_since.empty()) NarrowToChanges();
-  if (args_.scan.enabled) cluster_ = LiveCluster::Connect(args_, sink_);
+  if (!options_.changed_since.empty()) NarrowToChanges();
+  if (options_.scan.enabled) cluster_ = LiveCluster::Connect(options_, sink_);
   // The cluster decides the version of the standards.
-  if (const auto standard = PodSecurityOf(args_)) {
+  if (const auto standard = PodSecurityOf(options_)) {
     inputs_.AddPolicyText(podsecurity::PolicyText(*standard));
   }
   snapshot_ = cluster_ != nullptr ? cluster_->Load(inputs_) : inputs_.Build();
-  catalog_ = LoadSchemas(args_, *snapshot_, *stream_, sink_);
+  catalog_ = LoadSchemas(options_, *snapshot_, *stream_, sink_);
   if (changed_ && HasChangedLookUps()) changed_.reset();
   if (changed_) redeployed_ = inputs_.reader().AddIncludedFiles(*changed_);
   values_.WarnUnknownPolicies(set(), sink_);
-  inputs_.LoadOldObjects(args_.old_file);
-  if (!args_.old_file.empty() && args_.values_file.empty() && args_.operation == "CREATE" &&
-      !args_.evaluation.old_means_update) {
+  inputs_.LoadOldObjects(options_.old_file);
+  if (!options_.old_file.empty() && options_.values_file.empty() &&
+      options_.operation == "CREATE" && !options_.evaluation.old_means_update) {
     base::Error unused(base::ErrorCode::kInvalid, "--old: a CREATE has no old object");
     unused.hint = "pass --operation UPDATE";
     sink_.Warning(unused);
@@ -183,16 +181,16 @@ void Session::Load() {
 
 // What was given beside the resources decides about all of them: when it has changed, all count.
 void Session::NarrowToChanges() {
-  auto changed = project::ChangedFiles::Since(args_.changed_since, ".");
+  auto changed = project::ChangedFiles::Since(options_.changed_since, ".");
   if (!changed.ok()) {
     sink_.Error(changed.error());
     return;
   }
-  std::vector<std::string> others = {args_.values_file, args_.userinfo, args_.old_file,
-                                     args_.apply.baseline, args_.config_file};
+  std::vector<std::string> others = {options_.values_file, options_.userinfo, options_.old_file,
+                                     options_.apply.baseline, options_.config_file};
   // Also files that were removed from these folders.
-  others.insert(others.end(), args_.policies.begin(), args_.policies.end());
-  others.insert(others.end(), args_.exceptions.begin(), args_.exceptions.end());
+  others.insert(others.end(), options_.policies.begin(), options_.policies.end());
+  others.insert(others.end(), options_.exceptions.begin(), options_.exceptions.end());
   const bool has_changed =
       inputs_.HasChanged(*changed) || std::ranges::any_of(others, [&](const std::string& path) {
         return !path.empty() && path != "-" && changed->Contains(path);
@@ -223,7 +221,7 @@ bool Session::HasChangedLookUps() {
   stream_->Rewind();
   if (found) return true;
   // What policies do not find any more has changed, too.
-  for (const project::ChangedFiles::OldFile& old : changed_->Before(args_.resources)) {
+  for (const project::ChangedFiles::OldFile& old : changed_->Before(options_.resources)) {
     input::DocumentStream before({input::TextInput(old.path, old.text)});
     for (input::Document document; before.Next(&document);) {
       if (IsLookedUp(document)) return true;
@@ -244,7 +242,7 @@ bool Session::IsChosen(std::string_view file) {
 
 void Session::EvaluateAll(const Take& take, policy::ExpressionObserver* observer,
                           policy::SilenceObserver* silences) {
-  if (args_.scan.enabled) return EvaluateCluster(take, observer, silences);
+  if (options_.scan.enabled) return EvaluateCluster(take, observer, silences);
   inputs_.ExpectImages(*stream_);
   // Who watches expressions learns of one resource after the other, and asks for itself.
   const bool is_watched = observer != nullptr;
@@ -259,7 +257,7 @@ void Session::EvaluateAll(const Take& take, policy::ExpressionObserver* observer
     const Value old_object = OldObject(visit.document, visit.problems);
     worker.secrets.Learn(old_object);
     options.validate = validate_mode() != ValidateMode::kOff;
-    if (args_.evaluation.old_means_update && old_object.is_map()) {
+    if (options_.evaluation.old_means_update && old_object.is_map()) {
       options.facts.operation = match::Operation::kUpdate;
     }
     options.providers = &worker.outlook.providers();
@@ -302,8 +300,8 @@ void Session::EvaluateAll(const Take& take, policy::ExpressionObserver* observer
     any_rows_ = any_rows_ || !visit.result->answer.rows.empty();
     take(visit.document, *visit.result);
   };
-  ForEachResource(is_watched ? 1 : ThreadCount(args_), evaluate, tell,
-                  args_.evaluation.checks_rivals);
+  ForEachResource(is_watched ? 1 : ThreadCount(options_), evaluate, tell,
+                  options_.evaluation.checks_rivals);
   ReportRepairable();
   EvaluatePayloads(take, observer);
 }
@@ -332,7 +330,7 @@ void Session::MakeRequests(const TakeRequest& take) {
 void Session::ForEachResource(std::size_t threads, const Work& work,
                               const std::function<void(Visit&)>& tell, bool checks_rivals) {
   constexpr std::size_t kAlone = 16;  // fewer are not worth a thread
-  Progress progress;
+  Progress progress(sink_.console());
   const project::ChangedFiles* changed = changed_ ? &*changed_ : nullptr;
   const bool hides = sink_.secrets() != nullptr && sink_.secrets()->is_on();
   std::deque<Worker> workers;
@@ -377,12 +375,12 @@ void Session::ForEachResource(std::size_t threads, const Work& work,
     std::vector<project::Substituted> variants =
         inputs_.reader().Variants(document, *variable_memory);
     if (variants.empty()) {
-      variants.emplace_back().object = args_.apply.post_renderer
+      variants.emplace_back().object = options_.apply.post_renderer
                                            ? WithoutHelmMark(document.root, *variable_memory)
                                            : document.root;
     }
-    if (IsUnderTest(document, args_)) values_.Meet(document.name());
-    const bool is_server_side = IsServerSide(args_, document, inputs_.reader());
+    if (IsUnderTest(document, options_)) values_.Meet(document.name());
+    const bool is_server_side = IsServerSide(options_, document, inputs_.reader());
     for (project::Substituted& variant : variants) {
       const auto has_changed = [&](const std::string& file) { return changed->Contains(file); };
       // A changed release does not affect the variants that other releases deploy.
@@ -390,7 +388,7 @@ void Session::ForEachResource(std::size_t threads, const Work& work,
                                      !variant.scope->files.empty() &&
                                      !project::IsRendered(document.file) &&
                                      redeployed_.contains(project::SourcePath(document.file));
-      if (IsUnderTest(document, args_) && (follows_its_scope || !IsChosen(document.file)) &&
+      if (IsUnderTest(document, options_) && (follows_its_scope || !IsChosen(document.file)) &&
           !HasLostPath(inputs_.reader(), document, *changed) &&
           (variant.scope == nullptr || std::ranges::none_of(variant.scope->files, has_changed))) {
         // An unchanged release still decides how the changed files deploy.
@@ -417,10 +415,10 @@ void Session::ForEachResource(std::size_t threads, const Work& work,
   inputs_.TakeProblems(problems, changed);
   inputs_.TakeProblems(last, changed);
   // A hook that looks at three files has no word for the three hundred others.
-  if (changed == nullptr || args_.verbose ||
-      ((args_.strict || !args_.apply.fail_on.empty()) &&
+  if (changed == nullptr || options_.verbose ||
+      ((options_.strict || !options_.apply.fail_on.empty()) &&
        record().Count(project::InputState::kUnchecked) != 0))
-    inputs_.ReportFound(args_.verbose, args_.evaluation.has_policies);
+    inputs_.ReportFound(options_.verbose, options_.evaluation.has_policies);
   values_.WarnUnmetResources(sink_);
 }
 
@@ -440,10 +438,10 @@ bool Session::Check(Visit& visit, Worker& worker) const {
   visit.repairer.clear();
   visit.others.clear();
   ChooseSchemas(visit);
-  visit.is_usable = IsUnderTest(visit.document, args_) &&
+  visit.is_usable = IsUnderTest(visit.document, options_) &&
                     world::CheckObject(visit.document, *visit.schemas, visit.problems);
   // The standards look at whatever lies in a repository, fragments of Pods among it.
-  if (visit.is_usable && PodSecurityOf(args_)) {
+  if (visit.is_usable && PodSecurityOf(options_)) {
     world::CheckPodMembers(visit.document, types(), visit.problems);
   }
   if (visit.is_usable) worker.outlook.From(visit.document);
@@ -486,14 +484,14 @@ void Session::Record(const Visit& visit) {
       AddGap(visit, {project::Gap::kRelease, "conversion:" + policy->name, warning.message});
     }
   }
-  if (!visit.result && IsUnderTest(visit.document, args_)) ++rejected_objects_;
+  if (!visit.result && IsUnderTest(visit.document, options_)) ++rejected_objects_;
   if (visit.is_excused) {
     inputs_.RecordResource(visit.document, InputState::kUnchecked,
                            "invalid, as the baseline records");
   } else if (visit.document.role == input::DocumentRole::kException && !visit.is_usable) {
     inputs_.RecordResource(
         visit.document,
-        args_.exceptions_within_resources ? InputState::kPolicy : InputState::kSkipped,
+        options_.exceptions_within_resources ? InputState::kPolicy : InputState::kSkipped,
         "PolicyException among the resources");
   } else if (!visit.repairer.empty()) {
     inputs_.RecordResource(visit.document, InputState::kUnchecked,
@@ -519,8 +517,8 @@ void Session::CountResource(const Visit& visit) {
 Value Session::OldObject(const input::Document& document, input::Diagnostics& problems) const {
   // Values may make an UPDATE of what the command line creates.
   if (const Value* old = inputs_.OldObjectOf(document)) return *old;
-  if (args_.operation == "CREATE" || args_.operation == "CONNECT") return Value::Null();
-  if (args_.operation == "UPDATE" && !args_.old_file.empty()) {
+  if (options_.operation == "CREATE" || options_.operation == "CONNECT") return Value::Null();
+  if (options_.operation == "UPDATE" && !options_.old_file.empty()) {
     base::Error warning(base::ErrorCode::kNotFound,
                         "no old object of this kind and name: the update changes nothing");
     warning.span = document.Locate({});
@@ -531,20 +529,19 @@ Value Session::OldObject(const input::Document& document, input::Diagnostics& pr
 
 engine::ManifestOptions Session::OptionsFor(std::vector<std::string>* warnings) const {
   engine::ManifestOptions options;
-  options.defaulting = args_.defaulting;
+  options.defaulting = options_.defaulting;
   options.facts.default_namespace = world::DefaultNamespace();
   options.facts.user_info = inputs_.user().user_info;
   options.facts.roles = inputs_.user().roles;
   options.facts.cluster_roles = inputs_.user().cluster_roles;
   options.facts.dry_run = inputs_.user().dry_run;
   options.facts.operation =
-      match::ParseOperation(args_.operation).value_or(match::Operation::kCreate);
+      match::ParseOperation(options_.operation).value_or(match::Operation::kCreate);
   options.warnings = warnings;
   using Spelled = engine::ManifestOptions::Spelled;
-  if (args_.apply.fix || args_.apply.post_renderer) {
+  if (options_.apply.fix || options_.apply.post_renderer) {
     options.spelled_fields = Spelled::kAlways;
-  } else if (args_.apply.quiet_headings || !args_.output_path.empty() || args_.format == "json" ||
-             args_.format == "yaml" || !args_.result_files.empty()) {
+  } else if (options_.shows_objects || !options_.output_path.empty()) {
     options.spelled_fields = Spelled::kIfMutated;
   }
   return options;
@@ -566,4 +563,4 @@ report::ResourceId Session::IdOf(const input::Document& document) const {
   return id;
 }
 
-}  // namespace portcullis::cli
+}  // namespace portcullis::pipeline

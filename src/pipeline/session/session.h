@@ -1,7 +1,7 @@
-#ifndef PORTCULLIS_CLI_RUN_SESSION_H_
-#define PORTCULLIS_CLI_RUN_SESSION_H_
+#ifndef PORTCULLIS_PIPELINE_SESSION_SESSION_H_
+#define PORTCULLIS_PIPELINE_SESSION_SESSION_H_
 
-// What `apply` and `explain` share: the inputs of a command line loaded in the right order, and one
+// What `apply` and `explain` share: the inputs of a run loaded in the right order, and one
 // manifest after the other handed to the engine. It belongs to one thread. That reads, tells what
 // was found and calls back; others help it to evaluate, and no output depends on how many they are.
 
@@ -15,20 +15,20 @@
 
 #include "base/arena.h"
 #include "base/error.h"
-#include "cli/args/args.h"
-#include "cli/run/diagnostics.h"
-#include "cli/run/inputs.h"
-#include "cli/run/silence_log.h"
-#include "cli/run/values_input.h"
 #include "engine/manifest.h"
 #include "engine/snapshot.h"
 #include "input/document_stream.h"
 #include "input/payloads.h"
 #include "input/secrets.h"
+#include "pipeline/inputs/diagnostics.h"
+#include "pipeline/inputs/inputs.h"
+#include "pipeline/inputs/options.h"
+#include "pipeline/inputs/values_input.h"
+#include "pipeline/session/silence_log.h"
 #include "policy/common/context.h"
 #include "project/findings/rule_terms.h"
 
-namespace portcullis::cli {
+namespace portcullis::pipeline {
 
 // Starts the message of a result that depends on an unknown Flux variable.
 inline constexpr std::string_view kNotChecked = "not checked: ";
@@ -44,9 +44,9 @@ class Session {
  public:
   using Take = std::function<void(const input::Document&, const engine::ManifestResult&)>;
 
-  // `args` and `sink` are borrowed.
+  // `options` and `sink` are borrowed.
   // For `reads_as_version_2`, see project::SearchOptions.
-  Session(const Args& args, DiagnosticSink& sink, bool reads_as_version_2 = false);
+  Session(const Options& options, DiagnosticSink& sink, bool reads_as_version_2 = false);
 
   // Loads policies and everything that evaluation may look up.
   void Load();
@@ -99,7 +99,7 @@ class Session {
   // Where the policies are written.
   world::PolicySources& policies() { return inputs_.builder().policies(); }
   const engine::PolicySet& set() const { return *snapshot_->policies; }
-  ValidateMode validate_mode() const { return args_.apply.validate; }
+  ValidateMode validate_mode() const { return options_.apply.validate; }
   std::size_t resources() const { return resources_; }
   // The files with the objects under test.
   const std::vector<input::InputFile>& resource_files() const { return stream_->files(); }
@@ -108,7 +108,8 @@ class Session {
   const schema::TypeTable& types() const { return *snapshot_->types; }
   // Somebody is named who sends the requests, or values may stand for them.
   bool has_user() const {
-    return !args_.userinfo.empty() || !args_.values_file.empty() || !args_.set_values.empty();
+    return !options_.userinfo.empty() || !options_.values_file.empty() ||
+           !options_.set_values.empty();
   }
 
   // After Load: the operation and the requester that the command line gives.
@@ -122,7 +123,7 @@ class Session {
   const std::set<std::string>& given_namespaces() const { return inputs_.given_namespaces(); }
   // Whether the object is namespaced, and neither it nor the command line says where it goes.
   bool AssumesNamespace(const input::Document& document) const {
-    return args_.default_namespace.empty() && document.namespace_name().empty() &&
+    return options_.default_namespace.empty() && document.namespace_name().empty() &&
            !NamespaceOf(document).empty();
   }
   // The namespace that a request about the object has.
@@ -225,7 +226,7 @@ class Session {
   engine::ManifestOptions OptionsFor(std::vector<std::string>* warnings) const;
   void EvaluatePayloads(const Take& take, policy::ExpressionObserver* observer);
 
-  const Args& args_;
+  const Options& options_;
   DiagnosticSink& sink_;
   Inputs inputs_;
   ValuesInput values_;
@@ -251,9 +252,6 @@ class Session {
   bool any_rows_ = false;  // some policy had something to say
 };
 
-// Checks what no parser of options can: false with a message printed.
-bool CheckInputs(const Args& args);
+}  // namespace portcullis::pipeline
 
-}  // namespace portcullis::cli
-
-#endif  // PORTCULLIS_CLI_RUN_SESSION_H_
+#endif  // PORTCULLIS_PIPELINE_SESSION_SESSION_H_

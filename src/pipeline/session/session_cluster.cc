@@ -6,11 +6,11 @@
 
 #include "base/count_text.h"
 #include "base/join.h"
-#include "cli/run/session.h"
-#include "cli/scan/object_check.h"
+#include "pipeline/cluster/object_check.h"
+#include "pipeline/session/session.h"
 #include "report/findings.h"
 
-namespace portcullis::cli {
+namespace portcullis::pipeline {
 namespace {
 
 void NoteUnscannedPolicies(const LiveCluster& cluster, bool lists, DiagnosticSink& sink) {
@@ -33,10 +33,10 @@ void NoteUnscannedPolicies(const LiveCluster& cluster, bool lists, DiagnosticSin
 void Session::EvaluateCluster(const Take& take, policy::ExpressionObserver* observer,
                               policy::SilenceObserver* silences) {
   if (cluster_ == nullptr) return;
-  NoteUnscannedPolicies(*cluster_, args_.verbose, sink_);
+  NoteUnscannedPolicies(*cluster_, options_.verbose, sink_);
   const engine::RequestFacts facts = OptionsFor(nullptr).facts;
-  ObjectCheck check(args_, *cluster_, facts);
-  cluster_trials_ = std::make_shared<ObjectCheck>(args_, *cluster_, facts);
+  ObjectCheck check(options_, *cluster_, facts);
+  cluster_trials_ = std::make_shared<ObjectCheck>(options_, *cluster_, facts);
   engine::Options options;
   options.observer = observer;
   options.silences = silences;
@@ -65,4 +65,4 @@ void Session::EvaluateCluster(const Take& take, policy::ExpressionObserver* obse
   cluster_->ForEachObject(std::bind_front(&LiveCluster::Evaluates, cluster_), visit);
 }
 
-}  // namespace portcullis::cli
+}  // namespace portcullis::pipeline

@@ -3,10 +3,10 @@
 #include <string>
 #include <vector>
 
-#include "cli/run/session.h"
+#include "pipeline/session/session.h"
 #include "world/object_checks.h"
 
-namespace portcullis::cli {
+namespace portcullis::pipeline {
 namespace {
 
 // No policy is about documents of this form: whatever they hold passes.
@@ -55,4 +55,4 @@ void Session::EvaluatePayloads(const Take& take, policy::ExpressionObserver* obs
   }
 }
 
-}  // namespace portcullis::cli
+}  // namespace portcullis::pipeline

@@ -10,10 +10,10 @@
 #include <tuple>
 #include <vector>
 
-#include "cli/run/session.h"
+#include "pipeline/session/session.h"
 #include "report/findings.h"
 
-namespace portcullis::cli {
+namespace portcullis::pipeline {
 namespace {
 
 using policy::ResultRow;
@@ -130,4 +130,4 @@ base::SourceSpan Session::PlaceOfCrd(const ResultRow& row) const {
   return inputs_.PlaceOfCrd(current_->document, report::DefinitionsOf(row));
 }
 
-}  // namespace portcullis::cli
+}  // namespace portcullis::pipeline

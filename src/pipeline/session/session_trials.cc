@@ -6,12 +6,12 @@
 #include <string_view>
 #include <utility>
 
-#include "cli/run/session.h"
-#include "cli/scan/object_check.h"
+#include "pipeline/cluster/object_check.h"
+#include "pipeline/session/session.h"
 #include "policy/common/kinds.h"
 #include "report/findings.h"
 
-namespace portcullis::cli {
+namespace portcullis::pipeline {
 
 Session::Trial Session::TrialOf(const policy::PolicyInfo& policy) {
   Trial trial;
@@ -97,4 +97,4 @@ input::Document Session::Unsubstituted(input::Document document) const {
   return document;
 }
 
-}  // namespace portcullis::cli
+}  // namespace portcullis::pipeline

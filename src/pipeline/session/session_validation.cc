@@ -10,15 +10,15 @@
 #include "base/count_text.h"
 #include "base/join.h"
 #include "baseline/digests.h"
-#include "cli/args/pod_security.h"
-#include "cli/run/deployment_checks.h"
-#include "cli/run/session.h"
-#include "cli/run/validation_results.h"
-#include "cli/scan/cluster_kinds.h"
+#include "pipeline/cluster/cluster_kinds.h"
+#include "pipeline/inputs/pod_security.h"
+#include "pipeline/session/deployment_checks.h"
+#include "pipeline/session/session.h"
+#include "pipeline/session/validation_results.h"
 #include "report/findings.h"
 #include "report/validation_errors.h"
 
-namespace portcullis::cli {
+namespace portcullis::pipeline {
 namespace {
 
 bool DescribesPods(const doc::Value& value) {
@@ -66,8 +66,8 @@ void Session::LoadResources(const std::vector<std::string>& paths,
     for (const std::string& version : crd.versions)
       inputs_.reader().AddServedKind(crd.group, version, crd.kind);
   }
-  if (args_.apply.from_cluster) inputs_.reader().CompleteServedKinds();
-  stream_ = &inputs_.AddResources(paths, ThreadCount(args_));
+  if (options_.apply.from_cluster) inputs_.reader().CompleteServedKinds();
+  stream_ = &inputs_.AddResources(paths, ThreadCount(options_));
   for (const ClusterCrd& crd : crds) {
     if (inputs_.builder().types().PreferredKind(crd.group, crd.kind) == nullptr)
       inputs_.AddClusterText("the cluster's CRD of " + crd.kind + "." + crd.group, crd.text);
@@ -118,7 +118,7 @@ void Session::AddDocumentErrors(Visit& visit) const {
 }
 
 void Session::AddValidation(Visit& visit, const Worker& worker) const {
-  if (args_.evaluation.judges_documents) AddDocumentErrors(visit);
+  if (options_.evaluation.judges_documents) AddDocumentErrors(visit);
   if (!visit.result) return;
   const Deployment deployment{visit.document,
                               types(),
@@ -126,7 +126,7 @@ void Session::AddValidation(Visit& visit, const Worker& worker) const {
                               validate_mode(),
                               visit.is_server_side,
                               visit.server_warnings};
-  const std::string_view privileged = args_.pss.empty() && PodSecurityOf(args_)
+  const std::string_view privileged = options_.pss.empty() && PodSecurityOf(options_)
                                           ? PrivilegedNamespaceOf(deployment, *visit.result)
                                           : "";
   visit.has_distant_namespace =
@@ -135,12 +135,12 @@ void Session::AddValidation(Visit& visit, const Worker& worker) const {
     ExcusePrivileged(*visit.result, visit.arena);
     visit.is_privileged = true;
     // A gate first asks the baseline about the violations.
-    if (!args_.evaluation.has_gate)
+    if (!options_.evaluation.has_gate)
       visit.problems.push_back({input::Severity::kWarning, PrivilegedWarning()});
   }
   CheckDeployment(deployment, *visit.result, visit.problems, visit.arena);
   AddValidationRows(
-      args_, {visit.document, visit.problems, visit.server_warnings, visit.variables.unknown},
+      options_, {visit.document, visit.problems, visit.server_warnings, visit.variables.unknown},
       *visit.schemas->types, *visit.result, visit.arena);
 }
 
@@ -189,12 +189,12 @@ void Session::AccountForRepairs(Visit& visit) {
 
 void Session::ReportRepairable() {
   if (repairable_.empty()) return;
-  const bool lists = args_.verbose || repairable_.size() == 1;
+  const bool lists = options_.verbose || repairable_.size() == 1;
   base::Error note(
       base::ErrorCode::kUnsupported,
       base::CountText(repairable_.size(), "object is", "objects are") +
           " unchecked: invalid as written, in fields that a kustomization or release may set; " +
-          (args_.search.render ? "add those to the inputs" : "use --render") +
+          (options_.search.render ? "add those to the inputs" : "use --render") +
           (lists ? "" : " (-v lists them)"));
   note.hint = lists ? base::Join(repairable_, "\n    ") : repairable_.front();
   sink_.Advice(note);
@@ -218,7 +218,7 @@ void Session::WarnOfMissingNamespace(const Visit& visit) {
 // The standards match only built-in kinds, but a cluster applies them to every Pod.
 void Session::NoteForeignWorkload(Visit& visit) {
   const input::Document& document = visit.document;
-  if (!PodSecurityOf(args_) || document.role != input::DocumentRole::kResource ||
+  if (!PodSecurityOf(options_) || document.role != input::DocumentRole::kResource ||
       project::IsRelease(document.api_version, document.kind) ||
       schema::TypeTable::Builtin().FindKindOf(document.root) != nullptr ||
       !DescribesPods(project::FieldAt(document.root, {"spec"})))
@@ -257,4 +257,4 @@ void Session::NoteCatalogErrors(const Visit& visit) {
   sink_.Notice(note);
 }
 
-}  // namespace portcullis::cli
+}  // namespace portcullis::pipeline

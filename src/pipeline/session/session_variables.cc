@@ -7,11 +7,11 @@
 #include <string>
 
 #include "baseline/digests.h"
-#include "cli/run/session.h"
-#include "cli/run/unknown_values.h"
+#include "pipeline/session/session.h"
+#include "pipeline/session/unknown_values.h"
 #include "project/gitops/releases.h"
 
-namespace portcullis::cli {
+namespace portcullis::pipeline {
 
 void Session::ReportVariables(Visit& visit) {
   for (const project::UnknownField& field : visit.variables.unknown) {
@@ -77,4 +77,4 @@ void Session::AccountForVariables(Visit& visit) {
   }
 }
 
-}  // namespace portcullis::cli
+}  // namespace portcullis::pipeline

@@ -1,11 +1,11 @@
-#include "cli/run/silence_log.h"
+#include "pipeline/session/silence_log.h"
 
 #include <algorithm>
 #include <cstddef>
 
 #include "base/arena.h"
 
-namespace portcullis::cli {
+namespace portcullis::pipeline {
 
 void SilenceLog::Start(PolicyUses& known, const engine::PolicySet& set) {
   known_ = &known;
@@ -95,4 +95,4 @@ void SilenceLog::Note(const policy::PolicyInfo& policy, const policy::PolicyPart
   entry.why = why;
 }
 
-}  // namespace portcullis::cli
+}  // namespace portcullis::pipeline

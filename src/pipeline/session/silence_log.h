@@ -1,5 +1,5 @@
-#ifndef PORTCULLIS_CLI_RUN_SILENCE_LOG_H_
-#define PORTCULLIS_CLI_RUN_SILENCE_LOG_H_
+#ifndef PORTCULLIS_PIPELINE_SESSION_SILENCE_LOG_H_
+#define PORTCULLIS_PIPELINE_SESSION_SILENCE_LOG_H_
 
 // Why policies say nothing, as one of several threads learns it. A SilenceObserver knows what it
 // was told before, and asks for no more; so the reasons about a request are kept, and the observer
@@ -20,12 +20,12 @@
 #include <unordered_set>
 #include <vector>
 
-#include "cli/run/policy_uses.h"
 #include "engine/policy_set.h"
 #include "match/request.h"
+#include "pipeline/session/policy_uses.h"
 #include "policy/common/context.h"
 
-namespace portcullis::cli {
+namespace portcullis::pipeline {
 
 class SilenceLog final : public policy::SilenceObserver {
  public:
@@ -75,6 +75,6 @@ class SilenceLog final : public policy::SilenceObserver {
   std::unordered_set<const policy::PolicyInfo*> outsiders_;
 };
 
-}  // namespace portcullis::cli
+}  // namespace portcullis::pipeline
 
-#endif  // PORTCULLIS_CLI_RUN_SILENCE_LOG_H_
+#endif  // PORTCULLIS_PIPELINE_SESSION_SILENCE_LOG_H_

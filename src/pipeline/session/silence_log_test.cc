@@ -1,4 +1,4 @@
-#include "cli/run/silence_log.h"
+#include "pipeline/session/silence_log.h"
 
 #include <gtest/gtest.h>
 
@@ -6,7 +6,7 @@
 
 #include "yaml/yaml.h"
 
-namespace portcullis::cli {
+namespace portcullis::pipeline {
 namespace {
 
 using policy::PolicyInfo;
@@ -125,4 +125,4 @@ TEST_F(SilenceLogTest, AThreadAsksOnce) {
 }
 
 }  // namespace
-}  // namespace portcullis::cli
+}  // namespace portcullis::pipeline

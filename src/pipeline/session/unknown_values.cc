@@ -1,4 +1,4 @@
-#include "cli/run/unknown_values.h"
+#include "pipeline/session/unknown_values.h"
 
 #include <algorithm>
 #include <cstddef>
@@ -10,13 +10,13 @@
 #include <string_view>
 #include <vector>
 
-#include "cli/run/validation_results.h"
 #include "doc/edit.h"
+#include "pipeline/session/validation_results.h"
 #include "policy/common/kinds.h"
 #include "report/findings.h"
 #include "schema/quantity.h"
 
-namespace portcullis::cli {
+namespace portcullis::pipeline {
 namespace {
 
 using doc::Value;
@@ -211,4 +211,4 @@ bool WithdrawUnknownResults(Session& session, const input::Document& document,
   return any;
 }
 
-}  // namespace portcullis::cli
+}  // namespace portcullis::pipeline

@@ -1,5 +1,5 @@
-#ifndef PORTCULLIS_CLI_RUN_UNKNOWN_VALUES_H_
-#define PORTCULLIS_CLI_RUN_UNKNOWN_VALUES_H_
+#ifndef PORTCULLIS_PIPELINE_SESSION_UNKNOWN_VALUES_H_
+#define PORTCULLIS_PIPELINE_SESSION_UNKNOWN_VALUES_H_
 
 // Withdraws the results that depend on a Flux variable without a value. A result depends on a field
 // if it changes for some value of that field; the values tried come from the rule's own constants.
@@ -8,10 +8,10 @@
 
 #include <span>
 
-#include "cli/run/session.h"
+#include "pipeline/session/session.h"
 #include "project/gitops/substitution.h"
 
-namespace portcullis::cli {
+namespace portcullis::pipeline {
 
 // Turns the dependent rows of `result` into skips, with a warning at the field. Returns whether any
 // rule depends on an unknown field. New rows live in `arena`.
@@ -20,6 +20,6 @@ bool WithdrawUnknownResults(Session& session, const input::Document& document,
                             engine::ManifestResult& result, base::Arena& arena,
                             DiagnosticSink& sink);
 
-}  // namespace portcullis::cli
+}  // namespace portcullis::pipeline
 
-#endif  // PORTCULLIS_CLI_RUN_UNKNOWN_VALUES_H_
+#endif  // PORTCULLIS_PIPELINE_SESSION_UNKNOWN_VALUES_H_

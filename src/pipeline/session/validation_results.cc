@@ -1,4 +1,4 @@
-#include "cli/run/validation_results.h"
+#include "pipeline/session/validation_results.h"
 
 #include <algorithm>
 #include <set>
@@ -16,7 +16,7 @@
 #include "report/validation_errors.h"
 #include "world/object_checks.h"
 
-namespace portcullis::cli {
+namespace portcullis::pipeline {
 namespace {
 
 using report::ValidationError;
@@ -144,11 +144,11 @@ const policy::PolicyInfo& ValidationPolicy() {
   return info;
 }
 
-void AddValidationRows(const Args& args, const ManifestFindings& findings,
+void AddValidationRows(const Options& options, const ManifestFindings& findings,
                        const schema::TypeTable& types, engine::ManifestResult& result,
                        base::Arena& arena) {
   DropUncertainErrors(findings, result.answer.validation, arena);
-  if (args.apply.validate != ValidateMode::kStrict) return;
+  if (options.apply.validate != ValidateMode::kStrict) return;
   const input::Document& document = findings.document;
   base::ArenaVector<policy::ResultRow> rows(result.answer.rows.begin(), result.answer.rows.end(),
                                             base::ArenaAllocator<policy::ResultRow>(arena));
@@ -166,7 +166,7 @@ void AddValidationRows(const Args& args, const ManifestFindings& findings,
   std::erase_if(findings.problems, [&](const input::Diagnostic& problem) {
     const base::Error& error = problem.error;
     const bool rejected = problem.severity == input::Severity::kError
-                              ? args.evaluation.judges_documents
+                              ? options.evaluation.judges_documents
                               : error.code == base::ErrorCode::kNotFound &&
                                     (error.path == "kind" || error.path == "apiVersion") &&
                                     CannotBeServed(document, types);
@@ -191,7 +191,7 @@ void AddValidationRows(const Args& args, const ManifestFindings& findings,
     const std::string rejection = NewDecodeError(document.root, result.object, types);
     if (!rejection.empty()) add(policy::Outcome::kFail, "after mutation: " + rejection, "");
   }
-  if (args.evaluation.judges_documents && rows.empty()) {
+  if (options.evaluation.judges_documents && rows.empty()) {
     const Coverage coverage = result.answer.validation.coverage;
     if (coverage == Coverage::kFull) {
       add(policy::Outcome::kPass, "", "");
@@ -374,4 +374,4 @@ void ValidationNotes::Finish() {
   sink_.Advice(missing);
 }
 
-}  // namespace portcullis::cli
+}  // namespace portcullis::pipeline

@@ -1,5 +1,5 @@
-#ifndef PORTCULLIS_CLI_RUN_VALIDATION_RESULTS_H_
-#define PORTCULLIS_CLI_RUN_VALIDATION_RESULTS_H_
+#ifndef PORTCULLIS_PIPELINE_SESSION_VALIDATION_RESULTS_H_
+#define PORTCULLIS_PIPELINE_SESSION_VALIDATION_RESULTS_H_
 
 // How `validate` and `apply --validate` show the API server's own validation. Errors are results of
 // a built-in policy, so that output formats, baselines and inline ignores apply to them.
@@ -15,15 +15,15 @@
 #include <vector>
 
 #include "base/arena.h"
-#include "cli/args/args.h"
-#include "cli/run/diagnostics.h"
 #include "engine/manifest.h"
 #include "input/document.h"
+#include "pipeline/inputs/diagnostics.h"
+#include "pipeline/inputs/options.h"
 #include "project/coverage/repairs.h"
 #include "project/files/input_record.h"
 #include "project/gitops/substitution.h"
 
-namespace portcullis::cli {
+namespace portcullis::pipeline {
 
 const policy::PolicyInfo& ValidationPolicy();
 
@@ -39,7 +39,7 @@ struct ManifestFindings {
 // appends a failure to `result` for each reason why `kubectl apply` would be rejected, and removes
 // those reasons from `findings`. With `judges_documents`, a valid one gets a pass or a skip.
 // Thread-safe.
-void AddValidationRows(const Args& args, const ManifestFindings& findings,
+void AddValidationRows(const Options& options, const ManifestFindings& findings,
                        const schema::TypeTable& types, engine::ManifestResult& result,
                        base::Arena& arena);
 
@@ -90,6 +90,6 @@ class ValidationNotes {
   bool checked_any_ = false;
 };
 
-}  // namespace portcullis::cli
+}  // namespace portcullis::pipeline
 
-#endif  // PORTCULLIS_CLI_RUN_VALIDATION_RESULTS_H_
+#endif  // PORTCULLIS_PIPELINE_SESSION_VALIDATION_RESULTS_H_

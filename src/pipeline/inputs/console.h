@@ -1,0 +1,30 @@
+#ifndef PORTCULLIS_PIPELINE_INPUTS_CONSOLE_H_
+#define PORTCULLIS_PIPELINE_INPUTS_CONSOLE_H_
+
+// The streams on which a run writes text for people. They are borrowed. Nothing is written to one
+// that is null.
+
+#include <cstdio>
+#include <string_view>
+
+namespace portcullis::pipeline {
+
+struct Console {
+  std::FILE* problems = nullptr;  // errors and warnings
+  std::FILE* progress = nullptr;  // explanations, counts and the log of the Kubernetes client
+  std::FILE* results = nullptr;   // only flushed, so that a terminal shows all streams in order
+  bool color = false;
+  bool shows_counter = false;  // a line on `progress` may be overwritten while the run goes on
+
+  void FlushResults() const {
+    if (results != nullptr) std::fflush(results);
+  }
+  void ShowProgress(std::string_view text) const {
+    if (progress != nullptr) std::fwrite(text.data(), 1, text.size(), progress);
+  }
+  int log_descriptor() const { return progress != nullptr ? fileno(progress) : -1; }
+};
+
+}  // namespace portcullis::pipeline
+
+#endif  // PORTCULLIS_PIPELINE_INPUTS_CONSOLE_H_
