@@ -17,6 +17,7 @@ from typing import Any
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "tests/e2e"))
 # Test code, which has no type annotations.
 installation, objects, bounded = (importlib.import_module(f"safety.{name}") for name in ("installation", "objects", "bounded"))
+waiting: Any = importlib.import_module("waiting")
 
 
 def milliseconds(call: Callable[[], object]) -> float:
@@ -60,7 +61,7 @@ def memory(site: Any) -> None:
     site.put(*map(bounded.large_crd, range(400)))
     site.put(*(objects.validating(f"cel-{i}", objects.NOT_BAD) for i in range(50)))
     site.put(*(objects.classic(f"classic-{i}", {"pattern": {"metadata": {"labels": {"team": "?*"}}}}, match={"kinds": ["Pod"]}) for i in range(49)))
-    installation.stage.PATIENCE = 300  # the first list of the CRDs is 70 MB
+    waiting.SECONDS = 300  # the first list of the CRDs is 70 MB
     replica = site.replica()
     site.enact(objects.validating("last", objects.NOT_BAD))
     resident = replica.metric("process_resident_memory_bytes") / 2**20

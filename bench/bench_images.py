@@ -53,7 +53,7 @@ def command_line(registry: Registry, front: Front, bundle: bool) -> None:
 
 def load(server: Webhook, sent: Object, part: str = "validate", rate: int = 0) -> dict[str, float]:
     assert server.admit(sent) == "allowed"
-    bodies = server.log.with_suffix(".jsonl")
+    bodies = server.folder / "bodies.jsonl"
     bodies.write_bytes(review_of(sent) + b"\n")
     words = [sys.argv[1], server.port, f"/admit/{part}/fail", bodies, 8, rate, 3 * rate or 20000, server.process.pid]
     result = json.loads(subprocess.run([str(word) for word in words], check=True, capture_output=True).stdout)

@@ -14,18 +14,18 @@ import ssl
 import subprocess
 import tempfile
 import threading
-import time
 import urllib.parse
 from collections.abc import Callable, Iterator
 from typing import Any
 
 from scenario import BINARY, POD_RULES, ROOT, Object, classic, dump, obj
+from serving import Server, free_port
+from waiting import wait_for
 
 MANIFEST = "application/vnd.oci.image.manifest.v1+json"
 INDEX = "application/vnd.oci.image.index.v1+json"
 USER, PASSWORD, TOKEN = "reader", "test-password", "test-token"
 Response = tuple[int, dict[str, str], bytes]
-os.environ["PORTCULLIS_REGISTRY_HOSTS"] = "127.0.0.1,localhost"
 
 
 def b64(data: bytes | str) -> str:
@@ -46,20 +46,6 @@ def recorded(name: str) -> list[Object]:
 
 def openssl(*words: Any, stdin: bytes = b"") -> bytes:
     return subprocess.run(["openssl", *words], input=stdin, check=True, capture_output=True).stdout
-
-
-def unused_port() -> int:
-    with socket.create_server(("127.0.0.1", 0)) as probe:
-        return probe.getsockname()[1]
-
-
-def wait_until(condition: Callable[[], Any]) -> None:
-    for _ in range(3000):
-        with contextlib.suppress(OSError):
-            if condition():
-                return
-        time.sleep(0.02)
-    raise TimeoutError(condition)
 
 
 def exchange(connection: http.client.HTTPConnection, method: str, path: str, body: bytes | None = None, **headers: str) -> Response:
@@ -91,7 +77,7 @@ class Registry:
     """Debian's docker-registry, in memory. Use `running_registry`."""
 
     def __init__(self, directory: pathlib.Path) -> None:
-        self.directory, self.address = directory, f"127.0.0.1:{unused_port()}"
+        self.directory, self.address = directory, f"127.0.0.1:{free_port()}"
         self.certificate = directory / "tls.crt"
         openssl("req", "-x509", "-key", Key(directory / "tls.key").path, "-subj", "/CN=registry", "-days", "1",
                 "-addext", "subjectAltName=IP:127.0.0.1,DNS:registry.test", "-out", self.certificate)
@@ -161,7 +147,7 @@ def running_registry() -> Iterator[Registry]:
         config.write_text(dump({"version": 0.1, "storage": {"inmemory": {}}, "http": {"addr": registry.address}}))
         with subprocess.Popen(["docker-registry", "serve", config], stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as process:
             try:
-                wait_until(lambda: registry.call("GET", "/v2/"))
+                assert wait_for(lambda: registry.call("GET", "/v2/"), 60, ignore=[OSError]), "the registry does not start"
                 yield registry
             finally:
                 process.kill()
@@ -319,32 +305,31 @@ def review_of(pod: Object, old: Object | None = None) -> bytes:
     return canonical({"apiVersion": "admission.k8s.io/v1", "kind": "AdmissionReview", "request": request})
 
 
-class Webhook(contextlib.AbstractContextManager):
+class Webhook(Server):
     """`portcullis serve` without a cluster."""
+
+    patience = 60
 
     def __init__(self, registry: Registry, policies: list[Object], *flags: str, failure_policy: str = "fail") -> None:
         self.failure_policy = failure_policy
-        self.port, self.trust = unused_port(), ssl.create_default_context(cafile=registry.certificate)
-        directory = pathlib.Path(tempfile.mkdtemp(dir=registry.directory))
-        (directory / "policies.yaml").write_text(dump(*policies))
-        self.log = directory.with_suffix(".log")
-        with self.log.open("w") as log:
-            self.process = subprocess.Popen([BINARY, "serve", f"--policies={directory}", f"--listen=127.0.0.1:{self.port}", "--threads=1",
-                                             f"--cert={registry.certificate}", f"--key={registry.directory}/tls.key",
-                                             f"--registry-ca={registry.certificate}", "--shutdown-delay=0s", *flags], stderr=log)
-        try:
-            wait_until(lambda: self.process.poll() is not None or self.call("GET", "/readyz")[0] == 200)
-        except TimeoutError:
-            self.process.kill()
-        assert self.process.poll() is None, self.log.read_text()
+        self.port, self.context = free_port(), ssl.create_default_context(cafile=registry.certificate)
+        self.folder = pathlib.Path(tempfile.mkdtemp(dir=registry.directory))
+        (self.folder / "policies").mkdir()
+        (self.folder / "policies/policies.yaml").write_text(dump(*policies))
+        self.command = [BINARY, "serve", f"--policies={self.folder}/policies", f"--listen=127.0.0.1:{self.port}", "--threads=1",
+                        f"--cert={registry.certificate}", f"--key={registry.directory}/tls.key",
+                        f"--registry-ca={registry.certificate}", "--shutdown-delay=0s", *flags]
+        self.start()
 
     def __exit__(self, *_: Any) -> None:
         self.process.terminate()
-        assert self.process.wait(60) == 0, self.log.read_text()
+        assert self.process.wait(60) == 0, self.log()
+
+    def trust(self) -> ssl.SSLContext:
+        return self.context
 
     def call(self, method: str, path: str, body: bytes | None = None) -> Response:
-        connection = http.client.HTTPSConnection("127.0.0.1", self.port, context=self.trust, timeout=60)
-        return exchange(connection, method, path, body, Content_Type="application/json")
+        return exchange(self.connect(), method, path, body, Content_Type="application/json")
 
     def ask(self, pod: Object, part: str = "validate", seconds: int = 30, old: Object | None = None) -> str:
         """Returns "allowed", or "denied: " or "no verdict: " with the reason. Patches the images of `pod`."""

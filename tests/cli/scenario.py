@@ -11,18 +11,18 @@ import shlex
 import subprocess
 import sys
 import tempfile
-import unittest
 from typing import Any
 
 import yaml
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
-sys.path.append(str(ROOT / "tests/harness"))
-import closing  # noqa: E402
-from tally import use_installed_programs  # noqa: E402
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "harness"))
+from checks import skip as skip
+from tally import BINARY, use_installed_programs
+from tally import ROOT as ROOT
+from unit import Case
+from unit import main as main
 
 use_installed_programs()
-BINARY = os.environ.get("PORTCULLIS", str(ROOT / "build/release/bin/portcullis"))
 SEED = int(os.environ.get("PORTCULLIS_SEED", "1"))
 ROUNDS = int(os.environ.get("PORTCULLIS_ROUNDS", "3"))
 POD_RULES = {"resourceRules": [{"apiGroups": [""], "apiVersions": ["v1"], "operations": ["CREATE"], "resources": ["pods"]}]}
@@ -67,19 +67,17 @@ def dump(*documents: Any) -> str:
     return "---\n".join(d if isinstance(d, str) else yaml.safe_dump(json.loads(json.dumps(d)), sort_keys=False, width=999) for d in documents)
 
 
-class Scenario(unittest.TestCase):
+class Scenario(Case):
     def setUp(self) -> None:
-        directory = tempfile.TemporaryDirectory(prefix="portcullis-test-")
-        self.addCleanup(directory.cleanup)
-        self.root = pathlib.Path(directory.name)
+        super().setUp()
+        self.root = self.directory
         cache = tempfile.TemporaryDirectory(prefix="portcullis-cache-")
         self.addCleanup(cache.cleanup)
         os.environ["PORTCULLIS_CACHE_DIR"] = cache.name
         self.random = random.Random(f"{SEED} {self.id()}")
 
     def write(self, path: str, *documents: Any) -> None:
-        (self.root / path).parent.mkdir(parents=True, exist_ok=True)
-        (self.root / path).write_text(dump(*documents))
+        super().write(path, dump(*documents))
 
     def read(self, path: str) -> str:
         return (self.root / path).read_text()
@@ -106,9 +104,3 @@ class Scenario(unittest.TestCase):
     def verdicts(self, command: str, status: int | None = None, stdin: str = "") -> list[tuple[str, str, str]]:
         results = json.loads(self.cli(command + " -o json", status, stdin=stdin))["results"]
         return sorted((row["policy"], row["resource"]["name"], row["result"]) for row in results)
-
-
-def main() -> None:
-    result = unittest.main(exit=False, testRunner=unittest.TextTestRunner(stream=sys.stdout, verbosity=0)).result
-    failed = len({getattr(test, "test_case", test).id() for test, _ in result.failures + result.errors})
-    closing.finish(result.testsRun - failed, failed)

@@ -7,7 +7,9 @@ import shutil
 import subprocess
 import sys
 
-CACHE = pathlib.Path(os.environ.get("XDG_CACHE_HOME", pathlib.Path.home() / ".cache")) / "portcullis"
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "harness"))
+from tally import CACHE
+
 BUILD_SERVER = pathlib.Path(__file__).resolve().parent.parent / "record/build_server"
 BUILT = "1.37"  # by BUILD_SERVER; other versions come from conda-forge
 NEWEST_PACKAGED = "1.34"

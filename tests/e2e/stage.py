@@ -7,14 +7,11 @@ starts its own API server.
 import base64
 import contextlib
 import http.client
-import itertools
 import json
 import os
 import pathlib
-import random
 import shutil
 import signal
-import socket
 import ssl
 import subprocess
 import sys
@@ -26,71 +23,35 @@ ROOT = pathlib.Path(__file__).resolve().parent.parent.parent
 sys.path.insert(0, str(ROOT / "tests/record"))
 sys.path.append(str(ROOT / "tests/harness"))
 sys.dont_write_bytecode = True
-import closing  # noqa: E402
 import programs  # noqa: E402
 import server  # noqa: E402
+from checks import check, counts, finish, skip  # noqa: E402, F401
 from cluster import ADM, FAMILIES, Cluster  # noqa: E402
-from tally import SLOWDOWN, use_installed_programs  # noqa: E402
+from serving import PORTS, Server, free_port, probe_trust  # noqa: E402, F401
+from tally import BINARY, SLOWDOWN, use_installed_programs  # noqa: E402, F401
+from waiting import PATIENCE, wait_for  # noqa: E402, F401
 
 use_installed_programs()
-os.environ["PORTCULLIS_REGISTRY_HOSTS"] = "127.0.0.1,localhost"  # servers contact no public registry
-BINARY = os.environ.get("PORTCULLIS", str(ROOT / "build/release/bin/portcullis"))
 CACHE = programs.CACHE
 SAMPLE = int(os.environ.get("PORTCULLIS_E2E_SAMPLE", "1"))  # the long scenarios do one part in so many; see sampling.py
-PATIENCE = 30 * SLOWDOWN  # seconds for what takes milliseconds on an idle machine
-PORTS = range(*map(int, os.environ.get("PORTCULLIS_E2E_PORTS", "20000-32000").split("-")))  # ./run gives each scenario its own
 SERVICE = "e2e/webhook"
 DISABLED = "ServiceAccount,NamespaceLifecycle"  # nobody makes accounts here
 
-port_order = itertools.cycle(random.sample(PORTS[::2], len(PORTS[::2])))  # even ones, because etcd also takes the next
-counts = {"passed": 0, "failed": 0}
 signal.signal(signal.SIGTERM, lambda *_: sys.exit("told to stop"))  # through all blocks, which stop what they started
-
-
-def check(what, good, detail=""):
-    counts["passed" if good else "failed"] += 1
-    if not good:
-        print(f"FAIL {what}: {str(detail)[:3000]}", flush=True)
-    return bool(good)
-
-
-def finish():
-    closing.finish(counts["passed"], counts["failed"])
 
 
 def leave_out(reason):
     """Ends a scenario that this machine cannot play."""
-    print(f"left out: {reason}\n0 passed, 0 failed")
-    sys.exit(0)
+    skip(reason)
+    finish()
 
 
 def has_kubernetes(version, part):
     """Whether the cluster has that version or a later one. If not, `part` of the scenario is reported as skipped."""
     if int(programs.version().split(".")[1]) >= int(version.split(".")[1]):
         return True
-    print(f"---- {part} needs Kubernetes {version}", flush=True)
+    skip(f"{part} needs Kubernetes {version}")
     return False
-
-
-def free_port(neighbours=1):
-    """Below 32768: above, other programs' outgoing connections take ports."""
-    while True:
-        port = next(port_order)
-        with contextlib.ExitStack() as probes, contextlib.suppress(OSError):
-            for offset in range(neighbours):
-                probes.enter_context(socket.socket()).bind(("127.0.0.1", port + offset))
-            return port
-
-
-def wait_for(condition, patience=None):
-    """The first value of `condition` that is true, or None. `patience` is in seconds of a release build."""
-    begin = time.monotonic()
-    while (waited := time.monotonic() - begin) < (PATIENCE if patience is None else patience * SLOWDOWN):
-        value = condition()
-        if value:
-            return value
-        time.sleep(min(max(0.01, waited / 20), 0.25))  # a long wait must leave the CPU to other scenarios
-    return None
 
 
 # ---------------------------------------------------------------- the API server
@@ -128,13 +89,6 @@ def api_server():
         stack.callback(cluster.close)
         cluster.world([{"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "oracle-probe"}}])  # `settle` asks there
         yield cluster
-
-
-def probe_trust():
-    """As a node's probes have it, which look at no certificate."""
-    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-    context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
-    return context
 
 
 class Answer:
@@ -255,7 +209,7 @@ def definition(group, kind, plural, scope="Cluster"):
 
 
 # ---------------------------------------------------------------- the webhook
-class Webhook:
+class Webhook(Server):
     """`portcullis serve` with a folder of policies and a certificate for a Service. `policies`: texts by file name. `twin`: another
     one whose certificate this one has, too."""
 
@@ -278,13 +232,6 @@ class Webhook:
         self.start()
         cluster.webhooks.append(self)
 
-    def start(self):
-        with open(self.folder / "log", "a") as log:
-            self.process = subprocess.Popen(self.command, stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL, stderr=log)
-        if not wait_for(lambda: self.ready() or self.process.poll() is not None) or not self.ready():
-            self.kill()
-            sys.exit(f"{self.folder.name} does not start: {self.log()}")
-
     def make_certificate(self, *options):
         subprocess.run([ROOT / "deploy/make-certificate", *options, self.service, self.folder], check=True, capture_output=True)
 
@@ -301,33 +248,10 @@ class Webhook:
             sys.exit(f"webhooks generate: {done.stderr}")
         return json.loads(done.stdout)["items"]
 
-    def kill(self):
-        """As the kernel does when memory is short."""
-        self.process.kill()
-        self.process.wait()
-
-    def log(self):
-        return (self.folder / "log").read_text()
-
     def trust(self):
         context = ssl.create_default_context(cafile=str(self.folder / "ca.crt"))
         context.check_hostname = False  # probes come by address, whatever the name in the certificate
         return context
-
-    def connection(self):
-        return contextlib.closing(http.client.HTTPSConnection("127.0.0.1", self.port, timeout=PATIENCE, context=self.trust()))
-
-    def get(self, path, over=None):
-        """`over`: an open connection, which saves a handshake."""
-        with contextlib.nullcontext(over) if over else self.connection() as connection:
-            connection.request("GET", path)
-            answer = connection.getresponse()
-            return answer.status, answer.read().decode(), answer.headers
-
-    def ready(self):
-        with contextlib.suppress(OSError, http.client.HTTPException):
-            return self.get("/readyz")[0] == 200
-        return False
 
     def review(self, o, resource, path="/admit/validate", **user):
         """What it says to a request that creates the object, without an API server in between: "allowed", or why not."""
@@ -353,9 +277,6 @@ class Webhook:
         """The same for several, at one moment."""
         lines = [line.split() for line in self.get("/metrics", over)[1].splitlines() if line.startswith(names)]
         return [sum(float(line[-1]) for line in lines if line[0].split("{")[0] == name) for name in names]
-
-    def generation(self):
-        return int(self.get("/readyz")[2]["Portcullis-Generation"])
 
     def write(self, file, text):
         """Replaces a file of policies as a whole, and returns when it counts."""

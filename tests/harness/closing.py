@@ -18,7 +18,8 @@ def leave():
         os._exit(statuses[-1])
 
 
-def finish(passed, failed):
-    print(f"{passed} passed, {failed} failed")
-    statuses.append(int(failed > 0 or passed == 0))
+def finish(passed, failed, skipped=0):
+    """A program that has neither run nor skipped anything fails."""
+    print(f"{passed} passed, {failed} failed" + (f", {skipped} skipped" if skipped else ""))
+    statuses.append(int(failed > 0 or passed + skipped == 0))
     sys.exit(statuses[-1])

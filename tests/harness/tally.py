@@ -9,11 +9,12 @@ import subprocess
 import tempfile
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
+BINARY = os.path.abspath(os.environ.get("PORTCULLIS", ROOT / "build/release/bin/portcullis"))
 CACHE = pathlib.Path(os.environ.get("XDG_CACHE_HOME") or pathlib.Path.home() / ".cache") / "portcullis"
 CORPUS = pathlib.Path(os.environ.get("PORTCULLIS_CORPUS") or CACHE / "corpus").resolve()
 SLOWDOWN = int(os.environ.get("PORTCULLIS_SLOWDOWN", "1"))  # multiplies timeouts, for a sanitized or unoptimised build
 CLOSING = re.compile(r"^(\d+) passed, (\d+) failed(?:, (\d+) skipped)?$", re.M)
-SKIP = re.compile(r"^(?:---- |left out: )(.*)$", re.M)
+SKIP = re.compile(r"^---- (.*)$", re.M)
 running = set()
 
 

@@ -5,12 +5,14 @@ import sys
 import tempfile
 import unittest
 
+import checks
+
 
 class Case(unittest.TestCase):
     """Each test has a temporary directory."""
 
     def setUp(self):
-        directory = tempfile.TemporaryDirectory()
+        directory = tempfile.TemporaryDirectory(prefix="portcullis-test-")
         self.addCleanup(directory.cleanup)
         self.directory = pathlib.Path(directory.name)
 
@@ -30,8 +32,18 @@ class Case(unittest.TestCase):
         self.call("git", "-c", "user.name=test", "-c", "user.email=test@example.com", "-c", "commit.gpgsign=false", "commit", "-qm", "test")
 
 
+class Counter(unittest.TextTestResult):
+    """A test passes only if it ran to its end, and none of its subtests failed or was skipped."""
+
+    def addSuccess(self, test):
+        super().addSuccess(test)
+        checks.counts["passed"] += 1
+
+
 def main():
-    result = unittest.main(exit=False).result
-    failed = len({getattr(test, "test_case", test).id() for test, _ in result.failures + result.errors})
-    print(f"{result.testsRun - failed - len(result.skipped)} passed, {failed} failed, {len(result.skipped)} skipped")
-    sys.exit(not result.wasSuccessful())
+    result = unittest.main(exit=False, testRunner=unittest.TextTestRunner(stream=sys.stdout, verbosity=0, resultclass=Counter)).result
+    failed = [test for test, _ in result.failures + result.errors] + result.unexpectedSuccesses
+    checks.counts["failed"] += len({getattr(test, "test_case", test).id() for test in failed})
+    for _, reason in result.skipped:
+        checks.skip(reason)
+    checks.finish()

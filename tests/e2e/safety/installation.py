@@ -19,7 +19,7 @@ PROBE_TRUST = stage.probe_trust()
 
 def eventually(condition, seconds=None):
     """As stage.wait_for, with pauses that leave the API server some CPU."""
-    return stage.wait_for(lambda: condition() or stage.time.sleep(0.05), seconds)
+    return stage.wait_for(condition, seconds, pause=0.05)
 
 
 class Replica(stage.Webhook):

@@ -51,14 +51,8 @@ def kubelet_of(node: str) -> Object:
 
 
 def eventually(condition: Callable[[], object], seconds: float) -> bool:
-    """Polls until the condition holds. A server that does not answer yet is no error."""
-    end = time.monotonic() + seconds
-    while time.monotonic() < end:
-        with contextlib.suppress(*NO_ANSWER):
-            if condition():
-                return True
-        time.sleep(0.1)
-    return False
+    """As stage.wait_for. A server that does not answer yet is no error."""
+    return bool(stage.wait_for(condition, seconds, pause=0.1, ignore=NO_ANSWER))
 
 
 def path_of(collection: str, item: Object) -> str:
