@@ -3,20 +3,34 @@
 import fcntl
 import os
 import pathlib
+import re
 import shutil
 import subprocess
 import sys
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "harness"))
-from tally import CACHE
+from tally import CACHE, ROOT
 
-BUILD_SERVER = pathlib.Path(__file__).resolve().parent.parent / "record/build_server"
-BUILT = "1.37"  # by BUILD_SERVER; other versions come from conda-forge
+BUILD_SERVER = ROOT / "tests/record/build_server"
+# The product's newest version is built by BUILD_SERVER. Other versions come from conda-forge.
+BUILT = "1." + re.findall(r"kNewestKubernetes = (\d+)", (ROOT / "src/schema/kubernetes_version.h").read_text())[0]
 NEWEST_PACKAGED = "1.34"
 
 
 def version() -> str:
     return os.environ.get("PORTCULLIS_KUBERNETES") or BUILT
+
+
+def is_packaged(release: str) -> bool:
+    return int(release.split(".")[1]) <= int(NEWEST_PACKAGED.split(".")[1])
+
+
+def check_version(answer: dict[str, str]) -> None:
+    """Ends the test unless this response of /version is from a server of the chosen version."""
+    running = "1." + (answer.get("emulationMinor") or answer["gitVersion"].split(".")[1])
+    if running != version():
+        sys.exit(f"the API server in {api_server()} is Kubernetes {running}, but the tests need {version()}: "
+                 "correct KUBEBUILDER_ASSETS, or choose the version with PORTCULLIS_KUBERNETES")
 
 
 def packaged(release: str) -> pathlib.Path:
@@ -36,18 +50,21 @@ def packaged(release: str) -> pathlib.Path:
     return prefix / "bin"
 
 
-def built() -> list[pathlib.Path]:
-    return sorted(CACHE.glob("apiserver-*"), reverse=True)
+def built(release: str = BUILT) -> list[pathlib.Path]:
+    return sorted(CACHE.glob(f"apiserver-{release}.*"), reverse=True)
+
+
+def has_server(folder: str | pathlib.Path) -> bool:
+    return all(os.access(os.path.join(folder, name), os.X_OK) for name in ("kube-apiserver", "etcd", "kubectl"))
 
 
 def api_server() -> str | None:
     """The folder with kube-apiserver, etcd and kubectl, or None if they have to be built."""
-    if version() != BUILT:
-        return str(packaged(version()))
-    for place in filter(None, [os.environ.get("KUBEBUILDER_ASSETS"), *built()]):
-        if all(os.access(os.path.join(place, name), os.X_OK) for name in ("kube-apiserver", "etcd", "kubectl")):
-            return str(place)
-    return None
+    if not is_packaged(version()):
+        for place in filter(None, [os.environ.get("KUBEBUILDER_ASSETS"), *built(version())]):
+            if has_server(place):
+                return str(place)
+    return None if version() == BUILT else str(packaged(version()))
 
 
 def find(name: str) -> str | None:

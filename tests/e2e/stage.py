@@ -61,14 +61,14 @@ def binaries():
 
 
 @contextlib.contextmanager
-def shared_server():
-    """Starts the API server for all scenarios that this process runs, and stops it at the end."""
+def shared_server(flags=None):
+    """Starts the API server for all scenarios that this process runs, and stops it at the end. `flags` are added to its own."""
     place = binaries() or sys.exit("no API server: run tests/record/build_server")
     work = tempfile.mkdtemp(prefix="portcullis-e2e-")
     ports = {"api": free_port(), "etcd": free_port(2), "hook": free_port()}
     use_ports(ports)
     try:
-        server.start(work, place, DISABLED)
+        server.start(work, place, DISABLED, flags)
         yield {"work": work, "binaries": place, "ports": ports}
     finally:
         server.kill(work)
@@ -107,6 +107,7 @@ class Answer:
 class Stage(Cluster):
     def __init__(self, shared):
         super().__init__(shared["work"])
+        programs.check_version(self.api.req("GET", "/version")[2])
         self.binaries = shared["binaries"]
         self.folder = pathlib.Path(tempfile.mkdtemp(prefix="scenario-", dir=shared["work"]))
         self.webhooks = []  # running

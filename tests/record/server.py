@@ -162,7 +162,7 @@ class Api:
         self.conn = None
         self.kinds = {}
 
-    def req(self, method, path, body=None, user=None, audit=None, capture=False, ctype="application/json"):
+    def req(self, method, path, body=None, user=None, audit=None, capture=False, ctype="application/json", accept="application/json"):
         data = None if body is None else (body if isinstance(body, bytes) else json.dumps(body).encode())
         for attempt in (0, 1):
             try:
@@ -171,7 +171,7 @@ class Api:
                 c = self.conn
                 c.putrequest(method, path)
                 c.putheader("Authorization", "Bearer admintoken")
-                c.putheader("Accept", "application/json")
+                c.putheader("Accept", accept)
                 if capture and not user:
                     user = {"username": "admin", "uid": "admin-uid", "groups": ["system:masters"]}
                 if user:

@@ -179,6 +179,7 @@ class ControlPlane:
                 "authorization-mode": "Node,RBAC", "enable-admission-plugins": "NodeRestriction", "enable-bootstrap-token-auth": "true",
                 "token-auth-file": tokens, "profiling": "false"} | (overrides or {}))
             self.require("the API server", lambda: self.call("GET", "/readyz") and self.bind("cluster-admin", "Group", USERS["suite"][1]))
+            programs.check_version(self.call("GET", "/version"))
             self.write_kubeconfig("suite")
             yield
         finally:
