@@ -1,0 +1,1 @@
+flowSchema: {enabled: true}
