@@ -61,8 +61,12 @@ struct ApiClient::Pending {
   std::optional<base::ByteBudget::Share> page;
 };
 
-ApiClient::ApiClient(uv_loop_t* loop, ApiServer server, std::size_t list_bytes)
-    : loop_(loop), server_(std::move(server)), http_(loop), lists_(list_bytes) {}
+ApiClient::ApiClient(uv_loop_t* loop, ApiServer server, std::size_t list_bytes,
+                     std::unique_ptr<net::HttpTransport> transport)
+    : loop_(loop),
+      server_(std::move(server)),
+      http_(transport != nullptr ? std::move(transport) : std::make_unique<net::HttpClient>(loop)),
+      lists_(list_bytes) {}
 
 ApiClient::~ApiClient() {
   pending_.clear();
@@ -130,9 +134,9 @@ void ApiClient::Authenticate(CallId id, const base::Result<Credential>& credenti
   call.request.tls = credential->trust != nullptr ? credential->trust : server_.trust;
   if (!credential->token.empty())
     call.request.headers.push_back("Authorization: Bearer " + credential->token);
-  call.sent = http_.Start(std::move(call.request),
-                          {std::move(call.callbacks.on_data),
-                           [this, id](net::HttpResponse& response) { End(id, response); }});
+  call.sent = http_->Start(std::move(call.request),
+                           {std::move(call.callbacks.on_data),
+                            [this, id](net::HttpResponse& response) { End(id, response); }});
 }
 
 void ApiClient::ChargePage(CallId id, net::HttpResponse& response) {
@@ -140,7 +144,7 @@ void ApiClient::ChargePage(CallId id, net::HttpResponse& response) {
   if (call.page->Resize(response.body.size())) return;
   net::HttpResponse failure;
   failure.is_too_large = true;
-  http_.Cancel(call.sent);
+  http_->Cancel(call.sent);
   End(id, failure);
 }
 
@@ -154,7 +158,7 @@ void ApiClient::End(CallId id, net::HttpResponse& response) {
 }
 
 void ApiClient::Cancel(CallId id) {
-  if (const auto call = pending_.extract(id)) http_.Cancel(call.mapped()->sent);
+  if (const auto call = pending_.extract(id)) http_->Cancel(call.mapped()->sent);
 }
 
 }  // namespace portcullis::kube

@@ -17,8 +17,8 @@
 #include <map>
 #include <memory>
 #include <optional>
-#include <set>
 #include <string>
+#include <vector>
 
 #include "base/byte_budget.h"
 #include "base/error.h"
@@ -87,7 +87,7 @@ class Reflector;
 
 // The reflectors of one client that are watching; see reflector.h.
 struct OpenWatches {
-  std::set<Reflector*> all;
+  std::vector<Reflector*> all;     // in the order in which they began
   Reflector* heartbeat = nullptr;  // one of `all`, or one that has left it to list again
 
   // They all list again, on new connections.
@@ -101,8 +101,10 @@ class ApiClient {
 
   static constexpr std::size_t kDefaultListBytes = std::size_t{256} << 20;
 
-  // `loop` is borrowed. `list_bytes` bounds all pages of lists that are under way.
-  ApiClient(uv_loop_t* loop, ApiServer server, std::size_t list_bytes = kDefaultListBytes);
+  // `loop` is borrowed. `list_bytes` bounds all pages of lists that are under way. Without a
+  // `transport`, calls go over the network.
+  ApiClient(uv_loop_t* loop, ApiServer server, std::size_t list_bytes = kDefaultListBytes,
+            std::unique_ptr<net::HttpTransport> transport = nullptr);
   // Nobody is told how calls end that are under way.
   ~ApiClient();
   ApiClient(const ApiClient&) = delete;
@@ -128,7 +130,7 @@ class ApiClient {
 
   uv_loop_t* loop_;
   const ApiServer server_;
-  net::HttpClient http_;
+  const std::unique_ptr<net::HttpTransport> http_;
   OpenWatches watches_;
   base::ByteBudget lists_;
   CallId last_id_ = 0;

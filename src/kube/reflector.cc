@@ -85,7 +85,7 @@ void Reflector::Relist(std::uint64_t epoch) {
   if (epoch <= wanted_epoch_) return;
   wanted_epoch_ = epoch;
   new_connection_ = true;
-  if (client_.watches().all.contains(this)) Next();
+  if (std::ranges::count(client_.watches().all, this) != 0) Next();
 }
 
 void Reflector::Move(std::string path) {
@@ -170,7 +170,7 @@ void Reflector::OnPage(const std::string& page, int limit, const ApiAnswer& answ
 
 void Reflector::Watch() {
   OpenWatches& watches = client_.watches();
-  watches.all.insert(this);
+  if (std::ranges::count(watches.all, this) == 0) watches.all.push_back(this);
   if (watches.heartbeat == nullptr) watches.heartbeat = this;
   const std::uint64_t seconds =
       net::Jitter(watches.heartbeat == this ? kHeartbeatSeconds : kWatchSeconds);
@@ -237,7 +237,7 @@ void Reflector::OnSilence() { Retry({0, "timed out waiting for the server", {}})
 void Reflector::StopWatching() {
   silence_.Stop();
   has_bookmarks_ = false;
-  client_.watches().all.erase(this);
+  std::erase(client_.watches().all, this);
 }
 
 // The successor lists, because its watch may have failed too, without a sign.

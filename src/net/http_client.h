@@ -75,20 +75,28 @@ struct HttpCallbacks {
   std::function<void(HttpResponse&)> on_end;
 };
 
-class HttpClient {
+// Carries HTTP calls. The simulation of the controllers has one without a network.
+class HttpTransport {
  public:
   using CallId = std::uint64_t;  // never 0
 
+  virtual ~HttpTransport() = default;
+  // Callbacks never run from here. They may start and cancel calls, including their own.
+  virtual CallId Start(HttpRequest request, HttpCallbacks callbacks) = 0;
+  // No callback of the call runs afterwards. A call that has ended is ignored.
+  virtual void Cancel(CallId id) = 0;
+};
+
+class HttpClient final : public HttpTransport {
+ public:
   explicit HttpClient(uv_loop_t* loop);
   // Cancels all calls.
-  ~HttpClient();
+  ~HttpClient() override;
   HttpClient(const HttpClient&) = delete;
   HttpClient& operator=(const HttpClient&) = delete;
 
-  // Callbacks never run from here. They may start and cancel calls, including their own.
-  CallId Start(HttpRequest request, HttpCallbacks callbacks);
-  // No callback of the call runs afterwards. A call that has ended is ignored.
-  void Cancel(CallId id);
+  CallId Start(HttpRequest request, HttpCallbacks callbacks) override;
+  void Cancel(CallId id) override;
 
  private:
   struct Transfer;
