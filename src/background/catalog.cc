@@ -91,6 +91,34 @@ bool IsUnlistedInKyverno(const policy::PolicyKind& kind, const Value& spec) {
          (is_empty("objectSelector") || (!kind.namespaced && is_empty("namespaceSelector")));
 }
 
+// Sets what follows from the `match` and `exclude` of a classic rule.
+void ReadFilters(const Value& rule, TriggerRule& out) {
+  using policy::kyverno::classic::Filter;
+  std::vector<Filter> by_metadata;
+  for (const std::string_view block : {"match", "exclude"}) {
+    const auto compiled = policy::kyverno::classic::Block::Compile(MapAt(rule, block));
+    for (const Filter& filter : compiled.filters()) {
+      out.names_operations = out.names_operations || !filter.operations.empty();
+      if (filter.has_selector || filter.has_namespace_selector || !filter.annotations.empty())
+        by_metadata.push_back(filter);
+    }
+  }
+  if (by_metadata.empty()) return;
+  out.tells_apart = [filters = std::move(by_metadata)](const Value& before, const Value& after) {
+    const auto differs = [&](const auto& selector) {
+      return selector.Matches(LabelsOf(before)) != selector.Matches(LabelsOf(after));
+    };
+    return std::ranges::any_of(filters, [&](const Filter& filter) {
+      return (filter.has_selector && differs(filter.selector)) ||
+             (filter.has_namespace_selector && before.StringAt("kind") == "Namespace" &&
+              differs(filter.namespace_selector)) ||
+             (!filter.annotations.empty() &&
+              !doc::DataEqual(FieldAt(before, {"metadata", "annotations"}),
+                              FieldAt(after, {"metadata", "annotations"})));
+    });
+  };
+}
+
 TriggerRule TriggerRuleOf(const policy::FollowUp& follow_up, const Value& document) {
   const policy::PolicyKind& kind = *policy::FindPolicyKind(document.StringAt("kind"));
   const std::string_view ns =
@@ -102,6 +130,7 @@ TriggerRule TriggerRuleOf(const policy::FollowUp& follow_up, const Value& docume
   if (out.generates) out.equal_digests = EqualDigests(follow_up, kind.has_rules);
   out.match_digest = static_cast<std::int64_t>(HashOf(follow_up.match));
   out.could_follow_watch = out.follows_watch();
+  if (kind.has_rules) ReadFilters(follow_up.written, out);
   out.is_unlisted = IsUnlistedInKyverno(kind, MapAt(document, "spec"));
   // Kyverno looks for the downstreams of a NamespacedGeneratingPolicy under a name that their
   // labels do not have, so it deletes none.
@@ -117,17 +146,10 @@ TriggerRule TriggerRuleOf(const policy::FollowUp& follow_up, const Value& docume
     out.target_digest = TargetDigest(MapAt(follow_up.written, "generate"));
     out.has_unsteady_conditions = out.synchronizes && HasUnsteadyConditions(follow_up.written);
     out.has_loops = !doc::Items(MapAt(follow_up.written, "generate"), "foreach").empty();
-    for (const std::string_view block : {"match", "exclude"}) {
-      using policy::kyverno::classic::Filter;
-      const auto compiled =
-          policy::kyverno::classic::Block::Compile(MapAt(follow_up.written, block));
-      out.can_lose_triggers_unseen =
-          out.can_lose_triggers_unseen ||
-          std::ranges::any_of(compiled.filters(), &Filter::has_namespace_selector);
-    }
-  } else {
-    out.can_lose_triggers_unseen = out.after_update != Deletes::kAlways;
   }
+  out.can_stop_generating = out.synchronizes && out.after_update == Deletes::kAlways &&
+                            (!kind.has_rules || out.tells_apart != nullptr ||
+                             !FieldAt(follow_up.written, {"preconditions"}).is_null());
   return out;
 }
 
@@ -230,6 +252,33 @@ bool TriggerRule::NeedsRecord(Operation operation, std::string_view subresource)
   return !subresource.empty() || (operation != Operation::kConnect && !follows_watch());
 }
 
+bool TriggerRule::WantsRecord(Operation operation, std::string_view subresource) const {
+  if (!on_requests || operation != Operation::kUpdate || NeedsRecord(operation, subresource))
+    return false;
+  return subresource.empty() ? is_volatile || deletes_on_record : !watches_updates();
+}
+
+// Of a classic rule only `data` is refreshed (pkg/policy/generate.go), and without a request there
+// is no operation or user to match (pkg/background/common/context.go).
+bool TriggerRule::RerunsInKyverno() const {
+  if (!runs_in_background) return false;
+  return name.empty() || ((!has_sources || on_existing) && !names_operations && !reads_requester &&
+                          !has_unsteady_conditions);
+}
+
+std::string_view WhenKyvernoKeepsEdits(const TriggerRule& rule, bool has_doubts) {
+  if (!rule.synchronizes || rule.is_volatile || rule.names_operations) return {};
+  if (rule.name.empty())
+    return rule.is_unlisted ? "after a restart, or once the object has been restored"
+                            : "once the object has been deleted and restored";
+  if (rule.reads_requester || rule.has_unsteady_conditions)
+    return "if the rule matches only with a user or an operation";
+  if (rule.has_sources)
+    return "if the source is a generated object, or the edit may be exempt from admission";
+  if (!rule.runs_in_background) return "if the edit may be exempt from admission";
+  return has_doubts ? "if the rule has taken the object over, or has had another target" : "";
+}
+
 bool TriggerRule::Owns(std::string_view rule) const {
   return name.empty() || std::ranges::count(WrittenNames(rule), name) != 0;
 }
@@ -260,7 +309,7 @@ bool RunsInBackground(const Value& policy) {
 }
 
 Catalog::Catalog(world::Builder& builder, std::shared_ptr<const engine::Snapshot> snapshot,
-                 bool spares_users)
+                 bool spares_users, bool kyverno_compat)
     : snapshot_(std::move(snapshot)), files_(builder.context()) {
   for (const engine::PolicySet::Member& member : snapshot_->policies->families()) {
     for (std::size_t i = 0; i < member.set->size(); ++i) {
@@ -271,8 +320,10 @@ Catalog::Catalog(world::Builder& builder, std::shared_ptr<const engine::Snapshot
         param_kinds_.emplace(param.api_version, param.kind);
     }
   }
-  for (TriggerRule& rule : rules_)
+  for (TriggerRule& rule : rules_) {
     rule.reads_requester = rule.reads_requester || (spares_users && !rule.generates);
+    rule.deletes_on_record = kyverno_compat && rule.can_stop_generating;
+  }
   const auto key_of = [](const Value& document) {
     return std::string(MetadataField(document, "namespace"))
         .append("/")
@@ -361,8 +412,8 @@ void Catalog::AddPolicy(const policy::FamilySet& set, std::size_t number,
     rule.policy = &entry;
     const bool finds_triggers = rule.on_existing && !rule.is_unlisted;
     // Kyverno does not find the objects of a NamespacedGeneratingPolicy.
-    if (runs_in_background && (finds_triggers || is_classic || info.ns.empty()))
-      rule.refresh = finds_triggers ? Situation::Refresh::kAll : Situation::Refresh::kWithObjects;
+    rule.runs_in_background =
+        runs_in_background && (finds_triggers || is_classic || info.ns.empty());
     // Only a recorded request shows whether such an exception applies.
     rule.reads_requester = rule.reads_requester || info.exception_reads.requester;
     rule.reads_old_object = rule.reads_old_object || info.exception_reads.old_object;
@@ -421,16 +472,22 @@ bool Catalog::IsControllersOnly(std::string_view label) const {
 std::vector<webhooks::PolicyNeed> Catalog::RecordingNeeds(const controllers::Selection& enabled,
                                                           world::Builder& builder) const {
   std::vector<webhooks::PolicyNeed> out;
-  const auto need_of = [&](const policy::PolicyInfo& info) -> webhooks::PolicyNeed& {
-    if (!out.empty() && out.back().policy == &info) return out.back();
+  const auto need_of = [&](const policy::PolicyInfo& info,
+                           bool is_required) -> webhooks::PolicyNeed& {
+    const Value document = builder.policies().Find(info.span)->document.root;
+    // A GeneratingPolicy has no field for it.
+    const bool can_deny =
+        is_required && (info.type->verb != policy::Verb::kGenerate ||
+                        MapAt(MapAt(document, "metadata"), "annotations")
+                                .StringAt("portcullis/failure-policy", "Ignore") != "Ignore");
+    for (auto known = out.rbegin(); known != out.rend() && known->policy == &info; ++known) {
+      if (known->can_deny == can_deny) return *known;
+    }
     webhooks::PolicyNeed& need = out.emplace_back();
     need.policy = &info;
-    need.document = builder.policies().Find(info.span)->document.root;
+    need.document = document;
     need.validates = need.records = true;
-    // A GeneratingPolicy has no field for it.
-    need.can_deny = info.type->verb != policy::Verb::kGenerate ||
-                    MapAt(MapAt(need.document, "metadata"), "annotations")
-                            .StringAt("portcullis/failure-policy", "Ignore") != "Ignore";
+    need.can_deny = can_deny;
     need.filter.namespace_selector =
         FieldAt(need.document, {"spec", "matchConstraints", "namespaceSelector"});
     need.filter.object_selector =
@@ -448,7 +505,10 @@ std::vector<webhooks::PolicyNeed> Catalog::RecordingNeeds(const controllers::Sel
           if (!rule.NeedsRecord(operation, pattern.subresource))
             part.operations &= static_cast<std::uint8_t>(~BitOf(operation));
         }
-        if (part.operations != 0) need_of(*rule.policy->info).rules.push_back(std::move(part));
+        if (part.operations != 0) need_of(*rule.policy->info, true).rules.push_back(part);
+        part.operations = whole.operations & BitOf(Operation::kUpdate);
+        if (part.operations != 0 && rule.WantsRecord(Operation::kUpdate, pattern.subresource))
+          need_of(*rule.policy->info, false).rules.push_back(std::move(part));
       }
     }
   }

@@ -68,9 +68,8 @@ struct TriggerRule : policy::FollowUpRule {
   std::vector<match::Rule> resources;
   Deletes with_trigger = Deletes::kAlways;
   Deletes after_update = Deletes::kAlways;  // that makes the downstream obsolete
-  bool has_loops = false;  // Kyverno keeps what an element of `foreach` has generated
-  // It can stop selecting a trigger without deleting its downstreams, as through a Namespace label.
-  bool can_lose_triggers_unseen = false;
+  bool has_loops = false;         // Kyverno keeps what an element of `foreach` has generated
+  bool names_operations = false;  // it is classic, and has `operations` in `match` or `exclude`
   // Its preconditions read more than the trigger. When they turn false, Kyverno deletes only if
   // they hold for the old trigger in that same request (pkg/engine/background.go).
   bool has_unsteady_conditions = false;
@@ -78,12 +77,26 @@ struct TriggerRule : policy::FollowUpRule {
   bool could_follow_watch = false;
   // Kyverno fails to list the targets of this MutatingPolicy, or a GeneratingPolicy's triggers.
   bool is_unlisted = false;
-  Situation::Refresh refresh = Situation::Refresh::kNone;  // only set in a Catalog
+  // Of a classic rule whose `match` or `exclude` reads labels or annotations: whether it can tell
+  // two versions of a trigger apart. Otherwise null.
+  std::function<bool(const doc::Value& before, const doc::Value& after)> tells_apart;
+  bool can_stop_generating = false;  // through an update of the trigger
+  // The next two are set only in a Catalog.
+  bool runs_in_background = false;  // Kyverno runs it without a request too
+  // With --kyverno-compat, an update of the trigger deletes only if its request was recorded.
+  bool deletes_on_record = false;
 
   // Whether a watch tells all that the rule needs to know about creations and updates.
   bool follows_watch() const {
     return on_requests && on_create && !reads_requester && !reads_old_object;
   }
+  // Whether it runs for each change that a watch shows. That may be a write to a subresource, which
+  // must draw no random values. A synchronized rule runs anyway, and keeps its values.
+  bool watches_updates() const { return follows_watch() && (synchronizes || !is_volatile); }
+  // Whether a recorded update only tells which request has made a change that the watch shows.
+  bool TakesUpdatesAsEvidence() const { return follows_watch() && synchronizes; }
+  // Whether Kyverno surely runs it again when it or its source is edited.
+  bool RerunsInKyverno() const;
   // Whether the version with this digest does the same for each trigger.
   bool WorksAs(std::int64_t other) const;
   // Whether it matches DELETE or a subresource. No stored object stands for such a request, so
@@ -94,6 +107,9 @@ struct TriggerRule : policy::FollowUpRule {
   bool FollowsStoredTriggers() const;
   // Whether such a request must be recorded for the leader.
   bool NeedsRecord(match::Operation operation, std::string_view subresource) const;
+  // Whether it is recorded although it need not be. If that fails, the request is admitted, and the
+  // rule keeps its random values and deletes nothing.
+  bool WantsRecord(match::Operation operation, std::string_view subresource) const;
   // Whether a result's rule is this one, or made of it for a Pod controller.
   bool Owns(std::string_view rule) const;
   bool IsEnabled(const controllers::Selection& enabled) const {
@@ -110,12 +126,16 @@ std::vector<TriggerRule> ReadTriggerRules(const doc::Value& policy);
 // Whether Kyverno runs the rules of a classic policy without a request.
 bool RunsInBackground(const doc::Value& policy);
 
+// Completes "Kyverno keeps an edit of a generated object ..." for a rule under which
+// --kyverno-compat undoes it. Empty if the two agree. `has_doubts`: see SyncMarks::doubtful.
+std::string_view WhenKyvernoKeepsEdits(const TriggerRule& rule, bool has_doubts = false);
+
 class Catalog {
  public:
   // `snapshot` is what `builder` has built; the builder is not kept. `spares_users`: the requests
   // of some users must mutate no targets, so mutate-existing rules need them recorded.
   Catalog(world::Builder& builder, std::shared_ptr<const engine::Snapshot> snapshot,
-          bool spares_users = false);
+          bool spares_users = false, bool kyverno_compat = false);
   Catalog(const Catalog&) = delete;
   Catalog& operator=(const Catalog&) = delete;
 

@@ -7,6 +7,13 @@ namespace portcullis::background {
 void ThreadPool::Run(std::function<void()> task) {
   std::unique_lock lock(mutex_);
   if (is_stopped_) return;
+  if (scheduler_ != nullptr) {
+    ++scheduled_;
+    return scheduler_->Start([this, task = std::move(task)]() mutable {
+      std::exchange(task, nullptr)();
+      --scheduled_;
+    });
+  }
   tasks_.push_back(std::move(task));
   if (tasks_.size() > idle_) threads_.emplace_back([this] { Work(); });
   lock.unlock();
@@ -20,6 +27,7 @@ void ThreadPool::Stop() {
   lock.unlock();
   wake_.notify_all();
   for (std::thread& thread : threads) thread.join();
+  if (scheduled_ != 0) scheduler_->Block([this] { return scheduled_ == 0; }, std::nullopt);
 }
 
 void ThreadPool::Work() {

@@ -55,6 +55,8 @@ struct Counters {
 // queues bounds their number. Thread-safe.
 class ThreadPool {
  public:
+  // `scheduler` is borrowed, and null unless this is a simulation.
+  explicit ThreadPool(Scheduler* scheduler = nullptr) : scheduler_(scheduler) {}
   ~ThreadPool() { Stop(); }
   void Run(std::function<void()> task);
   // Waits for running tasks, and discards the others.
@@ -63,6 +65,8 @@ class ThreadPool {
  private:
   void Work();
 
+  Scheduler* const scheduler_;
+  std::size_t scheduled_ = 0;  // the tasks that `scheduler_` has not finished
   std::mutex mutex_;
   std::condition_variable wake_;
   std::deque<std::function<void()>> tasks_;
@@ -116,7 +120,7 @@ struct Environment : RuntimeOptions {
   ViolationCounts violations;
   const std::int64_t started = std::time(nullptr);
   OwnWrites own_writes;
-  ThreadPool pool;
+  ThreadPool pool{client.scheduler()};
 
   // Thread of the loop only.
   ViewPtr view;

@@ -11,12 +11,45 @@
 #include "background/triggers/rule_life.h"
 #include "background/triggers/rule_run.h"
 #include "background/triggers/trigger_watches.h"
+#include "json/json.h"
 #include "policy/kyverno/common/ttl.h"
+#include "schema/quantity.h"
 
 namespace portcullis::background {
 namespace {
 
 using doc::Value;
+
+// Whether only the API server's spelling of quantities differs, as between 4000m and 4.
+bool IsSameAsStored(const Value& a, const Value& b, bool is_quantity = false) {
+  if (a.is_map() && b.is_map())
+    return a.size() == b.size() && std::ranges::all_of(a.as_map(), [&](const doc::MapEntry& entry) {
+             const std::string_view key = entry.key.is_string() ? entry.key.as_string() : "";
+             const Value* other = b.Find(key);
+             return other != nullptr && IsSameAsStored(entry.value, *other,
+                                                       is_quantity || key == "hard" ||
+                                                           key == "limits" || key == "requests");
+           });
+  if (a.is_list() && b.is_list())
+    return std::ranges::equal(a.as_list(), b.as_list(), [&](const Value& x, const Value& y) {
+      return IsSameAsStored(x, y, is_quantity);
+    });
+  const auto read = [](const Value& value, schema::Quantity& out) {
+    return schema::Quantity::Parse(
+        value.is_string() ? std::string(value.as_string()) : json::ToString(value), out);
+  };
+  schema::Quantity first;
+  schema::Quantity second;
+  return doc::DataEqual(a, b) ||
+         (is_quantity && read(a, first) && read(b, second) && first == second);
+}
+
+bool OnlyRespells(const Change& change) {
+  base::Arena arena;
+  return change.verb == Change::Verb::kUpdate &&
+         IsSameAsStored(ContentOf(change.before, arena), ContentOf(change.after, arena)) &&
+         !doc::DataEqual(MapAt(change.before, "spec"), MapAt(change.after, "spec"));
+}
 
 class Planner {
  public:
@@ -56,12 +89,13 @@ class Planner {
       RuleTask task{.rule = &rule,
                     .causes = rule.synchronizes ? StandingCauses(trigger, rule, *since) : kExisting,
                     .lost_triggers = lost,
-                    .since = NowSeconds()};
+                    .needs_comparison = rule.synchronizes,
+                    .followed_since = NowSeconds()};
       if (const auto found = downstreams_.find({rule.id, trigger.uid});
           found != downstreams_.end() && rule.synchronizes)
-        task.downstreams = found->second;
+        task.state.objects = found->second;
       is_shown_ = Includes(object);
-      if (lost->empty() && (!is_shown_ || (task.causes == 0 && task.downstreams.empty()))) return;
+      if (lost->empty() && (!is_shown_ || (task.causes == 0 && task.state.objects.empty()))) return;
       if (rule.synchronizes) task.causes |= kIntroduced;
       const ObjectRef ref = ObjectRef::Of(resource, object);
       const RuleOutcome outcome = RunRule(writer_, view_, task, ref, trigger.uid, object);
@@ -113,6 +147,7 @@ class Planner {
 
   // Mutating policies may add again what an update would remove, and then nothing is written.
   Value Admitted(const Change& change, base::Arena& arena) {
+    if (OnlyRespells(change)) return change.before;
     match::AdmissionRequest request =
         RequestFor(*change.object.resource, change.after, match::Operation::kUpdate);
     request.old_object = change.before;
@@ -127,7 +162,7 @@ class Planner {
   }
 
   void Show(const Change& change) {
-    if (!is_shown_) return;
+    if (!is_shown_ || OnlyRespells(change)) return;
     // A second trigger would find the work done.
     const std::uint64_t content = change.verb == Change::Verb::kUpdate ? HashOf(change.after) : 0;
     if (shown_.emplace(change.object.Key(), content).second) sink_.change(cause_, change);

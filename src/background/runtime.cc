@@ -13,6 +13,7 @@
 #include "background/reports/events.h"
 #include "background/reports/report_scanner.h"
 #include "background/switches.h"
+#include "background/triggers/recorded_update.h"
 #include "background/triggers/request_recorder.h"
 #include "background/triggers/trigger_controller.h"
 #include "base/join.h"
@@ -33,6 +34,28 @@ std::string VersionProblems(const Environment& env, const ApiResources& served) 
       out.push_back(policy.Describe() + " " + problem);
   }
   return base::Join(out, "; ");
+}
+
+// Whether the leader must see the request for this rule. `rows` are the results of the webhook.
+// `for_deletion` adds the updates after which the rule may no longer generate its objects.
+bool Concerns(const match::AdmissionRequest& request, std::span<const policy::ResultRow> rows,
+              const TriggerRule& rule, bool for_deletion) {
+  const bool may_delete = for_deletion && rule.deletes_on_record && IsUpdateOfObject(request);
+  const auto names_it = [&](const policy::ResultRow& row) {
+    // Another user's request is recorded too, or its effect would be credited to a rejected one.
+    return row.policy == rule.policy->info && rule.Owns(row.rule) &&
+           (row.outcome != policy::Outcome::kSkip || may_delete ||
+            (rule.reads_requester && !request.old_object.is_null()));
+  };
+  if (std::ranges::any_of(rows, names_it)) return true;
+  // The update that takes a trigger out of the rule has no result.
+  const auto has_resource = [&](const match::Rule& one) {
+    return one.MatchesResource(request, request.resource);
+  };
+  const std::string& ns = rule.policy->info->ns;
+  return may_delete && rule.tells_apart != nullptr && (ns.empty() || ns == request.ns) &&
+         std::ranges::any_of(rule.resources, has_resource) &&
+         rule.tells_apart(request.old_object, request.object);
 }
 
 // Milliseconds after which a resource without a watch is listed again.
@@ -292,18 +315,20 @@ std::shared_ptr<const Receipt> Runtime::Record(const Catalog& catalog,
                                                std::span<const policy::ResultRow> rows,
                                                Unrecorded otherwise) {
   std::vector<const TriggerRule*> rules;
+  bool is_required = false;
   for (const TriggerRule& rule : catalog.rules()) {
-    const auto names_it = [&](const policy::ResultRow& row) {
-      // Another user's request is recorded too, or its effect would be credited to a rejected one.
-      return row.policy == rule.policy->info && rule.Owns(row.rule) &&
-             (row.outcome != policy::Outcome::kSkip ||
-              (rule.reads_requester && !request.old_object.is_null()));
-    };
-    if (rule.IsEnabled(env_.enabled) && rule.NeedsRecord(request.operation, request.sub_resource) &&
-        std::ranges::any_of(rows, names_it))
-      rules.push_back(&rule);
+    const bool needs_it = rule.NeedsRecord(request.operation, request.sub_resource);
+    if (!rule.IsEnabled(env_.enabled) ||
+        (!needs_it && !rule.WantsRecord(request.operation, request.sub_resource)) ||
+        !Concerns(request, rows, rule, /*for_deletion=*/true))
+      continue;
+    rules.push_back(&rule);
+    is_required =
+        is_required || (needs_it && Concerns(request, rows, rule, /*for_deletion=*/false));
   }
   if (rules.empty() || HasNoEffect(request)) return nullptr;
+  // The webhook may fail closed for the sake of another rule.
+  if (!is_required && otherwise == Unrecorded::kRejected) otherwise = Unrecorded::kAdmitted;
   auto receipt = std::make_shared<Receipt>();
   JournalEntry made = EntryFor(request, rules, otherwise == Unrecorded::kExcluded);
   if (!FitsJournal(made.packed)) {
@@ -317,12 +342,12 @@ std::shared_ptr<const Receipt> Runtime::Record(const Catalog& catalog,
     if (request.operation == match::Operation::kUpdate && blamed.reads_old_content)
       receipt->too_large += "; the old content counts too, because the rule reads oldObject";
   }
-  client_->Post([this, receipt, otherwise, entry = std::move(made)] {
-    parts_->recorder.Record(entry, otherwise != Unrecorded::kRejected,
-                            [this, receipt](bool is_stored) {
-                              receipt->store(is_stored ? Recording::kStored : Recording::kFailed);
-                              recorded_();
-                            });
+  client_->Post([this, receipt, otherwise, is_required, entry = std::move(made)] {
+    parts_->recorder.Record(
+        entry, otherwise != Unrecorded::kRejected, [this, receipt, is_required](bool is_stored) {
+          receipt->store(is_stored || !is_required ? Recording::kStored : Recording::kFailed);
+          recorded_();
+        });
   });
   return receipt;
 }

@@ -391,7 +391,8 @@ bool PolicyFolder::Build(const std::vector<Document>& documents, const ClusterOb
       builder, loaded.snapshot,
       options_.kyverno_compat &&
           background::ExcludesUsers(loaded.settings->filter(),
-                                    loaded.settings->Completed({}).filter.conditions));
+                                    loaded.settings->Completed({}).filter.conditions),
+      options_.kyverno_compat);
   loaded.idle = loaded.catalog->Idle(options_.controllers);
   // --look-up does not apply to them.
   std::erase_if(wanted_.refused, [&](const lookup::Unreadable& item) {

@@ -42,15 +42,40 @@ bool IsMissing(const kube::ApiAnswer& answer) {
 ClusterClient::ClusterClient(kube::ApiServer server, telemetry::Log& log, std::size_t lookup_bytes,
                              std::size_t list_bytes)
     : access_(log, lookup_bytes) {
+  Connect(std::move(server), list_bytes, nullptr);
+  thread_ = std::thread([this] { uv_run(&loop_, UV_RUN_DEFAULT); });
+}
+
+ClusterClient::ClusterClient(Scheduler& scheduler, std::unique_ptr<net::HttpTransport> transport,
+                             telemetry::Log& log, std::size_t lookup_bytes)
+    : access_(log, lookup_bytes), scheduler_(&scheduler) {
+  Connect({}, kube::ApiClient::kDefaultListBytes, std::move(transport));
+}
+
+void ClusterClient::Connect(kube::ApiServer server, std::size_t list_bytes,
+                            std::unique_ptr<net::HttpTransport> transport) {
   uv_loop_init(&loop_);
-  api_.emplace(&loop_, std::move(server), list_bytes);
+  api_.emplace(&loop_, std::move(server), list_bytes, std::move(transport));
   fetcher_.emplace(*api_, [this] {
     const std::lock_guard lock(mutex_);
     progress_.notify_all();
   });
   wakeup_.emplace(&loop_, [this] { RunPosted(); });
   access_.submit = std::bind_front(&lookup::Fetcher::Submit, &*fetcher_);
-  thread_ = std::thread([this] { uv_run(&loop_, UV_RUN_DEFAULT); });
+}
+
+void ClusterClient::Wait(std::unique_lock<std::mutex>& lock, std::condition_variable& changed,
+                         const std::function<bool()>& is_done,
+                         std::optional<std::uint64_t> milliseconds) {
+  if (scheduler_ != nullptr) {
+    lock.unlock();
+    scheduler_->Block(is_done, milliseconds);
+    lock.lock();
+  } else if (milliseconds) {
+    changed.wait_for(lock, std::chrono::milliseconds(*milliseconds), is_done);
+  } else {
+    changed.wait(lock, is_done);
+  }
 }
 
 void ClusterClient::Stop() {
@@ -92,7 +117,7 @@ void ClusterClient::RunOnLoop(const std::function<void()>& task) {
     progress_.notify_all();
   });
   std::unique_lock lock(mutex_);
-  progress_.wait(lock, [&] { return is_done; });
+  Wait(lock, progress_, [&] { return is_done; });
 }
 
 void ClusterClient::Interrupt() {
@@ -118,7 +143,7 @@ net::HttpResponse ClusterClient::Exchange(const kube::ApiRequest& request) {
   Post([&] { call = api_->Stream(request, {nullptr, on_end}); });
   std::unique_lock lock(mutex_);
   callers_.insert(&ended);
-  ended.wait(lock, [&] { return is_done || interrupted_; });
+  Wait(lock, ended, [&] { return is_done || interrupted_; });
   callers_.erase(&ended);
   if (is_done) return out;
   lock.unlock();
@@ -137,8 +162,7 @@ kube::ApiAnswer ClusterClient::Call(const kube::ApiRequest& request, base::Arena
     const auto delay = kube::RetryDelay(request, response);
     if (!delay) break;
     std::unique_lock lock(mutex_);
-    progress_.wait_for(lock, std::chrono::milliseconds(*delay),
-                       [this] { return interrupted_.load(); });
+    Wait(lock, progress_, [this] { return interrupted_.load(); }, *delay);
     lock.unlock();
     if (may_repeat && !may_repeat()) break;
     response = Exchange(patient);
@@ -252,7 +276,7 @@ base::Result<std::vector<Value>> ClusterClient::History(const ObjectRef& object,
 
 bool ClusterClient::WaitFor(const lookup::Memo& memo) {
   std::unique_lock lock(mutex_);
-  progress_.wait(lock, [&] { return interrupted_ || memo.is_complete(); });
+  Wait(lock, progress_, [&] { return interrupted_ || memo.is_complete(); });
   return !interrupted_;
 }
 

@@ -21,6 +21,7 @@
 #include <vector>
 
 #include "background/cluster/api_resources.h"
+#include "background/cluster/scheduler.h"
 #include "base/error.h"
 #include "kube/api_client.h"
 #include "kube/page_size.h"
@@ -51,6 +52,9 @@ class ClusterClient {
   // `list_bytes` the pages of lists.
   ClusterClient(kube::ApiServer server, telemetry::Log& log, std::size_t lookup_bytes,
                 std::size_t list_bytes = kube::ApiClient::kDefaultListBytes);
+  // For a simulation: it starts no thread, and `scheduler`, which is borrowed, runs the loop.
+  ClusterClient(Scheduler& scheduler, std::unique_ptr<net::HttpTransport> transport,
+                telemetry::Log& log, std::size_t lookup_bytes);
   ~ClusterClient();
   ClusterClient(const ClusterClient&) = delete;
   ClusterClient& operator=(const ClusterClient&) = delete;
@@ -59,6 +63,8 @@ class ClusterClient {
   void Post(std::function<void()> task);
   // For the thread of the loop.
   kube::ApiClient& api() { return *api_; }
+  // Null unless this is a simulation.
+  Scheduler* scheduler() const { return scheduler_; }
   // Configure it before the first evaluation.
   lookup::ClusterAccess& access() { return access_; }
   // Makes all blocking calls fail, now and later.
@@ -100,6 +106,12 @@ class ClusterClient {
   base::Result<ResourcePtr> ResourceOf(std::string_view api_version, std::string_view kind);
 
  private:
+  void Connect(kube::ApiServer server, std::size_t list_bytes,
+               std::unique_ptr<net::HttpTransport> transport);
+  // Every blocking call waits here. `lock` holds `mutex_`, and `changed` is notified when `is_done`
+  // may have changed.
+  void Wait(std::unique_lock<std::mutex>& lock, std::condition_variable& changed,
+            const std::function<bool()>& is_done, std::optional<std::uint64_t> milliseconds = {});
   net::HttpResponse Exchange(const kube::ApiRequest& request);
   // `query` has the parameters other than the limit.
   kube::ApiAnswer CallForPage(const ApiResource& resource, const ListOptions& options,
@@ -107,6 +119,7 @@ class ClusterClient {
   void RunPosted();
 
   lookup::ClusterAccess access_;
+  Scheduler* const scheduler_ = nullptr;
   uv_loop_t loop_{};
   std::optional<kube::ApiClient> api_;
   std::optional<lookup::Fetcher> fetcher_;

@@ -102,15 +102,18 @@ Moment CreationOf(const Value& object) {
   return out;
 }
 
+bool IsControllersManager(std::string_view manager) {
+  return manager == kFieldManager || manager == "background-controller" ||
+         manager.starts_with("kyverno");
+}
+
 LastWrite LastWriteOf(const Value& object) {
   LastWrite out;
   for (const Value& entry : doc::Items(MapAt(object, "metadata"), "managedFields")) {
     if (entry.StringAt("subresource") == "status") continue;
     const std::int64_t time = SecondsOf(entry.StringAt("time"));
-    const std::string_view manager = entry.StringAt("manager");
     out.by_anyone = std::max(out.by_anyone, time);
-    const bool is_controller = manager == kFieldManager || manager == "background-controller" ||
-                               manager.starts_with("kyverno");
+    const bool is_controller = IsControllersManager(entry.StringAt("manager"));
     out.by_controllers = out.by_controllers || is_controller;
     std::int64_t& latest = is_controller ? out.of_controllers : out.by_others;
     latest = std::max(latest, time);

@@ -76,6 +76,8 @@ struct Moment {
   auto operator<=>(const Moment&) const = default;
 };
 Moment CreationOf(const doc::Value& object);
+// Whether the field manager is that of our controllers or of Kyverno's.
+bool IsControllersManager(std::string_view manager);
 // The last write of more than the status, according to managedFields.
 struct LastWrite {
   std::int64_t by_anyone = 0;

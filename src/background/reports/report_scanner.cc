@@ -41,7 +41,9 @@ ReportScanner::ReportScanner(Environment& env, ReportQueue& queue)
       jobs_(env),
       passes_(
           env.loop(), 1, [this] { return is_settled_ && !queue_.has_listed(); },
-          std::bind_front(&ReportScanner::ScanPage, this)) {
+          std::bind_front(&ReportScanner::ScanPage, this)),
+      orphans_(
+          env.loop(), 1, [] { return true; }, std::bind_front(&ReportScanner::CheckOrphan, this)) {
   queue_.SetScanner(this);
   Update();
 }
@@ -75,7 +77,8 @@ void ReportScanner::WatchReports() {
                   resources_->FindKind(scope.StringAt("apiVersion"), scope.StringAt("kind")),
                   std::string(scope.StringAt("name")),
                   env_.violations.Count(doc::Items(report, "results")),
-                  IntegerAt(report, {"summary", "error"}) != 0};
+                  IntegerAt(report, {"summary", "error"}) != 0,
+                  !doc::Items(MapAt(report, "metadata"), "ownerReferences").empty()};
   };
   for (std::size_t i = 0; i < reports_.size(); ++i) {
     const ResourcePtr resource = ReportResource(*resources_, env_.tuning, i == 1);
@@ -89,6 +92,7 @@ void ReportScanner::WatchReports() {
         store, [] {});
     reports_[i]->Observe([this, i](const auto& key, const Report* before, const Report* after) {
       const Report& report = after != nullptr ? *after : *before;
+      if (after != nullptr && !after->has_owner) orphans_.Hurry(key.first + "/" + key.second);
       if (report.resource == nullptr || !reports_[i]->is_synced()) return;
       if (const std::string name = report.resource->name();
           after != nullptr && admission_only_.contains(name) && !watched_.contains(name))
@@ -166,6 +170,7 @@ void ReportScanner::Settle() {
   }
   for (const auto& reports : reports_) {
     for (const auto& [key, entry] : reports->entries()) {
+      if (!entry.stored.has_owner) orphans_.Add(key.first + "/" + key.second);
       const ResourcePtr& resource = entry.stored.resource;
       if (resource == nullptr || !admission_only_.contains(resource->name())) continue;
       if (const ResourcePtr served = resources_->FindKind(resource->api_version(), resource->kind))
@@ -204,6 +209,22 @@ void ReportScanner::RecheckUnwatched(const std::set<std::string>& scopes) {
         queue_.Scan({report.resource, key.first, report.name}, key.second, 0);
     }
   }
+}
+
+void ReportScanner::CheckOrphan(const std::string& key, const controllers::WorkQueue::Done& done) {
+  const std::size_t slash = key.find('/');
+  const ObjectRef report{ReportResource(*resources_, env_.tuning, slash != 0), key.substr(0, slash),
+                         key.substr(slash + 1)};
+  if (report.resource == nullptr || env_.paused) return done({env_.paused.load()});
+  jobs_.Run([report, writer = jobs_.LeaderWriter(Controller::kReports)](
+                Environment&) { return DeleteIfOrphaned(writer, report); },
+            [this, report, done](const base::Result<void>& checked) {
+              const bool retries = !checked.ok() && IsTransient(checked.error());
+              // The next full scan tries again.
+              if (!checked.ok() && !retries)
+                env_.Fail(Controller::kReports, report.Describe(), checked.error());
+              done({retries});
+            });
 }
 
 void ReportScanner::Watch(const ResourcePtr& resource, Watched& watched) {

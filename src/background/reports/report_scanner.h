@@ -44,6 +44,7 @@ class ReportScanner final : private ReportQueue::Scanner {
     std::string name;
     ViolationCounts::Token violations;
     bool has_error = false;
+    bool has_owner = true;
   };
   // A scope is a namespace, or "" for the whole cluster. These digests cover the policies of each.
   using Digests = std::map<std::string, std::uint64_t>;
@@ -78,6 +79,7 @@ class ReportScanner final : private ReportQueue::Scanner {
   void Watch(const ResourcePtr& resource, Watched& watched);
   void Settle();
   void RecheckUnwatched(const std::set<std::string>& scopes);
+  void CheckOrphan(const std::string& key, const controllers::WorkQueue::Done& done);
   void StartPass(Watched& watched, const std::string& scope);
   void ScanPage(const std::string& name, const controllers::WorkQueue::Done& done);
   // Blocks.
@@ -104,6 +106,8 @@ class ReportScanner final : private ReportQueue::Scanner {
   net::Timer settle_;
   Jobs jobs_;
   controllers::WorkQueue passes_;
+  // The reports without an owner, as "namespace/name". The garbage collector would leave them.
+  controllers::WorkQueue orphans_;
 };
 
 }  // namespace portcullis::background

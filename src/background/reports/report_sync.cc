@@ -73,6 +73,24 @@ ResourcePtr ReportResource(const ApiResources& served, const controllers::Tuning
                      namespaced ? "policyreports" : "clusterpolicyreports");
 }
 
+base::Result<void> DeleteIfOrphaned(const Writer& writer, const ObjectRef& report) {
+  base::Arena arena;
+  PC_ASSIGN(const Value stored, writer.client.Get(report.Path(), arena));
+  const Value scope = MapAt(stored, "scope");
+  if (LabelsOf(stored).StringAt(kManagedByLabel) != "kyverno" || scope.StringAt("uid").empty() ||
+      !doc::Items(MapAt(stored, "metadata"), "ownerReferences").empty())
+    return {};
+  const std::shared_ptr<const ApiResources> served = writer.client.resources();
+  const ObjectRef subject{served->FindKind(scope.StringAt("apiVersion"), scope.StringAt("kind")),
+                          report.ns, std::string(scope.StringAt("name"))};
+  // Discovery lacks a kind while its server is down, so that proves nothing.
+  if (subject.resource == nullptr || !subject.is_valid()) return {};
+  PC_ASSIGN(const Value object, writer.client.Get(subject.Path(), arena));
+  if (MetadataField(object, "uid") != scope.StringAt("uid")) return writer.Delete(report, stored);
+  if (IsTerminating(object)) return Transient(subject.Describe() + " is still being deleted");
+  return {};
+}
+
 ReportSync::ReportSync(const Writer& writer, std::vector<ViewPtr> views,
                        const controllers::Tuning& tuning)
     : writer_(writer), views_(std::move(views)), tuning_(tuning) {

@@ -36,6 +36,11 @@ struct Observation {
 ResourcePtr ReportResource(const ApiResources& served, const controllers::Tuning& tuning,
                            bool namespaced);
 
+// Deletes one of our reports if it has no owner and its subject is gone. A deletion that orphans
+// its dependents, as that of a Job does by default, leaves such a report. While the subject is
+// still being deleted, this fails with a transient error.
+base::Result<void> DeleteIfOrphaned(const Writer& writer, const ObjectRef& report);
+
 class ReportSync {
  public:
   // `writer` and `tuning` are borrowed. `views` together have all policies.

@@ -63,7 +63,9 @@ base::Result<Checkpoint> Checkpoint::Parse(std::string_view text) {
                                               ReadPairings(MapAt(rule, "paired")),
                                               IntegerAt(rule, {"targetDigest"}),
                                               FlagAt(rule, {"recorded"}),
-                                              FlagAt(rule, {"lacksMarks"})};
+                                              FlagAt(rule, {"lacksMarks"}),
+                                              IntegerAt(rule, {"followedSince"}),
+                                              FlagAt(rule, {"compared"})};
   }
   for (const auto& [name, mark] : MapAt(root, "handled").as_map())
     out.handled[std::string(name.as_string())] = moment(mark);
@@ -78,21 +80,24 @@ std::string Checkpoint::ToJson() const {
   };
   doc::MapBuilder records;
   for (const auto& [id, rule] : rules) {
-    records.Set(id,
-                MapOf(arena, {{"apiVersion", rule.api_version},
-                              {"uid", rule.policy_uid},
-                              {"since", moment(rule.since)},
-                              {"resourceVersion", Value::Int(rule.version)},
-                              {"digest", Value::Int(rule.digest)},
-                              {"matchDigest", Value::Int(rule.match_digest)},
-                              {"targetDigest",
-                               rule.target_digest == 0 ? Value() : Value::Int(rule.target_digest)},
-                              {"deletes", Value::Bool(rule.deletes)},
-                              {"clonesList", Value::Bool(rule.clones_list)},
-                              {"removed", rule.is_removed ? Value::Bool(true) : Value()},
-                              {"recorded", rule.is_recorded ? Value::Bool(true) : Value()},
-                              {"lacksMarks", rule.lacks_marks ? Value::Bool(true) : Value()},
-                              {"paired", PairingsValue(rule.paired, arena)}}));
+    records.Set(
+        id, MapOf(arena, {{"apiVersion", rule.api_version},
+                          {"uid", rule.policy_uid},
+                          {"since", moment(rule.since)},
+                          {"resourceVersion", Value::Int(rule.version)},
+                          {"digest", Value::Int(rule.digest)},
+                          {"matchDigest", Value::Int(rule.match_digest)},
+                          {"targetDigest",
+                           rule.target_digest == 0 ? Value() : Value::Int(rule.target_digest)},
+                          {"deletes", Value::Bool(rule.deletes)},
+                          {"clonesList", Value::Bool(rule.clones_list)},
+                          {"removed", rule.is_removed ? Value::Bool(true) : Value()},
+                          {"recorded", rule.is_recorded ? Value::Bool(true) : Value()},
+                          {"lacksMarks", rule.lacks_marks ? Value::Bool(true) : Value()},
+                          {"followedSince",
+                           rule.followed_since == 0 ? Value() : Value::Int(rule.followed_since)},
+                          {"compared", rule.is_compared ? Value::Bool(true) : Value()},
+                          {"paired", PairingsValue(rule.paired, arena)}}));
   }
   doc::MapBuilder marks;
   for (const auto& [name, mark] : handled) marks.Set(name, moment(mark));

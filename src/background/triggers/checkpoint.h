@@ -29,7 +29,11 @@ struct RuleRecord {
   std::map<std::string, Pairing> paired = {};  // by ApiResource::name
   std::int64_t target_digest = 0;              // that its downstreams were made with; 0: not known
   bool is_recorded = false;  // its triggers come as recorded requests, and not from a watch
-  bool lacks_marks = false;  // a leader could not store all its marks; see Origins
+  bool lacks_marks = false;  // a leader could not store all SyncMarks of the rule
+  // When a leader of this release first had the rule, in seconds. Earlier releases drop the field.
+  std::int64_t followed_since = 0;
+  // Since then, each of its objects has been compared with the rule or has got a mark.
+  bool is_compared = false;
 
   bool operator==(const RuleRecord&) const = default;
 };

@@ -29,6 +29,11 @@ bool IsControllerKey(std::string_view key) {
                              [key](std::string_view prefix) { return key.starts_with(prefix); });
 }
 
+bool IsLinkLabel(const Value& key) {
+  return key.is_string() && key.as_string().starts_with(kGeneratePrefix) &&
+         !IsControllerKey(key.as_string());
+}
+
 // Replacing the object could destroy data, such as the volume of a claim.
 base::Error WithRemedy(base::Error error) {
   if (error.code == base::ErrorCode::kInvalid &&
@@ -38,6 +43,17 @@ base::Error WithRemedy(base::Error error) {
 }
 
 }  // namespace
+
+Fingerprint Fingerprint::Of(const Value& object) {
+  base::Arena arena;
+  const Value content = ContentOf(object, arena);
+  doc::MapBuilder labels;
+  for (const auto& [key, value] : LabelsOf(content).as_map()) {
+    if (!IsLinkLabel(key)) labels.Set(key, value);
+  }
+  return {HashOf(doc::WithoutEntry(arena, content, "metadata")),
+          HashOf(doc::WithEntry(arena, MapAt(content, "metadata"), "labels", labels.Build(arena)))};
+}
 
 std::string_view GenerateLabel(const Value& object, std::string_view name) {
   return LabelsOf(object).StringAt(std::string(kGeneratePrefix).append(name));
@@ -51,11 +67,7 @@ Owner Owner::Of(const Value& object, const Catalog& catalog) {
   if (policy.empty() || (!ns.empty() && ns != own)) return {};
   // Many controllers copy an object's labels to what they make for it, as for the Secret of an
   // ExternalSecret.
-  const auto is_controller = [](const Value& owner) { return FlagAt(owner, {"controller"}); };
-  if (std::ranges::any_of(doc::Items(MapAt(object, "metadata"), "ownerReferences"),
-                          is_controller) &&
-      !LastWriteOf(object).by_controllers)
-    return {};
+  if (HasController(object) && !LastWriteOf(object).by_controllers) return {};
   Owner out{{}, std::string(GenerateLabel(object, "trigger-uid"))};
   if (!rule.empty()) {
     out.rule = RuleId(ns.empty() ? "ClusterPolicy" : "Policy", ns, policy, rule);
@@ -76,6 +88,44 @@ bool IsOriginal(const Value& object) {
   // A new object gets its managedFields before admission, and its creationTimestamp after it.
   const LastWrite write = LastWriteOf(object);
   return write.by_controllers && write.of_controllers + 1 >= CreationOf(object).seconds;
+}
+
+bool HasController(const Value& object) {
+  return std::ranges::any_of(doc::Items(MapAt(object, "metadata"), "ownerReferences"),
+                             [](const Value& owner) { return FlagAt(owner, {"controller"}); });
+}
+
+bool IsWrittenByOthers(const Value& object) {
+  const LastWrite write = LastWriteOf(object);
+  return write.by_others != 0 && write.by_others >= write.of_controllers;
+}
+
+bool HasBodyOfOthers(const Value& object) {
+  const auto is_body = [](const doc::MapEntry& field) {
+    return field.key.as_string() != "f:metadata" && field.key.as_string() != "f:status";
+  };
+  const std::int64_t since = LastWriteOf(object).of_controllers;
+  return std::ranges::any_of(
+      doc::Items(MapAt(object, "metadata"), "managedFields"), [&](const Value& entry) {
+        return !IsControllersManager(entry.StringAt("manager")) &&
+               SecondsOf(entry.StringAt("time")) >= since &&
+               std::ranges::any_of(MapAt(entry, "fieldsV1").as_map(), is_body);
+      });
+}
+
+Value WithMetadataKeysOf(const Value& live, const Value& wanted, base::Arena& arena) {
+  const Value replacement = Replacement(live, wanted, arena);
+  Value out = live;
+  for (const std::string_view field : {"labels", "annotations"}) {
+    const Value present = MapAt(MapAt(live, "metadata"), field);
+    doc::MapBuilder pairs;
+    for (const auto& [key, value] : MapAt(MapAt(replacement, "metadata"), field).as_map()) {
+      const Value* kept = present.Find(key.as_string());
+      pairs.Set(key, kept != nullptr ? *kept : value);
+    }
+    out = WithMetadata(out, field, pairs.size() == 0 ? Value() : pairs.Build(arena), arena);
+  }
+  return out;
 }
 
 Value WithGenerateLabels(const Value& object, const policy::PolicyInfo& policy,
@@ -103,16 +153,12 @@ Value WithGenerateLabels(const Value& object, const policy::PolicyInfo& policy,
 }
 
 Value Relabelled(const Value& live, const Value& wanted, base::Arena& arena) {
-  const auto is_link = [](const Value& key) {
-    return key.is_string() && key.as_string().starts_with(kGeneratePrefix) &&
-           !IsControllerKey(key.as_string());
-  };
   doc::MapBuilder labels;
   for (const auto& [key, value] : LabelsOf(live).as_map()) {
-    if (!is_link(key)) labels.Set(key, value);
+    if (!IsLinkLabel(key)) labels.Set(key, value);
   }
   for (const auto& [key, value] : LabelsOf(wanted).as_map()) {
-    if (is_link(key)) labels.Set(key, value);
+    if (IsLinkLabel(key)) labels.Set(key, value);
   }
   return WithMetadata(live, "labels", labels.Build(arena), arena);
 }
@@ -170,9 +216,9 @@ Value Replacement(const Value& live, const Value& wanted, base::Arena& arena) {
   return out;
 }
 
-base::Result<bool> Synchronize(const Writer& writer, const ObjectRef& ref, const Value& live,
-                               const Value& wanted, const SyncOptions& options,
-                               base::Arena& arena) {
+base::Result<Synchronized> Synchronize(const Writer& writer, const ObjectRef& ref,
+                                       const Value& live, const Value& wanted,
+                                       const SyncOptions& options, base::Arena& arena) {
   const bool applies = options.applies;
   const Value before = ContentOf(live, arena);
   const auto differs = [&](const Value& object) {
@@ -182,25 +228,27 @@ base::Result<bool> Synchronize(const Writer& writer, const ObjectRef& ref, const
     return !result.ok() && result.error().code == base::ErrorCode::kInvalid;
   };
   const Value replacement = Replacement(live, wanted, arena);
-  if (!differs(replacement)) return false;
+  if (!differs(replacement)) return Synchronized{false, live};
   const Value merged = patch::ApplyMergePatch(arena, live, replacement);
   const Value object = !applies ? replacement : writer.plan ? merged : wanted;
   // Only the API server knows whether the other fields are defaults or were added. A plan cannot
   // ask it.
   const bool is_covered = Covers(before, ContentOf(replacement, arena));
-  if (is_covered && writer.plan && (applies || doc::Member(live, "data") == nullptr)) return false;
+  if (is_covered && writer.plan && (applies || doc::Member(live, "data") == nullptr))
+    return Synchronized{false, live};
   if (is_covered || options.is_resync || options.only_compares) {
     const auto dry_run = [&](const Value& candidate) {
       return writer.Update(ref, live, candidate, {.applies = applies, .is_dry_run = true}, arena);
     };
     base::Result<Value> tried = dry_run(object);
-    if (is_invalid(tried) && is_covered) return false;
+    if (is_invalid(tried) && is_covered) return Synchronized{false, live};
     if (is_invalid(tried) && !applies) tried = dry_run(merged);
-    if (!tried.ok() && options.only_compares && !IsTransient(tried.error())) return true;
+    if (!tried.ok() && options.only_compares && !IsTransient(tried.error()))
+      return Synchronized{true, live};
     if (!tried.ok()) return WithRemedy(tried.error());
-    if (!differs(*tried)) return false;
+    if (!differs(*tried)) return Synchronized{false, live};
   }
-  if (options.only_compares) return true;
+  if (options.only_compares) return Synchronized{true, live};
   const controllers::IntendedWrite write{
       controllers::WriteType::kGenerated, ref.Describe(),
       ContentHash(wanted) + HashOf(FieldAt(live, {"metadata", "uid"})),
@@ -214,7 +262,7 @@ base::Result<bool> Synchronize(const Writer& writer, const ObjectRef& ref, const
     stored = writer.Update(ref, live, merged, {.reason = options.reason}, arena);
   if (!stored.ok()) return WithRemedy(stored.error());
   writer.Wrote(write, *stored);
-  return differs(*stored);
+  return Synchronized{differs(*stored), *stored};
 }
 
 base::Result<void> DeleteDownstream(const Writer& writer, const ObjectRef& ref, const Value& live,
@@ -223,6 +271,22 @@ base::Result<void> DeleteDownstream(const Writer& writer, const ObjectRef& ref, 
                        {.propagation = "Background",
                         .policy = GenerateLabel(live, "policy-name"),
                         .reason = Explain(reason)});
+}
+
+base::Error NameIsTaken(const ObjectRef& ref, const TriggerRule& rule,
+                        const std::string& trigger_uid) {
+  const policy::PolicyInfo& info = *rule.policy->info;
+  std::string text = ref.Describe() +
+                     " already exists and was not generated by this rule, so it is left "
+                     "unchanged; to hand it over, label it";
+  // These are what Owner::Of needs.
+  for (const auto& [name, value] : {std::pair{"policy-name", info.name},
+                                    {"policy-namespace", info.ns},
+                                    {"rule-name", rule.name},
+                                    {"trigger-uid", trigger_uid}}) {
+    if (!value.empty()) text.append(" generate.kyverno.io/").append(name).append("=").append(value);
+  }
+  return {base::ErrorCode::kDuplicate, std::move(text)};
 }
 
 bool IsReleased(const Value& object) {

@@ -4,6 +4,7 @@
 // Generated objects. Kyverno's labels are their only link to policy, trigger and source.
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -13,19 +14,46 @@
 
 namespace portcullis::background {
 
+// Hashes that tell whether somebody has edited an object. Both are 0 if they are not known.
+struct Fingerprint {
+  std::uint64_t body = 0;      // of everything outside `metadata` and `status`
+  std::uint64_t metadata = 0;  // of what users write there, without the generate.kyverno.io labels
+
+  static Fingerprint Of(const doc::Value& object);
+  bool is_known() const { return body != 0; }
+};
+
+// The time that a deletion waits, because its cause may end.
+struct GracePeriod {
+  std::string_view reason;  // a literal
+  std::uint64_t since = 0;  // milliseconds of the loop's clock
+  std::string end = {};     // as a timestamp, for people
+  bool is_over = false;
+};
+
 // A generated object as it was last seen.
 struct Downstream {
   ObjectRef ref;
   std::string uid;
   // The rule was seen to generate it. Labels alone do not tell it from somebody's copy.
   bool is_confirmed = false;
-  bool is_paired = false;  // see Pairing
+  // A leader has seen this UID while the trigger existed, so it may be deleted with the trigger.
+  bool is_paired = false;
   bool is_spared = false;  // it was unpaired on purpose
   bool is_clone = false;
-  bool is_source = false;     // of the rule's other downstreams, whatever its labels say
-  bool is_untracked = false;  // see Situation::History
-  bool is_forgotten = false;  // see GeneratedObjects::Forget
+  bool is_source = false;               // of the rule's other objects, whatever its labels say
+  bool is_read_by_other_rules = false;  // an object of this name may be their source
+  // This leader has seen its source, and Kyverno would notice a change of that source too.
+  bool saw_source = false;
+  // Kyverno would not know it as an object of this rule until a request runs the rule again.
+  // SyncMarks::doubtful has the doubts that a new leader could not find again.
+  bool is_doubtful = false;
   std::int64_t created = 0;
+  Fingerprint synced = {};  // when it last agreed with its rule
+  // Set until the watch shows it: for how many minutes it has been expected.
+  std::optional<unsigned> expected_for = {};
+  std::optional<GracePeriod> grace = {};
+  std::string heir = {};  // the UID of another trigger for which the rule generates it too
 };
 
 inline constexpr std::string_view kUnclaimedMessage =
@@ -56,6 +84,19 @@ doc::Value WithGenerateLabels(const doc::Value& object, const policy::PolicyInfo
 // `live`, with the generate.kyverno.io labels of `wanted` in place of its own.
 doc::Value Relabelled(const doc::Value& live, const doc::Value& wanted, base::Arena& arena);
 
+// Whether one of its owners is its controller.
+bool HasController(const doc::Value& object);
+
+// Whether managedFields show that somebody has written the object since the controllers did. An
+// edit that only removes fields leaves no trace there.
+bool IsWrittenByOthers(const doc::Value& object);
+// The same for the fields outside `metadata` and `status`.
+bool HasBodyOfOthers(const doc::Value& object);
+
+// `live` with the label and annotation keys of `wanted`. Keys that both have keep their value,
+// because it may be random.
+doc::Value WithMetadataKeysOf(const doc::Value& live, const doc::Value& wanted, base::Arena& arena);
+
 // What a rule has made, as the API server would store it: without status, server metadata and
 // stringData.
 doc::Value Storable(const ApiResource& resource, const doc::Value& generated, base::Arena& arena);
@@ -71,14 +112,22 @@ struct SyncOptions {
   bool only_compares = false;    // nothing is written
   std::string_view reason = {};  // as in WriteOptions
 };
-// Updates `live` in place if it differs from `wanted`. Returns whether it did, or would. Blocks.
-base::Result<bool> Synchronize(const Writer& writer, const ObjectRef& ref, const doc::Value& live,
-                               const doc::Value& wanted, const SyncOptions& options,
-                               base::Arena& arena);
+struct Synchronized {
+  bool has_differed = false;
+  doc::Value stored = {};
+};
+// Updates `live` in place if it differs from `wanted`. Blocks.
+base::Result<Synchronized> Synchronize(const Writer& writer, const ObjectRef& ref,
+                                       const doc::Value& live, const doc::Value& wanted,
+                                       const SyncOptions& options, base::Arena& arena);
 
 // Deletes a generated object and, in the background, its dependents. Blocks.
 base::Result<void> DeleteDownstream(const Writer& writer, const ObjectRef& ref,
                                     const doc::Value& live, Reason reason);
+
+// The error of a rule whose object has the name of somebody else's. It says how to hand that over.
+base::Error NameIsTaken(const ObjectRef& ref, const TriggerRule& rule,
+                        const std::string& trigger_uid);
 
 // Whether the object has kOverwriteAnnotation, and the object without it.
 bool IsReleased(const doc::Value& object);

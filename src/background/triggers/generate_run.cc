@@ -7,9 +7,11 @@
 #include <string_view>
 #include <utility>
 
+#include "background/triggers/recorded_update.h"
 #include "background/triggers/rule_evaluation.h"
 #include "background/triggers/rule_life.h"
 #include "background/triggers/rule_lookups.h"
+#include "background/triggers/sync_history.h"
 #include "go/url.h"
 
 namespace portcullis::background {
@@ -28,9 +30,36 @@ class GenerateRun final : public RuleEvaluation {
   using Ownership = Situation::Owner;
   using Result = Situation::Result;
   using Source = Situation::Source;
+  using Values = Situation::Values;
+
+  // The rule, and what has happened to the trigger. The caller adds the result and the object.
+  Situation Described() const {
+    using Event = Situation::Event;
+    Situation out;
+    out.kyverno_compat = view_.kyverno_compat;
+    out.form = rule_.name.empty()     ? Situation::Form::kCel
+               : rule_.has_one_target ? Situation::Form::kOneObject
+               : rule_.has_loops      ? Situation::Form::kLoop
+                                      : Situation::Form::kCloneList;
+    out.upkeep = rule_.synchronizes                    ? Situation::Upkeep::kSynchronized
+                 : rule_.applies && rule_.name.empty() ? Situation::Upkeep::kOnRequest
+                                                       : Situation::Upkeep::kNone;
+    // A rule that does not synchronize looks at existing triggers only when it is new or edited.
+    if (rule_.synchronizes ? Has(kIntroduced) : Has(kExisting) && !rule_.is_unlisted) {
+      out.rule_change = Situation::RuleChange::kIntroduced;
+    } else if (Has(kRuleChanged)) {
+      out.rule_change = Situation::RuleChange::kEdited;
+    }
+    out.matches_every_request = rule_.after_update == Deletes::kAlways;
+    out.event = IsFresh() || (draws_values_ && update_.matches) ? Event::kRequested
+                : Has(kTriggerChanged | kUpdateRecorded)        ? Event::kChanged
+                                                                : Event::kNone;
+    out.saw_rule_edit = task_.saw_rule_edit;
+    return out;
+  }
 
   base::Result<void> OnTriggerDeleted(const ObjectRef& trigger, const Value& stored) override {
-    if (!rule_.synchronizes || rule_.MatchesEvents() || task_.downstreams.empty()) return {};
+    if (!rule_.synchronizes || rule_.MatchesEvents() || downstreams().empty()) return {};
     // The watch is about to tell what the trigger was like at its end.
     if (view_.kyverno_compat && stored.is_null() && task_.watched_version) return {};
     needs_pairing_ = stored.is_null();
@@ -38,7 +67,9 @@ class GenerateRun final : public RuleEvaluation {
     situation.event = Situation::Event::kGone;
     situation.result = Result::kNoMatch;
     situation.matches_every_request = rule_.with_trigger == Deletes::kAlways;
-    PC_TRY(DescribeDeletion(trigger, stored, owner_.trigger_uid, situation));
+    if (view_.kyverno_compat) {
+      PC_ASSIGN(situation.saw_trigger_change, SawDeletion(trigger, stored, owner_.trigger_uid));
+    }
     PC_TRY(SettleUnwanted(situation));
     out_.unpairs =
         out_.obsolete.empty() && (!situation.matches_every_request || !out_.held.empty());
@@ -50,32 +81,48 @@ class GenerateRun final : public RuleEvaluation {
     lookups_ =
         RuleLookups::Of(evaluator_.memo(), rule_, request_.ns, *writer_.client.resources(), arena_);
     out_.sources = lookups_.sources;
+    const std::string& update =
+        out_.is_update && rule_.deletes_on_record ? task_.request : task_.update;
+    if (!update.empty()) {
+      PC_ASSIGN(update_, RecordedUpdate::Evaluate(writer_.client, view_, rule_, update));
+    }
+    draws_values_ = rule_.is_volatile && CallsForNewValues();
     // Random values differ each time, and so may names. Then only what is missing is created.
-    const bool is_repeated = rule_.is_volatile && RepeatsCreation();
-    keeps_values_ = rule_.is_volatile && (!IsFresh() || is_repeated) &&
-                    !Has(kDrifted | kRedefined) && !task_.downstreams.empty();
+    keeps_values_ = rule_.is_volatile && !draws_values_ && !downstreams().empty();
     const bool has_failed = out_.error.has_value();
     WriteProduced();
+    if (rule_.is_volatile && !keeps_values_ && out_.has_written && !out_.error)
+      out_.drawn_version = CreationOf(TriggerObject()).version;
     Situation situation = Described();
-    situation.result = is_repeated && keeps_values_ ? Result::kUnknown : ResultOfRun(has_failed);
+    situation.result = ResultOfRun(has_failed);
+    // The names of the objects that it keeps may be random too.
+    if (keeps_values_ && out_.matched) situation.event = Situation::Event::kNone;
     // A result shows that `match` still holds, so the preconditions have turned false.
     if (!out_.matched && !out_.findings.empty() && rule_.has_unsteady_conditions)
-      situation.may_miss_trigger = true;
+      may_miss_trigger_ = true;
     PC_TRY(SettleUnwanted(situation));
-    out_.is_conclusive =
-        situation.result != Result::kUnknown && !out_.error && !(keeps_values_ && out_.matched);
+    out_.is_conclusive = situation.result != Result::kUnknown && !out_.error;
     return {};
   }
 
-  // Whether the trigger is new, but already has all its downstreams: Kyverno has generated them
-  // during a cut-over, or a leader did before it crashed.
-  bool RepeatsCreation() const {
-    const bool is_creation = task_.request.empty() ? Has(kCreated) && !Has(kUpdated)
-                                                   : request_.operation == Operation::kCreate &&
-                                                         request_.sub_resource.empty();
+  bool IsCreation() const {
+    return task_.request.empty()
+               ? Has(kCreated)
+               : request_.operation == Operation::kCreate && request_.sub_resource.empty();
+  }
+
+  // A change that only a watch has shown never does: it may be a write to a subresource.
+  bool CallsForNewValues() const {
+    if (Has(kSourceChanged | kRuleChanged)) return true;
+    if (!IsCreation()) {
+      return !task_.request.empty() ||
+             (update_.matches && task_.state.drawn_version <= update_.replaced_version);
+    }
+    // Kyverno may have handled it during a cut-over, or a leader before it crashed. If they did not
+    // finish, all objects get new values, because they may share them.
     const auto is_its = [this](const policy::ProducedObject& one) { return rule_.Owns(one.rule); };
-    return is_creation && std::cmp_less_equal(std::ranges::count_if(answer_.produced, is_its),
-                                              task_.downstreams.size());
+    return std::cmp_greater(std::ranges::count_if(answer_.produced, is_its),
+                            std::max<std::size_t>(downstreams().size(), 1));
   }
 
   // What this run says about the downstreams that it has not generated.
@@ -97,57 +144,33 @@ class GenerateRun final : public RuleEvaluation {
 
   // Null: the watch does not show it with the labels of this rule and trigger.
   const Downstream* Known(const Value& live) const {
-    const auto found =
-        std::ranges::find(task_.downstreams, MetadataField(live, "uid"), &Downstream::uid);
-    return found == task_.downstreams.end() ? nullptr : &*found;
+    return task_.state.Find(MetadataField(live, "uid"));
   }
 
-  // `source` is null if it is not known.
-  History HistoryOf(const Value& live, const Value& source) const {
-    const std::string uid(MetadataField(live, "uid"));
-    if (const auto period = task_.obsolete.find(uid); period != task_.obsolete.end())
-      return period->second ? History::kGraceOver : History::kInGrace;
+  bool IsDoubtful(const Value& live) const {
     const Downstream* known = Known(live);
-    const bool is_edited = Has(kDrifted) || (known != nullptr && OwnerOf(live) != owner_);
-    if (!view_.kyverno_compat) return is_edited ? History::kEdited : History::kInStep;
-    if (const auto held = task_.held.find(uid); held != task_.held.end())
-      return held->second == Reason::kSourceMissing ? History::kHeldWithoutSource : History::kHeld;
-    if (known != nullptr && task_.is_behind && !known->is_confirmed) return History::kUnseen;
-    if (IsGenerated(source) || (known != nullptr && known->is_untracked))
-      return History::kUntracked;
-    // During a cut-over, an edit can come after Kyverno's last look and before our first.
-    const bool is_edited_since_start =
-        Has(kIntroduced) && (LastWriteOf(live).by_others >= task_.since ||
-                             (!source.is_null() && LastWriteOf(source).by_others >= task_.since));
-    if (is_edited || is_edited_since_start) return History::kEdited;
-    return task_.is_behind ? History::kBehind : History::kInStep;
+    return (known != nullptr && known->is_doubtful) ||
+           task_.state.marks.doubtful.contains(std::string(MetadataField(live, "uid")));
   }
 
-  // A request that generates the object makes Kyverno remember it again.
-  bool IsForgotten(const ObjectRef& ref, const Value& live) const {
-    const Downstream* known = Known(live);
-    return known != nullptr && known->is_forgotten && rule_.is_unlisted &&
-           !(IsFresh() && wanted_.contains(ref.Key()));
+  // Whether Kyverno may have ignored the request that edited the object or deleted its source. For
+  // a GeneratingPolicy it learns of both from a watch (pkg/background/gpol/dynamic_watcher.go).
+  base::Result<bool> MayMissObject(const ObjectRef& ref, const Value& live) {
+    if (!view_.kyverno_compat || rule_.name.empty()) return false;
+    PC_ASSIGN(const bool may_miss_edit, MayBeMissed(*ref.resource, live));
+    const std::string_view ns = GenerateLabel(live, "source-namespace");
+    if (may_miss_edit || ns.empty()) return may_miss_edit;
+    // The clone stands for its source.
+    return MayBeMissed(*ref.resource, WithMetadata(live, "namespace", Value::String(ns), arena_));
   }
 
-  // Sets `is_detached` and `may_miss_object`. `source` is null if it is not known.
-  base::Result<void> AddDoubts(const ObjectRef& ref, const Value& live, Value source,
-                               Situation& situation) {
-    if (!view_.kyverno_compat || !rule_.synchronizes) return {};
-    situation.is_detached =
-        IsForgotten(ref, live) || task_.detached.contains(std::string(MetadataField(live, "uid")));
-    if (rule_.name.empty()) return {};
-    // The clone stands for a source that is gone.
-    if (const std::string_view ns = GenerateLabel(live, "source-namespace");
-        source.is_null() && !ns.empty())
-      source = WithMetadata(live, "namespace", Value::String(ns), arena_);
-    for (const Value& object : {live, source}) {
-      if (object.is_null() || situation.may_miss_object) continue;
-      PC_ASSIGN(situation.may_miss_object, MayBeMissed(*ref.resource, object));
-    }
-    // Such an edit may have removed the labels by which Kyverno finds it again.
-    if (situation.may_miss_object && OwnerOf(live) != owner_) situation.is_detached = true;
-    return {};
+  // Whether Kyverno surely runs the rule for the request that has caused this run.
+  bool IsRequestedInKyverno() const {
+    const bool is_updated =
+        Has(kUpdated) && !rule_.has_unsteady_conditions &&
+        (rule_.name.empty() || !rule_.names_operations || rule_.after_update == Deletes::kAlways);
+    return !may_miss_trigger_ &&
+           (!task_.request.empty() || update_.matches || Has(kCreated) || is_updated);
   }
 
   // Whether the removed rule that has generated the object would delete it.
@@ -194,10 +217,7 @@ class GenerateRun final : public RuleEvaluation {
     const auto payload = [this](const Value& object) {
       return doc::WithoutEntry(arena_, ContentOf(object, arena_), "metadata");
     };
-    return doc::DataEqual(payload(live), payload(produced)) ||
-           std::ranges::any_of(lookups_.objects, [&](const RuleLookups::Read& read) {
-             return read.is_by_name && is_it(read);
-           });
+    return doc::DataEqual(payload(live), payload(produced)) || lookups_.HasReadByName(live);
   }
 
   // Whether only the labels of an object must change to make it this rule's, for this trigger.
@@ -215,6 +235,19 @@ class GenerateRun final : public RuleEvaluation {
     return trigger && trigger->name.empty();
   }
 
+  // Whether somebody has deleted our object and created this one before the rule could restore it,
+  // as `kubectl replace --force` does.
+  bool ReplacesOurs(const ObjectRef& ref, const Value& live) const {
+    const auto was_ours = [&](const Downstream& former) {
+      return former.ref.Key() == ref.Key() && former.is_confirmed &&
+             !former.is_read_by_other_rules &&
+             (writer_.own == nullptr || !writer_.own->HasDeleted(former.uid));
+    };
+    return !rule_.is_volatile && OwnerOf(live).rule.empty() && !HasController(live) &&
+           LabelsOf(live).Find("generate.kyverno.io/clone-source") == nullptr &&
+           !lookups_.HasReadByName(live) && std::ranges::any_of(downstreams(), was_ours);
+  }
+
   // Of an object that has the name of one that the rule generates.
   base::Result<Ownership> OwnershipOfWanted(const ObjectRef& ref, const Value& live,
                                             const Value& produced) {
@@ -223,8 +256,9 @@ class GenerateRun final : public RuleEvaluation {
     if (IsOwnSource(live, produced)) return Ownership::kSource;
     const Owner owner = OwnerOf(live);
     // An edit may have removed or changed its labels.
-    if (owner == owner_ || (Known(live) != nullptr && (owner.rule != rule_.id || Has(kDrifted))))
-      return Ownership::kOwn;
+    const bool is_relabelled =
+        Known(live) != nullptr && (owner.rule != rule_.id || Has(kObjectEdited));
+    if (owner == owner_ || is_relabelled || ReplacesOurs(ref, live)) return Ownership::kOwn;
     if (owner.rule == rule_.id) {
       const bool is_lost =
           owner.trigger_uid.empty() ||
@@ -234,6 +268,9 @@ class GenerateRun final : public RuleEvaluation {
     const bool is_abandoned =
         !only_adopts_ && !owner.rule.empty() &&
         std::ranges::count(view_.catalog->rules(), owner.rule, &TriggerRule::id) == 0;
+    // A rule that was being renamed has just run for the same creation.
+    const bool is_same_run = IsCreation() && owner.trigger_uid == owner_.trigger_uid;
+    if (is_abandoned && is_same_run && !IsTerminating(live)) return Ownership::kAdoptable;
     return is_abandoned ? Ownership::kAbandoned : Ownership::kForeign;
   }
 
@@ -243,7 +280,7 @@ class GenerateRun final : public RuleEvaluation {
       return Ownership::kForeign;
     if (!known.is_confirmed && !IsOriginal(live)) return Ownership::kCopy;
     if (needs_pairing_ && !known.is_paired) return Ownership::kUnpaired;
-    return task_.heirs.contains(known.ref.Key()) ? Ownership::kShared : Ownership::kOwn;
+    return known.heir.empty() ? Ownership::kOwn : Ownership::kShared;
   }
 
   // Whether the source that the labels of a clone name is gone.
@@ -253,18 +290,6 @@ class GenerateRun final : public RuleEvaluation {
               FindByUid(writer_.client, *ref.resource, ns.empty() ? writer_.tenant : ns,
                         GenerateLabel(clone, "source-uid")));
     return name.empty();
-  }
-
-  base::Result<Source> SourceOfWanted(const ObjectRef& ref, const Value& live,
-                                      const Value& wanted) const {
-    const std::string_view before = GenerateLabel(live, "source-uid");
-    const std::string_view now = GenerateLabel(wanted, "source-uid");
-    if (now.empty()) return Source::kNone;
-    // Only Kyverno tells one source from another, and the search costs a list.
-    if (before == now || !view_.kyverno_compat || OwnerOf(live) != owner_) return Source::kPresent;
-    if (before.empty()) return Source::kOther;
-    PC_ASSIGN(const bool is_missing, LacksSource(ref, live));
-    return is_missing ? Source::kMissing : Source::kOther;
   }
 
   base::Result<Source> SourceOfUnwanted(const ObjectRef& ref, const Value& live,
@@ -294,22 +319,6 @@ class GenerateRun final : public RuleEvaluation {
     return found.ok() && (found->is_null() ? has_trigger : IsTerminating(*found));
   }
 
-  base::Error Refusal(const ObjectRef& ref) const {
-    const policy::PolicyInfo& info = *rule_.policy->info;
-    std::string text = ref.Describe() +
-                       " already exists and was not generated by this rule, so it is left "
-                       "unchanged; to hand it over, label it";
-    // These are what Owner::Of needs.
-    for (const auto& [name, value] : {std::pair{"policy-name", info.name},
-                                      {"policy-namespace", info.ns},
-                                      {"rule-name", rule_.name},
-                                      {"trigger-uid", owner_.trigger_uid}}) {
-      if (!value.empty())
-        text.append(" generate.kyverno.io/").append(name).append("=").append(value);
-    }
-    return {base::ErrorCode::kDuplicate, std::move(text)};
-  }
-
   base::Result<void> Write(const policy::ProducedObject& produced) override {
     Value wanted = produced.object;
     PC_ASSIGN(const ResourcePtr resource,
@@ -325,27 +334,39 @@ class GenerateRun final : public RuleEvaluation {
       wanted = WithGenerateLabels(wanted, *rule_.policy->info, TriggerObject(), source, arena_);
     wanted = Storable(*resource, wanted, arena_);
     PC_ASSIGN(const Value live, writer_.client.Get(ref.Path(), arena_));
+    for (const Downstream& known : downstreams()) {
+      if (known.ref.Key() == ref.Key() && known.uid != MetadataField(live, "uid"))
+        out_.vanished.insert(known.uid);
+    }
     if (live.is_null()) return Create(ref, wanted, source);
 
     Situation situation = Described();
+    situation.result = Result::kGenerates;
     PC_ASSIGN(situation.owner, OwnershipOfWanted(ref, live, produced.object));
-    PC_ASSIGN(situation.source, SourceOfWanted(ref, live, wanted));
-    situation.history = IsReleased(live) ? History::kReleased : HistoryOf(live, source);
-    PC_TRY(AddDoubts(ref, live, source, situation));
-    // The watch of downstreams may not have shown this one yet.
-    const bool has_values =
-        rule_.is_volatile &&
-        (situation.upkeep == Situation::Upkeep::kNone ||
-         (!IsFresh() && !Has(kDrifted | kRedefined) && OwnerOf(live) == owner_));
-    situation.result = (keeps_values_ || has_values) && situation.history != History::kReleased
-                           ? Result::kRedraws
-                           : Result::kGenerates;
+    const bool is_own = situation.owner == Ownership::kOwn;
+    const SyncHistory history =
+        SyncHistory::Of({task_, view_.kyverno_compat, TriggerObject(), live, source, is_own});
+    situation.history = history.state;
+    situation.keeps_edits = rule_.names_operations || history.is_edit_held;
+    if (rule_.is_volatile) {
+      // A new trigger or rule has no values of its own yet.
+      const bool is_first =
+          !is_own &&
+          (IsCreation() || (Has(kIntroduced) && situation.owner == Ownership::kAbandoned));
+      situation.values = draws_values_ || is_first ? Values::kOutdated : Values::kKept;
+    }
+    situation.reruns_in_kyverno = rule_.RerunsInKyverno() && !is_exempt_;
+    situation.saw_trigger_change =
+        IsRequestedInKyverno() &&
+        (!rule_.is_volatile || IsCreation() || !task_.request.empty() || update_.matches);
+    situation.saw_source = Known(live) != nullptr && Known(live)->saw_source;
+    situation.is_doubtful = IsDoubtful(live);
     return SettleWanted(situation, ref, live, wanted, source);
   }
 
   base::Result<void> Create(const ObjectRef& ref, const Value& wanted, const Value& source) {
     const bool has_existed = std::ranges::any_of(
-        task_.downstreams, [&](const Downstream& known) { return known.ref.Key() == ref.Key(); });
+        downstreams(), [&](const Downstream& known) { return known.ref.Key() == ref.Key(); });
     if (only_adopts_ || (keeps_values_ && !has_existed)) return {};
     if (!IsFresh() && IsLeaving(ref.ns)) return {};
     if (!IsFresh()) PC_TRY(CheckPolicyIsCurrent());
@@ -355,57 +376,73 @@ class GenerateRun final : public RuleEvaluation {
                                                                 : created.TakeError();
     // Kyverno remembers the objects of a GeneratingPolicy by UID, and not the new one of an object
     // that it restores (pkg/background/gpol/dynamic_watcher.go).
-    const bool is_restored = rule_.name.empty() && !IsFresh() && !Has(kRedefined) &&
-                             (has_existed || !Has(kDrifted | kIntroduced));
+    const bool is_restored = rule_.name.empty() && !IsFresh() &&
+                             !Has(kRuleChanged | kTriggerChanged | kUpdateRecorded) &&
+                             (has_existed || !Has(kSourceChanged | kIntroduced));
     out_.objects.push_back({.ref = ref,
                             .uid = std::string(MetadataField(*created, "uid")),
-                            .is_confirmed = true,
-                            .is_paired = true,
-                            .is_untracked = is_restored || IsGenerated(source)});
+                            .saw_source = !is_restored && !IsGenerated(source),
+                            .synced = Fingerprint::Of(*created)});
     Written(*created);
     return {};
   }
 
-  base::Result<void> SettleWanted(const Situation& situation, const ObjectRef& ref,
-                                  const Value& live, const Value& wanted, const Value& source) {
+  // What the leader must remember of an object that the rule generates.
+  Downstream Remembered(const ObjectRef& ref, const Value& live, const Value& source) const {
+    const Downstream* known = Known(live);
+    const bool stays_restored = known != nullptr && known->is_confirmed && !known->saw_source &&
+                                rule_.name.empty() && !IsFresh() && !Has(kRuleChanged);
+    return {.ref = ref,
+            .uid = std::string(MetadataField(live, "uid")),
+            .saw_source = !stays_restored && !IsGenerated(source),
+            .is_doubtful = known != nullptr && known->is_doubtful && !IsFresh()};
+  }
+
+  base::Result<void> SettleWanted(const Situation& situation, const ObjectRef& ref, Value live,
+                                  const Value& wanted, const Value& source) {
     const Decision decision = Decide(situation);
     const bool is_own = situation.owner == Ownership::kOwn;
-    const Downstream* known = Known(live);
-    const Downstream object{
-        .ref = ref,
-        .uid = std::string(MetadataField(live, "uid")),
-        .is_untracked = IsGenerated(source) ||
-                        (known != nullptr && known->is_untracked && rule_.name.empty() &&
-                         !IsFresh() && situation.rule_change == Situation::RuleChange::kNone),
-        .is_forgotten = IsForgotten(ref, live)};
+    Downstream object = Remembered(ref, live, source);
     SyncOptions options{.applies = rule_.applies,
-                        .is_resync = !IsFresh() && !Has(kDrifted | kRedefined),
+                        .is_resync = situation.event == Situation::Event::kNone &&
+                                     !Has(kSourceChanged | kRuleChanged | kObjectEdited),
                         .reason = Explain(decision.reason)};
-    bool has_written = false;
+    if (is_own && rule_.synchronizes && OwnerOf(live) != owner_) {
+      PC_ASSIGN(live, RestoreLabels(situation, decision, ref, live, wanted));
+    }
+    Synchronized result{false, live};
     switch (decision.action) {
       case Action::kRelabel:
-        PC_TRY(MarkTakeover(decision, live));
+        PC_TRY(MarkTakeover(live));
         // If its content differs, the watch of downstreams leads to another run.
         PC_TRY(writer_.Update(ref, live, Relabelled(live, wanted, arena_),
                               {.reason = options.reason}, arena_));
-        has_written = out_.has_taken_over = true;
+        out_.has_taken_over = true;
+        result = {true, {}};
         break;
+      case Action::kRestoreMetadata:
       case Action::kOverwrite: {
-        if (IsTerminating(live)) return Transient(ref.Describe() + " is still being deleted");
-        if (Has(kDrifted)) PC_TRY(CheckPolicyIsCurrent());
-        Value current = live;
-        // Server-side apply would leave the annotation.
-        if (IsReleased(live) && rule_.applies) {
-          PC_ASSIGN(current, writer_.Update(ref, live, WithoutRelease(live, arena_), {}, arena_));
-        }
-        PC_ASSIGN(has_written, Synchronize(writer_, ref, current, wanted, options, arena_));
-        if (situation.is_detached) out_.detached[object.uid] = false;
+        const bool is_whole = decision.action == Action::kOverwrite;
+        options.applies = options.applies && is_whole;
+        // A later run must not take this write for somebody's edit if its answer is lost.
+        if (situation.history != History::kEdited) out_.uncertain.insert(object.uid);
+        PC_ASSIGN(result,
+                  Overwrite(ref, live, is_whole ? wanted : WithMetadataKeysOf(live, wanted, arena_),
+                            options));
+        out_.uncertain.erase(object.uid);
+        // Kyverno would not have taken it over, so it would not delete it either.
+        if (view_.kyverno_compat && !is_own && (rule_.name.empty() || !IsRequestedInKyverno()))
+          out_.doubtful[object.uid] = true;
         break;
       }
       case Action::kHoldUpdate: {
         options.only_compares = true;
-        PC_ASSIGN(const bool differs, Synchronize(writer_, ref, live, wanted, options, arena_));
-        if (differs) out_.held.push_back({object, decision, is_own && rule_.synchronizes});
+        PC_ASSIGN(result, Synchronize(writer_, ref, live, wanted, options, arena_));
+        if (result.has_differed) {
+          out_.held.push_back({object, decision, is_own && rule_.synchronizes});
+          if (is_own) out_.held_updates[object.uid] = HoldAfter(task_, decision, live, source);
+          result = {};
+        }
         if (is_own) break;
         [[fallthrough]];
       }
@@ -413,30 +450,62 @@ class GenerateRun final : public RuleEvaluation {
       case Action::kRefuse:
         if (only_adopts_) return {};
         out_.contested.push_back(ref);
-        return decision.action == Action::kRefuse ? Refusal(ref) : base::Result<void>();
+        return decision.action == Action::kRefuse ? NameIsTaken(ref, rule_, owner_.trigger_uid)
+                                                  : base::Result<void>();
       default:
         if (decision.reason == Reason::kIsSource) return {};
     }
-    out_.objects.push_back(object);
-    if (has_written) Written(live);
+    if (!result.stored.is_null()) {
+      object.synced = Fingerprint::Of(result.stored);
+      // For a request, a classic rule in Kyverno gives the object its labels again.
+      if (!rule_.name.empty() && IsRequestedInKyverno()) out_.doubtful[object.uid] = false;
+    }
+    out_.objects.push_back(std::move(object));
+    if (result.has_differed) Written(live);
     return {};
+  }
+
+  base::Result<Synchronized> Overwrite(const ObjectRef& ref, Value live, const Value& wanted,
+                                       const SyncOptions& options) {
+    if (IsTerminating(live)) return Transient(ref.Describe() + " is still being deleted");
+    if (Has(kSourceChanged | kObjectEdited)) PC_TRY(CheckPolicyIsCurrent());
+    // Server-side apply would leave the annotation.
+    if (IsReleased(live) && rule_.applies) {
+      PC_ASSIGN(live, writer_.Update(ref, live, WithoutRelease(live, arena_), {}, arena_));
+    }
+    return Synchronize(writer_, ref, live, wanted, options, arena_);
+  }
+
+  // For an object that has lost the labels of its rule. Without them, no later leader would find
+  // one that is not overwritten. Returns the object as it is stored afterwards.
+  base::Result<Value> RestoreLabels(const Situation& situation, const Decision& decision,
+                                    const ObjectRef& ref, const Value& live, const Value& wanted) {
+    PC_ASSIGN(const bool may_be_missed, MayMissObject(ref, live));
+    const bool is_overwritten = decision.action == Action::kOverwrite;
+    if (view_.kyverno_compat && (may_be_missed || situation.keeps_edits || !is_overwritten))
+      out_.doubtful[std::string(MetadataField(live, "uid"))] = true;
+    if (is_overwritten) return live;
+    return writer_.Update(ref, live, Relabelled(live, wanted, arena_),
+                          {.reason = "it has lost the labels of its rule"}, arena_);
   }
 
   // Call it before a write after which the next leader could not derive the marks of the outcome.
   // The run then fails until they are stored. `are_known`: the task has them already.
   base::Result<void> AwaitMarks(bool are_known) const {
-    if (!task_.are_marks_stored || (are_known && *task_.are_marks_stored)) return {};
+    if (!task_.stores_marks || (are_known && task_.state.unsaved_marks.empty())) return {};
     return Transient("it waits for a write to the journal");
   }
 
-  base::Result<void> MarkTakeover(const Decision& decision, const Value& live) {
-    const std::string uid(MetadataField(live, "uid"));
-    const bool is_detached = decision.is_in_doubt && !WouldGoWithItsRule(live);
-    out_.detached[uid] = is_detached;
-    out_.falls_behind = out_.falls_behind || (!IsFresh() && !rule_.on_existing);
+  base::Result<void> MarkTakeover(const Value& live) {
     if (!view_.kyverno_compat) return {};
-    return AwaitMarks((!is_detached || task_.detached.contains(uid)) &&
-                      (!out_.falls_behind || task_.is_behind));
+    const std::string uid(MetadataField(live, "uid"));
+    // Kyverno would have generated it anew, or would have run this rule for it.
+    const bool is_doubtful =
+        !WouldGoWithItsRule(live) && (rule_.name.empty() || !IsRequestedInKyverno());
+    out_.doubtful[uid] = is_doubtful;
+    out_.wants_takeover = true;
+    const SyncMarks& marks = task_.state.marks;
+    return AwaitMarks(marks.needs_comparison && (!is_doubtful || marks.doubtful.contains(uid)));
   }
 
   // Synchronization may just have been switched off, and the watch of policies may lag.
@@ -449,15 +518,22 @@ class GenerateRun final : public RuleEvaluation {
   // Goes through the downstreams that the rule has not generated in this run.
   base::Result<void> SettleUnwanted(const Situation& of_run) {
     if (of_run.result == Result::kUnknown) return {};  // Decide would leave them all
-    for (const Downstream& known : task_.downstreams) {
+    for (const Downstream& known : downstreams()) {
       if (wanted_.contains(known.ref.Key())) continue;
       PC_ASSIGN(const Value live, writer_.client.Get(known.ref.Path(), arena_));
+      if (MetadataField(live, "uid") != known.uid) out_.vanished.insert(known.uid);
       if (live.is_null()) continue;
       Situation situation = of_run;
       situation.owner = OwnershipOfUnwanted(known, live);
       PC_ASSIGN(situation.source, SourceOfUnwanted(known.ref, live, of_run.event));
-      situation.history = HistoryOf(live, {});
-      PC_TRY(AddDoubts(known.ref, live, {}, situation));
+      const bool is_dropped = update_.Drops(known.ref) && !may_miss_trigger_;
+      situation.history = HistoryOfUnwanted(task_, view_.kyverno_compat, known, is_dropped);
+      situation.saw_trigger_change = of_run.saw_trigger_change || is_dropped;
+      situation.is_doubtful = IsDoubtful(live);
+      if (known.saw_source && situation.source == Source::kMissing) {
+        PC_ASSIGN(const bool may_be_missed, MayMissObject(known.ref, live));
+        situation.saw_source = !may_be_missed;
+      }
       if (of_run.event != Situation::Event::kGone && HasNewerNamespace(live)) {
         if (of_run.result == Result::kNoMatch) situation.result = Result::kNoMatchByNamespace;
         if (of_run.result == Result::kNoMatchByTime) situation.result = Result::kNoMatchByLookup;
@@ -467,8 +543,8 @@ class GenerateRun final : public RuleEvaluation {
         situation.history = History::kGraceOver;
         decision = Decide(situation);
       }
-      out_.owes_clones = out_.owes_clones || (decision.reason == Reason::kSourceMissing &&
-                                              of_run.event != Situation::Event::kGone);
+      out_.awaits_source = out_.awaits_source || (decision.reason == Reason::kSourceMissing &&
+                                                  of_run.event != Situation::Event::kGone);
       PC_TRY(CarryOut(decision, known, live));
     }
     return {};
@@ -491,13 +567,13 @@ class GenerateRun final : public RuleEvaluation {
       out_.obsolete.emplace_back(known, Explain(decision.reason));
     if (decision.action != Action::kDelete && decision.action != Action::kHandOver) return {};
     if (!task_.knows_heirs) return Transient("other triggers may need " + known.ref.Describe());
-    if (out_.owes_clones) PC_TRY(AwaitMarks(task_.is_owed));
+    if (out_.awaits_source) PC_TRY(AwaitMarks(task_.state.marks.awaits_source));
     PC_TRY(CheckPolicyIsCurrent());
     if (decision.action == Action::kDelete) {
       PC_TRY(DeleteDownstream(writer_, known.ref, live, decision.reason));
     } else {
       const Value labels = doc::WithEntry(arena_, LabelsOf(live), "generate.kyverno.io/trigger-uid",
-                                          Value::String(task_.heirs.at(known.ref.Key())));
+                                          Value::String(known.heir));
       PC_TRY(writer_.Update(known.ref, live, WithMetadata(live, "labels", labels, arena_),
                             {.reason = "it passes to another trigger that generates it"}, arena_));
     }
@@ -509,7 +585,9 @@ class GenerateRun final : public RuleEvaluation {
   RuleLookups lookups_;
   std::set<std::string> wanted_;  // ObjectRef::Key
   bool is_current_ = false;
-  bool keeps_values_ = false;
+  RecordedUpdate update_;
+  bool draws_values_ = false;   // the objects get new random values, where Decide allows it
+  bool keeps_values_ = false;   // they have some, and keep them
   bool needs_pairing_ = false;  // nothing else shows that the trigger has ever existed
 };
 

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <cstddef>
-#include <iterator>
 
 #include "background/cluster/permissions.h"
 
@@ -32,13 +31,13 @@ std::size_t SourceKey(const std::string& rule, std::string_view uid) {
 
 }  // namespace
 
-GeneratedObjects::GeneratedObjects(Environment& env,
-                                   const std::map<std::string, RuleRecord>& records, Notify notify,
-                                   std::function<void()> synced)
+GeneratedObjects::GeneratedObjects(Environment& env, TriggerStates& states,
+                                   const std::map<std::string, RuleRecord>& records,
+                                   Callbacks callbacks)
     : env_(env),
+      states_(states),
       records_(records),
-      notify_(std::move(notify)),
-      synced_(std::move(synced)),
+      callbacks_(std::move(callbacks)),
       retry_(env.loop(), [this] { Search(); }),
       jobs_(env) {}
 
@@ -52,7 +51,7 @@ void GeneratedObjects::Search() {
               if (!found.ok()) return retry_.Start(1000);
               for (const ResourcePtr& resource : *found) Watch(resource);
               has_searched_ = true;
-              synced_();
+              callbacks_.synced();
             });
 }
 
@@ -78,7 +77,7 @@ void GeneratedObjects::Watch(const ResourcePtr& resource) {
                                              .is_urgent = true},
                            store, [this, &watched, was_synced = false]() mutable {
                              if (!std::exchange(was_synced, watched.informer->is_synced()))
-                               synced_();
+                               callbacks_.synced();
                            });
   watched.informer->Observe(
       [this, &watched](const Key& key, const Seen* before, const Seen* after) {
@@ -97,8 +96,8 @@ void GeneratedObjects::FollowVersions() {
   for (auto& item : sources_) follow(item.second);
   for (auto& [name, watched] : downstreams_) {
     if (!follow(watched)) continue;
-    for (auto& [owner, objects] : by_owner_) {
-      for (Downstream& object : objects) {
+    for (auto& [owner, state] : states_.all()) {
+      for (Downstream& object : state.objects) {
         if (object.ref.resource->name() == name) object.ref.resource = watched.resource;
       }
     }
@@ -111,63 +110,84 @@ bool GeneratedObjects::is_synced() const {
          });
 }
 
+bool GeneratedObjects::is_complete() const {
+  return has_searched_ && std::ranges::all_of(downstreams_, [](const auto& item) {
+           return item.second.informer->is_synced();
+         });
+}
+
 std::vector<ResourcePtr> GeneratedObjects::resources() const {
   std::vector<ResourcePtr> out;
   for (const auto& [name, watched] : downstreams_) out.push_back(watched.resource);
   return out;
 }
 
+bool GeneratedObjects::IsReadByOtherRules(const std::string& rule, const ObjectRef& ref) const {
+  const auto sources = sources_.find(ref.resource->name());
+  if (sources == sources_.end()) return false;
+  for (const Key& read : {Key(ref.ns, ref.name), Key(ref.ns, {}), Key()}) {
+    const auto found = sources->second.dependents.find(read);
+    // The owners are sorted by rule.
+    if (found != sources->second.dependents.end() && !found->second.empty() &&
+        (found->second.begin()->rule != rule || found->second.rbegin()->rule != rule))
+      return true;
+  }
+  return false;
+}
+
 Downstream GeneratedObjects::Completed(const Owner& owner, Downstream object) const {
   const Seen* seen = Find(object.ref);
   object.is_clone = seen != nullptr && seen->source != 0;
   object.is_source = !clones_.empty() && clones_.contains(SourceKey(owner.rule, object.uid));
-  object.is_untracked = untracked_.contains(object.uid);
-  object.is_forgotten = forgotten_.contains(object.uid);
+  object.is_read_by_other_rules = IsReadByOtherRules(owner.rule, object.ref);
+  object.heir.clear();
+  const auto found = contenders_.empty() ? contenders_.end() : contenders_.find(object.ref.Key());
+  if (found == contenders_.end()) return object;
+  const auto heir = std::ranges::find_if(found->second, [&](const Owner& other) {
+    return other.rule == owner.rule && other != owner;
+  });
+  if (heir != found->second.end()) object.heir = heir->trigger_uid;
   return object;
 }
 
-bool GeneratedObjects::Shows(const Downstream& object) const {
+bool GeneratedObjects::Shows(const Owner& owner, const Downstream& object) const {
   const Seen* seen = Find(object.ref);
-  return (seen != nullptr && seen->uid == object.uid) || expected_.contains(object.uid);
+  return (seen != nullptr && seen->uid == object.uid) ||
+         states_.Of(owner).Find(object.uid) != nullptr;
 }
 
 std::vector<Downstream> GeneratedObjects::Of(const Owner& owner) const {
   std::vector<Downstream> out;
-  if (const auto found = by_owner_.find(owner); found != by_owner_.end()) {
-    for (const Downstream& object : found->second) out.push_back(Completed(owner, object));
-  }
-  for (auto [item, end] = created_.equal_range(owner); item != end; ++item) {
-    if (expected_.contains(item->second.uid)) out.push_back(Completed(owner, item->second));
-  }
+  for (const Downstream& object : states_.Of(owner).objects)
+    out.push_back(Completed(owner, object));
   return out;
 }
 
 void GeneratedObjects::ForEach(
     const std::string& rule,
     const std::function<void(const Owner&, const Downstream&)>& visit) const {
-  for (auto item = by_owner_.lower_bound({rule, {}});
-       item != by_owner_.end() && item->first.rule == rule; ++item) {
-    for (const Downstream& object : item->second)
-      visit(item->first, Completed(item->first, object));
+  for (const auto& [owner, state] : states_.OfRule(rule)) {
+    for (const Downstream& object : state.objects) {
+      if (!object.expected_for) visit(owner, Completed(owner, object));
+    }
   }
 }
 
 void GeneratedObjects::ForEachUnpaired(
     const std::string& rule,
     const std::function<void(const Owner&, const ObjectRef&)>& visit) const {
-  for (auto item = by_owner_.lower_bound({rule, {}});
-       item != by_owner_.end() && item->first.rule == rule; ++item) {
-    for (const Downstream& object : item->second) {
-      if (!object.is_paired) visit(item->first, object.ref);
+  for (const auto& [owner, state] : states_.OfRule(rule)) {
+    for (const Downstream& object : state.objects) {
+      if (!object.expected_for && !object.is_paired) visit(owner, object.ref);
     }
   }
 }
 
 std::vector<std::string> GeneratedObjects::TriggersOf(const std::string& rule) const {
   std::vector<std::string> out;
-  for (auto item = by_owner_.lower_bound({rule, {}});
-       item != by_owner_.end() && item->first.rule == rule; ++item)
-    out.push_back(item->first.trigger_uid);
+  for (const auto& [owner, state] : states_.OfRule(rule)) {
+    if (!state.objects.empty()) out.push_back(owner.trigger_uid);
+  }
   return out;
 }
 
@@ -180,80 +200,79 @@ const GeneratedObjects::Seen* GeneratedObjects::Find(const ObjectRef& ref) const
 }
 
 std::set<std::string> GeneratedObjects::Withdraw(const Owner& owner) {
-  auto keys = contested_.extract(owner);
-  if (keys.empty()) return {};
-  for (const std::string& key : keys.mapped()) {
-    contenders_[key].erase(keys.key());
+  std::set<std::string> keys = std::exchange(states_.Edit(owner).contested, {});
+  for (const std::string& key : keys) {
+    contenders_[key].erase(owner);
     if (contenders_[key].empty()) contenders_.erase(key);
   }
-  return std::move(keys.mapped());
+  return keys;
 }
 
 void GeneratedObjects::Learn(const Owner& owner, const RuleOutcome& outcome) {
+  TriggerState& state = states_.Edit(owner);
+  // The watch may have shown both the creation and the deletion before the rule's run had ended.
+  std::erase_if(state.objects, [&](const Downstream& known) {
+    return known.expected_for && outcome.vanished.contains(known.uid);
+  });
   for (const Downstream& object : outcome.objects) {
     Watch(object.ref.resource);
-    if (!object.is_forgotten) forgotten_.erase(object.uid);
-    untracked_.erase(object.uid);
-    if (object.is_untracked && env_.view->kyverno_compat) untracked_.insert(object.uid);
-    if (const Seen* seen = Find(object.ref); seen == nullptr || seen->uid != object.uid) {
-      expected_[object.uid] = 0;
-      if (object.is_confirmed) created_.emplace(owner, object);
+    Downstream* known = state.Find(object.uid);
+    if (known == nullptr) {
+      known = &state.objects.emplace_back(object);
+      known->expected_for = 0;
     }
-    if (!by_owner_.contains(owner)) continue;
-    for (Downstream& known : by_owner_[owner]) known.is_confirmed |= known.uid == object.uid;
+    known->is_confirmed = true;
+    known->saw_source = object.saw_source;
+    known->is_doubtful = known->is_doubtful && object.is_doubtful;
+    if (object.synced.is_known()) known->synced = object.synced;
   }
+  for (Downstream& known : state.objects) {
+    if (outcome.uncertain.contains(known.uid)) known.synced = {};
+  }
+  state.drawn_version = std::max(state.drawn_version, outcome.drawn_version);
   Pair(owner, outcome.objects);
   if (outcome.error && IsTransient(*outcome.error)) return;
   const std::set<std::string> before = Withdraw(owner);
   for (const ObjectRef& object : outcome.contested) {
     contenders_[object.Key()].insert(owner);
-    contested_[owner].insert(object.Key());
+    state.contested.insert(object.Key());
     // It may have been deleted since it was read.
-    if (!before.contains(object.Key()) && Find(object) == nullptr) notify_(owner, kResync, nullptr);
+    if (!before.contains(object.Key()) && Find(object) == nullptr)
+      callbacks_.notify(owner, kResync, nullptr);
   }
 }
 
-void GeneratedObjects::Forget(const std::string& rule) {
-  ForEach(rule, [this](const Owner&, const Downstream& object) { forgotten_.insert(object.uid); });
-}
-
-std::string GeneratedObjects::HeirOf(const Owner& owner, const ObjectRef& object) const {
-  const auto found = contenders_.find(object.Key());
-  if (found == contenders_.end()) return {};
-  for (const Owner& other : found->second) {
-    if (other.rule == owner.rule && other != owner) return other.trigger_uid;
+void GeneratedObjects::Doubt(const std::string& rule) {
+  for (auto& [owner, state] : states_.OfRule(rule)) {
+    for (Downstream& object : state.objects) object.is_doubtful = true;
   }
-  return {};
 }
 
 void GeneratedObjects::Pair(const Owner& owner, const std::vector<Downstream>& seen) {
-  const auto found = by_owner_.find(owner);
-  if (found == by_owner_.end()) return;
-  for (Downstream& known : found->second) {
+  for (Downstream& known : states_.Edit(owner).objects) {
     if (!known.is_paired && std::ranges::count(seen, known.uid, &Downstream::uid) != 0)
       known.is_paired = has_pairing_changed_ = true;
   }
 }
 
 void GeneratedObjects::Unpair(const Owner& owner) {
-  const auto found = by_owner_.find(owner);
-  if (found == by_owner_.end()) return;
-  for (Downstream& known : found->second) {
+  for (Downstream& known : states_.Edit(owner).objects) {
     known.is_spared = true;
     if (std::exchange(known.is_paired, false)) has_pairing_changed_ = true;
     if (!contenders_.contains(known.ref.Key())) continue;
     for (const Owner& other : contenders_[known.ref.Key()]) {
-      if (other != owner) notify_(other, kResync, nullptr);
+      if (other != owner) callbacks_.notify(other, kResync, nullptr);
     }
   }
 }
 
 void GeneratedObjects::NotePairing(const std::string& rule, RuleRecord& record) const {
   std::map<std::string, std::vector<Pairing::Object>> objects;  // by ApiResource::name
-  for (auto item = by_owner_.lower_bound({rule, {}});
-       item != by_owner_.end() && item->first.rule == rule; ++item) {
-    for (const Downstream& one : item->second)
-      objects[one.ref.resource->name()].push_back({one.uid, one.created, one.is_paired});
+  for (const auto& [owner, state] : states_.OfRule(rule)) {
+    for (const Downstream& one : state.objects) {
+      if (!one.expected_for)
+        objects[one.ref.resource->name()].push_back({one.uid, one.created, one.is_paired});
+    }
   }
   for (const auto& [name, watched] : downstreams_) {
     if (!watched.informer->is_synced()) continue;
@@ -278,55 +297,59 @@ void GeneratedObjects::OnDownstream(const ObjectRef& ref, const Seen* before, co
     clones_.erase(before->source);
   const bool is_same = before != nullptr && after != nullptr && before->uid == after->uid;
   if (is_same && before->owner == after->owner) {
-    if (before->content == after->content) return;
-    const std::optional<bool> is_own = env_.own_writes.Contains(ref.Key(), after->created.version);
-    // During a cut-over Kyverno still synchronizes. That is no edit, so its random values stay.
-    const bool is_edit = is_own == false && !(env_.paused && after->is_by_controller);
-    if (is_own != true) notify_(after->owner, is_edit ? kDrifted : kResync, nullptr);
+    if (before->content != after->content) OnWritten(ref, *after);
     return;
   }
   has_pairing_changed_ = true;
-  if (before != nullptr && !is_same) {
-    untracked_.erase(before->uid);
-    forgotten_.erase(before->uid);
-  }
-  bool was_paired = false;
+  Downstream former{ref, before == nullptr ? "" : before->uid};
   if (before != nullptr) {
-    std::vector<Downstream>& all = by_owner_[before->owner];
-    std::erase_if(all, [&](const Downstream& one) {
-      was_paired = was_paired || (is_same && one.uid == before->uid && one.is_paired);
-      return one.uid == before->uid;
-    });
-    if (all.empty()) by_owner_.erase(before->owner);
-    const Downstream former{ref, before->uid};
+    TriggerState& state = states_.Edit(before->owner);
+    if (const Downstream* known = state.Find(before->uid)) former = *known;
+    former.grace.reset();
+    std::erase_if(state.objects, [&](const Downstream& one) { return one.uid == before->uid; });
     const bool is_edit =
         is_same && env_.own_writes.Contains(ref.Key(), after->created.version) == false;
-    notify_(before->owner, is_edit ? kDrifted : kResync, &former);
+    callbacks_.notify(before->owner, is_edit ? kObjectEdited : kResync, &former);
   }
-  if (after == nullptr) {
-    if (!contenders_.contains(ref.Key())) return;
-    for (const Owner& owner : contenders_[ref.Key()]) notify_(owner, kResync, nullptr);
-    return;
+  if (after != nullptr) return OnAppeared(ref, *after, before, is_same ? &former : nullptr);
+  if (!contenders_.contains(ref.Key())) return;
+  for (const Owner& owner : contenders_[ref.Key()]) callbacks_.notify(owner, kResync, nullptr);
+}
+
+void GeneratedObjects::OnWritten(const ObjectRef& ref, const Seen& after) {
+  const std::optional<bool> is_own = env_.own_writes.Contains(ref.Key(), after.created.version);
+  if (is_own == true) return;
+  // During a cut-over Kyverno still synchronizes. That is no edit, so its random values stay.
+  const bool is_by_kyverno = env_.paused && after.is_by_controller;
+  if (Downstream* known = states_.Edit(after.owner).Find(after.uid);
+      known != nullptr && is_by_kyverno)
+    known->synced = {};
+  callbacks_.notify(after.owner, is_own == false && !is_by_kyverno ? kObjectEdited : kResync,
+                    nullptr);
+}
+
+void GeneratedObjects::OnAppeared(const ObjectRef& ref, const Seen& after, const Seen* before,
+                                  const Downstream* former) {
+  TriggerState& state = states_.Edit(after.owner);
+  const bool is_heir = state.contested.contains(ref.Key()) &&
+                       (former == nullptr || before->owner.rule == after.owner.rule);
+  Downstream* known = state.Find(after.uid);
+  if (known == nullptr) known = &state.objects.emplace_back(Downstream{ref, after.uid});
+  known->expected_for.reset();
+  known->created = after.created.seconds;
+  known->is_paired = known->is_paired || WasPaired(ref, after);
+  if (former != nullptr) {
+    // Anybody can write the UID of a trigger into the labels, and that trigger may never have
+    // existed.
+    const bool stays_paired = is_heir || before->owner.trigger_uid == after.owner.trigger_uid ||
+                              env_.own_writes.Contains(ref.Key(), after.created.version) == true;
+    known->is_paired = known->is_paired || (former->is_paired && stays_paired);
+    known->is_doubtful = former->is_doubtful;
+    if (!known->synced.is_known()) known->synced = former->synced;
+    callbacks_.moved(before->owner, after.owner, after.uid);
   }
-  const auto contested = contested_.find(after->owner);
-  const bool is_heir = contested != contested_.end() && contested->second.contains(ref.Key()) &&
-                       (!is_same || before->owner.rule == after->owner.rule);
-  // Anybody can write the UID of a trigger into the labels, and that trigger may never have
-  // existed.
-  const bool stays_paired =
-      was_paired && (is_heir || before->owner.trigger_uid == after->owner.trigger_uid ||
-                     env_.own_writes.Contains(ref.Key(), after->created.version) == true);
-  const bool is_expected = expected_.erase(after->uid) != 0;
-  for (auto [item, end] = created_.equal_range(after->owner); item != end;)
-    item = item->second.uid == after->uid ? created_.erase(item) : std::next(item);
-  by_owner_[after->owner].push_back(
-      {.ref = ref,
-       .uid = after->uid,
-       .is_confirmed = is_expected,
-       .is_paired = stays_paired || is_expected || WasPaired(ref, *after),
-       .created = after->created.seconds});
   // Its trigger may have changed while this was not known.
-  notify_(after->owner, is_heir ? kRedefined : kResync, nullptr);
+  callbacks_.notify(after.owner, kResync, nullptr);
 }
 
 void GeneratedObjects::Depend(const Owner& owner, const ObjectRef& source, std::uint64_t read_at) {
@@ -337,7 +360,7 @@ void GeneratedObjects::Depend(const Owner& owner, const ObjectRef& source, std::
       if (!sources.informer->is_synced() || sources.known_since != 0) return;
       sources.known_since = ++clock_;
       for (const auto& [key, owners] : sources.dependents) {
-        for (const Owner& one : owners) notify_(one, kResync, nullptr);
+        for (const Owner& one : owners) callbacks_.notify(one, kResync, nullptr);
       }
     };
     sources.informer.emplace(
@@ -357,13 +380,14 @@ void GeneratedObjects::Depend(const Owner& owner, const ObjectRef& source, std::
         (source.name.empty() || source.name == key.second))
       NotifyOfSource(owner, {source.resource, key.first, key.second});
   }
-  if (read_at < sources.known_since) notify_(owner, kResync, nullptr);
+  if (read_at < sources.known_since) callbacks_.notify(owner, kResync, nullptr);
 }
 
 // A rule that lists its own downstreams must not draw new random values for each of its writes.
 void GeneratedObjects::NotifyOfSource(const Owner& owner, const ObjectRef& source) const {
   const Seen* seen = Find(source);
-  notify_(owner, seen != nullptr && seen->owner.rule == owner.rule ? kResync : kDrifted, nullptr);
+  callbacks_.notify(
+      owner, seen != nullptr && seen->owner.rule == owner.rule ? kResync : kSourceChanged, nullptr);
 }
 
 void GeneratedObjects::OnSource(Sources& sources, const ObjectRef& ref) {
@@ -384,15 +408,14 @@ void GeneratedObjects::OnSource(Sources& sources, const ObjectRef& ref) {
 
 void GeneratedObjects::Retain(const std::function<bool(const Owner&)>& keep) {
   constexpr unsigned kLongestExpected = 10;
-  for (auto& [uid, age] : expected_) ++age;
-  std::erase_if(expected_, [](const decltype(expected_)::value_type& item) {
-    return item.second > kLongestExpected;
-  });
-  std::erase_if(created_,
-                [this](const auto& item) { return !expected_.contains(item.second.uid); });
-  for (auto item = contested_.begin(); item != contested_.end();) {
-    const Owner owner = (item++)->first;
-    if (!keep(owner)) Withdraw(owner);
+  for (auto& [owner, state] : states_.all()) {
+    for (Downstream& object : state.objects) {
+      if (object.expected_for) ++*object.expected_for;
+    }
+    std::erase_if(state.objects, [](const Downstream& object) {
+      return object.expected_for.value_or(0) > kLongestExpected;
+    });
+    if (!state.contested.empty() && !keep(owner)) Withdraw(owner);
   }
   for (auto& [name, sources] : sources_) {
     for (auto& [key, owners] : sources.dependents) std::erase_if(owners, std::not_fn(keep));

@@ -22,26 +22,35 @@ namespace portcullis::background {
 
 class GeneratedObjects {
  public:
-  // The rule should look at the trigger. `former` is a downstream that is deleted or has lost its
-  // labels, or null.
-  using Notify = std::function<void(const Owner& owner, Cause cause, const Downstream* former)>;
+  struct Callbacks {
+    // The rule should look at the trigger. `former` is a downstream that is deleted or has lost its
+    // labels, or null.
+    std::function<void(const Owner& owner, Cause cause, const Downstream* former)> notify;
+    // The labels of the object with this UID name another rule or trigger now.
+    std::function<void(const Owner& from, const Owner& to, const std::string& uid)> moved;
+    // is_synced() may have changed.
+    std::function<void()> synced;
+  };
 
-  // `synced` runs when is_synced() may have changed. `records` are those of the checkpoint, and are
-  // borrowed.
-  GeneratedObjects(Environment& env, const std::map<std::string, RuleRecord>& records,
-                   Notify notify, std::function<void()> synced);
+  // The references are borrowed. It keeps the objects and contested names of `states`. `records`
+  // are those of the checkpoint.
+  GeneratedObjects(Environment& env, TriggerStates& states,
+                   const std::map<std::string, RuleRecord>& records, Callbacks callbacks);
 
   // Searches the cluster for the resources that have generated objects.
   void Search();
   // Moves the watches of versions that are no longer served.
   void FollowVersions();
+  // Whether each resource has been listed or has failed. With `is_complete`, none has failed.
   bool is_synced() const;
+  bool is_complete() const;
   std::vector<ResourcePtr> resources() const;
   // Also those that a rule has just created, and the watch is about to show.
   std::vector<Downstream> Of(const Owner& owner) const;
-  bool Has(const Owner& owner) const { return by_owner_.contains(owner) || !Of(owner).empty(); }
+  // The object with what the watches know about its sources, clones and other triggers.
+  Downstream Completed(const Owner& owner, Downstream object) const;
   // Whether the watch shows this very object, or is about to.
-  bool Shows(const Downstream& object) const;
+  bool Shows(const Owner& owner, const Downstream& object) const;
   void ForEach(const std::string& rule,
                const std::function<void(const Owner&, const Downstream&)>& visit) const;
   // The UIDs of the triggers that have downstreams of the rule.
@@ -51,10 +60,7 @@ class GeneratedObjects {
   // notified when an object that it contests is deleted.
   void Learn(const Owner& owner, const RuleOutcome& outcome);
   // Marks the rule's objects as unknown to Kyverno, until a request runs the rule for them.
-  void Forget(const std::string& rule);
-  bool Contests(const Owner& owner) const { return contested_.contains(owner); }
-  // The UID of another trigger for which the rule would generate the object; may be empty.
-  std::string HeirOf(const Owner& owner, const ObjectRef& object) const;
+  void Doubt(const std::string& rule);
 
   // The trigger existed after these downstreams had been seen.
   void Pair(const Owner& owner, const std::vector<Downstream>& seen);
@@ -98,8 +104,12 @@ class GeneratedObjects {
 
   void Watch(const ResourcePtr& resource);
   bool WasPaired(const ObjectRef& ref, const Seen& seen) const;
-  Downstream Completed(const Owner& owner, Downstream object) const;
+  bool IsReadByOtherRules(const std::string& rule, const ObjectRef& ref) const;
   void OnDownstream(const ObjectRef& ref, const Seen* before, const Seen* after);
+  void OnWritten(const ObjectRef& ref, const Seen& after);
+  // `former` is the same object under its last labels, or null.
+  void OnAppeared(const ObjectRef& ref, const Seen& after, const Seen* before,
+                  const Downstream* former);
   void OnSource(Sources& sources, const ObjectRef& ref);
   void NotifyOfSource(const Owner& owner, const ObjectRef& source) const;
   const Seen* Find(const ObjectRef& ref) const;
@@ -107,23 +117,16 @@ class GeneratedObjects {
   std::set<std::string> Withdraw(const Owner& owner);
 
   Environment& env_;
+  TriggerStates& states_;
   const std::map<std::string, RuleRecord>& records_;
-  const Notify notify_;
-  const std::function<void()> synced_;
+  const Callbacks callbacks_;
   bool is_searching_ = false;
   bool has_searched_ = false;
   bool has_pairing_changed_ = false;
   std::map<std::string, Downstreams> downstreams_;  // by ApiResource::name
-  std::map<Owner, std::vector<Downstream>> by_owner_;
-  std::map<std::size_t, std::size_t> clones_;  // their number, by SourceKey
-  // UIDs of what a rule has generated and the watch has not shown yet, with the calls of Retain
-  // since.
-  std::map<std::string, unsigned> expected_;
-  // What rules have created. An entry counts while its UID is in `expected_`.
-  std::multimap<Owner, Downstream> created_;
-  std::set<std::string> untracked_, forgotten_;        // UIDs; see Downstream
-  std::map<std::string, std::set<Owner>> contenders_;  // by ObjectRef::Key
-  std::map<Owner, std::set<std::string>> contested_;   // its inverse
+  std::map<std::size_t, std::size_t> clones_;       // their number, by SourceKey
+  // By ObjectRef::Key, the records that contest an object.
+  std::map<std::string, std::set<Owner>> contenders_;
   std::map<std::string, Sources> sources_;
   std::uint64_t clock_ = 0;
   net::Timer retry_;

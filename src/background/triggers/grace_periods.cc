@@ -1,5 +1,7 @@
 #include "background/triggers/grace_periods.h"
 
+#include <algorithm>
+#include <cstdint>
 #include <utility>
 #include <vector>
 
@@ -13,86 +15,77 @@ std::string EndOfGracePeriod(const Environment& env) {
   return go::FormatRfc3339({NowSeconds() + static_cast<std::int64_t>(env.grace() / 1000), 0, 0});
 }
 
-GracePeriods::GracePeriods(Environment& env, std::function<void(const Owner&)> due)
-    : env_(env), due_(std::move(due)), timer_(env.loop(), [this] { Check(); }) {}
+GracePeriods::GracePeriods(Environment& env, TriggerStates& states,
+                           std::function<void(const Owner&)> due)
+    : env_(env), states_(states), due_(std::move(due)), timer_(env.loop(), [this] { Check(); }) {}
 
-bool GracePeriods::IsDue(const Period& period) const {
-  return GraceLeft(period.since, env_.grace(), uv_now(env_.loop())) == 0;
-}
-
-std::map<std::string, bool> GracePeriods::Of(const Owner& owner) const {
-  std::map<std::string, bool> out;
-  if (const auto found = periods_.find(owner); found != periods_.end()) {
-    for (const auto& [uid, period] : found->second) out[uid] = IsDue(period);
+void GracePeriods::ForEach(const std::function<void(const Owner&, Downstream&)>& visit) const {
+  for (auto& [owner, state] : states_.all()) {
+    for (Downstream& object : state.objects) {
+      if (object.grace) visit(owner, object);
+    }
   }
-  return out;
 }
 
-void GracePeriods::Begin(Period& period) {
+void GracePeriods::Begin(GracePeriod& period) {
   period.since = uv_now(env_.loop());
   period.end = EndOfGracePeriod(env_);
-  period.is_told = false;
+  period.is_over = false;
   timer_.StartWithin(env_.grace());
 }
 
 void GracePeriods::Learn(const PolicyEntry& policy, const Owner& owner, const RuleOutcome& outcome,
                          bool is_complete) {
-  std::map<std::string, Period> old = std::exchange(periods_[owner], {});
-  std::map<std::string, Period>& current = periods_[owner];
-  for (const auto& [downstream, reason] : outcome.obsolete) {
-    if (auto known = old.extract(downstream.uid); !known.empty()) {
-      current.insert(std::move(known));
-      continue;
-    }
-    Period& period = current[downstream.uid] = Period{downstream.ref, std::string(reason)};
+  for (Downstream& object : states_.Edit(owner).objects) {
+    const auto due = std::ranges::find_if(
+        outcome.obsolete, [&](const auto& one) { return one.first.uid == object.uid; });
+    if (due == outcome.obsolete.end() && is_complete) object.grace.reset();
+    if (due == outcome.obsolete.end() || object.grace) continue;
+    object.grace = GracePeriod{due->second};
+    GracePeriod& period = *object.grace;
     Begin(period);
     env_.log.Write(telemetry::Level::kWarning, "an object will be deleted",
-                   {{"object", period.object.Describe()},
+                   {{"object", object.ref.Describe()},
                     {"policy", policy.Describe()},
-                    {"reason", reason},
+                    {"reason", period.reason},
                     {"after", period.end}});
     env_.events->Record({"kyverno-generate",
                          "PolicyError",
                          "None",
                          Subject::Of(policy),
                          {},
-                         period.object.Describe() + " will be deleted after " + period.end +
-                             ", because " + period.reason});
+                         object.ref.Describe() + " will be deleted after " + period.end +
+                             ", because " + std::string(period.reason)});
   }
-  if (!is_complete) current.merge(old);
-  if (current.empty()) periods_.erase(owner);
 }
 
 void GracePeriods::Retain(const std::function<bool(const Owner&)>& keep) {
-  std::erase_if(periods_, [&](const auto& item) { return !keep(item.first); });
+  ForEach([&](const Owner& owner, Downstream& object) {
+    if (!keep(owner)) object.grace.reset();
+  });
 }
 
 void GracePeriods::Restart() {
-  for (auto& [owner, periods] : periods_) {
-    for (auto& [uid, period] : periods) Begin(period);
-  }
+  ForEach([this](const Owner&, Downstream& object) { Begin(*object.grace); });
 }
 
 void GracePeriods::Check() {
   constexpr std::uint64_t kResolution = 250;  // bounds the number of passes
   std::vector<Owner> owners;
-  for (auto& [owner, periods] : periods_) {
-    for (auto& [uid, period] : periods) {
-      if (period.is_told) continue;
-      const std::uint64_t left = GraceLeft(period.since, env_.grace(), uv_now(env_.loop()));
-      period.is_told = left == 0;
-      period.is_told ? owners.push_back(owner) : timer_.StartWithin(left + kResolution);
-    }
-  }
+  ForEach([&](const Owner& owner, Downstream& object) {
+    if (object.grace->is_over) return;
+    const std::uint64_t left = GraceLeft(object.grace->since, env_.grace(), uv_now(env_.loop()));
+    object.grace->is_over = left == 0;
+    left == 0 ? owners.push_back(owner) : timer_.StartWithin(left + kResolution);
+  });
   for (const Owner& owner : owners) due_(owner);
 }
 
 void GracePeriods::List(Backlog& out) const {
-  for (const auto& [owner, periods] : periods_) {
-    for (const auto& [uid, period] : periods)
-      out.Add(BacklogState::kDeleting, owner.rule, period.object,
-              period.reason + "; it is deleted after " + period.end);
-  }
+  ForEach([&](const Owner& owner, const Downstream& object) {
+    out.Add(BacklogState::kDeleting, owner.rule, object.ref,
+            std::string(object.grace->reason) + "; it is deleted after " + object.grace->end);
+  });
 }
 
 }  // namespace portcullis::background

@@ -4,9 +4,7 @@
 // Times the downstreams that their rule no longer generates, for example because their source is
 // missing. Thread of the loop only.
 
-#include <cstdint>
 #include <functional>
-#include <map>
 #include <string>
 
 #include "background/environment.h"
@@ -17,11 +15,10 @@ namespace portcullis::background {
 
 class GracePeriods {
  public:
-  // `due` runs when the rule should look at the trigger again, to delete a downstream.
-  GracePeriods(Environment& env, std::function<void(const Owner&)> due);
+  // `states` is borrowed. `due` runs when the rule should look at the trigger again, to delete a
+  // downstream.
+  GracePeriods(Environment& env, TriggerStates& states, std::function<void(const Owner&)> due);
 
-  // For RuleTask::obsolete.
-  std::map<std::string, bool> Of(const Owner& owner) const;
   // Starts and announces the periods that the outcome asks for. If it `is_complete`, it also ends
   // the owner's other periods.
   void Learn(const PolicyEntry& policy, const Owner& owner, const RuleOutcome& outcome,
@@ -33,21 +30,13 @@ class GracePeriods {
   void List(Backlog& out) const;
 
  private:
-  struct Period {
-    ObjectRef object;
-    std::string reason;
-    std::uint64_t since = 0;
-    std::string end = {};  // as a timestamp, for people
-    bool is_told = false;  // `due_` has run
-  };
-
-  void Begin(Period& period);
-  bool IsDue(const Period& period) const;
+  void Begin(GracePeriod& period);
+  void ForEach(const std::function<void(const Owner&, Downstream&)>& visit) const;
   void Check();
 
   Environment& env_;
+  TriggerStates& states_;
   const std::function<void(const Owner&)> due_;
-  std::map<Owner, std::map<std::string, Period>> periods_;  // by the UID of the downstream
   net::Timer timer_;
 };
 

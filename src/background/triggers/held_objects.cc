@@ -1,5 +1,8 @@
 #include "background/triggers/held_objects.h"
 
+#include <cstdint>
+#include <set>
+
 #include "base/shell_word.h"
 
 namespace portcullis::background {
@@ -13,7 +16,12 @@ std::string KubectlFor(std::string_view verb, const ObjectRef& object) {
 }  // namespace
 
 std::string DetailOf(const Hold& hold) {
-  return std::string(Explain(hold.decision.reason)) +
+  const Reason reason = hold.decision.reason;
+  // These follow from the rules of the flag, whatever Kyverno would do.
+  if (reason == Reason::kDifferedFirst || reason == Reason::kEditWithOperations ||
+      reason == Reason::kEditOfRandomValues || reason == Reason::kNeedsNewValues)
+    return std::string(Explain(reason));
+  return std::string(Explain(reason)) +
          (hold.decision.is_in_doubt ? "; Kyverno might not " : "; Kyverno would not ") +
          (hold.decision.action == Action::kHoldDeletion ? "delete it" : "update it");
 }
@@ -34,66 +42,61 @@ void Announce(telemetry::Log& log, const std::string& policy, const Hold& hold) 
              {"command", CommandFor(hold)}});
 }
 
-std::map<std::string, Reason> HeldObjects::DeletionsOf(const Owner& owner) const {
-  std::map<std::string, Reason> out;
-  const auto found = by_owner_.find(owner);
-  if (found == by_owner_.end()) return out;
-  for (const std::string& key : found->second) {
-    const Hold& hold = entries_.at({owner.rule, key}).hold;
-    if (hold.decision.action == Action::kHoldDeletion) out[hold.object.uid] = hold.decision.reason;
-  }
-  return out;
-}
-
 void HeldObjects::End(const Key& key) {
-  const auto entry = entries_.extract(key);
-  if (entry.empty()) return;
-  const auto keys = by_owner_.find(entry.mapped().owner);
-  keys->second.erase(entry.key().second);
-  if (keys->second.empty()) by_owner_.erase(keys);
+  const auto entry = owners_.extract(key);
+  if (!entry.empty()) states_.Edit(entry.mapped()).holds.erase(entry.key().second);
 }
 
-void HeldObjects::Learn(const PolicyEntry& policy, const Owner& owner, const RuleOutcome& outcome) {
-  if (entries_.empty() && outcome.held.empty()) return;
+void HeldObjects::Learn(const Owner& owner, const RuleOutcome& outcome) {
+  // The watch shows an update before its request has left the journal, and that ends the hold.
+  constexpr std::uint64_t kUntilRecorded = 1000;
+  if (owners_.empty() && outcome.held.empty()) return;
   std::set<std::string> settled;
-  if (const auto found = by_owner_.find(owner); found != by_owner_.end() && outcome.is_conclusive)
-    settled = found->second;
+  if (outcome.is_conclusive) {
+    for (const auto& item : states_.Of(owner).holds) settled.insert(item.first);
+  }
   // Another trigger of the rule may have held it.
   if (outcome.has_written) {
     for (const Downstream& object : outcome.objects) settled.insert(object.ref.Key());
   }
-  for (const Hold& hold : outcome.held) {
+  for (Hold hold : outcome.held) {
     const Key key(owner.rule, hold.object.ref.Key());
     settled.erase(key.second);
-    const auto known = entries_.find(key);
-    if (known == entries_.end() || known->second.hold.decision != hold.decision)
-      Announce(env_.log, policy.Describe(), hold);
+    hold.announce_at =
+        uv_now(env_.loop()) + (hold.decision.action == Action::kHoldDeletion ? kUntilRecorded : 0);
+    if (const auto known = owners_.find(key); known != owners_.end()) {
+      const Hold& before = states_.Of(known->second).holds.at(key.second);
+      if (before.decision.action == hold.decision.action) hold.announce_at = before.announce_at;
+    }
     End(key);
-    entries_[key] = {owner, hold};
-    by_owner_[owner].insert(key.second);
+    owners_[key] = owner;
+    states_.Edit(owner).holds[key.second] = std::move(hold);
   }
   for (const std::string& key : settled) End({owner.rule, key});
 }
 
 void HeldObjects::Retain(const std::function<bool(const Owner&, const Downstream&)>& keep) {
   std::vector<Key> ended;
-  for (const auto& [key, entry] : entries_) {
-    if (!keep(entry.owner, entry.hold.object)) ended.push_back(key);
+  for (const auto& [key, owner] : owners_) {
+    if (!keep(owner, states_.Of(owner).holds.at(key.second).object)) ended.push_back(key);
   }
   for (const Key& key : ended) End(key);
 }
 
 std::vector<Owner> HeldObjects::owners() const {
-  std::vector<Owner> out;
-  out.reserve(by_owner_.size());
-  for (const auto& item : by_owner_) out.push_back(item.first);
-  return out;
+  std::set<Owner> all;
+  for (const auto& item : owners_) all.insert(item.second);
+  return {all.begin(), all.end()};
 }
 
-void HeldObjects::List(Backlog& out) const {
-  for (const auto& [key, entry] : entries_)
-    out.Add(BacklogState::kHeld, key.first, entry.hold.object.ref, DetailOf(entry.hold),
-            CommandFor(entry.hold));
+void HeldObjects::List(Backlog& out) {
+  for (const auto& [key, owner] : owners_) {
+    Hold& hold = states_.Edit(owner).holds.at(key.second);
+    if (hold.announce_at > uv_now(env_.loop())) continue;
+    if (std::exchange(hold.announce_at, 0) != 0)
+      Announce(env_.log, PolicyKey::OfRule(owner.rule).Describe(), hold);
+    out.Add(BacklogState::kHeld, key.first, hold.object.ref, DetailOf(hold), CommandFor(hold));
+  }
 }
 
 }  // namespace portcullis::background

@@ -1,12 +1,11 @@
 #ifndef PORTCULLIS_BACKGROUND_TRIGGERS_HELD_OBJECTS_H_
 #define PORTCULLIS_BACKGROUND_TRIGGERS_HELD_OBJECTS_H_
 
-// The objects that --kyverno-compat keeps from being deleted or overwritten, because Kyverno would
-// leave them alone. Each leader finds them again. Thread of the loop only.
+// Logs and lists the objects that --kyverno-compat keeps from being deleted or overwritten
+// (docs/holds.md). Each leader finds them again. Thread of the loop only.
 
 #include <functional>
 #include <map>
-#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -19,32 +18,30 @@ namespace portcullis::background {
 
 class HeldObjects {
  public:
-  explicit HeldObjects(Environment& env) : env_(env) {}
+  // Both are borrowed.
+  HeldObjects(Environment& env, TriggerStates& states) : env_(env), states_(states) {}
 
-  // For RuleTask::held.
-  std::map<std::string, Reason> DeletionsOf(const Owner& owner) const;
   bool Has(const std::string& rule, const ObjectRef& object) const {
-    return entries_.contains({rule, object.Key()});
+    return owners_.contains({rule, object.Key()});
   }
-  // Announces the new holds of the outcome, and ends those that it has settled.
-  void Learn(const PolicyEntry& policy, const Owner& owner, const RuleOutcome& outcome);
+  // Adds the holds of the outcome to the owner's record, and ends those that it has settled.
+  void Learn(const Owner& owner, const RuleOutcome& outcome);
   // Ends the holds for which `keep` is false.
   void Retain(const std::function<bool(const Owner&, const Downstream&)>& keep);
   std::vector<Owner> owners() const;
-  void List(Backlog& out) const;
+  // Also logs those that it lists for the first time.
+  void List(Backlog& out);
 
  private:
   using Key = std::pair<std::string, std::string>;  // RuleId, ObjectRef::Key
-  struct Entry {
-    Owner owner;
-    Hold hold;
-  };
 
   void End(const Key& key);
 
   Environment& env_;
-  std::map<Key, Entry> entries_;
-  std::map<Owner, std::set<std::string>> by_owner_;  // ObjectRef::Key
+  TriggerStates& states_;
+  // Whose record has each hold. Several triggers of a rule may hold one object, which is listed
+  // once.
+  std::map<Key, Owner> owners_;
 };
 
 // "its source is missing; Kyverno would not delete it".

@@ -67,6 +67,7 @@ base::Result<KeptTrigger> KeptTrigger::Parse(std::string_view text) {
   for (const Value& target : doc::Items(root, "finished")) {
     if (target.is_string()) out.finished.emplace_back(target.as_string());
   }
+  out.last_state = root.StringAt("lastState");
   return out;
 }
 
@@ -89,7 +90,8 @@ std::string KeptTrigger::ToJson() const {
                                       {"causes", Value::Int(causes)},
                                       {"request", request},
                                       {"order", Value::Int(order)},
-                                      {"finished", targets.Build(arena)}}));
+                                      {"finished", targets.Build(arena)},
+                                      {"lastState", last_state}}));
 }
 
 std::string KeptTrigger::Key() const {

@@ -25,6 +25,7 @@ struct KeptTrigger {
   std::string request = {};                // as in RuleTask
   std::int64_t order = 0;                  // among requests
   std::vector<std::string> finished = {};  // UIDs of the targets that are mutated already
+  std::string last_state = {};             // as in RuleTask
 
   static base::Result<KeptTrigger> Parse(std::string_view text);
   std::string ToJson() const;

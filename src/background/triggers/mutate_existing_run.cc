@@ -1,8 +1,10 @@
 // Updates the targets of a mutate-existing rule, each once.
 
+#include <algorithm>
 #include <memory>
 #include <set>
 #include <string>
+#include <utility>
 
 #include "background/triggers/rule_evaluation.h"
 
@@ -16,6 +18,39 @@ class MutateExistingRun final : public RuleEvaluation {
   using RuleEvaluation::RuleEvaluation;
 
  private:
+  base::Result<void> OnTriggerRead(const ObjectRef& trigger, const Value& stored) override {
+    if (!view_.kyverno_compat) return {};
+    PC_ASSIGN(matches_in_kyverno_, MatchesInKyverno(trigger, stored));
+    return {};
+  }
+
+  base::Result<bool> MatchesInKyverno(const ObjectRef& trigger, const Value& stored) {
+    using match::Operation;
+    // Kyverno's controllers ask the resource filters too (pkg/engine/internal/match.go).
+    if (is_exempt_ && view_.filter != nullptr &&
+        view_.filter->ExemptsResource(RequestFor(*trigger.resource, stored)))
+      return false;
+    // Otherwise the rule is evaluated only for the operation that has happened.
+    if (rule_.name.empty() || !Has(kExisting)) return true;
+    const auto matches = [&](Operation operation) -> base::Result<bool> {
+      PC_TRY(RunEngine(RequestFor(*trigger.resource, stored, operation),
+                       {.rule = rule_.name, .match_only = true}));
+      return std::ranges::any_of(answer_.rows, [this](const policy::ResultRow& row) {
+        return rule_.Owns(row.rule) && row.outcome == policy::Outcome::kPass;
+      });
+    };
+    for (const auto& [cause, operation] :
+         {std::pair(kCreated, Operation::kCreate), std::pair(kUpdated, Operation::kUpdate)}) {
+      if (may_miss_trigger_ || !Has(cause)) continue;
+      PC_ASSIGN(const bool is_matched, matches(operation));
+      if (is_matched) return true;
+    }
+    if (!rule_.runs_in_background) return false;
+    // Without a request Kyverno has no operation. CONNECT stands for that: no stored object gets
+    // one.
+    return matches(Operation::kConnect);
+  }
+
   base::Result<void> OnEvaluated() override {
     for (const Downstream& target : task_.mutated) mutated_.insert(target.uid);
     out_.is_conclusive = Has(kExisting) && !out_.error;
@@ -44,19 +79,21 @@ class MutateExistingRun final : public RuleEvaluation {
     const Downstream target{ObjectRef::Of(resource, object),
                             std::string(MetadataField(object, "uid"))};
     if (!produced.is_unchanged && !mutated_.contains(target.uid)) {
-      Situation situation = Described();
-      situation.result = Situation::Result::kGenerates;
       Value live = object;
       // The patch may have changed the labels. The writer refuses a tenant's other namespaces.
       if (writer_.tenant.empty() ? writer_.plan != nullptr : target.ref.ns == writer_.tenant) {
         PC_ASSIGN(live, writer_.client.Get(target.ref.Path(), arena));
       }
-      situation.owner = !writer_.tenant.empty() && IsOfClusterPolicy(live) && IsOriginal(live)
-                            ? Situation::Owner::kForeign
-                            : Situation::Owner::kOwn;
-      if (IsReleased(object)) situation.history = Situation::History::kReleased;
-      situation.may_miss_object = rule_.is_unlisted || IsLate(object);
-      const Decision decision = Decide(situation);
+      Decision decision =
+          DecideTarget({.kyverno_compat = view_.kyverno_compat,
+                        .is_of_cluster_policy =
+                            !writer_.tenant.empty() && IsOfClusterPolicy(live) && IsOriginal(live),
+                        .is_released = IsReleased(object),
+                        .is_unlisted = rule_.is_unlisted || IsLate(object),
+                        .may_be_exempt = may_miss_trigger_ && !Has(kExisting),
+                        .matches_in_kyverno = matches_in_kyverno_});
+      if (decision.reason == Reason::kDiffers && IsFresh())
+        decision.reason = Reason::kTriggerChanged;
       if (decision.action == Action::kHoldUpdate)
         out_.held.push_back({target, decision, /*is_watched=*/false});
       if (decision.action == Action::kLeave && writer_.log != nullptr)
@@ -93,6 +130,7 @@ class MutateExistingRun final : public RuleEvaluation {
   }
 
   std::set<std::string> mutated_;  // UIDs
+  bool matches_in_kyverno_ = true;
 };
 
 }  // namespace

@@ -13,33 +13,24 @@ bool IsAnyOf(T value, Rest... rest) {
 // Paths in comments are those of Kyverno 1.19, below pkg/.
 class Decider : private Situation {
  public:
-  explicit Decider(const Situation& situation) : Situation(situation) {
-    if (may_miss_trigger && heed == Heed::kRequest) heed = Heed::kNo;
-    // Kyverno learns of these changes from a watch (background/gpol/dynamic_watcher.go).
-    if (IsCel()) may_miss_object = false;
-  }
+  explicit Decider(const Situation& situation) : Situation(situation) {}
 
   Decision Run() const {
     if (result == Result::kUnknown) return {};
-    if (form == Form::kTargets) return OfTarget();
     if (owner == Owner::kSource) return {Action::kLeave, Reason::kIsSource};
     if (upkeep == Upkeep::kRemoved) return OfRemovedRule();
-    const bool is_wanted =
-        event != Event::kGone && IsAnyOf(result, Result::kGenerates, Result::kRedraws);
+    const bool is_wanted = event != Event::kGone && result == Result::kGenerates;
     const Decision own = is_wanted ? OfWanted() : OfUnwanted();
     if (!kyverno_compat) return own;
     if (own.action == Action::kOverwrite) {
-      const std::optional<Reason> obstacle = WhyKyvernoWouldNotOverwrite();
+      const std::optional<Reason> obstacle = WhyUpdateIsHeld();
       if (!obstacle) return own;
       return {owner == Owner::kOtherTrigger ? Action::kYield : Action::kHoldUpdate, *obstacle};
     }
     if (IsAnyOf(own.action, Action::kDelete, Action::kDeleteAfterGrace, Action::kHandOver))
-      return KyvernoWouldDelete() ? own : Decision{Action::kHoldDeletion, own.reason};
-    if (own.action == Action::kRelabel)
-      return {own.action, own.reason,
-              IsCel() || heed == Heed::kNo || (heed != Heed::kRequest && refresh != Refresh::kAll)};
+      return SawCauseOfDeletion(own.reason) ? own : Decision{Action::kHoldDeletion, own.reason};
     const bool is_unlabelled = IsAnyOf(own.reason, Reason::kOtherName, Reason::kOtherSource) &&
-                               (is_detached || rule_change == RuleChange::kIntroduced || IsHeld());
+                               (is_doubtful || rule_change == RuleChange::kIntroduced || IsHeld());
     if (is_unlabelled || (own.reason == Reason::kUnclaimed && IsHeld()))
       return {Action::kHoldDeletion, is_unlabelled ? Reason::kOtherName : Reason::kTriggerDeleted};
     return own;
@@ -51,9 +42,8 @@ class Decider : private Situation {
     return IsAnyOf(owner, Owner::kOwn, Owner::kShared, Owner::kUnpaired, Owner::kCopy);
   }
   bool HasPeriod() const { return IsAnyOf(history, History::kInGrace, History::kGraceOver); }
-  bool IsHeld() const {
-    return IsAnyOf(history, History::kUnseen, History::kHeld, History::kHeldWithoutSource);
-  }
+  bool IsHeld() const { return history == History::kDeletionHeld; }
+  bool IsEdited() const { return IsAnyOf(history, History::kMetadataEdited, History::kEdited); }
   bool IsByTrigger() const { return IsAnyOf(event, Event::kChanged, Event::kRequested); }
   bool Matches() const { return IsAnyOf(result, Result::kOthers, Result::kOthersByLookup); }
 
@@ -61,8 +51,9 @@ class Decider : private Situation {
     return {Action::kOverwrite, history == History::kReleased        ? Reason::kReleased
                                 : IsByTrigger()                      ? Reason::kTriggerChanged
                                 : rule_change == RuleChange::kEdited ? Reason::kRuleChanged
-                                : history == History::kEdited        ? Reason::kEdited
-                                                                     : Reason::kDiffers};
+                                : IsEdited() || history == History::kSourceEdited
+                                    ? Reason::kEdited
+                                    : Reason::kDiffers};
   }
   Decision DeleteNow(Reason reason) const {
     return {owner == Owner::kShared ? Action::kHandOver : Action::kDelete, reason};
@@ -78,22 +69,12 @@ class Decider : private Situation {
     return IsOwn() ? std::nullopt : std::optional(Reason::kNotGenerated);
   }
 
-  Decision OfTarget() const {
-    if (result != Result::kGenerates) return {};
-    if (owner == Owner::kForeign) return {Action::kLeave, Reason::kOfClusterPolicy};
-    if (!kyverno_compat || history == History::kReleased) return Overwrite();
-    if (may_miss_object) return {Action::kHoldUpdate, Reason::kUnlisted};
-    if (may_miss_trigger && rule_change == RuleChange::kNone)
-      return {Action::kHoldUpdate, Reason::kMayBeMissed};
-    return heed == Heed::kNo ? Decision{Action::kHoldUpdate, Reason::kNeedsRequest} : Overwrite();
-  }
-
   Decision OfRemovedRule() const {
     if (const std::optional<Reason> lack = LackOfProof()) return {Action::kLeave, *lack};
     if (source != Source::kNone && !(kyverno_compat && form == Form::kCloneList))
       return {Action::kLeave, Reason::kKeptByRule};
     // Kyverno deletes what a GeneratingPolicy has in its memory (background/gpol).
-    if (kyverno_compat && (is_detached || (IsCel() && IsHeld())))
+    if (kyverno_compat && (is_doubtful || (IsCel() && IsHeld())))
       return {Action::kHoldDeletion, Reason::kRuleRemoved};
     return {history == History::kGraceOver ? Action::kDelete : Action::kDeleteAfterGrace,
             Reason::kRuleRemoved};
@@ -102,13 +83,11 @@ class Decider : private Situation {
   // The rule generates an object of this name.
   Decision OfWanted() const {
     if (owner == Owner::kAdoptable) return {Action::kRelabel, Reason::kAdopted};
-    if (result == Result::kRedraws)
-      return {IsOwn() ? Action::kLeave : Action::kYield, Reason::kKeepsValues};
     const bool is_requested = event == Event::kRequested;
     // Kyverno rewrites what a GeneratingPolicy has made whenever it runs (cel/libs/context.go).
     const bool is_rewritten =
-        kyverno_compat && IsCel() && IsOwn() &&
-        ((is_requested && !may_miss_trigger) || rule_change != RuleChange::kNone);
+        kyverno_compat && IsCel() && IsOwn() && values == Values::kRepeatable &&
+        ((is_requested && saw_trigger_change) || rule_change != RuleChange::kNone);
     if (upkeep != Upkeep::kSynchronized && !(upkeep == Upkeep::kOnRequest && is_requested) &&
         !is_rewritten)
       return {Action::kLeave, Reason::kNotSynchronized};
@@ -117,7 +96,12 @@ class Decider : private Situation {
       return {Action::kYield, Reason::kOfAnotherTrigger};
     if (owner == Owner::kForeign || (owner == Owner::kAbandoned && (!kyverno_compat || IsCel())))
       return {Action::kRefuse, Reason::kNotGenerated};
-    return Overwrite();
+    if (values != Values::kKept || history == History::kReleased) return Overwrite();
+    if (!IsOwn()) return {Action::kYield, Reason::kKeepsValues};
+    if (IsAnyOf(history, History::kEdited, History::kUpdateHeld)) return Overwrite();
+    if (history == History::kMetadataEdited && !kyverno_compat)
+      return {Action::kRestoreMetadata, Reason::kEdited};
+    return {Action::kLeave, Reason::kKeepsValues};
   }
 
   // The rule has generated the object, and does not now.
@@ -132,8 +116,7 @@ class Decider : private Situation {
     if (is_gone && matches_every_request) return DeleteNow(Reason::kTriggerDeleted);
     if (result == Result::kMissesObject) return {};
     // An unrelated update of the trigger does not cut a period short.
-    if (HasPeriod() || history == History::kHeld)
-      return DeleteAfterGrace(Reason::kNoLongerGenerated);
+    if (HasPeriod() || IsHeld()) return DeleteAfterGrace(Reason::kNoLongerGenerated);
     if (is_gone || !IsObsolete()) return {Action::kLeave, Reason::kKeptByRule};
     // The real cause may be a lookup that is wrong for a moment, or a mistake in the rule.
     if (!IsByTrigger() || rule_change == RuleChange::kEdited ||
@@ -151,69 +134,54 @@ class Decider : private Situation {
       return true;
     // Its source has left a list.
     return Matches() && source == Source::kPresent &&
-           (history == History::kEdited || form == Form::kCloneList);
+           (history == History::kSourceEdited || form == Form::kCloneList);
   }
 
-  // Kyverno deletes a clone at the request that deletes its source, and never looks again.
-  bool KyvernoSawSourceGo() const {
-    return HasPeriod() ||
-           (rule_change != RuleChange::kIntroduced && !may_miss_object &&
-            !IsAnyOf(history, History::kUnseen, History::kUntracked, History::kHeldWithoutSource));
-  }
-
-  std::optional<Reason> WhyKyvernoWouldNotOverwrite() const {
-    const auto unless = [](bool would, Reason reason) {
-      return would ? std::nullopt : std::optional(reason);
-    };
+  // For an object that would be overwritten without `kyverno_compat`.
+  std::optional<Reason> WhyUpdateIsHeld() const {
     if (history == History::kReleased) return std::nullopt;
-    // A GeneratingPolicy writes only what has the labels of its trigger (cel/libs/context.go).
-    if (!IsOwn() || is_detached) {
-      const bool is_run =
-          heed == Heed::kRequest ||
-          (heed != Heed::kNo && refresh == Refresh::kAll && rule_change != RuleChange::kNone);
-      return unless(!IsCel() && is_run, IsOwn() ? Reason::kDetached : Reason::kOfAnotherTrigger);
+    const bool is_random = values != Values::kRepeatable;
+    if (!IsOwn()) {
+      // A GeneratingPolicy writes only what has the labels of its trigger (cel/libs/context.go).
+      const bool stays_with_other = owner == Owner::kOtherTrigger && (IsCel() || IsEdited());
+      const bool has_cause = event == Event::kRequested || rule_change != RuleChange::kNone;
+      if (stays_with_other || !has_cause || history == History::kUpdateHeld)
+        return Reason::kOfAnotherTrigger;
     }
-    if (heed == Heed::kRequest) return std::nullopt;
-    // It would have deleted the clone of the source that was replaced.
-    if (source == Source::kMissing && KyvernoSawSourceGo() && history != History::kBehind)
-      return std::nullopt;
-    // Without a request there is no operation to match (background/common/context.go).
-    if (heed == Heed::kNo) return Reason::kNeedsRequest;
-    // Of a classic rule only `data` is refreshed (policy/generate.go), and a GeneratingPolicy that
-    // is new takes its objects as they are (policy/gpol.go).
-    const bool is_refreshed = refresh == Refresh::kAll || (refresh == Refresh::kWithObjects &&
-                                                           (IsCel() || source == Source::kNone));
-    const bool is_taken_as_it_is =
-        rule_change == RuleChange::kIntroduced && IsCel() && refresh != Refresh::kAll;
-    if (rule_change != RuleChange::kNone && is_refreshed && !is_taken_as_it_is) return std::nullopt;
-    if (history == History::kUntracked) return Reason::kUntracked;
-    if (source == Source::kOther) return Reason::kOtherSource;
-    // What it has missed, it makes up for when it refreshes the rule, every hour.
-    if (!is_refreshed && (may_miss_object || (may_miss_trigger && history != History::kEdited)))
-      return Reason::kMayBeMissed;
-    if (history == History::kEdited) return std::nullopt;
-    // Only an edit that the watch has missed can have made the difference.
-    return unless(rule_change == RuleChange::kNone && (is_refreshed || source != Source::kNone) &&
-                      (history == History::kInStep || HasPeriod()),
-                  Reason::kDiffers);
+    if (history == History::kUpdateHeld)
+      return is_random ? Reason::kNeedsNewValues : Reason::kDifferedFirst;
+    if (!is_random)
+      return IsEdited() && keeps_edits ? std::optional(Reason::kEditWithOperations) : std::nullopt;
+    if (history == History::kEdited) return Reason::kEditOfRandomValues;
+    return KyvernoWouldDrawAgain() ? std::nullopt : std::optional(Reason::kNeedsNewValues);
   }
 
-  // For an object that would be deleted without `kyverno_compat`.
-  bool KyvernoWouldDelete() const {
+  // A new password cannot be taken back, so it needs as much certainty as a deletion.
+  bool KyvernoWouldDrawAgain() const {
+    if (is_doubtful || (IsCel() && !IsOwn())) return false;
+    if (saw_trigger_change) return true;
+    return reruns_in_kyverno && IsOwn() &&
+           (rule_change == RuleChange::kEdited ||
+            (history == History::kSourceEdited && saw_source));
+  }
+
+  // For an object that would be deleted without `kyverno_compat`, for this reason.
+  bool SawCauseOfDeletion(Reason reason) const {
     if (HasPeriod()) return true;  // this was decided when the period began
-    if (is_detached) return false;
-    if (source == Source::kMissing && (event != Event::kGone || IsCel()))
-      return KyvernoSawSourceGo();
-    if (!matches_every_request || (may_miss_trigger && event != Event::kNone)) return false;
+    if (is_doubtful) return false;
+    const bool is_older = IsHeld() || rule_change == RuleChange::kIntroduced;
+    if (reason == Reason::kSourceMissing && (event != Event::kGone || IsCel()))
+      return saw_source && !is_older;
+    if (!matches_every_request) return false;
     // A classic rule finds its objects by their labels, so an earlier hold does not matter.
-    if (event == Event::kGone)
-      return heed != Heed::kNo && (!IsHeld() || (heed == Heed::kRequest && !IsCel()));
-    if (IsHeld() || rule_change == RuleChange::kIntroduced) return false;
-    // It deletes all objects of a GeneratingPolicy that is edited (policy/gpol.go). A classic rule
-    // deletes only if it matched the old version of the trigger and does not match the new one
+    if (event == Event::kGone) return saw_trigger_change && !(IsHeld() && IsCel());
+    if (is_older) return false;
+    // Kyverno deletes all objects of a GeneratingPolicy that is edited (policy/gpol.go). A classic
+    // rule deletes only if it matched the old version of the trigger and does not match the new one
     // (engine/background.go).
-    if (rule_change == RuleChange::kEdited) return IsCel();
-    return IsByTrigger() &&
+    if (rule_change == RuleChange::kEdited)
+      return IsCel() && saw_rule_edit && event == Event::kNone;
+    return saw_trigger_change && IsByTrigger() &&
            (Matches() ? IsCel() : IsAnyOf(result, Result::kNoMatch, Result::kNoMatchByTime));
   }
 };
@@ -222,13 +190,25 @@ class Decider : private Situation {
 
 Decision Decide(const Situation& situation) {
   Decision out = Decider(situation).Run();
-  if (IsAnyOf(out.action, Action::kHoldUpdate, Action::kHoldDeletion) &&
-      (situation.may_miss_trigger || situation.may_miss_object)) {
-    Situation heard = situation;
-    heard.may_miss_trigger = heard.may_miss_object = false;
-    out.is_in_doubt = Decider(heard).Run().action != out.action;
+  if (out.action == Action::kHoldDeletion) {
+    Situation seen = situation;
+    seen.saw_trigger_change = seen.saw_source = seen.saw_rule_edit = true;
+    out.is_in_doubt = Decider(seen).Run().action != out.action;
   }
   return out;
+}
+
+Decision DecideTarget(const TargetSituation& target) {
+  if (target.is_of_cluster_policy) return {Action::kLeave, Reason::kOfClusterPolicy};
+  if (target.is_released) return {Action::kOverwrite, Reason::kReleased};
+  if (target.kyverno_compat) {
+    if (target.is_unlisted)
+      return {Action::kHoldUpdate, Reason::kUnlisted, target.matches_in_kyverno};
+    if (target.may_be_exempt)
+      return {Action::kHoldUpdate, Reason::kMayBeMissed, target.matches_in_kyverno};
+    if (!target.matches_in_kyverno) return {Action::kHoldUpdate, Reason::kNeedsRequest};
+  }
+  return {Action::kOverwrite, Reason::kDiffers};
 }
 
 std::string_view Explain(Reason reason) {
@@ -283,13 +263,17 @@ std::string_view Explain(Reason reason) {
     case Reason::kNeedsRequest:
       return "it is out of date, and its rule names operations or users, so only a request "
              "triggers it";
-    case Reason::kUntracked:
-      return "it is out of date, and was restored before or is the clone of a generated object";
+    case Reason::kDifferedFirst:
+      return "it already differed from what its rule makes when Portcullis first compared them";
+    case Reason::kEditWithOperations:
+      return "it was edited, and its rule names operations";
+    case Reason::kEditOfRandomValues:
+      return "it was edited, and an update would replace its random values or times";
+    case Reason::kNeedsNewValues:
+      return "its trigger, rule or source has changed, and an update would replace its random "
+             "values or times";
     case Reason::kMayBeMissed:
       return "it is out of date, perhaps through a request that filters or excluded users exempt";
-    case Reason::kDetached:
-      return "it is out of date, and its rule has taken it over, has had another target or source, "
-             "or has an empty objectSelector";
     case Reason::kUnlisted:
       return "it was created after its trigger, or its policy has an empty selector, with which "
              "Kyverno finds no targets";

@@ -1,7 +1,7 @@
 #ifndef PORTCULLIS_BACKGROUND_TRIGGERS_OBJECT_DECISION_H_
 #define PORTCULLIS_BACKGROUND_TRIGGERS_OBJECT_DECISION_H_
 
-// The one function that decides whether a rule deletes or overwrites an object that exists. It is
+// The functions that decide whether a rule deletes or overwrites an object that exists. They are
 // pure: callers read the cluster, describe what they have found, and carry the decision out.
 // object_decision_test.cc states the invariants, and checks them for every situation.
 
@@ -16,8 +16,7 @@ struct Situation {
     kOneObject,  // a classic rule with `data` or `clone`
     kLoop,       // with `foreach`
     kCloneList,
-    kCel,      // a GeneratingPolicy
-    kTargets,  // a mutate-existing rule; the object is its target
+    kCel,  // a GeneratingPolicy
     kCount
   };
   enum class Upkeep : std::uint8_t {
@@ -28,12 +27,10 @@ struct Situation {
     kCount
   };
   enum class RuleChange : std::uint8_t { kNone, kIntroduced, kEdited, kCount };
-  // For which triggers Kyverno runs the rule when the policy is written, and every hour.
-  enum class Refresh : std::uint8_t { kNone, kWithObjects, kAll, kCount };
 
   enum class Event : std::uint8_t {
     kNone,
-    kChanged,    // the trigger was changed, but the rule waits for the recorded request
+    kChanged,    // the trigger was changed, perhaps by a request that the rule does not match
     kRequested,  // it was created or updated
     kGone,
     kCount
@@ -42,7 +39,6 @@ struct Situation {
   enum class Result : std::uint8_t {
     kUnknown,    // an error or an exception, or the request that it needs is not known
     kGenerates,  // this object
-    kRedraws,    // this object, but with new random values although nothing has changed
     kOthers,     // only other objects
     kOthersByLookup,
     kNoMatch,
@@ -51,13 +47,6 @@ struct Situation {
     kNoMatchByLookup,
     kNoMatchByOwnOutput,  // a lookup has shown what this policy generated
     kMissesObject,        // something that it reads does not exist
-    kCount
-  };
-  // Whether the rule would match in Kyverno now.
-  enum class Heed : std::uint8_t {
-    kNo,
-    kWithoutRequest,  // as it runs after an edit of a policy, source or generated object
-    kRequest,         // the request that created, updated or deleted the trigger
     kCount
   };
 
@@ -82,18 +71,24 @@ struct Situation {
     kForeign,      // a target is foreign to a namespaced rule if a cluster-wide policy generates it
     kCount
   };
+  // What has happened to the object since it last agreed with its rule.
   enum class History : std::uint8_t {
-    kInStep,
-    kEdited,  // it or its source has just been changed
+    kInSync,
+    kSourceEdited,    // nobody has edited the object, but its source has just changed
+    kMetadataEdited,  // somebody has edited its labels or annotations, and nothing else
+    kEdited,
     kInGrace,
     kGraceOver,
-    // The rest occur only with `kyverno_compat`.
-    kBehind,     // an earlier run has not brought it up to date
-    kUnseen,     // the same, and this leader has not seen the rule generate it
-    kUntracked,  // Kyverno would notice neither an edit nor the loss of its source
-    kHeld,       // its deletion is held
-    kHeldWithoutSource,
-    kReleased,  // it has kOverwriteAnnotation
+    kUpdateHeld,    // it may have differed before Portcullis followed it
+    kDeletionHeld,  // by this leader, or perhaps by an earlier one
+    kReleased,      // it has kOverwriteAnnotation
+    kCount
+  };
+  // What an update would do to the random values and times of the object.
+  enum class Values : std::uint8_t {
+    kRepeatable,  // the rule has none
+    kKept,        // nothing has happened that calls for new ones
+    kOutdated,    // the rule has matched a request, or it or its source has changed
     kCount
   };
 
@@ -102,40 +97,54 @@ struct Situation {
   Form form = Form::kOneObject;
   Upkeep upkeep = Upkeep::kNone;
   RuleChange rule_change = RuleChange::kNone;
-  Refresh refresh = Refresh::kNone;
   // Whether the rule matches every request that deletes the trigger, if that is gone, or else every
   // request that updates it.
   bool matches_every_request = false;
 
   Event event = Event::kNone;
   Result result = Result::kUnknown;
-  Heed heed = Heed::kNo;
-
+  Values values = Values::kRepeatable;
   Source source = Source::kNone;
-
   Owner owner = Owner::kForeign;
-  History history = History::kInStep;
+  History history = History::kInSync;
 
-  // The rest matter only with `kyverno_compat`. Each can only turn an action into a hold.
-  // Kyverno may not act on a change of the trigger: an excluded user may have made it, the trigger
-  // is exempt, or the preconditions read more than the trigger.
-  bool may_miss_trigger = false;
-  // The same for a change of the object or its source. Of a target: Kyverno cannot list it.
-  bool may_miss_object = false;
-  // Kyverno would not know it as an object of this rule, until the rule writes it again.
-  bool is_detached = false;
+  // The rest matter only with `kyverno_compat`.
+
+  // The rule is classic and names `operations`, or an edit of the object is held already.
+  bool keeps_edits = false;
+  // Kyverno runs the rule again, without a request, when the rule or its source changes.
+  bool reruns_in_kyverno = false;
+  // The next three are the causes that this leader has seen. A change that may have been exempt
+  // from admission does not count. The first is the deletion of the trigger, or the request that
+  // has changed what the rule makes of it.
+  bool saw_trigger_change = false;
+  bool saw_source = false;  // while it existed, so that its watch has shown every change since
+  bool saw_rule_edit = false;
+  // Kyverno may not know the object as one of this rule. That forbids its deletion.
+  bool is_doubtful = false;
+};
+
+// A target that a mutate-existing rule would change.
+struct TargetSituation {
+  bool kyverno_compat = false;
+  bool is_of_cluster_policy = false;  // a cluster-wide policy generates it, and this one is not
+  bool is_released = false;           // it has kOverwriteAnnotation
+  bool is_unlisted = false;           // Kyverno would not have found it
+  bool may_be_exempt = false;         // the cause is a request that Kyverno may have ignored
+  bool matches_in_kyverno = true;     // false: there it needs a request, and this run has none
 };
 
 enum class Action : std::uint8_t {
   kLeave,
-  kYield,    // leave it to another trigger
-  kRefuse,   // leave it, and fail
-  kRelabel,  // take it over, without changing its content
+  kYield,            // leave it to another trigger
+  kRefuse,           // leave it, and fail
+  kRelabel,          // take it over, without changing its content
+  kRestoreMetadata,  // undo an edit of its labels or annotations, and keep its random values
   kOverwrite,
   kHandOver,  // to another trigger that generates it
   kDelete,
   kDeleteAfterGrace,
-  // Kyverno would leave it alone, so it is only listed.
+  // It is left alone and listed; see docs/holds.md.
   kHoldUpdate,
   kHoldDeletion,
 };
@@ -164,10 +173,12 @@ enum class Reason : std::uint8_t {
   kRuleRemoved,
   kOtherName,
   kOtherSource,
+  kDifferedFirst,
+  kEditWithOperations,
+  kEditOfRandomValues,
+  kNeedsNewValues,
   kNeedsRequest,
-  kUntracked,
   kMayBeMissed,
-  kDetached,
   kUnlisted,
   kCount
 };
@@ -175,13 +186,14 @@ enum class Reason : std::uint8_t {
 struct Decision {
   Action action = Action::kLeave;
   Reason reason = Reason::kNoEvidence;
-  // Kyverno may or may not do what is held, or would not have taken the object over.
+  // Of a held deletion or target: Kyverno may or may not have acted.
   bool is_in_doubt = false;
 
   bool operator==(const Decision&) const = default;
 };
 
 Decision Decide(const Situation& situation);
+Decision DecideTarget(const TargetSituation& target);
 
 // Completes "... because": "its source is missing".
 std::string_view Explain(Reason reason);

@@ -6,56 +6,22 @@
 #include <set>
 #include <string>
 #include <string_view>
-#include <type_traits>
+
+#include "background/triggers/situation_fixture.h"
 
 namespace portcullis::background {
 namespace {
 
 using Event = Situation::Event;
 using Form = Situation::Form;
-using Heed = Situation::Heed;
 using History = Situation::History;
 using Ownership = Situation::Owner;
-using Refresh = Situation::Refresh;
 using RuleChange = Situation::RuleChange;
 using RuleResult = Situation::Result;
 using Source = Situation::Source;
 using Upkeep = Situation::Upkeep;
+using Values = Situation::Values;
 
-// Moves a field to its next value. False: it has started again.
-template <typename T>
-bool Step(T& field) {
-  if constexpr (std::is_same_v<T, bool>) {
-    return field = !field;
-  } else {
-    field = static_cast<T>(static_cast<int>(field) + 1);
-    if (field == T::kCount) field = T();
-    return field != T();
-  }
-}
-
-bool Advance(Situation& s) {
-  // A new field of Situation fails to compile here. BrokenByDoubts goes through the last three.
-  auto& [compat, form, upkeep, change, refresh, every, event, result, heed, source, owner, history,
-         trigger, object, detached] = s;
-  return Step(form) || Step(upkeep) || Step(change) || Step(refresh) || Step(every) ||
-         Step(event) || Step(result) || Step(heed) || Step(source) || Step(owner) || Step(history);
-}
-
-std::string Shown(const Situation& s) {
-  std::string out;
-  const auto add = [&](auto... fields) {
-    ((out += std::to_string(static_cast<int>(fields)) + " "), ...);
-  };
-  add(s.form, s.upkeep, s.rule_change, s.refresh, s.matches_every_request, s.event, s.result,
-      s.heed, s.source, s.owner, s.history);
-  return out;
-}
-
-bool Removes(Action action) {
-  return action == Action::kDelete || action == Action::kDeleteAfterGrace ||
-         action == Action::kHandOver;
-}
 bool Holds(Action action) {
   return action == Action::kHoldUpdate || action == Action::kHoldDeletion;
 }
@@ -64,12 +30,11 @@ bool HasPeriod(const Situation& s) {
 }
 bool IsWanted(const Situation& s) {
   return s.upkeep != Upkeep::kRemoved && s.event != Event::kGone &&
-         (s.result == RuleResult::kGenerates || s.result == RuleResult::kRedraws);
+         s.result == RuleResult::kGenerates;
 }
 
 // The invariants of both modes. Returns the first that is broken.
 const char* BrokenByDeletion(const Situation& s, Decision d) {
-  if (s.form == Form::kTargets) return "a target is never deleted";
   if (s.upkeep != Upkeep::kSynchronized && s.upkeep != Upkeep::kRemoved)
     return "only a synchronized rule deletes";
   if (s.owner != Ownership::kOwn && s.owner != Ownership::kShared)
@@ -97,7 +62,9 @@ const char* BrokenByDeletion(const Situation& s, Decision d) {
 
 const char* BrokenByOverwrite(const Situation& s) {
   if (s.result != RuleResult::kGenerates) return "only a change of what the rule makes is written";
-  if (s.form == Form::kTargets && s.owner != Ownership::kForeign) return nullptr;
+  if (s.values == Values::kKept && s.history != History::kEdited &&
+      s.history != History::kReleased && s.history != History::kUpdateHeld)
+    return "random values change only for a cause";
   if (!IsWanted(s)) return "a removed rule or trigger writes nothing";
   if (s.owner == Ownership::kForeign || s.owner == Ownership::kSource ||
       s.owner == Ownership::kAdoptable)
@@ -118,106 +85,89 @@ const char* Broken(const Situation& s, Decision d) {
   return d.action == Action::kOverwrite ? BrokenByOverwrite(s) : nullptr;
 }
 
-// What Kyverno leaves alone. `own` is the decision without the flag.
-const char* BrokenInCompat(const Situation& s, Decision own, Decision d) {
-  const bool is_classic = s.form != Form::kCel;
+bool Harms(Action action) { return Removes(action) || action == Action::kOverwrite; }
+bool IsOwn(const Situation& s) { return s.owner <= Ownership::kCopy; }
+
+// Rule 4 of docs/holds.md.
+const char* BrokenByCompatDeletion(const Situation& s, Decision own, Decision d) {
+  if (s.upkeep == Upkeep::kRemoved)
+    return s.is_doubtful ? "a doubtful object outlives its rule" : nullptr;
+  if (d != own) return "the flag adds no deletion, except with a removed cloneList rule";
+  if (HasPeriod(s)) return nullptr;
+  if (s.is_doubtful) return "a doubtful object is not deleted";
+  if (s.event != Event::kGone && s.history == History::kDeletionHeld)
+    return "only the deletion of its trigger ends the hold of a deletion";
+  if (s.source == Source::kMissing && s.saw_source) return nullptr;
+  if (s.event == Event::kNone)
+    return s.form == Form::kCel && s.saw_rule_edit ? nullptr : "it has seen no cause";
+  if (!s.saw_trigger_change) return "a change of the trigger counts only if it was seen";
+  if (s.form != Form::kCel && s.event != Event::kGone && s.result != RuleResult::kNoMatch &&
+      s.result != RuleResult::kNoMatchByTime)
+    return "a classic rule deletes only if the trigger has stopped matching by its own change";
+  return nullptr;
+}
+
+// The rules of docs/holds.md. `own` is the decision without the flag, and `sure` the one with the
+// flag and without any doubt.
+const char* BrokenInCompat(const Situation& s, Decision own, Decision sure, Decision d) {
+  const bool is_edited = s.history == History::kEdited || s.history == History::kMetadataEdited;
+  const bool is_random = s.values != Values::kRepeatable;
+  if (Harms(d.action) && d.action != sure.action) return "a doubt adds no action";
+  if (Removes(d.action)) return BrokenByCompatDeletion(s, own, d);
   if (d.action == Action::kOverwrite && s.history != History::kReleased) {
-    if (s.heed == Heed::kNo && s.source != Source::kMissing)
-      return "a rule that would not match in Kyverno overwrites nothing";
-    if (!is_classic && (s.owner == Ownership::kOtherTrigger || s.owner == Ownership::kLostTrigger))
-      return "a GeneratingPolicy overwrites only the objects of the same trigger";
-    if (s.history == History::kBehind && s.form != Form::kTargets && s.heed != Heed::kRequest &&
-        s.rule_change == RuleChange::kNone)
-      return "a resync or restart ends no hold";
+    if (s.history == History::kUpdateHeld) return "rule 2: nothing else ends a hold";
+    if (is_random ? s.history == History::kEdited : is_edited && s.keeps_edits)
+      return "rule 3: such an edit is held";
+    if (s.form == Form::kCel && s.owner == Ownership::kOtherTrigger)
+      return "a GeneratingPolicy leaves the object of another trigger";
   }
-  if (Removes(d.action) && s.upkeep != Upkeep::kRemoved) {
-    if (d != own) return "the flag adds no deletion, except with a removed cloneList rule";
-    if (HasPeriod(s)) return nullptr;
-    if (s.source == Source::kMissing) return nullptr;
-    if (s.event == Event::kGone)
-      return s.heed == Heed::kNo ? "an object outlives a trigger that Kyverno ignores" : nullptr;
-    if (is_classic && (s.event == Event::kNone || (s.result != RuleResult::kNoMatch &&
-                                                   s.result != RuleResult::kNoMatchByTime)))
-      return "a classic rule deletes only if the trigger has stopped matching by its own change";
-  }
-  const bool is_dropped = (Removes(own.action) || own.action == Action::kOverwrite) && d != own;
-  if (is_dropped && !Holds(d.action) && d.action != Action::kYield && s.upkeep != Upkeep::kRemoved)
+  if (own.action == Action::kOverwrite && d.action != own.action && IsOwn(s) && !is_random &&
+      s.history != History::kUpdateHeld && !(is_edited && s.keeps_edits))
+    return "rule 1: every other object follows its rule";
+  if (Harms(own.action) && d.action != own.action && !Holds(d.action) &&
+      d.action != Action::kYield && s.upkeep != Upkeep::kRemoved)
     return "what the flag prevents is listed";
   return nullptr;
 }
 
-bool Harms(Action action) { return Removes(action) || action == Action::kOverwrite; }
-
-// `sure` is the decision without any doubt.
-const char* BrokenByDoubt(const Situation& s, Decision sure, Decision d) {
-  if (!Harms(d.action))
-    return Harms(sure.action) && d.action == Action::kLeave && s.upkeep != Upkeep::kNone
-               ? "what a doubt prevents is listed"
-               : nullptr;
-  if (d.action != sure.action) return "a doubt adds no action";
-  if (s.history == History::kReleased && d.action == Action::kOverwrite) return nullptr;
-  const bool is_classic = s.form != Form::kCel;
-  const bool is_by_rule = s.rule_change != RuleChange::kNone;
-  const bool is_requested = s.heed == Heed::kRequest && !s.may_miss_trigger;
-  if (s.form == Form::kTargets && s.may_miss_object) return "an unlisted target is not mutated";
-  if (s.form == Form::kTargets)
-    return s.may_miss_trigger && !is_by_rule ? "an excluded user mutates no target" : nullptr;
-  if (s.upkeep == Upkeep::kRemoved)
-    return s.is_detached ? "a detached object outlives its rule" : nullptr;
-  if (Removes(d.action)) {
-    if (HasPeriod(s)) return nullptr;
-    if (s.is_detached) return "a detached object is not deleted";
-    if (s.source == Source::kMissing && (s.event != Event::kGone || !is_classic))
-      return s.may_miss_object && is_classic ? "a source may have gone unnoticed" : nullptr;
-    return s.may_miss_trigger && s.event != Event::kNone ? "a change may have been ignored"
-                                                         : nullptr;
-  }
-  if (s.is_detached &&
-      !(is_classic && (is_requested || (is_by_rule && s.refresh == Refresh::kAll))))
-    return "only a run for its trigger overwrites a detached object";
-  if (is_requested || is_by_rule || (s.source == Source::kMissing && HasPeriod(s))) return nullptr;
-  const bool is_refreshed =
-      s.refresh == Refresh::kAll ||
-      (s.refresh == Refresh::kWithObjects && (!is_classic || s.source == Source::kNone));
-  if (is_refreshed) return nullptr;
-  if (s.may_miss_object && is_classic) return "an edit may have been ignored";
-  return s.may_miss_trigger && s.history != History::kEdited && s.source != Source::kMissing
-             ? "a change of the trigger may have been ignored"
-             : nullptr;
-}
-
-const char* BrokenByDoubts(Situation s, Decision sure, unsigned& reasons) {
-  // Where nothing would happen, all three at once must do.
-  if (!Harms(sure.action)) s.may_miss_object = s.is_detached = true;
-  while (Step(s.may_miss_trigger) || Step(s.may_miss_object) || Step(s.is_detached)) {
-    const Decision d = Decide(s);
-    reasons |= 1U << static_cast<unsigned>(d.reason);
-    if (const char* broken = BrokenByDoubt(s, sure, d)) return broken;
-  }
-  return nullptr;
-}
-
 TEST(ObjectDecision, InvariantsHoldInEverySituation) {
-  Situation s;
-  s.owner = Ownership();
+  Situation s = FirstSituation();
   std::size_t count = 0;
   unsigned actions = 0;
   unsigned reasons = 0;
+  const auto note = [&](Decision d) {
+    actions |= 1U << static_cast<unsigned>(d.action);
+    reasons |= 1U << static_cast<unsigned>(d.reason);
+    return d;
+  };
   do {
+    ++count;
+    const Decision own = note(Decide(s));
+    const Decision sure = note(Decide(WithoutDoubt(s)));
+    if (const char* broken = Broken(s, own)) FAIL() << broken << ": " << Shown(s);
     Situation compat = s;
     compat.kyverno_compat = true;
-    const Decision own = Decide(s);
-    const Decision limited = Decide(compat);
-    const char* broken = Broken(s, own);
-    if (broken == nullptr) broken = Broken(compat, limited);
-    if (broken == nullptr) broken = BrokenInCompat(compat, own, limited);
-    if (broken == nullptr) broken = BrokenByDoubts(compat, limited, reasons);
-    if (broken != nullptr) FAIL() << broken << ": " << Shown(s);
-    actions |= 1U << static_cast<unsigned>(limited.action);
-    reasons |= 1U << static_cast<unsigned>(limited.reason);
-    ++count;
+    // Where nothing would happen, the case with the least evidence must do for all.
+    const bool may_act = Harms(own.action) || Harms(sure.action);
+    compat.keeps_edits = compat.is_doubtful = !may_act;
+    do {
+      const Decision d = note(Decide(compat));
+      const char* broken = Broken(compat, d);
+      if (broken == nullptr) broken = BrokenInCompat(compat, own, sure, d);
+      if (broken != nullptr) FAIL() << broken << ": " << Shown(compat);
+    } while (may_act && AdvanceEvidence(compat));
   } while (Advance(s));
-  EXPECT_EQ(count, 19'008'000U);
+  EXPECT_EQ(count, 4'147'200U);
+  for (TargetSituation target :
+       {TargetSituation{.is_of_cluster_policy = true}, TargetSituation{.is_unlisted = true},
+        TargetSituation{.may_be_exempt = true}, TargetSituation{.matches_in_kyverno = false}}) {
+    const bool is_foreign = target.is_of_cluster_policy;
+    EXPECT_EQ(DecideTarget(target).action, is_foreign ? Action::kLeave : Action::kOverwrite);
+    target.kyverno_compat = true;
+    EXPECT_EQ(note(DecideTarget(target)).action, is_foreign ? Action::kLeave : Action::kHoldUpdate);
+    target.is_released = true;
+    EXPECT_EQ(DecideTarget(target).action, is_foreign ? Action::kLeave : Action::kOverwrite);
+  }
   // No invariant holds only because its outcome never occurs.
   EXPECT_EQ(actions, (2U << static_cast<unsigned>(Action::kHoldDeletion)) - 1);
   EXPECT_EQ(reasons, (1U << static_cast<unsigned>(Reason::kCount)) - 1);
@@ -231,16 +181,17 @@ TEST(ObjectDecision, EachReasonHasItsOwnWords) {
   } while (Step(reason));
 }
 
-// The tables of docs/controllers.md.
+// The tables of docs/controllers.md and docs/holds.md.
 TEST(ObjectDecision, DocumentedCases) {
   using enum Action;
   const auto expect = [](const char* name, Action own, Action compat, auto change) {
     Situation s{.upkeep = Upkeep::kSynchronized,
-                .refresh = Refresh::kWithObjects,
                 .matches_every_request = true,
                 .result = RuleResult::kGenerates,
-                .heed = Heed::kWithoutRequest,
-                .owner = Ownership::kOwn};
+                .owner = Ownership::kOwn,
+                .saw_trigger_change = true,
+                .saw_source = true,
+                .saw_rule_edit = true};
     change(s);
     EXPECT_EQ(Decide(s).action, own) << name;
     s.kyverno_compat = true;
@@ -249,21 +200,21 @@ TEST(ObjectDecision, DocumentedCases) {
   expect("an edit", kOverwrite, kOverwrite, [](Situation& s) { s.history = History::kEdited; });
   expect("an edit, and the rule has operations", kOverwrite, kHoldUpdate, [](Situation& s) {
     s.history = History::kEdited;
-    s.heed = Heed::kNo;
+    s.keeps_edits = true;
   });
   expect("that object is released", kOverwrite, kOverwrite, [](Situation& s) {
     s.history = History::kReleased;
-    s.heed = Heed::kNo;
+    s.keeps_edits = true;
   });
   expect("new data", kOverwrite, kOverwrite,
          [](Situation& s) { s.rule_change = RuleChange::kEdited; });
-  expect("another source", kOverwrite, kHoldUpdate, [](Situation& s) {
+  expect("another source", kOverwrite, kOverwrite, [](Situation& s) {
     s.rule_change = RuleChange::kEdited;
     s.source = Source::kOther;
   });
   expect("a stale clone at a cut-over", kOverwrite, kHoldUpdate, [](Situation& s) {
     s.rule_change = RuleChange::kIntroduced;
-    s.source = Source::kPresent;
+    s.history = History::kUpdateHeld;
   });
   expect("a foreign object", kRefuse, kRefuse, [](Situation& s) { s.owner = Ownership::kForeign; });
   expect("an update, for a GeneratingPolicy without synchronize", kLeave, kOverwrite,
@@ -271,12 +222,11 @@ TEST(ObjectDecision, DocumentedCases) {
            s.form = Form::kCel;
            s.upkeep = Upkeep::kNone;
            s.event = Event::kRequested;
-           s.heed = Heed::kRequest;
          });
   expect("the trigger is deleted", kDelete, kDelete, [](Situation& s) { s.event = Event::kGone; });
   expect("by a generate rule, or under an exception", kDelete, kHoldDeletion, [](Situation& s) {
     s.event = Event::kGone;
-    s.heed = Heed::kNo;
+    s.saw_trigger_change = false;
   });
   expect("and the rule has operations", kLeave, kLeave, [](Situation& s) {
     s.event = Event::kGone;
@@ -304,22 +254,26 @@ TEST(ObjectDecision, DocumentedCases) {
              s.result = RuleResult::kNoMatch;
            });
   }
-  expect("an excluded user may have deleted the trigger", kDelete, kHoldDeletion, [](Situation& s) {
-    s.event = Event::kGone;
-    s.may_miss_trigger = true;
+  expect("a write to /scale takes it out of the rule", kDelete, kHoldDeletion, [](Situation& s) {
+    s.event = Event::kRequested;
+    s.result = RuleResult::kNoMatch;
+    s.saw_trigger_change = false;
   });
-  expect("or edited a clone", kOverwrite, kHoldUpdate, [](Situation& s) {
-    s.history = History::kEdited;
-    s.source = Source::kPresent;
-    s.may_miss_object = true;
+  expect("a source changes, and the rule has operations", kOverwrite, kOverwrite, [](Situation& s) {
+    s.history = History::kSourceEdited;
+    s.keeps_edits = true;
   });
-  expect("or an object that Kyverno refreshes", kOverwrite, kOverwrite, [](Situation& s) {
+  expect("a password is edited", kOverwrite, kHoldUpdate, [](Situation& s) {
+    s.values = Values::kKept;
     s.history = History::kEdited;
-    s.may_miss_object = true;
+  });
+  expect("it gets an annotation", kRestoreMetadata, kLeave, [](Situation& s) {
+    s.values = Values::kKept;
+    s.history = History::kMetadataEdited;
   });
   expect("a renamed rule has taken it over", kDelete, kHoldDeletion, [](Situation& s) {
     s.event = Event::kGone;
-    s.is_detached = true;
+    s.is_doubtful = true;
   });
   expect("an element leaves a loop", kLeave, kLeave, [](Situation& s) {
     s.form = Form::kLoop;

@@ -24,12 +24,12 @@ bool HasTwin(const Catalog& catalog, const std::string& id, const RuleRecord& re
 
 RemovedRules::RemovedRules(Environment& env, std::map<std::string, RuleRecord>& records,
                            const GeneratedObjects& generated, const HeldObjects& held,
-                           const std::optional<Origins>& origins, Callbacks callbacks)
+                           const TriggerStates& states, Callbacks callbacks)
     : env_(env),
       records_(records),
       generated_(generated),
       held_(held),
-      origins_(origins),
+      states_(states),
       callbacks_(std::move(callbacks)),
       confirmed_(std::make_shared<RemovedRuleSet>()),
       jobs_(env),
@@ -165,10 +165,9 @@ std::map<std::string, Remnant> RemovedRules::RemnantsOf(const std::string& id) c
   std::map<std::string, Remnant> out;
   const bool lacks_marks = records_.contains(id) && records_.at(id).lacks_marks;
   generated_.ForEach(id, [&](const Owner& owner, const Downstream& one) {
-    // An earlier leader may have held it.
-    const bool is_unseen = origins_->IsBehind(owner) && !one.is_confirmed;
-    out[one.uid] = {one, is_unseen || held_.DeletionsOf(owner).contains(one.uid),
-                    lacks_marks || origins_->DetachedOf(owner).contains(one.uid)};
+    const TriggerState& state = states_.Of(owner);
+    Remnant& remnant = out[one.uid] = {one, state.MayHoldDeletionOf(one)};
+    remnant.is_doubtful = one.is_doubtful || lacks_marks || state.marks.doubtful.contains(one.uid);
   });
   return out;
 }

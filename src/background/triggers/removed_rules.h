@@ -19,7 +19,6 @@
 #include "background/triggers/checkpoint.h"
 #include "background/triggers/generated_objects.h"
 #include "background/triggers/held_objects.h"
-#include "background/triggers/origins.h"
 #include "background/triggers/rule_life.h"
 
 namespace portcullis::background {
@@ -37,7 +36,7 @@ class RemovedRules {
   // The references are borrowed. `records` are those of the checkpoint.
   RemovedRules(Environment& env, std::map<std::string, RuleRecord>& records,
                const GeneratedObjects& generated, const HeldObjects& held,
-               const std::optional<Origins>& origins, Callbacks callbacks);
+               const TriggerStates& states, Callbacks callbacks);
 
   void OnUnloaded(const std::string& id);
   void OnLoaded(const std::string& id);
@@ -78,7 +77,7 @@ class RemovedRules {
   std::map<std::string, RuleRecord>& records_;
   const GeneratedObjects& generated_;
   const HeldObjects& held_;
-  const std::optional<Origins>& origins_;  // it is there before any rule is unloaded
+  const TriggerStates& states_;
   const Callbacks callbacks_;
   // A job may end after its rule has come back, so it holds its entry weakly.
   std::map<std::string, std::shared_ptr<Removal>> removals_;

@@ -7,6 +7,7 @@
 
 #include "background/cluster/objects.h"
 #include "background/triggers/recorded_request.h"
+#include "background/triggers/recorded_update.h"
 #include "engine/review.h"
 #include "json/json.h"
 
@@ -196,7 +197,8 @@ base::Result<void> RequestInbox::Read(Environment& env, const PolicyView& view,
         PC_ASSIGN(seen, RequestAsSeenBy(*rule, env.client, recorded, ref, after));
       }
       batch.accepted.push_front({ref, std::string(MetadataField(trigger, "uid")),
-                                 std::string(id->as_string()), std::move(seen), is_own});
+                                 std::string(id->as_string()), std::move(seen), is_own,
+                                 IsUpdateOfObject(request)});
     }
   }
   if (batch.accepted.empty()) return {};

@@ -22,8 +22,9 @@ struct AcceptedRequest {
   ObjectRef trigger;
   std::string uid;
   std::string rule;
-  std::string request;  // JSON
-  bool is_own = false;  // a controller sent it
+  std::string request;     // JSON
+  bool is_own = false;     // a controller sent it
+  bool is_update = false;  // of the whole object
 };
 
 class RequestInbox {

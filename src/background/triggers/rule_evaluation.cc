@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "background/excluded_users.h"
+#include "background/triggers/recorded_update.h"
 #include "engine/review.h"
 #include "json/json.h"
 
@@ -15,6 +16,8 @@ using policy::Outcome;
 
 base::Result<void> RuleEvaluation::Run(const ObjectRef& trigger, const Value& object) {
   if (task_.request.empty()) {
+    // The watch's event about the deletion has an item of its own.
+    if (object.is_null() && !task_.update.empty()) return {};
     if (object.is_null()) return OnTriggerDeleted(trigger, object);
     is_ahead_of_watch_ =
         task_.watched_version && CreationOf(object).version > *task_.watched_version;
@@ -22,21 +25,21 @@ base::Result<void> RuleEvaluation::Run(const ObjectRef& trigger, const Value& ob
     const match::AdmissionRequest request = RequestFor(*trigger.resource, object);
     PC_ASSIGN(const bool is_exempt, evaluator_.IsExempt(request));
     // An exempt object generates nothing, but what Kyverno has generated for it must not go stale.
-    if (is_exempt && task_.downstreams.empty()) return {};
+    if (is_exempt && downstreams().empty()) return {};
     is_exempt_ = is_exempt && (view_.own_namespace.empty() || request.ns != view_.own_namespace);
     out_.unpairs = is_exempt_;
     if (is_exempt_ && std::ranges::count(view_.excluded_namespaces, request.ns) != 0) return {};
     may_miss_trigger_ = view_.kyverno_compat &&
                         (is_exempt_ || MayBeOfExcludedUser(view_, *trigger.resource, object));
-    PC_ASSIGN(heed_, HeedOf(trigger, object));
+    PC_TRY(OnTriggerRead(trigger, object));
     // Only this leader will know whether a rule has deleted such a trigger.
-    out_.falls_behind = !task_.downstreams.empty() && !GenerateLabel(object, "policy-name").empty();
+    out_.falls_behind = !downstreams().empty() && !GenerateLabel(object, "policy-name").empty();
   }
   PC_ASSIGN(const bool is_known, Evaluate(trigger, object));
   out_.unpairs = is_exempt_ || (is_excepted_ && rule_.exceptions_digest != 0);
   if (!is_known) return {};
   PC_TRY(OnEvaluated());
-  if (task_.request.empty() && !task_.downstreams.empty() && !out_.has_written &&
+  if (task_.request.empty() && !downstreams().empty() && !out_.has_written &&
       (is_excepted_ || !out_.matched))
     out_.falls_behind = true;
   return {};
@@ -58,64 +61,6 @@ base::Result<bool> RuleEvaluation::IsExcepted(const match::AdmissionRequest& req
   });
 }
 
-Situation RuleEvaluation::Described() const {
-  Situation out;
-  out.kyverno_compat = view_.kyverno_compat;
-  out.form = !rule_.generates       ? Situation::Form::kTargets
-             : rule_.name.empty()   ? Situation::Form::kCel
-             : rule_.has_one_target ? Situation::Form::kOneObject
-             : rule_.has_loops      ? Situation::Form::kLoop
-                                    : Situation::Form::kCloneList;
-  out.upkeep = rule_.synchronizes                    ? Situation::Upkeep::kSynchronized
-               : rule_.applies && rule_.name.empty() ? Situation::Upkeep::kOnRequest
-                                                     : Situation::Upkeep::kNone;
-  // A rule that does not synchronize looks at existing triggers only when it is new or edited.
-  if (Has(rule_.synchronizes ? kIntroduced : kExisting)) {
-    out.rule_change = Situation::RuleChange::kIntroduced;
-  } else if (Has(kRedefined) && !Has(kTriggerChanged)) {
-    out.rule_change = Situation::RuleChange::kEdited;
-  }
-  out.refresh = rule_.refresh;
-  out.matches_every_request = rule_.after_update == Deletes::kAlways;
-  out.event = IsFresh()              ? Situation::Event::kRequested
-              : Has(kTriggerChanged) ? Situation::Event::kChanged
-                                     : Situation::Event::kNone;
-  out.heed = heed_;
-  out.may_miss_trigger = may_miss_trigger_;
-  return out;
-}
-
-base::Result<Situation::Heed> RuleEvaluation::HeedOf(const ObjectRef& trigger,
-                                                     const Value& object) {
-  using enum Situation::Heed;
-  // Kyverno's controllers ask the resource filters too (pkg/engine/internal/match.go).
-  if (is_exempt_ && view_.filter != nullptr &&
-      view_.filter->ExemptsResource(RequestFor(*trigger.resource, object)))
-    return kNo;
-  const bool is_requested = Has(kCreated | kUpdated) && !is_exempt_ && !may_miss_trigger_;
-  // Other rules overwrite only for the operation that has happened.
-  const bool may_differ = rule_.generates ? rule_.synchronizes : Has(kExisting);
-  if (!view_.kyverno_compat || rule_.name.empty() || !may_differ)
-    return is_requested ? kRequest : kWithoutRequest;
-  const auto applies = [&](Operation operation) -> base::Result<bool> {
-    PC_TRY(RunEngine(RequestFor(*trigger.resource, object, operation),
-                     {.rule = rule_.name, .match_only = !rule_.generates}));
-    return std::ranges::any_of(answer_.rows, [this](const policy::ResultRow& row) {
-      return rule_.Owns(row.rule) && row.outcome == Outcome::kPass;
-    });
-  };
-  for (const auto& [cause, operation] :
-       {std::pair(kCreated, Operation::kCreate), std::pair(kUpdated, Operation::kUpdate)}) {
-    if (!is_requested || !Has(cause)) continue;
-    PC_ASSIGN(const bool is_applied, applies(operation));
-    if (is_applied) return kRequest;
-  }
-  if (!rule_.generates && rule_.refresh != Situation::Refresh::kAll) return kNo;
-  // Without a request Kyverno has no operation. CONNECT stands for that: no stored object gets one.
-  PC_ASSIGN(const bool is_applied, applies(Operation::kConnect));
-  return is_applied ? kWithoutRequest : kNo;
-}
-
 base::Result<bool> RuleEvaluation::MayBeMissed(const ApiResource& resource, const Value& object) {
   if (MayBeOfExcludedUser(view_, resource, object)) return true;
   const match::AdmissionRequest request = RequestFor(resource, object, Operation::kUpdate);
@@ -123,34 +68,27 @@ base::Result<bool> RuleEvaluation::MayBeMissed(const ApiResource& resource, cons
   return evaluator_.IsExempt(request);
 }
 
-base::Result<void> RuleEvaluation::DescribeDeletion(const ObjectRef& trigger, const Value& stored,
-                                                    const std::string& uid, Situation& situation) {
-  using enum Situation::Heed;
-  situation.heed = kRequest;
-  if (!view_.kyverno_compat || Has(kDeletedUnderKyverno)) return {};
+base::Result<bool> RuleEvaluation::SawDeletion(const ObjectRef& trigger, const Value& stored,
+                                               const std::string& uid) {
+  if (Has(kDeletedUnderKyverno)) return true;
   Value last = stored;
   if (last.is_null() && !task_.last_state.empty()) {
     PC_ASSIGN(last, json::Parse(task_.last_state, arena_));
   }
-  PC_ASSIGN(situation.may_miss_trigger, MayBeMissed(*trigger.resource, last));
-  situation.heed = kNo;
-  if (rule_.skips_own_requests && writer_.own != nullptr && writer_.own->HasDeleted(uid)) return {};
-  // No leader saw it go, so nobody can tell whether the rule still selected it.
-  if (last.is_null()) {
-    if (rule_.exceptions_digest == 0 && !rule_.can_lose_triggers_unseen && !Has(kRedefined))
-      situation.heed = kWithoutRequest;
-    return {};
-  }
+  if (last.is_null() ||
+      (rule_.skips_own_requests && writer_.own != nullptr && writer_.own->HasDeleted(uid)))
+    return false;
   // A classic rule looks for such a trigger in vain (pkg/background/common/resource.go).
   if (!rule_.name.empty() && stored.is_null() && !GenerateLabel(last, "policy-name").empty())
-    return {};
+    return false;
+  PC_ASSIGN(const bool may_be_missed, MayBeMissed(*trigger.resource, last));
+  if (may_be_missed) return false;
   const match::AdmissionRequest request = RequestFor(
       *trigger.resource, last, rule_.on_create ? Operation::kCreate : Operation::kUpdate);
   PC_ASSIGN(const bool is_selected, Selects(request));
-  if (!is_selected) return {};
+  if (!is_selected) return false;
   PC_ASSIGN(const bool is_excepted, IsExcepted(request));
-  if (!is_excepted) situation.heed = kRequest;
-  return {};
+  return !is_excepted;
 }
 
 // A transient failure wins, because it is retried for longer.
@@ -167,11 +105,12 @@ void RuleEvaluation::WriteProduced() {
 }
 
 base::Result<bool> RuleEvaluation::Evaluate(const ObjectRef& trigger, const Value& object) {
-  if (const std::string& recorded = task_.request.empty() ? task_.origin : task_.request;
+  if (const std::string& recorded = task_.request.empty() ? task_.state.request : task_.request;
       !recorded.empty()) {
-    only_adopts_ = task_.request.empty() && task_.is_origin_inherited;
+    only_adopts_ = task_.request.empty() && task_.is_request_inherited;
     PC_ASSIGN(const Value parsed, json::Parse(recorded, arena_));
     PC_ASSIGN(request_, engine::ReadRequest(parsed));
+    out_.is_update = !task_.request.empty() && IsUpdateOfObject(request_);
     if (task_.request.empty() && !request_.object.is_null()) {
       match::AdmissionRequest current = request_;
       current.object = object;
@@ -183,7 +122,7 @@ base::Result<bool> RuleEvaluation::Evaluate(const ObjectRef& trigger, const Valu
     PC_TRY(EvaluateRequest());
     return true;
   }
-  const bool has_downstreams = !task_.downstreams.empty();
+  const bool has_downstreams = !downstreams().empty();
   if ((rule_.reads_requester || rule_.reads_old_object) && (has_downstreams || !Has(kExisting)))
     return false;
   bool as_created = has_downstreams || Has(kCreated | kExisting | kOnceCreated);

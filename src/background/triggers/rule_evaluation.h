@@ -38,6 +38,11 @@ class RuleEvaluation {
   std::string Masked(std::string text) { return evaluator_.secrets().Masked(std::move(text)); }
 
  protected:
+  // Runs before the rule is evaluated for a trigger that exists.
+  virtual base::Result<void> OnTriggerRead(const ObjectRef& /*trigger*/,
+                                           const doc::Value& /*stored*/) {
+    return {};
+  }
   // Acts on `answer_`.
   virtual base::Result<void> OnEvaluated() = 0;
   // `stored` is the trigger while finalizers or its grace period still hold it, and else null.
@@ -52,14 +57,15 @@ class RuleEvaluation {
   const doc::Value& TriggerObject() const {
     return request_.object.is_null() ? request_.old_object : request_.object;
   }
-  // The rule and what has happened to the trigger. The caller adds the result and the object.
-  Situation Described() const;
-  // Sets `heed` and `may_miss_trigger`.
-  base::Result<void> DescribeDeletion(const ObjectRef& trigger, const doc::Value& stored,
-                                      const std::string& uid, Situation& situation);
+  const std::vector<Downstream>& downstreams() const { return task_.state.objects; }
+  // Whether a watch has shown the deletion of the trigger, and Kyverno would have acted on it.
+  base::Result<bool> SawDeletion(const ObjectRef& trigger, const doc::Value& stored,
+                                 const std::string& uid);
   // Whether Kyverno may ignore a request about the object; it is null if only its kind is known.
   base::Result<bool> MayBeMissed(const ApiResource& resource, const doc::Value& object);
   base::Result<void> EvaluateRequest();
+  base::Result<void> RunEngine(const match::AdmissionRequest& request,
+                               const policy::Reconciling& reconciling);
   void WriteProduced();
   void Written(const doc::Value& object);
 
@@ -78,22 +84,18 @@ class RuleEvaluation {
   bool only_adopts_ = false;  // the trigger is older than the rule
   bool is_excepted_ = false;
   bool is_exempt_ = false;  // Kyverno's webhooks get no request about the trigger
+  // With --kyverno-compat: the trigger's change may have come from a request that Kyverno ignores.
+  bool may_miss_trigger_ = false;
 
  private:
   base::Result<void> OnTerminating(const ObjectRef& trigger, const doc::Value& object);
   // Whether an exception covers the trigger.
   base::Result<bool> IsExcepted(const match::AdmissionRequest& request);
-  base::Result<Situation::Heed> HeedOf(const ObjectRef& trigger, const doc::Value& object);
   // False: the request that the rule depends on is not known.
   base::Result<bool> Evaluate(const ObjectRef& trigger, const doc::Value& object);
   // Whether `match` holds, whatever the conditions say.
   base::Result<bool> Selects(const match::AdmissionRequest& request);
-  base::Result<void> RunEngine(const match::AdmissionRequest& request,
-                               const policy::Reconciling& reconciling);
   void NoteFailure(const base::Error& error);
-
-  Situation::Heed heed_ = Situation::Heed::kRequest;
-  bool may_miss_trigger_ = false;
 };
 
 std::unique_ptr<RuleEvaluation> NewGenerateRun(const RuleEvaluation::Inputs& inputs);

@@ -68,9 +68,9 @@ Situation AfterRemoval(const std::string& id, const RuleRecord& record, const Re
   out.result = Situation::Result::kNoMatch;
   out.source = remnant.is_clone ? Situation::Source::kPresent : Situation::Source::kNone;
   out.owner = remnant.is_source ? Situation::Owner::kSource : Situation::Owner::kOwn;
-  out.history =
-      remnant.is_held && name.empty() ? Situation::History::kHeld : Situation::History::kGraceOver;
-  out.is_detached = remnant.is_detached || remnant.is_forgotten;
+  out.history = remnant.is_held && name.empty() ? Situation::History::kDeletionHeld
+                                                : Situation::History::kGraceOver;
+  out.is_doubtful = remnant.is_doubtful;
   return out;
 }
 
@@ -174,7 +174,7 @@ base::Result<bool> DeleteWithRule(const Writer& writer, const PolicyView& view,
       const auto seen = known.find(std::string(MetadataField(object, "uid")));
       Remnant remnant = seen == known.end() ? Remnant() : seen->second;
       remnant.is_clone = !GenerateLabel(object, "source-uid").empty();
-      remnant.is_detached = remnant.is_detached || is_unnoticed;
+      remnant.is_doubtful = remnant.is_doubtful || is_unnoticed || record.lacks_marks;
       const base::Result<void> deleted =
           SettleRemnant(writer, id, ObjectRef::Of(resource, object), object, remnant,
                         AfterRemoval(id, record, remnant, view.kyverno_compat));

@@ -32,8 +32,7 @@ base::Result<std::optional<RuleRecord>> LastSettings(ClusterClient& client, cons
 
 // A downstream of a removed rule.
 struct Remnant : Downstream {
-  bool is_held = false;      // its deletion was held before
-  bool is_detached = false;  // see Situation
+  bool is_held = false;  // its deletion was held before
 };
 
 // What becomes of it after the grace period, as far as the watch can tell.

@@ -49,6 +49,12 @@ RuleLookups RuleLookups::Of(const lookup::Memo& memo, const TriggerRule& rule, s
   return out;
 }
 
+bool RuleLookups::HasReadByName(const Value& object) const {
+  return std::ranges::any_of(objects, [&](const Read& read) {
+    return read.is_by_name && MetadataField(read.object, "uid") == MetadataField(object, "uid");
+  });
+}
+
 bool ShowsOutputOf(const lookup::Memo& memo, std::string_view policy) {
   for (const auto& [key, fetch] : memo.fetches) {
     base::Arena arena;

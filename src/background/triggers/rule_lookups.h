@@ -23,6 +23,8 @@ struct RuleLookups {
   // live in `arena`.
   static RuleLookups Of(const lookup::Memo& memo, const TriggerRule& rule, std::string_view ns,
                         const ApiResources& served, base::Arena& arena);
+  // Whether the rule has asked for this very object, and has not only found it in a list.
+  bool HasReadByName(const doc::Value& object) const;
 
   bool has_any = false;
   // The rest is only filled in for a rule that may clone.

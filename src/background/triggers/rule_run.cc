@@ -34,6 +34,40 @@ RuleOutcome RunRule(Writer writer, const PolicyView& view, const RuleTask& task,
   return out;
 }
 
+SyncMarks MarksAfter(const TriggerState& state, const RuleTask& task, const RuleOutcome& outcome,
+                     bool kyverno_compat) {
+  SyncMarks out = state.marks;
+  out.awaits_source = out.awaits_source || outcome.awaits_source;
+  for (const auto& [uid, is_doubtful] : outcome.doubtful) {
+    out.doubtful.erase(uid);
+    if (is_doubtful) out.doubtful.insert(uid);
+  }
+  for (const Downstream& object : outcome.objects) {
+    if (object.synced.is_known()) out.held_updates.erase(object.uid);
+  }
+  if (outcome.is_conclusive) {
+    std::erase_if(out.held_updates, [&](const auto& item) {
+      return !kyverno_compat || state.Find(item.first) == nullptr;
+    });
+  }
+  for (const auto& [uid, hold] : outcome.held_updates) out.held_updates[uid] = hold;
+
+  const auto is_uncompared = [&](const Downstream& object) {
+    return !object.synced.is_known() && !out.held_updates.contains(object.uid);
+  };
+  const bool is_trigger_gone = !outcome.has_trigger && !outcome.error && task.request.empty();
+  if (!is_trigger_gone) {
+    const bool has_compared_all = (outcome.is_conclusive && outcome.matched) ||
+                                  std::ranges::none_of(state.objects, is_uncompared);
+    out.needs_comparison =
+        kyverno_compat && (outcome.wants_takeover || (task.needs_comparison && !has_compared_all));
+  }
+  out.is_behind = (out.is_behind && !outcome.is_conclusive) || out.needs_comparison ||
+                  !out.held_updates.empty() ||
+                  (kyverno_compat && (outcome.falls_behind || !outcome.held.empty()));
+  return out;
+}
+
 base::Result<std::optional<ObjectRef>> LocateTrigger(ClusterClient& client,
                                                      const Downstream& downstream,
                                                      const std::string& uid) {

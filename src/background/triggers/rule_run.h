@@ -19,6 +19,7 @@
 #include "background/triggers/checkpoint.h"
 #include "background/triggers/downstream.h"
 #include "background/triggers/object_decision.h"
+#include "background/triggers/trigger_state.h"
 
 namespace portcullis::background {
 
@@ -28,17 +29,21 @@ enum Cause : unsigned {
   kUpdated = 2,
   kExisting = 4,  // generateExisting, mutateExistingOnPolicyUpdate
   // The rest are for synchronized rules.
-  kResync = 8,      // nothing is known to have changed
-  kDrifted = 16,    // a source or a downstream has changed
-  kRedefined = 32,  // the rule or the trigger has changed
+  kResync = 8,  // nothing is known to have changed
+  kSourceChanged = 16,
+  kRuleChanged = 32,
   // The trigger was created or updated at some time since the rule exists.
   kOnceCreated = 64,
   kOnceUpdated = 128,
-  kTriggerChanged = 256,  // with kRedefined
+  kTriggerChanged = 256,  // a watch shows it, and the rule needs the request
   // For any generate rule: a removed rule has downstreams of this trigger.
   kInherits = 512,
   kIntroduced = 1024,           // a synchronized rule sees the trigger for the first time
   kDeletedUnderKyverno = 2048,  // an UpdateRequest says so
+  kObjectEdited = 4096,         // somebody else has written a generated object
+  // The item's request is not evaluated. It proves that a change of the trigger was an update of
+  // the whole object, which a watch cannot tell from a write to a subresource.
+  kUpdateRecorded = 8192,
 };
 
 // The rules that are in their grace period, by RuleId.
@@ -47,42 +52,33 @@ using RemovedRuleSet = std::map<std::string, RuleRecord>;
 struct RuleTask {
   const TriggerRule* rule = nullptr;
   unsigned causes = 0;
-  std::vector<Downstream> downstreams = {};  // of this rule and trigger
-  std::vector<Downstream> mutated = {};      // targets that an earlier attempt has finished
   std::string request = {};  // a recorded AdmissionRequest that triggers the rule now, as JSON
-  std::string origin = {};   // the one that triggered it last
+  std::string update = {};   // the same for kUpdateRecorded
+  // For a synchronized rule. Its objects include those that were just deleted or lost their labels.
+  TriggerState state = {};
+  bool is_request_inherited = false;     // state.request is that of a removed rule
+  std::vector<Downstream> mutated = {};  // targets that an earlier attempt has finished
   // UIDs of triggers that seem to be gone. Others may take their downstreams over.
   std::shared_ptr<const std::set<std::string>> lost_triggers = {};
   // Others may take their downstreams over.
   std::shared_ptr<const RemovedRuleSet> removed_rules = {};
   bool has_grace_period = false;
-  // By UID, the downstreams that are in their grace period: whether it is over.
-  std::map<std::string, bool> obsolete = {};
-  bool is_origin_inherited = false;  // from a removed rule
-  // By ObjectRef::Key: the UID of another trigger that generates the same downstream.
-  std::map<std::string, std::string> heirs = {};
-  // The next five matter only with --kyverno-compat.
-  std::set<std::string> detached = {};      // see Origins
-  std::map<std::string, Reason> held = {};  // by UID, the downstreams whose deletion is held
-  bool is_behind = false;                   // see Origins
-  std::int64_t since = 0;                   // seconds; both the rule and the journal existed then
-  std::string last_state = {};              // of a deleted trigger, as JSON; may be empty
-  bool has_failed = false;                  // see Failures
-  bool knows_heirs = true;                  // false: other triggers have not been evaluated yet
+  bool has_failed = false;  // the quick attempts did not help
+  bool knows_heirs = true;  // false: other triggers have not been evaluated yet
   // The resourceVersion in which the watch shows the trigger, if it does.
   std::optional<std::int64_t> watched_version = {};
   // When work that has failed or was kept should have run, in seconds. Otherwise 0.
   std::int64_t overdue_since = 0;
-  bool is_owed = false;  // see Origins
-  // Whether the journal has `is_owed`, `is_behind` and `detached`. Nullopt: nothing stores them.
-  std::optional<bool> are_marks_stored = {};
-};
+  bool stores_marks = false;  // false in a plan, which has no journal
 
-// A deletion or update that --kyverno-compat has prevented.
-struct Hold {
-  Downstream object;
-  Decision decision;
-  bool is_watched = true;  // an edit of the object runs the rule again
+  // The rest matter only with --kyverno-compat.
+
+  // An object that this leader has not compared with the rule may have differed for a long time.
+  bool needs_comparison = false;
+  std::int64_t followed_since = 0;  // seconds; later changes are for Portcullis to carry out
+  std::int64_t rule_version = 0;    // a resourceVersion of the policy since its last edit
+  bool saw_rule_edit = false;       // this leader has had an earlier version of the rule
+  std::string last_state = {};      // of a deleted trigger, as JSON; empty: no watch has shown it
 };
 
 struct RuleOutcome {
@@ -91,24 +87,37 @@ struct RuleOutcome {
   bool has_written = false;
   bool has_listed = false;   // it got as far as listing targets
   bool has_trigger = false;  // it was read, and exists
+  bool is_update = false;    // the task's request updates the whole trigger
   bool has_taken_over = false;
-  bool unpairs = false;        // the downstreams must outlive the trigger
-  bool is_pointless = false;   // a failed request is about an object that is gone
-  bool owes_clones = false;    // a clone goes, or will go, with its source
+  bool wants_takeover = false;  // it has taken an object over, or waits for the journal to do so
+  bool unpairs = false;         // the downstreams must outlive the trigger
+  // The rule keeps failing for a request whose object has been deleted, so stop retrying it.
+  bool discard_request = false;
+  bool awaits_source = false;  // a clone goes, or will go, with its source
   bool is_cut_short = false;   // `obsolete` may be incomplete
   bool is_conclusive = false;  // `held` is complete
   bool falls_behind = false;   // the downstreams stay, but were not brought up to date
+  // The resourceVersion of the trigger for which all random values were drawn; 0: they were not.
+  std::int64_t drawn_version = 0;
   std::vector<Hold> held;
-  std::map<std::string, bool> detached;  // by UID, the objects that now are, or no longer are
+  std::map<std::string, UpdateHold> held_updates;  // by UID, for SyncMarks
+  std::map<std::string, bool> doubtful;  // by UID, the objects that now are, or no longer are
   // Downstreams whose deletion must wait, each with a literal that says why it is due.
   std::vector<std::pair<Downstream, std::string_view>> obsolete;
   Subject trigger;
   std::vector<Finding> findings;
-  std::vector<Downstream> objects;   // that it generates or mutates
+  // That it generates or mutates. Those that agree with the rule now have a fingerprint.
+  std::vector<Downstream> objects;
+  std::set<std::string> vanished;    // UIDs of the task's objects that no longer exist
+  std::set<std::string> uncertain;   // UIDs of unedited objects whose update may have been stored
   std::vector<ObjectRef> contested;  // that it would generate, but another trigger or rule has
   std::vector<Subject> written;
   std::vector<ObjectRef> sources;  // without a name: a whole collection
 };
+
+// The marks that a synchronized rule needs after a run. `state` has learned the outcome's objects.
+SyncMarks MarksAfter(const TriggerState& state, const RuleTask& task, const RuleOutcome& outcome,
+                     bool kyverno_compat);
 
 // `object` is the trigger as it is stored now; null if the API server says that `uid` is gone.
 RuleOutcome RunRule(Writer writer, const PolicyView& view, const RuleTask& task,

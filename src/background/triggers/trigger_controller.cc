@@ -15,16 +15,10 @@ namespace {
 constexpr std::uint64_t kSavePeriod = 15'000;
 constexpr std::uint64_t kPublishPeriod = 2000;
 constexpr std::uint64_t kTidyPeriod = 60'000;
-// Seconds by which an object's timestamps can precede its being stored.
-constexpr std::int64_t kAdmissionSlack = 35;
 
 // A synchronized rule knows by its downstreams which triggers it has had.
 bool IsRecorded(const TriggerRule& rule) {
   return rule.on_requests && !rule.follows_watch() && !rule.synchronizes;
-}
-
-bool IsInScope(const TriggerRule& rule, const ObjectRef& object) {
-  return rule.policy->info->ns.empty() || rule.policy->info->ns == object.ns;
 }
 
 }  // namespace
@@ -35,15 +29,17 @@ TriggerController::TriggerController(Environment& env, ReportQueue& reports)
       journal_(env),
       began_(uv_now(env.loop())),
       triggers_(env, std::bind_front(&TriggerController::OnTrigger, this), [this] { SweepNew(); }),
-      generated_(env, checkpoint_.rules, std::bind_front(&TriggerController::OnGenerated, this),
-                 [this] { SweepNew(); }),
-      removed_(env, checkpoint_.rules, generated_, held_, origins_,
+      generated_(env, states_, checkpoint_.rules,
+                 {std::bind_front(&TriggerController::OnGenerated, this),
+                  std::bind_front(&TriggerController::OnMoved, this), [this] { SweepNew(); }}),
+      removed_(env, checkpoint_.rules, generated_, held_, states_,
                {std::bind_front(&TriggerController::ObstacleToDeletion, this),
                 [this] {
                   save_.StartWithin(0);
                   for (const auto& [id, state] : rules_) OfferInheritance(state);
                 }}),
-      grace_periods_(env, [this](const Owner& owner) { OnGenerated(owner, kResync, nullptr); }),
+      grace_periods_(env, states_,
+                     [this](const Owner& owner) { OnGenerated(owner, kResync, nullptr); }),
       load_(env.loop(), [this] { Load(); }),
       save_(env.loop(), [this] { Save(); }),
       publish_(env.loop(), [this] { Publish(); }),
@@ -64,11 +60,19 @@ void TriggerController::Load() {
       checkpoint_.start = env_.started;
       WarnOfNewJournal(env_);
     }
-    origins_.emplace(env_, std::move(state->origins));
+    store_.emplace(env_, states_, std::move(state->origins));
+    for (auto& [id, record] : checkpoint_.rules) {
+      store_->Load(id);
+      // No leader has seen this rule go, so the deletion of its objects is held.
+      if (env_.view->kyverno_compat && !record.is_removed &&
+          std::ranges::count(env_.view->catalog->rules(), id, &TriggerRule::id) == 0)
+        record.lacks_marks = true;
+    }
     kept_.emplace(env_, std::bind_front(&TriggerController::OnKeptLoaded, this));
     publisher_.emplace(env_, std::move(state->backlog));
-    const TriggerQueue::Parts parts{triggers_, generated_,     reports_, *origins_,
-                                    *kept_,    grace_periods_, held_,    removed_.confirmed()};
+    const TriggerQueue::Parts parts{triggers_,      generated_, reports_,
+                                    states_,        *store_,    *kept_,
+                                    grace_periods_, held_,      removed_.confirmed()};
     queue_.emplace(env_, parts);
     unattended_.emplace(env_, parts, *queue_);
     Update();
@@ -90,6 +94,7 @@ void TriggerController::OnKeptLoaded(const std::vector<KeptTrigger>& all) {
                             .causes = kept.causes,
                             .request = kept.request,
                             .order = kept.order,
+                            .last_state = kept.last_state,
                             .kept_key = kept.Key()};
     if (!state->second->rule->generates) {
       for (const std::string& uid : kept.finished) item.objects.push_back({{}, uid});
@@ -122,6 +127,7 @@ void TriggerController::Update() {
     if (state == nullptr || state->policy_uid != rule.policy->uid)
       state = std::make_shared<RuleState>();
     removed_.OnLoaded(rule.id);
+    store_->Load(rule.id);
     state->id = rule.id;
     state->policy_uid = rule.policy->uid;
     state->rule = &rule;
@@ -220,6 +226,13 @@ void TriggerController::ReconcileRule(const std::string& id,
               record.target_digest = is_known ? old.target_digest : 0;
               record.version = at->version;
               if (record.digest == digest && state->digest == 0) record = old;
+              // A policy that was created under this leader has no objects from before it.
+              const bool is_created_now = !fresh.policy_uid.empty() &&
+                                          state->rule->policy->generation == 1 &&
+                                          at->seconds > began_seconds_;
+              state->is_compared = record.is_compared = old.is_compared || is_created_now;
+              state->followed_since = record.followed_since =
+                  old.followed_since != 0 ? old.followed_since : began_seconds_;
               // `record.digest` is the version that all triggers have seen, `before` the one that
               // this leader had, and `digest` the new one.
               const std::int64_t before = std::exchange(state->digest, digest);
@@ -227,7 +240,7 @@ void TriggerController::ReconcileRule(const std::string& id,
                 state->is_new = !state->rule->WorksAs(record.digest) || before != 0;
                 state->is_redefined = state->is_new && (record.digest != 0 || before != 0);
                 state->since = record.since;
-                state->watched_since = std::max(record.since.seconds, checkpoint_.start);
+                state->saw_edit = before != 0;
                 state->written = *at;
                 state->swept.clear();
                 queue_->OnRuleChanged(id);
@@ -275,103 +288,6 @@ std::string TriggerController::ObstacleToDeletion(const std::string& id, bool is
   return out;
 }
 
-void TriggerController::SweepNew() {
-  for (const auto& [id, state] : rules_) {
-    if (state->digest != state->rule->digest || state->swept.size() == state->resources.size() ||
-        (state->rule->synchronizes && !generated_.is_synced()))
-      continue;
-    ReplaceLostMarks(id);
-    NoteTarget(*state->rule);
-    for (const auto& [path, resource] : state->resources) {
-      if (!triggers_.IsSynced(path) || !state->swept.insert(path).second) continue;
-      // After a start, Kyverno finds a GeneratingPolicy's objects by listing its triggers.
-      if (state->followed.empty() && state->rule->is_unlisted && env_.view->kyverno_compat)
-        generated_.Forget(id);
-      FindLostTriggers(state);
-      Sweep(state, path, /*is_resync=*/false);
-      state->followed.insert(path);
-      OfferInheritance(state);
-    }
-  }
-}
-
-// Any of the rule's triggers may be behind. A run that finds no difference removes the mark.
-void TriggerController::ReplaceLostMarks(const std::string& id) {
-  if (!std::exchange(checkpoint_.rules[id].lacks_marks, false) || !env_.view->kyverno_compat)
-    return;
-  for (const std::string& uid : generated_.TriggersOf(id)) origins_->SetBehind({id, uid}, true);
-}
-
-// Kyverno takes its labels off the objects of a rule that gets another target or source
-// (pkg/policy/generate.go, unlabelDownstream).
-void TriggerController::NoteTarget(const TriggerRule& rule) {
-  const std::int64_t before =
-      std::exchange(checkpoint_.rules[rule.id].target_digest, rule.target_digest);
-  if (before == 0 || before == rule.target_digest || !env_.view->kyverno_compat) return;
-  generated_.ForEach(rule.id, [this](const Owner& owner, const Downstream& object) {
-    origins_->SetDetached(owner, object.uid, true);
-  });
-}
-
-void TriggerController::FindLostTriggers(const std::shared_ptr<RuleState>& state) {
-  if (!state->rule->synchronizes || state->rule->MatchesEvents() ||
-      state->swept.size() != state->resources.size())
-    return;
-  auto lost = std::make_shared<std::set<std::string>>();
-  for (const std::string& uid : generated_.TriggersOf(state->id)) {
-    if (uid.empty() || triggers_.Find(uid) != nullptr) continue;
-    lost->insert(uid);
-    queue_->Add(uid, {},
-                {state, state->is_redefined && state->followed.empty() ? kRedefined : kResync});
-  }
-  state->lost_triggers = lost->empty() ? nullptr : lost;
-}
-
-void TriggerController::Sweep(const std::shared_ptr<RuleState>& state, const std::string& path,
-                              bool is_resync) {
-  const TriggerRule& rule = *state->rule;
-  state->is_sweep_done = false;
-  // The changes that the rule has not seen are those after the checkpoint, or after it was written.
-  const Moment* mark = checkpoint_.HandledUpTo(*state->resources.at(path));
-  const bool is_followed = state->followed.contains(path);
-  const bool resumes = !is_followed && mark != nullptr && checkpoint_.rules[state->id].digest != 0;
-  const Moment floor =
-      std::max({is_followed ? state->written : state->since, Moment{checkpoint_.start, 0},
-                Moment{resumes ? mark->seconds - kAdmissionSlack : 0, 0}});
-  const bool on_existing =
-      rule.on_existing && !rule.synchronizes && (is_resync ? !rule.generates : state->is_new);
-  triggers_.ForEach(path, [&](const ObjectRef& ref, const Trigger& trigger) {
-    if (!IsInScope(rule, ref)) return;
-    TriggerQueue::Item item{state};
-    // The last leader may have handled the change before it held an object.
-    const bool may_end_hold = resumes && origins_->IsBehind({state->id, trigger.uid});
-    if (!is_resync && !may_end_hold && (!resumes || trigger.created.version > mark->version))
-      item.causes = ChangesSince(trigger, rule, floor);
-    if (item.causes != 0)
-      item.event = {std::max(floor.seconds, trigger.created.seconds), trigger.created.version};
-    if (on_existing) item.causes |= kExisting;
-    if (rule.synchronizes) {
-      const bool has_applied = queue_->HasApplied({state->id, trigger.uid});
-      if (has_applied) item.causes &= ~kCreated;  // an earlier leader has seen it
-      if (has_applied || state->lost_triggers != nullptr ||
-          StandingCauses(trigger, rule, state->since) != 0)
-        item.causes |= state->is_redefined && !is_resync ? kRedefined : kResync;
-      if (item.causes != 0 && state->is_new && !state->is_redefined && !is_resync)
-        item.causes |= kIntroduced;
-    }
-    item.is_sweep = !is_resync;
-    if (item.causes != 0) queue_->Add(trigger.uid, ref, std::move(item));
-  });
-}
-
-void TriggerController::Resync() {
-  if (has_searched_) generated_.Search();
-  for (const auto& [id, state] : rules_) {
-    FindLostTriggers(state);
-    for (const std::string& path : state->swept) Sweep(state, path, /*is_resync=*/true);
-  }
-}
-
 void TriggerController::OnPauseToggled() {
   if (!queue_) return;
   queue_->OnPauseToggled();
@@ -407,13 +323,17 @@ void TriggerController::OnTrigger(const TriggerWatches::Change& change) {
     TriggerQueue::Item item{state};
     const bool is_skipped = (change.is_own && rule.skips_own_requests) ||
                             env_.view->excluded_namespaces.contains(change.object.ns);
-    if (change.type != Type::kDeleted && rule.follows_watch() && !is_skipped) {
+    const bool is_watched =
+        change.type == Type::kCreated ? rule.follows_watch() : rule.watches_updates();
+    if (change.type != Type::kDeleted && is_watched && !is_skipped) {
       item.causes = change.type == Type::kCreated ? kCreated : kUpdated;
       item.event = {
           change.type == Type::kCreated ? trigger.created.seconds : trigger.written.by_anyone,
           trigger.created.version};
-    } else if (rule.synchronizes && queue_->HasApplied({id, trigger.uid})) {
-      item.causes = is_skipped ? unsigned{kResync} : kRedefined | kTriggerChanged;
+    } else if (rule.synchronizes && (states_.Of({id, trigger.uid}).has_applied() ||
+                                     // It may be generating for this trigger right now.
+                                     (change.type == Type::kDeleted && queue_->Has(trigger.uid)))) {
+      item.causes = is_skipped ? kResync : kTriggerChanged;
       if (env_.view->kyverno_compat && !change.last_state.is_null())
         item.last_state = json::ToString(change.object.resource->Typed(change.last_state, arena));
     }
@@ -434,7 +354,18 @@ void TriggerController::OnGenerated(const Owner& owner, Cause cause, const Downs
     return;
   TriggerQueue::Item item{found->second, cause};
   if (former != nullptr) item.objects = {*former};
+  item.is_sweep = !state.is_compared;  // the watch may have listed the object after the sweep
   queue_->Add(owner.trigger_uid, {}, std::move(item));
+}
+
+// A hold belongs to the object, so neither a new trigger nor a new name of the rule ends it.
+void TriggerController::OnMoved(const Owner& from, const Owner& to, const std::string& uid) {
+  const auto& holds = states_.Of(from).marks.held_updates;
+  if (!holds.contains(uid) || !rules_.contains(to.rule)) return;
+  SyncMarks marks = states_.Of(to).marks;
+  marks.is_behind = true;
+  marks.held_updates.insert(*holds.find(uid));
+  store_->SetMarks(to, std::move(marks));
 }
 
 void TriggerController::OnRequest(const AcceptedRequest& request, std::function<void()> done) {
@@ -442,8 +373,12 @@ void TriggerController::OnRequest(const AcceptedRequest& request, std::function<
   if (found == rules_.end()) NoteDiscarded(env_, request.rule, request.trigger, request.uid);
   if (found == rules_.end() || (request.is_own && found->second->rule->skips_own_requests))
     return done();
+  const bool is_evidence = request.is_update && found->second->rule->TakesUpdatesAsEvidence();
   queue_->Add(request.uid, request.trigger,
-              {.rule = found->second, .request = request.request, .done = std::move(done)});
+              {.rule = found->second,
+               .causes = is_evidence ? unsigned{kUpdateRecorded} : 0U,
+               .request = request.request,
+               .done = std::move(done)});
 }
 
 void TriggerController::OnRequestedWork(const RequestedWork& work, std::function<void()> done) {
@@ -481,9 +416,14 @@ void TriggerController::NoteProgress() {
     if (mark) checkpoint_.handled[path] = *mark;
   }
   for (const auto& [id, state] : rules_) {
-    if (state->digest != 0 && state->swept.size() == state->resources.size() &&
-        !sweeping.contains(state.get()))
-      checkpoint_.rules[id].digest = state->digest;
+    if (state->digest == 0 || state->swept.size() != state->resources.size() ||
+        sweeping.contains(state.get()))
+      continue;
+    RuleRecord& record = checkpoint_.rules[id];
+    record.digest = state->digest;
+    // A resource that is not served now may have objects when it returns.
+    if (!state->rule->synchronizes || (generated_.is_complete() && !state->resources.empty()))
+      state->is_compared = record.is_compared = true;
   }
 }
 
@@ -492,7 +432,7 @@ void TriggerController::NoteProgress() {
 Checkpoint TriggerController::StorableCheckpoint() const {
   Checkpoint out = checkpoint_;
   for (auto& [id, record] : out.rules) {
-    if (!env_.view->kyverno_compat || !origins_->RuleHasUnstoredMarks(id)) continue;
+    if (!env_.view->kyverno_compat || !store_->HasUnsavedMarks(id)) continue;
     record.lacks_marks = true;
     const auto old = saved_.rules.find(id);
     if (old != saved_.rules.end() && old->second.policy_uid == record.policy_uid &&
@@ -523,7 +463,9 @@ void TriggerController::Save() {
 
 void TriggerController::Publish() {
   publish_.Start(kPublishPeriod);
-  if (generated_.has_pairing_changed()) save_.StartWithin(0);
+  const auto is_comparing = [](const auto& item) { return !item.second->is_compared; };
+  if (generated_.has_pairing_changed() || std::ranges::any_of(rules_, is_comparing))
+    save_.StartWithin(0);
   Backlog backlog;
   queue_->ForEach([&](const ObjectRef& trigger, const TriggerQueue::Item& item) {
     // The journal shows a recorded request itself.
@@ -536,9 +478,9 @@ void TriggerController::Publish() {
   held_.Retain([this](const Owner& owner, const Downstream& object) {
     const auto state = rules_.find(owner.rule);
     if (state == rules_.end())
-      return checkpoint_.rules.contains(owner.rule) && generated_.Shows(object);
+      return checkpoint_.rules.contains(owner.rule) && generated_.Shows(owner, object);
     const TriggerRule& rule = *state->second->rule;
-    if (rule.synchronizes) return generated_.Shows(object);
+    if (rule.synchronizes) return generated_.Shows(owner, object);
     return !rule.generates && triggers_.Find(owner.trigger_uid) != nullptr;
   });
   held_.List(backlog);
@@ -561,11 +503,12 @@ void TriggerController::Tidy() {
   };
   generated_.Retain(
       [&](const Owner& owner) { return rules_.contains(owner.rule) && may_exist(owner); });
-  std::vector<std::string> ids;
-  for (const auto& item : checkpoint_.rules) ids.push_back(item.first);
-  origins_->Tidy(ids, [&](const Owner& owner) {
-    return may_exist(owner) || (origins_->IsBehind(owner) && generated_.Has(owner));
+  store_->Tidy([&](const Owner& owner) {
+    const TriggerState& state = states_.Of(owner);
+    return (rules_.contains(owner.rule) || checkpoint_.rules.contains(owner.rule)) &&
+           (may_exist(owner) || (state.marks.is_behind && !state.objects.empty()));
   });
+  states_.DropEmpty();
   removed_.NoteVersions();
   queue_->Tidy();
 }
@@ -574,7 +517,7 @@ bool TriggerController::Drain() {
   if (!queue_) return true;
   queue_->Stop();
   if (queue_->running() == 0) Save();
-  return queue_->running() == 0 && !is_saving_ && !origins_->IsWriting();
+  return queue_->running() == 0 && !is_saving_ && !store_->IsSaving();
 }
 
 std::size_t TriggerController::queued() const {

@@ -46,13 +46,16 @@ class TriggerController {
  private:
   struct RuleState : ActiveRule {
     std::int64_t digest = 0;  // of the version that `written` belongs to; 0: not known yet
-    Moment written;
     std::uint64_t exceptions_digest = 0;
     bool is_new = false;             // existing triggers have not seen this version
     bool is_redefined = false;       // but they have seen another
     std::set<std::string> swept;     // paths whose existing objects this version has seen
     std::set<std::string> followed;  // paths whose changes reach the rule
   };
+
+  static bool IsInScope(const TriggerRule& rule, const ObjectRef& object) {
+    return rule.policy->info->ns.empty() || rule.policy->info->ns == object.ns;
+  }
 
   void Load();
   void ReconcileRule(const std::string& id, const controllers::WorkQueue::Done& done);
@@ -64,10 +67,12 @@ class TriggerController {
   void NoteRecording(RuleState& state);
   void ReplaceLostMarks(const std::string& id);
   void NoteTarget(const TriggerRule& rule);
+  void WarnOfUndoneEdits(const RuleState& state);
   void Sweep(const std::shared_ptr<RuleState>& state, const std::string& path, bool is_resync);
   void FindLostTriggers(const std::shared_ptr<RuleState>& state);
   void OnTrigger(const TriggerWatches::Change& change);
   void OnGenerated(const Owner& owner, Cause cause, const Downstream* former);
+  void OnMoved(const Owner& from, const Owner& to, const std::string& uid);
   void OnRequest(const AcceptedRequest& request, std::function<void()> done);
   void OnRequestedWork(const RequestedWork& work, std::function<void()> done);
   void NoteProgress();
@@ -86,14 +91,16 @@ class TriggerController {
   bool has_searched_ = false;
   std::map<std::string, std::shared_ptr<RuleState>> rules_;  // by RuleId
   const std::uint64_t began_;
+  const std::int64_t began_seconds_ = NowSeconds();
+  TriggerStates states_;
   TriggerWatches triggers_;
   GeneratedObjects generated_;
   PausedPairing pairing_{env_, triggers_, generated_};
-  HeldObjects held_{env_};
+  HeldObjects held_{env_, states_};
   RemovedRules removed_;
   GracePeriods grace_periods_;
   // These exist once the journal is loaded.
-  std::optional<Origins> origins_;
+  std::optional<SyncStateStore> store_;
   std::optional<KeptTriggers> kept_;
   std::optional<BacklogPublisher> publisher_;
   std::optional<TriggerQueue> queue_;

@@ -101,11 +101,11 @@ struct TriggerQueue::Run {
     const RuleTask& task = tasks[number];
     // Such a rule may leave many downstreams behind, and each search lists all triggers.
     if (trigger.resource == nullptr && task.rule->with_trigger != Deletes::kAlways &&
-        std::ranges::none_of(task.downstreams, &Downstream::is_paired))
+        std::ranges::none_of(task.state.objects, &Downstream::is_paired))
       return RuleOutcome();
-    for (std::size_t i = 0; trigger.resource == nullptr && i < task.downstreams.size(); ++i) {
+    for (std::size_t i = 0; trigger.resource == nullptr && i < task.state.objects.size(); ++i) {
       PC_ASSIGN(const std::optional<ObjectRef> found,
-                LocateTrigger(writer.client, task.downstreams[i], uid));
+                LocateTrigger(writer.client, task.state.objects[i], uid));
       if (found) trigger = *found;
     }
     if (trigger.resource == nullptr) return RuleOutcome();
@@ -118,8 +118,8 @@ struct TriggerQueue::Run {
     }
     RuleOutcome out = RunRule(writer, *view, task, ref, uid,
                               MetadataField(object, "uid") == uid ? object : doc::Value());
-    out.is_pointless = task.has_failed && out.error && !IsTransient(*out.error) &&
-                       HasLostItsObject(writer.client, task.request, ref);
+    out.discard_request = task.has_failed && out.error && !IsTransient(*out.error) &&
+                          HasLostItsObject(writer.client, task.request, ref);
     return out;
   }
 
@@ -264,11 +264,6 @@ void TriggerQueue::OnPauseToggled() {
   queue_.Resume();
 }
 
-bool TriggerQueue::HasApplied(const Owner& owner) const {
-  return parts_.generated.Has(owner) || parts_.generated.Contests(owner) ||
-         parts_.origins.RequestOf(owner) != nullptr || parts_.origins.IsOwed(owner);
-}
-
 void TriggerQueue::ForEach(const std::function<void(const ObjectRef&, const Item&)>& visit) const {
   for (const auto& [uid, work] : work_) {
     for (const std::vector<Item>* items : {&work.waiting, &work.running, &work.failed}) {
@@ -283,46 +278,42 @@ RuleTask TriggerQueue::TaskFor(const std::string& uid, const Item& item,
   const Owner owner{active.id, uid};
   RuleTask task{.rule = active.rule,
                 .causes = item.causes,
-                .request = item.request,
                 .lost_triggers = active.lost_triggers,
                 .removed_rules = parts_.removed_rules,
                 .has_grace_period = env_.grace() != 0,
                 .has_failed = item.failures.has_failed};
+  ((item.causes & kUpdateRecorded) != 0 ? task.update : task.request) = item.request;
   if (!active.rule->generates) task.mutated = item.objects;
   if (item.failures.attempts != 0 || !item.kept_key.empty())
     task.overdue_since = item.order / 1'000'000;
   if (!active.rule->synchronizes) return task;
-  task.downstreams = parts_.generated.Of(owner);
+  task.state = parts_.states.Of(owner);
   for (Downstream former : item.objects) {
     former.ref.resource = env_.client.resources()->Served(*former.ref.resource);
-    if (former.ref.resource != nullptr) task.downstreams.push_back(std::move(former));
+    if (former.ref.resource != nullptr && task.state.Find(former.uid) == nullptr)
+      task.state.objects.push_back(std::move(former));
   }
-  task.obsolete = parts_.grace_periods.Of(owner);
-  task.held = parts_.held.DeletionsOf(owner);
-  task.is_behind = parts_.origins.IsBehind(owner);
-  task.detached = parts_.origins.DetachedOf(owner);
-  task.is_owed = parts_.origins.IsOwed(owner);
-  task.are_marks_stored = !parts_.origins.HasUnstoredMarks(owner);
-  task.since = active.watched_since;
+  for (Downstream& object : task.state.objects) object = parts_.generated.Completed(owner, object);
+  task.stores_marks = true;
+  task.needs_comparison = !active.is_compared || task.state.marks.needs_comparison;
+  task.followed_since = active.followed_since;
+  task.rule_version = active.written.version;
+  task.saw_rule_edit = active.saw_edit;
   task.last_state = item.last_state;
-  if (known != nullptr) task.watched_version = known->created.version;
   // A retry comes after the work that is queued now.
   task.knows_heirs = item.failures.outages != 0 || queue_.size() == 1;
-  for (const Downstream& one : task.downstreams) {
-    if (std::string heir = parts_.generated.HeirOf(owner, one.ref); !heir.empty())
-      task.heirs[one.ref.Key()] = std::move(heir);
+  if (known != nullptr) {
+    task.watched_version = known->created.version;
+    task.causes |= StandingCauses(*known, *active.rule, active.since);
   }
-  if (known != nullptr) task.causes |= StandingCauses(*known, *active.rule, active.since);
-  if (task.is_owed) task.causes |= kOnceCreated | kOnceUpdated;
-  if (const std::string* origin = parts_.origins.RequestOf(owner)) task.origin = *origin;
-  if (!task.origin.empty() || (item.causes & kInherits) == 0 || active.rule->follows_watch())
+  if (task.state.marks.awaits_source) task.causes |= kOnceCreated | kOnceUpdated;
+  if (!task.state.request.empty() || (item.causes & kInherits) == 0 || active.rule->follows_watch())
     return task;
   for (const auto& [removed, record] : *parts_.removed_rules) {
-    if (const std::string* origin = parts_.origins.RequestOf({removed, uid});
-        origin != nullptr && parts_.generated.Has({removed, uid})) {
-      task.origin = *origin;
-      task.is_origin_inherited = true;
-    }
+    const TriggerState& inherited = parts_.states.Of({removed, uid});
+    if (inherited.request.empty() || inherited.objects.empty()) continue;
+    task.state.request = inherited.request;
+    task.is_request_inherited = true;
   }
   return task;
 }
@@ -359,12 +350,18 @@ void TriggerQueue::Reconcile(const std::string& uid, const controllers::WorkQueu
       continue;
     }
     const Owner owner{active.id, uid};
-    if (parts_.generated.Has(owner)) parts_.origins.AcceptOffer(owner);
+    if (!parts_.states.Of(owner).objects.empty()) parts_.store.AcceptOffer(owner);
     RuleTask task = TaskFor(uid, item, known);
-    const bool awaits_offer = task.is_origin_inherited && task.downstreams.empty() &&
-                              !parts_.origins.Offer(owner, task.origin);
-    if (awaits_offer || parts_.origins.IsWritingMarks(owner)) {
-      run->has_postponed = true;
+    const bool awaits_offer = task.is_request_inherited && task.state.objects.empty() &&
+                              !parts_.store.Offer(owner, task.state.request);
+    // The task of a synchronized rule has a copy of the state, which an earlier run would outdate.
+    const bool awaits_run =
+        active.rule->synchronizes && !run->tasks.empty() && run->tasks.back().rule == active.rule;
+    // Such evidence counts once, so the objects that it is about must be known.
+    const bool awaits_objects = (!task.update.empty() || !task.last_state.empty()) &&
+                                (!parts_.generated.is_synced() || active.followed_since == 0);
+    if (awaits_offer || awaits_run || awaits_objects || parts_.store.IsSavingMarks(owner)) {
+      run->has_postponed = run->has_postponed || !awaits_run;
       work.waiting.push_back(std::move(item));
       continue;
     }
@@ -401,7 +398,7 @@ void TriggerQueue::OnRunEnded(const Run& run, const controllers::WorkQueue::Done
       Add(run.uid, run.trigger, {item.rule, kResync});
     if (!outcome.error) {
       OnSuccess(run, number, item, work);
-    } else if (outcome.is_pointless) {
+    } else if (outcome.discard_request) {
       env_.log.Write(telemetry::Level::kWarning,
                      "a failed trigger is discarded, because its object is gone",
                      {{"subject", SubjectOf(item.rule->id, run.trigger, run.uid)}});
@@ -414,6 +411,7 @@ void TriggerQueue::OnRunEnded(const Run& run, const controllers::WorkQueue::Done
   }
   KeepRequests(run.uid, work);
   const bool is_throttled = !work.waiting.empty() && writes_[run.uid] > kWritesBeforeThrottling;
+  if (!work.waiting.empty()) queue_.Add(run.uid);
   if (work.waiting.empty() && work.failed.empty()) work_.erase(run.uid);
   done({retries || is_throttled, is_throttled ? kThrottle : 0});
 }
@@ -422,28 +420,23 @@ void TriggerQueue::Learn(const Run& run, const RuleTask& task, const RuleOutcome
   const TriggerRule& rule = *task.rule;
   const Owner owner{rule.id, run.uid};
   if (outcome.has_written) ++writes_[run.uid];
-  parts_.held.Learn(*rule.policy, owner, outcome);
+  parts_.held.Learn(owner, outcome);
   if (!rule.synchronizes) return;
-  if (const bool is_behind =
-          run.view->kyverno_compat && (outcome.falls_behind || !outcome.held.empty());
-      is_behind || outcome.is_conclusive)
-    parts_.origins.SetBehind(owner, is_behind);
-  for (const auto& [uid, is_detached] : outcome.detached)
-    parts_.origins.SetDetached(owner, uid, is_detached);
   parts_.generated.Learn(owner, outcome);
+  parts_.store.SetMarks(
+      owner, MarksAfter(parts_.states.Of(owner), task, outcome, run.view->kyverno_compat));
   if (outcome.unpairs) {
     parts_.generated.Unpair(owner);
   } else if (outcome.has_trigger) {
-    parts_.generated.Pair(owner, task.downstreams);
+    parts_.generated.Pair(owner, task.state.objects);
   }
   for (const ObjectRef& source : outcome.sources)
     parts_.generated.Depend(owner, source, run.source_clock);
   parts_.grace_periods.Learn(*rule.policy, owner, outcome,
                              !outcome.is_cut_short && task.request.empty());
-  if (outcome.owes_clones) parts_.origins.SetOwed(owner);
-  if (!task.is_origin_inherited) return;
-  const auto withdraw = [&origins = parts_.origins, owner] { origins.WithdrawOffer(owner); };
-  if (outcome.has_taken_over) return parts_.origins.SetRequest(owner, task.origin, withdraw);
+  if (!task.is_request_inherited) return;
+  const auto withdraw = [&store = parts_.store, owner] { store.WithdrawOffer(owner); };
+  if (outcome.has_taken_over) return parts_.store.SetRequest(owner, task.state.request, withdraw);
   if (!outcome.error && outcome.objects.empty()) withdraw();
 }
 
@@ -456,7 +449,12 @@ void TriggerQueue::OnSuccess(const Run& run, std::size_t number, Item& item, Wor
   ReportOutcome(*env_.events, parts_.reports,
                 {run.view->catalog, run.trigger, run.uid, run.tasks[number], outcome,
                  item.failures.attempts != 0});
-  if (item.request.empty() || !outcome.matched) return Release(item);
+  if (outcome.is_update && !outcome.matched && rule.deletes_on_record) {
+    // Only the stored trigger can show that its objects are obsolete.
+    item.causes = kUpdateRecorded;
+    return Merge(work.waiting, std::move(item));
+  }
+  if (run.tasks[number].request.empty() || !outcome.matched) return Release(item);
   // An older request would undo this one.
   std::erase_if(work.failed, [&](Item& older) {
     if (older.rule != item.rule || older.request.empty() || older.order > item.order ||
@@ -468,8 +466,8 @@ void TriggerQueue::OnSuccess(const Run& run, std::size_t number, Item& item, Wor
   const std::string origin = OriginOf(item.request, rule);
   if (origin.empty() || run.uid.empty()) return Release(item);
   Add(run.uid, run.trigger, {item.rule, kResync});  // the trigger may have changed since
-  parts_.origins.SetRequest({rule.id, run.uid}, origin,
-                            [this, handled = item]() mutable { Release(handled); });
+  parts_.store.SetRequest({rule.id, run.uid}, origin,
+                          [this, handled = item]() mutable { Release(handled); });
 }
 
 bool TriggerQueue::OnFailure(const Run& run, std::size_t number, Item& item, Work& work) {
@@ -492,8 +490,11 @@ bool TriggerQueue::OnFailure(const Run& run, std::size_t number, Item& item, Wor
     ReportOutcome(*env_.events, parts_.reports,
                   {run.view->catalog, run.trigger, run.uid, task, outcome});
   if (item.rule->rule == nullptr || (env_.paused && is_transient)) return true;
-  const std::optional<std::uint64_t> delay = item.failures.Add(
-      outcome.error->code, ++errors_[rule.id] > kErrorsBeforeCrowding, uv_now(env_.loop()));
+  // Quick attempts for each update of a failing trigger would let the journal fill up.
+  const bool is_crowded =
+      ++errors_[rule.id] > kErrorsBeforeCrowding || (!task.update.empty() && !is_transient);
+  const std::optional<std::uint64_t> delay =
+      item.failures.Add(outcome.error->code, is_crowded, uv_now(env_.loop()));
   if (!is_transient || item.failures.outages >= kLoggedOutage)
     item.problem = outcome.error->message;
   if (is_news || (is_transient && item.failures.outages == kLoggedOutage)) {
@@ -511,6 +512,13 @@ bool TriggerQueue::OnFailure(const Run& run, std::size_t number, Item& item, Wor
 
 void TriggerQueue::SetAside(const std::string& uid, Work& work, Item item, std::uint64_t delay) {
   const TriggerRule& rule = *item.rule->rule;
+  // The last update calls for new values as well as the earlier ones do.
+  std::erase_if(work.failed, [&](Item& older) {
+    const bool is_replaced = older.rule == item.rule && older.order < item.order &&
+                             (older.causes & item.causes & kUpdateRecorded) != 0;
+    if (is_replaced) Release(older);
+    return is_replaced;
+  });
   if (rule.synchronizes && item.request.empty()) {
     item.is_kept = std::make_shared<bool>(true);  // every leader looks at all its triggers
   } else if (!Keep(uid, work.trigger, item) && !item.request.empty()) {
@@ -532,6 +540,7 @@ bool TriggerQueue::Keep(const std::string& uid, const ObjectRef& trigger, Item& 
   KeptTrigger entry{item.rule->id, item.rule->policy_uid, uid,       trigger,
                     item.causes,   item.request,          item.order};
   for (const Downstream& target : item.objects) entry.finished.push_back(target.uid);
+  entry.last_state = item.last_state;
   const auto is_kept = std::make_shared<bool>(false);
   if (!parts_.kept.Keep(entry, [is_kept, done = item.done] {
         *is_kept = true;
@@ -547,8 +556,25 @@ bool TriggerQueue::Keep(const std::string& uid, const ObjectRef& trigger, Item& 
 // Later, the API server would have forgotten what shows that they were stored.
 void TriggerQueue::KeepRequests(const std::string& uid, Work& work) {
   if (!env_.paused) return;
+  // Evidence of updates and deletions must leave room for the requests whose loss would deny other
+  // requests.
+  constexpr double kRoomForEvidence = 0.5;
   for (Item& item : work.waiting) {
-    if (item.done) Keep(uid, work.trigger, item);
+    const bool has_room = parts_.kept.usage() < kRoomForEvidence;
+    // The next leader must know that this one has seen the deletion, or it would hold its objects.
+    if (!item.last_state.empty() && item.kept_key.empty() && has_room)
+      Keep(uid, work.trigger, item);
+    if (!item.done) continue;
+    if ((item.causes & kUpdateRecorded) == 0 || has_room) {
+      Keep(uid, work.trigger, item);
+    } else {
+      env_.Fail(Controller::kGenerate,
+                "the lost update of " + SubjectOf(item.rule->id, work.trigger, uid),
+                {base::ErrorCode::kUnsupported, "too many requests wait for the end of the pause"});
+      ++env_.counters(Controller::kGenerate).dropped;
+      Release(item);
+      item.request.clear();
+    }
   }
 }
 

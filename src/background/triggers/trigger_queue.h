@@ -20,7 +20,7 @@
 #include "background/triggers/grace_periods.h"
 #include "background/triggers/held_objects.h"
 #include "background/triggers/kept_triggers.h"
-#include "background/triggers/origins.h"
+#include "background/triggers/sync_state_store.h"
 #include "background/triggers/trigger_watches.h"
 
 namespace portcullis::background {
@@ -31,7 +31,10 @@ struct ActiveRule {
   std::string policy_uid;
   const TriggerRule* rule = nullptr;  // of the environment's view; null: it is gone
   Moment since;
-  std::int64_t watched_since = 0;                // RuleTask::since
+  Moment written;                                // of the version that this leader has
+  std::int64_t followed_since = 0;               // as in RuleRecord
+  bool is_compared = false;                      // the same
+  bool saw_edit = false;                         // this leader has had an earlier version
   std::map<std::string, ResourcePtr> resources;  // of its triggers, by path
   mutable std::shared_ptr<const std::set<std::string>> lost_triggers;
   // One trigger of the current sweep has done what all others would do.
@@ -49,7 +52,7 @@ class TriggerQueue {
     unsigned causes = 0;
     Moment event = {};                     // the earliest change that it stands for, if any
     std::vector<Downstream> objects = {};  // former downstreams, or finished targets
-    std::string request = {};              // as in RuleTask
+    std::string request = {};              // RuleTask::request, or RuleTask::update
     std::int64_t order = 0;                // when it was queued, in microseconds; may be 0
     std::function<void()> done = {};       // lets the journal forget the recorded request
     bool is_sweep = false;                 // part of a rule's first pass over its triggers
@@ -67,7 +70,8 @@ class TriggerQueue {
     const TriggerWatches& triggers;
     GeneratedObjects& generated;
     ReportQueue& reports;
-    Origins& origins;
+    TriggerStates& states;
+    SyncStateStore& store;
     KeptTriggers& kept;
     GracePeriods& grace_periods;
     HeldObjects& held;
@@ -91,8 +95,6 @@ class TriggerQueue {
   // Called about once a minute.
   void Tidy();
 
-  // Whether a synchronized rule has ever applied to the trigger, as far as is known.
-  bool HasApplied(const Owner& owner) const;
   // Whether any rule has unfinished work for the trigger.
   bool Has(const std::string& uid) const { return work_.contains(uid); }
   // Visits all unfinished work.

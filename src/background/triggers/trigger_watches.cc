@@ -118,7 +118,8 @@ unsigned ChangesSince(const Trigger& trigger, const TriggerRule& rule, const Mom
   if (trigger.created > since && !(rule.skips_own_requests && trigger.is_own)) out |= kCreated;
   const std::int64_t written =
       rule.skips_own_requests ? trigger.written.by_others : trigger.written.by_anyone;
-  if (written > trigger.created.seconds && Moment{written, trigger.created.version} > since)
+  if (rule.watches_updates() && written > trigger.created.seconds &&
+      Moment{written, trigger.created.version} > since)
     out |= kUpdated;
   return out;
 }

@@ -42,7 +42,7 @@ void UnattendedObjects::ListWithoutRequest(const TriggerRule& rule, const Keys& 
   parts_.generated.ForEach(rule.id, [&](const Owner& owner, const Downstream& object) {
     const bool is_logged = logged.contains(object.ref.Key());
     if (parts_.triggers.Find(owner.trigger_uid) == nullptr ||
-        parts_.origins.RequestOf(owner) != nullptr || parts_.held.Has(rule.id, object.ref) ||
+        !parts_.states.Of(owner).request.empty() || parts_.held.Has(rule.id, object.ref) ||
         (!is_logged && queue_.Has(owner.trigger_uid)))
       return;
     out.Add(BacklogState::kHeld, rule.id, object.ref, kReason);

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "background/triggers/recorded_request.h"
+#include "background/triggers/recorded_update.h"
 #include "background/triggers/rule_run.h"
 #include "engine/review.h"
 
@@ -65,7 +66,7 @@ base::Result<std::vector<RequestedWork>> WorkWithoutRequest(ClusterClient& clien
     PC_ASSIGN(ref.name, FindByUid(client, *resource, ref.ns, uid));
   }
   // Kyverno was about to update the downstreams, so that is not held. Random values stay.
-  const unsigned cause = rule.is_volatile ? kResync : kDrifted;
+  const unsigned cause = rule.is_volatile ? kResync : kSourceChanged;
   if (ref.is_valid()) out.push_back({rule.id, ref, uid, cause | kOnceCreated | kOnceUpdated});
   return out;
 }
@@ -95,7 +96,8 @@ base::Result<std::vector<RequestedWork>> WorkOfRequest(ClusterClient& client,
   // A mutating webhook sees a new object before it has a UID.
   const bool lacks_uid = !request.sub_resource.empty() || MetadataField(subject, "uid").empty();
   const std::string uid(MetadataField(lacks_uid ? stored : subject, "uid"));
-  const bool needs_request = rule.NeedsRecord(request.operation, request.sub_resource);
+  const bool needs_request = rule.NeedsRecord(request.operation, request.sub_resource) ||
+                             rule.WantsRecord(request.operation, request.sub_resource);
   Fate fate = Fate::kStored;
   if (request.operation == Operation::kCreate && request.sub_resource.empty() && lacks_uid) {
     if (stored.is_null()) fate = Fate::kUndecided;
@@ -107,7 +109,9 @@ base::Result<std::vector<RequestedWork>> WorkOfRequest(ClusterClient& client,
   if (disposal != Disposal::kHandle) return out;
   if (needs_request) {
     PC_ASSIGN(std::string seen, RequestAsSeenBy(rule, client, given, ref, stored));
-    out.push_back({rule.id, ref, uid, 0, std::move(seen)});
+    const bool is_evidence = IsUpdateOfObject(request) && rule.TakesUpdatesAsEvidence();
+    out.push_back(
+        {rule.id, ref, uid, is_evidence ? kUpdated | kUpdateRecorded : 0U, std::move(seen)});
   } else if (request.operation != Operation::kDelete) {
     out.push_back(
         {rule.id, ref, uid, request.operation == Operation::kCreate ? kCreated : kUpdated});

@@ -1,4 +1,4 @@
-"""With --kyverno-compat, an object that Kyverno would leave alone is neither deleted nor overwritten. It is listed, with a command that ends that."""
+"""With --kyverno-compat, some objects are neither deleted nor overwritten (docs/holds.md). They are listed, with a command that ends that."""
 
 import json
 import shlex
@@ -97,14 +97,16 @@ def test_updates_that_kyverno_does_not_make(site, ns):
     site.patch(cloning, generates("clone", ns, clone={"namespace": ns, "name": "two"}))
     for name in ("cel-a", "named-a", "requested-a", "plain-a"):
         site.patch(thing("ConfigMap", name, ns), {"data": EDITED})
-    becomes("an edit is undone where Kyverno does that", lambda: data_of(site, "plain-a", ns), V1)
-    becomes("the others are held", lambda: sorted(held(site)), names)
+    edited = ["named-a", "requested-a"]
+    becomes("the others follow their rule", lambda: [data_of(site, name, ns) for name in ("cel-a", "clone-a", "plain-a")], [V1, V2, V1])
+    becomes("edits under a rule with operations are held", lambda: sorted(held(site)), edited)
     restart(replica)
-    becomes("also by the next leader", lambda: (sorted(held(site)), [data_of(site, name, ns) for name in names]), (names, [EDITED, V1, EDITED, EDITED]))
+    becomes("also by the next leader", lambda: (sorted(held(site)), [data_of(site, name, ns) for name in edited]), (edited, [EDITED, EDITED]))
     follow_advice(site, held(site)["named-a"])
     becomes("the command allows one update", lambda: (data_of(site, "named-a", ns), stored(site, thing("ConfigMap", "named-a", ns))["metadata"].get("annotations")), (V1, None))
     site.patch(account("a", ns), account("a", ns, unrelated="label"))
-    becomes("an update of the trigger allows all", lambda: (held(site), [data_of(site, name, ns) for name in names]), ({}, [V1, V2, V1, V1]))
+    settle(replica)
+    becomes("an update of the trigger ends no hold", lambda: (list(held(site)), data_of(site, "requested-a", ns)), (["requested-a"], EDITED))
 
 
 def test_targets_that_kyverno_leaves(site, ns):
@@ -130,15 +132,15 @@ def test_changes_of_excluded_users(site, ns):
                rule_policy("m", ns, {"names": ["ann", "bob"]}, mutate={"patchStrategicMerge": {"data": V2}, "targets": [
                    {"apiVersion": "v1", "kind": "ConfigMap", "name": "target-" + TRIGGER_NAME, "namespace": ns}]}))
     site.put(*(account(name, ns, v="1") for name in usual["names"]))
-    names, refreshed = ["clone-edited", "p-deleted"], ["p-changed", "p-edited"]
+    names, refreshed = ["p-deleted"], ["p-changed", "p-edited", "clone-edited"]
     becomes("all generate", lambda: [data_of(site, name, ns) for name in names + refreshed], [V1] * 4)
     settle(replica)
     site.patch(account("changed", ns), account("changed", ns, v="2"))
     site.remove(account("deleted", ns))
     for name in ("p-edited", "source"):
         site.patch(thing("ConfigMap", name, ns), {"data": EDITED})
-    becomes("what Kyverno refreshes every hour stays synchronized", lambda: [data_of(site, name, ns) for name in refreshed], [V2, V1])
-    becomes("what else an excluded user may have done is held", lambda: sorted(held(site)), names)
+    becomes("the objects stay synchronized", lambda: [data_of(site, name, ns) for name in refreshed], [V2, V1, EDITED])
+    becomes("a deletion that an excluded user may have caused is held", lambda: sorted(held(site)), names)
     check("as a doubt", all("Kyverno might not" in item["detail"] for item in held(site).values()), held(site))
     site.kubectl("--as=ann", "-n", ns, "create", "serviceaccount", "ann")
     site.put(account("bob", ns))
@@ -147,7 +149,7 @@ def test_changes_of_excluded_users(site, ns):
     site.patch(config, {"data": {"excludeUsernames": ""}})
     restart(replica)
     check("the excluded user's does not", data_of(site, "target-ann", ns) == V1)
-    becomes("the holds outlast the leader", lambda: (sorted(held(site)), [data_of(site, name, ns) for name in names]), (names, [V1, V1]))
+    becomes("the holds outlast the leader", lambda: (sorted(held(site)), [data_of(site, name, ns) for name in names]), (names, [V1]))
 
 
 def test_the_end_of_an_exclusion_repeats_no_trigger(site, ns):
@@ -217,12 +219,11 @@ def test_objects_that_kyverno_forgets(site, ns):
     restart(replica)
     site.remove(account("a", ns))
     site.patch(thing("ConfigMap", "p-b", ns), {"data": EDITED})
-    becomes("a new leader neither deletes nor overwrites", lambda: (sorted(held(site)), made()), (["p-a", "p-b"], [V1, EDITED, V1]))
+    becomes("a new leader undoes an edit, but deletes nothing", lambda: (sorted(held(site)), made()), (["p-a"], [V1] * 3))
     site.patch(account("b", ns), {"metadata": {"labels": {"touched": "yes"}}})
-    becomes("an update of the trigger ends that", made, [V1] * 3)
     settle(replica)
     site.remove(policy)
-    becomes("only its object goes with the policy", made, [V1, None, V1])
+    becomes("only the object of an updated trigger goes with the policy", made, [V1, None, V1])
 
 
 def test_a_first_start_waits_for_kyverno(site, ns):
@@ -255,7 +256,7 @@ def test_changes_that_kyverno_misses(site, ns):
     settle(site.webhooks[-1])
     for name in ("source", "requested-a"):
         site.patch(thing("ConfigMap", name, ns), {"data": EDITED})
-    becomes("conditions on the operation and a filtered source are held", lambda: (sorted(held(site)), [data_of(site, name, ns) for name in names]), (names, [V1, V1, EDITED]))
+    becomes("a condition on the operation holds only the deletion", lambda: (sorted(held(site)), [data_of(site, name, ns) for name in names]), (["created-a"], [EDITED, V1, V1]))
 
 
 def test_a_late_watch_holds_no_deletion(site, ns):
@@ -275,8 +276,8 @@ def test_a_late_watch_holds_no_deletion(site, ns):
         generate(name)
         settle(replica)
         stall("serviceaccounts")
-        site.patch(account(name, ns), account(name, ns, stop="yes"))
         proxy.calls.clear()
+        site.patch(account(name, ns), account(name, ns, stop="yes"))
         site.patch(thing("ConfigMap", "p-" + name, ns), {"data": EDITED})
         assert eventually(lambda: any(target.endswith("/configmaps/p-" + name) for _, target in list(proxy.calls)))
         proxy.stalled = set()
@@ -316,9 +317,8 @@ def test_objects_that_kyverno_would_not_find(site, ns):
     becomes("the former target is held", lambda: list(held(site)), ["moved-a"])
     site.patch(account("b", ns), account("b", ns, unrelated="label"))
     settle(replica)
-    stop(replica)
+    restart(replica)
     site.remove(moved)
-    replica.start()
     becomes("a removed rule deletes its present target", lambda: data_of(site, "elsewhere", ns), None)
     settle(replica)
     check("but not its former one", data_of(site, "moved-a", ns) == V1)

@@ -14,6 +14,8 @@ from handover.material import SOURCE, Generated, secret_value
 MAPS, ACCOUNTS = (f"/api/v1/namespaces/stream/{resource}" for resource in ("configmaps", "serviceaccounts"))
 BAD = {"bad": "yes"}
 SLOW_TEAM = "team-slow"
+LEASES = "/apis/coordination.k8s.io/v1/namespaces/portcullis/leases"
+HAND_OVER = 20  # seconds before and after a change of leader in which Portcullis may not see a deletion
 KEPT_TEAMS = 6  # every second older one is deleted
 WATCHED = ("/api/v1/configmaps", "/api/v1/secrets", "/apis/rbac.authorization.k8s.io/v1/rolebindings", "/apis/networking.k8s.io/v1/networkpolicies")
 
@@ -39,12 +41,26 @@ class Stream(threading.Thread):
         # Kyverno sometimes deletes an object with its trigger, takes that for drift, and creates it again. No engine then knows its trigger.
         self.removed: set[str] = set()  # names in the inventory
         self.revived: set[str] = set()
+        self.deleted_at: dict[str, float] = {}
+        self.leader = ""
+        self.leader_changes: list[float] = []
+        cluster.follow(LEASES, self.on_lease)
         self.running, self.in_round = threading.Event(), threading.Lock()
         for collection in WATCHED:
             cluster.follow(collection, lambda event, o, collection=collection: self.on_object(path_of(collection, o), event, o))
 
     def fault(self, kind: str, detail: object) -> None:
         self.faults.setdefault(kind, []).append(f"{time.strftime('%T')} {self.step}: {str(detail)[:300]}")
+
+    def on_lease(self, event: str, lease: Object) -> None:
+        holder = "" if event == "DELETED" else lease.get("spec", {}).get("holderIdentity", "")
+        if lease["metadata"]["name"] == "portcullis-controllers" and holder != self.leader:
+            self.leader = holder
+            self.leader_changes.append(time.monotonic())
+
+    def left_over(self) -> set[str]:
+        """The deleted Namespaces that may stay in the inventory. Portcullis holds a deletion whose cause no leader saw."""
+        return self.revived | {name for name, at in list(self.deleted_at.items()) if any(abs(at - change) < HAND_OVER for change in self.leader_changes)}
 
     def on_object(self, path: str, event: str, o: Object) -> None:
         if "generate.kyverno.io/policy-name" not in o["metadata"].get("labels", {}) and not path.endswith("/seen"):
@@ -87,6 +103,7 @@ class Stream(threading.Thread):
             self.teams.append(name)
         if self.rounds % 16 == 4 and len(self.teams) > KEPT_TEAMS:
             self.deleted.append(self.teams.pop(-KEPT_TEAMS))
+            self.deleted_at[self.deleted[-1]] = time.monotonic()
             self.send("DELETE", f"/api/v1/namespaces/{self.deleted[-1]}")
         if self.rounds % 48 == 22 and self.send("PATCH", path_of("/api/v1/configmaps", SOURCE), {"data": {"level": str(self.level + 1)}}):
             self.level += 1
@@ -123,7 +140,7 @@ class Stream(threading.Thread):
         self.cluster.require("the stream", lambda: self.rounds >= target)
 
     def defects(self, teams: list[str], deleted: list[str], level: int) -> list[str]:
-        found = [f"{name} is still in the inventory" for name in set(deleted) - self.revived if f"/api/v1/namespaces/inventory/configmaps/{name}" in self.objects]
+        found = [f"{name} is still in the inventory" for name in set(deleted) - self.left_over() if f"/api/v1/namespaces/inventory/configmaps/{name}" in self.objects]
         for name in set(teams) - set(self.deleted):
             for one in self.generated:
                 wanted = json.loads(json.dumps(one.has).replace('"{}"', json.dumps(name)))

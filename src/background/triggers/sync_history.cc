@@ -1,0 +1,101 @@
+#include "background/triggers/sync_history.h"
+
+#include <algorithm>
+#include <string>
+
+namespace portcullis::background {
+namespace {
+
+using doc::Value;
+
+bool HasCause(const RuleTask& task, unsigned causes) { return (task.causes & causes) != 0; }
+
+// For an object that this leader has not seen in sync, so that it has no fingerprint to compare.
+bool LooksEdited(const SyncHistory::Inputs& in) {
+  // Without the flag an edit would be undone, and a restart must not draw new values.
+  if (in.task.rule->is_volatile)
+    return (in.kyverno_compat || HasCause(in.task, kObjectEdited)) && HasBodyOfOthers(in.live);
+  if (IsWrittenByOthers(in.live)) return true;
+  // If nothing that it is made from is newer, a difference comes from an edit that removed fields.
+  constexpr unsigned kChanges =
+      kCreated | kUpdated | kTriggerChanged | kUpdateRecorded | kSourceChanged | kRuleChanged;
+  return in.is_own && in.task.request.empty() && !HasCause(in.task, kChanges) &&
+         CreationOf(in.live).version >
+             std::max({CreationOf(in.trigger).version, CreationOf(in.source).version,
+                       in.task.rule_version});
+}
+
+Situation::History EditOf(const SyncHistory::Inputs& in, const Fingerprint& synced) {
+  using enum Situation::History;
+  if (synced.is_known()) {
+    const Fingerprint now = Fingerprint::Of(in.live);
+    if (now.body != synced.body) return kEdited;
+    if (now.metadata != synced.metadata) return kMetadataEdited;
+  } else if (LooksEdited(in)) {
+    return kEdited;
+  }
+  return HasCause(in.task, kSourceChanged) ? kSourceEdited : kInSync;
+}
+
+// Whether a difference may come from a change that was for Portcullis to carry out, such as one
+// during the pause of a cut-over.
+bool HasChangedSinceStart(const SyncHistory::Inputs& in) {
+  const auto is_newer = [&](const Value& object) {
+    return !object.is_null() && LastWriteOf(object).by_anyone > in.task.followed_since;
+  };
+  return HasCause(in.task, kSourceChanged) ||
+         (HasCause(in.task, kRuleChanged) && in.task.saw_rule_edit) || !in.task.request.empty() ||
+         is_newer(in.trigger) || is_newer(in.source);
+}
+
+}  // namespace
+
+SyncHistory SyncHistory::Of(const Inputs& in) {
+  using enum Situation::History;
+  if (IsReleased(in.live)) return {kReleased};
+  const std::string uid(MetadataField(in.live, "uid"));
+  const Downstream* known = in.is_own ? in.task.state.Find(uid) : nullptr;
+  const Fingerprint synced = known == nullptr ? Fingerprint() : known->synced;
+  const Situation::History edit = EditOf(in, synced);
+  if (!in.kyverno_compat) return {edit};
+  const bool is_random = in.task.rule->is_volatile;
+
+  if (const auto hold = in.task.state.marks.held_updates.find(uid);
+      hold != in.task.state.marks.held_updates.end()) {
+    // Random values never agree with the rule, but an edit can be taken back.
+    if (hold->second.is_edit)
+      return is_random && synced.is_known() && edit != kEdited ? SyncHistory{edit}
+                                                               : SyncHistory{kEdited, true};
+    const bool follows_source = hold->second.source != 0 && !in.source.is_null() &&
+                                hold->second.source != Fingerprint::Of(in.source).body &&
+                                LastWriteOf(in.live).by_others == 0;
+    return {follows_source ? kSourceEdited : kUpdateHeld};
+  }
+  // New random values always differ, so there is nothing to compare.
+  if (!in.task.needs_comparison || synced.is_known() || (is_random && in.is_own)) return {edit};
+  if (IsWrittenByOthers(in.live) || !HasChangedSinceStart(in)) return {kUpdateHeld};
+  return {HasCause(in.task, kSourceChanged) ? kSourceEdited : kInSync};
+}
+
+UpdateHold HoldAfter(const RuleTask& task, const Decision& decision, const Value& live,
+                     const Value& source) {
+  const auto& holds = task.state.marks.held_updates;
+  if (const auto old = holds.find(std::string(MetadataField(live, "uid"))); old != holds.end())
+    return old->second;
+  const bool is_stale_clone = decision.reason == Reason::kDifferedFirst && !source.is_null();
+  return {decision.reason == Reason::kEditWithOperations ||
+              decision.reason == Reason::kEditOfRandomValues,
+          is_stale_clone ? Fingerprint::Of(source).body : 0};
+}
+
+Situation::History HistoryOfUnwanted(const RuleTask& task, bool kyverno_compat,
+                                     const Downstream& object, bool is_dropped) {
+  using enum Situation::History;
+  if (object.grace) return object.grace->is_over ? kGraceOver : kInGrace;
+  if (kyverno_compat && task.state.MayHoldDeletionOf(object) &&
+      !(is_dropped && object.is_confirmed))
+    return kDeletionHeld;
+  return HasCause(task, kSourceChanged) ? kSourceEdited : kInSync;
+}
+
+}  // namespace portcullis::background

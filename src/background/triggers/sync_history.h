@@ -1,0 +1,39 @@
+#ifndef PORTCULLIS_BACKGROUND_TRIGGERS_SYNC_HISTORY_H_
+#define PORTCULLIS_BACKGROUND_TRIGGERS_SYNC_HISTORY_H_
+
+// Finds out what has happened to a generated object since it last agreed with its rule: whether
+// somebody has edited it, and whether a hold still stands (docs/holds.md). Pure functions.
+
+#include "background/triggers/rule_run.h"
+
+namespace portcullis::background {
+
+// Of an object that has the name of one that the rule generates.
+struct SyncHistory {
+  // All are borrowed.
+  struct Inputs {
+    const RuleTask& task;
+    bool kyverno_compat;
+    const doc::Value& trigger;
+    const doc::Value& live;
+    const doc::Value& source;  // null: it is no clone
+    bool is_own;               // it belongs to this rule and trigger
+  };
+  static SyncHistory Of(const Inputs& inputs);
+
+  Situation::History state = Situation::History::kInSync;
+  bool is_edit_held = false;  // by an earlier run
+};
+
+// What to store when the update of `live` is held.
+UpdateHold HoldAfter(const RuleTask& task, const Decision& decision, const doc::Value& live,
+                     const doc::Value& source);
+
+// Of an object that the rule no longer generates. `is_dropped`: a recorded update shows that the
+// rule generated it until then, which ends the hold that the watch's event has caused.
+Situation::History HistoryOfUnwanted(const RuleTask& task, bool kyverno_compat,
+                                     const Downstream& object, bool is_dropped);
+
+}  // namespace portcullis::background
+
+#endif  // PORTCULLIS_BACKGROUND_TRIGGERS_SYNC_HISTORY_H_

@@ -1,0 +1,135 @@
+// The passes of TriggerController over all triggers of a rule: when the rule is new to this leader
+// or has been edited, and at each resync.
+
+#include <algorithm>
+#include <string_view>
+#include <utility>
+
+#include "background/triggers/trigger_controller.h"
+
+namespace portcullis::background {
+namespace {
+
+// Seconds by which an object's timestamps can precede its being stored.
+constexpr std::int64_t kAdmissionSlack = 35;
+
+}  // namespace
+
+void TriggerController::SweepNew() {
+  for (const auto& [id, state] : rules_) {
+    if (state->digest != state->rule->digest || state->swept.size() == state->resources.size() ||
+        (state->rule->synchronizes && !generated_.is_synced()))
+      continue;
+    ReplaceLostMarks(id);
+    NoteTarget(*state->rule);
+    for (const auto& [path, resource] : state->resources) {
+      if (!triggers_.IsSynced(path) || !state->swept.insert(path).second) continue;
+      if (state->followed.empty() && env_.view->kyverno_compat) {
+        WarnOfUndoneEdits(*state);
+        // After a start, Kyverno finds a GeneratingPolicy's objects by listing its triggers.
+        if (state->rule->is_unlisted) generated_.Doubt(id);
+      }
+      FindLostTriggers(state);
+      Sweep(state, path, /*is_resync=*/false);
+      state->followed.insert(path);
+      OfferInheritance(state);
+    }
+  }
+}
+
+// Any of the rule's triggers may be behind. A run that finds no difference removes the mark.
+void TriggerController::ReplaceLostMarks(const std::string& id) {
+  if (!std::exchange(checkpoint_.rules[id].lacks_marks, false) || !env_.view->kyverno_compat)
+    return;
+  for (const std::string& uid : generated_.TriggersOf(id)) {
+    SyncMarks marks = states_.Of({id, uid}).marks;
+    marks.is_behind = marks.needs_comparison = true;
+    store_->SetMarks({id, uid}, std::move(marks));
+  }
+}
+
+// Kyverno takes its labels off the objects of a rule that gets another target or source
+// (pkg/policy/generate.go, unlabelDownstream).
+void TriggerController::NoteTarget(const TriggerRule& rule) {
+  const std::int64_t before =
+      std::exchange(checkpoint_.rules[rule.id].target_digest, rule.target_digest);
+  if (before == 0 || before == rule.target_digest || !env_.view->kyverno_compat) return;
+  generated_.ForEach(rule.id, [this](const Owner& owner, const Downstream& object) {
+    SyncMarks marks = states_.Of(owner).marks;
+    marks.doubtful.insert(object.uid);
+    store_->SetMarks(owner, std::move(marks));
+  });
+}
+
+void TriggerController::WarnOfUndoneEdits(const RuleState& state) {
+  const TriggerRule& rule = *state.rule;
+  const auto has_doubts = [](const auto& item) { return !item.second.marks.doubtful.empty(); };
+  const std::string_view when =
+      WhenKyvernoKeepsEdits(rule, std::ranges::any_of(states_.OfRule(rule.id), has_doubts));
+  if (when.empty()) return;
+  env_.log.Write(state.is_compared ? telemetry::Level::kInfo : telemetry::Level::kWarning,
+                 "edits of this rule's objects are undone, also where Kyverno and Portcullis 0.1 "
+                 "kept them",
+                 {{"policy", rule.policy->Describe()}, {"rule", rule.name}, {"keptWhen", when}});
+}
+
+void TriggerController::FindLostTriggers(const std::shared_ptr<RuleState>& state) {
+  if (!state->rule->synchronizes || state->rule->MatchesEvents() ||
+      state->swept.size() != state->resources.size())
+    return;
+  auto lost = std::make_shared<std::set<std::string>>();
+  for (const std::string& uid : generated_.TriggersOf(state->id)) {
+    if (uid.empty() || triggers_.Find(uid) != nullptr) continue;
+    lost->insert(uid);
+    queue_->Add(uid, {}, {state, kResync});
+  }
+  state->lost_triggers = lost->empty() ? nullptr : lost;
+}
+
+void TriggerController::Sweep(const std::shared_ptr<RuleState>& state, const std::string& path,
+                              bool is_resync) {
+  const TriggerRule& rule = *state->rule;
+  state->is_sweep_done = false;
+  // The changes that the rule has not seen are those after the checkpoint, or after it was written.
+  const Moment* mark = checkpoint_.HandledUpTo(*state->resources.at(path));
+  const bool is_followed = state->followed.contains(path);
+  const bool resumes = !is_followed && mark != nullptr && checkpoint_.rules[state->id].digest != 0;
+  const Moment floor =
+      std::max({is_followed ? state->written : state->since, Moment{checkpoint_.start, 0},
+                Moment{resumes ? mark->seconds - kAdmissionSlack : 0, 0}});
+  const bool on_existing =
+      rule.on_existing && !rule.synchronizes && (is_resync ? !rule.generates : state->is_new);
+  triggers_.ForEach(path, [&](const ObjectRef& ref, const Trigger& trigger) {
+    if (!IsInScope(rule, ref)) return;
+    TriggerQueue::Item item{state};
+    // The last leader may have handled the change before it held an object.
+    const TriggerState& known = states_.Of({state->id, trigger.uid});
+    const bool may_end_hold = resumes && known.marks.is_behind;
+    if (!is_resync && !may_end_hold && (!resumes || trigger.created.version > mark->version))
+      item.causes = ChangesSince(trigger, rule, floor);
+    if (item.causes != 0)
+      item.event = {std::max(floor.seconds, trigger.created.seconds), trigger.created.version};
+    if (on_existing) item.causes |= kExisting;
+    if (rule.synchronizes) {
+      const bool has_applied = known.has_applied();
+      if (has_applied) item.causes &= ~kCreated;  // an earlier leader has seen it
+      if (has_applied || state->lost_triggers != nullptr ||
+          StandingCauses(trigger, rule, state->since) != 0)
+        item.causes |= state->is_redefined && !is_resync ? kRuleChanged : kResync;
+      if (item.causes != 0 && state->is_new && !state->is_redefined && !is_resync)
+        item.causes |= kIntroduced;
+    }
+    item.is_sweep = !is_resync;
+    if (item.causes != 0) queue_->Add(trigger.uid, ref, std::move(item));
+  });
+}
+
+void TriggerController::Resync() {
+  if (has_searched_) generated_.Search();
+  for (const auto& [id, state] : rules_) {
+    FindLostTriggers(state);
+    for (const std::string& path : state->swept) Sweep(state, path, /*is_resync=*/true);
+  }
+}
+
+}  // namespace portcullis::background
