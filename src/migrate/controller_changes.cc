@@ -12,9 +12,7 @@
 #include "background/plan.h"
 #include "background/reports/results.h"
 #include "background/triggers/downstream.h"
-#include "json/json.h"
 #include "migrate/policy_findings.h"
-#include "schema/quantity.h"
 
 namespace portcullis::migrate {
 namespace {
@@ -42,30 +40,6 @@ std::string_view WhyUnsynchronized(const TriggerRule& rule, const Value& object)
 bool KyvernoRegenerates(const TriggerRule& rule) {
   return rule.generates && rule.is_volatile &&
          (rule.synchronizes || (rule.name.empty() && rule.on_existing));
-}
-
-// Whether only the API server's spelling of quantities differs, as between 4000m and 4.
-bool IsSameAsStored(const Value& a, const Value& b, bool is_quantity = false) {
-  if (a.is_map() && b.is_map())
-    return a.size() == b.size() && std::ranges::all_of(a.as_map(), [&](const doc::MapEntry& entry) {
-             const std::string_view key = entry.key.is_string() ? entry.key.as_string() : "";
-             const Value* other = b.Find(key);
-             return other != nullptr && IsSameAsStored(entry.value, *other,
-                                                       is_quantity || key == "hard" ||
-                                                           key == "limits" || key == "requests");
-           });
-  if (a.is_list() && b.is_list())
-    return std::ranges::equal(a.as_list(), b.as_list(), [&](const Value& x, const Value& y) {
-      return IsSameAsStored(x, y, is_quantity);
-    });
-  const auto read = [](const Value& value, schema::Quantity& out) {
-    return schema::Quantity::Parse(
-        value.is_string() ? std::string(value.as_string()) : json::ToString(value), out);
-  };
-  schema::Quantity first;
-  schema::Quantity second;
-  return doc::DataEqual(a, b) ||
-         (is_quantity && read(a, first) && read(b, second) && first == second);
 }
 
 using GeneratedVisitor =
@@ -127,12 +101,6 @@ void FindControllerChanges(const Survey& survey, Findings& findings,
   controllers::Selection writers = survey.controllers;
   writers.cleanup = writers.ttl = false;
   sink.change = [&](const std::string& cause, const background::Change& change) {
-    base::Arena arena;
-    if (change.verb == background::Change::Verb::kUpdate &&
-        IsSameAsStored(background::ContentOf(change.before, arena),
-                       background::ContentOf(change.after, arena)) &&
-        !doc::DataEqual(MapAt(change.before, "spec"), MapAt(change.after, "spec")))
-      return;
     constexpr std::string_view kVerbs[] = {"create", "update", "delete"};
     findings.Attention("controller-change", cause,
                        "the controllers would " +
@@ -165,7 +133,14 @@ void FindControllerChanges(const Survey& survey, Findings& findings,
     return rule.synchronizes || KyvernoRegenerates(rule);
   };
   if (!writers.generate || std::ranges::none_of(rules, is_followed)) return;
-  for (const TriggerRule& rule : rules) NoteRegeneration(rule, {}, findings);
+  for (const TriggerRule& rule : rules) {
+    NoteRegeneration(rule, {}, findings);
+    if (const std::string_view when = WhenKyvernoKeepsEdits(rule); !when.empty())
+      findings.Note("edits-undone",
+                    rule.policy->Describe() + (rule.name.empty() ? "" : ", rule " + rule.name),
+                    "Portcullis will undo each later edit of its objects. Kyverno keeps an edit " +
+                        std::string(when));
+  }
   const auto check = [&](const TriggerRule& rule, const Value& object, std::string description) {
     NoteRegeneration(rule, description, findings);
     // The table names the policy, and this adds its objects.

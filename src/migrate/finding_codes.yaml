@@ -43,6 +43,7 @@ note:
   report-outdated: Objects whose report is older than the object or its policy
   kept: Objects that the uninstall keeps
   held: Objects that Kyverno has left out of date, and that the controllers will hold
+  edits-undone: A rule under which Kyverno keeps some edits of generated objects, and Portcullis undoes them
   deletion-due: Objects that will be deleted when their time comes
   exception-ignored: Exceptions in namespaces from which neither engine applies them
   controller-off: Kyverno does not run a policy's controller, so Portcullis will not either
