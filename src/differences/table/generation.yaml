@@ -53,15 +53,39 @@
   policy: rule.generation.synchronize && rule.generation.deletesSometimes && rule.kind != 'NamespacedGeneratingPolicy' && !('DELETE' in rule.operations)
   request: rule.family == 'classic' && m.?change.orValue('') == 'kept' && m.request.role == 'trigger'
 - id: stops-matching
-  about: Without `--kyverno-compat`, a synchronized object is out of date for a cause that Kyverno does not act on
-  what: it is updated, or deleted after the [grace period](controllers.md#when-generated-objects-are-deleted); Kyverno leaves it. With the flag it is [held](controllers.md#what---kyverno-compat-changes)
+  about: A synchronized object is no longer generated, for a cause that Kyverno does not act on
+  what: it is deleted after the [grace period](controllers.md#when-generated-objects-are-deleted); Kyverno leaves it. With `--kyverno-compat` it is [held](holds.md)
   reason: The state of the cluster decides
   directions: [other-object]
+- id: objects-follow
+  about: A synchronized object whose rule, source or content changes in a way that Kyverno misses
+  what: >-
+    it is updated. Kyverno leaves it out of date if its classic rule names `operations` or has got another source,
+    or if its GeneratingPolicy has lost track of it
+  reason: A synchronized object should follow its rule
+  directions: [other-object]
+  policy: >-
+    rule.generation.synchronize && (rule.family == 'cel' || rule.fields.exists(f, f.path.matches('^(match|exclude)/.*operations$') && f.item ||
+    f.key in ['clone', 'cloneList'] && f.value != {}))
+  request: >-
+    m.?change.orValue('') == 'overwritten' && m.request.operation != 'DELETE' && (rule.family == 'cel'
+    ? m.steps.exists(s, s.role == 'restart' || s.role in ['downstream', 'target', 'trigger'] && s.operation == 'DELETE')
+    : rule.fields.exists(f, f.path.matches('^(match|exclude)/.*operations$') && f.item) ? m.request.role in ['policy', 'source', 'other', 'trigger', 'restart']
+    : m.steps.filter(s, s.role == 'policy').size() > 1)
+- id: holds-stay
+  about: With `--kyverno-compat`, an edited object of a classic rule that names `operations`
+  what: it stays [held](holds.md) when its trigger is updated; Kyverno overwrites it then
+  reason: An unrelated update should not undo an edit that has stood for a long time
+  directions: [other-object]
+  policy: >-
+    rule.family == 'classic' && rule.generation.synchronize && rule.fields.exists(f, f.path.matches('^(match|exclude)/.*operations$') && f.item)
+  request: >-
+    m.?change.orValue('') == 'not updated' && m.request.role == 'trigger' && m.request.operation == 'WRITE' &&
+    m.steps.exists(s, s.role in ['downstream', 'target'] && s.operation == 'WRITE')
 - id: unseen-deletions
   about: Kyverno's configuration excludes users other than the kubelets
   what: >-
-    their changes generate objects too. With `--kyverno-compat`, deletions, and updates of classic clones without `generateExisting`,
-    are [held](controller-reference.md#what---kyverno-compat-holds), whoever has caused them
+    their changes generate objects too. With `--kyverno-compat`, deletions and new random values are [held](holds.md), whoever has caused them
   advice: Move the exclusions into your policies before the cut-over
   reason: A watch does not show the requester
   directions: [other-object]
@@ -104,7 +128,7 @@
   about: "A GeneratingPolicy with `objectSelector: {}`"
   what: >-
     `generateExisting` works, where Kyverno finds no triggers. Kyverno also forgets the generated objects when it restarts,
-    so with `--kyverno-compat` their updates and deletions are held after a restart, until the trigger is updated
+    so with `--kyverno-compat` their deletions are held after a restart, until the trigger is updated
   advice: Remove the selector
   reason: An empty selector matches everything in Kubernetes
   directions: [other-object]
