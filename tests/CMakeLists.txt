@@ -57,11 +57,20 @@ add_executable(pc_journal_test compatibility/journal_test.cc)
 target_link_libraries(pc_journal_test PRIVATE pc_background pc_warnings pc_test_warnings GTest::gtest_main)
 add_test(NAME pc_journal_test COMMAND pc_journal_test WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
 
+add_executable(pc_decision_test compatibility/decision_test.cc)
+target_link_libraries(pc_decision_test PRIVATE pc_background pc_warnings)
+add_test(NAME pc_decision_test COMMAND pc_decision_test)
+
 # From policies to webhooks and back; see chain/README.md.
 add_executable(chain_simulator chain/main.cc chain/housekeeping_check.cc chain/simulated_cluster.cc
                chain/tenants_check.cc)
 target_link_libraries(chain_simulator PRIVATE pc_server pc_warnings pc_test_warnings)
 add_test(NAME chain COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/chain/run $<TARGET_FILE:chain_simulator>)
+
+# It needs a linker that can redirect symbols, and glibc's coroutines.
+if(CMAKE_SYSTEM_NAME STREQUAL "Linux")
+  add_subdirectory(simulation)
+endif()
 
 # The naive CEL walker as the oracle of the fast evaluator.
 add_executable(pc_oracle_test oracle/oracle_test.cc oracle/naive_walker.cc)

@@ -1,0 +1,20 @@
+# The controllers on a simulated cluster; see README.md.
+
+# The product's calls of these functions reach seeded_scheduler.cc instead.
+set(simulated time uv_now uv_run uv_close uv_is_active uv_loop_init uv_loop_close uv_async_init uv_async_send
+              uv_timer_init uv_timer_start uv_timer_stop uv_timer_get_due_in)
+list(TRANSFORM simulated PREPEND "LINKER:--wrap=")
+
+set(sources api_server.cc cluster.cc history.cc invariants.cc managed_fields.cc seeded_scheduler.cc)
+list(TRANSFORM sources PREPEND ${CMAKE_CURRENT_SOURCE_DIR}/)
+pc_join(sources simulation ${PORTCULLIS_UNITY_BATCH} ${sources})
+add_library(simulation STATIC ${sources})
+target_link_libraries(simulation PUBLIC pc_background PRIVATE pc_warnings pc_test_warnings)
+target_link_options(simulation INTERFACE ${simulated})
+
+add_executable(controller_simulator main.cc)
+target_link_libraries(controller_simulator PRIVATE simulation pc_warnings)
+add_test(NAME controller_simulation COMMAND controller_simulator $<IF:$<CONFIG:Release>,200,10>)
+add_test(NAME simulated_api_server COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/contract.py $<TARGET_FILE:controller_simulator>)
+
+pc_test_directory()

@@ -1,0 +1,541 @@
+#include "api_server.h"
+
+#include <algorithm>
+#include <chrono>
+#include <set>
+#include <utility>
+
+#include "background/cluster/objects.h"
+#include "go/encoding.h"
+#include "go/time.h"
+#include "go/url.h"
+#include "json/json.h"
+#include "managed_fields.h"
+#include "patch/json_patch.h"
+#include "seeded_scheduler.h"
+
+namespace portcullis::simulation {
+namespace {
+
+using background::ApiResource;
+using background::FieldAt;
+using background::IntegerAt;
+using background::MapAt;
+using background::MapOf;
+using background::MetadataField;
+using background::WithMetadata;
+using doc::Value;
+
+constexpr std::size_t kMaxSecretBytes = std::size_t{1} << 20;
+
+[[noreturn]] void NotModelled(const Request& request, const std::string& what) {
+  Abort("the API server does not model " + what + ": " + request.method + " " + request.target);
+}
+
+std::string KeyOf(const ApiResource& resource, std::string_view ns, std::string_view name) {
+  return resource.plural + "/" + std::string(ns) + "/" + std::string(name);
+}
+
+bool HasFinalizers(const Value& object) {
+  return !doc::Items(MapAt(object, "metadata"), "finalizers").empty();
+}
+
+bool IsTooLarge(const Value& object) {
+  std::size_t bytes = 0;
+  for (const auto& [key, value] : MapAt(object, "data").as_map())
+    bytes += value.size() / 4 * 3 - static_cast<std::size_t>(value.as_string().ends_with("=") +
+                                                             value.as_string().ends_with("=="));
+  return object.StringAt("kind") == "Secret" && bytes > kMaxSecretBytes;
+}
+
+}  // namespace
+
+std::string Write::Key() const {
+  return KeyOf(*resource, MetadataField(object(), "namespace"), MetadataField(object(), "name"));
+}
+
+bool ApiServer::Selection::Has(const Value& object) const {
+  if (object.is_null() || (!ns.empty() && MetadataField(object, "namespace") != ns) ||
+      (!name.empty() && MetadataField(object, "name") != name))
+    return false;
+  if (label.empty()) return true;
+  const std::size_t equals = label.find('=');
+  const Value* value = background::LabelsOf(object).Find(label.substr(0, equals));
+  return value != nullptr &&
+         (equals == std::string::npos || value->as_string() == label.substr(equals + 1));
+}
+
+std::string ApiServer::Selection::Option(const std::string& option) const {
+  const auto found = query.find(option);
+  return found == query.end() ? "" : found->second;
+}
+
+ApiServer::ApiServer() {
+  const auto add = [this](std::string group, std::string version, std::string plural,
+                          std::string kind, bool namespaced, bool has_status = false) {
+    resources_.push_back({.group = std::move(group),
+                          .version = std::move(version),
+                          .plural = std::move(plural),
+                          .kind = std::move(kind),
+                          .namespaced = namespaced,
+                          .has_status = has_status});
+  };
+  add("", "v1", "namespaces", "Namespace", false, true);
+  add("", "v1", "configmaps", "ConfigMap", true);
+  add("", "v1", "secrets", "Secret", true);
+  add("", "v1", "serviceaccounts", "ServiceAccount", true);
+  add("apps", "v1", "deployments", "Deployment", true, true);
+  add("batch", "v1", "jobs", "Job", true, true);
+  add("coordination.k8s.io", "v1", "leases", "Lease", true);
+  add("apiextensions.k8s.io", "v1", "customresourcedefinitions", "CustomResourceDefinition", false);
+  add("kyverno.io", "v1", "clusterpolicies", "ClusterPolicy", false, true);
+  add("kyverno.io", "v1", "policies", "Policy", true, true);
+  add("policies.kyverno.io", "v1", "generatingpolicies", "GeneratingPolicy", false, true);
+  add("wgpolicyk8s.io", "v1alpha2", "policyreports", "PolicyReport", true);
+  add("wgpolicyk8s.io", "v1alpha2", "clusterpolicyreports", "ClusterPolicyReport", false);
+}
+
+Value ApiServer::Parse(std::string_view json) {
+  const base::Result<Value> parsed = json::Parse(arena_.CopyString(json), arena_);
+  if (!parsed.ok()) Abort(parsed.error().message + " in " + std::string(json));
+  return *parsed;
+}
+
+std::string_view ApiServer::Timestamp() {
+  return arena_.CopyString(go::FormatRfc3339({background::NowSeconds(), 0, 0}));
+}
+
+Value ApiServer::Find(const std::string& key) const {
+  const auto found = objects_.find(key);
+  return found == objects_.end() ? Value() : found->second;
+}
+
+const ApiResource& ApiServer::ResourceOf(const Value& object) const {
+  const auto found = std::ranges::find(resources_, object.StringAt("kind"), &ApiResource::kind);
+  if (found == resources_.end()) Abort("no such kind: " + json::ToString(object));
+  return *found;
+}
+
+std::string ApiServer::PathOf(const Value& object) const {
+  return ResourceOf(object).Path(MetadataField(object, "namespace")) + "/" +
+         std::string(MetadataField(object, "name"));
+}
+
+void ApiServer::Load(const Value& object) {
+  objects_[KeyOf(ResourceOf(object), MetadataField(object, "namespace"),
+                 MetadataField(object, "name"))] = object;
+  version_ = std::max(version_, background::CreationOf(object).version);
+  ExpireHistory();
+}
+
+ApiServer::Selection ApiServer::Select(const Request& request) const {
+  static const std::set<std::string> kOptions = {
+      "allowWatchBookmarks", "continue", "dryRun",          "fieldManager",   "fieldSelector",
+      "labelSelector",       "limit",    "resourceVersion", "timeoutSeconds", "watch"};
+  Selection out;
+  const std::size_t mark = std::min(request.target.find('?'), request.target.size());
+  if (mark != request.target.size()) {
+    for (auto& [option, value] : go::ParseQuery(request.target.substr(mark + 1))) {
+      if (!kOptions.contains(option)) NotModelled(request, "the option " + option);
+      out.query[option] = std::move(value);
+    }
+  }
+  std::vector<std::string> parts;
+  for (std::size_t at = 1, end = 0; at < mark; at = end + 1) {
+    end = std::min(request.target.find('/', at), mark);
+    parts.push_back(request.target.substr(at, end - at));
+  }
+  if (!parts.empty() && parts[0] == "api") parts.insert(parts.begin() + 1, "");
+  if (parts.size() > 5 && parts[3] == "namespaces") {
+    out.ns = parts[4];
+    parts.erase(parts.begin() + 3, parts.begin() + 5);
+  }
+  if (parts.size() < 4 || parts.size() > 6) NotModelled(request, "this path");
+  for (const ApiResource& one : resources_) {
+    if (one.plural == parts[3] && one.group == parts[1] && one.version == parts[2])
+      out.resource = &one;
+  }
+  if (out.resource == nullptr) NotModelled(request, "this resource");
+  out.is_collection = parts.size() == 4;
+  parts.resize(6);
+  out.name = parts[4];
+  out.subresource = parts[5];
+  if (!out.subresource.empty() && !(out.subresource == "status" && out.resource->has_status) &&
+      !(out.subresource == "scale" && out.resource->plural == "deployments"))
+    NotModelled(request, "this subresource");
+  if (const std::string field = out.Option("fieldSelector"); !field.empty()) {
+    if (!field.starts_with("metadata.name=")) NotModelled(request, "this field selector");
+    out.name = field.substr(field.find('=') + 1);
+  }
+  out.label = out.Option("labelSelector");
+  if (out.label.find_first_of(",!( ") != std::string::npos) NotModelled(request, "this selector");
+  if (out.query.contains("resourceVersion") != out.query.contains("watch"))
+    NotModelled(request, "a list at a version, or a watch without one");
+  out.is_metadata_only = request.accept.find("as=PartialObjectMetadata") != std::string::npos;
+  return out;
+}
+
+Value ApiServer::Discovery(bool is_core) {
+  if (discovery_.contains(is_core)) return discovery_[is_core];
+  std::map<std::pair<std::string, std::string>, std::string> groups;
+  for (const ApiResource& one : resources_) {
+    if (one.group.empty() != is_core) continue;
+    std::string& list = groups[{one.group, one.version}];
+    list += std::string(list.empty() ? "" : ",") + R"({"resource":")" + one.plural +
+            R"(","responseKind":{"kind":")" + one.kind + R"("},"scope":")" +
+            (one.namespaced ? "Namespaced" : "Cluster") +
+            R"(","verbs":["create","delete","get","list","patch","update","watch"],)" +
+            R"("subresources":[)" + (one.has_status ? R"({"subresource":"status"})" : "") + "]}";
+  }
+  std::string items;
+  for (const auto& [name, list] : groups)
+    items += std::string(items.empty() ? "" : ",") + R"({"metadata":{"name":")" + name.first +
+             R"("},"versions":[{"version":")" + name.second + R"(","resources":[)" + list + "]}]}";
+  return discovery_[is_core] = Parse(R"({"kind":"APIGroupDiscoveryList","items":[)" + items + "]}");
+}
+
+Response ApiServer::Failure(int status, std::string_view reason, std::string_view name) {
+  const Value cause = MapOf(arena_, {{"reason", reason}});
+  const Value details = MapOf(
+      arena_,
+      {{"name", name}, {"causes", status == 422 ? doc::MakeList(arena_, {&cause, 1}) : Value()}});
+  return {status, MapOf(arena_, {{"kind", "Status"},
+                                 {"message", reason},
+                                 {"reason", status == 422 ? std::string_view("Invalid") : reason},
+                                 {"code", Value::Int(status)},
+                                 {"details", details}})};
+}
+
+Value ApiServer::Shown(const Selection& selection, const Value& object) {
+  if (selection.subresource == "scale") return ScaleOf(object);
+  if (!selection.is_metadata_only) return object;
+  return MapOf(arena_,
+               {{"kind", "PartialObjectMetadata"}, {"metadata", MapAt(object, "metadata")}});
+}
+
+Value ApiServer::ScaleOf(const Value& object) {
+  doc::MapBuilder metadata;
+  for (const std::string_view field : {"name", "namespace", "uid", "resourceVersion"})
+    metadata.Set(field, FieldAt(object, {"metadata", field}));
+  return MapOf(arena_,
+               {{"apiVersion", "autoscaling/v1"},
+                {"kind", "Scale"},
+                {"metadata", metadata.Build(arena_)},
+                {"spec", MapOf(arena_, {{"replicas", FieldAt(object, {"spec", "replicas"})}})}});
+}
+
+Response ApiServer::Handle(const Request& request) {
+  if (request.target == "/api" || request.target == "/apis")
+    return {200, Discovery(request.target == "/api")};
+  if (request.target == "/apis/authorization.k8s.io/v1/selfsubjectrulesreviews")
+    return {201, Parse(R"({"status":{"resourceRules":[{"verbs":["*"],"apiGroups":[""],
+                                     "resources":["configmaps","secrets"]}]}})")};
+  if (request.target == "/apis/authentication.k8s.io/v1/selfsubjectreviews")
+    return {201, Parse(R"({"status":{"userInfo":{"username":")" + request.user + R"("}}})")};
+  const Selection selection = Select(request);
+  if (selection.query.contains("watch")) NotModelled(request, "a watch as a plain call");
+  if (selection.is_collection && request.method == "GET") return List(selection);
+  if (selection.is_collection && request.method == "POST") return Create(request, selection);
+  if (selection.is_collection) NotModelled(request, "this method for a collection");
+  if (request.method == "PUT" || request.method == "PATCH") return Update(request, selection);
+  if (request.method == "DELETE") return Delete(request, selection);
+  if (request.method != "GET") NotModelled(request, "this method");
+  const Value object = Find(KeyOf(*selection.resource, selection.ns, selection.name));
+  return object.is_null() ? Failure(404, "NotFound", selection.name)
+                          : Response{200, Shown(selection, object)};
+}
+
+Response ApiServer::List(const Selection& selection) {
+  std::vector<Value> items;
+  std::int64_t version = version_;
+  if (const std::string token = selection.Option("continue"); !token.empty()) {
+    std::tie(items, version) = pages_.at(token);
+  } else {
+    const std::string prefix = selection.resource->plural + "/";
+    for (auto at = objects_.lower_bound(prefix);
+         at != objects_.end() && at->first.starts_with(prefix); ++at) {
+      if (selection.Has(at->second)) items.push_back(Shown(selection, at->second));
+    }
+  }
+  std::string next;
+  const std::string limit = selection.Option("limit");
+  if (const std::size_t most = limit.empty() ? items.size() : std::stoul(limit);
+      most < items.size()) {
+    next = std::to_string(pages_.size());
+    pages_[next] = {{items.begin() + static_cast<std::ptrdiff_t>(most), items.end()}, version};
+    items.resize(most);
+  }
+  const Value metadata =
+      MapOf(arena_, {{"resourceVersion", std::to_string(version)}, {"continue", next}});
+  return {200, MapOf(arena_, {{"kind", selection.resource->kind + "List"},
+                              {"metadata", metadata},
+                              {"items", doc::MakeList(arena_, items)}})};
+}
+
+std::optional<ApiServer::Watch> ApiServer::WatchOf(const Request& request) const {
+  if (request.target.find("watch=1") == std::string::npos) return std::nullopt;
+  const Selection selection = Select(request);
+  return Watch{selection, std::stoll(selection.Option("resourceVersion")),
+               std::stoul(selection.Option("timeoutSeconds")) * 1000};
+}
+
+std::string ApiServer::Events(Watch& watch) {
+  std::string out;
+  const auto add = [&](std::string_view type, const Value& object) {
+    out += json::ToString(MapOf(arena_, {{"type", type}, {"object", object}})) + "\n";
+  };
+  if (watch.version < oldest_version_) {
+    add("ERROR", Failure(410, "Expired").object);
+    return out;
+  }
+  const Selection& selection = watch.selection;
+  for (auto write = std::ranges::upper_bound(log_, watch.version, {}, &Write::version);
+       write != log_.end(); ++write) {
+    if (write->resource != selection.resource) continue;
+    const bool had = selection.Has(write->before);
+    if (selection.Has(write->after)) {
+      add(had ? "MODIFIED" : "ADDED", Shown(selection, write->after));
+    } else if (had) {
+      const Value version = doc::MakeString(arena_, std::to_string(write->version));
+      add("DELETED",
+          Shown(selection, WithMetadata(write->before, "resourceVersion", version, arena_)));
+    }
+  }
+  watch.version = version_;
+  return out;
+}
+
+Value ApiServer::Normalized(const Selection& selection, Value object) {
+  object = selection.resource->Typed(object, arena_);
+  if (selection.resource->namespaced)
+    object = WithMetadata(object, "namespace", doc::MakeString(arena_, selection.ns), arena_);
+  for (const std::string_view field : {"labels", "annotations", "finalizers", "ownerReferences"}) {
+    if (const Value value = FieldAt(object, {"metadata", field});
+        !value.is_null() && value.size() == 0)
+      object = WithMetadata(object, field, {}, arena_);
+  }
+  if (selection.resource->kind == "Secret") {
+    doc::MapBuilder data(MapAt(object, "data"));
+    for (const auto& [key, text] : MapAt(object, "stringData").as_map())
+      data.Set(key, doc::MakeString(arena_, go::Base64Encode(text.as_string())));
+    object = doc::WithEntry(arena_, doc::WithoutEntry(arena_, object, "stringData"), "data",
+                            data.Build(arena_));
+    if (object.Find("type") == nullptr)
+      object = doc::WithEntry(arena_, object, "type", Value::String("Opaque"));
+  }
+  return MapAt(object, "data").size() == 0 ? doc::WithoutEntry(arena_, object, "data") : object;
+}
+
+bool ApiServer::Admits(const Request& request, const Selection& selection, const Value& before,
+                       const Value& after, const Value& options) {
+  if (!admit) return true;
+  const ApiResource& resource = *selection.resource;
+  const bool is_scale = selection.subresource == "scale";
+  match::AdmissionRequest review;
+  review.uid = arena_.CopyString("request-" + std::to_string(++serial_));
+  review.kind = {resource.group, resource.version, resource.kind};
+  if (is_scale) review.kind = {"autoscaling", "v1", "Scale"};
+  review.request_kind = review.kind;
+  review.request_resource = review.resource = {resource.group, resource.version, resource.plural};
+  review.request_sub_resource = review.sub_resource = selection.subresource;
+  review.name = MetadataField(after.is_null() ? before : after, "name");
+  review.ns = selection.ns;
+  review.operation = before.is_null()  ? match::Operation::kCreate
+                     : after.is_null() ? match::Operation::kDelete
+                                       : match::Operation::kUpdate;
+  review.user_info = MapOf(arena_, {{"username", request.user}});
+  review.object = is_scale ? ScaleOf(after) : after;
+  review.old_object = is_scale ? ScaleOf(before) : before;
+  review.dry_run = selection.query.contains("dryRun");
+  review.options = options.is_null()
+                       ? MapOf(arena_, {{"fieldManager", selection.Option("fieldManager")}})
+                       : options;
+  return admit(review);
+}
+
+Response ApiServer::Store(const Request& request, const Selection& selection, const Value& before,
+                          Value after) {
+  if (selection.query.contains("dryRun")) return {200, after.is_null() ? before : after};
+  const auto now = std::chrono::duration_cast<std::chrono::milliseconds>(
+      std::chrono::system_clock::now().time_since_epoch());
+  ++version_;
+  if (!after.is_null()) {
+    const std::string manager = selection.Option("fieldManager");
+    after = WithMetadata(after, "managedFields",
+                         ManagedFieldsAfter(before, after, manager.empty() ? request.user : manager,
+                                            selection.subresource, Timestamp(), arena_),
+                         arena_);
+    after = WithMetadata(after, "resourceVersion",
+                         doc::MakeString(arena_, std::to_string(version_)), arena_);
+  }
+  const Write write{version_,
+                    static_cast<std::uint64_t>(now.count()),
+                    request,
+                    selection.resource,
+                    selection.subresource,
+                    before,
+                    after};
+  objects_.erase(write.Key());
+  if (!after.is_null()) objects_[write.Key()] = after;
+  log_.push_back(write);
+  if (on_write) on_write(write);
+  return {before.is_null() ? 201 : 200, Shown(selection, write.object())};
+}
+
+Response ApiServer::Create(const Request& request, const Selection& selection) {
+  const ApiResource& resource = *selection.resource;
+  Value object = Normalized(selection, Parse(request.body));
+  const std::string_view name = MetadataField(object, "name");
+  if (name.empty()) NotModelled(request, "generateName");
+  for (const std::string_view field : {"managedFields", "resourceVersion"}) {
+    if (!FieldAt(object, {"metadata", field}).is_null())
+      NotModelled(request, "a new object with " + std::string(field));
+  }
+  if (resource.has_status) object = doc::WithoutEntry(arena_, object, "status");
+  object = WithMetadata(object, "uid", doc::MakeString(arena_, "uid-" + std::to_string(++serial_)),
+                        arena_);
+  object = WithMetadata(object, "creationTimestamp", Value::String(Timestamp()), arena_);
+  if (resource.has_status) object = WithMetadata(object, "generation", Value::Int(1), arena_);
+  if (IsTooLarge(object)) return Failure(422, "FieldValueTooLong", name);
+  if (!Admits(request, selection, {}, object, {})) return Failure(403, "Forbidden", name);
+  if (objects_.contains(KeyOf(resource, selection.ns, name)))
+    return Failure(409, "AlreadyExists", name);
+  return Store(request, selection, {}, object);
+}
+
+Value ApiServer::Updated(const Selection& selection, const Value& before, const Value& given) {
+  const auto with = [this](const Value& object, std::string_view field, const Value& value) {
+    return value.is_null() ? doc::WithoutEntry(arena_, object, field)
+                           : doc::WithEntry(arena_, object, field, value);
+  };
+  Value out = before;
+  if (selection.subresource == "scale") {
+    out = with(out, "spec",
+               with(MapAt(before, "spec"), "replicas", FieldAt(given, {"spec", "replicas"})));
+  } else if (selection.subresource == "status") {
+    out = with(out, "status", FieldAt(given, {"status"}));
+    // For a built-in kind, the API server resets only the spec and some of the metadata.
+    if (selection.resource->plural == "deployments")
+      out = WithMetadata(out, "annotations", FieldAt(given, {"metadata", "annotations"}), arena_);
+  } else {
+    out =
+        selection.resource->has_status ? with(given, "status", FieldAt(before, {"status"})) : given;
+    for (const std::string_view field : {"uid", "resourceVersion", "creationTimestamp",
+                                         "generation", "deletionTimestamp", "managedFields"})
+      out = WithMetadata(out, field, FieldAt(before, {"metadata", field}), arena_);
+  }
+  if (selection.resource->has_status &&
+      !doc::DataEqual(FieldAt(out, {"spec"}), FieldAt(before, {"spec"})))
+    out = WithMetadata(out, "generation",
+                       Value::Int(IntegerAt(before, {"metadata", "generation"}) + 1), arena_);
+  return Normalized(selection, out);
+}
+
+Response ApiServer::Update(const Request& request, const Selection& selection) {
+  const bool is_patch = request.method == "PATCH";
+  if (is_patch && request.content_type != "application/merge-patch+json")
+    NotModelled(request, request.content_type);
+  const std::string key = KeyOf(*selection.resource, selection.ns, selection.name);
+  const Value body = Parse(request.body);
+  // If the object changes during admission, the API server starts again.
+  for (;;) {
+    const Value before = Find(key);
+    if (before.is_null()) return Failure(404, "NotFound", selection.name);
+    for (const std::string_view field : {"uid", "resourceVersion"}) {
+      const std::string_view expected = MetadataField(body, field);
+      if (!expected.empty() && expected != MetadataField(before, field))
+        return Failure(409, "Conflict", selection.name);
+    }
+    const Value old = selection.subresource == "scale" ? ScaleOf(before) : before;
+    const Value after =
+        Updated(selection, before, is_patch ? patch::ApplyMergePatch(arena_, old, body) : body);
+    if (IsTooLarge(after)) return Failure(422, "FieldValueTooLong", selection.name);
+    if (!Admits(request, selection, before, after, {}))
+      return Failure(403, "Forbidden", selection.name);
+    if (Find(key).bits() != before.bits()) continue;
+    if (doc::DataEqual(after, before)) return {200, Shown(selection, before)};
+    const bool is_finalized = background::IsTerminating(after) && !HasFinalizers(after);
+    return Store(request, selection, before, is_finalized ? Value() : after);
+  }
+}
+
+Response ApiServer::Delete(const Request& request, const Selection& selection) {
+  const Value options = request.body.empty() ? Value::EmptyMap() : Parse(request.body);
+  const std::string_view propagation = options.StringAt(
+      "propagationPolicy", selection.resource->plural == "jobs" ? "Orphan" : "Background");
+  if (propagation == "Foreground" || selection.resource->plural == "namespaces")
+    NotModelled(request, "this deletion");
+  const std::string key = KeyOf(*selection.resource, selection.ns, selection.name);
+  for (;;) {
+    const Value before = Find(key);
+    if (before.is_null()) return Failure(404, "NotFound", selection.name);
+    for (const auto& [field, expected] : MapAt(options, "preconditions").as_map()) {
+      if (expected.as_string() != MetadataField(before, field.as_string()))
+        return Failure(409, "Conflict", selection.name);
+    }
+    if (!Admits(request, selection, before, {}, options))
+      return Failure(403, "Forbidden", selection.name);
+    if (Find(key).bits() != before.bits()) continue;
+    if (background::IsTerminating(before)) return {200, before};
+    doc::ListBuilder finalizers;
+    for (const Value& one : doc::Items(MapAt(before, "metadata"), "finalizers"))
+      finalizers.Add(one);
+    if (propagation == "Orphan") finalizers.Add(Value::String("orphan"));
+    if (finalizers.size() == 0) return Store(request, selection, before, {});
+    const Value held = WithMetadata(before, "finalizers", finalizers.Build(arena_), arena_);
+    return Store(request, selection, before,
+                 WithMetadata(held, "deletionTimestamp", Value::String(Timestamp()), arena_));
+  }
+}
+
+void ControllerManager::Patch(const Value& object, const std::string& subresource,
+                              const Value& metadata) {
+  const Value guarded =
+      doc::WithEntry(server_.arena(), metadata, "uid", FieldAt(object, {"metadata", "uid"}));
+  server_.Handle({"PATCH", server_.PathOf(object) + subresource,
+                  json::ToString(MapOf(server_.arena(), {{"metadata", guarded}})),
+                  "kube-controller-manager"});
+}
+
+void ControllerManager::OrphanDependentsOf(const Value& owner) {
+  for (const auto& [key, object] : std::map(server_.objects())) {
+    const auto owners = doc::Items(MapAt(object, "metadata"), "ownerReferences");
+    if (!owners.empty() && owners.front().StringAt("uid") == MetadataField(owner, "uid"))
+      Patch(object, "", server_.Parse(R"({"ownerReferences":null})"));
+  }
+  doc::ListBuilder others;
+  for (const Value& one : doc::Items(MapAt(owner, "metadata"), "finalizers")) {
+    if (one.as_string() != "orphan") others.Add(one);
+  }
+  Patch(owner, "", MapOf(server_.arena(), {{"finalizers", others.Build(server_.arena())}}));
+}
+
+void ControllerManager::Reconcile() {
+  constexpr std::string_view kRevision = "deployment.kubernetes.io/revision";
+  const std::map<std::string, Value> objects = server_.objects();
+  std::set<std::string_view> uids;
+  for (const auto& [key, object] : objects) uids.insert(MetadataField(object, "uid"));
+  for (const auto& [key, object] : objects) {
+    const Value metadata = MapAt(object, "metadata");
+    const auto owners = doc::Items(metadata, "ownerReferences");
+    if (owners.size() > 1) Abort("the garbage collector does not model several owners");
+    const auto is_orphan = [](const Value& one) { return one.as_string() == "orphan"; };
+    if (!owners.empty() && !uids.contains(owners.front().StringAt("uid"))) {
+      server_.Handle({"DELETE", server_.PathOf(object), {}, "kube-controller-manager"});
+    } else if (std::ranges::any_of(doc::Items(metadata, "finalizers"), is_orphan)) {
+      OrphanDependentsOf(object);
+    } else if (object.StringAt("kind") == "Deployment") {
+      const Value pods = FieldAt(object, {"spec", "template"});
+      if (doc::DataEqual(std::exchange(templates_[std::string(metadata.StringAt("uid"))], pods),
+                         pods))
+        continue;
+      const int last =
+          std::stoi(std::string(MapAt(metadata, "annotations").StringAt(kRevision, "0")));
+      base::Arena& arena = server_.arena();
+      Patch(object, "/status",
+            MapOf(arena, {{"annotations", MapOf(arena, {{kRevision, std::to_string(last + 1)}})}}));
+    }
+  }
+}
+
+}  // namespace portcullis::simulation

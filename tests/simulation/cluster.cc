@@ -1,0 +1,414 @@
+#include "cluster.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "background/cluster/objects.h"
+#include "background/excluded_users.h"
+#include "background/triggers/journal.h"
+#include "go/encoding.h"
+#include "input/document_stream.h"
+#include "json/json.h"
+#include "kube/lease.h"
+
+namespace portcullis::simulation {
+namespace {
+
+using background::MetadataField;
+using doc::Value;
+
+constexpr const char* kSwitchesKey = "leases/portcullis/portcullis";
+constexpr const char* kLeaderKey = "leases/portcullis/portcullis-controllers";
+constexpr std::uint64_t kWebhookTimeout = 10'000;
+
+bool IsPolicy(const Value& object) {
+  const std::string_view kind = object.StringAt("kind");
+  return kind == "ClusterPolicy" || kind == "Policy" || kind == "GeneratingPolicy";
+}
+
+controllers::Selection EnabledControllers() {
+  return {.reports = true, .generate = true, .mutate_existing = true};
+}
+
+}  // namespace
+
+// One version of the cluster's policies.
+struct Cluster::Policies {
+  Policies(std::vector<input::InputFile> files, world::Options options)
+      : stream(std::move(files), {input::kKeepAll}), builder(std::move(options)) {}
+
+  input::DocumentStream stream;
+  world::Builder builder;
+  background::ViewPtr view;
+  std::vector<webhooks::PolicyNeed> webhooks;
+};
+
+struct Cluster::Call {
+  Request request;
+  net::HttpCallbacks callbacks;
+  net::HttpResponse response;
+  std::optional<ApiServer::Watch> watch;
+  SeededScheduler::EventId timeout;
+  bool has_ended = false;  // for the caller
+  bool has_events_due = false;
+
+  void End() {
+    if (!std::exchange(has_ended, true)) std::exchange(callbacks, {}).on_end(response);
+  }
+};
+
+class Cluster::Transport final : public net::HttpTransport {
+ public:
+  Transport(Cluster& cluster, int replica) : cluster_(cluster), replica_(replica) {}
+  ~Transport() override {
+    while (!calls_.empty()) Cancel(calls_.begin()->first);
+  }
+
+  CallId Start(net::HttpRequest http, net::HttpCallbacks callbacks) override {
+    std::erase_if(calls_, [](const auto& item) { return item.second->has_ended; });
+    const auto call = calls_[++last_id_] = std::make_shared<Call>();
+    call->request = {.method = http.method,
+                     .target = http.url.substr(http.url.find("/api")),
+                     .body = std::move(http.body),
+                     .user = std::string(kControllersUser),
+                     .replica = replica_,
+                     .sent_at = cluster_.now()};
+    for (const std::string& header : http.headers) {
+      const std::string value = header.substr(header.find(": ") + 2);
+      if (header.starts_with("Accept:")) call->request.accept = value;
+      if (header.starts_with("Content-Type:")) call->request.content_type = value;
+    }
+    call->callbacks = std::move(callbacks);
+    SeededScheduler& scheduler = cluster_.scheduler_;
+    call->timeout = scheduler.After(http.idle_timeout, [call] {
+      call->response.error = "timed out";
+      call->End();
+    });
+    if (!cluster_.replicas_[static_cast<std::size_t>(replica_)].is_cut_off)
+      scheduler.After(1 + scheduler.dice().Below(4),
+                      [&cluster = cluster_, call] { cluster.Receive(call); });
+    return last_id_;
+  }
+
+  // The API server may still carry the request out.
+  void Cancel(CallId id) override {
+    const auto call = calls_.extract(id);
+    if (call.empty()) return;
+    call.mapped()->has_ended = true;
+    cluster_.scheduler_.Cancel(call.mapped()->timeout);
+  }
+
+ private:
+  Cluster& cluster_;
+  const int replica_;
+  CallId last_id_ = 0;
+  std::map<CallId, std::shared_ptr<Call>> calls_;
+};
+
+Cluster::Cluster(std::uint64_t seed, const Settings& settings, telemetry::Log& log)
+    : settings_(settings), log_(log), scheduler_(seed, settings.start) {
+  if (settings.excludes_user) filter_.Add(server_.Parse(R"({"excludeUsernames":"backup-robot"})"));
+  for (const std::string name : {"clusterpolicies.kyverno.io", "policies.kyverno.io",
+                                 "generatingpolicies.policies.kyverno.io"})
+    server_.Load(server_.Parse(R"({"kind":"CustomResourceDefinition","metadata":{"name":")" + name +
+                               R"(","resourceVersion":"1"}})"));
+  server_.Load(server_.Parse(R"({"apiVersion":"coordination.k8s.io/v1","kind":"Lease",
+      "metadata":{"name":"portcullis","namespace":"portcullis","resourceVersion":"1"}})"));
+  server_.admit = std::bind_front(&Cluster::Admit, this);
+  server_.on_write = std::bind_front(&Cluster::OnWrite, this);
+}
+
+Cluster::~Cluster() {
+  for (int replica = 0; replica < kReplicas; ++replica) Stop(replica, /*is_graceful=*/false);
+  RunFor(1000);  // for the requests that are under way
+}
+
+Response Cluster::Send(const Request& request) {
+  Response out;
+  scheduler_.Complete([&] { out = server_.Handle(request); });
+  return out;
+}
+
+Response Cluster::Create(const std::string& json, const std::string& user) {
+  const std::string path = server_.PathOf(server_.Parse(json));
+  return Send({"POST", path.substr(0, path.rfind('/')), json, user});
+}
+
+Response Cluster::Patch(const std::string& key, const std::string& json, const std::string& suffix,
+                        const std::string& user) {
+  const Value object = server_.Find(key);
+  return object.is_null() ? Response{404}
+                          : Send({"PATCH", server_.PathOf(object) + suffix, json, user});
+}
+
+Response Cluster::Delete(const std::string& key, const std::string& options,
+                         const std::string& user) {
+  const Value object = server_.Find(key);
+  return object.is_null() ? Response{404} : Send({"DELETE", server_.PathOf(object), options, user});
+}
+
+void Cluster::Pause(bool is_paused) {
+  Patch(kSwitchesKey, R"({"metadata":{"annotations":{")" + std::string(kube::kControllersSwitch) +
+                          (is_paused ? R"(":"off"}}})" : R"(":"on"}}})"));
+}
+
+void Cluster::StartReplicas() {
+  for (int number = 0; number < kReplicas; ++number) {
+    Replica& replica = replicas_[static_cast<std::size_t>(number)];
+    if (replica.runtime != nullptr) continue;
+    replica.is_cut_off = false;
+    LoadPolicies(replica);
+    background::RuntimeOptions options{
+        .enabled = EnabledControllers(), .tuning = {}, .ns = "portcullis", .name = "portcullis"};
+    options.tuning.resync = std::chrono::milliseconds(kResyncPeriod);
+    options.tuning.deletion_grace = std::chrono::milliseconds(kGracePeriod);
+    constexpr std::size_t kLookupBytes = std::size_t{16} << 20;
+    const auto catch_up = [this, &replica] {
+      LoadPolicies(replica);
+      return [] { return true; };
+    };
+    scheduler_.Complete([&] {
+      replica.runtime = std::make_unique<background::Runtime>(
+          options,
+          std::make_unique<background::ClusterClient>(
+              scheduler_, std::make_unique<Transport>(*this, number), log_, kLookupBytes),
+          log_, catch_up, [&replica] { return replica.view; }, [] {});
+    });
+  }
+}
+
+void Cluster::Stop(int number, bool is_graceful) {
+  constexpr std::uint64_t kTerminationGrace = 10'000;
+  Replica& replica = replicas_[static_cast<std::size_t>(number)];
+  if (replica.runtime == nullptr) return;
+  NoteDisruption();
+  scheduler_.Complete([&] {
+    // From now on it gets no admission requests.
+    std::unique_ptr<background::Runtime> runtime = std::move(replica.runtime);
+    if (is_graceful) {
+      runtime->Release();
+      scheduler_.Block([&] { return runtime->released(); }, kTerminationGrace);
+    }
+    ++replica.life;
+    replica.is_cut_off = true;
+  });
+  NoteDisruption();
+}
+
+void Cluster::StopReplicas() {
+  const int last = leader_;
+  Stop(1 - last, /*is_graceful=*/true);
+  Stop(last, /*is_graceful=*/true);
+}
+
+void Cluster::CutOff(int replica) {
+  replicas_[static_cast<std::size_t>(replica)].is_cut_off = true;
+  NoteDisruption();
+}
+
+void Cluster::Disturb(const Faults& faults) { faults_ = faults; }
+
+void Cluster::Heal() {
+  faults_ = {};
+  for (Replica& replica : replicas_) {
+    if (replica.runtime != nullptr && std::exchange(replica.is_cut_off, false)) NoteDisruption();
+  }
+  for (const std::shared_ptr<Call>& watch : watches_) SendEvents(watch);
+}
+
+void Cluster::ExpireHistory() {
+  server_.ExpireHistory();
+  NoteDisruption();
+  for (const std::shared_ptr<Call>& watch : watches_) SendEvents(watch);
+}
+
+std::vector<background::Backlog::Item> Cluster::Listed() const {
+  const Value packed = background::FieldAt(server_.Find("secrets/portcullis/portcullis-journal-0"),
+                                           {"data", background::kBacklogKey});
+  if (packed.is_null()) return {};
+  const std::string text =
+      *go::GzipDecompress(*go::Base64Decode(packed.as_string()), background::kJournalShardBytes);
+  return background::Backlog::Parse(text)->items();
+}
+
+const Cluster::Policies& Cluster::CurrentPolicies() {
+  if (!std::exchange(are_policies_stale_, false)) return *policies_.back();
+  std::vector<input::InputFile> files;
+  for (const auto& [key, object] : server_.objects()) {
+    if (!IsPolicy(object)) continue;
+    const std::string ns(MetadataField(object, "namespace"));
+    // The server names a stored policy like this.
+    files.push_back(input::TextInput(std::string(object.StringAt("kind")) + " " + ns +
+                                         (ns.empty() ? "" : "/") +
+                                         std::string(MetadataField(object, "name")),
+                                     server_.arena().CopyString(json::ToString(object))));
+  }
+  world::Options options;
+  options.mode = policy::LoadMode::kApiServer;
+  Policies& out = *policies_.emplace_back(std::make_unique<Policies>(std::move(files), options));
+  for (input::Document document; out.stream.Next(&document);)
+    out.builder.Add(document, world::Given::kPolicy);
+  const std::shared_ptr<const engine::Snapshot> snapshot = out.builder.Build();
+  for (const world::PolicySource& source : out.builder.policies().all()) {
+    if (!source.report.errors.empty()) Abort(source.report.errors.front().message);
+  }
+  auto view = std::make_shared<background::PolicyView>();
+  view->catalog = std::make_shared<background::Catalog>(
+      out.builder, snapshot, settings_.kyverno_compat && background::ExcludesUsers(filter_, {}),
+      settings_.kyverno_compat);
+  view->filter = &filter_;
+  view->excluded_namespaces = {"portcullis"};
+  view->own_namespace = "portcullis";
+  view->kyverno_compat = settings_.kyverno_compat;
+  out.webhooks = view->catalog->RecordingNeeds(EnabledControllers(), out.builder);
+  out.view = std::move(view);
+  return out;
+}
+
+void Cluster::LoadPolicies(Replica& replica) {
+  const background::ViewPtr view = CurrentPolicies().view;
+  if (std::exchange(replica.view, view) != view && replica.runtime != nullptr)
+    replica.runtime->OnLoaded();
+}
+
+void Cluster::OnWrite(const Write& write) {
+  Dice& dice = scheduler_.dice();
+  std::erase_if(watches_, [](const std::shared_ptr<Call>& call) { return call->has_ended; });
+  for (const std::shared_ptr<Call>& call : watches_) {
+    const ApiServer::Selection& selection = call->watch->selection;
+    if (selection.resource == write.resource &&
+        (selection.Has(write.before) || selection.Has(write.after)))
+      SendEvents(call);
+  }
+  if (write.Key() == kLeaderKey &&
+      !background::MapAt(write.after, "spec").StringAt("holderIdentity").empty())
+    leader_ = write.request.replica;
+  if (MetadataField(write.object(), "namespace") == "portcullis") return;
+  if (IsPolicy(write.object()) && write.subresource.empty()) {
+    are_policies_stale_ = true;
+    for (Replica& replica : replicas_)
+      scheduler_.After(20 + dice.Below(100 + faults_.lag),
+                       [this, &replica] { LoadPolicies(replica); });
+  }
+  if (std::exchange(is_manager_due_, true)) return;
+  scheduler_.After(10 + dice.Below(200), [this] {
+    is_manager_due_ = false;
+    scheduler_.Start([this] { manager_.Reconcile(); });
+  });
+}
+
+bool Cluster::Admit(const match::AdmissionRequest& request) {
+  if (request.ns == "portcullis" || IsPolicy(request.object) || IsPolicy(request.old_object))
+    return true;
+  const Policies& policies = CurrentPolicies();
+  for (const bool fails_closed : {true, false}) {
+    if (!Record(request, policies, fails_closed) && fails_closed) return false;
+  }
+  return request.user_info.StringAt("username") != kRejectedUser;
+}
+
+bool Cluster::Record(const match::AdmissionRequest& request, const Policies& policies,
+                     bool fails_closed) {
+  std::vector<const policy::PolicyInfo*> asked;
+  for (const webhooks::PolicyNeed& need : policies.webhooks) {
+    const auto has_request = [&](const match::Rule& rule) {
+      return rule.MatchesResource(request, request.resource);
+    };
+    if ((need.can_deny && !need.policy->fails_open) == fails_closed &&
+        (need.policy->ns.empty() || need.policy->ns == request.ns) &&
+        std::ranges::any_of(need.rules, has_request))
+      asked.push_back(need.policy);
+  }
+  if (asked.empty()) return true;
+  std::size_t number = scheduler_.dice().Below(kReplicas);
+  if (replicas_[number].runtime == nullptr) number = 1 - number;
+  Replica& replica = replicas_[number];
+  if (replica.runtime == nullptr) return false;
+  LoadPolicies(replica);  // a replica catches up when it meets a newer webhook
+
+  // As server::Attempt does.
+  static constexpr policy::Reconciling kMatchOnly{.match_only = true};
+  engine::Options options;
+  options.purpose = policy::Purpose::kBackground;
+  options.reconciling = &kMatchOnly;
+  options.rows = true;
+  options.defaulting = false;
+  options.only = [&](const policy::PolicyInfo& one) {
+    return std::ranges::count(asked, &one) != 0;
+  };
+  base::Arena arena;
+  const background::Catalog& catalog = *policies.view->catalog;
+  const engine::Answer answer = engine::Evaluate(catalog.snapshot(), request, options, arena);
+  const auto receipt = replica.runtime->Record(
+      catalog, request, answer.rows,
+      fails_closed ? background::Unrecorded::kRejected : background::Unrecorded::kAdmitted);
+  if (receipt == nullptr) return true;
+  const auto has_answer = [&, life = replica.life] {
+    return receipt->load() != background::Recording::kPending || replica.life != life;
+  };
+  scheduler_.Block(has_answer, kWebhookTimeout);
+  return receipt->load() == background::Recording::kStored;
+}
+
+void Cluster::Receive(const std::shared_ptr<Call>& call) {
+  Dice& dice = scheduler_.dice();
+  if (faults_.errors != 0 && dice.Chance(faults_.errors)) {
+    constexpr std::array kStatuses = {403, 429, 500, 503};
+    NoteDisruption();
+    return Answer(call, {kStatuses[dice.Below(kStatuses.size())],
+                         server_.Parse(R"({"kind":"Status","message":"injected"})")});
+  }
+  call->watch = server_.WatchOf(call->request);
+  if (call->watch) {
+    watches_.push_back(call);
+    SendEvents(call);
+    // The API server ends a watch on time, whatever it has not sent yet.
+    scheduler_.After(call->watch->milliseconds, [this, call] {
+      if (replicas_[static_cast<std::size_t>(call->request.replica)].is_cut_off) return;
+      scheduler_.Cancel(call->timeout);
+      call->response.status = 200;
+      call->End();
+    });
+  } else if (call->request.method == "GET") {
+    Answer(call, server_.Handle(call->request));
+  } else {
+    scheduler_.Start([this, call] { Answer(call, server_.Handle(call->request)); });
+  }
+}
+
+void Cluster::Answer(const std::shared_ptr<Call>& call, const Response& response) {
+  Dice& dice = scheduler_.dice();
+  const bool is_lost = faults_.lost_answers != 0 && dice.Chance(faults_.lost_answers);
+  if (is_lost) NoteDisruption();
+  scheduler_.After(1 + dice.Below(4 + faults_.lag / 20), [this, call, response, is_lost] {
+    const auto replica = static_cast<std::size_t>(call->request.replica);
+    if (call->has_ended) return;
+    if (replicas_[replica].is_cut_off) return NoteDisruption();
+    scheduler_.Cancel(call->timeout);
+    if (is_lost) {
+      call->response.error = "connection reset";
+      call->response.is_cut_off = true;
+      return call->End();
+    }
+    call->response.status = response.status;
+    call->response.body = json::ToString(response.object);
+    if (response.ok() && call->request.target.ends_with("/leases/portcullis"))
+      observations_.pauses[replica][now()] = kube::PausesControllers(response.object);
+    call->End();
+  });
+}
+
+void Cluster::SendEvents(const std::shared_ptr<Call>& call) {
+  if (std::exchange(call->has_events_due, true)) return;
+  scheduler_.After(1 + scheduler_.dice().Below(8 + faults_.lag), [this, call] {
+    call->has_events_due = false;
+    if (call->has_ended || replicas_[static_cast<std::size_t>(call->request.replica)].is_cut_off)
+      return;
+    call->response.status = 200;
+    call->response.body += server_.Events(*call->watch);
+    // The callback may cancel the call.
+    if (const auto on_data = call->callbacks.on_data) on_data(call->response);
+  });
+}
+
+}  // namespace portcullis::simulation

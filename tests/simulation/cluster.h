@@ -1,0 +1,129 @@
+#ifndef PORTCULLIS_TESTS_SIMULATION_CLUSTER_H_
+#define PORTCULLIS_TESTS_SIMULATION_CLUSTER_H_
+
+// Two replicas with the real controllers, reflectors, election and journal, connected to the API
+// server in memory. Only the loading of policies and the webhook's HTTP side are stand-ins.
+
+#include <array>
+#include <cstdint>
+#include <list>
+#include <map>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "api_server.h"
+#include "background/runtime.h"
+#include "background/triggers/backlog.h"
+#include "seeded_scheduler.h"
+#include "webhooks/request_filter.h"
+
+namespace portcullis::simulation {
+
+inline constexpr std::uint64_t kGracePeriod = 10'000;
+inline constexpr std::uint64_t kResyncPeriod = 20'000;
+// Some other webhook rejects the requests of this user, after ours has recorded them.
+inline constexpr const char* kRejectedUser = "mallory";
+
+struct Settings {
+  bool kyverno_compat = false;
+  bool excludes_user = false;  // one who sends no request
+  std::int64_t start = 1'800'000'000;
+};
+
+// What goes wrong with the replicas' calls.
+struct Faults {
+  unsigned errors = 0;        // percent of the calls, which the API server refuses
+  unsigned lost_answers = 0;  // percent of the calls, which it carries out
+  std::uint64_t lag = 0;      // milliseconds by which watches and policies can be late
+};
+
+// What the write log does not show. All times are in milliseconds.
+struct Observations {
+  // Calls that failed, and replicas that crashed, stopped or were cut off.
+  std::vector<std::uint64_t> disruptions;
+  // For each replica, when it was told that the controllers are paused, or no longer are.
+  std::array<std::map<std::uint64_t, bool>, 2> pauses;
+};
+
+class Cluster {
+ public:
+  static constexpr int kReplicas = 2;
+
+  // `log` is borrowed, and gets the replicas' logs. No replica runs yet.
+  Cluster(std::uint64_t seed, const Settings& settings, telemetry::Log& log);
+  ~Cluster();
+  Cluster(const Cluster&) = delete;
+  Cluster& operator=(const Cluster&) = delete;
+
+  // Each of these runs the simulation until it is done.
+  void RunFor(std::uint64_t milliseconds) { scheduler_.RunFor(milliseconds); }
+  Response Send(const Request& request);
+  Response Create(const std::string& json, const std::string& user = "ann");
+  // `key` is as Write::Key. An object that does not exist gives the status 404.
+  Response Patch(const std::string& key, const std::string& json, const std::string& suffix = {},
+                 const std::string& user = "ann");
+  Response Delete(const std::string& key, const std::string& options = {},
+                  const std::string& user = "ann");
+  void Pause(bool is_paused);
+  // Starts those that do not run.
+  void StartReplicas();
+  // As SIGTERM does, or without `is_graceful` as SIGKILL.
+  void Stop(int replica, bool is_graceful);
+  void StopReplicas();
+
+  // Calls of the replica get no answer until Heal.
+  void CutOff(int replica);
+  void Disturb(const Faults& faults);
+  void Heal();
+  void ExpireHistory();
+
+  // The replica that has last written the controllers' Lease.
+  int leader() const { return leader_; }
+  // What `portcullis triggers list` shows.
+  std::vector<background::Backlog::Item> Listed() const;
+  ApiServer& server() { return server_; }
+  const Observations& observations() const { return observations_; }
+  std::uint64_t now() const { return scheduler_.now(); }
+
+ private:
+  struct Policies;
+  struct Call;
+  class Transport;
+  struct Replica {
+    std::unique_ptr<background::Runtime> runtime;
+    background::ViewPtr view;
+    unsigned life = 0;  // counts its starts and stops
+    bool is_cut_off = false;
+  };
+
+  void OnWrite(const Write& write);
+  const Policies& CurrentPolicies();
+  void LoadPolicies(Replica& replica);
+  bool Admit(const match::AdmissionRequest& request);
+  // Whether the webhook has answered that the request may pass.
+  bool Record(const match::AdmissionRequest& request, const Policies& policies, bool fails_closed);
+  void Receive(const std::shared_ptr<Call>& call);
+  void Answer(const std::shared_ptr<Call>& call, const Response& response);
+  void SendEvents(const std::shared_ptr<Call>& call);
+  void NoteDisruption() { observations_.disruptions.push_back(now()); }
+
+  const Settings settings_;
+  telemetry::Log& log_;
+  SeededScheduler scheduler_;
+  ApiServer server_;
+  ControllerManager manager_{server_};
+  webhooks::RequestFilter filter_;
+  std::vector<std::unique_ptr<Policies>> policies_;  // each version that was loaded
+  bool are_policies_stale_ = true;
+  bool is_manager_due_ = false;
+  std::array<Replica, kReplicas> replicas_;
+  std::list<std::shared_ptr<Call>> watches_;
+  int leader_ = 0;
+  Faults faults_;
+  Observations observations_;
+};
+
+}  // namespace portcullis::simulation
+
+#endif  // PORTCULLIS_TESTS_SIMULATION_CLUSTER_H_

@@ -1,0 +1,102 @@
+// Runs seeds of the simulation, or serves its API server to contract.py. See README.md.
+
+#include <fcntl.h>
+
+#include <cstdio>
+#include <cstdlib>
+#include <iostream>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "background/cluster/objects.h"
+#include "invariants.h"
+#include "json/json.h"
+
+namespace portcullis::simulation {
+namespace {
+
+constexpr const char* kUsage =
+    "usage: controller_simulator [--verbose] [--no-shrink] COUNT [FIRST_SEED]\n"
+    "       controller_simulator --serve\n";
+
+// Answers one request on each line of the input: {"method", "target", "body", "accept"}.
+int Serve() {
+  ApiServer server;
+  ControllerManager manager(server);
+  for (std::string line; std::getline(std::cin, line);) {
+    const doc::Value given = server.Parse(line);
+    const Request request{.method = std::string(given.StringAt("method")),
+                          .target = std::string(given.StringAt("target")),
+                          .body = std::string(given.StringAt("body")),
+                          .accept = std::string(given.StringAt("accept"))};
+    std::optional<ApiServer::Watch> watch = server.WatchOf(request);
+    const Response response = watch ? Response() : server.Handle(request);
+    const std::string body = watch ? server.Events(*watch) : json::ToString(response.object);
+    std::cout << json::ToString(background::MapOf(
+                     server.arena(),
+                     {{"status", doc::Value::Int(response.status)}, {"body", body}}))
+              << std::endl;
+    manager.Reconcile();
+  }
+  return 0;
+}
+
+void PrintHistory(const History& history, const Verdict& verdict) {
+  std::printf("  setup:%s\n", history.setup.Describe().c_str());
+  for (const Step& step : history.steps) std::printf("  %s\n", step.Describe().c_str());
+  std::printf("  result: %s\n  writes, by milliseconds since the start:\n%s",
+              verdict.problem.c_str(), verdict.writes.c_str());
+}
+
+int Main(std::vector<std::string> words) {
+  if (words == std::vector<std::string>{"--serve"}) return Serve();
+  const bool is_verbose = std::erase(words, "--verbose") != 0;
+  bool shrinks = std::erase(words, "--no-shrink") == 0;
+  std::vector<std::uint64_t> numbers;
+  for (const std::string& word : words) {
+    if (word.find_first_not_of("0123456789") == std::string::npos)
+      numbers.push_back(std::strtoull(word.c_str(), nullptr, 10));
+  }
+  if (numbers.empty() || numbers.size() > 2 || numbers.size() != words.size() || numbers[0] == 0) {
+    std::fputs(kUsage, stderr);
+    return 2;
+  }
+  telemetry::Log quiet(open("/dev/null", O_WRONLY), telemetry::LogFormat::kText);
+  telemetry::Log loud(2, telemetry::LogFormat::kText);
+  const std::uint64_t first = numbers.size() == 2 ? numbers[1] : 1;
+  std::uint64_t failed = 0;
+  for (std::uint64_t seed = first; seed != first + numbers[0]; ++seed) {
+    History history = History::Draw(seed);
+    const Verdict verdict = Simulate(history, seed, is_verbose ? loud : quiet);
+    if (is_verbose) PrintHistory(history, verdict);
+    constexpr std::uint64_t kRepeatedEvery = 20;
+    if ((seed - first) % kRepeatedEvery == 0 &&
+        Simulate(history, seed, quiet).trace != verdict.trace) {
+      std::printf("FAIL seed %s gives another trace the second time\n",
+                  std::to_string(seed).c_str());
+      ++failed;
+    } else if (verdict.invariant != 0) {
+      std::printf("FAIL seed %s breaks invariant %d: %s\n", std::to_string(seed).c_str(),
+                  verdict.invariant, verdict.problem.c_str());
+      ++failed;
+      // Shrinking takes some dozens of runs, so only the first failure gets it.
+      if (std::exchange(shrinks, false)) {
+        history = Shrink(history, seed, verdict.invariant, quiet);
+        PrintHistory(history, Simulate(history, seed, quiet));
+      }
+    }
+    std::fflush(stdout);
+  }
+  std::printf("%s passed, %s failed\n", std::to_string(numbers[0] - failed).c_str(),
+              std::to_string(failed).c_str());
+  return failed == 0 ? 0 : 1;
+}
+
+}  // namespace
+}  // namespace portcullis::simulation
+
+int main(int count, char** words) {
+  return portcullis::simulation::Main({words + 1, words + count});
+}

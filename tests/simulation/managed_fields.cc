@@ -1,0 +1,86 @@
+#include "managed_fields.h"
+
+#include "background/cluster/objects.h"
+#include "patch/json_patch.h"
+
+namespace portcullis::simulation {
+namespace {
+
+using background::FieldAt;
+using background::MapAt;
+using background::MapOf;
+using doc::Value;
+
+// What can have an owner.
+Value OwnedPart(const Value& object, base::Arena& arena) {
+  const Value content = background::ContentOf(object, arena);
+  const Value status = FieldAt(object, {"status"});
+  return status.is_null() ? content : doc::WithEntry(arena, content, "status", status);
+}
+
+// The fields of `to` that `from` lacks or has with another value, in the form of fieldsV1.
+Value ChangedFields(const Value& from, const Value& to, base::Arena& arena) {
+  doc::MapBuilder out;
+  for (const auto& [key, value] : to.as_map()) {
+    const std::string_view name = key.as_string();
+    const Value old = FieldAt(from, {name});
+    if (doc::DataEqual(old, value)) continue;
+    Value below = value.is_map() ? ChangedFields(old, value, arena) : Value::EmptyMap();
+    // Whoever adds a map owns the map itself, also when others have taken all its keys.
+    if (old.is_null() && (name == "data" || name == "labels" || name == "annotations"))
+      below = doc::WithEntry(arena, below, ".", Value::EmptyMap());
+    if (!value.is_map() || below.size() != 0) out.Set(arena.Join({"f:", name}), below);
+  }
+  return out.Build(arena);
+}
+
+// The fields of `owned` that `to` still has, with the value that they have in `from`.
+Value UnchangedFields(const Value& owned, const Value& from, const Value& to, base::Arena& arena) {
+  doc::MapBuilder out;
+  for (const auto& [key, below] : owned.as_map()) {
+    if (!key.as_string().starts_with("f:")) {
+      out.Set(key, below);
+      continue;
+    }
+    const std::string_view name = key.as_string().substr(2);
+    const Value old = FieldAt(from, {name});
+    const Value now = FieldAt(to, {name});
+    if (doc::DataEqual(old, now)) {
+      out.Set(key, below);
+    } else if (now.is_map()) {
+      if (const Value rest = UnchangedFields(below, old, now, arena); rest.size() != 0)
+        out.Set(key, rest);
+    }
+  }
+  return out.Build(arena);
+}
+
+}  // namespace
+
+Value ManagedFieldsAfter(const Value& before, const Value& after, std::string_view manager,
+                         std::string_view subresource, std::string_view time, base::Arena& arena) {
+  const Value from = OwnedPart(before, arena);
+  const Value to = OwnedPart(after, arena);
+  Value own = ChangedFields(from, to, arena);
+  const bool has_changed = own.size() != 0;
+  doc::ListBuilder out;
+  for (const Value& entry : doc::Items(MapAt(before, "metadata"), "managedFields")) {
+    const Value kept = UnchangedFields(MapAt(entry, "fieldsV1"), from, to, arena);
+    if (has_changed && entry.StringAt("manager") == manager &&
+        entry.StringAt("subresource") == subresource) {
+      own = patch::ApplyMergePatch(arena, kept, own);
+    } else if (kept.size() != 0) {
+      out.Add(doc::WithEntry(arena, entry, "fieldsV1", kept));
+    }
+  }
+  if (has_changed) {
+    out.Add(MapOf(arena, {{"manager", manager},
+                          {"operation", "Update"},
+                          {"time", subresource == "scale" ? std::string_view() : time},
+                          {"fieldsV1", own},
+                          {"subresource", subresource}}));
+  }
+  return out.size() == 0 ? Value() : out.Build(arena);
+}
+
+}  // namespace portcullis::simulation
