@@ -4,8 +4,8 @@
 #include <utility>
 
 #include "account/flow.h"
-#include "autogen/rule_body.h"
 #include "base/text.h"
+#include "model/policy.h"
 
 namespace portcullis::account {
 namespace {
@@ -14,12 +14,19 @@ using doc::Value;
 using policy::Family;
 
 Type TypeOfClassic(const Value& rule) {
-  const auto has = [&](std::string_view field) { return autogen::BodyOf(rule, field) != nullptr; };
-  if (has("mutate"))
-    return doc::Items(FieldOf(rule, "mutate"), "targets").empty() ? Type::kMutate
-                                                                  : Type::kMutateExisting;
-  if (has("generate")) return Type::kGenerate;
-  return has("verifyImages") ? Type::kVerifyImages : Type::kValidate;
+  switch (model::DecodeRule(rule).type) {
+    case model::RuleType::kVerifyImages:
+      return Type::kVerifyImages;
+    case model::RuleType::kMutate:
+      return Type::kMutate;
+    case model::RuleType::kMutateExisting:
+      return Type::kMutateExisting;
+    case model::RuleType::kGenerate:
+      return Type::kGenerate;
+    case model::RuleType::kValidate:
+      break;
+  }
+  return Type::kValidate;
 }
 
 Type TypeOfDocument(const Value& document) {

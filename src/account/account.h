@@ -68,8 +68,9 @@ struct Read {
 
 // A list item that a write leads through.
 struct Item {
-  std::string list;  // its path
-  std::string name;  // or kAnyStep
+  std::string list;         // its path
+  std::string name;         // or kAnyStep
+  bool may_be_new = false;  // a merge names it without an anchor, and so adds it if it is missing
 };
 
 struct Write {

@@ -6,6 +6,7 @@
 #include "account/flow.h"
 #include "go/text.h"
 #include "json/json.h"
+#include "model/field_names.h"
 #include "pattern/anchor.h"
 #include "policy/kyverno/cel/generating.h"
 #include "policy/kyverno/classic/mutate.h"
@@ -195,20 +196,20 @@ class RuleReader {
     if (key == "assert" || key == "manifests" || key == "imageExtractors" ||
         (key == "elementScope" && value.is_bool() && !value.as_bool()))
       rule_.has_unknown_reads = true;
-    if (key == "generate" || key == "targets" || key == "cloneList" ||
+    if (key == "generate" || key == model::field::kTargets || key == model::field::kCloneList ||
         tracker_.place == "generate/foreach") {
       ForMaps(value, [&](const Value& map) {
         AddProducts(Data(FieldOf(map, "kind")).constants);
         AddProducts(Data(FieldOf(map, "kinds")).constants);
       });
     }
-    if (key == "pattern" || key == "anyPattern") {
+    if (key == "pattern" || key == model::field::kAnyPattern) {
       const Flow subject = tracker_.Variable(loops_ == 0 ? "object" : "element");
       if (!value.is_list()) return Pattern(value, subject);
       for (const Value& one : value.as_list()) Pattern(one, subject);
-    } else if (key == "patchStrategicMerge") {
+    } else if (key == model::field::kMerge) {
       Merge(value, {.path = "object", .op = "merge", .items = {}});
-    } else if (key == "patchesJson6902") {
+    } else if (key == model::field::kJsonPatch) {
       PatchText(value.is_string() ? value.as_string() : "");
     } else if (key == "cel" || key == "celPreconditions") {
       CelFields(value);
@@ -306,7 +307,7 @@ class RuleReader {
         value.is_string() && go::TrimSpace(value.as_string()).starts_with(kScheme))
       AddSecret(go::TrimSpace(value.as_string()).substr(kScheme.size()));
     ForMaps(value, [&](const Value& map) {
-      if (key == "verifyImages" || key == "attestors" || key == "imageRegistry")
+      if (key == model::field::kVerifyImages || key == "attestors" || key == "imageRegistry")
         rule_.outside.images = true;
       if (key == "imageRegistryCredentials" || key == "credentials") {
         for (const std::string& name : Flow::Of(FieldOf(map, "secrets")).constants) AddSecret(name);
@@ -410,7 +411,8 @@ class RuleReader {
     if (!item.is_map()) return;
     const std::string name = KeyOf(item.StringAt("name", item.StringAt("(name)", "*")));
     const bool is_one = IsKnown(name) && name.find_first_of("*?|!") == name.npos;
-    at.items.push_back({at.path, is_one ? name : std::string(kAnyStep)});
+    at.items.push_back(
+        {at.path, is_one ? name : std::string(kAnyStep), is_one && item.Find("name") != nullptr});
     for (const auto& [key, value] : item.as_map()) {
       // The name says which item is meant.
       if (key.as_string() != "name" || item.size() == 1) MergeField(key.as_string(), value, at);

@@ -5,9 +5,9 @@
 #include <utility>
 
 #include "autogen/controllers.h"
-#include "autogen/rule_body.h"
 #include "base/text.h"
 #include "doc/edit.h"
+#include "model/field_names.h"
 
 namespace portcullis::autogen {
 
@@ -16,6 +16,7 @@ namespace {
 using doc::Items;
 using doc::Member;
 using doc::Value;
+namespace field = model::field;
 
 constexpr std::string_view kAnnotation = "pod-policies.kyverno.io/autogen-controllers";
 constexpr std::string_view kPod = "Pod";
@@ -150,24 +151,22 @@ std::string_view WhyOnlyPods(const Value& resources) {
 }
 
 // One rule decides for the whole policy.
-std::string WhyNot(std::span<const Value> rules) {
+std::string WhyNot(std::span<const model::Rule> rules) {
   const auto known = KnownWorkloads();
   bool needed = false;
-  for (const Value& rule : rules) {
+  for (const model::Rule& rule : rules) {
     const auto because = [&](std::string_view what) {
-      return Texts({"its rule \"", rule.StringAt("name"), "\" ", what});
+      return Texts({"its rule \"", rule.name, "\" ", what});
     };
-    if (BodyOf(rule, "generate") != nullptr) return because("generates objects");
-    if (const Value* mutate = BodyOf(rule, "mutate")) {
-      bool patches = !mutate->StringAt("patchesJson6902").empty();
-      for (const Value& entry : Items(*mutate, "foreach")) {
-        patches = patches || !entry.StringAt("patchesJson6902").empty();
-      }
-      if (patches) return because("has JSON patches");
-    }
+    if (rule.generate) return because("generates objects");
+    const auto patches = [](const model::Change& change) {
+      return static_cast<bool>(change.json_patch);
+    };
+    if (patches(rule.mutate) || std::ranges::any_of(rule.mutate.loops, patches))
+      return because("has JSON patches");
     for (const std::string_view block : {"match", "exclude"}) {
       std::string_view only_pods;
-      VisitResources(Member(rule, block), [&](const Value& resources) {
+      VisitResources(Member(rule.written, block), [&](const Value& resources) {
         only_pods = WhyOnlyPods(resources);
         for (const Value& kind : Items(resources, "kinds")) {
           if (!kind.is_string()) continue;
@@ -211,7 +210,7 @@ class RuleMover {
   }
 
   // Null if nothing of the rule can be said about a workload.
-  Value Run(const Value& rule, std::vector<std::string>& warnings) {
+  Value Run(const model::Rule& rule, std::vector<std::string>& warnings) {
     constexpr std::array<std::string_view, 9> kKept{"name",
                                                     "match",
                                                     "exclude",
@@ -219,15 +218,15 @@ class RuleMover {
                                                     "preconditions",
                                                     "celPreconditions",
                                                     "skipBackgroundRequests",
-                                                    "verifyImages",
+                                                    field::kVerifyImages,
                                                     "reportProperties"};
     doc::MapBuilder moved;
-    bool has_body = false;
-    for (const doc::MapEntry& entry : rule.as_map()) {
+    bool has_body = !rule.images.empty();
+    for (const doc::MapEntry& entry : rule.written.as_map()) {
       const std::string_view key = entry.key.as_string();
       Value value = entry.value;
       if (key == "mutate" || key == "validate") {
-        value = key == "mutate" ? Mutate(value, rule, warnings) : Validate(value);
+        value = key == "mutate" ? Mutate(rule, warnings) : Validate(rule.validate);
         if (value.is_null()) continue;
         has_body = true;
       } else if (std::find(kKept.begin(), kKept.end(), key) == kKept.end() ||
@@ -235,14 +234,12 @@ class RuleMover {
                   value.size() == 0)) {
         continue;
       }
-      has_body = has_body || (key == "verifyImages" && BodyOf(rule, key) != nullptr);
       if (key == "match" || key == "exclude") value = Filters(value, key == "match");
-      if (key == "name") value = Name(rule.StringAt("name"));
+      if (key == "name") value = Name(rule.name);
       moved.Set(entry.key, value);
     }
     if (!has_body) return {};
-    const Value* validate = BodyOf(rule, "validate");
-    return Replace(moved.Build(arena_), validate != nullptr && Member(*validate, "cel") != nullptr);
+    return Replace(moved.Build(arena_), static_cast<bool>(rule.validate.cel));
   }
 
  private:
@@ -293,61 +290,60 @@ class RuleMover {
     return body;
   }
 
-  Value Mutate(const Value& mutate, const Value& rule, std::vector<std::string>& warnings) {
+  Value Mutate(const model::Rule& rule, std::vector<std::string>& warnings) {
     // A patch of other objects is about them, and not about the Pod.
-    if (!Items(mutate, "targets").empty()) return mutate;
+    if (!rule.targets.empty()) return rule.mutate.value;
     doc::MapBuilder moved;
-    if (const Value* patch = Member(mutate, "patchStrategicMerge")) {
-      moved.Set("patchStrategicMerge", Wrap(*patch));
+    if (rule.mutate.merge) {
+      moved.Set(field::kMerge, Wrap(rule.mutate.merge.value));
       return moved.Build(arena_);
     }
     constexpr std::array<std::string_view, 3> kKept{"list", "context", "preconditions"};
     doc::ListBuilder entries;
-    for (const Value& entry : Items(mutate, "foreach")) {
-      const Value* patch = Member(entry, "patchStrategicMerge");
-      if (patch == nullptr) {
-        warnings.push_back(Texts({"autogen: a nested foreach of rule \"", rule.StringAt("name"),
-                                  "\" is for Pods only"}));
+    for (const model::Change& entry : rule.mutate.loops) {
+      if (!entry.merge) {
+        warnings.push_back(
+            Texts({"autogen: a nested foreach of rule \"", rule.name, "\" is for Pods only"}));
         continue;
       }
       doc::MapBuilder loop;
       for (const std::string_view key : kKept) {
-        if (const Value* value = Member(entry, key)) loop.Set(key, *value);
+        if (const Value* value = Member(entry.value, key)) loop.Set(key, *value);
       }
-      loop.Set("patchStrategicMerge", Wrap(*patch));
+      loop.Set(field::kMerge, Wrap(entry.merge.value));
       entries.Add(loop.Build(arena_));
     }
     if (entries.size() == 0) return {};
-    moved.Set("foreach", entries.Build(arena_));
+    moved.Set(field::kForeach, entries.Build(arena_));
     return moved.Build(arena_);
   }
 
-  Value Validate(const Value& validate) {
+  Value Validate(const model::Check& validate) {
     constexpr std::array<std::string_view, 4> kKept{
-        "message", "failureAction", "failureActionOverrides", "allowExistingViolations"};
-    constexpr std::array<std::string_view, 6> kBodies{"pattern",    "deny",    "podSecurity",
-                                                      "anyPattern", "foreach", "cel"};
-    const auto* body = std::find_if(kBodies.begin(), kBodies.end(), [&](std::string_view key) {
-      return Member(validate, key) != nullptr;
-    });
-    if (body == kBodies.end()) return {};
+        "message", field::kFailureAction, "failureActionOverrides", "allowExistingViolations"};
+    const std::array bodies{&validate.pattern,     &validate.deny,    &validate.pod_security,
+                            &validate.any_pattern, &validate.foreach, &validate.cel};
+    const auto found = std::ranges::find_if(
+        bodies, [](const model::Field* one) { return static_cast<bool>(*one); });
+    if (found == bodies.end()) return {};
     doc::MapBuilder moved;
     for (const std::string_view key : kKept) {
-      if (const Value* value = Member(validate, key)) moved.Set(key, *value);
+      if (const Value* value = Member(validate.value, key)) moved.Set(key, *value);
     }
-    const Value& said = *Member(validate, *body);
-    if (*body == "pattern") {
-      moved.Set(*body, Wrap(said));
-    } else if (*body == "anyPattern" && said.is_list()) {
+    const std::string_view body = arena_.CopyString((*found)->name());
+    const Value& said = (*found)->value;
+    if (*found == &validate.pattern) {
+      moved.Set(body, Wrap(said));
+    } else if (*found == &validate.any_pattern && said.is_list()) {
       doc::ListBuilder patterns(said);
       for (Value& pattern : patterns.items()) pattern = Wrap(pattern);
-      moved.Set(*body, patterns.Build(arena_));
+      moved.Set(body, patterns.Build(arena_));
     } else {
-      moved.Set(*body, said);
+      moved.Set(body, said);
       return moved.Build(arena_);
     }
     if (Value* message = moved.Find("message"); message != nullptr && message->is_string()) {
-      *message = doc::MakeString(arena_, ShiftReferences(message->as_string(), *body));
+      *message = doc::MakeString(arena_, ShiftReferences(message->as_string(), body));
     }
     return moved.Build(arena_);
   }
@@ -365,12 +361,12 @@ class RuleMover {
       if (at != std::string_view::npos) {
         at += pivot.size();
         // The number of the pattern stands before the path in it.
-        if (body == "anyPattern") at = reference.find('/', at);
+        if (body == field::kAnyPattern) at = reference.find('/', at);
       }
       if (at == std::string_view::npos) {
         shifted += message.substr(0, end);
       } else {
-        if (body == "anyPattern") ++at;
+        if (body == field::kAnyPattern) ++at;
         shifted += message.substr(0, begin);
         shifted += reference.substr(0, at);
         shifted += JoinSteps(group_, "/");
@@ -436,14 +432,10 @@ doc::Path ComputedRule::SourcePath(doc::PathView path) const {
   // Where the body begins that was wrapped.
   std::size_t body = 0;
   if (is(0, "validate") && is(1, "pattern")) body = 2;
-  if (is(0, "validate") && is(1, "anyPattern")) body = 3;
-  if (is(0, "mutate") && is(1, "patchStrategicMerge")) body = 2;
-  if (is(0, "mutate") && is(1, "foreach") && is(3, "patchStrategicMerge")) body = 4;
-  const Value* mutate = BodyOf(rule, "mutate");
-  if (body == 0 || body > path.size() ||
-      (mutate != nullptr && !Items(*mutate, "targets").empty())) {
-    return source_path;
-  }
+  if (is(0, "validate") && is(1, field::kAnyPattern)) body = 3;
+  if (is(0, "mutate") && is(1, field::kMerge)) body = 2;
+  if (is(0, "mutate") && is(1, field::kForeach) && is(3, field::kMerge)) body = 4;
+  if (body == 0 || body > path.size() || !decoded.targets.empty()) return source_path;
   const std::span<const std::string_view> steps = TemplateSteps(group);
   std::size_t end = body;
   while (end - body < steps.size() && is(end, steps[end - body])) ++end;
@@ -454,10 +446,10 @@ doc::Path ComputedRule::SourcePath(doc::PathView path) const {
 
 namespace {
 
-void FindLeftOut(const Value& policy, std::span<const Value> rules, ComputedRules& out) {
-  for (const Value& rule : rules) {
-    if (rule.is_map() && IsExpanded(rule) && WhyNot({&rule, 1}).empty()) {
-      out.left_out.emplace_back(rule.StringAt("name"));
+void FindLeftOut(const Value& policy, std::span<const model::Rule> rules, ComputedRules& out) {
+  for (const model::Rule& rule : rules) {
+    if (rule.written.is_map() && IsExpanded(rule.written) && WhyNot({&rule, 1}).empty()) {
+      out.left_out.emplace_back(rule.name);
     }
   }
   if (out.left_out.empty()) return;
@@ -471,8 +463,8 @@ void FindLeftOut(const Value& policy, std::span<const Value> rules, ComputedRule
 ComputedRules ClassicRules(const Value& policy, base::Arena& arena) {
   ComputedRules computed;
   const Value* spec = Member(policy, "spec");
-  const std::span<const Value> rules =
-      spec == nullptr ? std::span<const Value>() : Items(*spec, "rules");
+  std::vector<model::Rule> rules;
+  if (spec != nullptr) rules = model::DecodePolicy(*spec).rules;
   std::vector<ComputedRule> generated;
   Choices choices;
   computed.reason = WhyNot(rules);
@@ -482,11 +474,12 @@ ComputedRules ClassicRules(const Value& policy, base::Arena& arena) {
     const std::pair<Group, const Choice*> groups[] = {{Group::kDefaults, &choices.defaults},
                                                       {Group::kCronJobs, &choices.cronjobs}};
     for (std::size_t i = 0; i < rules.size(); ++i) {
-      if (!rules[i].is_map() || !IsExpanded(rules[i])) continue;
+      if (!rules[i].written.is_map() || !IsExpanded(rules[i].written)) continue;
       for (const auto& [group, choice] : groups) {
         if (choice->names.empty()) continue;
         const Value rule = RuleMover(group, *choice, arena).Run(rules[i], computed.warnings);
-        if (!rule.is_null()) generated.push_back({rule, i, true, group, choice->names});
+        if (!rule.is_null())
+          generated.push_back({rule, i, true, group, choice->names, model::DecodeRule(rule)});
       }
     }
     if (generated.empty()) computed.reason = "no rule can be applied to Pod controllers";
@@ -494,14 +487,15 @@ ComputedRules ClassicRules(const Value& policy, base::Arena& arena) {
   if (generated.empty() && rules.size() > 1) FindLeftOut(policy, rules, computed);
   for (std::size_t i = 0; i < rules.size(); ++i) {
     ComputedRule rule;
-    rule.rule = rules[i];
+    rule.rule = rules[i].written;
     rule.source = i;
     // Who names a rule like a generated one has written those rules out.
-    if (!generated.empty() && rules[i].StringAt("name").starts_with(kGeneratedPrefix)) {
+    if (!generated.empty() && rules[i].name.starts_with(kGeneratedPrefix)) {
       rule.kinds = choices.defaults.names;
       rule.kinds.insert(rule.kinds.end(), choices.cronjobs.names.begin(),
                         choices.cronjobs.names.end());
     }
+    rule.decoded = std::move(rules[i]);
     computed.rules.push_back(std::move(rule));
   }
   std::move(generated.begin(), generated.end(), std::back_inserter(computed.rules));

@@ -28,6 +28,7 @@
 #include "base/arena.h"
 #include "doc/path.h"
 #include "doc/value.h"
+#include "model/policy.h"
 
 namespace portcullis::autogen {
 
@@ -39,6 +40,7 @@ struct ComputedRule {
   // A generated rule is for these kinds only, named as the policy's annotation names them; a rule
   // of the author's is for all but these.
   std::vector<std::string> kinds;
+  model::Rule decoded = {};  // of `rule`
 
   // Whether the rule is evaluated for objects of this kind.
   bool IsFor(std::string_view kind) const;

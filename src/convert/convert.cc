@@ -6,7 +6,6 @@
 
 #include "account/account.h"
 #include "autogen/native.h"
-#include "autogen/rule_body.h"
 #include "autogen/skips.h"
 #include "base/shorten.h"
 #include "base/text.h"
@@ -36,10 +35,9 @@ bool LacksNamespace(const input::Document& policy) {
 std::string NamespaceOf(const input::Document& policy) {
   if (policy.kind.starts_with("Cluster")) return {};
   if (!LacksNamespace(policy)) return std::string(policy.namespace_name());
-  for (const Value& rule : doc::Items(MapAt(policy.root, "spec"), "rules")) {
-    const Value generate = MapAt(rule, "generate");
-    const auto loops = doc::Items(generate, "foreach");
-    const std::string_view ns = (loops.empty() ? generate : loops[0]).StringAt("namespace");
+  for (const model::Rule& rule : model::DecodePolicy(MapAt(policy.root, "spec")).rules) {
+    if (rule.generate.parts().empty()) continue;
+    const std::string_view ns = rule.generate.parts()[0].value.StringAt("namespace");
     if (!ns.empty() && !HasVariables(Value::String(ns))) return std::string(ns);
   }
   return "default";
@@ -136,23 +134,30 @@ Drafts DraftsOf(const Source& source, Job& job) {
   std::vector<Rule> mutations;
   for (const Rule& rule : rules) {
     const Job::Place place(job, rule.path, false);
-    const auto has = [&](std::string_view body) {
-      return autogen::BodyOf(rule.body, body) != nullptr;
-    };
     const std::size_t first = out.size();
-    if (job.refusal()) break;
-    if (has("verifyImages")) {
-      ConvertVerifyImages(rule, source, job, out);
-    } else if (has("validate")) {
-      ConvertValidate(rule, source, job, out);
-    } else if (has("generate")) {
-      ConvertGenerate(rule, source, job, out);
-    } else if (doc::Member(MapAt(rule.body, "mutate"), "targets") != nullptr) {
-      ConvertMutateExisting(rule, source, job, out);
-    } else {
-      mutations.push_back(rule);
+    if (const model::Field& empty = rule.decoded.switched_off_by) {
+      const Job::Place field(job, empty.path);
+      job.Decline("this field is empty, so the rule never has an effect; fill it in, or remove it");
     }
-    if (has("reportProperties") && out.size() > first)
+    if (job.refusal()) break;
+    switch (rule.decoded.type) {
+      case model::RuleType::kVerifyImages:
+        ConvertVerifyImages(rule, source, job, out);
+        break;
+      case model::RuleType::kValidate:
+        ConvertValidate(rule, source, job, out);
+        break;
+      case model::RuleType::kGenerate:
+        ConvertGenerate(rule, source, job, out);
+        break;
+      case model::RuleType::kMutateExisting:
+        ConvertMutateExisting(rule, source, job, out);
+        break;
+      case model::RuleType::kMutate:
+        mutations.push_back(rule);
+        break;
+    }
+    if (MapAt(rule.body, "reportProperties").size() != 0 && out.size() > first)
       out[first].notes.emplace_back(
           "reportProperties are not converted; auditAnnotations can replace them.");
   }
@@ -253,9 +258,7 @@ class PolicyConverter {
     source.ns = NamespaceOf(policy_);
     source.is_native = options_.is_native;
     source.keeps_init_order = options_.keeps_init_order;
-    source.ignores_errors =
-        MapAt(source.spec, "webhookConfiguration")
-            .StringAt("failurePolicy", source.spec.StringAt("failurePolicy")) == "Ignore";
+    source.settings = model::DecodeSettings(source.spec);
     for (const engine::PolicySet::Member& family : original.snapshot().policies->families()) {
       for (std::size_t i = 0; i < family.set->size(); ++i) {
         source.reads |= family.set->info(i).reads;

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "account/account.h"
+#include "model/field_names.h"
 
 namespace portcullis::migrate {
 namespace {
@@ -125,7 +126,7 @@ void TellWhatStays(const Survey& survey, Findings& findings) {
         keep_named(std::string(value.StringAt("kind")), clone.StringAt("name"));
       if (key == "configMap" && value.StringAt("namespace") == ns)
         keep_named("ConfigMap", value.StringAt("name"));
-      if (key == "cloneList" && value.StringAt("namespace") == ns)
+      if (key == model::field::kCloneList && value.StringAt("namespace") == ns)
         keep("the objects that " + Describe(document) + " reads");
     });
   }

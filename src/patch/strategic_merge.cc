@@ -42,9 +42,19 @@ base::Result<Directive> ReadDirective(const Value& map) {
   return base::Error(base::ErrorCode::kInvalid, "unknown patch strategy '" + text + "'");
 }
 
+bool IsSelectedMark(const Value& item) {
+  return item.is_string() && item.as_string() == kSelectedItems;
+}
+
+// A variable without a value gives such a key.
+bool HasNullKey(const MergePlace& place, const Value& item) {
+  const Value* key = item.Find(place.keys[0]);
+  return key != nullptr && key->is_null();
+}
+
 class StrategicMerger {
  public:
-  explicit StrategicMerger(base::Arena& arena) : arena_(arena) {}
+  StrategicMerger(base::Arena& arena, Positions positions) : arena_(arena), positions_(positions) {}
 
   // Null in place of `value` or of the result: nothing is there.
   Merged Merge(const MergePlace& place, const Value& value, const Value& patch) {
@@ -133,8 +143,7 @@ class StrategicMerger {
     return value.is_list() || value.is_map() ? 1U : doc::HashKey(value);
   }
 
-  // An item of the patch changes the item with its keys where it stands, or is a new one. New ones
-  // come first, in the order of the patch.
+  // An item of the patch changes the item with its keys, or is a new one.
   Merged MergeByKeys(const MergePlace& place, const Value& value, std::span<const Value> items) {
     std::vector<Value> slots;
     std::unordered_multimap<std::uint32_t, std::size_t> by_key;
@@ -146,19 +155,45 @@ class StrategicMerger {
       for (const Value& item : value.as_list()) add(item);
     }
     const std::size_t held = slots.size();
+    bool is_ordered =
+        StatesOrder(place, {items.begin(), std::ranges::find_if(items, IsSelectedMark)});
+    std::vector<std::size_t> front;
     for (const Value& item : items) {
+      if (IsSelectedMark(item)) is_ordered = false;
+      if (IsSelectedMark(item) || HasNullKey(place, item)) continue;
       const std::size_t found = FindSlot(place, slots, by_key, item);
       if (found == slots.size()) {
         PC_ASSIGN(const Value made, Merge(place.Item(), Value(), item));
         if (made.is_null()) continue;
         add(made);
+        front.push_back(found);
       } else {
         PC_ASSIGN(slots[found], Merge(place.Item(), slots[found], item));
+        if (is_ordered && !slots[found].is_null()) front.push_back(found);
       }
     }
-    std::rotate(slots.begin(), slots.begin() + static_cast<std::ptrdiff_t>(held), slots.end());
-    std::erase_if(slots, [](const Value& item) { return item.is_null(); });
-    return doc::MakeList(arena_, slots);
+    return Arranged(slots, held, front);
+  }
+
+  // The slots of `front`, and then the others. The first `held` slots are the object's own items,
+  // and a null slot has been deleted.
+  Value Arranged(std::vector<Value>& slots, std::size_t held, std::span<const std::size_t> front) {
+    auto* const out = arena_.AllocateArray<Value>(slots.size());
+    std::size_t size = 0;
+    const auto take = [&](Value& slot) {
+      if (!slot.is_null()) out[size++] = std::exchange(slot, Value());
+    };
+    std::size_t next = 0;
+    for (const std::size_t slot : front) {
+      if (slot >= held || positions_ == Positions::kMayChange) {
+        take(slots[slot]);
+        continue;
+      }
+      while (next + 1 < held && slots[next].is_null()) ++next;
+      take(slots[next]);
+    }
+    std::ranges::for_each(slots, take);
+    return Value::List({out, size});
   }
 
   static std::uint32_t FirstKeyHash(const MergePlace& place, const Value& item) {
@@ -186,22 +221,38 @@ class StrategicMerger {
   }
 
   base::Arena& arena_;
+  Positions positions_;
 };
 
 }  // namespace
 
+bool StatesOrder(const MergePlace& place, std::span<const Value> items) {
+  const auto is_key = [&](const doc::MapEntry& entry) {
+    return std::ranges::count(place.keys, entry.key.as_string()) != 0;
+  };
+  std::size_t named = 0;
+  for (const Value& item : items) {
+    if (doc::Member(item, place.keys[0]) == nullptr || item.StringAt(kDirective) == "delete")
+      continue;
+    if (++named == 2 || std::ranges::all_of(item.as_map(), is_key)) return true;
+  }
+  return false;
+}
+
 Merged StrategicMerge(base::Arena& arena, const MergePlace& place, const Value& value,
-                      const Value& patch) {
+                      const Value& patch, Positions positions) {
   if (DepthOf(patch, kMaxPatchDepth) > kMaxPatchDepth) {
     return base::Error(
         base::ErrorCode::kResourceLimit,
         "the patch is nested more than " + std::to_string(kMaxPatchDepth) + " levels");
   }
-  return StrategicMerger(arena).Merge(place, value, patch);
+  return StrategicMerger(arena, positions).Merge(place, value, patch);
 }
 
-Merged StrategicMerge(base::Arena& arena, const Value& object, const Value& patch) {
-  PC_ASSIGN(const Value merged, StrategicMerge(arena, MergePlace::Of(object), object, patch));
+Merged StrategicMerge(base::Arena& arena, const Value& object, const Value& patch,
+                      Positions positions) {
+  PC_ASSIGN(const Value merged,
+            StrategicMerge(arena, MergePlace::Of(object), object, patch, positions));
   // Deleting from a missing map leaves an empty one, as in kyaml, except for the annotations.
   const Value* annotations = doc::LookupKeys(merged, {"metadata", "annotations"});
   if (annotations == nullptr || !annotations->is_map() || annotations->size() != 0 ||

@@ -3,8 +3,9 @@
 
 // Strategic merge as classic Kyverno policies have it (docs/spec/kyverno-classic.md 8.3, stage b):
 // maps are merged, null deletes, lists of a built-in kind are merged by their keys, and all other
-// lists are replaced. Elements that are there keep their place, changed or not; new ones come
-// first.
+// lists are replaced. Items that are there keep their place, changed or not, and new ones come
+// first. But if a list of the patch states an order, its items come first in that order. An item
+// whose key is null is skipped.
 //
 // `$patch: delete` deletes the map that holds it, `$patch: replace` replaces it; an element
 // `{$patch: replace}` of a list replaces the list by its other elements.
@@ -49,14 +50,27 @@ struct MergePlace {
   bool SameItem(const doc::Value& a, const doc::Value& b) const;
 };
 
+// Whether these items of a patch state an order for the keyed list at `place`: they name two or
+// more items that stay, or one of them has nothing but its keys.
+bool StatesOrder(const MergePlace& place, std::span<const doc::Value> items);
+
+// As an item of a keyed list in a patch: the items after it were selected by anchors, so they state
+// no order.
+inline constexpr std::string_view kSelectedItems = "$selected";
+
+// Whether a stated order moves the items that the object has. New items go where it says anyway.
+enum class Positions : std::uint8_t { kMayChange, kFixed };
+
 // Error: a map meets a list or a scalar, or `$patch` has an unknown value.
 base::Result<doc::Value> StrategicMerge(base::Arena& arena, const doc::Value& object,
-                                        const doc::Value& patch);
+                                        const doc::Value& patch,
+                                        Positions positions = Positions::kMayChange);
 
 // The same for a part of an object. `value` null: there is none yet. A result that is null: there
 // is nothing at the place any more.
 base::Result<doc::Value> StrategicMerge(base::Arena& arena, const MergePlace& place,
-                                        const doc::Value& value, const doc::Value& patch);
+                                        const doc::Value& value, const doc::Value& patch,
+                                        Positions positions = Positions::kMayChange);
 
 }  // namespace portcullis::patch
 

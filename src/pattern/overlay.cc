@@ -188,6 +188,7 @@ class Resolver {
 
   // The changes name the items by their keys.
   Verdict WriteByKeys(ItemEdits& edits, Plain& out) {
+    const std::size_t written = edits.plain.size();
     for (const ItemChange& change : edits.changes) {
       doc::MapBuilder keyed;
       if (change.patch.is_map()) keyed = doc::MapBuilder(change.patch);
@@ -198,7 +199,10 @@ class Resolver {
         keyed.Set(key, *value);
         has_key = true;
       }
-      if (has_key) edits.plain.push_back(keyed.Build(arena_));
+      if (!has_key) continue;
+      if (edits.plain.size() == written)
+        edits.plain.push_back(Value::String(patch::kSelectedItems));
+      edits.plain.push_back(keyed.Build(arena_));
     }
     if (!edits.plain.empty()) out = doc::MakeList(arena_, edits.plain);
     return Verdict::kApplies;
@@ -243,7 +247,8 @@ Value WithNameAsCondition(const Value& item, base::Arena& arena) {
                         Value::String(name));
 }
 
-Overlaid ApplyOverlay(const Value& patch, const Value& resource, base::Arena& arena) {
+Overlaid ApplyOverlay(const Value& patch, const Value& resource, base::Arena& arena,
+                      patch::Positions positions) {
   const auto fail = [&](std::string_view text) -> Overlaid {
     return {resource, arena.CopyString(text)};
   };
@@ -256,7 +261,7 @@ Overlaid ApplyOverlay(const Value& patch, const Value& resource, base::Arena& ar
   const Verdict verdict = resolver.Resolve(MergePlace::Of(resource), patch, resource, plain);
   if (verdict == Verdict::kError) return fail(resolver.error());
   if (verdict != Verdict::kApplies || !plain) return {resource, {}};
-  const auto merged = patch::StrategicMerge(arena, resource, *plain);
+  const auto merged = patch::StrategicMerge(arena, resource, *plain, positions);
   if (!merged.ok()) return fail(merged.error().message);
   if (merged->is_null()) return fail("the patch deletes the resource itself");
   return {*merged, {}};

@@ -6,13 +6,14 @@
 //
 // The anchors are resolved against the resource, which gives a plain patch, and that is merged by
 // the keys of the resource's kind (patch/strategic_merge.h). Elements that the patch does not
-// mention stay as they are and where they are. Pure function; the result lives in the arena and
+// mention stay as they are, and in their order. Pure function; the result lives in the arena and
 // shares what did not change.
 
 #include <string_view>
 
 #include "base/arena.h"
 #include "doc/value.h"
+#include "patch/strategic_merge.h"
 
 namespace portcullis::pattern {
 
@@ -27,7 +28,8 @@ struct Overlaid {
 doc::Value WithNameAsCondition(const doc::Value& item, base::Arena& arena);
 
 // `patch` must have no variables left.
-Overlaid ApplyOverlay(const doc::Value& patch, const doc::Value& resource, base::Arena& arena);
+Overlaid ApplyOverlay(const doc::Value& patch, const doc::Value& resource, base::Arena& arena,
+                      patch::Positions positions = patch::Positions::kMayChange);
 
 }  // namespace portcullis::pattern
 

@@ -35,7 +35,10 @@ bool OverlaySequence::Read(const Value& patch, Aim& aim) {
     at = &entry.value;
   }
   if (!at->is_list() || at->size() != 1 || !at->as_list().front().is_map()) return false;
-  for (const doc::MapEntry& entry : at->as_list().front().as_map()) {
+  const Value& item = at->as_list().front();
+  // An item with nothing but its name moves to the front of the whole list.
+  if (item.size() == 1) return false;
+  for (const doc::MapEntry& entry : item.as_map()) {
     const AnchoredKey key = ReadAnchor(entry.key.as_string());
     // A global condition is about the whole list.
     if (key.anchor == Anchor::kGlobal) return false;
@@ -95,7 +98,7 @@ std::string_view OverlaySequence::Apply(const Value& patch) {
     if (const auto found = by_name_.find(aim.name); found != by_name_.end()) {
       Value& item = items_[found->second];
       const Value alone = With(path_, 0, object_, doc::MakeList(arena_, {&item, 1}));
-      const Overlaid out = ApplyOverlay(patch, alone, arena_);
+      const Overlaid out = ApplyOverlay(patch, alone, arena_, positions_);
       if (!out.ok()) return out.error;
       if (out.object.bits() == alone.bits()) return {};  // no condition held
       const Value* list = &out.object;
@@ -110,7 +113,7 @@ std::string_view OverlaySequence::Apply(const Value& patch) {
     }
   }
   Close();
-  const Overlaid out = ApplyOverlay(patch, object_, arena_);
+  const Overlaid out = ApplyOverlay(patch, object_, arena_, positions_);
   if (out.ok()) object_ = out.object;
   return out.error;
 }

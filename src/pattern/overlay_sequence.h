@@ -25,8 +25,9 @@ namespace portcullis::pattern {
 
 class OverlaySequence {
  public:
-  OverlaySequence(const doc::Value& resource, base::Arena& arena)
-      : arena_(arena), object_(resource) {}
+  OverlaySequence(const doc::Value& resource, base::Arena& arena,
+                  patch::Positions positions = patch::Positions::kMayChange)
+      : arena_(arena), positions_(positions), object_(resource) {}
 
   // Empty, or why patch and resource do not go together. The sequence then stands as before.
   std::string_view Apply(const doc::Value& patch);
@@ -46,6 +47,7 @@ class OverlaySequence {
                   const doc::Value& at, const doc::Value& list) const;
 
   base::Arena& arena_;
+  patch::Positions positions_;
   doc::Value object_;
   // The list that patches are about at the moment, taken apart. `path_` empty: there is none.
   std::vector<std::string_view> path_;

@@ -3,9 +3,9 @@
 #include <set>
 #include <string_view>
 
-#include "autogen/rule_body.h"
 #include "doc/edit.h"
 #include "json/json.h"
+#include "model/policy.h"
 
 namespace portcullis::search {
 namespace {
@@ -23,9 +23,9 @@ std::multiset<std::string> SettingValues(std::span<const doc::Value> policies,
     if (spec == nullptr) continue;
     add(doc::LookupKeys(*spec, {"evaluation", name, "enabled"}));
     if (spec->Find("rules") == nullptr) add(doc::Member(*spec, name));
-    for (const doc::Value& rule : doc::Items(*spec, "rules")) {
-      if (autogen::BodyOf(rule, "generate") == nullptr) continue;
-      const doc::Value* own = doc::LookupKeys(rule, {"generate", name});
+    for (const model::Rule& rule : model::DecodePolicy(*spec).rules) {
+      if (!rule.generate) continue;
+      const doc::Value* own = doc::Member(rule.generate.value, name);
       add(own != nullptr ? own : doc::Member(*spec, name));
     }
   }

@@ -1,7 +1,7 @@
 #include "search/coverage.h"
 
-#include "autogen/rule_body.h"
 #include "doc/path.h"
+#include "model/policy.h"
 
 namespace portcullis::search {
 namespace {
@@ -22,15 +22,13 @@ std::vector<std::string> ValidationPaths(const doc::Value& policy) {
   if (spec == nullptr) return out;
   AddItemPaths(spec->Find("validations"), "spec.validations", out);
   std::size_t number = 0;
-  for (const doc::Value& rule : doc::Items(*spec, "rules")) {
+  for (const model::Rule& rule : model::DecodePolicy(*spec).rules) {
     const std::string path = "spec.rules[" + std::to_string(number++) + "]";
-    const bool has_parts = AddItemPaths(doc::LookupKeys(rule, {"validate", "cel", "expressions"}),
-                                        path + ".validate.cel.expressions", out) ||
-                           AddItemPaths(doc::LookupKeys(rule, {"validate", "foreach"}),
-                                        path + ".validate.foreach", out);
-    if (!has_parts &&
-        (autogen::BodyOf(rule, "validate") != nullptr || !doc::Items(rule, "verifyImages").empty()))
-      out.push_back(path);
+    const bool has_parts =
+        AddItemPaths(rule.validate.cel.value.Find("expressions"),
+                     path + ".validate.cel.expressions", out) ||
+        AddItemPaths(&rule.validate.foreach.value, path + ".validate.foreach", out);
+    if (!has_parts && rule.validates()) out.push_back(path);
   }
   return out;
 }

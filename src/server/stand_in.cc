@@ -4,11 +4,11 @@
 #include <initializer_list>
 #include <span>
 
-#include "autogen/rule_body.h"
 #include "doc/fields.h"
 #include "doc/path.h"
 #include "go/text.h"
 #include "json/json.h"
+#include "model/policy.h"
 #include "policy/common/kinds.h"
 #include "webhooks/needs.h"
 
@@ -26,9 +26,7 @@ void Copy(const Value& from, std::string_view name, std::string& out) {
 }
 
 bool FailsOpen(const Value& spec) {
-  if (spec.StringAt("failurePolicy") == "Ignore" || NeverDenies(spec)) return true;
-  const Value* webhook = spec.Find("webhookConfiguration");
-  return webhook != nullptr && webhook->is_map() && webhook->StringAt("failurePolicy") == "Ignore";
+  return model::DecodeSettings(spec).ignores_errors || NeverDenies(spec);
 }
 
 // `{"apiVersion":...,"kind":...,"metadata":{...},"spec":{"failurePolicy":"Fail"`, to be continued.
@@ -61,10 +59,8 @@ std::string OfExpressions(const Value& policy, const Value& spec, const policy::
 }
 
 // Whether the rule could have denied a request. Generate and mutate-existing rules run afterwards.
-bool MayDeny(const Value& spec, const Value& rule) {
-  return rule.is_map() && !NeverDenies(spec, rule) &&
-         autogen::BodyOf(rule, "generate") == nullptr &&
-         doc::LookupKeys(rule, {"mutate", "targets"}) == nullptr;
+bool MayDeny(const Value& spec, const model::Rule& rule) {
+  return rule.written.is_map() && !NeverDenies(spec, rule.written) && !rule.runs_later();
 }
 
 std::string OfRules(const Value& policy, const Value& spec, const Value& rules, std::string message,
@@ -78,23 +74,23 @@ std::string OfRules(const Value& policy, const Value& spec, const Value& rules, 
   out += R"(,"background":false,"rules":[)";
   bool first = true;
   for (const Value& rule : rules.as_list()) {
-    if (!MayDeny(spec, rule)) continue;
+    const model::Rule decoded = model::DecodeRule(rule);
+    if (!MayDeny(spec, decoded)) continue;
     if (!first) out += ',';
     first = false;
     out += "{\"name\":" + go::GoJsonString(rule.StringAt("name"));
     Copy(rule, "match", out);
     Copy(rule, "exclude", out);
-    if (with_conditions && rule.Find("preconditions") != nullptr) {
+    if (with_conditions && decoded.preconditions) {
       Copy(rule, "context", out);
       Copy(rule, "preconditions", out);
     }
     out += R"(,"validate":{"failureAction":"Enforce","allowExistingViolations":false,"message":)" +
            message;
     // Patterns, mutations and image checks never deny a DELETE.
-    const Value* validate = autogen::BodyOf(rule, "validate");
-    const bool sees_deletes = validate != nullptr && validate->Find("pattern") == nullptr &&
-                              validate->Find("anyPattern") == nullptr &&
-                              validate->Find("podSecurity") == nullptr;
+    const model::Check& validate = decoded.validate;
+    const bool sees_deletes =
+        validate && !validate.pattern && !validate.any_pattern && !validate.pod_security;
     out += sees_deletes ? R"(,"deny":{}}})"
                         : R"(,"deny":{"conditions":{"all":[{"key":"{{ request.operation }}",)"
                           R"("operator":"NotEquals","value":"DELETE"}]}}}})";

@@ -6,10 +6,10 @@
 #include <utility>
 
 #include "account/account.h"
-#include "autogen/rule_body.h"
 #include "base/text.h"
 #include "doc/edit.h"
 #include "engine/manifest.h"
+#include "model/policy.h"
 #include "policy/common/kinds.h"
 #include "schema/names.h"
 #include "webhooks/merge_rules.h"
@@ -29,16 +29,8 @@ bool IsFalse(const Value* value) {
 
 bool IsWild(std::string_view text) { return text.find_first_of("*?") != std::string_view::npos; }
 
-// `check` is the `validate` of a classic rule, or an entry of its `verifyImages`.
-bool Audits(const Value& spec, const Value& check) {
-  const auto enforces = [](std::string_view action) {
-    return action == "Enforce" || action == "enforce";
-  };
-  const auto overrides = [&](const Value& entry) { return enforces(entry.StringAt("action")); };
-  const std::string_view own = check.StringAt("failureAction");
-  return !enforces(own.empty() ? spec.StringAt("validationFailureAction") : own) &&
-         std::ranges::none_of(doc::Items(check, "failureActionOverrides"), overrides) &&
-         std::ranges::none_of(doc::Items(spec, "validationFailureActionOverrides"), overrides);
+bool Audits(const model::Settings& policy, const model::Rule& rule) {
+  return rule.validates() && !policy.MayEnforce(rule.actions);
 }
 
 // ---- classic policies, which name kinds ---------------------------------------------------------
@@ -195,16 +187,14 @@ class Collector {
                     spec.StringAt("reinvocationPolicy") == "IfNeeded";
     need.can_deny = verb != Verb::kRules && !NeverDenies(spec);
     if (verb != Verb::kRules) return;
-    for (const Value& rule : doc::Items(spec, "rules")) {
-      const bool images = autogen::BodyOf(rule, "verifyImages") != nullptr;
-      const Value* mutate = autogen::BodyOf(rule, "mutate");
+    const model::Policy decoded = model::DecodePolicy(spec);
+    for (const model::Rule& rule : decoded.rules) {
       // Existing objects are changed later.
-      const bool here = mutate != nullptr && doc::Member(*mutate, "targets") == nullptr;
-      need.mutates = need.mutates || images || here;
-      need.changes = need.changes || here;
-      const bool validates = images || autogen::BodyOf(rule, "validate") != nullptr;
-      need.validates = need.validates || validates;
-      need.can_deny = need.can_deny || (validates && !NeverDenies(spec, rule));
+      const bool changes = rule.type == model::RuleType::kMutate;
+      need.mutates = need.mutates || changes || !rule.images.empty();
+      need.changes = need.changes || changes;
+      need.validates = need.validates || rule.validates();
+      need.can_deny = need.can_deny || (rule.validates() && !Audits(decoded.settings, rule));
     }
   }
 
@@ -294,11 +284,7 @@ bool NeverDenies(const Value& spec) {
 }
 
 bool NeverDenies(const Value& spec, const Value& rule) {
-  const Value* validate = autogen::BodyOf(rule, "validate");
-  if (const auto images = doc::Items(rule, "verifyImages"); !images.empty()) {
-    return std::ranges::all_of(images, [&](const Value& entry) { return Audits(spec, entry); });
-  }
-  return validate != nullptr && validate->is_map() && Audits(spec, *validate);
+  return Audits(model::DecodeSettings(spec), model::DecodeRule(rule));
 }
 
 std::vector<PolicyNeed> NeedsOf(const engine::Snapshot& snapshot,

@@ -5,12 +5,12 @@
 #include <set>
 #include <span>
 
-#include "autogen/rule_body.h"
 #include "base/join.h"
 #include "base/text.h"
 #include "doc/edit.h"
 #include "doc/path.h"
 #include "match/match_resources.h"
+#include "model/policy.h"
 #include "policy/common/kinds.h"
 #include "policy/kyverno/classic/match.h"
 #include "webhooks/dispatch.h"
@@ -341,19 +341,16 @@ Reach ReachOf(const Value& policy, const Installation& installation) {
                                         kind->verb == policy::Verb::kMutate));
     }
   }
-  const std::span<const Value> rules = doc::Items(*spec, "rules");
+  const std::vector<model::Rule> rules = model::DecodePolicy(*spec).rules;
   for (std::size_t i = 0; i < rules.size(); ++i) {
-    const Value* mutate = autogen::BodyOf(rules[i], "mutate");
-    const bool runs_later = autogen::BodyOf(rules[i], "generate") != nullptr ||
-                            (mutate != nullptr && doc::Member(*mutate, "targets") != nullptr);
+    const bool mutates = rules[i].type == model::RuleType::kMutate;
     const std::string why =
-        runs_later ? "" : finder.OfClassicRule(rules[i], mutate != nullptr, all);
+        rules[i].runs_later() ? "" : finder.OfClassicRule(rules[i].written, mutates, all);
     whole.Add(why);
     if (why.empty()) continue;
     out.unreachable.emplace_back(base::ErrorCode::kInvalid,
-                                 "no admission request reaches rule " +
-                                     std::string(rules[i].StringAt("name")) + " of " + title +
-                                     ": " + why,
+                                 "no admission request reaches rule " + std::string(rules[i].name) +
+                                     " of " + title + ": " + why,
                                  "spec.rules[" + std::to_string(i) + "].match");
   }
   out.is_never_asked = !whole.Text().empty();

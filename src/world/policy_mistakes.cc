@@ -16,6 +16,7 @@
 #include "guide/null_objects.h"
 #include "json/json.h"
 #include "match/match_resources.h"
+#include "model/field_names.h"
 #include "pattern/anchor.h"
 #include "policy/common/kinds.h"
 #include "policy/kyverno/classic/match.h"
@@ -109,13 +110,13 @@ class MistakeFinder {
       const bool is_moved = std::ranges::any_of(computed.rules, [&](const auto& other) {
         return other.generated && other.source == rule.source;
       });
-      const bool has_targets = doc::LookupKeys(rule.rule, {"mutate", "targets"}) != nullptr;
-      const bool has_cel = doc::LookupKeys(rule.rule, {"validate", "cel"}) != nullptr;
+      const bool has_targets = rule.decoded.type == model::RuleType::kMutateExisting;
+      const bool has_cel = static_cast<bool>(rule.decoded.validate.cel);
       if (has_cel) CelRule(rule.rule, texts);
       for (const PolicyText& text : texts) {
         if (is_moved) MovedName(text, has_cel);
         CurrentValue(text);
-        if (text.name() == "patchesJson6902")
+        if (text.name() == model::field::kJsonPatch)
           ClassicPatch(text, has_targets ? Members() : ObjectOfRule(rule.rule, types_));
       }
     }
@@ -403,15 +404,16 @@ class MistakeFinder {
   static std::size_t StartOfShape(const PolicyText& text) {
     for (std::size_t i = 0; i < text.path.size(); ++i) {
       const std::string& key = text.path[i].key;
-      if (key == "pattern" || key == "patchStrategicMerge") return i + 1;
-      if (key == "anyPattern") return std::min(i + 2, text.path.size());
+      if (key == "pattern" || key == model::field::kMerge) return i + 1;
+      if (key == model::field::kAnyPattern) return std::min(i + 2, text.path.size());
     }
     return text.path.size();
   }
 
   static bool IsMetadataPattern(const PolicyText& text, std::string_view name) {
     const std::size_t start = StartOfShape(text);
-    return text.IsBelow("validate") && !text.IsBelow("foreach") && start + 2 == text.path.size() &&
+    return text.IsBelow("validate") && !text.IsBelow(model::field::kForeach) &&
+           start + 2 == text.path.size() &&
            pattern::ReadAnchor(text.path[start].key).key == "metadata" &&
            pattern::ReadAnchor(text.name()).key == name;
   }

@@ -8,6 +8,8 @@
 #include "cel/syntax/parser.h"
 #include "doc/path.h"
 #include "guide/members.h"
+#include "model/field_names.h"
+#include "model/policy.h"
 #include "pattern/anchor.h"
 #include "policy/common/field_errors.h"
 #include "variables/template.h"
@@ -50,14 +52,10 @@ class Finder {
   void ClassicRule(const Value& rule, const std::string& path) {
     const Members object = ObjectOfRule(rule, types_);
     const KnownVariables variables = {{"request.object", object}, {"request.oldObject", object}};
-    Members patched = object;
-    if (const Value* mutate = doc::Member(rule, "mutate")) {
-      const std::span<const Value> targets = doc::Items(*mutate, "targets");
-      if (!targets.empty()) patched = Members::Nothing();
-      for (const Value& target : targets) {
-        patched = Members::Either(patched, ObjectNamed(target, types_));
-      }
-    }
+    const std::vector<model::Field> targets = model::DecodeRule(rule).targets;
+    Members patched = targets.empty() ? object : Members::Nothing();
+    for (const model::Field& target : targets)
+      patched = Members::Either(patched, ObjectNamed(target.value, types_));
     Part(rule, path, variables, {object, patched, object});
   }
 
@@ -146,7 +144,7 @@ class Finder {
       const std::string_view name = entry.key.as_string();
       const std::string at = Below(path, name);
       if (name == "match" || name == "exclude") continue;
-      if (name == "foreach") {
+      if (name == model::field::kForeach) {
         Loops(entry.value, at, variables, shapes);
         continue;
       }
@@ -155,8 +153,8 @@ class Finder {
         continue;
       }
       if (name == "pattern") Pattern(entry.value, at, shapes.pattern);
-      if (name == "anyPattern") Pattern(entry.value, at, shapes.pattern.List());
-      if (name == "patchStrategicMerge") Pattern(entry.value, at, shapes.patched);
+      if (name == model::field::kAnyPattern) Pattern(entry.value, at, shapes.pattern.List());
+      if (name == model::field::kMerge) Pattern(entry.value, at, shapes.patched);
       if (name == "generate" && entry.value.is_map()) {
         const Value* data = doc::Member(entry.value, "data");
         if (data != nullptr) Pattern(*data, Child(at, "data"), ObjectNamed(entry.value, types_));

@@ -203,7 +203,8 @@ Cases Scope::Find(const std::string& name, bool in_braces) const {
   }
   if (name == "serviceAccountName") return ServiceAccountPart(3);
   if (name == "serviceAccountNamespace") return ServiceAccountPart(2);
-  if (name == "images") return ImagesVariable(request_.object_in_braces, *job_);
+  if (name == "images" && !request_.lacks_images)
+    return ImagesVariable(request_.object_in_braces, *job_);
   // Such as the `""` of `a || ""`, which is a name and no string.
   return Always(State::kMissing);
 }

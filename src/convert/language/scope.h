@@ -68,6 +68,7 @@ struct Request {
   Expr operation;
   bool is_namespaced = false;  // every matched kind is
   bool is_named = false;       // every request is for a subresource
+  bool lacks_images = false;
   std::string policy_namespace;
   std::string variable_prefix;  // for the names of CEL variables
   int stage = 0;                // see Variable

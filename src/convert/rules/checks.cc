@@ -54,11 +54,11 @@ Expr DenialMessage(const Value& deny, std::string_view text, const Scope& scope)
   return out;
 }
 
-Check PatternCheck(const Value& owner, const Cases& subject, const Scope& scope) {
-  const bool is_any = doc::Member(owner, "pattern") == nullptr;
-  const Job::Place place(scope.job(), is_any ? "anyPattern" : "pattern");
-  const Value written =
-      WithoutReferences(ValueIn(owner, is_any ? "anyPattern" : "pattern"), scope.job());
+Check PatternCheck(const model::Check& owner, const Cases& subject, const Scope& scope) {
+  const bool is_any = owner.form == model::Check::Form::kAnyPattern;
+  const model::Field& field = is_any ? owner.any_pattern : owner.pattern;
+  const Job::Place place(scope.job(), field.name());
+  const Value written = WithoutReferences(field.value, scope.job());
   if (is_any ? !written.is_list() : written.is_string())
     scope.job().Decline("the pattern is computed");
   if (scope.job().refusal()) return {};
@@ -79,7 +79,7 @@ Check PatternCheck(const Value& owner, const Cases& subject, const Scope& scope)
   return out;
 }
 
-std::vector<Check> ChecksOn(const Value& owner, const Cases& subject, std::string_view text,
+std::vector<Check> ChecksOn(const model::Check& owner, const Cases& subject, std::string_view text,
                             const Scope& scope);
 
 // Null if no element can have an error.
@@ -97,8 +97,9 @@ Expr EndsAtFailure(const Case& list, const Case& item, const Expr& applies,
               Index(Loop("map", ends, item.value, FailsFirst(checks)), Int(0), Type::kBool)});
 }
 
-std::vector<Check> LoopChecks(const Value& loop, const Cases& subject, std::string_view text,
-                              const Scope& outer) {
+std::vector<Check> LoopChecks(const model::Check& owner, const Cases& subject,
+                              std::string_view text, const Scope& outer) {
+  const Value& loop = owner.value;
   const Cases value = outer.Query(loop.StringAt("list"));
   if (HasVariables(ValueIn(loop, "list"))) outer.job().Decline("the list has a variable in braces");
   std::vector<Check> out;
@@ -110,7 +111,7 @@ std::vector<Check> LoopChecks(const Value& loop, const Cases& subject, std::stri
     const bool is_scoped = BoolAt(loop, "elementScope", item.is(Type::kMap) || item.is(Type::kAny));
     if (is_scoped && !item.is(Type::kMap) && !item.is(Type::kAny))
       outer.job().Decline("elementScope is set for elements that are not maps");
-    std::vector<Check> checks = ChecksOn(loop, is_scoped ? Cases{item} : subject, text, scope);
+    std::vector<Check> checks = ChecksOn(owner, is_scoped ? Cases{item} : subject, text, scope);
     const Expr fails_first = EndsAtFailure(list, item, applies, checks);
     for (Check& check : checks) {
       check.fails_first = fails_first;
@@ -135,24 +136,23 @@ std::vector<Check> LoopChecks(const Value& loop, const Cases& subject, std::stri
   return out;
 }
 
-std::vector<Check> ChecksOn(const Value& owner, const Cases& subject, std::string_view text,
+std::vector<Check> ChecksOn(const model::Check& owner, const Cases& subject, std::string_view text,
                             const Scope& scope) {
   Check check;
-  if (const Value* deny = doc::Member(owner, "deny")) {
+  if (owner.deny) {
     const Job::Place place(scope.job(), "deny");
-    const Verdict verdict = TranslateConditions(*deny, "conditions", scope);
-    check = {verdict.holds, verdict.error, DenialMessage(*deny, text, scope), {}};
-  } else if (doc::Member(owner, "pattern") != nullptr ||
-             doc::Member(owner, "anyPattern") != nullptr) {
+    const Verdict verdict = TranslateConditions(owner.deny.value, "conditions", scope);
+    check = {verdict.holds, verdict.error, DenialMessage(owner.deny.value, text, scope), {}};
+  } else if (owner.is_pattern()) {
     check = PatternCheck(owner, subject, scope);
     check.message = MessageOf(text, scope);
   } else {
-    const auto loops = doc::Items(owner, "foreach");
-    if (loops.empty()) scope.job().Decline("this kind of validation has no equivalent in CEL");
+    if (owner.loops.empty())
+      scope.job().Decline("this kind of validation has no equivalent in CEL");
     std::vector<Check> out;
-    for (std::size_t i = 0; i < loops.size(); ++i) {
-      const Job::Place place(scope.job(), Indexed("foreach", i));
-      for (Check& one : LoopChecks(loops[i], subject, text, scope)) out.push_back(std::move(one));
+    for (const model::Check& loop : owner.loops) {
+      const Job::Place place(scope.job(), loop.name());
+      for (Check& one : LoopChecks(loop, subject, text, scope)) out.push_back(std::move(one));
     }
     return out;
   }
@@ -176,12 +176,12 @@ Expr FailsFirst(const std::vector<Check>& checks) {
   return out;
 }
 
-std::vector<Check> ChecksOf(const Value& validate, const Scope& scope) {
+std::vector<Check> ChecksOf(const model::Check& validate, const Scope& scope) {
   const Job::Place place(scope.job(), "validate");
   std::vector<Check> out;
   // Checks with one message are one validation.
   for (Check& check :
-       ChecksOn(validate, scope.request().object, validate.StringAt("message"), scope)) {
+       ChecksOn(validate, scope.request().object, validate.value.StringAt("message"), scope)) {
     Check* last = out.empty() ? nullptr : &out.back();
     if (last != nullptr && last->text == check.text &&
         (last->message == nullptr

@@ -24,7 +24,7 @@ struct Check {
 Expr FailsFirst(const std::vector<Check>& checks);
 
 // `pattern`, `anyPattern`, `deny` and `foreach` (checks.cc).
-std::vector<Check> ChecksOf(const doc::Value& validate, const Scope& scope);
+std::vector<Check> ChecksOf(const model::Check& validate, const Scope& scope);
 
 // `podSecurity` (pod_security.cc).
 std::vector<Check> PodSecurityChecks(const doc::Value& settings, View view, Job& job);

@@ -4,7 +4,6 @@
 #include <algorithm>
 
 #include "autogen/native.h"
-#include "autogen/rule_body.h"
 #include "base/text.h"
 #include "convert/language/conditions.h"
 #include "convert/language/text_tests.h"
@@ -55,8 +54,7 @@ Value ConditionsFor(const Value& spec, const Expr& is_named, Rule rule, const So
   // The conditions of an exception are about the controller itself, and not about its Pod.
   for (Resource& resource : rule.selection.resources) resource.is_controller = false;
   const Scope scope = ScopeOf(rule, source, job);
-  const bool writes = autogen::BodyOf(rule.body, "generate") != nullptr ||
-                      doc::Member(MapAt(rule.body, "mutate"), "targets") != nullptr;
+  const bool writes = rule.decoded.runs_later();
   BlockReading reading = ReadingOf(rule, scope);
   if (writes) reading.operation = nullptr;
   reading.selects_namespaces = true;
@@ -71,7 +69,7 @@ Value ConditionsFor(const Value& spec, const Expr& is_named, Rule rule, const So
       And({is_own, is_named, InBlock(MapAt(spec, "match"), rule.selection, reading, job)}));
   const Verdict verdict = TranslateConditions(spec, "conditions", scope);
   if (IsFalse(Tidy(matches))) return {};
-  if (doc::Member(MapAt(rule.body, "mutate"), "targets") != nullptr)
+  if (rule.decoded.type == model::RuleType::kMutateExisting)
     job.Decline(
         "an exception of a MutatingPolicy is about the targets, and a classic one about the "
         "trigger");

@@ -11,6 +11,7 @@
 #include "convert/rules/spec_writer.h"
 #include "convert/tree/simplify.h"
 #include "json/json.h"
+#include "model/field_names.h"
 #include "policy/kyverno/classic/match.h"
 
 namespace portcullis::convert {
@@ -18,15 +19,9 @@ namespace {
 
 using doc::Value;
 
-bool IsClone(const Value& spec) {
-  return !MapAt(spec, "clone").StringAt("name").empty() ||
-         !doc::Items(MapAt(spec, "cloneList"), "kinds").empty();
-}
-
-// The rule's `generate`, or its loops.
-std::span<const Value> PartsOf(const Value& generate) {
-  const auto loops = doc::Items(generate, "foreach");
-  return loops.empty() ? std::span(&generate, 1) : loops;
+bool IsClone(const model::Generation& part) {
+  return !part.clone.value.StringAt("name").empty() ||
+         !doc::Items(part.clone_list.value, "kinds").empty();
 }
 
 // A label value or a kind in a command. One that is none must not become syntax of the shell.
@@ -38,10 +33,11 @@ std::string WordOr(const std::string& text, const char* placeholder) {
 }
 
 // As kubectl takes them: `Secret,Role.rbac.authorization.k8s.io`.
-std::string GeneratedResources(const Value& generate) {
+std::string GeneratedResources(const model::Generation& generate) {
   std::set<std::string> names;
-  for (const Value& part : PartsOf(generate)) {
-    std::vector<std::string> kinds = TextsIn(MapAt(part, "cloneList"), "kinds");
+  for (const model::Generation& one : generate.parts()) {
+    const Value& part = one.value;
+    std::vector<std::string> kinds = TextsIn(one.clone_list.value, "kinds");
     if (kinds.empty())
       kinds = {std::string(part.StringAt("apiVersion")) + "/" + std::string(part.StringAt("kind"))};
     for (const std::string& text : kinds) {
@@ -65,8 +61,7 @@ class GenerationTranslator {
 
   Expr Error() const {
     Exprs causes;
-    for (const std::string_view name :
-         {"apiVersion", "kind", "namespace", "name", "data", "clone", "cloneList"})
+    for (const std::string_view name : model::field::kOfGeneratedObjects)
       causes.push_back(WhenUnfilled(ValueIn(spec_, name), scope_));
     return Or(causes);
   }
@@ -74,7 +69,7 @@ class GenerationTranslator {
   Expr Apply() const {
     const Expr ns = TextAt(spec_, "namespace");
     const Value clone = MapAt(spec_, "clone");
-    const Value list = MapAt(spec_, "cloneList");
+    const Value list = model::CloneListOf(spec_);
     Exprs args{!clone.StringAt("name").empty()      ? Clone(clone)
                : !doc::Items(list, "kinds").empty() ? CloneList(list)
                                                     : List({Call("dyn", {Data()})})};
@@ -187,19 +182,19 @@ class GenerationTranslator {
   Job& job_;
 };
 
-std::vector<Expr> GenerationsOf(const Value& generate, const Source& source, const Scope& scope) {
+std::vector<Expr> GenerationsOf(const model::Generation& generate, const Source& source,
+                                const Scope& scope) {
   const Job::Place place(scope.job(), "generate");
-  const auto loops = doc::Items(generate, "foreach");
-  const bool synchronizes = BoolAt(generate, "synchronize", false);
-  if (loops.empty()) {
-    const GenerationTranslator one(generate, synchronizes, source, scope);
+  const bool synchronizes = BoolAt(generate.value, "synchronize", false);
+  if (!generate.has_loops) {
+    const GenerationTranslator one(generate.value, synchronizes, source, scope);
     return {FailingIf(one.Error(), one.Apply())};
   }
   Exprs out;
-  for (std::size_t i = 0; i < loops.size(); ++i) {
-    const Job::Place in_loop(scope.job(), Indexed("foreach", i));
-    const ForEachLoop each = LoopOf(loops[i], scope);
-    const GenerationTranslator one(loops[i], synchronizes, source, each.scope);
+  for (const model::Generation& loop : generate.loops) {
+    const Job::Place in_loop(scope.job(), loop.name());
+    const ForEachLoop each = LoopOf(loop.value, scope);
+    const GenerationTranslator one(loop.value, synchronizes, source, each.scope);
     // `filter`, because `||` does not promise to leave its other side unevaluated.
     const Expr chosen = Loop("filter", each.list, each.item.value, each.applies);
     const Expr made = Loop("map", chosen, each.item.value, one.Apply());
@@ -232,7 +227,7 @@ void ConvertGenerate(const Rule& written, const Source& source, Job& job, Drafts
   rest = And(rest, writer.Require("preconditions", Or(preconditions.holds, preconditions.error)));
   if (!IsTrue(rest)) writer.RequireOfEngine("applies", rest);
   std::vector<Value> generations;
-  for (const Expr& generation : GenerationsOf(generate, source, scope)) {
+  for (const Expr& generation : GenerationsOf(rule.decoded.generate, source, scope)) {
     generations.push_back(Object(
         arena,
         {{"expression", writer.Write(FailingIf(preconditions.error, generation), Type::kBool)}}));
@@ -244,7 +239,7 @@ void ConvertGenerate(const Rule& written, const Source& source, Job& job, Drafts
              BoolAt(source.spec, "generateExisting",
                     BoolAt(source.spec, "generateExistingOnPolicyUpdate", false)));
   // A classic rule never deletes its clones with the policy.
-  const bool has_clones = std::ranges::any_of(PartsOf(generate), IsClone);
+  const bool has_clones = std::ranges::any_of(rule.decoded.generate.parts(), IsClone);
   const Value evaluation = Object(
       arena, {{"admission", Switch(arena, BoolAt(source.spec, "admission", true), true)},
               {"synchronize", Switch(arena, synchronizes, false)},
@@ -266,15 +261,15 @@ std::vector<std::string> HandOverNotes(const Draft& draft, const Source& source)
   const Value generate = MapAt(rule.body, "generate");
   if (!BoolAt(generate, "synchronize", false)) return {};
   std::vector<std::string> steps;
-  if (!std::ranges::all_of(PartsOf(generate), IsClone) &&
+  if (!std::ranges::all_of(rule.decoded.generate.parts(), IsClone) &&
       !BoolAt(generate, "orphanDownstreamOnPolicyDelete", false))
     steps.push_back("Set generate.orphanDownstreamOnPolicyDelete: true in the classic rule " +
                     rule.name + ", or the next step deletes them.");
   steps.emplace_back("Delete the classic policy.");
   const std::string label = "generate.kyverno.io/";
-  steps.push_back("kubectl label " + GeneratedResources(generate) + " -A --overwrite -l " + label +
-                  "policy-name=" + WordOr(source.name, "POLICY") + "," + label +
-                  "rule-name=" + WordOr(rule.name, "RULE") + "," + label +
+  steps.push_back("kubectl label " + GeneratedResources(rule.decoded.generate) +
+                  " -A --overwrite -l " + label + "policy-name=" + WordOr(source.name, "POLICY") +
+                  "," + label + "rule-name=" + WordOr(rule.name, "RULE") + "," + label +
                   "policy-namespace=" + WordOr(source.ns, "NAMESPACE") + " " + label +
                   "policy-name=" + WordOr(draft.name, "NEW") + " " + label + "rule-name-");
   steps.emplace_back("Apply this policy.");

@@ -6,6 +6,7 @@
 #include "convert/rules/patches.h"
 #include "convert/tree/simplify.h"
 #include "go/text.h"
+#include "model/field_names.h"
 #include "policy/kyverno/classic/mutate.h"
 #include "variables/scan.h"
 
@@ -200,7 +201,7 @@ Expr ForEach(const Element& element, const Expr& body, bool is_reversed) {
 
 Patch TranslateJsonPatch(std::string_view text, const PatchTarget& target, const Scope& scope) {
   Job& job = scope.job();
-  const Job::Place place(job, "patchesJson6902");
+  const Job::Place place(job, std::string(model::field::kJsonPatch));
   const Value operations =
       policy::kyverno::classic::PatchText::Compile(text, {}, job.arena()).written();
   if (!operations.is_list() || text.find("$(") != std::string_view::npos) {

@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <iterator>
 
 #include "convert/language/patterns.h"
 #include "convert/rules/configuration.h"
@@ -6,6 +7,7 @@
 #include "convert/tree/simplify.h"
 #include "doc/edit.h"
 #include "json/json.h"
+#include "model/field_names.h"
 #include "pattern/anchor.h"
 #include "pattern/overlay.h"
 
@@ -334,7 +336,8 @@ class MergeTranslator {
   }
 
   // One item of the patch against the items of the object. Gives when it is new.
-  Expr ResolveItem(const Value& item, const Site& site, const Case& list, Resolved& out) {
+  Expr ResolveItem(const Value& item, const Site& site, const Case& list, bool is_ordered,
+                   Resolved& out) {
     static constexpr std::string_view kName[] = {"name"};
     const std::span<const std::string_view> keys =
         site.place.keys.empty() ? kName : site.place.keys;
@@ -383,13 +386,47 @@ class MergeTranslator {
           Method(names, "indexOf", {ValueOf(scope_.Fill(*item.Find("name")))}, Type::kInt);
       is_changed = And(Equal(each.index, first), one.applies);
     }
-    if (!one.steps.empty() || is_named)
+    if (!is_ordered && (!one.steps.empty() || is_named))
       NoteMove(item, site, each.item, is_changed, Moved::kNoneOrAll);
     if (items_ == 0 && DependsOnElement(operations) && !DependsOnElement(is_changed))
       job_.Decline("several elements of the loop change one item of a list");
     out.steps.push_back(
         {.operations = ForEach(each, OnlyIf(is_changed, operations)), .depends_on_order = false});
     return HasAnyAnchor(item) ? Bool(false) : is_new;
+  }
+
+  // Moves the items of the object that `named` lists to the front, in that order.
+  Expr Moves(std::span<const Value> named, const Site& site, const Case& list) {
+    if (Same(list.value, List({}))) return List({});
+    Exprs positions;  // negative for a new item
+    for (const Value& item : named) {
+      const Case other = ItemOf(list);
+      const Expr is_meant =
+          Loop("map", list.value, other.value, HasKeys(item, other, site.place.keys));
+      positions.push_back(Method(is_meant, "indexOf", {Bool(true)}, Type::kInt));
+    }
+    if (items_ == 0 && DependsOnElement(List(positions)))
+      job_.Decline("each element of the loop states an order for one list");
+    const auto move = [&](const Expr& from, const Expr& to) {
+      return Struct("JSONPatch", {Text("op"), Text("move"), Text("from"), Below(site.path, from),
+                                  Text("path"), Below(site.path, to)});
+    };
+    if (positions.size() == 1)
+      return OnlyIf(Binary(">", positions[0], Int(0)), List({move(positions[0], Int(0))}));
+    const Expr i = NewLocal("i", Type::kInt);
+    const Expr found = Method(Loop("filter", List(positions), i, Binary(">=", i, Int(0))),
+                              "distinct", {}, Type::kList);
+    // Each item that has been moved past this one has pushed it back.
+    const Expr order = NewLocal("order", Type::kList);
+    const Expr from = NewLocal("at", Type::kInt);
+    const Expr to = NewLocal("to", Type::kInt);
+    const Expr other = NewLocal("other", Type::kInt);
+    const Expr has_passed = And(Binary(">", other, from),
+                                Binary("<", Method(order, "indexOf", {other}, Type::kInt), to));
+    const Expr moves =
+        Loop("map", order, from,
+             move(Plus(from, Size(Loop("filter", order, other, has_passed))), to), to);
+    return Index(Loop("map", List({found}), order, moves), Int(0), Type::kList);
   }
 
   Resolved ResolveList(const Value& patch, const Site& site) {
@@ -407,24 +444,28 @@ class MergeTranslator {
       return {.steps = {{Operation("add", site.path, items)}}};
     }
     Resolved out;
+    std::vector<Value> named;
+    std::ranges::remove_copy_if(patch.as_list(), std::back_inserter(named), HasAnyAnchor);
+    const bool is_ordered = is_keyed && patch::StatesOrder(site.place, named);
     PatchSteps insertions;
-    Exprs additions;
+    std::int64_t position = 0;
     for (const Value& item : patch.as_list()) {
       if (HasAnchor(item, {Anchor::kAddIfMissing})) adds_in_list_ = true;
+      const bool is_plain = !HasAnyAnchor(item);
       if (!item.is_map() ||
-          (!HasAnyAnchor(item) && (!is_keyed || item.Find(site.place.keys[0]) == nullptr))) {
+          (is_plain && (!is_keyed || doc::Member(item, site.place.keys[0]) == nullptr))) {
         job_.Decline("an item of the patch has neither an anchor nor the key of its list");
         return {};
       }
-      const Expr is_new = Simplify(ResolveItem(item, site, list, out));
-      const Expr value = IsFalse(is_new) ? nullptr : Fresh(item);
-      if (value == nullptr) continue;
-      additions.push_back(value);
-      // New items come first, in the order of the patch.
-      insertions.insert(insertions.begin(),
-                        {OnlyIf(is_new, Operation("add", Below(site.path, Int(0)), value))});
+      const Expr is_new = Simplify(ResolveItem(item, site, list, is_ordered && is_plain, out));
+      if (!is_plain) continue;
+      const Expr path = Below(site.path, Int(position++));
+      if (!IsFalse(is_new))
+        insertions.push_back({OnlyIf(is_new, Operation("add", path, Fresh(item)))});
     }
-    if (!additions.empty() || patch.size() == 0)
+    if (is_ordered)
+      out.steps.push_back({OnlyIf(Not(target_.has_fixed_positions), Moves(named, site, list))});
+    if (!insertions.empty() || patch.size() == 0)
       out.steps.push_back({OnlyIf(Not(site.is_present()), Operation("add", site.path, List({})))});
     out.steps.insert(out.steps.end(), insertions.begin(), insertions.end());
     return out;
@@ -444,7 +485,7 @@ class MergeTranslator {
 }  // namespace
 
 Patch TranslateMerge(const Value& written, const PatchTarget& target, const Scope& scope) {
-  const Job::Place place(scope.job(), "patchStrategicMerge");
+  const Job::Place place(scope.job(), std::string(model::field::kMerge));
   if (!written.is_map()) scope.job().Decline("the patch is computed");
   const Value patch =
       WithNamesAsConditions(WithoutReferences(written, scope.job()), scope.job().arena());

@@ -47,16 +47,13 @@ Expr Concatenation(const PatchSteps& steps) {
   return Plus(out, OnlyIf(condition, run));
 }
 
-Patch PatchOf(const Value& owner, const PatchTarget& target, const Scope& scope);
+Patch PatchOf(const model::Change& owner, const PatchTarget& target, const Scope& scope);
 
-Patch LoopPatch(const Value& loop, PatchTarget target, const Scope& outer) {
-  const ForEachLoop each = LoopOf(loop, outer);
+Patch LoopPatch(const model::Change& loop, PatchTarget target, const Scope& outer) {
+  const ForEachLoop each = LoopOf(loop.value, outer);
   const Element element{each.list, each.item, each.index, each.applies};
   target.elements.push_back(element);
   const Patch inner = PatchOf(loop, target, each.scope);
-  const std::string_view order = loop.StringAt("order");
-  const bool descends =
-      order.empty() ? doc::Member(loop, "patchStrategicMerge") != nullptr : order == "Descending";
   Patch out{{}, Or(each.error, each.ForSome(inner.error))};
   out.adds_in_list = inner.adds_in_list;
   out.merges = inner.merges;
@@ -67,7 +64,7 @@ Patch LoopPatch(const Value& loop, PatchTarget target, const Scope& outer) {
   // Moving each to the front restores their order, if the last one goes first.
   for (Moved Patch::* const list : {&Patch::moved, &Patch::moved_others}) {
     if (inner.*list == Moved::kSome ||
-        (inner.*list == Moved::kElement && !(descends && IsTrue(each.applies))))
+        (inner.*list == Moved::kElement && !(loop.descends && IsTrue(each.applies))))
       out.*list = Moved::kSome;
   }
   // What does not depend on the element is done once. The other steps keep their order.
@@ -75,7 +72,7 @@ Patch LoopPatch(const Value& loop, PatchTarget target, const Scope& outer) {
   const auto flush = [&] {
     const bool is_ordered = std::ranges::any_of(repeated, &PatchStep::depends_on_order);
     const Expr body = OnlyIf(each.applies, Concatenation(std::exchange(repeated, {})));
-    out.steps.push_back({ForEach(element, body, descends && is_ordered), false, is_ordered});
+    out.steps.push_back({ForEach(element, body, loop.descends && is_ordered), false, is_ordered});
   };
   for (const PatchStep& step : inner.steps) {
     const Expr operations = Simplify(step.operations);
@@ -97,18 +94,16 @@ Patch LoopPatch(const Value& loop, PatchTarget target, const Scope& outer) {
   return out;
 }
 
-Patch PatchOf(const Value& owner, const PatchTarget& target, const Scope& scope) {
-  const auto loops = doc::Items(owner, "foreach");
-  if (loops.size() > 1) scope.job().Decline("several loops within a loop are not converted");
-  if (!loops.empty()) {
-    const Job::Place place(scope.job(), "foreach[0]");
-    if (doc::Member(loops[0], "patchStrategicMerge") != nullptr)
+Patch PatchOf(const model::Change& owner, const PatchTarget& target, const Scope& scope) {
+  if (owner.loops.size() > 1) scope.job().Decline("several loops within a loop are not converted");
+  if (!owner.loops.empty()) {
+    const Job::Place place(scope.job(), owner.loops[0].name());
+    if (owner.loops[0].merge)
       scope.job().Decline("a strategic merge in a nested loop is not converted");
-    return LoopPatch(loops[0], target, scope);
+    return LoopPatch(owner.loops[0], target, scope);
   }
-  if (const Value* patch = doc::Member(owner, "patchStrategicMerge"))
-    return TranslateMerge(*patch, target, scope);
-  return TranslateJsonPatch(owner.StringAt("patchesJson6902"), target, scope);
+  if (owner.merge) return TranslateMerge(owner.merge.value, target, scope);
+  return TranslateJsonPatch(owner.json_patch.text(), target, scope);
 }
 
 // Which lists are merged by keys. All selected kinds must agree on that, which the search checks.
@@ -125,6 +120,21 @@ bool MayHavePodSpec(const Resource& resource) {
   return resource.kind == "*" || resource.kind == "Pod" || resource.kind == "PodTemplate" ||
          resource.kind == "ReplicationController" || resource.group == "apps" ||
          resource.group == "batch";
+}
+
+Expr IsUpdate(const Selection& selection) {
+  if (!selection.Has("UPDATE")) return Bool(false);
+  return Equal(Select(Name("request"), "operation", false, Type::kString), Text("UPDATE"));
+}
+
+// Whether `object` is a stored Pod or Job, whose lists must not be reordered.
+Expr HasFixedPositions(const Selection& selection, const Expr& is_stored) {
+  const auto is_fixed = [](const Resource& one) { return one.kind == "Pod" || one.kind == "Job"; };
+  const auto may_be = [&](const Resource& one) { return is_fixed(one) || one.kind == "*"; };
+  if (std::ranges::none_of(selection.resources, may_be)) return Bool(false);
+  if (std::ranges::all_of(selection.resources, is_fixed)) return is_stored;
+  const Expr kind = Select(Name("object"), "kind", false, Type::kString);
+  return And(is_stored, In(kind, List({Text("Pod"), Text("Job")})));
 }
 
 // The JSON pointer to the Pod or its template.
@@ -148,14 +158,15 @@ class MutationWriter {
   int stage() const { return static_cast<int>(mutations_.size()); }
 
   // `changed` are the resources of the objects that it changes.
-  void Add(const Value& mutate, Expr guard, const Selection& changed, const Setting& setting) {
+  void Add(const model::Change& mutate, Expr guard, const Selection& changed,
+           const Setting& setting) {
     const Job::Place place(job_, "mutate");
-    const auto loops = doc::Items(mutate, "foreach");
+    const std::vector<model::Change>& loops = mutate.loops;
     if (loops.size() > 1 && !IsTrue(guard)) guard = Variable("applies", guard, stage());
     for (std::size_t i = 0; i < std::max<std::size_t>(loops.size(), 1); ++i) {
       const auto [target, scope] = setting(stage());
       std::optional<Job::Place> in_loop;
-      if (!loops.empty()) in_loop.emplace(job_, Indexed("foreach", i));
+      if (!loops.empty()) in_loop.emplace(job_, loops[i].name());
       const Patch patch =
           loops.empty() ? PatchOf(mutate, target, scope) : LoopPatch(loops[i], target, scope);
       if (patch.merges && std::ranges::any_of(changed.resources, MayHavePodSpec))
@@ -277,19 +288,20 @@ void ConvertMutate(const std::vector<Rule>& written, const Source& source, Job& 
     if (selects_once && &own == rules.data()) shared = writer.RequireSelection(when);
     Expr guard = AsGuard(when.preconditions);
     // The preconditions must be the first to read the context if a later loop is to see its values.
-    const bool pins_context = !doc::Items(rule.body, "context").empty() &&
-                              doc::Items(MapAt(rule.body, "mutate"), "foreach").size() > 1;
+    const bool pins_context =
+        !doc::Items(rule.body, "context").empty() && rule.decoded.mutate.loops.size() > 1;
     if (rules.size() == 1 && IsTrue(shared) && !pins_context)
       guard = writer.Require("preconditions", guard);
     guard = If(selects_once ? shared : when.selected(), guard, Bool(false));
-    mutations.Add(MapAt(rule.body, "mutate"), guard, rule.selection, [&](int stage) {
+    mutations.Add(rule.decoded.mutate, guard, rule.selection, [&](int stage) {
       // The entries of `context` keep the value that they had when they were first read.
       const Scope now =
           scope.WithRequest(ScopeOf(rule, source, job, View::kRequest, stage).request());
       return std::pair(PatchTarget{now.request().object,
                                    joint.has_controllers() ? PodPath() : Text(""),
                                    PlaceOf(rule.selection.resources[0], job.arena()),
-                                   {}},
+                                   {},
+                                   HasFixedPositions(joint, IsUpdate(joint))},
                        now);
     });
   }
@@ -319,8 +331,8 @@ void ConvertMutate(const std::vector<Rule>& written, const Source& source, Job& 
 void ConvertMutateExisting(const Rule& written, const Source& source, Job& job, Drafts& out) {
   const Rule rule = Narrowed(written, source, job);
   RequireCrds(rule.selection.resources, job);
-  const Value mutate = MapAt(rule.body, "mutate");
-  const auto targets = doc::Items(mutate, "targets");
+  const model::Change& mutate = rule.decoded.mutate;
+  const std::vector<model::Field>& targets = rule.decoded.targets;
   base::Arena& arena = job.arena();
   for (std::size_t i = 0; i < targets.size() && !job.refusal(); ++i) {
     SpecWriter writer(rule.selection, source, job);
@@ -331,28 +343,32 @@ void ConvertMutateExisting(const Rule& written, const Source& source, Job& job, 
     writer.SkipControllerRequests(rule, autogen::GeneratedRule::Effect::kTriggers, false);
 
     const Scope trigger = ScopeOf(rule, source, job, View::kFromTarget);
-    std::optional<Job::Place> place(std::in_place, job, "mutate." + Indexed("targets", i));
-    const std::string version(targets[i].StringAt("apiVersion", "*"));
-    const std::string kind = version + "/" + std::string(targets[i].StringAt("kind"));
+    std::optional<Job::Place> place(std::in_place, job, targets[i].path);
+    const std::string version(targets[i].value.StringAt("apiVersion", "*"));
+    const std::string kind = version + "/" + std::string(targets[i].value.StringAt("kind"));
     if (HasVariables(Value::String(kind))) job.Decline("the kind of a target is computed");
     const Selection changed = ForListing(ResourcesOf(kind, job), job);
     if (job.refusal() || changed.resources.empty())
       return static_cast<void>(job.Decline("a target has no kind"));
     const Cases object = ObjectOf(Name("object"), changed.resources, job);
-    const Scope scope = trigger.With("target", object).WithContext(targets[i]);
+    const Scope scope = trigger.With("target", object).WithContext(targets[i].value);
     Verdict is_target;
-    is_target.holds = IsTarget(targets[i], trigger, is_target.error);
-    is_target = Both(is_target, TranslateConditions(targets[i], "preconditions", scope));
+    is_target.holds = IsTarget(targets[i].value, trigger, is_target.error);
+    is_target = Both(is_target, TranslateConditions(targets[i].value, "preconditions", scope));
     place.reset();
 
-    const bool replays = BoolAt(mutate, "mutateExistingOnPolicyUpdate",
+    const bool replays = BoolAt(mutate.value, "mutateExistingOnPolicyUpdate",
                                 BoolAt(source.spec, "mutateExistingOnPolicyUpdate", false));
     std::vector<Value> conditions{writer.Named("has-a-trigger", Value::String(kHasTrigger))};
     if (const Expr test = AsGuard(is_target); !IsTrue(test))
       conditions.push_back(writer.Named("target", writer.Write(test, Type::kBool)));
     MutationWriter mutations(writer, source, job);
     mutations.Add(mutate, Bool(true), changed, [&](int /*stage*/) {
-      return std::pair(PatchTarget{object, Text(""), PlaceOf(changed.resources[0], arena), {}},
+      return std::pair(PatchTarget{object,
+                                   Text(""),
+                                   PlaceOf(changed.resources[0], arena),
+                                   {},
+                                   HasFixedPositions(changed, Bool(true))},
                        scope);
     });
     SpecWriter::Members head = writer.Settings(false);

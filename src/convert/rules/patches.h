@@ -21,7 +21,8 @@ struct PatchStep {
 };
 using PatchSteps = std::vector<PatchStep>;
 
-// Which items of a list in the object a merge names. Kyverno moves those to the front.
+// Which items of a list in the object a merge changes without stating an order. Only Kyverno moves
+// those to the front.
 enum class Moved : std::uint8_t { kNoneOrAll, kElement, kSome };
 
 struct Patch {
@@ -50,6 +51,7 @@ struct PatchTarget {
   Expr path;  // the JSON pointer to it: empty, or that of a Pod template
   patch::MergePlace place;
   std::vector<Element> elements;
+  Expr has_fixed_positions = Bool(false);  // see patch::Positions
 };
 
 // `patchStrategicMerge`. It mirrors src/pattern/overlay.cc and src/patch/strategic_merge.cc.

@@ -4,7 +4,6 @@
 
 #include "account/account.h"
 #include "autogen/classic.h"
-#include "autogen/rule_body.h"
 #include "convert/language/conditions.h"
 #include "convert/rules/documents.h"
 #include "convert/tree/simplify.h"
@@ -48,20 +47,20 @@ bool ReadsOnlyTemplate(const autogen::ComputedRule& generated, const Source& sou
   return true;
 }
 
-// A generated `foreach` mutation loses its order and its nested loops.
-bool IsMovedWhole(const Value& rule) {
-  const Value mutate = MapAt(rule, "mutate");
-  return doc::Items(mutate, "targets").empty() &&
-         std::ranges::none_of(doc::Items(mutate, "foreach"), [](const Value& loop) {
-           return doc::Member(loop, "foreach") != nullptr || loop.StringAt("order") == "Ascending";
+// A generated `foreach` mutation loses its order and its nested loops, and a generated rule loses
+// empty preconditions, which changes the updates that a validation tolerates.
+bool IsMovedWhole(const model::Rule& written, const model::Rule& generated) {
+  return written.targets.empty() &&
+         (!written.validate || !written.preconditions == !generated.preconditions) &&
+         std::ranges::none_of(written.mutate.loops, [](const model::Change& loop) {
+           return !loop.loops.empty() || loop.value.StringAt("order") == "Ascending";
          });
 }
 
 Selection SelectionOf(const autogen::ComputedRule& computed, Job& job) {
   const Value& rule = computed.rule;
   const Job::Place place(job, "match");
-  const bool follows = autogen::BodyOf(rule, "generate") != nullptr ||
-                       doc::Member(MapAt(rule, "mutate"), "targets") != nullptr;
+  const bool follows = computed.decoded.runs_later();
   Selection out;
   for (Resource& resource : ResourcesOf(MapAt(rule, "match"), job)) {
     if (resource.kind != "*" && !computed.IsFor(resource.kind)) continue;
@@ -75,8 +74,7 @@ Selection SelectionOf(const autogen::ComputedRule& computed, Job& job) {
   }
   out.operations = {"CREATE", "UPDATE"};
   const bool names_delete = NamesOperation(MapAt(rule, "match"), "DELETE");
-  if (autogen::BodyOf(rule, "validate") != nullptr || (follows && names_delete))
-    out.operations.emplace_back("DELETE");
+  if (computed.decoded.validate || (follows && names_delete)) out.operations.emplace_back("DELETE");
   if (std::ranges::any_of(out.resources, [](const Resource& r) {
         const schema::Subresource* part =
             r.known != nullptr ? r.known->FindSubresource(r.subresource) : nullptr;
@@ -118,8 +116,9 @@ std::vector<Rule> RulesOf(const Source& source, Job& job) {
       Selection selection = SelectionOf(one, job);
       if (selection.resources.empty()) continue;
       const bool joins =
-          one.generated && out.size() > first && IsMovedWhole(written[i]) &&
-          ReadsOnlyTemplate(one, source) && NamesOnlyPods(MapAt(written[i], "match"), job) &&
+          one.generated && out.size() > first &&
+          IsMovedWhole(computed.rules[i].decoded, one.decoded) && ReadsOnlyTemplate(one, source) &&
+          NamesOnlyPods(MapAt(written[i], "match"), job) &&
           NamesOnlyPods(MapAt(written[i], "exclude"), job) &&
           std::ranges::all_of(out[first].selection.resources,
                               [](const Resource& r) { return r.known != nullptr; }) &&
@@ -131,7 +130,7 @@ std::vector<Rule> RulesOf(const Source& source, Job& job) {
                        !one.generated ? ""
                        : is_cron      ? "-cronjobs"
                                       : "-controllers",
-                       std::move(selection)});
+                       std::move(selection), one.decoded});
         continue;
       }
       for (Resource& resource : selection.resources) {
@@ -211,7 +210,8 @@ Scope ScopeOf(const Rule& rule, const Source& source, Job& job, View view, int s
     return r.subresource.empty() || r.subresource == "*";
   });
   request.policy_namespace = source.ns;
-  request.variable_prefix = is_old ? "old" : "";
+  request.lacks_images = view == View::kWithoutImages;
+  request.variable_prefix = is_old ? "old" : request.lacks_images ? "deleted" : "";
   request.stage = stage;
   return Scope(job, std::move(request)).WithContext(rule.body);
 }

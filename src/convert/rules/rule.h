@@ -14,6 +14,7 @@
 
 #include "convert/language/scope.h"
 #include "convert/rules/selection.h"
+#include "model/policy.h"
 #include "policy/common/reads.h"
 
 namespace portcullis::convert {
@@ -22,10 +23,10 @@ namespace portcullis::convert {
 struct Source {
   doc::Value document;
   doc::Value spec;
+  model::Settings settings;
   std::string name;
   std::string ns;                       // of a Policy or CleanupPolicy
   policy::Reads reads;                  // by its rules and exceptions
-  bool ignores_errors = false;          // failurePolicy: Ignore
   bool is_native = false;               // the target
   bool keeps_tolerance = true;          // for updates of objects that already violate a rule
   bool keeps_init_order = false;        // also where Kyverno's merge changes it
@@ -39,6 +40,7 @@ struct Rule {
   std::string name;    // as its author wrote it
   std::string suffix;  // for a generated rule that stands alone, such as `-controllers`
   Selection selection;
+  model::Rule decoded = {};  // of `body`
 };
 
 // A CEL policy before it has a name.
@@ -61,8 +63,9 @@ std::vector<Rule> RulesOf(const Source& source, Job& job);
 // Which state of the object a rule is translated for.
 enum class View : std::uint8_t {
   kRequest,
-  kOldObject,   // the stored object of an UPDATE, as if it were created
-  kFromTarget,  // `object` is the target of a mutation
+  kOldObject,      // the stored object of an UPDATE, as if it were created
+  kFromTarget,     // `object` is the target of a mutation
+  kWithoutImages,  // the request, with `images` missing as in a deletion
 };
 
 // The object of the request, also if that deletes it.

@@ -293,9 +293,9 @@ SpecWriter::Members SpecWriter::Settings(bool has_background) const {
   Value timeout = ValueIn(MapAt(spec, "webhookConfiguration"), "timeoutSeconds");
   if (timeout.is_null()) timeout = ValueIn(spec, "webhookTimeoutSeconds");
   const bool scans = !has_background || BoolAt(spec, "background", true);
-  return {{"failurePolicy", source_.ignores_errors ? Value::String("Ignore")
-                            : source_.is_native    ? Value::String("Fail")
-                                                   : Value()},
+  return {{"failurePolicy", source_.settings.ignores_errors ? Value::String("Ignore")
+                            : source_.is_native             ? Value::String("Fail")
+                                                            : Value()},
           {"webhookConfiguration", Object(arena, {{"timeoutSeconds", timeout}})},
           {"evaluation",
            Object(arena, {{"admission", Switch(arena, BoolAt(spec, "admission", true), true)},
@@ -351,26 +351,22 @@ Draft SpecWriter::MakeDraft(std::string kind, std::string suffix, std::vector<Ru
   return out;
 }
 
-bool DeclaresEnforce(const Value& owner, const Source& source) {
-  const std::string_view action =
-      owner.StringAt("failureAction", source.spec.StringAt("validationFailureAction"));
-  return action == "Enforce" || action == "enforce";
+bool DeclaresEnforce(const Rule& rule, const Source& source) {
+  return source.settings.DeclaredAction(rule.decoded.actions) == model::Action::kEnforce;
 }
 
-std::vector<ActionChoice> ActionsOf(const Value& owner, const Rule& rule, const Source& source,
-                                    const Scope& scope) {
-  const auto own = doc::Items(owner, "failureActionOverrides");
+std::vector<ActionChoice> ActionsOf(const Rule& rule, const Source& source, const Scope& scope) {
+  const auto own = rule.decoded.actions.overrides.items();
   std::vector<Value> overrides(own.begin(), own.end());
-  if (owner.StringAt("failureAction").empty()) {
-    for (const Value& entry : doc::Items(source.spec, "validationFailureActionOverrides"))
-      overrides.push_back(entry);
+  if (!rule.decoded.actions.declared) {
+    for (const Value& entry : source.settings.actions.overrides.items()) overrides.push_back(entry);
   }
   // The first override that applies wins.
-  Expr enforces = Bool(DeclaresEnforce(owner, source));
+  Expr enforces = Bool(DeclaresEnforce(rule, source));
   for (auto entry = overrides.rbegin(); entry != overrides.rend(); ++entry) {
-    const std::string_view action = entry->StringAt("action");
+    const model::Action action = model::ParseAction(entry->StringAt("action"));
     enforces = If(InNamespaces(*entry, rule.selection, ReadingOf(rule, scope), scope.job()),
-                  Bool(action == "Enforce" || action == "enforce"), enforces);
+                  Bool(action == model::Action::kEnforce), enforces);
   }
   enforces = Simplify(enforces);
   if (enforces->op == Op::kBool) return {{Bool(true), IsTrue(enforces)}};

@@ -78,10 +78,9 @@ struct ActionChoice {
   Expr when;
   bool enforces = false;
 };
-std::vector<ActionChoice> ActionsOf(const doc::Value& owner, const Rule& rule, const Source& source,
-                                    const Scope& scope);
+std::vector<ActionChoice> ActionsOf(const Rule& rule, const Source& source, const Scope& scope);
 // The action that the rule or policy declares, whatever the overrides say.
-bool DeclaresEnforce(const doc::Value& owner, const Source& source);
+bool DeclaresEnforce(const Rule& rule, const Source& source);
 doc::Value ValidationActions(bool enforces, const Source& source, base::Arena& arena);
 
 }  // namespace portcullis::convert

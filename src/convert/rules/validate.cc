@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "account/account.h"
+#include "convert/language/conditions.h"
 #include "convert/rules/authored_cel.h"
 #include "convert/rules/checks.h"
 #include "convert/rules/documents.h"
@@ -17,18 +18,42 @@ namespace {
 
 using doc::Value;
 
-std::vector<Check> ChecksFor(const Value& validate, const Scope& scope, View view) {
-  const Value* standards = doc::Member(validate, "podSecurity");
-  if (standards == nullptr) return ChecksOf(validate, scope);
+std::vector<Check> ChecksFor(const model::Check& validate, const Scope& scope, View view) {
+  if (!validate.pod_security) return ChecksOf(validate, scope);
   if (IsFalse(When(scope.request().object, State::kValue))) return {};
-  return PodSecurityChecks(*standards, view, scope.job());
+  return PodSecurityChecks(validate.pod_security.value, view, scope.job());
+}
+
+// Whether the request is a deletion that the rule admits because it has no `images`. The other
+// deletions are judged by the images of the deleted object (PolicyRun::ValidateDeletion).
+Expr IsSparedDeletion(const Rule& rule, const Source& source, Job& job) {
+  const auto decides_by_images = [](const auto& entry) {
+    return entry.second.is_image && !std::ranges::all_of(entry.second.places, account::IsMessage);
+  };
+  if (!rule.selection.Has("DELETE") ||
+      std::ranges::none_of(account::ClassicRule(source.document, rule.body).reads,
+                           decides_by_images))
+    return Bool(false);
+  const Scope scope = ScopeOf(rule, source, job, View::kWithoutImages);
+  const Verdict preconditions = TranslateConditions(rule.body, "preconditions", scope);
+  const Expr deletes = Equal(scope.request().operation, Text("DELETE"));
+  Expr fails = Bool(static_cast<bool>(rule.decoded.validate.cel));
+  Expr error = preconditions.error;
+  if (!rule.decoded.validate.cel) {
+    for (const Check& check : ChecksFor(rule.decoded.validate, scope, View::kRequest)) {
+      fails = Or(fails, check.fails);
+      error = Or(error, check.error);
+    }
+  }
+  if (!IsFalse(Simplify(error, deletes))) job.Differs(difference::kErrors);
+  return And(deletes, Not(Simplify(And(preconditions.holds, fails), deletes)));
 }
 
 class ValidateConverter {
  public:
   ValidateConverter(const Rule& rule, const Source& source, Job& job)
       : rule_(rule),
-        validate_(MapAt(rule.body, "validate")),
+        validate_(rule.decoded.validate),
         source_(source),
         job_(job),
         arena_(job.arena()),
@@ -36,20 +61,20 @@ class ValidateConverter {
 
   void Run(Drafts& out) {
     const Applicability when = ApplicabilityOf(rule_, source_, scope_);
-    const std::vector<ActionChoice> actions = ActionsOf(validate_, rule_, source_, scope_);
+    const std::vector<ActionChoice> actions = ActionsOf(rule_, source_, scope_);
     for (const ActionChoice& action : actions) {
       SpecWriter writer(rule_.selection, source_, job_);
       const Verdict& preconditions = when.preconditions;
       Expr guard = writer.RequireSelection(when);
       guard = And(guard, writer.Require("namespace-of-this-action", action.when));
       guard = And(guard, writer.Require("preconditions",
-                                        source_.ignores_errors
+                                        source_.settings.ignores_errors
                                             ? preconditions.holds
                                             : Or(preconditions.holds, preconditions.error)));
+      guard = And(guard, Not(IsSparedDeletion(rule_, source_, job_)));
       if (!IsTrue(guard)) guard = Variable("applies", guard);
-      const SpecWriter::Members body = doc::Member(validate_, "cel") != nullptr
-                                           ? CelBody(writer, guard, preconditions.error)
-                                           : Body(writer, guard, when);
+      const SpecWriter::Members body =
+          validate_.cel ? CelBody(writer, guard, preconditions.error) : Body(writer, guard, when);
       const bool has_conditions = writer.SkipControllerRequests(
           rule_, autogen::GeneratedRule::Effect::kChecks, action.enforces && !Tolerates());
       if (has_conditions && !action.enforces && rule_.selection.Has("UPDATE"))
@@ -73,10 +98,9 @@ class ValidateConverter {
   }
 
   bool Tolerates() const {
-    return source_.keeps_tolerance && DeclaresEnforce(validate_, source_) &&
-           BoolAt(validate_, "allowExistingViolations", true) && rule_.selection.Has("UPDATE") &&
-           doc::Member(rule_.body, "preconditions") == nullptr &&
-           doc::Member(validate_, "cel") == nullptr;
+    return source_.keeps_tolerance && DeclaresEnforce(rule_, source_) &&
+           BoolAt(validate_.value, "allowExistingViolations", true) &&
+           rule_.selection.Has("UPDATE") && !rule_.decoded.preconditions && !validate_.cel;
   }
 
   // Whether the request updates an object that the rule already failed.
@@ -113,9 +137,9 @@ class ValidateConverter {
       if (!IsFalse(Simplify(error))) job_.Differs(difference::kErrors);
       const Expr passes = Or(Not(check.fails), tolerated);
       // Where the classic rule cannot be evaluated, failurePolicy decides.
-      Expr is_fine = source_.ignores_errors ? passes : And(Not(error), passes);
+      Expr is_fine = source_.settings.ignores_errors ? passes : And(Not(error), passes);
       if (can_meet) {
-        is_fine = source_.ignores_errors
+        is_fine = source_.settings.ignores_errors
                       ? Or(passes, Not(fails_first))
                       : Or(And(Not(error), Not(check.fails)), And(tolerated, fails_first));
       }
@@ -155,8 +179,7 @@ class ValidateConverter {
   // A name that none of the author's variables has.
   std::string FreeName(std::string name) const {
     const auto is_taken = [&](const Value& variable) { return variable.StringAt("name") == name; };
-    while (std::ranges::any_of(doc::Items(MapAt(validate_, "cel"), "variables"), is_taken))
-      name += '_';
+    while (std::ranges::any_of(doc::Items(validate_.cel.value, "variables"), is_taken)) name += '_';
     return name;
   }
 
@@ -181,11 +204,11 @@ class ValidateConverter {
   }
 
   SpecWriter::Members CelBody(SpecWriter& writer, Expr guard, const Expr& error) {
-    const Value cel = MapAt(validate_, "cel");
+    const Value cel = validate_.cel.value;
     const Job::Place place(job_, "validate.cel");
     if (doc::Member(cel, "paramKind") != nullptr && !source_.is_native)
       parameters_ = Parameters(cel);
-    if (source_.ignores_errors && DeclaresEnforce(validate_, source_))
+    if (source_.settings.ignores_errors && DeclaresEnforce(rule_, source_))
       job_.Decline(
           "an expression that cannot be evaluated denies here, but would not in a CEL policy with "
           "failurePolicy Ignore");
@@ -207,7 +230,7 @@ class ValidateConverter {
                                           : writer.Write(Authored(owner.StringAt(name), true));
     };
     const Expr is_usable =
-        And(source_.ignores_errors ? Bool(true) : Not(error),
+        And(source_.settings.ignores_errors ? Bool(true) : Not(error),
             parameters_ != nullptr ? Not(Equal(parameters_, Null())) : Bool(true));
     std::vector<Value> validations;
     for (const Value& item : doc::Items(cel, "expressions")) {
@@ -215,7 +238,8 @@ class ValidateConverter {
           Not(guard), And(is_usable, Authored(WithGuards(std::string(item.StringAt("expression")),
                                                          source_.absent_fields),
                                               true)));
-      const std::string text = OneLine(item.StringAt("message", validate_.StringAt("message")));
+      const std::string text =
+          OneLine(item.StringAt("message", validate_.value.StringAt("message")));
       validations.push_back(
           Object(arena_, {{"expression", writer.Write(holds, Type::kBool)},
                           {"message", MessageText(text)},
@@ -233,7 +257,7 @@ class ValidateConverter {
   }
 
   const Rule& rule_;
-  Value validate_;
+  const model::Check& validate_;
   const Source& source_;
   Job& job_;
   base::Arena& arena_;
@@ -244,9 +268,10 @@ class ValidateConverter {
 }  // namespace
 
 void ConvertValidate(const Rule& rule, const Source& source, Job& job, Drafts& out) {
-  const Value validate = MapAt(rule.body, "validate");
+  const model::Check& validate = rule.decoded.validate;
   const auto can_fail = [&](const Rule& probe, const Scope& scope) {
-    if (!probe.selection.Has("DELETE") || doc::Member(validate, "cel") != nullptr) return true;
+    if (IsTrue(Simplify(IsSparedDeletion(probe, source, job)))) return false;
+    if (!probe.selection.Has("DELETE") || validate.cel) return true;
     return std::ranges::any_of(ChecksFor(validate, scope, View::kRequest),
                                [](const Check& check) { return !IsFalse(Simplify(check.fails)); });
   };

@@ -38,17 +38,6 @@ Expr IsImageAmong(const Expr& image, const std::vector<std::string>& patterns, b
                 [&](const Expr& name) { return MatchesAnyWildcard(name, patterns); });
 }
 
-// All entries of a rule have the strictest action that one of them declares.
-Value DecidingEntry(std::span<const Value> entries, const Source& source) {
-  Value out = Value::EmptyMap();
-  for (const Value& entry : entries) {
-    if (!entry.StringAt("failureAction").empty() &&
-        (out.size() == 0 || DeclaresEnforce(entry, source)))
-      out = entry;
-  }
-  return out;
-}
-
 // An ImageValidatingPolicy finds no images in a ReplicationController. Its Pods are verified.
 void KeepWorkloads(Rule& rule, Job& job) {
   std::vector<Resource>& resources = rule.selection.resources;
@@ -254,13 +243,12 @@ void ConvertVerifyImages(const Rule& written, const Source& source, Job& job, Dr
     job.Decline("image extractors are not converted; write spec.images in the new policy");
   }
   KeepWorkloads(rule, job);
-  const auto entries = doc::Items(rule.body, "verifyImages");
+  const std::vector<model::ImageCheck>& entries = rule.decoded.images;
   const Scope scope = ScopeOf(rule, source, job);
   const Applicability when = ApplicabilityOf(rule, source, scope);
   for (std::size_t i = 0; i < entries.size() && !job.refusal(); ++i) {
-    const Job::Place place(job, Indexed("verifyImages", i));
-    const std::vector<ActionChoice> actions =
-        ActionsOf(DecidingEntry(entries, source), rule, source, scope);
+    const Job::Place place(job, entries[i].name());
+    const std::vector<ActionChoice> actions = ActionsOf(rule, source, scope);
     for (const ActionChoice& action : actions) {
       SpecWriter writer(rule.selection, source, job);
       Expr rest = writer.RequireSelection(when);
@@ -269,7 +257,7 @@ void ConvertVerifyImages(const Rule& written, const Source& source, Job& job, Dr
                                                                  when.preconditions.holds)));
       if (!IsTrue(rest)) writer.RequireOfEngine("applies", rest);
       writer.SkipControllerRequests(rule, autogen::GeneratedRule::Effect::kChecks, action.enforces);
-      const SpecWriter::Members body = ImageEntryConverter(entries[i], scope, writer).Run();
+      const SpecWriter::Members body = ImageEntryConverter(entries[i].value, scope, writer).Run();
       SpecWriter::Members head = writer.Settings(true);
       head.insert(head.begin(),
                   {"validationActions", ValidationActions(action.enforces, source, job.arena())});
@@ -277,12 +265,12 @@ void ConvertVerifyImages(const Rule& written, const Source& source, Job& job, Dr
                                  (actions.size() > 1 && !action.enforces ? "-audit" : "");
       out.push_back(writer.MakeDraft("ImageValidatingPolicy", suffix, {rule},
                                      writer.Finish(MapAt(rule.body, "match"), head, body)));
-      out.back().leaves_unpinned = BoolAt(entries[i], "mutateDigest", true) &&
-                                   !TextsIn(entries[i], "skipImageReferences").empty();
+      out.back().leaves_unpinned = BoolAt(entries[i].value, "mutateDigest", true) &&
+                                   !TextsIn(entries[i].value, "skipImageReferences").empty();
       if (out.back().leaves_unpinned)
         out.back().notes.emplace_back(
             "Unlike the classic rule, this policy does not pin skipped images.");
-      if (!BoolAt(entries[i], "useCache", true))
+      if (!BoolAt(entries[i].value, "useCache", true))
         out.back().notes.emplace_back("Unlike the classic rule, this policy uses cached results.");
     }
   }

@@ -9,6 +9,7 @@
 #include "doc/edit.h"
 #include "doc/fields.h"
 #include "doc/path.h"
+#include "model/policy.h"
 #include "policy/common/kinds.h"
 #include "report/findings.h"
 
@@ -26,7 +27,7 @@ bool IsImageCheck(const policy::ResultRow& row, world::PolicySources& sources) {
   return spec != nullptr &&
          std::ranges::any_of(doc::Items(*spec, "rules"), [&](const doc::Value& rule) {
            const std::string name(rule.StringAt("name"));
-           return !doc::Items(rule, "verifyImages").empty() &&
+           return !model::DecodeRule(rule).images.empty() &&
                   (row.rule == name || row.rule == "autogen-" + name ||
                    row.rule == "autogen-cronjob-" + name);
          });

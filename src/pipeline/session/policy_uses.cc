@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "autogen/classic.h"
-#include "autogen/rule_body.h"
 #include "base/arena.h"
+#include "model/policy.h"
 #include "world/policy_notes.h"
 
 namespace portcullis::pipeline {
@@ -205,7 +205,7 @@ void PolicyUses::WarnOfUsers(const engine::PolicySet& set, world::PolicySources&
 bool PolicyUses::ShowsNeedOf(const std::string& exception, const engine::PolicySet& set,
                              world::PolicySources& sources) const {
   const auto validates = [](const doc::Value& rule) {
-    return autogen::BodyOf(rule, "validate") != nullptr;
+    return static_cast<bool>(model::DecodeRule(rule).validate);
   };
   for (const engine::PolicySet::Member& member : set.families()) {
     for (std::size_t i = 0; i < member.set->size(); ++i) {

@@ -9,6 +9,7 @@
 
 #include "base/text.h"
 #include "go/text.h"
+#include "model/field_names.h"
 #include "yaml/yaml.h"
 
 namespace portcullis::project {
@@ -47,8 +48,8 @@ RuleTerms::RuleTerms(const Value& policy, std::string_view rule) {
     text_.append(key.as_string()).append(" ");
     Collect(value);
   }
-  mutates_ = Mentions("mutate") || Mentions("verifyImages");
-  if (Mentions("images") || Mentions("verifyImages")) text_ += kImageFields;
+  mutates_ = Mentions("mutate") || Mentions(model::field::kVerifyImages);
+  if (Mentions("images") || Mentions(model::field::kVerifyImages)) text_ += kImageFields;
   if (Mentions("podSecurity")) {
     text_ += kPodSecurityFields;
     AddConstant("RuntimeDefault");

@@ -5,9 +5,9 @@
 #include <string>
 #include <utility>
 
-#include "autogen/rule_body.h"
 #include "base/text.h"
 #include "jmespath/jmespath.h"
+#include "model/field_names.h"
 #include "policy/kyverno/classic/match.h"
 #include "policy/kyverno/classic/policy_checks.h"
 #include "variables/template.h"
@@ -120,13 +120,13 @@ bool IsForeign(std::string_view member) {
   constexpr std::string_view kForeign[] = {"match",
                                            "exclude",
                                            "pattern",
-                                           "anyPattern",
+                                           model::field::kAnyPattern,
                                            "cel",
                                            "data",
                                            "podSecurity",
                                            "keys",
                                            "assert",
-                                           "patchStrategicMerge",
+                                           model::field::kMerge,
                                            "celPreconditions"};
   return std::ranges::find(kForeign, member) != std::end(kForeign);
 }
@@ -149,31 +149,27 @@ class AuthorNotes {
     Walk(part, path);
   }
 
-  void Rule(const Value& rule, const std::string& path) {
-    Part(rule, path);
-    if (const Value* mutate = autogen::BodyOf(rule, "mutate")) {
-      const std::span<const Value> targets = doc::Items(*mutate, "targets");
-      for (std::size_t i = 0; i < targets.size(); ++i) {
-        Object(targets[i], Index(path + ".mutate.targets", i));
-      }
-    }
-    if (const Value* generate = autogen::BodyOf(rule, "generate")) {
-      Object(*generate, path + ".generate");
-      if (const Value* list = doc::Member(*generate, "cloneList")) {
-        Kinds(doc::Items(*list, "kinds"), path + ".generate.cloneList.kinds");
-      }
-    }
-    const Value* validate = autogen::BodyOf(rule, "validate");
-    const Value* allow = doc::LookupKeys(rule, {"validate", "allowExistingViolations"});
-    if (!is_stored_ && allow != nullptr && allow->is_bool() && allow->as_bool() &&
-        doc::Member(*validate, "cel") != nullptr) {
+  void Rule(const model::Rule& rule, const std::string& path) {
+    const auto at = [&](const model::Field& field) { return path + "." + field.path; };
+    Part(rule.written, path);
+    for (const model::Field& target : rule.targets) Object(target.value, at(target));
+    Object(rule.generate.value, at(rule.generate));
+    Kinds(doc::Items(rule.generate.clone_list.value, "kinds"),
+          at(rule.generate.clone_list) + ".kinds");
+    if (!is_stored_ && rule.validate.cel && IsOn(rule.validate.value, "allowExistingViolations")) {
       Say(path + ".validate.allowExistingViolations",
           "allowExistingViolations has no effect on validate.cel rules",
           "compare with oldObject in the expression");
     }
-    if (validate == nullptr || doc::Member(*validate, "assert") == nullptr) return;
-    Say(path + ".validate.assert", "Kyverno no longer evaluates `assert`: it checks nothing",
-        "write a pattern, or a ValidatingPolicy");
+    if (rule.validate.assertion) {
+      Say(at(rule.validate.assertion), "Kyverno no longer evaluates `assert`: it checks nothing",
+          "write a pattern, or a ValidatingPolicy");
+    }
+    if (const model::Field& empty = rule.switched_off_by) {
+      Say(at(empty), "`" + empty.name() + "` is empty, which switches the rule off",
+          "fill in the field, or remove it");
+    }
+    if (rule.validate) ImagesOfDeletions(rule, path);
   }
 
  private:
@@ -183,6 +179,38 @@ class AuthorNotes {
     note.error.hint = std::move(hint);
     note.is_sure = is_sure;
     notes_.push_back(std::move(note));
+  }
+
+  // A deletion has no `images`. That surprises the author of a rule that names DELETE, and the
+  // author of a `deny` that meets deletions by default and fails without `images`.
+  void ImagesOfDeletions(const model::Rule& rule, const std::string& path) {
+    bool names_delete = false;
+    bool names_nothing = false;
+    const auto block = classic::Block::Compile(BlockOf(rule.written, "match"));
+    for (const Filter& filter : block.filters()) {
+      names_delete =
+          names_delete || std::ranges::count(filter.operations, match::Operation::kDelete) != 0;
+      names_nothing = names_nothing || filter.operations.empty();
+    }
+    if (!names_delete && !(names_nothing && rule.validate.deny)) return;
+    const variables::Template whole = variables::Template::Compile(rule.written, {}, arena_);
+    const variables::Hole* reader = nullptr;
+    for (const variables::Hole& hole : whole.holes()) {
+      if (hole.expression == nullptr || hole.path.ends_with("/message")) continue;
+      if (hole.expression->Reads("request", "operation")) return;  // the author has seen to it
+      const auto names = hole.expression->root_members();
+      if (reader != nullptr || std::ranges::count(names, "images") == 0) continue;
+      jmespath::Host host;
+      if (names_delete ||
+          (names.size() == 1 && !hole.expression->Evaluate(Value::EmptyMap(), host, arena_).ok()))
+        reader = &hole;
+    }
+    if (reader == nullptr) return;
+    Say(Child(path, FieldPath(rule.written, reader->path)),
+        "`images` is missing in a DELETE request, which this rule matches",
+        names_delete ? "read the images from request.oldObject"
+                     : "add `operations: [CREATE, UPDATE]` to the match, so that an object that "
+                       "violates the rule can be deleted");
   }
 
   void Block(const Value& block, const std::string& path) {
@@ -297,7 +325,7 @@ class AuthorNotes {
         const bool has_variable = entry.value.as_string().find("{{") != std::string_view::npos;
         // Variables are substituted in `jmesPath`, but not in `list`.
         if (!expression.ok() && name == "list" && path.ends_with(']') &&
-            path.substr(0, path.rfind('[')).ends_with("foreach")) {
+            path.substr(0, path.rfind('[')).ends_with(model::field::kForeach)) {
           Say(at, "invalid JMESPath expression: the rule fails on every request",
               has_variable ? "write the list without {{ }}" : expression.error().message);
         }
@@ -353,7 +381,7 @@ void AddAuthorNotes(const SourceDocument& document, base::Arena& arena,
   if (spec == nullptr) return;
   AuthorNotes author(document.types == nullptr ? schema::TypeTable::Builtin() : *document.types,
                      arena, notes, doc::LookupKeys(document.value, {"metadata", "uid"}) != nullptr);
-  const std::span<const Value> rules = doc::Items(*spec, "rules");
+  const std::vector<model::Rule> rules = model::DecodePolicy(*spec).rules;
   if (rules.empty()) author.Part(*spec, "spec");
   for (std::size_t i = 0; i < rules.size(); ++i) author.Rule(rules[i], Index("spec.rules", i));
 }

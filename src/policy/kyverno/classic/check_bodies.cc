@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
-#include "autogen/rule_body.h"
 #include "base/text.h"
 #include "doc/value.h"
+#include "model/field_names.h"
 #include "policy/kyverno/classic/policy_checks.h"
 
 namespace portcullis::policy::kyverno::classic {
@@ -80,8 +80,9 @@ std::string OutsideOfPolicy(const Value& pattern, const GeneratedTarget& target,
 }
 
 // One object, or the copies of a list.
-void CheckPattern(const Value& pattern, const Place& place, const CheckedPolicy& policy,
+void CheckPattern(const model::Generation& part, const Place& place, const CheckedPolicy& policy,
                   FieldErrors& errors) {
+  const Value& pattern = part.value;
   const GeneratedTarget target{pattern.StringAt("apiVersion"), pattern.StringAt("kind"),
                                pattern.StringAt("name"), pattern.StringAt("namespace")};
   const std::string ns = place.said + ".namespace";
@@ -99,9 +100,8 @@ void CheckPattern(const Value& pattern, const Place& place, const CheckedPolicy&
       errors.Forbidden(ns, "target namespace must not be set for a cluster-wide resource");
     }
   }
-  const Value* list = doc::Member(pattern, "cloneList");
-  if (list != nullptr && IsFilled(*list, "kinds")) {
-    CheckCloneList(*list, place.Child("cloneList"), policy, errors);
+  if (IsFilled(part.clone_list.value, "kinds")) {
+    CheckCloneList(part.clone_list.value, place.Child(part.clone_list.name()), policy, errors);
     return;
   }
   if (target.kind.empty()) errors.Forbidden(place.said + ".kind", "kind can not be empty");
@@ -166,67 +166,61 @@ class BodyChecker {
  public:
   BodyChecker(const CheckedRule& rule, FieldErrors& errors) : rule_(rule), errors_(errors) {}
 
-  bool Mutate(const Value& mutate) {
+  bool Mutate(const model::Change& mutate) {
     constexpr std::string_view kOneOfTwo =
         "only one of `patchStrategicMerge` or `patchesJson6902` is allowed";
-    if (CelConditions("mutate", true)) return true;
-    const bool merges = doc::Member(mutate, "patchStrategicMerge") != nullptr;
-    const bool patches = !mutate.StringAt("patchesJson6902").empty();
-    if (const std::span<const Value> loops = doc::Items(mutate, "foreach"); !loops.empty()) {
-      if (merges || patches) {
-        return Say("mutate", "foreach",
+    if (!mutate.loops.empty()) {
+      if (mutate.merge || mutate.json_patch) {
+        return Say("mutate", model::field::kForeach,
                    "only one of `foreach`, `patchStrategicMerge`, or `patchesJson6902` is allowed");
       }
-      return MutateLoops(loops, "mutate", "");
+      return MutateLoops(mutate.loops, "");
     }
-    if (merges && patches) return Say("mutate", "foreach", kOneOfTwo, "mutate.patchesJson6902");
-    return false;
+    if (mutate.merge && mutate.json_patch)
+      return Say("mutate", model::field::kForeach, kOneOfTwo, mutate.json_patch.path);
+    return CelConditions("mutate", true);
   }
 
-  bool Validate(const Value& validate) {
+  bool Validate(const model::Check& validate) {
     constexpr std::string_view kForms = "pattern, anyPattern, deny, foreach, cel";
-    const int forms = CountForms(validate);
+    const int forms = validate.forms;
     if (forms != 1) {
       std::string text = forms == 0 ? "one of " : "only one of ";
       text += kForms;
       text += forms == 0 ? " must be specified" : " can be specified";
-      return Say("validate", "", text, "validate", HintOf(validate, forms));
+      return Say("validate", "", text, "validate", HintOf(validate.value, forms));
     }
-    if (const Value* pattern = doc::Member(validate, "pattern")) {
-      if (Anchors(*pattern, "validate", "pattern", "validate.pattern", "")) return true;
-    }
-    const std::span<const Value> patterns = doc::Items(validate, "anyPattern");
+    if (validate.pattern &&
+        Anchors(validate.pattern.value, "validate", "pattern", validate.pattern.path, ""))
+      return true;
+    const std::span<const Value> patterns = validate.any_pattern.items();
     for (std::size_t i = 0; i < patterns.size(); ++i) {
-      const std::string name = Index("anyPattern", i);
+      const std::string name = Index(validate.any_pattern.name(), i);
       if (Anchors(patterns[i], "validate", name, "validate." + name, "")) return true;
     }
-    const std::span<const Value> loops = doc::Items(validate, "foreach");
-    for (std::size_t i = 0; i < loops.size(); ++i) {
-      if (ValidateLoop(loops[i], Index("validate.foreach", i))) return true;
+    for (const model::Check& loop : validate.loops) {
+      if (ValidateLoop(loop)) return true;
     }
-    if (CelConditions("validate", doc::Member(validate, "cel") == nullptr)) return true;
-    const Value* cel = doc::Member(validate, "cel");
-    return cel != nullptr && Cel(*cel);
+    if (CelConditions("validate", !validate.cel)) return true;
+    return validate.cel && Cel(validate.cel.value);
   }
 
-  bool Generate(const Value& generate) {
-    const Value* list = doc::Member(generate, "cloneList");
-    const Value* selector = list == nullptr ? nullptr : doc::Member(*list, "selector");
+  bool Generate(const model::Generation& generate) {
+    const Value* selector = doc::Member(generate.clone_list.value, "selector");
     if (selector != nullptr && HasWildcards(*selector)) {
       return Say("generate", "selector", "wildcard characters `*/?` not supported",
                  "generate.cloneList.selector");
     }
     if (CelConditions("generate", true)) return true;
-    const Value* data = doc::Member(generate, "data");
-    if (data != nullptr && Anchors(*data, "generate", "data", "generate.data",
-                                   "anchors not supported on generate resources: ")) {
+    if (generate.data && Anchors(generate.data.value, "generate", "data", "generate.data",
+                                 "anchors not supported on generate resources: ")) {
       return true;
     }
     const Value* match = doc::Member(rule_.rule(), "match");
     const Value* resources = match == nullptr ? nullptr : doc::Member(*match, "resources");
     if (resources == nullptr) return false;
     const std::span<const Value> kinds = doc::Items(*resources, "kinds");
-    const std::string_view kind = generate.StringAt("kind");
+    const std::string_view kind = generate.value.StringAt("kind");
     if (std::none_of(kinds.begin(), kinds.end(), [&](const Value& item) {
           return item.is_string() && item.as_string() == kind;
         })) {
@@ -261,51 +255,36 @@ class BodyChecker {
            Say(body, "", "celPrecondition can only be used with validate.cel", "celPreconditions");
   }
 
-  static int CountForms(const Value& validate) {
-    int out = 0;
-    for (const char* name :
-         {"pattern", "anyPattern", "deny", "foreach", "podSecurity", "cel", "assert"}) {
-      if (doc::Member(validate, name) != nullptr) ++out;
-    }
-    const Value* manifests = doc::Member(validate, "manifests");
-    return out + (manifests != nullptr && IsFilled(*manifests, "attestors") ? 1 : 0);
-  }
-
   static std::string HintOf(const Value& validate, int forms) {
     if (forms != 0 || doc::Member(validate, "message") == nullptr) return {};
     return "the rule has a message but no check";
   }
 
-  bool MutateLoops(std::span<const Value> loops, const std::string& path, std::string said) {
-    for (std::size_t i = 0; i < loops.size(); ++i) {
-      const Value& loop = loops[i];
-      const std::string place = Index(path + ".foreach", i);
-      said += Index("foreach", i);
-      const bool merges = doc::Member(loop, "patchStrategicMerge") != nullptr;
-      const bool patches = !loop.StringAt("patchesJson6902").empty();
-      if (const std::span<const Value> inner = doc::Items(loop, "foreach"); !inner.empty()) {
-        if (merges || patches || doc::Member(loop, "context") != nullptr ||
-            doc::Member(loop, "preconditions") != nullptr) {
-          return Say("mutate", said, "a nested foreach cannot contain other declarations", place);
+  bool MutateLoops(std::span<const model::Change> loops, std::string said) {
+    for (const model::Change& loop : loops) {
+      said += loop.name();
+      if (!loop.loops.empty()) {
+        if (loop.merge || loop.json_patch || doc::Member(loop.value, "context") != nullptr ||
+            doc::Member(loop.value, "preconditions") != nullptr) {
+          return Say("mutate", said, "a nested foreach cannot contain other declarations",
+                     loop.path);
         }
         // Kyverno looks at no loop behind one that holds loops.
-        return MutateLoops(inner, place, said);
+        return MutateLoops(loop.loops, said);
       }
-      if (merges == patches) {
+      if (!loop.merge == !loop.json_patch) {
         return Say("mutate", said,
-                   "only one of `patchStrategicMerge` or `patchesJson6902` is allowed", place);
+                   "only one of `patchStrategicMerge` or `patchesJson6902` is allowed", loop.path);
       }
     }
     return false;
   }
 
-  bool ValidateLoop(const Value& loop, const std::string& place) {
-    if (loop.StringAt("list").empty())
+  bool ValidateLoop(const model::Check& loop) {
+    const std::string& place = loop.path;
+    if (loop.value.StringAt("list").empty())
       return Say("validate", "", "foreach.list is required", place);
-    int forms = IsFilled(loop, "foreach") ? 1 : 0;
-    for (const char* name : {"pattern", "anyPattern", "deny"}) {
-      if (doc::Member(loop, name) != nullptr) ++forms;
-    }
+    const int forms = loop.forms;
     if (forms == 1) return false;
     constexpr std::string_view kForms = "pattern, anyPattern, deny, or a nested foreach";
     std::string text = forms == 0 ? "one of " : "only one of ";
@@ -379,38 +358,28 @@ class BodyChecker {
 
 }  // namespace
 
-void CheckGenerated(const Value& generate, const Place& place, const CheckedPolicy& policy,
-                    FieldErrors& errors) {
-  const Value* list = doc::Member(generate, "cloneList");
-  int sources = list != nullptr && doc::Member(*list, "kinds") != nullptr ? 1 : 0;
-  if (IsFilled(generate, "clone")) ++sources;
-  for (const char* name : {"data", "foreach"}) {
-    if (doc::Member(generate, name) != nullptr) ++sources;
-  }
+void CheckGenerated(const model::Generation& generate, const Place& place,
+                    const CheckedPolicy& policy, FieldErrors& errors) {
+  const int sources = (doc::Member(generate.clone_list.value, "kinds") != nullptr ? 1 : 0) +
+                      (generate.clone ? 1 : 0) + (generate.data ? 1 : 0) +
+                      (generate.has_loops ? 1 : 0);
   if (sources > 1) {
     errors.Forbidden(place.said,
                      "only one of generate patterns(data, clone, cloneList and foreach) can be "
                      "specified");
     return;
   }
-  if (doc::Member(generate, "foreach") == nullptr) {
-    CheckPattern(generate, place, policy, errors);
-    return;
-  }
-  const std::span<const Value> loops = doc::Items(generate, "foreach");
-  for (std::size_t i = 0; i < loops.size(); ++i) {
-    CheckPattern(loops[i], place.Child("foreach").Item(i), policy, errors);
-  }
+  if (!generate.has_loops) CheckPattern(generate, place, policy, errors);
+  for (const model::Generation& loop : generate.loops)
+    CheckPattern(loop, place.Child(loop.name()), policy, errors);
 }
 
 void CheckBodies(const CheckedRule& rule, FieldErrors& errors) {
   BodyChecker checker(rule, errors);
-  const Value* mutate = autogen::BodyOf(rule.rule(), "mutate");
-  if (mutate != nullptr && checker.Mutate(*mutate)) return;
-  const Value* validate = autogen::BodyOf(rule.rule(), "validate");
-  if (validate != nullptr && checker.Validate(*validate)) return;
-  const Value* generate = autogen::BodyOf(rule.rule(), "generate");
-  if (generate != nullptr) checker.Generate(*generate);
+  const model::Rule& decoded = rule.decoded();
+  if (decoded.mutate && checker.Mutate(decoded.mutate)) return;
+  if (decoded.validate && checker.Validate(decoded.validate)) return;
+  if (decoded.generate) checker.Generate(decoded.generate);
 }
 
 }  // namespace portcullis::policy::kyverno::classic

@@ -54,24 +54,16 @@ class ConditionChecker {
 
   // The conditions of the rule and of all its parts. True if something is wrong.
   bool Check() {
-    const Value& rule = rule_.rule();
-    if (const Value* conditions = doc::Member(rule, "preconditions")) {
-      if (Conditions(*conditions, "validate.preconditions", "preconditions", true)) return true;
-    }
-    if (const Value* validate = doc::Member(rule, "validate")) {
-      if (Deny(*validate, "validate.deny.conditions", "validate.deny.conditions", true))
-        return true;
-      if (Loops(doc::Items(*validate, "foreach"), "validate.foreach", "validate.foreach")) {
-        return true;
-      }
-    }
-    if (const Value* mutate = doc::Member(rule, "mutate")) {
-      if (Loops(doc::Items(*mutate, "foreach"), "mutate.foreach", "mutate.foreach")) return true;
-    }
-    const std::span<const Value> checks = doc::Items(rule, "verifyImages");
-    for (std::size_t i = 0; i < checks.size(); ++i) {
-      const std::string path = Index("verifyImages", i);
-      const std::span<const Value> attestations = doc::Items(checks[i], "attestations");
+    const model::Rule& rule = rule_.decoded();
+    if (rule.preconditions &&
+        Conditions(rule.preconditions.value, "validate.preconditions", "preconditions", true))
+      return true;
+    if (Deny(rule.validate.value, "validate.deny.conditions", "validate.deny.conditions", true) ||
+        Loops(rule.validate, "validate.foreach") || Loops(rule.mutate, "mutate.foreach"))
+      return true;
+    for (const model::ImageCheck& check : rule.images) {
+      const std::string& path = check.path;
+      const std::span<const Value> attestations = doc::Items(check.value, "attestations");
       for (std::size_t j = 0; j < attestations.size(); ++j) {
         for (const Value& conditions : doc::Items(attestations[j], "conditions")) {
           if (Conditions(conditions, "verifyImages.attestations.conditions",
@@ -80,7 +72,7 @@ class ConditionChecker {
           }
         }
       }
-      const Value* validate = doc::Member(checks[i], "validate");
+      const Value* validate = doc::Member(check.value, "validate");
       if (validate != nullptr && Deny(*validate, "imageVerify.validate.deny.conditions",
                                       path + ".validate.deny.conditions", true)) {
         return true;
@@ -202,18 +194,19 @@ class ConditionChecker {
     return conditions != nullptr && Conditions(*conditions, said, path, complete);
   }
 
-  bool Loops(std::span<const Value> loops, const std::string& said, const std::string& path) {
-    for (std::size_t i = 0; i < loops.size(); ++i) {
-      const std::string at = Index(path, i);
-      const Value* conditions = doc::Member(loops[i], "preconditions");
+  template <typename Part>
+  bool Loops(const Part& owner, const std::string& said) {
+    for (const Part& loop : owner.loops) {
+      const std::string& at = loop.path;
+      const Value* conditions = doc::Member(loop.value, "preconditions");
       if (conditions != nullptr &&
           Conditions(*conditions, said + ".conditions", at + ".preconditions", false)) {
         return true;
       }
-      if (Deny(loops[i], said + ".deny.conditions", at + ".deny.conditions", false)) return true;
+      if (Deny(loop.value, said + ".deny.conditions", at + ".deny.conditions", false)) return true;
       const std::size_t dot = said.find('.');
       const std::string name = said.substr(0, said.find('.', dot + 1));
-      if (Loops(doc::Items(loops[i], "foreach"), said + "." + name, at + ".foreach")) return true;
+      if (Loops(loop, said + "." + name)) return true;
     }
     return false;
   }

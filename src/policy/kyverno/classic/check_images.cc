@@ -141,16 +141,13 @@ class ImageChecker {
 };
 
 // An image that an expression takes from a text cannot be written back with its digest.
-bool MutatesExtractedImages(const Value& rule) {
-  const Value* extractors = doc::Member(rule, "imageExtractors");
+bool MutatesExtractedImages(const model::Rule& rule) {
+  const Value* extractors = doc::Member(rule.written, "imageExtractors");
   if (extractors == nullptr || !extractors->is_map()) return false;
-  const std::span<const Value> checks = doc::Items(rule, "verifyImages");
-  if (std::none_of(checks.begin(), checks.end(), [](const Value& check) {
-        const Value* mutates = doc::Member(check, "mutateDigest");
-        return mutates != nullptr && mutates->is_bool() && mutates->as_bool();
-      })) {
-    return false;
-  }
+  const auto pins = [](const model::ImageCheck& check) {
+    return IsOn(check.value, "mutateDigest");
+  };
+  if (std::ranges::none_of(rule.images, pins)) return false;
   const auto entries = extractors->as_map();
   return std::any_of(entries.begin(), entries.end(), [](const doc::MapEntry& entry) {
     if (!entry.value.is_list()) return false;
@@ -164,7 +161,7 @@ bool MutatesExtractedImages(const Value& rule) {
 }  // namespace
 
 bool CheckExtractors(const CheckedRule& rule, FieldErrors& errors) {
-  if (!MutatesExtractedImages(rule.rule())) return false;
+  if (!MutatesExtractedImages(rule.decoded())) return false;
   errors.Refused(rule.PathOf("imageExtractors"),
                  "path: " + rule.said() +
                      ": jmespath may not be used in an image extractor when mutating digests with "
@@ -173,19 +170,14 @@ bool CheckExtractors(const CheckedRule& rule, FieldErrors& errors) {
 }
 
 void CheckImages(const CheckedRule& rule, FieldErrors& errors) {
-  const std::span<const Value> checks = doc::Items(rule.rule(), "verifyImages");
-  const auto enforces = [](std::string_view action) {
-    return action == "Enforce" || action == "enforce";
-  };
   // An action holds for the entries that follow, too.
-  bool audits = !enforces(rule.policy.spec.StringAt("validationFailureAction"));
+  model::Action action = rule.policy.decoded.settings.actions.action();
   ImageChecker checker(rule, errors);
-  for (std::size_t i = 0; i < checks.size(); ++i) {
-    const std::string_view action = checks[i].StringAt("failureAction");
-    if (!action.empty()) audits = !enforces(action);
-    checker.Check(checks[i], Index("verifyImages", i), audits);
+  for (const model::ImageCheck& check : rule.decoded().images) {
+    if (check.actions.declared) action = check.actions.action();
+    checker.Check(check.value, check.path, action == model::Action::kAudit);
   }
-  const auto signers = doc::Items(MapAt(MapAt(rule.rule(), "validate"), "manifests"), "attestors");
+  const auto signers = doc::Items(rule.decoded().validate.manifests.value, "attestors");
   for (std::size_t i = 0; i < signers.size(); ++i) {
     CheckManifestKeys(signers[i], rule.PathOf(Index("validate.manifests.attestors", i)), 0, errors);
   }

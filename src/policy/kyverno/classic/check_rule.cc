@@ -3,7 +3,6 @@
 
 #include <algorithm>
 
-#include "autogen/rule_body.h"
 #include "base/text.h"
 #include "doc/value.h"
 #include "go/text.h"
@@ -32,39 +31,29 @@ bool HasText(std::span<const Value> items, std::string_view text) {
 
 // ---- what a rule is about -----------------------------------------------------------------------
 
-bool HasOnlyMetadata(const Value* pattern) {
-  if (pattern == nullptr || !pattern->is_map()) return true;
-  const auto entries = pattern->as_map();
-  return std::all_of(entries.begin(), entries.end(), [](const doc::MapEntry& entry) {
+bool HasOnlyMetadata(const Value& pattern) {
+  return !pattern.is_map() || std::ranges::all_of(pattern.as_map(), [](const doc::MapEntry& entry) {
     return entry.key.as_string() == "metadata";
   });
 }
 
-bool DealsOnlyWithMetadata(const Value& rule) {
-  if (const Value* mutate = autogen::BodyOf(rule, "mutate")) {
-    if (!HasOnlyMetadata(doc::Member(*mutate, "patchStrategicMerge"))) return false;
-    // Kyverno reads the patch as JSON here, and finds nothing in one that is YAML.
-    base::Arena arena;
-    const auto patch = json::Parse(mutate->StringAt("patchesJson6902"), arena);
-    if (patch.ok() && patch->is_list() &&
-        std::ranges::any_of(patch->as_list(), [](const Value& operation) {
-          return !operation.StringAt("path").starts_with("/metadata");
-        })) {
-      return false;
-    }
+bool DealsOnlyWithMetadata(const model::Rule& rule) {
+  // Kyverno reads the patch as JSON here, and finds nothing in one that is YAML.
+  base::Arena arena;
+  const auto patch = json::Parse(rule.mutate.json_patch.text(), arena);
+  if (patch.ok() && patch->is_list() &&
+      std::ranges::any_of(patch->as_list(), [](const Value& operation) {
+        return !operation.StringAt("path").starts_with("/metadata");
+      })) {
+    return false;
   }
-  const Value* validate = autogen::BodyOf(rule, "validate");
-  if (validate == nullptr) return true;
-  const std::span<const Value> patterns = doc::Items(*validate, "anyPattern");
-  return HasOnlyMetadata(doc::Member(*validate, "pattern")) &&
-         std::all_of(patterns.begin(), patterns.end(),
-                     [](const Value& pattern) { return HasOnlyMetadata(&pattern); });
+  return HasOnlyMetadata(rule.mutate.merge.value) && HasOnlyMetadata(rule.validate.pattern.value) &&
+         std::ranges::all_of(rule.validate.any_pattern.items(), HasOnlyMetadata);
 }
 
 // The old form of conditions, in a rule about all kinds.
-bool ReadsOnlyMetadata(const Value& validate) {
-  const Value* deny = doc::Member(validate, "deny");
-  const Value* conditions = deny == nullptr ? nullptr : doc::Member(*deny, "conditions");
+bool ReadsOnlyMetadata(const model::Check& validate) {
+  const Value* conditions = doc::Member(validate.deny.value, "conditions");
   if (conditions == nullptr || !conditions->is_list()) return true;
   const auto items = conditions->as_list();
   return std::all_of(items.begin(), items.end(), [](const Value& condition) {
@@ -88,14 +77,10 @@ std::string_view WildcardProblem(std::span<const Value> kinds, const CheckedRule
            "background mode for this policy rule ";
   }
   if (kinds.size() > 1) return "wildcard policy can not deal with more than one kind";
-  const Value* validate = autogen::BodyOf(rule.rule(), "validate");
-  if (autogen::BodyOf(rule.rule(), "generate") != nullptr ||
-      autogen::BodyOf(rule.rule(), "verifyImages") != nullptr ||
-      (validate != nullptr && doc::Member(*validate, "foreach") != nullptr)) {
+  const model::Rule& decoded = rule.decoded();
+  if (decoded.generate || !decoded.images.empty() || decoded.validate.foreach)
     return "wildcard policy does not support rule type";
-  }
-  if (!DealsOnlyWithMetadata(rule.rule())) return kOnlyMetadata;
-  if (validate != nullptr && !ReadsOnlyMetadata(*validate)) return kOnlyMetadata;
+  if (!DealsOnlyWithMetadata(decoded) || !ReadsOnlyMetadata(decoded.validate)) return kOnlyMetadata;
   return {};
 }
 
@@ -103,9 +88,7 @@ std::string_view WildcardProblem(std::span<const Value> kinds, const CheckedRule
 
 // `patchesJson6902` of the rule itself. True if something is wrong.
 bool CheckPatches(const CheckedRule& rule, FieldErrors& errors) {
-  const Value* mutate = autogen::BodyOf(rule.rule(), "mutate");
-  const std::string_view text =
-      mutate == nullptr ? std::string_view() : mutate->StringAt("patchesJson6902");
+  const std::string_view text = rule.decoded().mutate.json_patch.text();
   if (text.empty()) return false;
   const auto say = [&](std::string problem) {
     errors.Refused(rule.PathOf("mutate.patchesJson6902"), std::move(problem));
@@ -185,7 +168,7 @@ bool CheckThatKindsAreNamed(const CheckedRule& rule, FieldErrors& errors) {
     path = Index(std::string("match.") + form, static_cast<std::size_t>(found - filters.begin()));
   }
   errors.Refused(rule.PathOf(path),
-                 std::string(DealsOnlyWithMetadata(rule.rule())
+                 std::string(DealsOnlyWithMetadata(rule.decoded())
                                  ? "at least one element must be specified in a kind block, the "
                                    "kind attribute is mandatory when working with the resources "
                                    "element"
@@ -209,46 +192,37 @@ std::string OddLabel(const Value& metadata) {
   return {};
 }
 
-std::string OddLabelOf(const Value* pattern) {
-  if (pattern == nullptr || !pattern->is_map()) return {};
+std::string OddLabelOf(const Value& pattern) {
+  if (!pattern.is_map()) return {};
   // Kyverno checks either `metadata` or `spec`, at random. A policy that it can accept may be
   // stored in a cluster, and must keep working.
-  const Value* own = doc::Member(*pattern, "metadata");
-  const Value* inner = doc::LookupKeys(*pattern, {"spec", "template", "metadata"});
+  const Value* own = doc::Member(pattern, "metadata");
+  const Value* inner = doc::LookupKeys(pattern, {"spec", "template", "metadata"});
   const std::string in_spec = inner == nullptr ? std::string() : OddLabel(*inner);
-  if (in_spec.empty() && doc::Member(*pattern, "spec") != nullptr) return {};
+  if (in_spec.empty() && doc::Member(pattern, "spec") != nullptr) return {};
   if (own == nullptr) return in_spec.empty() ? in_spec : ".spec.template.metadata" + in_spec;
   const std::string odd = OddLabel(*own);
   return odd.empty() ? odd : ".metadata" + odd;
 }
 
-std::string FindOddLabel(const Value& rule) {
-  const auto first = [](const Value& body, std::string_view body_name,
-                        std::string_view member) -> std::string {
-    std::string path(body_name);
-    const Value* holder = &body;
-    if (const std::span<const Value> loops = doc::Items(body, "foreach"); !loops.empty()) {
-      const auto found = std::find_if(loops.begin(), loops.end(), [&](const Value& loop) {
-        const Value* pattern = doc::Member(loop, member);
-        return pattern != nullptr && pattern->is_map();
-      });
-      if (found == loops.end()) return {};
-      holder = &*found;
-      path = Index(path + ".foreach", static_cast<std::size_t>(found - loops.begin()));
-    }
-    const std::string odd = OddLabelOf(doc::Member(*holder, member));
-    return odd.empty() ? odd : path + "." + std::string(member) + odd;
-  };
-  if (const Value* validate = autogen::BodyOf(rule, "validate")) {
-    if (std::string odd = first(*validate, "validate", "pattern"); !odd.empty()) return odd;
-    const std::span<const Value> patterns = doc::Items(*validate, "anyPattern");
-    for (std::size_t i = 0; i < patterns.size(); ++i) {
-      const std::string odd = OddLabelOf(&patterns[i]);
-      if (!odd.empty()) return Index("validate.anyPattern", i) + odd;
-    }
+// Of several loops, Kyverno looks only at the first that has such a map.
+template <typename Part>
+std::string OddLabelIn(const Part& body, model::Field Part::* member) {
+  const auto loop = std::ranges::find_if(
+      body.loops, [&](const Part& one) { return (one.*member).value.is_map(); });
+  const model::Field& pattern = (loop == body.loops.end() ? body : *loop).*member;
+  const std::string odd = OddLabelOf(pattern.value);
+  return odd.empty() ? odd : pattern.path + odd;
+}
+
+std::string FindOddLabel(const model::Rule& rule) {
+  if (std::string odd = OddLabelIn(rule.validate, &model::Check::pattern); !odd.empty()) return odd;
+  const std::span<const Value> patterns = rule.validate.any_pattern.items();
+  for (std::size_t i = 0; i < patterns.size(); ++i) {
+    const std::string odd = OddLabelOf(patterns[i]);
+    if (!odd.empty()) return Index(rule.validate.any_pattern.path, i) + odd;
   }
-  const Value* mutate = autogen::BodyOf(rule, "mutate");
-  return mutate == nullptr ? std::string() : first(*mutate, "mutate", "patchStrategicMerge");
+  return OddLabelIn(rule.mutate, &model::Change::merge);
 }
 
 }  // namespace
@@ -344,8 +318,7 @@ bool CheckKinds(const CheckedRule& rule, FieldErrors& errors, std::vector<std::s
         }
         return false;
       }
-      if (found == FoundKind::kSubresource && rule.policy.background &&
-          autogen::BodyOf(rule.rule(), "validate") != nullptr) {
+      if (found == FoundKind::kSubresource && rule.policy.background && rule.decoded().validate) {
         errors.Refused(rule.PathOf(path),
                        place + "background scan enabled with subresource " + name,
                        "set spec.background to false");
@@ -369,9 +342,7 @@ bool CheckKinds(const CheckedRule& rule, FieldErrors& errors, std::vector<std::s
 
 void CheckRule(const CheckedRule& rule, FieldErrors& errors, std::vector<std::string>& warnings) {
   if (CheckPatches(rule, errors)) return;
-  const Value* mutate = autogen::BodyOf(rule.rule(), "mutate");
-  if (mutate != nullptr && !mutate->StringAt("patchesJson6902").empty() &&
-      HasText(KindsOf(BlockOf(rule.rule(), "match")), "Pod")) {
+  if (rule.decoded().mutate.json_patch && HasText(KindsOf(BlockOf(rule.rule(), "match")), "Pod")) {
     warnings.emplace_back(
         "Pods managed by workload controllers should not be directly mutated using policies. Use "
         "the autogen feature or write policies that match Pod controllers.");
@@ -385,7 +356,7 @@ void CheckRule(const CheckedRule& rule, FieldErrors& errors, std::vector<std::st
   if (!errors.empty()) return;
   CheckImages(rule, errors);
   if (!errors.empty()) return;
-  if (const std::string odd = FindOddLabel(rule.rule()); !odd.empty()) {
+  if (const std::string odd = FindOddLabel(rule.decoded()); !odd.empty()) {
     errors.Refused(rule.PathOf(odd),
                    "labels and annotations supports only string values, \"use double quotes around "
                    "the non string values\"");

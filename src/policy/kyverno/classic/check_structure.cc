@@ -4,7 +4,6 @@
 #include <algorithm>
 #include <initializer_list>
 
-#include "autogen/rule_body.h"
 #include "base/text.h"
 #include "doc/value.h"
 #include "go/text.h"
@@ -54,7 +53,8 @@ void CheckTimeout(const Value& object, std::string_view name, const std::string&
                      "the timeout value must be between 1 and 30 seconds");
 }
 
-void CheckSettings(const Value& spec, FieldErrors& errors) {
+void CheckSettings(const CheckedPolicy& policy, FieldErrors& errors) {
+  const Value& spec = policy.spec;
   const Value* webhook = doc::Member(spec, "webhookConfiguration");
   const Value& configuration = webhook == nullptr ? Value::EmptyMap() : *webhook;
   if (IsSet(spec, "webhookTimeoutSeconds") && IsSet(configuration, "timeoutSeconds")) {
@@ -72,12 +72,11 @@ void CheckSettings(const Value& spec, FieldErrors& errors) {
         "spec.generateExistingOnPolicyUpdate",
         "remove the deprecated field and use spec.generate[*].generateExisting instead");
   }
-  const std::span<const Value> rules = doc::Items(spec, "rules");
+  const std::vector<model::Rule>& rules = policy.decoded.rules;
   for (std::size_t i = 0; i < rules.size(); ++i) {
-    const Value* mutate = autogen::BodyOf(rules[i], "mutate");
-    if (mutate == nullptr || !doc::Items(*mutate, "targets").empty()) continue;
+    if (!rules[i].mutate || !rules[i].targets.empty()) continue;
     const bool of_policy = IsOn(spec, "mutateExistingOnPolicyUpdate");
-    if (!of_policy && !IsOn(*mutate, "mutateExistingOnPolicyUpdate")) continue;
+    if (!of_policy && !IsOn(rules[i].mutate.value, "mutateExistingOnPolicyUpdate")) continue;
     errors.Forbidden("spec.mutateExistingOnPolicyUpdate",
                      Index("rules", i) +
                          ".mutate.targets has to be specified when mutateExistingOnPolicyUpdate is "
@@ -264,12 +263,10 @@ bool MatchesNothing(const Value& match, const Value& exclude) {
 
 // ---- bodies -------------------------------------------------------------------------------------
 
-void CheckType(const Value& rule, const Place& place, FieldErrors& errors) {
-  const std::string name(rule.StringAt("name"));
-  int bodies = 0;
-  for (const char* body : {"mutate", "validate", "generate", "verifyImages"}) {
-    if (autogen::BodyOf(rule, body) != nullptr) ++bodies;
-  }
+void CheckType(const model::Rule& decoded, const Place& place, FieldErrors& errors) {
+  const Value& rule = decoded.written;
+  const std::string name(decoded.name);
+  const int bodies = decoded.bodies();
   if (bodies == 0) {
     errors.InvalidJson(place.said, ShowValue(rule, ShownType::kRule),
                        "No operation defined in the rule '" + name +
@@ -280,22 +277,20 @@ void CheckType(const Value& rule, const Place& place, FieldErrors& errors) {
                            "', only one operation (mutate,validate,generate,verifyImages) is "
                            "allowed per rule");
   }
-  if (IsSet(rule, "imageExtractors") && autogen::BodyOf(rule, "verifyImages") == nullptr) {
+  if (IsSet(rule, "imageExtractors") && decoded.images.empty()) {
     errors.InvalidJson(place.Child("imageExtractors").said, ShowValue(rule, ShownType::kRule),
                        "Invalid rule spec for rule '" + name +
                            "', imageExtractors can only be defined for verifyImages rule");
   }
 }
 
-void CheckTargets(const Value& rule, const Place& place, const CheckedPolicy& policy,
+void CheckTargets(const model::Rule& rule, const Place& place, const CheckedPolicy& policy,
                   FieldErrors& errors) {
-  const Value* mutate = autogen::BodyOf(rule, "mutate");
-  if (mutate == nullptr || !policy.namespaced) return;
-  const std::span<const Value> targets = doc::Items(*mutate, "targets");
-  for (std::size_t i = 0; i < targets.size(); ++i) {
-    const std::string_view ns = targets[i].StringAt("namespace");
+  if (!policy.namespaced) return;
+  for (const model::Field& target : rule.targets) {
+    const std::string_view ns = target.value.StringAt("namespace");
     if (ns.empty() || ns == policy.ns) continue;
-    const Place at = place.Unsaid("mutate").Child("targets").Item(i).Child("namespace");
+    const Place at = place.Unsaid("mutate").Child(target.name()).Child("namespace");
     errors.Invalid(at.said, ns,
                    "This field can be ignored or should have value of the namespace where the "
                    "policy is being created");
@@ -303,16 +298,13 @@ void CheckTargets(const Value& rule, const Place& place, const CheckedPolicy& po
   }
 }
 
-void CheckPodSecurity(const Value& rule, const Place& place, FieldErrors& errors) {
-  const Value* validate = autogen::BodyOf(rule, "validate");
-  const Value* standard = validate == nullptr ? nullptr : doc::Member(*validate, "podSecurity");
-  if (standard == nullptr) return;
-  const std::span<const Value> controls = doc::Items(*standard, "exclude");
+void CheckPodSecurity(const Value& standard, const Place& place, FieldErrors& errors) {
+  const std::span<const Value> controls = doc::Items(standard, "exclude");
   for (std::size_t i = 0; i < controls.size(); ++i) {
     const Place at = place.Unsaid("validate").Child("podSecurity").Child("exclude").Item(i);
     CheckControl(controls[i], at, errors);
     const std::string_view name = controls[i].StringAt("controlName");
-    if (standard->StringAt("level") != "baseline" ||
+    if (standard.StringAt("level") != "baseline" ||
         !Holds({"Volume Types", "Privilege Escalation", "Running as Non-root",
                 "Running as Non-root user"},
                name)) {
@@ -423,7 +415,7 @@ void CheckStructure(const CheckedPolicy& policy, FieldErrors& errors) {
   if (const Value* metadata = doc::Member(policy.document, "metadata")) {
     CheckMetadata(*metadata, errors);
   }
-  CheckSettings(policy.spec, errors);
+  CheckSettings(policy, errors);
   const std::span<const Value> rules = doc::Items(policy.spec, "rules");
   for (std::size_t i = 0; i < rules.size(); ++i) {
     const std::string_view name = rules[i].StringAt("name");
@@ -434,10 +426,11 @@ void CheckStructure(const CheckedPolicy& policy, FieldErrors& errors) {
   }
   for (std::size_t i = 0; i < rules.size(); ++i) {
     const Value& rule = rules[i];
+    const model::Rule& decoded = policy.decoded.rules[i];
     const Place place = Place::At(Index("spec.rules", i));
     const Value* match = doc::Member(rule, "match");
     const Value* exclude = doc::Member(rule, "exclude");
-    CheckType(rule, place, errors);
+    CheckType(decoded, place, errors);
     if (exclude != nullptr &&
         MatchesNothing(match == nullptr ? Value::EmptyMap() : *match, *exclude)) {
       errors.InvalidJson(place.said, ShowValue(rule, ShownType::kRule),
@@ -446,13 +439,11 @@ void CheckStructure(const CheckedPolicy& policy, FieldErrors& errors) {
     }
     if (match != nullptr) CheckBlock(*match, place.Child("match"), policy, errors);
     if (exclude != nullptr) CheckBlock(*exclude, place.Child("exclude"), policy, errors);
-    CheckTargets(rule, place, policy, errors);
-    CheckPodSecurity(rule, place, errors);
-    if (const Value* generate = autogen::BodyOf(rule, "generate")) {
-      CheckGenerated(*generate, place.Child("generate"), policy, errors);
-    }
+    CheckTargets(decoded, place, policy, errors);
+    CheckPodSecurity(decoded.validate.pod_security.value, place, errors);
+    if (decoded.generate) CheckGenerated(decoded.generate, place.Child("generate"), policy, errors);
   }
-  if (policy.namespaced && IsFilled(policy.spec, "validationFailureActionOverrides")) {
+  if (policy.namespaced && policy.decoded.settings.actions.overrides) {
     errors.Forbidden("spec.validationFailureActionOverrides",
                      "Use of validationFailureActionOverrides is supported only with "
                      "ClusterPolicy");

@@ -6,11 +6,11 @@
 #include <string>
 #include <vector>
 
-#include "autogen/rule_body.h"
 #include "base/text.h"
 #include "doc/edit.h"
 #include "go/regex.h"
 #include "go/text.h"
+#include "model/field_names.h"
 #include "policy/kyverno/classic/context_entries.h"
 #include "policy/kyverno/classic/policy_checks.h"
 #include "variables/template.h"
@@ -49,15 +49,11 @@ bool IsOfElement(std::string_view name) {
 
 // ---- what a rule defines ------------------------------------------------------------------------
 
-// Calls `visit` with each context entry below `part`: of a rule, its loops and its targets.
+// Calls `visit` with each context entry of a rule, its loops and its targets.
 template <typename F>
-void ForEachEntry(const Value& part, const F& visit) {
-  for (const Value& entry : doc::Items(part, "context")) visit(entry);
-  for (const char* body : {"validate", "mutate", "generate"}) {
-    if (const Value* inner = doc::Member(part, body)) ForEachEntry(*inner, visit);
-  }
-  for (const char* list : {"foreach", "targets"}) {
-    for (const Value& inner : doc::Items(part, list)) ForEachEntry(inner, visit);
+void ForEachEntry(const model::Rule& rule, const F& visit) {
+  for (const Value& part : rule.Scopes()) {
+    for (const Value& entry : doc::Items(part, "context")) visit(entry);
   }
 }
 
@@ -66,7 +62,7 @@ struct DefinedNames {
   std::vector<std::string_view> config_maps;  // of which only `data` and `metadata` can be read
   std::string patterns;                       // as Kyverno's text lists them
 
-  explicit DefinedNames(const Value& rule) {
+  explicit DefinedNames(const model::Rule& rule) {
     const auto add = [&](const std::string& pattern) {
       if (!patterns.empty()) patterns += ' ';
       patterns += pattern;
@@ -78,8 +74,8 @@ struct DefinedNames {
       config_maps.push_back(entry.StringAt("name"));
       for (const char* part : {".data", ".metadata", ".data.*", ".metadata.*"}) add(name + part);
     });
-    for (const Value& images : doc::Items(rule, "verifyImages")) {
-      for (const Value& attestation : doc::Items(images, "attestations")) {
+    for (const model::ImageCheck& images : rule.images) {
+      for (const Value& attestation : doc::Items(images.value, "attestations")) {
         const std::string_view name = attestation.StringAt("name");
         if (name.empty()) continue;
         names.push_back(name);
@@ -93,11 +89,12 @@ struct DefinedNames {
 
 class RuleVariables {
  public:
-  RuleVariables(const Value& rule, bool background)
-      : rule_(rule), background_(background), defined_(rule) {
-    const Value* mutate = doc::Member(rule, "mutate");
-    has_targets_ = mutate != nullptr && !doc::Items(*mutate, "targets").empty();
-  }
+  RuleVariables(const model::Rule& rule, bool background)
+      : decoded_(rule),
+        rule_(rule.written),
+        background_(background),
+        has_targets_(!rule.targets.empty()),
+        defined_(rule) {}
 
   // What Kyverno says of the first variable that the rule may not use; empty if there is none.
   std::string Find(base::Arena& arena, std::string& path) {
@@ -108,10 +105,10 @@ class RuleVariables {
       path = section;
       return "rule \"" + name + "\" should not have variables in " + section + " section";
     }
-    for (const Value& images : doc::Items(rule_, "verifyImages")) {
-      const Value* references = doc::Member(images, "imageReferences");
+    for (const model::ImageCheck& images : decoded_.images) {
+      const Value* references = doc::Member(images.value, "imageReferences");
       if (references == nullptr || !HasHoles(*references, arena)) continue;
-      path = "verifyImages";
+      path = model::field::kVerifyImages;
       return "rule \"" + name + "\" should not have variables in image reference section";
     }
     if (PatchesVariablePath(arena)) {
@@ -146,10 +143,9 @@ class RuleVariables {
 
   // Outside of loops a patch must say itself where it changes the object.
   bool PatchesVariablePath(base::Arena& arena) const {
-    const Value* mutate = doc::Member(rule_, "mutate");
-    if (mutate == nullptr) return false;
+    if (!decoded_.mutate.json_patch) return false;
     const auto patch =
-        yaml::Parse(WithoutVariables(mutate->StringAt("patchesJson6902"), arena), arena);
+        yaml::Parse(WithoutVariables(decoded_.mutate.json_patch.text(), arena), arena);
     return patch.ok() && patch->is_list() &&
            std::ranges::any_of(patch->as_list(), [](const Value& operation) {
              return operation.StringAt("path").find(kVariableWord) != std::string_view::npos;
@@ -229,9 +225,10 @@ class RuleVariables {
            defined_.patterns + "]";
   }
 
+  const model::Rule& decoded_;
   const Value& rule_;
   bool background_;
-  bool has_targets_ = false;
+  bool has_targets_;
   DefinedNames defined_;
 };
 
@@ -286,18 +283,14 @@ std::string UsersOf(const Value& rule) {
   return {};
 }
 
-bool ChangesExisting(const Value& rule) {
-  const Value* mutate = doc::Member(rule, "mutate");
-  return mutate != nullptr && !doc::Items(*mutate, "targets").empty();
-}
+bool ChangesExisting(const model::Rule& rule) { return !rule.targets.empty(); }
 
 // Whether the policy mutates when it is written itself. Kyverno does not check `generateExisting`.
-bool RunsOnUpdate(const Value& spec) {
+bool RunsOnUpdate(const CheckedPolicy& policy) {
   constexpr std::string_view kFlag = "mutateExistingOnPolicyUpdate";
-  return std::ranges::any_of(doc::Items(spec, "rules"), [&](const Value& rule) {
-    const Value* mutate = autogen::BodyOf(rule, "mutate");
-    return mutate != nullptr &&
-           IsOn(doc::Member(*mutate, kFlag) != nullptr ? *mutate : spec, kFlag);
+  return std::ranges::any_of(policy.decoded.rules, [&](const model::Rule& rule) {
+    const Value& own = rule.mutate.value;
+    return rule.mutate && IsOn(doc::Member(own, kFlag) != nullptr ? own : policy.spec, kFlag);
   });
 }
 
@@ -309,8 +302,7 @@ void CheckSenders(const CheckedPolicy& policy, base::Arena& arena, FieldErrors& 
         "only select variables are allowed in background mode. Set spec.background=false to "
         "disable "
         "background mode for this policy rule: ";
-  } else if (RunsOnUpdate(policy.spec) &&
-             !Template::Compile(policy.spec, {}, arena).holes().empty()) {
+  } else if (RunsOnUpdate(policy) && !Template::Compile(policy.spec, {}, arena).holes().empty()) {
     prefix =
         "only select variables are allowed in on policy update. Set "
         "spec.mutateExistingOnPolicyUpdate=false to disable update policy mode for this policy "
@@ -319,7 +311,7 @@ void CheckSenders(const CheckedPolicy& policy, base::Arena& arena, FieldErrors& 
     return;
   }
   const std::span<const Value> rules = doc::Items(policy.spec, "rules");
-  const bool looks_at_variables = std::ranges::none_of(rules, ChangesExisting);
+  const bool looks_at_variables = std::ranges::none_of(policy.decoded.rules, ChangesExisting);
   for (std::size_t i = 0; i < rules.size(); ++i) {
     const std::string path = Index("spec.rules", i);
     if (looks_at_variables) {
@@ -366,7 +358,7 @@ std::string UserVariablePath(const Value& policy, base::Arena& arena) {
 void CheckVariables(const CheckedPolicy& policy, base::Arena& arena, FieldErrors& errors) {
   CheckSenders(policy, arena, errors);
   if (!errors.empty()) return;
-  const std::span<const Value> rules = doc::Items(policy.spec, "rules");
+  const std::vector<model::Rule>& rules = policy.decoded.rules;
   for (std::size_t i = 0; i < rules.size(); ++i) {
     std::string path;
     const std::string problem = RuleVariables(rules[i], policy.background).Find(arena, path);
@@ -392,15 +384,14 @@ bool CheckElements(const CheckedRule& rule, FieldErrors& errors) {
 }
 
 bool CheckContext(const CheckedRule& rule, FieldErrors& errors) {
-  const Value* validate = doc::Member(rule.rule(), "validate");
   std::string problem;
-  ForEachEntry(rule.rule(), [&](const Value& entry) {
+  ForEachEntry(rule.decoded(), [&](const Value& entry) {
     if (problem.empty() && rule.policy.namespaced &&
         doc::Member(entry, "globalReference") != nullptr)
       problem = "globalReference is not allowed in namespaced policies";
     if (problem.empty()) problem = ContextEntries::ProblemOf(entry);
   });
-  if (problem.empty() && validate != nullptr && doc::Member(*validate, "cel") != nullptr &&
+  if (problem.empty() && rule.decoded().validate.cel &&
       !doc::Items(rule.rule(), "context").empty()) {
     problem = "context variables are not supported for CEL expressions in validate rules";
   }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <utility>
 
 #include "doc/containers.h"
 #include "doc/edit.h"
@@ -153,6 +154,13 @@ void Context::SetImageExtractors(const Value& extractors) {
   made_images_ = Made::kNo;
 }
 
+void Context::HideImages() { hides_images_ = true; }
+
+bool Context::ShowImages() {
+  hides_images_ = false;
+  return std::exchange(missed_images_, false);
+}
+
 void Context::ReplaceObject(const Value& object) {
   request_.request.object = object;
   ObjectChanged();
@@ -271,7 +279,9 @@ Answer Context::BuiltIn(std::string_view name) {
     return FoundMember(TextOf(is_name ? account.substr(0, account.find(':')) : ns));
   }
   Value made;
-  if (name == "images") {
+  if (name == "images" && hides_images_) {
+    missed_images_ = true;
+  } else if (name == "images") {
     if (made_images_ == Made::kNo) MakeImages();
     if (made_images_ == Made::kFailed) return {Answer::State::kError, {}, images_error_};
     made = images_;

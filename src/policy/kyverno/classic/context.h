@@ -75,6 +75,11 @@ class Context final : public variables::Scope {
   // usual ones.
   void SetImageExtractors(const doc::Value& extractors);
 
+  // From here on `images` is missing, as it is in Kyverno when a deletion is validated.
+  void HideImages();
+  // Ends that, and tells whether `images` was asked for in the meantime.
+  bool ShowImages();
+
   // The object of the request with what values say of it for the policy.
   doc::Value GivenObject(const PolicyInfo& policy);
   // What is asked for from here on, and until it is called with false, are preconditions.
@@ -154,6 +159,8 @@ class Context final : public variables::Scope {
   bool is_unknown_ = false;
   doc::Value request_value_;
   Made made_images_ = Made::kNo;
+  bool hides_images_ = false;
+  bool missed_images_ = false;
   doc::Value images_;
   std::string_view images_error_;
   std::optional<Requester> requester_;

@@ -6,9 +6,9 @@
 #include <string>
 #include <string_view>
 
-#include "autogen/rule_body.h"
 #include "doc/edit.h"
 #include "jmespath/jmespath.h"
+#include "model/policy.h"
 #include "policy/kyverno/classic/match.h"
 #include "policy/kyverno/classic/policy_checks.h"
 #include "policy/kyverno/classic/request_conditions.h"
@@ -80,51 +80,56 @@ Reads ReadsOfEntryQueries(const Value& holder) {
 }
 
 // The same for a rule with its loops and targets, and the lists of those loops.
-Reads ReadsOfQueries(const Value& part) {
-  Reads out = ReadsOfEntryQueries(part);
-  if (const std::string_view list = part.StringAt("list"); !list.empty())
-    out |= ReadsOfQuery(list, QueryRoot::kVariables);
-  for (const std::string_view body : {"validate", "mutate", "generate"}) {
-    if (const Value* inner = doc::Member(part, body)) out |= ReadsOfQueries(*inner);
-  }
-  for (const std::string_view list : {"foreach", "targets"}) {
-    for (const Value& inner : doc::Items(part, list)) out |= ReadsOfQueries(inner);
+Reads ReadsOfQueries(const model::Rule& rule) {
+  Reads out;
+  for (const Value& part : rule.Scopes()) {
+    out |= ReadsOfEntryQueries(part);
+    if (const std::string_view list = part.StringAt("list"); !list.empty())
+      out |= ReadsOfQuery(list, QueryRoot::kVariables);
   }
   return out;
 }
 
-RuleType TypeOfRule(const Value& rule) {
-  if (autogen::BodyOf(rule, "generate") != nullptr) return RuleType::kGenerate;
-  if (autogen::BodyOf(rule, "verifyImages") != nullptr) return RuleType::kVerifyImages;
-  if (autogen::BodyOf(rule, "mutate") == nullptr) return RuleType::kValidate;
-  return IsFilled(MapAt(rule, "mutate"), "targets") ? RuleType::kMutateExisting : RuleType::kMutate;
-}
-
-void ReadDownstreams(const Value& generate, FollowUpRule& out) {
-  out.synchronizes = IsOn(generate, "synchronize");
-  out.orphans = IsOn(generate, "orphanDownstreamOnPolicyDelete");
-  const std::span<const Value> loops = doc::Items(generate, "foreach");
-  for (const Value& part : loops.empty() ? std::span(&generate, 1) : loops) {
-    out.clones_list = out.clones_list || IsFilled(part, "cloneList");
-    out.has_sources = out.has_sources || out.clones_list || IsFilled(part, "clone");
+RuleType TypeOfRule(const model::Rule& rule) {
+  switch (rule.type) {
+    case model::RuleType::kVerifyImages:
+      return RuleType::kVerifyImages;
+    case model::RuleType::kMutate:
+      return RuleType::kMutate;
+    case model::RuleType::kMutateExisting:
+      return RuleType::kMutateExisting;
+    case model::RuleType::kGenerate:
+      return RuleType::kGenerate;
+    case model::RuleType::kValidate:
+      break;
   }
-  out.has_one_target = loops.empty() && !out.clones_list;
+  return RuleType::kValidate;
 }
 
-FollowUp FollowUpOf(const Value& spec, const Value& rule, base::Arena& arena) {
+void ReadDownstreams(const model::Generation& generate, FollowUpRule& out) {
+  out.synchronizes = IsOn(generate.value, "synchronize");
+  out.orphans = IsOn(generate.value, "orphanDownstreamOnPolicyDelete");
+  for (const model::Generation& part : generate.parts()) {
+    out.clones_list = out.clones_list || part.clone_list;
+    out.has_sources = out.has_sources || out.clones_list || part.clone;
+  }
+  out.has_one_target = !generate.has_loops && !out.clones_list;
+}
+
+FollowUp FollowUpOf(const Value& spec, const model::Rule& decoded, base::Arena& arena) {
   using match::Operation;
+  const Value& rule = decoded.written;
   FollowUp follow_up{
       .rule = {}, .definition = {}, .match = MapAt(rule, "match"), .written = rule, .index = {}};
   FollowUpRule& out = follow_up.rule;
-  out.name = rule.StringAt("name");
-  const Value generate = MapAt(rule, "generate");
-  out.generates = TypeOfRule(rule) == RuleType::kGenerate;
-  ReadDownstreams(generate, out);
+  out.name = decoded.name;
+  out.generates = decoded.type == model::RuleType::kGenerate;
+  ReadDownstreams(decoded.generate, out);
   out.applies = IsOn(spec, "useServerSideApply");
-  out.on_existing = out.generates ? BoolAt(generate, "generateExisting",
+  out.on_existing = out.generates ? BoolAt(decoded.generate.value, "generateExisting",
                                            IsOn(spec, "generateExisting") ||
                                                IsOn(spec, "generateExistingOnPolicyUpdate"))
-                                  : BoolAt(MapAt(rule, "mutate"), "mutateExistingOnPolicyUpdate",
+                                  : BoolAt(decoded.mutate.value, "mutateExistingOnPolicyUpdate",
                                            IsOn(spec, "mutateExistingOnPolicyUpdate"));
   out.on_requests = BoolAt(spec, "admission", true);
   out.skips_own_requests = BoolAt(rule, "skipBackgroundRequests", true);
@@ -157,8 +162,9 @@ FollowUp FollowUpOf(const Value& spec, const Value& rule, base::Arena& arena) {
 }  // namespace
 
 Reads ReadsOfRule(const Value& rule) {
+  const model::Rule decoded = model::DecodeRule(rule);
   Reads out = ReadsOfVariables(rule);
-  out |= ReadsOfQueries(rule);
+  out |= ReadsOfQueries(decoded);
   for (const std::string_view section : {"match", "exclude"}) {
     const Block block = Block::Compile(MapAt(rule, section));
     for (const Filter& filter : block.filters()) {
@@ -168,7 +174,7 @@ Reads ReadsOfRule(const Value& rule) {
     }
   }
   // An assertion tree has its expressions in its keys, and can reach the whole request.
-  if (IsFilled(MapAt(rule, "validate"), "assert")) out.requester = out.old_object = true;
+  if (decoded.validate.assertion) out.requester = out.old_object = true;
   return out;
 }
 
@@ -182,11 +188,10 @@ PolicyFacts FactsOf(const Value& document, base::Arena& arena) {
     out.matchers.push_back(spec);
     AddToIndex(Block::Compile(*selection), out.index.emplace());
   }
-  for (const Value& rule : doc::Items(spec, "rules")) {
-    const RuleType type = TypeOfRule(rule);
-    out.rules.emplace(rule.StringAt("name"), type);
-    out.matchers.push_back(rule);
-    if (type == RuleType::kGenerate || type == RuleType::kMutateExisting)
+  for (const model::Rule& rule : model::DecodePolicy(spec).rules) {
+    out.rules.emplace(rule.name, TypeOfRule(rule));
+    out.matchers.push_back(rule.written);
+    if (rule.generate || !rule.targets.empty())
       out.follow_ups.push_back(FollowUpOf(spec, rule, arena));
   }
   return out;

@@ -4,6 +4,7 @@
 #include <span>
 #include <string>
 
+#include "model/policy.h"
 #include "policy/common/field_errors.h"
 #include "policy/kyverno/classic/fields.h"
 
@@ -17,24 +18,17 @@ class FreeForms {
  public:
   explicit FreeForms(doc::FieldFindings& out) : out_(out) {}
 
-  void Rule(const doc::Value& rule, const std::string& path) {
-    Conditions(doc::Member(rule, "preconditions"), Child(path, "preconditions"));
-    if (const doc::Value* validate = doc::Member(rule, "validate")) {
-      Deny(*validate, Child(path, "validate"));
-      Loops(*validate, Child(path, "validate"), kValidateLoopFields);
-    }
-    if (const doc::Value* mutate = doc::Member(rule, "mutate")) {
-      Loops(*mutate, Child(path, "mutate"), kMutateLoopFields);
-      const auto targets = doc::Items(*mutate, "targets");
-      for (std::size_t i = 0; i < targets.size(); ++i) {
-        Conditions(doc::Member(targets[i], "preconditions"),
-                   Index(Child(path, "mutate.targets"), i) + ".preconditions");
-      }
-    }
-    const auto images = doc::Items(rule, "verifyImages");
-    for (std::size_t i = 0; i < images.size(); ++i) {
-      const doc::Value* validate = doc::Member(images[i], "validate");
-      if (validate != nullptr) Deny(*validate, Index(Child(path, "verifyImages"), i) + ".validate");
+  void Rule(const model::Rule& rule, const std::string& path) {
+    Conditions(&rule.preconditions.value, Child(path, "preconditions"));
+    Deny(rule.validate.value, Child(path, "validate"));
+    Loops(rule.validate, path, kValidateLoopFields);
+    Loops(rule.mutate, path, kMutateLoopFields);
+    for (const model::Field& target : rule.targets)
+      Conditions(doc::Member(target.value, "preconditions"),
+                 path + "." + target.path + ".preconditions");
+    for (const model::ImageCheck& images : rule.images) {
+      const doc::Value* validate = doc::Member(images.value, "validate");
+      if (validate != nullptr) Deny(*validate, path + "." + images.path + ".validate");
     }
   }
 
@@ -63,13 +57,13 @@ class FreeForms {
   }
 
   // Documents are not nested deeper than readers allow.
-  void Loops(const doc::Value& body, const std::string& path, std::span<const Field> fields) {
-    const auto loops = doc::Items(body, "foreach");
-    for (std::size_t i = 0; i < loops.size(); ++i) {
-      const std::string at = Index(Child(path, "foreach"), i);
-      Take(loops[i], {"", kObject, fields}, at);
-      Deny(loops[i], at);
-      Loops(loops[i], at, fields);
+  template <typename Part>
+  void Loops(const Part& owner, const std::string& rule_path, std::span<const Field> fields) {
+    for (const Part& loop : owner.loops) {
+      const std::string at = rule_path + "." + loop.path;
+      Take(loop.value, {"", kObject, fields}, at);
+      Deny(loop.value, at);
+      Loops(loop, rule_path, fields);
     }
   }
 
@@ -81,7 +75,7 @@ class FreeForms {
 void FindUnreadMembers(const doc::Value& document, doc::FieldFindings& findings) {
   const doc::Value* spec = doc::Member(document, "spec");
   if (spec == nullptr || !spec->is_map()) return;
-  const auto rules = doc::Items(*spec, "rules");
+  const std::vector<model::Rule> rules = model::DecodePolicy(*spec).rules;
   for (std::size_t i = 0; i < rules.size(); ++i) {
     FreeForms(findings).Rule(rules[i], Index("spec.rules", i));
   }

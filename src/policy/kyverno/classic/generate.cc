@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "doc/edit.h"
+#include "model/field_names.h"
 #include "patch/json_patch.h"
 #include "policy/kyverno/classic/existing.h"
 #include "policy/kyverno/classic/loop.h"
@@ -18,8 +19,6 @@ using doc::Value;
 
 constexpr std::string_view kManagedBy = "app.kubernetes.io/managed-by";
 constexpr std::string_view kCloneSource = "generate.kyverno.io/clone-source";
-constexpr std::string_view kSpecMembers[] = {"apiVersion", "kind",  "namespace", "name",
-                                             "data",       "clone", "cloneList"};
 // What a stored object has and a copy of it must not claim.
 constexpr std::string_view kStoredMembers[] = {"uid", "selfLink", "creationTimestamp",
                                                "managedFields", "resourceVersion"};
@@ -43,7 +42,7 @@ class Generator {
       source.name = clone.StringAt("name");
       return Clone(source, target);
     }
-    const Value list = MapAt(spec, "cloneList");
+    const Value list = model::CloneListOf(spec);
     if (!doc::Items(list, "kinds").empty()) return CloneList(list, target.ns);
     if (target.kind.empty() || target.name.empty()) {
       return "the object to generate has no kind or no name";
@@ -188,7 +187,7 @@ class Generator {
 // The members that say what is made, of the rule itself or of a loop.
 variables::Template CompileSpec(const Value& generate, base::Arena& arena) {
   std::vector<doc::MapEntry> members;
-  for (const std::string_view name : kSpecMembers) {
+  for (const std::string_view name : model::field::kOfGeneratedObjects) {
     if (const Value* member = doc::Member(generate, name)) {
       members.push_back({Value::String(name), *member});
     }
@@ -198,14 +197,13 @@ variables::Template CompileSpec(const Value& generate, base::Arena& arena) {
 
 class GenerateBody final : public RuleBody {
  public:
-  GenerateBody(const Value& generate, CompileContext& compile)
-      : spec_(CompileSpec(generate, compile.arena)) {
-    const Value* synchronize = doc::Member(generate, "synchronize");
-    synchronize_ = synchronize != nullptr && synchronize->is_bool() && synchronize->as_bool();
-    const auto loops = doc::Items(generate, "foreach");
-    for (std::size_t i = 0; i < loops.size(); ++i) {
-      loops_.push_back({Loop::Compile(loops[i], Index("generate.foreach", i), compile),
-                        CompileSpec(loops[i], compile.arena)});
+  GenerateBody(const model::Generation& generate, CompileContext& compile)
+      : spec_(CompileSpec(generate.value, compile.arena)),
+        has_loops_(generate.has_loops),
+        synchronize_(BoolAt(generate.value, "synchronize", false)) {
+    for (const model::Generation& loop : generate.loops) {
+      loops_.push_back(
+          {Loop::Compile(loop.value, loop.path, compile), CompileSpec(loop.value, compile.arena)});
     }
   }
 
@@ -214,7 +212,7 @@ class GenerateBody final : public RuleBody {
     if (run.request.request.dry_run) return;
     Generator generator(run, synchronize_);
     const std::string_view error =
-        loops_.empty() ? Make(spec_, run, generator) : MakeAll(run, generator);
+        has_loops_ ? MakeAll(run, generator) : Make(spec_, run, generator);
     if (!error.empty()) {
       out.push_back(RuleResult::Error(error));
       out.back().rule_path = "generate";
@@ -242,7 +240,8 @@ class GenerateBody final : public RuleBody {
     const variables::Rendered rendered = spec.Render(run.context, run.arena());
     if (!rendered.ok()) return run.Join({"variable substitution failed: ", rendered.error});
     // Empty, they would stand for all namespaces, or for an object without content.
-    for (const auto& [part, field] : {std::pair{"cloneList", "namespace"}, {"clone", "name"}}) {
+    for (const auto& [part, field] :
+         {std::pair{model::field::kCloneList, "namespace"}, {"clone", "name"}}) {
       if (!MapAt(spec.document(), part).StringAt(field).empty() &&
           MapAt(rendered.value, part).StringAt(field).empty())
         return run.Join({part, ".", field, " is empty"});
@@ -272,15 +271,14 @@ class GenerateBody final : public RuleBody {
 
   variables::Template spec_;
   std::vector<Entry> loops_;
-  bool synchronize_ = false;
+  bool has_loops_;
+  bool synchronize_;
 };
 
 }  // namespace
 
-std::unique_ptr<const RuleBody> CompileGenerate(const Value& rule, CompileContext& compile) {
-  const Value* generate = doc::Member(rule, "generate");
-  if (generate == nullptr) return nullptr;
-  return std::make_unique<GenerateBody>(*generate, compile);
+std::unique_ptr<const RuleBody> CompileGenerate(const model::Rule& rule, CompileContext& compile) {
+  return std::make_unique<GenerateBody>(rule.generate, compile);
 }
 
 }  // namespace portcullis::policy::kyverno::classic

@@ -12,7 +12,7 @@
 
 namespace portcullis::policy::kyverno::classic {
 
-std::unique_ptr<const RuleBody> CompileGenerate(const doc::Value& rule, CompileContext& compile);
+std::unique_ptr<const RuleBody> CompileGenerate(const model::Rule& rule, CompileContext& compile);
 
 }  // namespace portcullis::policy::kyverno::classic
 

@@ -2,7 +2,6 @@
 
 #include <utility>
 
-#include "autogen/rule_body.h"
 #include "doc/path.h"
 #include "policy/common/report_annotations.h"
 #include "policy/kyverno/classic/facts.h"
@@ -21,9 +20,9 @@ bool Flag(const Value& object, std::string_view name, bool otherwise) {
   return member != nullptr && member->is_bool() ? member->as_bool() : otherwise;
 }
 
-std::vector<ActionOverride> ReadOverrides(const Value& object, std::string_view name) {
+std::vector<ActionOverride> ReadOverrides(const model::Actions& actions) {
   std::vector<ActionOverride> out;
-  for (const Value& item : doc::Items(object, name)) {
+  for (const Value& item : actions.overrides.items()) {
     const std::string_view action = item.StringAt("action");
     if (action != "Enforce" && action != "enforce" && action != "Audit" && action != "audit") {
       continue;
@@ -62,61 +61,34 @@ void ReadSettings(const Value& spec, Policy& policy) {
   policy.info.background_only = !policy.admission;
   policy.background = Flag(spec, "background", true);
   policy.emit_warning = Flag(spec, "emitWarning", false);
-  policy.action = ParseAction(spec.StringAt("validationFailureAction"));
-  policy.overrides = ReadOverrides(spec, "validationFailureActionOverrides");
-  std::string_view failure = spec.StringAt("failurePolicy");
-  if (const Value* webhook = doc::Member(spec, "webhookConfiguration")) {
-    if (const std::string_view own = webhook->StringAt("failurePolicy"); !own.empty()) {
-      failure = own;
-    }
-  }
-  policy.fail = failure != "Ignore";
+  const model::Settings settings = model::DecodeSettings(spec);
+  policy.action = settings.actions.action();
+  policy.overrides = ReadOverrides(settings.actions);
+  policy.fail = !settings.ignores_errors;
   policy.info.fails_open = !policy.fail;
 }
 
-// The action that a rule declares itself.
-void ReadAction(const Value& rule, Rule& out) {
-  if (const Value* validate = autogen::BodyOf(rule, "validate")) {
-    const std::string_view action = validate->StringAt("failureAction");
-    out.has_action = !action.empty();
-    out.action = ParseAction(action);
-    out.overrides = ReadOverrides(*validate, "failureActionOverrides");
-    return;
+// Null if the rule has nothing to evaluate.
+std::unique_ptr<const RuleBody> CompileBody(const model::Rule& rule, CompileContext& compile) {
+  switch (rule.type) {
+    case RuleKind::kValidate:
+      return CompileValidate(rule, compile);
+    case RuleKind::kVerifyImages:
+      return CompileVerifyImages(rule, compile);
+    case RuleKind::kMutate:
+    case RuleKind::kMutateExisting:
+      return CompileMutate(rule, compile);
+    case RuleKind::kGenerate:
+      return CompileGenerate(rule, compile);
   }
-  for (const Value& item : doc::Items(rule, "verifyImages")) {
-    const std::string_view action = item.StringAt("failureAction");
-    if (action.empty()) continue;
-    // The strictest one counts, else the first.
-    if (!out.has_action || ParseAction(action) == Action::kEnforce) {
-      out.action = ParseAction(action);
-    }
-    out.has_action = true;
-  }
-}
-
-// The body of a rule, and with it the kind.
-void CompileBody(const Value& rule, CompileContext& compile, Rule& out) {
-  if (autogen::BodyOf(rule, "validate") != nullptr) {
-    out.kind = RuleKind::kValidate;
-    out.body = CompileValidate(rule, compile);
-  } else if (const Value* mutate = autogen::BodyOf(rule, "mutate")) {
-    const bool existing = doc::Member(*mutate, "targets") != nullptr;
-    out.kind = existing ? RuleKind::kMutateExisting : RuleKind::kMutate;
-    out.body = CompileMutate(rule, compile);
-  } else if (autogen::BodyOf(rule, "generate") != nullptr) {
-    out.kind = RuleKind::kGenerate;
-    out.body = CompileGenerate(rule, compile);
-  } else if (autogen::BodyOf(rule, "verifyImages") != nullptr) {
-    out.kind = RuleKind::kVerifyImages;
-    out.body = CompileVerifyImages(rule, compile);
-  }
+  return nullptr;
 }
 
 // The parameters of `validate.cel`.
-void AddParams(const Value& rule, Policy& policy) {
-  const Value* kind = doc::LookupKeys(rule, {"validate", "cel", "paramKind"});
+void AddParams(const Value& cel, Policy& policy) {
+  const Value* kind = doc::Member(cel, "paramKind");
   if (kind == nullptr) return;
-  const Value* ref = doc::LookupKeys(rule, {"validate", "cel", "paramRef"});
+  const Value* ref = doc::Member(cel, "paramRef");
   policy.params.push_back({kind->StringAt("apiVersion"), kind->StringAt("kind"),
                            ref == nullptr ? std::string_view() : ref->StringAt("name")});
 }
@@ -125,34 +97,34 @@ std::unique_ptr<const Rule> CompileRule(const autogen::ComputedRule& computed, b
                                         FieldErrors& errors) {
   auto out = std::make_unique<Rule>();
   const Value& rule = computed.rule;
-  out->name = rule.StringAt("name");
+  const model::Rule& decoded = computed.decoded;
+  out->name = decoded.name;
+  out->kind = decoded.type;
   out->path = Index("spec.rules", computed.source);
   out->computed = computed;
   if (const Value* match = doc::Member(rule, "match")) out->match = Block::Compile(*match);
   if (const Value* exclude = doc::Member(rule, "exclude")) out->exclude = Block::Compile(*exclude);
   CompileContext compile{arena, errors, out->path};
   out->entries = compile.Entries(rule, out->path);
-  if (const Value* conditions = doc::Member(rule, "preconditions")) {
-    out->preconditions = Conditions::Compile(*conditions, Child(out->path, "preconditions"), arena);
+  if (decoded.preconditions) {
+    out->preconditions =
+        Conditions::Compile(decoded.preconditions.value, Child(out->path, "preconditions"), arena);
   }
   if (const Value* properties = doc::Member(rule, "reportProperties")) {
     out->report_properties = variables::Template::Compile(*properties, {.path = {}}, arena);
   }
   out->skip_background_requests = Flag(rule, "skipBackgroundRequests", true);
-  ReadAction(rule, *out);
-  CompileBody(rule, compile, *out);
-  out->looks_up_objects = compile.looks_up_objects || out->kind == RuleKind::kMutateExisting ||
-                          out->kind == RuleKind::kGenerate;
+  out->has_action = static_cast<bool>(decoded.actions.declared);
+  out->action = decoded.actions.action();
+  out->overrides = ReadOverrides(decoded.actions);
+  out->body = CompileBody(decoded, compile);
+  out->looks_up_objects = compile.looks_up_objects || decoded.runs_later();
   out->reads = compile.cel_reads;
   if (!computed.generated) out->reads |= ReadsOfRule(rule);
   return out->body == nullptr ? nullptr : std::move(out);
 }
 
 }  // namespace
-
-Action ParseAction(std::string_view text) {
-  return text == "Enforce" || text == "enforce" ? Action::kEnforce : Action::kAudit;
-}
 
 std::unique_ptr<Policy> LoadPolicy(const Value& document, base::Arena& arena, FieldErrors& errors) {
   auto policy = std::make_unique<Policy>();
@@ -166,7 +138,7 @@ std::unique_ptr<Policy> LoadPolicy(const Value& document, base::Arena& arena, Fi
   for (const autogen::ComputedRule& computed : rules.rules) {
     std::unique_ptr<const Rule> rule = CompileRule(computed, arena, errors);
     if (rule == nullptr) continue;
-    AddParams(computed.rule, *policy);
+    AddParams(computed.decoded.validate.cel.value, *policy);
     policy->looks_up_objects = policy->looks_up_objects || rule->looks_up_objects;
     policy->info.reads |= rule->reads;
     policy->rules.push_back(std::move(rule));

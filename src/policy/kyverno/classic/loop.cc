@@ -51,9 +51,6 @@ Loop Loop::Compile(const Value& loop, const std::string& path, CompileContext& c
     out.preconditions_ =
         Conditions::Compile(*conditions, Child(path, "preconditions"), compile.arena);
   }
-  if (const std::string_view order = loop.StringAt("order"); !order.empty()) {
-    out.descending_ = order == "Descending";
-  }
   return out;
 }
 

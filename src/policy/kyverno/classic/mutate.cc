@@ -15,8 +15,17 @@ using variables::Rendered;
 using variables::Template;
 
 // Where variables stand for messages: Kyverno fills a rule as a whole, and loops each on its own.
-std::string FilledPath(const std::string& path, std::string_view member) {
-  return (path == "mutate" ? "/mutate/" : "/") + std::string(member);
+std::string FilledPath(const model::Change& change, const model::Field& patch) {
+  return (change.path == "mutate" ? "/mutate/" : "/") + patch.name();
+}
+
+// The API server rejects an update that reorders a list of a Pod or of a Job's template.
+patch::Positions PositionsIn(const Value& object, const RuleRun& run) {
+  const bool is_stored = run.rule.kind == RuleKind::kMutateExisting ||
+                         run.request.request.operation != match::Operation::kCreate;
+  if (!is_stored) return patch::Positions::kMayChange;
+  const std::string_view kind = object.StringAt("kind");
+  return kind == "Pod" || kind == "Job" ? patch::Positions::kFixed : patch::Positions::kMayChange;
 }
 
 // `patchStrategicMerge`.
@@ -28,7 +37,8 @@ class MergeChange final : public Change {
   Changed Apply(RuleRun& run, const Value& object) const override {
     const Rendered patch = patch_.Render(run.context, run.arena());
     if (!patch.ok()) return {{}, run.Join({"variable substitution failed: ", patch.error})};
-    const pattern::Overlaid merged = pattern::ApplyOverlay(patch.value, object, run.arena());
+    const pattern::Overlaid merged =
+        pattern::ApplyOverlay(patch.value, object, run.arena(), PositionsIn(object, run));
     if (!merged.ok()) return {{}, run.Join({"failed to patch resource: ", merged.error})};
     return {merged.object, {}};
   }
@@ -72,16 +82,10 @@ class PatchChange final : public Change {
 // `foreach`: each loop begins with what the one before it left.
 class LoopChange final : public Change {
  public:
-  LoopChange(const Value& loops, const std::string& path, CompileContext& compile) {
-    if (!loops.is_list()) return;
-    for (std::size_t i = 0; i < loops.size(); ++i) {
-      const Value& loop = loops.as_list()[i];
-      const std::string place = Index(path, i);
-      Entry entry{Loop::Compile(loop, place, compile), CompileChange(loop, place, compile)};
-      // A merge puts what it adds in front, so that the last element has to come first.
-      if (loop.StringAt("order").empty()) {
-        entry.loop.set_descending(doc::Member(loop, "patchStrategicMerge") != nullptr);
-      }
+  LoopChange(std::span<const model::Change> loops, CompileContext& compile) {
+    for (const model::Change& loop : loops) {
+      Entry entry{Loop::Compile(loop.value, loop.path, compile), CompileChange(loop, compile)};
+      entry.loop.set_descending(loop.descends);
       entries_.push_back(std::move(entry));
     }
   }
@@ -122,7 +126,7 @@ class LoopChange final : public Change {
     const PatchText* text = entry.change == nullptr ? nullptr : entry.change->operations();
     const Template* merge = entry.change == nullptr ? nullptr : entry.change->merge();
     Operations operations{base::ArenaAllocator<patch::Operation>(run.arena())};
-    pattern::OverlaySequence merges(out.object, run.arena());
+    pattern::OverlaySequence merges(out.object, run.arena(), PositionsIn(out.object, run));
     const LoopEnd end = entry.loop.Run(run, [&](const Element& element) {
       if (!element.error.empty()) {
         out.error =
@@ -227,29 +231,27 @@ class TargetsBody final : public RuleBody {
 
 }  // namespace
 
-std::unique_ptr<const Change> CompileChange(const Value& mutate, const std::string& path,
-                                            CompileContext& compile) {
-  if (const Value* loops = doc::Member(mutate, "foreach")) {
-    return std::make_unique<LoopChange>(*loops, Child(path, "foreach"), compile);
+std::unique_ptr<const Change> CompileChange(const model::Change& change, CompileContext& compile) {
+  using Form = model::Change::Form;
+  switch (change.form) {
+    case Form::kLoops:
+      return std::make_unique<LoopChange>(change.loops, compile);
+    case Form::kMerge:
+      return std::make_unique<MergeChange>(change.merge.value, FilledPath(change, change.merge),
+                                           compile.arena);
+    case Form::kJsonPatch:
+      return std::make_unique<PatchChange>(change.json_patch.text(),
+                                           FilledPath(change, change.json_patch), compile.arena);
+    case Form::kNone:
+      break;
   }
-  if (const Value* patch = doc::Member(mutate, "patchStrategicMerge")) {
-    return std::make_unique<MergeChange>(*patch, FilledPath(path, "patchStrategicMerge"),
-                                         compile.arena);
-  }
-  const std::string_view text = mutate.StringAt("patchesJson6902");
-  if (text.empty()) return nullptr;
-  return std::make_unique<PatchChange>(text, FilledPath(path, "patchesJson6902"), compile.arena);
+  return nullptr;
 }
 
-std::unique_ptr<const RuleBody> CompileMutate(const Value& rule, CompileContext& compile) {
-  const Value* mutate = doc::Member(rule, "mutate");
-  if (mutate == nullptr) return nullptr;
-  std::unique_ptr<const Change> change = CompileChange(*mutate, "mutate", compile);
-  if (doc::Member(*mutate, "targets") == nullptr) {
-    return std::make_unique<MutateBody>(std::move(change));
-  }
-  return std::make_unique<TargetsBody>(std::move(change),
-                                       Targets::Compile(doc::Items(*mutate, "targets"), compile));
+std::unique_ptr<const RuleBody> CompileMutate(const model::Rule& rule, CompileContext& compile) {
+  std::unique_ptr<const Change> change = CompileChange(rule.mutate, compile);
+  if (rule.type == RuleKind::kMutate) return std::make_unique<MutateBody>(std::move(change));
+  return std::make_unique<TargetsBody>(std::move(change), Targets::Compile(rule.targets, compile));
 }
 
 }  // namespace portcullis::policy::kyverno::classic

@@ -65,12 +65,11 @@ class PatchText {
   std::string error_;  // the text is no patch
 };
 
-// The change of `mutate`, or of a loop inside of it. `path` is its place in the rule.
-std::unique_ptr<const Change> CompileChange(const doc::Value& mutate, const std::string& path,
-                                            CompileContext& compile);
+// The change of `mutate`, or of a loop inside of it. Null if it has none.
+std::unique_ptr<const Change> CompileChange(const model::Change& change, CompileContext& compile);
 
 // The body of a rule with `mutate`.
-std::unique_ptr<const RuleBody> CompileMutate(const doc::Value& rule, CompileContext& compile);
+std::unique_ptr<const RuleBody> CompileMutate(const model::Rule& rule, CompileContext& compile);
 
 }  // namespace portcullis::policy::kyverno::classic
 

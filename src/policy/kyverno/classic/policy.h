@@ -15,6 +15,7 @@
 
 #include "autogen/classic.h"
 #include "doc/value.h"
+#include "model/policy.h"
 #include "policy/common/expression.h"
 #include "policy/common/family.h"
 #include "policy/common/verdict.h"
@@ -101,18 +102,9 @@ class RuleBody {
   virtual bool is_pattern() const { return false; }
 };
 
-enum class RuleKind : std::uint8_t {
-  kValidate,
-  kVerifyImages,
-  kMutate,
-  kMutateExisting,
-  kGenerate,
-};
-
-enum class Action : std::uint8_t { kAudit, kEnforce };
-
-// "Enforce" or "enforce"; all else is Audit.
-Action ParseAction(std::string_view text);
+using RuleKind = model::RuleType;
+using model::Action;
+using model::ParseAction;
 
 // An action for some namespaces.
 struct ActionOverride {

@@ -13,6 +13,7 @@
 
 #include "autogen/classic.h"
 #include "doc/value.h"
+#include "model/policy.h"
 #include "policy/common/field_errors.h"
 #include "policy/kyverno/classic/match.h"
 #include "policy/kyverno/classic/validate_policy.h"
@@ -66,6 +67,7 @@ struct CheckedPolicy {
   std::string_view ns;  // of a Policy
   KnownKinds kinds;
   bool background = true;
+  model::Policy decoded = {};
 };
 
 // A member that Kyverno's code would find filled: an object with members, a list with items.
@@ -99,8 +101,8 @@ void CheckBlock(const doc::Value& block, const Place& place, const CheckedPolicy
 // Forbids to name users in the filters of a block.
 void ForbidUsers(const doc::Value& block, const Place& place, FieldErrors& errors);
 // `generate`: what is made, and where.
-void CheckGenerated(const doc::Value& generate, const Place& place, const CheckedPolicy& policy,
-                    FieldErrors& errors);
+void CheckGenerated(const model::Generation& generate, const Place& place,
+                    const CheckedPolicy& policy, FieldErrors& errors);
 // An excluded control of Pod Security.
 void CheckControl(const doc::Value& control, const Place& place, FieldErrors& errors);
 
@@ -111,6 +113,7 @@ struct CheckedRule {
   std::size_t number;  // among the computed rules: Kyverno's texts say it
 
   const doc::Value& rule() const { return computed.rule; }
+  const model::Rule& decoded() const { return computed.decoded; }
   // "spec.rules[3]", as Kyverno says it.
   std::string said() const { return Index("spec.rules", number); }
   // Where the same text stands in the author's policy.

@@ -65,9 +65,8 @@ void WarnOfOperators(const Value* conditions, std::vector<std::string>& warnings
   warn(doc::Items(*conditions, "all"));
 }
 
-const Value* DenyConditions(const Value& body) {
-  const Value* deny = doc::Member(body, "deny");
-  return deny == nullptr ? nullptr : doc::Member(*deny, "conditions");
+const Value* DenyConditions(const model::Check& check) {
+  return doc::Member(check.deny.value, "conditions");
 }
 
 bool LeavesOutControllers(const Value& document) {
@@ -105,26 +104,26 @@ void WarnOfRule(const CheckedRule& rule, std::vector<std::string>& warnings) {
   }
   const std::vector<std::string_view> excluded = AllKinds(BlockOf(rule.rule(), "exclude"));
   kinds.insert(kinds.end(), excluded.begin(), excluded.end());
-  if (const Value* validate = doc::Member(rule.rule(), "validate")) {
+  const model::Rule& decoded = rule.decoded();
+  if (decoded.validate) {
     std::string text;
-    for (const doc::MapEntry& entry : validate->as_map()) {
+    for (const doc::MapEntry& entry : decoded.validate.value.as_map()) {
       if (entry.key.as_string() != "deny") json::Write(entry.value, &text);
     }
     WarnOfSubresource(text, kinds, warnings);
-    WarnOfOperators(DenyConditions(*validate), warnings);
-    for (const Value& loop : doc::Items(*validate, "foreach")) {
-      WarnOfOperators(doc::Member(loop, "preconditions"), warnings);
+    WarnOfOperators(DenyConditions(decoded.validate), warnings);
+    for (const model::Check& loop : decoded.validate.loops) {
+      WarnOfOperators(doc::Member(loop.value, "preconditions"), warnings);
       WarnOfOperators(DenyConditions(loop), warnings);
     }
   }
-  if (const Value* mutate = doc::Member(rule.rule(), "mutate")) {
-    for (const Value& target : doc::Items(*mutate, "targets")) {
-      kinds.push_back(target.StringAt("kind"));
-    }
-    WarnOfSubresource(json::ToString(*mutate), kinds, warnings);
+  if (decoded.mutate) {
+    for (const model::Field& target : decoded.targets)
+      kinds.push_back(target.value.StringAt("kind"));
+    WarnOfSubresource(json::ToString(decoded.mutate.value), kinds, warnings);
   }
-  for (const Value& check : doc::Items(rule.rule(), "verifyImages")) {
-    for (const Value& attestation : doc::Items(check, "attestations")) {
+  for (const model::ImageCheck& check : decoded.images) {
+    for (const Value& attestation : doc::Items(check.value, "attestations")) {
       if (const std::string type(attestation.StringAt("predicateType")); !type.empty()) {
         warnings.push_back("predicateType has been deprecated use 'type: " + type +
                            "' instead of 'predicateType: " + type + "'");

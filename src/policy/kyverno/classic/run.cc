@@ -6,6 +6,7 @@
 #include "doc/edit.h"
 #include "doc/path.h"
 #include "pattern/operators.h"
+#include "policy/kyverno/classic/second_run.h"
 #include "policy/kyverno/classic/shown_checks.h"
 #include "policy/kyverno/classic/shown_variables.h"
 #include "policy/kyverno/classic/validate.h"
@@ -187,7 +188,11 @@ void PolicyRun::EvaluateRules(RuleKind kind, RuleAnswers& out,
     if (IsSkippedVariant(policy_, *rule, request_)) continue;
     RuleResults results{base::ArenaAllocator<RuleResult>(request_.arena)};
     const Value before = request_.request.object;
-    EvaluateRule(*rule, subject, results);
+    if (kind == RuleKind::kValidate && context_.deletes()) {
+      ValidateDeletion(*rule, subject, results);
+    } else {
+      EvaluateRule(*rule, subject, results);
+    }
     if (results.empty() && IsWondered()) {
       request_.silences->Note(policy_.info, Silence::kNoWork,
                               "rule " + rule->name + " matches but has no effect");
@@ -332,6 +337,22 @@ void PolicyRun::EvaluateRule(const Rule& rule, const Subject& subject, RuleResul
   }
 }
 
+// As in Kyverno, a deletion has no `images`. That alone never blocks one: a rule that objects gets
+// a second try with the images of the deleted object.
+void PolicyRun::ValidateDeletion(const Rule& rule, const Subject& subject, RuleResults& out) {
+  const auto objects = [this](const RuleResult& result) {
+    return result.outcome == Outcome::kFail || (result.outcome == Outcome::kError && policy_.fail);
+  };
+  context_.HideImages();
+  EvaluateRule(rule, subject, out);
+  if (!context_.ShowImages() || std::ranges::none_of(out, objects)) return;
+  const Unobserved unobserved(request_, true);
+  RuleResults with_images{base::ArenaAllocator<RuleResult>(request_.arena)};
+  EvaluateRule(rule, subject, with_images);
+  if (std::ranges::none_of(with_images, objects))
+    out.assign(with_images.begin(), with_images.end());
+}
+
 ExceptedRule PolicyRun::AsExcepted(const Rule& rule) const {
   return {request_.arena.CopyString(policy_.Key()),
           rule.name,
@@ -403,7 +424,7 @@ void PolicyRun::ExplainExceptions(const Rule& rule, const Subject& subject, Rule
 
 bool OnOldObject(RuleRun& run, absl::FunctionRef<bool(RuleRun& before)> evaluate) {
   // As in Kyverno 1.19.1. Such rules often guard updates, where the old object fails them too.
-  if (doc::Member(run.rule.computed.rule, "preconditions") != nullptr) return false;
+  if (run.rule.computed.decoded.preconditions) return false;
   match::AdmissionRequest request = run.request.request;
   request.object = request.old_object;
   request.old_object = Value::Null();

@@ -47,6 +47,7 @@ class PolicyRun {
   PolicyPart PartOf(const Rule& rule) const;
   bool Matches(const Rule& rule, const Subject& subject) const;
   void EvaluateRule(const Rule& rule, const Subject& subject, RuleResults& out);
+  void ValidateDeletion(const Rule& rule, const Subject& subject, RuleResults& out);
   ExceptedRule AsExcepted(const Rule& rule) const;
   // What the exceptions say instead of the rule. False: the rule is evaluated, and `errors` names
   // those that failed to evaluate.

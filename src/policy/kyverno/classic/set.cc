@@ -24,7 +24,7 @@ bool MayJudgeDeletions(const Policy& policy, const Rule& rule) {
     return true;
   if (rule.kind != RuleKind::kValidate) return rule.kind == RuleKind::kVerifyImages;
   return !rule.body->is_pattern() || !rule.entries.entries().empty() ||
-         doc::Member(rule.computed.rule, "preconditions") != nullptr;
+         rule.computed.decoded.preconditions;
 }
 
 IndexEntry EntryOfRules(const Policy& policy, absl::FunctionRef<bool(const Rule&)> keeps_delete) {

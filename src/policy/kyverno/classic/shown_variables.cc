@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "doc/path.h"
+#include "model/field_names.h"
 
 namespace portcullis::policy::kyverno::classic {
 namespace {
@@ -44,7 +45,8 @@ void ShowVariables(const Policy& policy, const Rule& rule, Context& context,
   for (const variables::Hole& hole : whole.holes()) {
     const doc::Path place = ReadPlace(hole.path);
     const bool in_loop = std::any_of(place.begin(), place.end(), [](const doc::PathStep& step) {
-      return step.key == "foreach" || step.key == "context" || step.key == "targets";
+      return step.key == model::field::kForeach || step.key == "context" ||
+             step.key == model::field::kTargets;
     });
     if (in_loop) continue;
     const doc::Value text = doc::MakeString(arena, hole.text);

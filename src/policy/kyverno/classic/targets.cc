@@ -84,23 +84,22 @@ TargetObjects Find(const Value& where, RuleRun& run) {
 
 }  // namespace
 
-Targets Targets::Compile(std::span<const Value> targets, CompileContext& compile) {
+Targets Targets::Compile(std::span<const model::Field> targets, CompileContext& compile) {
   Targets out;
-  for (std::size_t i = 0; i < targets.size(); ++i) {
-    const std::string path = Index("mutate.targets", i);
+  for (const auto& [written, path] : targets) {
     Target target;
     std::vector<doc::MapEntry> where;
     for (const std::string_view name : kWhere) {
-      if (const Value* member = doc::Member(targets[i], name)) {
+      if (const Value* member = doc::Member(written, name)) {
         where.push_back({Value::String(name), *member});
       }
     }
     target.where = variables::Template::Compile(doc::MakeMap(compile.arena, where), {.path = {}},
                                                 compile.arena);
-    target.has_name = !targets[i].StringAt("name").empty();
-    target.has_namespace = !targets[i].StringAt("namespace").empty();
-    target.entries = compile.Entries(targets[i], path);
-    if (const Value* conditions = doc::Member(targets[i], "preconditions")) {
+    target.has_name = !written.StringAt("name").empty();
+    target.has_namespace = !written.StringAt("namespace").empty();
+    target.entries = compile.Entries(written, path);
+    if (const Value* conditions = doc::Member(written, "preconditions")) {
       target.has_preconditions = true;
       target.preconditions =
           Conditions::Compile(*conditions, Child(path, "preconditions"), compile.arena);

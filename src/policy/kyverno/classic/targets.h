@@ -16,7 +16,7 @@ namespace portcullis::policy::kyverno::classic {
 
 class Targets {
  public:
-  static Targets Compile(std::span<const doc::Value> targets, CompileContext& compile);
+  static Targets Compile(std::span<const model::Field> targets, CompileContext& compile);
 
   // Finds the objects and adds what `change` says of each to `out`: the variable `target` is the
   // object meanwhile. What cannot be found is an error of its own.

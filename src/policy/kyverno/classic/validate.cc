@@ -252,19 +252,14 @@ class DenyCheck final : public Check {
 // `foreach`: a check for each element of a list.
 class LoopCheck final : public Check {
  public:
-  LoopCheck(const Value& loops, const std::string& path, const Value& message,
-            CompileContext& compile) {
-    if (!loops.is_list()) return;
-    for (std::size_t i = 0; i < loops.size(); ++i) {
-      const Value& loop = loops.as_list()[i];
-      const std::string place = Index(path, i);
+  LoopCheck(std::span<const model::Check> loops, const Value& message, CompileContext& compile) {
+    for (const model::Check& loop : loops) {
       Entry entry;
-      entry.loop = Loop::Compile(loop, place, compile);
-      const Value* scope = doc::Member(loop, "elementScope");
+      entry.loop = Loop::Compile(loop.value, loop.path, compile);
+      const Value* scope = doc::Member(loop.value, "elementScope");
       if (scope != nullptr && scope->is_bool()) entry.element_scope = scope->as_bool();
-      entry.counts_from_element =
-          doc::Member(loop, "pattern") != nullptr || doc::Member(loop, "anyPattern") != nullptr;
-      entry.check = CompileCheck(loop, place, message, compile);
+      entry.counts_from_element = loop.is_pattern();
+      entry.check = CompileCheck(loop, message, compile);
       if (entry.check != nullptr) entries_.push_back(std::move(entry));
     }
   }
@@ -432,49 +427,49 @@ RuleResult Passed(const RuleRun& run) {
                         run.Join({"validation rule '", run.rule.name, "' passed."}));
 }
 
-std::unique_ptr<const Check> CompileCheck(const Value& validate, const std::string& path,
-                                          const Value& message, CompileContext& compile) {
-  const auto member = [&](std::string_view name) { return doc::Member(validate, name); };
-  if (const Value* deny = member("deny")) {
-    return std::make_unique<DenyCheck>(*deny, Child(path, "deny"), message, compile);
+std::unique_ptr<const Check> CompileCheck(const model::Check& check, const Value& message,
+                                          CompileContext& compile) {
+  using Form = model::Check::Form;
+  switch (check.form) {
+    case Form::kDeny:
+      return std::make_unique<DenyCheck>(check.deny.value, check.deny.path, message, compile);
+    case Form::kPattern:
+      return std::make_unique<PatternCheck>(check.pattern.value, false, check.pattern.path, message,
+                                            compile);
+    case Form::kAnyPattern:
+      return std::make_unique<PatternCheck>(check.any_pattern.value, true, check.any_pattern.path,
+                                            message, compile);
+    case Form::kLoops:
+      return std::make_unique<LoopCheck>(check.loops, message, compile);
+    default:
+      return nullptr;
   }
-  if (const Value* pattern = member("pattern")) {
-    return std::make_unique<PatternCheck>(*pattern, false, Child(path, "pattern"), message,
-                                          compile);
-  }
-  if (const Value* any = member("anyPattern")) {
-    return std::make_unique<PatternCheck>(*any, true, Child(path, "anyPattern"), message, compile);
-  }
-  if (const Value* loops = member("foreach")) {
-    return std::make_unique<LoopCheck>(*loops, Child(path, "foreach"), message, compile);
-  }
-  return nullptr;
 }
 
-std::unique_ptr<const RuleBody> CompileValidate(const Value& rule, CompileContext& compile) {
-  const Value* validate = doc::Member(rule, "validate");
-  if (validate == nullptr) return nullptr;
-  const Value* text = doc::Member(*validate, "message");
+std::unique_ptr<const RuleBody> CompileValidate(const model::Rule& rule, CompileContext& compile) {
+  using Form = model::Check::Form;
+  const model::Check& validate = rule.validate;
+  const Value* text = doc::Member(validate.value, "message");
   const Value message = text == nullptr ? Value::Null() : *text;
-  const Value* allow = doc::Member(*validate, "allowExistingViolations");
+  const Value* allow = doc::Member(validate.value, "allowExistingViolations");
   bool allow_existing = allow == nullptr || !allow->is_bool() || allow->as_bool();
   std::unique_ptr<const Check> check;
-  const Value* manifests = doc::Member(*validate, "manifests");
-  if (manifests != nullptr && !doc::Items(*manifests, "attestors").empty()) {
-    check = CompileManifests(*manifests, compile);
+  if (validate.form == Form::kManifests) {
+    check = CompileManifests(validate.manifests.value, compile);
     allow_existing = false;
-  } else if (const Value* pod_security = doc::Member(*validate, "podSecurity")) {
-    check = CompilePodSecurity(*pod_security);
-  } else if (const Value* cel = doc::Member(*validate, "cel")) {
-    const Value* conditions = doc::Member(rule, "celPreconditions");
-    check = CompileCel(*cel, message, conditions == nullptr ? Value::Null() : *conditions, compile);
+  } else if (validate.form == Form::kPodSecurity) {
+    check = CompilePodSecurity(validate.pod_security.value);
+  } else if (validate.form == Form::kCel) {
+    const Value* conditions = doc::Member(rule.written, "celPreconditions");
+    check = CompileCel(validate.cel.value, message,
+                       conditions == nullptr ? Value::Null() : *conditions, compile);
     allow_existing = false;
   } else {
-    check = CompileCheck(*validate, "validate", message, compile);
+    check = CompileCheck(validate, message, compile);
   }
   if (check == nullptr) return nullptr;
-  const bool partial = doc::Member(*validate, "podSecurity") != nullptr;
-  return std::make_unique<ValidateBody>(std::move(check), allow_existing, partial);
+  return std::make_unique<ValidateBody>(std::move(check), allow_existing,
+                                        validate.form == Form::kPodSecurity);
 }
 
 }  // namespace portcullis::policy::kyverno::classic

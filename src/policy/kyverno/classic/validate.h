@@ -46,10 +46,9 @@ struct CompileContext {
   }
 };
 
-// The check of `validate`, or of a loop inside of it. `path` is its place in the rule
-// ("validate.foreach[0]"), `message` that of the rule.
-std::unique_ptr<const Check> CompileCheck(const doc::Value& validate, const std::string& path,
-                                          const doc::Value& message, CompileContext& compile);
+// The check of `validate`, or of a loop inside of it. `message` is that of the rule.
+std::unique_ptr<const Check> CompileCheck(const model::Check& check, const doc::Value& message,
+                                          CompileContext& compile);
 
 std::unique_ptr<const Check> CompilePodSecurity(const doc::Value& pod_security);
 std::unique_ptr<const Check> CompileCel(const doc::Value& cel, const doc::Value& message,
@@ -73,7 +72,7 @@ std::string_view Number(std::size_t number, base::Arena& arena);
 bool OnOldObject(RuleRun& run, absl::FunctionRef<bool(RuleRun& before)> evaluate);
 
 // The body of a rule with `validate`.
-std::unique_ptr<const RuleBody> CompileValidate(const doc::Value& rule, CompileContext& compile);
+std::unique_ptr<const RuleBody> CompileValidate(const model::Rule& rule, CompileContext& compile);
 
 }  // namespace portcullis::policy::kyverno::classic
 

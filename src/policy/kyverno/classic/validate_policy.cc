@@ -4,9 +4,9 @@
 #include <set>
 #include <utility>
 
-#include "autogen/rule_body.h"
 #include "base/text.h"
 #include "doc/edit.h"
+#include "model/field_names.h"
 #include "policy/kyverno/classic/policy_checks.h"
 
 namespace portcullis::policy::kyverno::classic {
@@ -14,7 +14,9 @@ namespace {
 
 using doc::Value;
 
-bool IsEnforce(std::string_view action) { return action == "Enforce" || action == "enforce"; }
+bool IsEnforce(std::string_view action) {
+  return model::ParseAction(action) == model::Action::kEnforce;
+}
 bool IsOldAction(std::string_view action) { return action == "enforce" || action == "audit"; }
 
 bool IsOff(const Value& spec, std::string_view name) {
@@ -24,34 +26,24 @@ bool IsOff(const Value& spec, std::string_view name) {
 
 // ---- actions ------------------------------------------------------------------------------------
 
-// Calls `visit` with each action of the policy and its path.
-template <typename F>
-void ForEachAction(const Value& spec, F&& visit) {
-  const auto overrides = [&](const Value& holder, std::string_view name, const std::string& path) {
-    const std::span<const Value> items = doc::Items(holder, name);
-    for (std::size_t i = 0; i < items.size(); ++i) {
-      visit(items[i].StringAt("action"), Index(Child(path, name), i) + ".action");
-    }
-  };
-  visit(spec.StringAt("validationFailureAction"), std::string("spec.validationFailureAction"));
-  overrides(spec, "validationFailureActionOverrides", "spec");
-  const std::span<const Value> rules = doc::Items(spec, "rules");
-  for (std::size_t i = 0; i < rules.size(); ++i) {
-    const Value* validate = autogen::BodyOf(rules[i], "validate");
-    if (validate == nullptr) continue;
-    const std::string path = Index("spec.rules", i) + ".validate";
-    visit(validate->StringAt("failureAction"), path + ".failureAction");
-    overrides(*validate, "failureActionOverrides", path);
-  }
-}
-
-void WarnOfActions(const Value& spec, std::vector<std::string>& warnings) {
-  ForEachAction(spec, [&](std::string_view action, const std::string& path) {
+void WarnOfActions(const model::Policy& policy, std::vector<std::string>& warnings) {
+  const auto warn = [&](std::string_view action, const std::string& path) {
     if (!IsOldAction(action)) return;
     warnings.push_back(path +
                        ": Validation failure actions enforce/audit are deprecated, use "
                        "Enforce/Audit instead.");
-  });
+  };
+  const auto visit = [&](const model::Actions& actions, const std::string& owner) {
+    warn(actions.declared.text(), owner + "." + actions.declared.path);
+    const std::span<const Value> overrides = actions.overrides.items();
+    for (std::size_t i = 0; i < overrides.size(); ++i)
+      warn(overrides[i].StringAt("action"),
+           Index(owner + "." + actions.overrides.path, i) + ".action");
+  };
+  visit(policy.settings.actions, "spec");
+  for (std::size_t i = 0; i < policy.rules.size(); ++i) {
+    if (policy.rules[i].validate) visit(policy.rules[i].actions, Index("spec.rules", i));
+  }
 }
 
 using Names = std::set<std::string, std::less<>>;
@@ -118,18 +110,15 @@ void CheckOverrides(std::span<const Value> overrides, const std::string& said,
 
 void CheckActions(const CheckedPolicy& policy, FieldErrors& errors) {
   if (policy.namespaced) return;
-  const std::span<const Value> rules = doc::Items(policy.spec, "rules");
+  const std::vector<model::Rule>& rules = policy.decoded.rules;
   for (std::size_t i = 0; i < rules.size(); ++i) {
-    const Value* validate = autogen::BodyOf(rules[i], "validate");
-    if (validate == nullptr) continue;
     const std::string path = Index("spec.rules", i) + ".validate.";
-    CheckOverrides(doc::Items(*validate, "failureActionOverrides"),
-                   path + "validationFailureActionOverrides", path + "failureActionOverrides",
-                   errors);
+    CheckOverrides(rules[i].actions.overrides.items(), path + "validationFailureActionOverrides",
+                   path + "failureActionOverrides", errors);
     if (!errors.empty()) return;
   }
   const std::string path = "spec.validationFailureActionOverrides";
-  CheckOverrides(doc::Items(policy.spec, "validationFailureActionOverrides"), path, path, errors);
+  CheckOverrides(policy.decoded.settings.actions.overrides.items(), path, path, errors);
 }
 
 // ---- where a policy is used ---------------------------------------------------------------------
@@ -140,13 +129,10 @@ void CheckUse(const CheckedPolicy& policy, FieldErrors& errors) {
     return errors.Refused("spec.background",
                           "disabling both admission and background processing is not allowed");
   }
-  const std::span<const Value> rules = doc::Items(policy.spec, "rules");
-  const bool only_validates = std::none_of(rules.begin(), rules.end(), [](const Value& rule) {
-    return autogen::BodyOf(rule, "mutate") != nullptr ||
-           autogen::BodyOf(rule, "generate") != nullptr ||
-           autogen::BodyOf(rule, "verifyImages") != nullptr;
-  });
-  if (!only_validates) {
+  const auto does_more = [](const model::Rule& rule) {
+    return rule.type != model::RuleType::kValidate;
+  };
+  if (std::ranges::any_of(policy.decoded.rules, does_more)) {
     errors.Refused("spec.admission",
                    "disabling admission processing is only allowed with validation policies");
   }
@@ -160,40 +146,33 @@ struct KeptParts {
   Value target;  // what and where, without the data
 };
 
-std::vector<KeptParts> PartsOf(const Value& policy, bool keeps_match, base::Arena& arena) {
+std::vector<KeptParts> PartsOf(const model::Policy& policy, bool keeps_match, base::Arena& arena) {
+  constexpr std::string_view kMayChange[] = {"synchronize", "data", model::field::kForeach,
+                                             "orphanDownstreamOnPolicyDelete", "generateExisting"};
   std::vector<KeptParts> out;
-  const Value* spec = doc::Member(policy, "spec");
-  if (spec == nullptr) return out;
-  for (const Value& rule : doc::Items(*spec, "rules")) {
-    const Value* generate = autogen::BodyOf(rule, "generate");
-    if (generate == nullptr) continue;
-    doc::MapBuilder kept(rule);
+  for (const model::Rule& rule : policy.rules) {
+    if (!rule.generate) continue;
+    doc::MapBuilder kept(rule.written);
     kept.Remove("generate");
     if (!keeps_match) kept.Remove("match");
-    doc::MapBuilder target(*generate);
-    for (const char* name :
-         {"synchronize", "data", "foreach", "orphanDownstreamOnPolicyDelete", "generateExisting"}) {
-      target.Remove(name);
-    }
+    doc::MapBuilder target(rule.generate.value);
+    for (const std::string_view name : kMayChange) target.Remove(name);
     out.push_back({kept.Build(arena), target.Build(arena)});
   }
   return out;
 }
 
 // Objects that rules generated before must still be known to them. True: nothing else is checked.
-bool CheckUpdate(const Value& document, const Value& replaced, base::Arena& arena,
+bool CheckUpdate(const model::Policy& policy, const Value& replaced, base::Arena& arena,
                  FieldErrors& errors, std::vector<std::string>& warnings) {
   if (!replaced.is_map()) return false;
   const Value* spec = doc::Member(replaced, "spec");
-  const std::span<const Value> rules =
-      spec == nullptr ? std::span<const Value>() : doc::Items(*spec, "rules");
-  const bool synchronizes = std::any_of(rules.begin(), rules.end(), [](const Value& rule) {
-    const Value* generate = autogen::BodyOf(rule, "generate");
-    const Value* flag = generate == nullptr ? nullptr : doc::Member(*generate, "synchronize");
-    return flag != nullptr && flag->is_bool() && flag->as_bool();
+  const model::Policy previous = model::DecodePolicy(spec == nullptr ? Value() : *spec);
+  const bool synchronizes = std::ranges::any_of(previous.rules, [](const model::Rule& rule) {
+    return IsOn(rule.generate.value, "synchronize");
   });
-  const std::vector<KeptParts> before = PartsOf(replaced, synchronizes, arena);
-  const std::vector<KeptParts> now = PartsOf(document, synchronizes, arena);
+  const std::vector<KeptParts> before = PartsOf(previous, synchronizes, arena);
+  const std::vector<KeptParts> now = PartsOf(policy, synchronizes, arena);
   const auto keeps_all = [&](Value KeptParts::* part) {
     return std::all_of(before.begin(), before.end(), [&](const KeptParts& old) {
       return std::any_of(now.begin(), now.end(), [&](const KeptParts& other) {
@@ -246,17 +225,19 @@ void ValidatePolicy(const Value& document, const Surroundings& surroundings, bas
                              document.StringAt("kind") == "Policy",
                              ns.empty() ? "default" : ns,
                              KnownKinds(surroundings),
-                             !IsOff(*spec, "background")};
+                             !IsOff(*spec, "background"),
+                             model::DecodePolicy(*spec)};
   if (!policy.namespaced && !ns.empty()) {
     return errors.Refused("metadata.namespace",
                           "A clusterpolicy should not have the namespace defined");
   }
-  WarnOfActions(*spec, warnings);
+  WarnOfActions(policy.decoded, warnings);
   CheckVariables(policy, arena, errors);
   if (errors.empty()) CheckStructure(policy, errors);
   if (errors.empty()) CheckActions(policy, errors);
   if (errors.empty()) CheckUse(policy, errors);
-  if (!errors.empty() || CheckUpdate(document, surroundings.replaced, arena, errors, warnings)) {
+  if (!errors.empty() ||
+      CheckUpdate(policy.decoded, surroundings.replaced, arena, errors, warnings)) {
     return;
   }
   CheckComputedRules(policy, arena, errors, warnings);
@@ -281,7 +262,8 @@ void AddDeprecations(const Value& document, std::vector<std::string>& warnings) 
                        " (policies.kyverno.io)");
   }
   const Value* spec = doc::Member(document, "spec");
-  if (spec != nullptr && kind.ends_with("Policy")) WarnOfActions(*spec, warnings);
+  if (spec != nullptr && kind.ends_with("Policy"))
+    WarnOfActions(model::DecodePolicy(*spec), warnings);
 }
 
 Status RefusalOf(const FieldErrors& errors, base::Arena& arena) {

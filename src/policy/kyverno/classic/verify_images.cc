@@ -341,11 +341,11 @@ class ImagesRun {
 
 class VerifyImagesBody final : public RuleBody {
  public:
-  VerifyImagesBody(std::span<const Value> entries, const Value& extractors, base::Arena& arena)
+  VerifyImagesBody(std::span<const model::ImageCheck> entries, const Value& extractors,
+                   base::Arena& arena)
       : extractors_(extractors) {
-    for (std::size_t i = 0; i < entries.size(); ++i) {
-      entries_.emplace_back(entries[i], Index("verifyImages", i), arena);
-    }
+    for (const model::ImageCheck& entry : entries)
+      entries_.emplace_back(entry.value, entry.path, arena);
   }
 
   void Run(RuleRun& run, RuleResults& out) const override {
@@ -369,11 +369,11 @@ class VerifyImagesBody final : public RuleBody {
 
 }  // namespace
 
-std::unique_ptr<const RuleBody> CompileVerifyImages(const Value& rule, CompileContext& compile) {
-  const Value* extractors = doc::Member(rule, "imageExtractors");
-  return std::make_unique<VerifyImagesBody>(doc::Items(rule, "verifyImages"),
-                                            extractors == nullptr ? Value::Null() : *extractors,
-                                            compile.arena);
+std::unique_ptr<const RuleBody> CompileVerifyImages(const model::Rule& rule,
+                                                    CompileContext& compile) {
+  const Value* extractors = doc::Member(rule.written, "imageExtractors");
+  return std::make_unique<VerifyImagesBody>(
+      rule.images, extractors == nullptr ? Value::Null() : *extractors, compile.arena);
 }
 
 }  // namespace portcullis::policy::kyverno::classic

@@ -12,7 +12,7 @@
 
 namespace portcullis::policy::kyverno::classic {
 
-std::unique_ptr<const RuleBody> CompileVerifyImages(const doc::Value& rule,
+std::unique_ptr<const RuleBody> CompileVerifyImages(const model::Rule& rule,
                                                     CompileContext& compile);
 
 }  // namespace portcullis::policy::kyverno::classic

@@ -6,12 +6,12 @@
 
 #include "autogen/classic.h"
 #include "autogen/generate.h"
-#include "autogen/rule_body.h"
 #include "base/join.h"
 #include "base/text.h"
 #include "doc/edit.h"
 #include "go/time.h"
 #include "json/json.h"
+#include "model/policy.h"
 #include "policy/common/kinds.h"
 #include "policy/kyverno/cel/load.h"
 #include "policy/kyverno/common/literals.h"
@@ -90,10 +90,7 @@ class PolicyStatusBuilder : DocumentLiterals {
     AddProblems(stored, conditions);
     return Object({
         {"conditions", conditions.Build(arena())},
-        {"rulecount", Object({{"validate", CountRules("validate")},
-                              {"mutate", CountRules("mutate")},
-                              {"generate", CountRules("generate")},
-                              {"verifyimages", CountRules("verifyImages")}})},
+        {"rulecount", RuleCount()},
         {"autogen", enforced_ ? Autogen("rules", GeneratedRules()) : Value::EmptyMap()},
         {"validatingadmissionpolicy",
          Object({{"generated", Value::Bool(facts_.generated)}, {"message", NativeMessage()}})},
@@ -179,10 +176,16 @@ class PolicyStatusBuilder : DocumentLiterals {
                    {"ready", Value::Bool(enforced_ && granted)}});
   }
 
-  Value CountRules(std::string_view body) const {
-    return Value::Int(std::ranges::count_if(
-        doc::Items(SpecOf(policy_), "rules"),
-        [body](const Value& rule) { return autogen::BodyOf(rule, body) != nullptr; }));
+  Value RuleCount() {
+    const std::vector<model::Rule> rules = model::DecodePolicy(SpecOf(policy_)).rules;
+    const auto count = [&](auto has_body) {
+      return Value::Int(std::ranges::count_if(rules, has_body));
+    };
+    using Rule = const model::Rule&;
+    return Object({{"validate", count([](Rule rule) { return static_cast<bool>(rule.validate); })},
+                   {"mutate", count([](Rule rule) { return static_cast<bool>(rule.mutate); })},
+                   {"generate", count([](Rule rule) { return static_cast<bool>(rule.generate); })},
+                   {"verifyimages", count([](Rule rule) { return !rule.images.empty(); })}});
   }
 
   Value Autogen(std::string_view name, const Value& content) {

@@ -1,0 +1,1 @@
+pc_library(model DEPS pc_doc)

@@ -1,0 +1,228 @@
+#include "model/policy.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "model/field_names.h"
+
+namespace portcullis::model {
+namespace {
+
+using doc::Value;
+
+bool IsEmpty(const Value& value) {
+  return (value.is_string() || value.is_list() || value.is_map()) && value.size() == 0;
+}
+
+// Set unless it is missing or null.
+Field Present(const Field& owner, std::string_view name) {
+  const Value* value = doc::Member(owner.value, name);
+  if (value == nullptr) return {};
+  return {*value, (owner.path.empty() ? "" : owner.path + ".") + std::string(name)};
+}
+
+// Set unless it is missing, null or empty.
+Field Filled(const Field& owner, std::string_view name) {
+  Field out = Present(owner, name);
+  return IsEmpty(out.value) ? Field() : std::move(out);
+}
+
+// Go clients write the bodies that a rule lacks as `mutate: {}` and
+// `generate: {clone: {}, cloneList: {}}`.
+Field Body(const Field& rule, std::string_view name) {
+  const auto is_unset = [](const doc::MapEntry& entry) {
+    const std::string_view key = entry.key.as_string();
+    return entry.value.is_null() ||
+           ((key == "clone" || key == field::kCloneList || key == field::kJsonPatch) &&
+            IsEmpty(entry.value));
+  };
+  Field out = Filled(rule, name);
+  return out.value.is_map() && std::ranges::all_of(out.value.as_map(), is_unset) ? Field()
+                                                                                 : std::move(out);
+}
+
+std::vector<Field> ItemsOf(const Field& list) {
+  std::vector<Field> out;
+  for (const Value& item : list.items())
+    out.push_back({item, list.path + "[" + std::to_string(out.size()) + "]"});
+  return out;
+}
+
+// An empty `foreach` counts in a body, where it leaves nothing to do, but not in a loop.
+Field LoopsOf(const Field& owner, bool is_loop) {
+  Field out = Present(owner, field::kForeach);
+  return is_loop && out.items().empty() ? Field() : std::move(out);
+}
+
+template <typename Part>
+Part PartAt(const Field& place) {
+  Part out;
+  out.value = place.value;
+  out.path = place.path;
+  return out;
+}
+
+Check DecodeCheck(const Field& place, bool is_loop) {
+  using enum Check::Form;
+  auto out = PartAt<Check>(place);
+  if (!is_loop) {
+    out.manifests = Present(place, "manifests");
+    if (Present(out.manifests, "attestors").items().empty()) out.manifests = {};
+    out.pod_security = Present(place, "podSecurity");
+    out.cel = Present(place, "cel");
+    out.assertion = Present(place, "assert");
+  }
+  out.deny = Present(place, "deny");
+  out.pattern = Present(place, "pattern");
+  out.any_pattern = Present(place, field::kAnyPattern);
+  out.foreach = LoopsOf(place, is_loop);
+  for (const Field& loop : ItemsOf(out.foreach)) out.loops.push_back(DecodeCheck(loop, true));
+
+  const std::pair<Check::Form, const Field*> forms[] = {{kManifests, &out.manifests},
+                                                        {kPodSecurity, &out.pod_security},
+                                                        {kCel, &out.cel},
+                                                        {kDeny, &out.deny},
+                                                        {kPattern, &out.pattern},
+                                                        {kAnyPattern, &out.any_pattern},
+                                                        {kLoops, &out.foreach}};
+  for (const auto& [form, written] : forms) {
+    if (!*written) continue;
+    ++out.forms;
+    const bool checks_nothing = (form == kPodSecurity || form == kCel) && IsEmpty(written->value);
+    if (out.form == kNone && !checks_nothing) out.form = form;
+  }
+  if (out.forms == 0) {
+    out.forms = out.assertion ? 1 : 0;
+  } else if (IsEmpty(out.assertion.value)) {
+    out.assertion = {};
+  }
+  return out;
+}
+
+Change DecodeChange(const Field& place, bool is_loop) {
+  using enum Change::Form;
+  auto out = PartAt<Change>(place);
+  out.merge = Present(place, field::kMerge);
+  out.json_patch = Present(place, field::kJsonPatch);
+  if (out.json_patch.text().empty()) out.json_patch = {};
+  const Field loops = LoopsOf(place, is_loop);
+  for (const Field& loop : ItemsOf(loops)) out.loops.push_back(DecodeChange(loop, true));
+  out.form = loops ? kLoops : out.merge ? kMerge : out.json_patch ? kJsonPatch : kNone;
+  // A merge puts what it adds in front, so the last element has to come first.
+  const std::string_view order = place.value.StringAt("order");
+  out.descends = order.empty() ? static_cast<bool>(out.merge) : order == "Descending";
+  return out;
+}
+
+Generation DecodeGeneration(const Field& place, bool is_loop) {
+  auto out = PartAt<Generation>(place);
+  out.data = Present(place, "data");
+  out.clone = Filled(place, "clone");
+  out.clone_list = Filled(place, field::kCloneList);
+  const Field loops = is_loop ? Field() : LoopsOf(place, false);
+  out.has_loops = static_cast<bool>(loops);
+  for (const Field& loop : ItemsOf(loops)) out.loops.push_back(DecodeGeneration(loop, true));
+  return out;
+}
+
+Actions ActionsOfCheck(const Field& check) {
+  return {Filled(check, field::kFailureAction), Filled(check, "failureActionOverrides")};
+}
+
+// A rule with several bodies is invalid. The body that may have generated objects comes first.
+RuleType TypeOf(const Rule& rule, bool has_targets) {
+  if (rule.generate) return RuleType::kGenerate;
+  if (!rule.images.empty()) return RuleType::kVerifyImages;
+  if (!rule.mutate) return RuleType::kValidate;
+  return has_targets ? RuleType::kMutateExisting : RuleType::kMutate;
+}
+
+Field SwitchedOffBy(const Rule& rule) {
+  // None of no conditions holds.
+  for (const Field& one :
+       {Present(rule.preconditions, "any"), Present(rule.mutate, field::kTargets),
+        LoopsOf(rule.mutate, false), LoopsOf(rule.generate, false), rule.validate.foreach,
+        rule.validate.pod_security, rule.validate.cel}) {
+    if (IsEmpty(one.value)) return one;
+  }
+  return {};
+}
+
+template <typename Part>
+void AddLoops(const Part& part, std::vector<Value>& out) {
+  for (const Part& loop : part.loops) {
+    out.push_back(loop.value);
+    AddLoops(loop, out);
+  }
+}
+
+}  // namespace
+
+Action ParseAction(std::string_view text) {
+  return text == "Enforce" || text == "enforce" ? Action::kEnforce : Action::kAudit;
+}
+
+int Rule::bodies() const {
+  return (validate ? 1 : 0) + (mutate ? 1 : 0) + (generate ? 1 : 0) + (images.empty() ? 0 : 1);
+}
+
+std::vector<Value> Rule::Scopes() const {
+  std::vector<Value> out{written};
+  AddLoops(validate, out);
+  AddLoops(mutate, out);
+  for (const Field& target : targets) out.push_back(target.value);
+  AddLoops(generate, out);
+  return out;
+}
+
+bool Settings::MayEnforce(const Actions& of_rule) const {
+  const auto enforces = [](const Value& entry) {
+    return ParseAction(entry.StringAt("action")) == Action::kEnforce;
+  };
+  return DeclaredAction(of_rule) == Action::kEnforce ||
+         std::ranges::any_of(of_rule.overrides.items(), enforces) ||
+         std::ranges::any_of(actions.overrides.items(), enforces);
+}
+
+Rule DecodeRule(const Value& rule) {
+  const Field root{rule, {}};
+  Rule out;
+  out.written = rule;
+  out.name = rule.StringAt("name");
+  out.preconditions = Present(root, "preconditions");
+  out.validate = DecodeCheck(Body(root, "validate"), false);
+  out.mutate = DecodeChange(Body(root, "mutate"), false);
+  out.generate = DecodeGeneration(Body(root, "generate"), false);
+  const Field targets = Present(out.mutate, field::kTargets);
+  out.targets = ItemsOf(targets);
+  out.actions = ActionsOfCheck(out.validate);
+  for (const Field& entry : ItemsOf(Present(root, field::kVerifyImages))) {
+    const Actions& own = out.images.emplace_back(ImageCheck{entry, ActionsOfCheck(entry)}).actions;
+    if (own.declared && (!out.actions.declared || own.action() == Action::kEnforce))
+      out.actions = own;
+  }
+  out.type = TypeOf(out, static_cast<bool>(targets));
+  out.switched_off_by = SwitchedOffBy(out);
+  return out;
+}
+
+Settings DecodeSettings(const Value& spec) {
+  const Field root{spec, {}};
+  const Field own = Filled(Present(root, "webhookConfiguration"), "failurePolicy");
+  return {
+      {Filled(root, "validationFailureAction"), Filled(root, "validationFailureActionOverrides")},
+      (own ? own.text() : spec.StringAt("failurePolicy")) == "Ignore"};
+}
+
+Policy DecodePolicy(const Value& spec) {
+  Policy out{DecodeSettings(spec), {}};
+  for (const Value& rule : doc::Items(spec, "rules")) out.rules.push_back(DecodeRule(rule));
+  return out;
+}
+
+Value CloneListOf(const Value& generation) {
+  const Value* list = doc::Member(generation, field::kCloneList);
+  return list != nullptr && list->is_map() ? *list : Value::EmptyMap();
+}
+
+}  // namespace portcullis::model
