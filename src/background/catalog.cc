@@ -6,6 +6,8 @@
 
 #include "account/account.h"
 #include "background/cluster/objects.h"
+#include "model/field_names.h"
+#include "model/policy.h"
 #include "policy/kyverno/cel/facts.h"
 #include "policy/kyverno/classic/facts.h"
 #include "policy/kyverno/classic/match.h"
@@ -45,9 +47,9 @@ std::vector<std::int64_t> EqualDigests(const policy::FollowUp& follow_up, bool i
 
 std::int64_t TargetDigest(const Value& generate) {
   std::vector<Value> parts;
-  for (const std::string_view field :
-       {"apiVersion", "kind", "namespace", "name", "clone", "cloneList"})
-    parts.push_back(FieldAt(generate, {field}));
+  constexpr std::string_view kFields[] = {"apiVersion", "kind",  "namespace",
+                                          "name",       "clone", model::field::kCloneList};
+  for (const std::string_view field : kFields) parts.push_back(FieldAt(generate, {field}));
   return static_cast<std::int64_t>(HashOf(Value::List(parts)));
 }
 
@@ -145,7 +147,7 @@ TriggerRule TriggerRuleOf(const policy::FollowUp& follow_up, const Value& docume
   if (kind.has_rules) {
     out.target_digest = TargetDigest(MapAt(follow_up.written, "generate"));
     out.has_unsteady_conditions = out.synchronizes && HasUnsteadyConditions(follow_up.written);
-    out.has_loops = !doc::Items(MapAt(follow_up.written, "generate"), "foreach").empty();
+    out.has_loops = model::DecodeRule(follow_up.written).generate.has_loops;
   }
   out.can_stop_generating = out.synchronizes && out.after_update == Deletes::kAlways &&
                             (!kind.has_rules || out.tells_apart != nullptr ||
@@ -160,13 +162,10 @@ bool DeniesViolations(const policy::PolicyKind& kind, const Value& spec) {
              return action.is_string() && report::Refuses(action.as_string());
            });
   }
-  const auto enforces = [](std::string_view action) {
-    namespace classic = policy::kyverno::classic;
-    return classic::ParseAction(action) == classic::Action::kEnforce;
-  };
-  return enforces(spec.StringAt("validationFailureAction")) ||
-         std::ranges::any_of(doc::Items(spec, "rules"), [&](const Value& rule) {
-           return enforces(MapAt(rule, "validate").StringAt("failureAction"));
+  const model::Policy decoded = model::DecodePolicy(spec);
+  return decoded.settings.actions.action() == model::Action::kEnforce ||
+         std::ranges::any_of(decoded.rules, [](const model::Rule& rule) {
+           return rule.validate && rule.actions.action() == model::Action::kEnforce;
          });
 }
 

@@ -4,12 +4,12 @@
 #include <cstddef>
 #include <utility>
 
-#include "autogen/rule_body.h"
 #include "base/join.h"
 #include "controllers/native/translate.h"
 #include "doc/edit.h"
 #include "engine/manifest.h"
 #include "go/text.h"
+#include "model/policy.h"
 #include "policy/common/field_errors.h"
 #include "policy/common/kinds.h"
 #include "policy/kyverno/cel/load.h"
@@ -101,16 +101,18 @@ class RequirementCollector {
   }
 
   void AddRule(const Value& rule, const std::string& path) {
+    const model::Rule decoded = model::DecodeRule(rule);
     bool watches = enabled_.reports && BoolAt(spec_, "background", true);
-    if (const Value generate = ObjectAt(rule, "generate");
-        autogen::BodyOf(rule, "generate") != nullptr && Needs(enabled_.generate, "generate")) {
+    if (decoded.generate && Needs(enabled_.generate, "generate")) {
       watches = true;
-      const bool synchronizes = BoolAt(generate, "synchronize", false);
-      const auto loops = doc::Items(generate, "foreach");
-      if (loops.empty()) AddDownstream(generate, synchronizes, path + ".generate.");
-      for (const Value& loop : loops) AddDownstream(loop, synchronizes, path + ".generate.foreach");
+      const bool synchronizes = BoolAt(decoded.generate.value, "synchronize", false);
+      const std::string field =
+          path + (decoded.generate.has_loops ? ".generate.foreach" : ".generate.");
+      for (const model::Generation& part : decoded.generate.parts())
+        AddDownstream(part.value, synchronizes, field);
     }
-    for (const Value& target : doc::Items(ObjectAt(rule, "mutate"), "targets")) {
+    for (const model::Field& written : decoded.targets) {
+      const Value& target = written.value;
       if (!Needs(enabled_.mutate_existing, "mutate-existing")) break;
       watches = true;
       AddKind(KindOfTarget(target), {.resource = {},
@@ -131,7 +133,7 @@ class RequirementCollector {
                           .ns = std::string(target.StringAt("namespace")),
                           .field = field};
     if (!synchronizes) permission.verbs.resize(2);
-    std::vector<std::string> kinds = StringsAt(ObjectAt(target, "cloneList"), "kinds");
+    std::vector<std::string> kinds = StringsAt(model::CloneListOf(target), "kinds");
     if (kinds.empty()) kinds.push_back(KindOfTarget(target));
     for (const std::string& kind : kinds) {
       AddKind(kind, permission);
