@@ -27,7 +27,7 @@ ROWS = {row["id"]: row | {"what": row["what"].replace("`", "")} for file in judg
 # What these notes say either changes no answer, or does not occur in the generated objects.
 IDLE = ("convert-messages", "convert-wildcard-values", "convert-repeated-items")
 # The summary has words of its own for these rows.
-OWN_WORDS = {"list-order": ROWS["convert-order"]["what"], "init-container-order": ROWS["convert-order"]["what"]}
+OWN_WORDS = {"list-order": ROWS["convert-order"]["what"]}
 
 
 def converted(case: Json) -> Json | None:

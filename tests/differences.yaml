@@ -7,14 +7,14 @@
 # data:       the suite that must use the rule.
 # permissive: the row has the direction admits-more.
 - id: malformed-reviews
-  what: A review with an unknown operation or a missing object
-  why: No policy has seen it
+  what: An AdmissionReview with an unknown operation or a missing object
+  why: No policy has judged it
   kind: kyverno-admission
   data: kyverno-admission
   when: {review: '*'}
   answer: 'malformed request: '
 - id: unknown-kinds-are-evaluated
-  what: A kind that is missing from discovery
+  what: A request for a kind that API discovery does not list yet
   why: The API server only sends kinds that exist
   permissive: true
   kind: kyverno-admission
@@ -22,16 +22,16 @@
   when: {expect.status.message: resource * not found in group *}
   exactly: allowed
 - id: errors-count-as-their-policy-says
-  what: An error in an `Ignore` policy at `/validate`, beside a `Fail` policy
-  why: Each policy's own setting applies
+  what: An error in an `Ignore` policy, when a request to the path `/validate` also meets a `Fail` policy
+  why: Each policy's own `failurePolicy` applies
   permissive: true
   kind: kyverno-admission
   data: kyverno-admission
   when: {path: /validate, policies.*.spec.failurePolicy: Ignore}
   answer: 'warning: policy '
 - id: one-refusal-for-all-policies
-  what: Several classic policies deny
-  why: The user learns everything at once
+  what: Several classic policies deny one request
+  why: The user learns of all violations at once
   kind: kyverno-admission
   data: kyverno-admission
   when: {api.method: POST, policies.*.spec.failurePolicy: Ignore, policies.*.kind: ClusterPolicy}
@@ -54,51 +54,51 @@
   answer: was blocked due to the following policies
 - id: order-of-operators
   what: The order of policies, controls and operators in messages
-  why: Results are repeatable
+  why: The same request should get the same message
   kind: kyverno-admission
   data: kyverno-admission
   when: {expect.status.message: '*entered value of `operator` is invalid. valid values: *'}
   answer: 'valid values: ["Equal" "Equals" '
 - id: map-order
-  what: The order of maps in CEL macros, and of policies, bindings and parameters
-  why: Results are repeatable
+  what: The order of a map's keys in CEL macros, and the order of policies, bindings and parameters
+  why: The same request should get the same result
   permissive: true
   kind: apiserver
   data: apiserver
   when: {policies.**.messageExpression: '*.map(*'}
   answer: cpu,memory
 - id: keys-that-are-no-strings
-  what: '`object.data[dyn(1)]` on a built-in kind'
-  why: As for every other map
+  what: An index such as `object.data[dyn(1)]` on a built-in kind
+  why: Every other map gives that error
   kind: apiserver
   data: apiserver-2026-12
   when: {policies.**.expression: '*object.*[dyn(1)]*'}
   answer: 'no such key: 1'
 - id: apply-without-binding
-  what: A policy without a binding
+  what: A native policy without a binding
   why: Authors try a policy before they bind it
   kind: apply
   data: apiserver
   when: {policies.*.kind: '*AdmissionPolicy', policies.*.spec.policyName: null}
   answer: 'server allows; ours: ['
 - id: apply-without-namespace
-  what: A Namespace that is not among the inputs
-  why: It may exist in the cluster
+  what: An object whose Namespace is not among the inputs
+  why: The Namespace may exist in the cluster
   permissive: true
   kind: apply
   data: apiserver
   when: {expect.status.message: '*namespaces "*" not found*'}
   answer: 'not found; ours: '
 - id: apply-without-service-account
-  what: A ServiceAccount that is not among the inputs
-  why: It may exist in the cluster
+  what: A Pod whose ServiceAccount is not among the inputs
+  why: The ServiceAccount may exist in the cluster
   permissive: true
   kind: apply
   data: apiserver-2026-12
   when: {expect.status.message: '*serviceaccount "*" not found'}
   answer: 'not found; ours: allowed'
 - id: autogen-texts
-  what: Messages and string literals of a CEL policy
+  what: A message or string literal that contains `object.spec`, in a CEL policy for Pods
   why: Text is not an access to the object
   permissive: true
   kind: autogen
@@ -107,7 +107,7 @@
   answer: texts stay
 - id: autogen-workload-metadata
   what: '`metadata.name`, `uid` or `ownerReferences` in a CEL policy for Pods'
-  why: A template has none
+  why: A template has none of them
   permissive: true
   kind: autogen
   data: autogen
@@ -115,7 +115,7 @@
   answer: workload metadata stays
 - id: metadata-of-the-workload
   what: '`metadata.name`, `uid` or `ownerReferences` in a CEL policy for Pods'
-  why: A template has none
+  why: A template has none of them
   permissive: true
   kind: kyverno-admission
   data: kyverno-admission
@@ -133,7 +133,7 @@
   answer: accesses are parsed
 - id: autogen-patches
   what: A MutatingPolicy for Pods with JSON Patch paths, metadata or variables
-  why: Kyverno's rewritten mutation fails, or changes the controller itself
+  why: Kyverno's rewritten mutation fails, or changes the controller instead of its template
   permissive: true
   kind: autogen
   data: autogen
@@ -141,7 +141,7 @@
   answer: patches move
 - id: mutations-of-controllers
   what: A MutatingPolicy for Pods with JSON Patch paths, metadata or variables
-  why: Kyverno's rewritten mutation fails, or changes the controller itself
+  why: Kyverno's rewritten mutation fails, or changes the controller instead of its template
   permissive: true
   kind: kyverno-admission
   data: kyverno-admission
@@ -150,8 +150,8 @@
     request.kind.kind: [Deployment, StatefulSet, DaemonSet, ReplicaSet, Job, CronJob]
   answer: 'patched: {'
 - id: exceptions-of-controllers
-  what: '`object.spec` in a CEL exception'
-  why: An exception for Pods would fail on each of their controllers
+  what: '`object.spec` in an exception for a CEL policy'
+  why: Otherwise an exception for Pods would fail on each of their controllers
   permissive: true
   kind: kyverno-admission
   data: kyverno-admission
@@ -160,8 +160,8 @@
     request.kind.kind: [Deployment, StatefulSet, DaemonSet, ReplicaSet, Job, CronJob]
   exactly: allowed
 - id: golden-exceptions-of-controllers
-  what: '`object.spec` in a CEL exception'
-  why: An exception for Pods would fail on each of their controllers
+  what: '`object.spec` in an exception for a CEL policy'
+  why: Otherwise an exception for Pods would fail on each of their controllers
   permissive: true
   kind: kyverno-golden
   data: kyverno-golden
@@ -177,22 +177,22 @@
   when: {policy.spec.rules.*.mutate.targets: '*'}
   answer: '"mutate":{"targets":['
 - id: autogen-references
-  what: Classic `$( )` references in a message for CronJobs
-  why: They would lead nowhere
+  what: A `$( )` reference in the message of a classic rule, when the object is a CronJob
+  why: The message should be the same as for a Pod
   kind: autogen
   data: autogen
   when: {policy.spec.rules.*.validate.message: '*$(*pattern/*'}
   answer: attern/spec/jobTemplate/spec/template/spec/containers/
 - id: ipv4-mapped-addresses
-  what: '`ip(''::ffff:c0a8:1'')`'
-  why: As in Kubernetes
+  what: An IPv4-mapped address, as in `ip('::ffff:c0a8:1')`
+  why: Kubernetes does the same
   kind: cel
   data: cel-spec
   when: {expr: '*ip(''::ffff:*'}
   answer: IPv4-mapped IPv6 address "::ffff:c0a8:1" is not allowed
 - id: last-index-of-offset
   what: '`lastIndexOf` with an offset past the end'
-  why: As in cel-go
+  why: Kubernetes uses cel-go, which does the same
   kind: cel
   data: cel-spec
   when: {expr: '*lastIndexOf(*'}
@@ -215,7 +215,7 @@
   answer: 'apply exit 2 '
 - id: golden-integers
   what: Integers in resources
-  why: As in Kyverno's webhook
+  why: Kyverno's webhook does the same
   permissive: true
   kind: kyverno-golden
   data: kyverno-golden
@@ -223,7 +223,7 @@
   answer: pass (
 - id: golden-digits-of-integers
   what: Integers in resources
-  why: As in Kyverno's webhook
+  why: Kyverno's webhook does the same
   permissive: true
   kind: kyverno-golden
   data: kyverno-golden
@@ -233,29 +233,29 @@
   answer: ['900719925474099', '922337203685477']
 - id: golden-cluster-scoped
   what: A namespace on a cluster-scoped object
-  why: As in the API server
+  why: The API server does the same
   kind: kyverno-golden
   data: kyverno-golden/kyverno-cli
   when: {documents.*.kind: Namespace, documents.*.metadata.namespace: '*'}
   answer: [': pass ()', ': nothing']
 - id: golden-targets
   what: A MutatingPolicy with targets
-  why: As in Kyverno's webhook
+  why: Kyverno's webhook does the same
   kind: kyverno-golden
   data: kyverno-golden/kyverno-cli
   when: {documents.*.kind: MutatingPolicy, documents.*.spec.targetMatchConstraints: '*'}
   answer: ' object '
 - id: golden-subresources
   what: Subresources in a Values file
-  why: As in Kyverno's webhook
+  why: Kyverno's webhook does the same
   permissive: true
   kind: kyverno-golden
   data: kyverno-golden/kyverno-cli
   when: {documents.*.kind: MutatingPolicy, documents.*.subresources: '*'}
   answer: [pass (success), test exit 0]
 - id: golden-image-policies-without-registry
-  what: An image policy that does not match
-  why: As in Kyverno's webhook
+  what: An image policy that does not match the object
+  why: Kyverno's webhook does the same
   permissive: true
   kind: kyverno-golden
   data: kyverno-golden/kyverno-cli
@@ -263,15 +263,15 @@
   answer: test exit 0
 - id: new-objects-are-not-there-yet
   what: A lookup of the object that is being created
-  why: As in a cluster
+  why: In a cluster, it does not exist yet either
   permissive: true
   kind: kyverno-golden
   data: kyverno-golden/kyverno-policies
   when: {documents.**.urlPath: /api*, apply.results.*.result: fail}
   answer: pass (validation rule '
 - id: post-offline
-  what: '`resource.Post`'
-  why: Nothing is created offline
+  what: '`resource.Post` in an offline run'
+  why: Nothing can be created offline
   kind: cel
   data: cel-kyverno
   when:
@@ -279,7 +279,7 @@
   answer: 'failed to create resource: resource.post is not available offline'
 - id: golden-native-matching
   what: A binding's `matchResources`
-  why: As in the API server
+  why: The API server does the same
   permissive: true
   kind: kyverno-golden
   data: kyverno-golden
@@ -287,7 +287,7 @@
   answer: nothing
 - id: golden-native-params
   what: Parameters of a native policy
-  why: As in the API server
+  why: The API server also evaluates them one by one
   permissive: true
   kind: kyverno-golden
   data: kyverno-golden
@@ -295,15 +295,15 @@
   answer: ' |  | '
 - id: golden-native-failure-policy
   what: 'An error of a native policy under `failurePolicy: Ignore`'
-  why: As in the API server
+  why: The API server admits the object
   permissive: true
   kind: kyverno-golden
   data: kyverno-golden
   when: {policies.*.kind: ValidatingAdmissionPolicy, policies.*.spec.failurePolicy: Ignore}
   answer: skip (expression '
 - id: golden-mutating-versions
-  what: MutatingAdmissionPolicy
-  why: As in the API server
+  what: The API versions of MutatingAdmissionPolicy
+  why: The API server serves all three
   kind: kyverno-golden
   data: kyverno-golden
   when:
@@ -312,14 +312,14 @@
   answer: mutation is successfully applied
 - id: golden-native-compile-errors
   what: A native policy that does not compile
-  why: The API server would not store it
+  why: The API server would not store the policy
   permissive: true
   kind: kyverno-golden
   data: kyverno-golden
   when: {policies.*.kind: ValidatingAdmissionPolicy, expect.results.*.message: 'compilation error: *'}
   answer: ': nothing'
 - id: golden-missing-members
-  what: A missing required field, such as `validationActions`
+  what: A native policy or binding that lacks a required field, such as `validationActions`
   why: The API server would not store it
   kind: kyverno-golden
   data: kyverno-golden/kyverno-cli
@@ -327,7 +327,7 @@
   answer: 'apply exit 2 '
 - id: condition-numbers
   what: A condition that compares numbers
-  why: Kyverno is wrong in both directions
+  why: In Kyverno the result depends on where a number comes from, and on the position of the rule
   permissive: true
   kind: conditions
   data: kyverno-conditions
@@ -337,7 +337,7 @@
   answer: [holds, does not hold]
 - id: condition-numbers-of-requests
   what: A condition that compares numbers
-  why: Kyverno is wrong in both directions
+  why: In Kyverno the result depends on where a number comes from, and on the position of the rule
   permissive: true
   kind: conditions
   data: kyverno-conditions
@@ -347,7 +347,7 @@
   answer: [holds, does not hold]
 - id: condition-numbers-in-maps
   what: A condition that compares numbers
-  why: Kyverno is wrong in both directions
+  why: In Kyverno the result depends on where a number comes from, and on the position of the rule
   permissive: true
   kind: conditions
   data: kyverno-conditions
@@ -355,7 +355,7 @@
   answer: does not hold
 - id: numbers-compare-by-value
   what: A condition that compares numbers
-  why: Kyverno is wrong in both directions
+  why: In Kyverno the result depends on where a number comes from, and on the position of the rule
   permissive: true
   kind: kyverno-admission
   data: kyverno-admission
@@ -365,23 +365,23 @@
   answer: ['says ', does not refuse]
 - id: mutations-compare-numbers-by-value
   what: A condition that compares numbers
-  why: Kyverno is wrong in both directions
+  why: In Kyverno the result depends on where a number comes from, and on the position of the rule
   permissive: true
   kind: kyverno-admission
   data: kyverno-admission
   when: {policies.**.patchStrategicMerge.**: '*{{*`?*`*'}
   answer: '"true-true"'
 - id: jmespath-integers
-  what: Long numbers in JMESPath
-  why: 123456789 would become 123456790
+  what: A JMESPath function that parses a long number or turns it into text
+  why: A rounded user ID or port is a different one
   permissive: true
   kind: jmespath
   data: jmespath-kyverno
   when: {expression: '*parse_json(*'}
   answer: '9007199254740993'
 - id: jmespath-digits
-  what: Long numbers in JMESPath
-  why: 123456789 would become 123456790
+  what: A JMESPath function that parses a long number or turns it into text
+  why: A rounded user ID or port is a different one
   permissive: true
   kind: jmespath
   data: jmespath-kyverno
@@ -389,8 +389,8 @@
     expression: ['*regex_replace_all*', object_from_lists(*]
   answer: '789'
 - id: jmespath-digits-in-patterns
-  what: Long numbers in JMESPath
-  why: 123456789 would become 123456790
+  what: A JMESPath function that parses a long number or turns it into text
+  why: A rounded user ID or port is a different one
   permissive: true
   kind: jmespath
   data: jmespath-kyverno
@@ -398,7 +398,7 @@
   answer: 'true'
 - id: golden-element-index
   what: '`elementIndex` in a comparison or function'
-  why: It is a number
+  why: Authors expect it to compare like one
   permissive: true
   kind: kyverno-golden
   data: kyverno-golden
@@ -406,7 +406,7 @@
     policies.**.key: ['*elementIndex ==*', '*(elementIndex*']
   answer: 'fail (validation failure: first)'
 - id: not-in-its-only-member
-  what: '`["a"] NotIn "a"`, or `AnyNotIn` with a negative range'
+  what: '`NotIn` with a single string as its value, or `AnyNotIn` with a negative range such as `1!-5`'
   why: Kyverno's operators contradict each other
   permissive: true
   kind: conditions
@@ -414,7 +414,7 @@
   when: {operator: NotIn, key: '["*"]'}
   answer: does not hold
 - id: golden-texts-are-sets-of-one
-  what: A set operator with a value like `"5"` or `"true"`
+  what: A set operator such as `AnyIn` whose value is a string like `"5"` or `"true"`
   why: Kyverno's operators contradict each other
   permissive: true
   kind: kyverno-golden
@@ -424,54 +424,55 @@
     policies.**.value: [0*, 1*, 2*, 3*, 4*, 5*, 6*, 7*, 8*, 9*, 'true', 'false']
   answer: [fail (, skip (preconditions not met]
 - id: jmespath-panics
-  what: '`contains` with objects or lists, `merge` with non-objects, `[:::]`, `@(a)` or `''\\''`'
-  why: An expression is evaluated as written
+  what: '`contains` with objects or lists, `merge` with other values than objects, or one of `[:::]`, `@(a)` and `''\\''`'
+  why: An expression should be evaluated as written
   permissive: true
   kind: jmespath
   data: jmespath-kyverno
   when: {expression: '*contains(*', error: panic}
   answer: 'true'
 - id: jmespath-values
-  what: '`.*`, `keys` and `values`'
-  why: Results are repeatable
+  what: '`.*`, `keys` and `values` in JMESPath'
+  why: The same request should get the same result
   permissive: true
   kind: jmespath
   data: jmespath-kyverno
   when: {expression: '*.to_string(@)*'}
   answer: '['
 - id: keys-are-sorted
-  what: '`.*`, `keys` and `values`'
-  why: Results are repeatable
+  what: '`.*`, `keys` and `values` in JMESPath'
+  why: The same request should get the same result
   permissive: true
   kind: kyverno-admission
   data: kyverno-admission
   when: {policies.**.message: '*{{*keys(*'}
   answer: keys=[\"clusterRoles\"
 - id: jmespath-average
-  what: '`avg` of an empty list'
-  why: As in standard JMESPath
+  what: '`avg` or `sum` of an empty list'
+  why: Standard JMESPath gives null for that average
   permissive: true
   kind: jmespath
   data: jmespath-kyverno
   when: {expression: avg(*, error: marshal}
   answer: 'null'
 - id: jmespath-sum-of-nothing
-  what: '`sum` of an empty list'
-  why: As in Kyverno
+  what: '`avg` or `sum` of an empty list'
+  why: Standard JMESPath gives null for that average
+  permissive: true
   kind: jmespath
   data: jmespath
   when: {expression: 'sum(`[]`)'}
   answer: at least one element in the array is required
 - id: jmespath-round
   what: '`round` to a negative precision'
-  why: It should be readable
+  why: An error should be readable
   kind: jmespath
   data: jmespath-kyverno
   when: {errorMessage: '*MISSING*'}
   answer: argument is out of bounds
 - id: jmespath-versions-that-are-none
   what: '`semver_compare` with an invalid version'
-  why: It would lie in every range without a lower end
+  why: Version 0.0.0 lies in every range without a lower end, which hides the mistake
   permissive: true
   kind: jmespath
   data: jmespath-kyverno
@@ -479,15 +480,15 @@
   answer: 'is not a semantic version: '
 - id: golden-bad-exceptions
   what: An invalid exception
-  why: One faulty exception should not block all that its policy matches
+  why: One faulty exception should not block everything that its policy matches
   permissive: true
   kind: kyverno-golden
   data: kyverno-golden
   when: {files.*: '*PolicyException*matchConditions*', expect.results.*.message: '*no such attribute*'}
   answer: [fail (, '| evaluation | ']
 - id: failed-exceptions-are-named
-  what: An exception that fails to compile or evaluate
-  why: One faulty exception should not block all that its policy matches
+  what: An exception whose conditions do not compile, or have an error for a request
+  why: One faulty exception should not block everything that its policy matches
   permissive: true
   kind: kyverno-admission
   data: kyverno-admission
@@ -495,89 +496,89 @@
   answer: its conditions cannot be evaluated
 - id: golden-expired-exceptions
   what: An expired exception
-  why: As in a cluster
+  why: It exempts nothing in a cluster either
   kind: kyverno-golden
   data: kyverno-golden
   when: {files.*: '*PolicyException*expiresAt*'}
   answer: [fail (, '| exception | ']
 - id: golden-controls
   what: An exception with `spec.validations`
-  why: Kyverno documents it
+  why: Kyverno documents the field
   permissive: true
   kind: kyverno-golden
   data: kyverno-golden
   when: {files.*: '*PolicyException*"validations"*'}
   answer: 'apply exit '
 - id: golden-missing-sources
-  what: '`generate` with a missing source or variable'
+  what: A generate rule whose source or variable is missing
   why: Nothing was generated
   kind: kyverno-golden
   data: kyverno-golden
   when: {policies.**.generate: '*', expect.results.*.result: pass}
   answer: ['error (source resource ', 'error (variable substitution failed: ', 'error (failed to evaluate list ']
 - id: golden-missing-sources-of-suites
-  what: '`generate` with a missing source or variable'
+  what: A generate rule whose source or variable is missing
   why: Nothing was generated
   kind: kyverno-golden
   data: kyverno-golden/kyverno-cli
   when: {documents.**.generate.clone: '*'}
   answer: 'error (source resource '
 - id: golden-skipped-generation
-  what: '`generate` with unmet preconditions'
+  what: A generate rule whose preconditions do not hold
   why: Nothing was generated
   kind: kyverno-golden
   data: kyverno-golden
   when: {policies.**.generate: '*', policies.**.preconditions: '*'}
   answer: preconditions not met
 - id: golden-loops-ask-preconditions
-  what: '`generate` with unmet preconditions'
+  what: A generate rule whose preconditions do not hold
   why: Nothing was generated
   kind: kyverno-golden
   data: kyverno-golden
   when: {policies.**.generate.foreach: '*', policies.**.preconditions: '*', expect.results.*.result: skip}
   answer: ': nothing'
 - id: golden-changed-items-keep-their-place
-  what: A merge that changes some init containers
-  why: They run in the order of their list
+  what: A `patchStrategicMerge` that changes some items of a list, such as `containers`, `initContainers` or `env`, without stating an order
+  why: Init containers run in the order of their list, the first container is the default one, and `$(NAME)` in `env` needs an earlier entry
   permissive: true
   kind: [kyverno-golden, kyverno-admission]
   data: kyverno-golden
   when: {policies.**.patchStrategicMerge: '*[{*'}
   answer: 'in another order: '
 - id: golden-anchored-elements
-  what: Several anchored items in one list
-  why: Kyverno drops containers
+  what: Several items with anchors in one list of a patch
+  why: Each of them is part of the patch
   permissive: true
   kind: kyverno-golden
   data: kyverno-golden
   when: {policies.**.patchStrategicMerge.spec.containers: '*{"(*{"(*'}
   answer: '"name":"a"},{"'
 - id: golden-anchors-of-each-element
-  what: '`+( )` in a list item that stands for many'
-  why: Kyverno overwrites or leaves out fields of the others
+  what: '`+( )` in a list item that selects several items, such as all containers'
+  why: Each item has its own fields
   permissive: true
   kind: kyverno-golden
   data: kyverno-golden
   when: {policies.**.patchStrategicMerge: '*[{*+(*'}
   answer: ['pass (mutated ', ' object ']
 - id: empty-maps-stay
-  what: An empty map in a merge
-  why: The API server rejects a volume without a type
+  what: 'An empty map that changes nothing, such as `emptyDir: {}` or `resources: {}`, in a `patchStrategicMerge`'
+  why: The patch says so. The API server makes a volume without a type an `emptyDir`, so the stored Pod is the same
   permissive: true
   kind: kyverno-admission
   data: kyverno-admission
   when: {policies.**.patchStrategicMerge: '*:{}*'}
   answer: '"emptyDir":{}'
 - id: golden-empty-maps-stay
-  what: An empty map in a merge
-  why: The API server rejects a volume without a type
+  what: 'An empty map that changes nothing, such as `emptyDir: {}` or `resources: {}`, in a `patchStrategicMerge`'
+  why: The patch says so. The API server makes a volume without a type an `emptyDir`, so the stored Pod is the same
   permissive: true
   kind: kyverno-golden
   data: kyverno-golden
   when: {policies.**.patchStrategicMerge: '*:{}*'}
   answer: '"emptyDir":{}'
 - id: golden-conditions-write-nothing
-  what: A conditional anchor on a map or list
+  what: A conditional anchor whose value is a map or list, in a patch
   why: It is a condition
   permissive: true
   kind: kyverno-golden
@@ -586,55 +587,55 @@
     policies.**.patchStrategicMerge: ['{"(*)":{*', '{"<(*)":{*']
   answer: object default/
 - id: failures-that-a-policy-tolerates
-  what: A classic mutation that fails under `Ignore`, or in a report
-  why: Other rules are not at fault
+  what: 'A classic mutation has an error under `failurePolicy: Ignore`, or in a report'
+  why: The other rules are not at fault
   permissive: true
   kind: kyverno-admission
   data: kyverno-admission
   when: {policies.**.patchStrategicMerge: '*{{*', policies.*.spec.failurePolicy: Ignore, expect.warnings.*: policy *}
   answer: 'patched: {'
 - id: golden-rules-behind-a-failed-mutation
-  what: A classic mutation that fails under `Ignore`, or in a report
-  why: Other rules are not at fault
+  what: 'A classic mutation has an error under `failurePolicy: Ignore`, or in a report'
+  why: The other rules are not at fault
   permissive: true
   kind: kyverno-golden
   data: kyverno-golden
   when: {policies.**.mutate: '*', expect.results.*.result: error}
   answer: [fail (, pass (]
 - id: golden-patches-that-are-none
-  what: '`patchesJson6902` that is not a string'
-  why: It should name the cause
+  what: A variable makes `patchesJson6902` something other than a string
+  why: An error should name its cause
   kind: kyverno-golden
   data: kyverno-golden
   when: {policies.**.patchesJson6902: '*{{*', expect.results.*.message: '*empty mutate rule*'}
   answer: 'patchesJson6902 must resolve to a string, got '
 - id: data-is-never-code
-  what: '`{{ }}` or a trailing backslash in substituted data'
-  why: Users could inject expressions into a policy
+  what: The value of a variable contains `{{ }}`, or ends with a backslash
+  why: Otherwise anybody who writes an object could inject expressions into a policy
   permissive: true
   kind: substitution
   data: variable-substitution
   when: {data.**: '*{{*'}
   answer: '{{'
 - id: golden-data-is-never-code
-  what: '`{{ }}` or a trailing backslash in substituted data'
-  why: Users could inject expressions into a policy
+  what: The value of a variable contains `{{ }}`, or ends with a backslash
+  why: Otherwise anybody who writes an object could inject expressions into a policy
   permissive: true
   kind: kyverno-golden
   data: kyverno-golden
   when: {resources.**.value: '*{{*'}
   answer: pass (validation rule 'r' passed.)
 - id: backslashes-in-data
-  what: '`{{ }}` or a trailing backslash in substituted data'
-  why: Users could inject expressions into a policy
+  what: The value of a variable contains `{{ }}`, or ends with a backslash
+  why: Otherwise anybody who writes an object could inject expressions into a policy
   permissive: true
   kind: substitution
   data: variable-substitution
   when: {data.*: '*\'}
   answer: end
 - id: shallow-variables
-  what: '`{{- x }}`'
-  why: No value is scanned for variables
+  what: A variable of the form `{{- x }}`
+  why: Portcullis never looks for variables inside a value anyway
   permissive: true
   kind: substitution
   data: variable-substitution
@@ -642,14 +643,14 @@
   answer: A
 - id: values-in-expressions
   what: A variable inside an expression, as in `{{ f('{{ x }}') }}`
-  why: A quote in a label would end the policy's string
+  why: Otherwise a quote in a label could end the policy's string
   permissive: true
   kind: substitution
   data: variable-substitution
   when: {document: '*{{*{{*}}*}}*'}
   answer: '"'
 - id: braces-in-variables
-  what: Nested or quoted braces in an expression, or a variable after a non-ASCII letter
+  what: Nested or quoted braces in an expression, or a variable right after a non-ASCII letter
   why: They are valid
   permissive: true
   kind: substitution
@@ -657,7 +658,7 @@
   when: {document: '{{*}}', expect.result: '{{*}}'}
   answer: '"'
 - id: variables-behind-letters
-  what: Nested or quoted braces in an expression, or a variable after a non-ASCII letter
+  what: Nested or quoted braces in an expression, or a variable right after a non-ASCII letter
   why: They are valid
   permissive: true
   kind: substitution
@@ -666,14 +667,14 @@
   answer: é
 - id: place-of-anchors
   what: '`{{@}}` below an anchor'
-  why: The anchor is no part of the name
+  why: The anchor is not a part of the field's name
   permissive: true
   kind: substitution
   data: variable-substitution
   when: {expect.error: '*Unknown key "=(*'}
   answer: )":"
 - id: names-in-texts
-  what: A quoted `'request.object'` on DELETE
+  what: The quoted text `'request.object'` in an expression, when an object is deleted
   why: Text is not an access to the object
   permissive: true
   kind: substitution
@@ -681,16 +682,16 @@
   when: {document: '*''request.object''*'}
   answer: 'false'
 - id: keys-renamed-twice
-  what: Variables in keys
-  why: Data is never code
+  what: A variable in the key of a map
+  why: Data is never evaluated as code
   permissive: true
   kind: substitution
   data: variable-substitution
   when: {kyvernoVaries: 'true'}
   answer: '{{'
 - id: golden-unfilled-messages
-  what: An unresolved variable in a report's message
-  why: It still tells something
+  what: A variable without a value in the message of a report
+  why: That still tells the reader something
   kind: kyverno-golden
   data: kyverno-golden
   when: {policies.**.message: '*{{*'}

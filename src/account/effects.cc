@@ -67,7 +67,7 @@ bool Affects(const Write& write, const std::string& written, const std::string& 
   const auto depth = [](const std::string& one) { return std::ranges::count(one, '/'); };
   // A change within items that exist leaves their number alone.
   if (depth(written) > depth(path))
-    return !is_counted || write.items.empty() || write.items.front().name != kAnyStep;
+    return !is_counted || write.items.empty() || write.items.front().may_be_new;
   if (depth(written) == depth(path) || !write.is_by_position) return true;
   // The members of the other items stay as they are.
   if (write.op == "remove") return false;

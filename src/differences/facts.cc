@@ -12,6 +12,8 @@
 #include "go/text.h"
 #include "jmespath/syntax.h"
 #include "json/json.h"
+#include "model/field_names.h"
+#include "model/policy.h"
 #include "pattern/anchor.h"
 #include "policy/kyverno/classic/match.h"
 #include "policy/kyverno/classic/mutate.h"
@@ -219,6 +221,62 @@ Texts RequiredBy(std::string_view text) {
   return out;
 }
 
+void AddSyntaxForms(const jmespath::syntax::Node& node, Texts& out) {
+  using Kind = jmespath::syntax::Kind;
+  if (node.kind == Kind::kValueProjection) out.insert("values");
+  if (node.kind == Kind::kLiteral && node.literal.is_string() &&
+      node.literal.as_string().find("request.object") != std::string_view::npos)
+    out.insert("quotedObject");
+  for (const jmespath::syntax::Node* child : node.children) AddSyntaxForms(*child, out);
+}
+
+// Kyverno finds a variable by a pattern that allows one level of balanced braces in it.
+bool HasOddBraces(std::string_view expression) {
+  int depth = 0;
+  for (const char c : expression) {
+    depth += c == '{' ? 1 : c == '}' ? -1 : 0;
+    if (depth < 0 || depth > 1) return true;
+  }
+  return depth != 0;
+}
+
+// The ways of writing variables and expressions that Kyverno reads otherwise (table/README.md).
+void AddForms(std::span<const variables::Piece> pieces, bool is_expression, Texts& out) {
+  std::string text;
+  for (const variables::Piece& piece : pieces) {
+    if (piece.hole.empty()) {
+      text += piece.text;
+      continue;
+    }
+    const variables::ScannedHole& hole = piece.hole.front();
+    if (is_expression) out.insert("nested");
+    if (hole.source.starts_with("{{-")) out.insert("shallow");
+    if (!text.empty() && !text.ends_with(jmespath::kHole) && (text.back() & 0x80) != 0)
+      out.insert("afterLetter");
+    AddForms(hole.pieces, true, out);
+    text += jmespath::kHole;
+  }
+  if (!is_expression) return;
+  if (HasOddBraces(text)) out.insert("braces");
+  if (const auto tree = jmespath::syntax::Parse(text); tree.ok())
+    AddSyntaxForms((*tree)->root(), out);
+}
+
+bool HasVariables(std::string_view text) {
+  return std::ranges::any_of(variables::ScanText(text).pieces,
+                             [](const variables::Piece& piece) { return !piece.hole.empty(); });
+}
+
+Texts FormsOf(std::string_view key, const Value& value) {
+  Texts out;
+  if (HasVariables(key)) out.insert("inKey");
+  AddForms(variables::ScanText(key).pieces, false, out);
+  if (value.is_string())
+    AddForms(variables::ScanText(value.as_string()).pieces, key == "jmesPath" || key == "list",
+             out);
+  return out;
+}
+
 class FactWriter {
  public:
   FactWriter(const std::vector<Scoped>& all, base::Arena& arena) : all_(all), arena_(arena) {}
@@ -249,9 +307,7 @@ class FactWriter {
         {"type", Text(kTypes[static_cast<std::size_t>(rule.type)])},
         {"spec", rule.spec},
         {"document", rule.document},
-        {"failurePolicy",
-         Text(FieldOf(spec, "webhookConfiguration")
-                  .StringAt("failurePolicy", spec.StringAt("failurePolicy", "Fail")))},
+        {"failurePolicy", Text(model::DecodeSettings(spec).ignores_errors ? "Ignore" : "Fail")},
         {"kinds", List(one.kinds)},
         {"resources", List(resources)},
         {"operations", List(one.operations)},
@@ -264,6 +320,7 @@ class FactWriter {
         {"reads", Reads(rule)},
         {"writes", Writes(rule)},
         {"calls", List(rule.calls)},
+        {"constants", List(rule.constants)},
         {"products", List(products)},
         {"lookups", Lookups(rule)},
         {"posts", List(rule.posts)},
@@ -303,20 +360,19 @@ class FactWriter {
       const std::string below = (path.empty() ? "" : path + "/") + doc::EscapePointerToken(key.key);
       const auto add = [&](const Value& value, bool is_item) {
         const bool has_variables =
-            is_classic && value.is_string() &&
-            std::ranges::any_of(variables::ScanText(value.as_string()).pieces,
-                                [](const variables::Piece& piece) { return !piece.hole.empty(); });
+            is_classic && value.is_string() && HasVariables(value.as_string());
         out.Add(Map({{"path", Text(below)},
                      {"key", Text(key.key)},
                      {"anchor", Text(kAnchors[static_cast<std::size_t>(key.anchor)])},
                      {"value", value},
                      {"item", Value::Bool(is_item)},
                      {"variables", Value::Bool(has_variables)},
+                     {"forms", List(is_classic ? FormsOf(key.key, value) : Texts())},
                      {"requires", List(has_variables ? RequiredBy(value.as_string()) : Texts())}}));
         AddFields(value, below, is_classic, out);
       };
       const Value value =
-          key.key == "patchesJson6902" && written.is_string()
+          key.key == model::field::kJsonPatch && written.is_string()
               ? policy::kyverno::classic::PatchText::Compile(written.as_string(), {}, arena_)
                     .written()
               : written;

@@ -174,8 +174,7 @@ base::Result<Judgement> Finder::Judge(const Value& mismatch, base::Arena& arena)
   };
   for (const Match& match : out.announced) {
     const Compiled& compiled = *std::ranges::find(rows_, match.row, &Compiled::row);
-    if (compiled.request == nullptr || std::ranges::count(match.row->directions, direction) == 0)
-      continue;
+    if (compiled.request == nullptr || !match.row->Has(direction)) continue;
     cel::MapActivation variables;
     variables.Bind("rule", match.rule);
     variables.Bind("rules", rules);

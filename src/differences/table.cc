@@ -26,9 +26,9 @@ std::string WithoutMarkdown(std::string_view text) {
 }
 
 base::Result<Row> ReadRow(const doc::Value& written, const std::string& file) {
-  constexpr std::string_view kFields[] = {"id",         "about",  "what",    "reason",
-                                          "advice",     "code",   "subject", "level",
-                                          "directions", "policy", "request", "recorded"};
+  constexpr std::string_view kFields[] = {
+      "id",    "about",  "what",       "peer",  "reason", "advice",     "code",    "subject",
+      "level", "common", "directions", "scope", "policy", "undetected", "request", "recorded"};
   Row row;
   row.id = written.StringAt("id");
   row.file = file;
@@ -44,7 +44,7 @@ base::Result<Row> ReadRow(const doc::Value& written, const std::string& file) {
   for (const auto& [key, value] : written.as_map()) {
     const std::string_view field = key.as_string();
     if (std::ranges::count(kFields, field) == 0) return wrong(field, "unknown field");
-    if (!value.is_string() && field != "directions" && field != "recorded")
+    if (!value.is_string() && field != "directions" && field != "common" && field != "recorded")
       return wrong(field, "a text is expected");
   }
   for (const doc::Value& direction : doc::Items(written, "directions")) {
@@ -59,16 +59,36 @@ base::Result<Row> ReadRow(const doc::Value& written, const std::string& file) {
   row.code = written.StringAt("code", row.needs_attention ? "difference" : "minor-difference");
   row.subject = WithoutMarkdown(written.StringAt("subject", written.StringAt("about")));
   row.message = WithoutMarkdown(written.StringAt("what"));
-  if (const std::string_view advice = written.StringAt("advice"); !advice.empty())
-    row.message += ". " + WithoutMarkdown(advice);
+  for (const std::string_view field : {"peer", "advice"}) {
+    if (const std::string_view text = written.StringAt(field); !text.empty())
+      row.message += ". " + WithoutMarkdown(text);
+  }
+  row.lists_policies = !row.needs_attention || !written.StringAt("subject").empty();
+  row.undetected = WithoutMarkdown(written.StringAt("undetected"));
   row.policy = go::TrimSpace(written.StringAt("policy"));
   row.request = go::TrimSpace(written.StringAt("request"));
   if (row.policy.empty() && !row.request.empty())
     return wrong("policy", "a row that excuses requests must announce its policies");
+  const std::string_view scope = written.StringAt("scope", "cluster");
+  if (scope != "cluster" && scope != "offline" && scope != "conversion")
+    return wrong("scope", "expected cluster, offline or conversion");
+  if (scope == "cluster" && row.Has("admits-more") && row.policy.empty() && row.undetected.empty())
+    return wrong(
+        "policy",
+        "a row that admits more must find its policies, or say in `undetected` why it cannot");
   return row;
 }
 
 }  // namespace
+
+bool Row::Has(std::string_view direction) const {
+  return std::ranges::count(directions, direction) != 0;
+}
+
+bool Row::is_harmless() const {
+  return !needs_attention &&
+         (Has("kyverno-fails") || (directions.size() == 1 && Has("other-message")));
+}
 
 const Table& Table::BuiltIn() {
   static const Table kTable = [] {

@@ -14,7 +14,7 @@
 namespace portcullis::differences {
 
 inline constexpr std::string_view kDirections[] = {"admits-more", "denies-more", "other-object",
-                                                   "other-message"};
+                                                   "other-message", "kyverno-fails"};
 
 struct Row {
   std::string id;
@@ -24,8 +24,14 @@ struct Row {
   std::string code;     // of its findings
   std::vector<std::string> directions;
   bool needs_attention = false;
-  std::string policy;   // CEL; empty: no policy gives it away
-  std::string request;  // CEL; empty: it excuses no mismatch
+  bool lists_policies = false;  // one finding names all of them, and not one for each
+  std::string undetected;       // why policy files do not show that it admits more; or empty
+  std::string policy;           // CEL; empty: no policy gives it away
+  std::string request;          // CEL; empty: it excuses no mismatch
+
+  bool Has(std::string_view direction) const;
+  // Whether a user has nothing to look at: Kyverno merely fails, or only a message differs.
+  bool is_harmless() const;
 };
 
 struct TableFile {

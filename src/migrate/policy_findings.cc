@@ -138,7 +138,7 @@ bool IsKyvernoDocument(const world::PolicySource& source) {
 
 base::Result<void> FindInPolicies(const differences::Finder& finder,
                                   std::span<const world::PolicySource> sources,
-                                  const Examples& examples, Findings& findings) {
+                                  const Examples& examples, Findings& findings, bool is_verbose) {
   std::vector<Value> documents;
   for (const world::PolicySource& source : sources) {
     if (!IsKyvernoDocument(source)) continue;
@@ -158,12 +158,13 @@ base::Result<void> FindInPolicies(const differences::Finder& finder,
   PC_ASSIGN(const std::vector<differences::Match> matches, finder.Find(documents, arena));
   for (const differences::Match& match : matches) {
     const Row& row = *match.row;
+    if (row.is_harmless() && !is_verbose) continue;
     for (const std::string& detail : match.details) AddRow(row, match.subject(), detail, findings);
     if (!match.details.empty()) continue;
-    if (row.needs_attention) {
-      AddRow(row, match.subject(), ExampleOf(match, examples), findings);
-    } else {
+    if (row.lists_policies) {
       AddRow(row, row.subject, match.subject(), findings);
+    } else {
+      AddRow(row, match.subject(), ExampleOf(match, examples), findings);
     }
   }
   return {};

@@ -29,10 +29,11 @@ std::string FirstErrorOf(const world::PolicySource& source);
 bool IsKyvernoDocument(const world::PolicySource& source);
 
 // Kyverno's documents that do not load, and the rows of the table that are about the others. The
-// findings borrow from the finder's table.
+// findings borrow from the finder's table. Harmless rows give none, unless `is_verbose`.
 base::Result<void> FindInPolicies(const differences::Finder& finder,
                                   std::span<const world::PolicySource> sources,
-                                  const Examples& examples, Findings& findings);
+                                  const Examples& examples, Findings& findings,
+                                  bool is_verbose = false);
 
 // A finding for a row of the built-in table that only the caller can detect.
 void AddDifference(std::string_view id, std::string subject, std::string object,

@@ -62,6 +62,11 @@ def generates_if(key):
     return classic("p", "Namespace", preconditions={"all": [{"key": key, "operator": "Equals", "value": "a"}]}, generate=SYNCHRONIZED)
 
 
+def denies_if(key):
+    return classic("p", validate=deny(key, "Equals", "a"))
+
+
+SIGNED = classic("p", verifyImages=[{"imageReferences": ["*"], "attestors": [{"entries": [{"keyless": {"subject": "a", "issuer": "b", "rekor": {"url": "https://r.example"}}}]}]}])
 GIVE_AWAY = {
     "failing-preconditions": [generates_if(TEAM)],
     "kept-with-trigger": [classic("p", "Namespace", exclude={"any": [{"clusterRoles": ["admin"]}]}, generate=SYNCHRONIZED)],
@@ -83,7 +88,27 @@ GIVE_AWAY = {
                                         mutate={"patchStrategicMerge": {"spec": {"hostPID": False}}})],
     "element-index": [classic("p", validate={"foreach": [{"list": "request.object.spec.containers"} | deny("{{ add(elementIndex, `1`) }}", "Equals", 2)]})],
     "invalid-versions": [classic("p", validate=deny("{{ semver_compare(request.name, '>1.0.0') }}", "Equals", True))],
-    "init-container-order": [merging("p", {"spec": {"initContainers": [{"(image)": "*:latest", "imagePullPolicy": "Always"}]}})],
+    "no-lock-out": [classic("p", "*", validate={"deny": {}})],
+    "own-namespace-object": [with_spec(NAMESPACED, matchConstraints={"resourceRules": [POD_RULES["resourceRules"][0] | {"resources": ["namespaces"]}]})],
+    "finished-deletions": [classic("p", validate=deny(TEAM, "Equals", "a"))],
+    "health-taints": [classic("p", "Node", validate=deny(TEAM, "Equals", "a"))],
+    "pod-status": [with_spec(PINNED, background=False, rules=[PINNED["spec"]["rules"][0] | {"exclude": {"any": [{"resources": {"kinds": ["Pod/status"]}}]}}])],
+    "throttled-lookups": [classic("p", context=[{"name": "a", "apiCall": {"urlPath": "/api/v1/pods", "default": {}}}], validate=deny("{{ a }}", "Equals", "a"))],
+    "autogen-texts": [validating("p", "object.spec.hostname != 'object.spec'")],
+    "native-translation": [with_spec(HOST_PID, autogen={"validatingAdmissionPolicy": {"enabled": True}})],
+    "shallow-variables": [denies_if("{{- request.name }}")],
+    "values-in-expressions": [denies_if("{{ request.object.metadata.labels.{{ request.name }} }}")],
+    "variables-as-written": [denies_if("\u00e9{{ request.name }}")],
+    "variables-in-keys": [merging("p", {"metadata": {"labels": {"{{ request.name }}": "a"}}})],
+    "names-in-texts": [denies_if("{{ contains(request.name, 'request.object') }}")],
+    "long-numbers": [denies_if("{{ regex_match('^1', request.object.spec.securityContext.runAsUser) }}")],
+    "sorted-keys": [denies_if("{{ request.object.metadata.labels.* | [0] }}")],
+    "not-in-its-only-member": [classic("p", validate=deny("{{ request.object.spec.containers[].name }}", "NotIn", "a"))],
+    "images-on-delete": [denies_if("{{ images.containers.app.tag }}")],
+    "null-merge-keys": [merging("p", {"spec": {"imagePullSecrets": [{"name": TEAM}]}})],
+    "existing-workloads": [SIGNED],
+    "follows-cosign": [SIGNED],
+    "outages": [with_spec(SIGNED, failurePolicy="Ignore")],
     "subresource-wildcards": [classic("p", "Pod/*", validate=deny(TEAM, "Equals", "a"))],
     "list-order": [merging("p", {"spec": {"containers": [{"name": "app", "imagePullPolicy": "Always"}]}})],
     "anchored-items": [merging("p", {"spec": {"containers": [{"(name)": name, "imagePullPolicy": "Always"} for name in "ab"]}})],
@@ -91,6 +116,7 @@ GIVE_AWAY = {
     "unmerged-lists": [merging("p", {"spec": {"tolerations": [{"(key)": "a", "effect": "NoSchedule"}]}})],
     "ports-without-protocol": [merging("p", {"spec": {"ports": [{"port": 443, "targetPort": 8443}]}}, "Service")],
     "empty-maps": [merging("p", {"spec": {"volumes": [{"name": "a", "emptyDir": {}}]}})],
+    "meaningful-empty-maps": [merging("p", {"spec": {"podSelector": {}}}, "NetworkPolicy")],
     "conditions-write-nothing": [merging("p", {"metadata": {"(labels)": {"a": "b"}, "annotations": {"a": "b"}}})],
 }
 
@@ -109,6 +135,12 @@ QUIET = {
                                                              "patchesJson6902": "- op: add\n  path: /spec/containers/{{ elementIndex }}/tty\n  value: false"}]})],
     "a default in a loop": [each_container({"+(imagePullPolicy)": "Always"})],
     "all init containers": [merging("p", {"spec": {"initContainers": [{"(name)": "*", "imagePullPolicy": "Always"}]}})],
+    "some init containers": [merging("p", {"spec": {"initContainers": [{"(image)": "*:latest", "imagePullPolicy": "Always"}]}})],
+    "an empty volume": GIVE_AWAY["empty-maps"],
+    "a count of the items that another policy only changes": [
+        classic("counts", preconditions=deny("{{ length(request.object.spec.containers) }}", "GreaterThan", 1)["deny"]["conditions"],
+                mutate={"patchStrategicMerge": {"spec": {"hostPID": False}}}),
+        merging("changes", {"spec": {"containers": [{"(name)": "app", "tty": True}]}})],
     "each init container in turn": [each_container({"imagePullPolicy": "Always"}, "initContainers")],
     "a port with its protocol": [merging("p", {"spec": {"ports": [{"port": 443, "protocol": "TCP", "targetPort": 8443}]}}, "Service")],
     "a tested empty map": [merging("p", {"metadata": {"labels": {"a": "b"}}, "spec": {"volumes": [{"<(emptyDir)": {}}]}})],

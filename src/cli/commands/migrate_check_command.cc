@@ -9,12 +9,14 @@
 #include <string>
 #include <vector>
 
+#include "base/join.h"
 #include "cli/commands/commands.h"
 #include "cli/commands/migrate_findings.h"
 #include "differences/facts.h"
 #include "json/json.h"
 #include "migrate/policy_findings.h"
 #include "pipeline/inputs/inputs.h"
+#include "world/kyverno_context.h"
 
 namespace portcullis::cli {
 namespace {
@@ -83,8 +85,47 @@ migrate::Identities UsualIdentities(const MigrateArgs& args) {
   return out;
 }
 
-base::Result<int> CheckPolicyFiles(const Args& args, const differences::Finder& finder,
-                                   DiagnosticSink& sink) {
+void CheckGivenConfigMaps(const world::Builder& builder, migrate::Findings& findings) {
+  provider::ResourceName config_maps;
+  config_maps.version = "v1";
+  config_maps.resource = "configmaps";
+  base::Arena arena;
+  for (const auto& [place, readers] : builder.reads().config_maps()) {
+    const std::string ns = place.first.empty() ? "default" : place.first;
+    const provider::Lookup found =
+        builder.context().GetResource(config_maps, ns, place.second, arena);
+    if (found.found()) migrate::FindTemplates(found.object, readers, findings);
+  }
+}
+
+// The rows that admit more, and that policy files do not show.
+std::vector<const differences::Row*> UndetectedRows(const differences::Table& table,
+                                                    bool is_verbose) {
+  std::vector<const differences::Row*> out;
+  for (const differences::Row& row : table.rows()) {
+    if (!row.undetected.empty() && (is_verbose || !row.is_harmless())) out.push_back(&row);
+  }
+  return out;
+}
+
+void PrintUndetected(std::span<const differences::Row* const> rows) {
+  if (rows.empty()) return;
+  std::printf(
+      "Not looked for, because policy files do not show them: %s. Portcullis can admit more "
+      "in these cases too; see docs/more-permissive.md.\n",
+      base::Join(rows, ", ", [](const differences::Row* row) { return row->id; }).c_str());
+}
+
+doc::Value UndetectedDocument(std::span<const differences::Row* const> rows, base::Arena& arena) {
+  doc::ListBuilder out;
+  for (const differences::Row* row : rows)
+    out.Add(migrate::MapOf(
+        arena, {{"difference", row->id}, {"subject", row->subject}, {"reason", row->undetected}}));
+  return out.Build(arena);
+}
+
+base::Result<int> CheckPolicyFiles(const Args& args, const differences::Table& table,
+                                   const differences::Finder& finder, DiagnosticSink& sink) {
   world::Options options;
   options.unread_hint = "leave it out with --exclude";
   options.unbound_deny = true;
@@ -104,7 +145,8 @@ base::Result<int> CheckPolicyFiles(const Args& args, const differences::Finder& 
     return sink.errors() == 0 ? kExitClean : kExitInput;
   }
   migrate::Findings findings;
-  PC_TRY(migrate::FindInPolicies(finder, sources, {}, findings));
+  PC_TRY(migrate::FindInPolicies(finder, sources, {}, findings, args.verbose));
+  CheckGivenConfigMaps(inputs.builder(), findings);
   const migrate::Identities identities = UsualIdentities(args.migrate);
   for (const doc::Value& document : documents) {
     migrate::FindNamedAccounts(document, identities, findings);
@@ -114,20 +156,23 @@ base::Result<int> CheckPolicyFiles(const Args& args, const differences::Finder& 
   }
   const std::size_t attention = findings.Count(migrate::Level::kAttention);
   const std::size_t notes = findings.Count(migrate::Level::kNote);
+  const std::vector<const differences::Row*> undetected = UndetectedRows(table, args.verbose);
   if (args.format == "text") {
     std::printf("Policies and exceptions: %zu\n", sources.size());
     PrintFindings(findings, !args.quiet);
     std::printf("\nattention: %zu, notes: %zu, errors: %zu\n", attention, notes, sink.errors());
+    PrintUndetected(undetected);
   } else {
     const auto number = [](std::size_t n) { return doc::Value::Int(static_cast<std::int64_t>(n)); };
     const doc::Value summary = migrate::MapOf(arena, {{"documents", number(sources.size())},
                                                       {"attention", number(attention)},
                                                       {"notes", number(notes)},
                                                       {"errors", number(sink.errors())}});
-    PrintMachineDocument(args,
-                         migrate::MapOf(arena, {{"schema", "portcullis/migration-check/v1"},
-                                                {"findings", FindingsDocument(findings, arena)},
-                                                {"summary", summary}}));
+    PrintMachineDocument(
+        args, migrate::MapOf(arena, {{"schema", "portcullis/migration-check/v1"},
+                                     {"findings", FindingsDocument(findings, arena)},
+                                     {"notLookedFor", UndetectedDocument(undetected, arena)},
+                                     {"summary", summary}}));
   }
   if (sink.errors() != 0) return kExitInput;
   if (sources.empty()) return kExitNothing;
@@ -137,7 +182,7 @@ base::Result<int> CheckPolicyFiles(const Args& args, const differences::Finder& 
 base::Result<int> CheckWithTable(const Args& args, DiagnosticSink& sink) {
   PC_ASSIGN(const differences::Table table, TableOf(args.migrate));
   PC_ASSIGN(const differences::Finder finder, differences::Finder::Compile(table));
-  return args.migrate.mismatches.empty() ? CheckPolicyFiles(args, finder, sink)
+  return args.migrate.mismatches.empty() ? CheckPolicyFiles(args, table, finder, sink)
                                          : JudgeMismatches(finder, args.migrate.mismatches);
 }
 

@@ -1,8 +1,11 @@
 - id: map-order
-  about: The order of maps in CEL macros, and of policies, bindings and parameters
-  what: maps have the document's order, and the others go by name; the API server's order is random
-  reason: Results are repeatable
+  about: The order of a map's keys in CEL macros, and the order of policies, bindings and parameters
+  peer: The API server's order is random
+  what: Portcullis keeps a map's keys in the order of the document, and sorts the others by name
+  reason: The same request should get the same result
+  advice: Do not let a policy depend on such an order
   directions: [admits-more, denies-more, other-message]
+  scope: offline
   recorded:
     - id: map-order
       kind: apiserver
@@ -10,9 +13,10 @@
       when: {policies.**.messageExpression: "*.map(*"}
       answer: "cpu,memory"
 - id: keys-that-are-no-strings
-  about: "`object.data[dyn(1)]` on a built-in kind"
-  what: the error is "no such key"; the API server's is about an unsupported key
-  reason: As for every other map
+  about: An index such as `object.data[dyn(1)]` on a built-in kind
+  peer: The API server's error is about an unsupported key
+  what: Portcullis's error is "no such key"
+  reason: Every other map gives that error
   directions: [other-message]
   recorded:
     - id: keys-that-are-no-strings
@@ -21,9 +25,11 @@
       when: {policies.**.expression: "*object.*[dyn(1)]*"}
       answer: "no such key: 1"
 - id: unbound-policies
-  about: A policy without a binding
-  what: "`apply` evaluates it with Deny, and warns; the API server does not evaluate it"
+  about: A native policy without a binding
+  peer: The API server does not evaluate the policy
+  what: "`portcullis apply` warns, and evaluates the policy with the action Deny"
   reason: Authors try a policy before they bind it
+  advice: Pass the binding too
   directions: [denies-more]
   recorded:
     - id: apply-without-binding
@@ -32,10 +38,13 @@
       when: {policies.*.kind: "*AdmissionPolicy", policies.*.spec.policyName: null}
       answer: "server allows; ours: ["
 - id: assumed-namespaces
-  about: A Namespace that is not among the inputs
-  what: offline it is assumed to exist. Needing a label other than `kubernetes.io/metadata.name` is an error, except in the [built-in Namespaces](inputs.md#lookups)
-  reason: It may exist in the cluster
+  about: An object whose Namespace is not among the inputs
+  peer: The API server rejects an object whose Namespace does not exist
+  what: Offline, Portcullis assumes that the Namespace exists. A policy that needs a label other than `kubernetes.io/metadata.name` gets an error, except in the [built-in Namespaces](inputs.md#lookups)
+  reason: The Namespace may exist in the cluster
+  advice: Add the Namespace to the inputs
   directions: [admits-more]
+  scope: offline
   recorded:
     - id: apply-without-namespace
       kind: apply
@@ -43,10 +52,12 @@
       when: {expect.status.message: '*namespaces "*" not found*'}
       answer: 'not found; ours: '
 - id: assumed-accounts
-  about: A ServiceAccount that is not among the inputs
-  what: offline it is assumed to exist, and its token is mounted as `kube-api-access-abcde`
-  reason: It may exist in the cluster
+  about: A Pod whose ServiceAccount is not among the inputs
+  peer: The API server rejects a Pod whose ServiceAccount does not exist
+  what: Offline, Portcullis assumes that the ServiceAccount exists, and mounts its token as `kube-api-access-abcde`
+  reason: The ServiceAccount may exist in the cluster
   directions: [admits-more]
+  scope: offline
   recorded:
     - id: apply-without-service-account
       kind: apply

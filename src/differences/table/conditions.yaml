@@ -1,8 +1,10 @@
 - id: numbers-by-value
   about: A condition that compares numbers
-  what: they compare by value; in Kyverno it depends on their origin and the rule's position, so that 1000680000 is not always in `[1000680000]`
-  reason: Kyverno is wrong in both directions
+  peer: Kyverno sometimes finds that 1000680000 is not in `[1000680000]`, so a rule that allows this user ID can deny a Pod there
+  what: Portcullis compares numbers by value
+  reason: In Kyverno the result depends on where a number comes from, and on the position of the rule
   directions: [admits-more, denies-more, other-object, other-message]
+  common: 6
   policy: >-
     rule.family == 'classic' && rule.reads.exists(r, r.operand && r.whole &&
     r.path.matches('(?i)(port|replicas|User|Group|Groups|Seconds)$')) || rule.family == 'classic' &&
@@ -37,10 +39,16 @@
       when: {policies.**.patchStrategicMerge.**: "*{{*`?*`*"}
       answer: '"true-true"'
 - id: long-numbers
-  about: Long numbers in JMESPath
-  what: they keep all digits; Kyverno rounds them to 32-bit or 64-bit floats
-  reason: 123456789 would become 123456790
+  about: A JMESPath function that parses a long number or turns it into text
+  peer: Kyverno rounds it to a 32-bit or 64-bit float, so 123456789 can become 123456790
+  what: Portcullis keeps all digits of a number
+  reason: A rounded user ID or port is a different one
+  advice: Remove any workaround for the rounding
   directions: [admits-more, denies-more, other-object]
+  policy: >-
+    rule.family == 'classic' && (rule.calls.exists(c, c in ['parse_json', 'parse_yaml', 'to_number']) || rule.calls.exists(c,
+    c.matches('^(regex_|pattern_match|object_from_lists|to_string|add|subtract|multiply|divide|modulo|sum)')) && rule.reads.exists(r, r.operand && r.whole
+    && !r.path.contains('/metadata/') && !r.path.matches('(?i)(image|name|namespace|host|path)$')))
   recorded:
     - id: jmespath-integers
       kind: jmespath
@@ -59,8 +67,10 @@
       answer: "true"
 - id: element-index
   about: "`elementIndex` in a comparison or function"
-  what: "`elementIndex` is an ordinary number; in Kyverno it equals no literal, and functions reject it"
-  reason: It is a number
+  peer: In Kyverno it equals no literal, and functions reject it
+  what: In Portcullis, `elementIndex` is an ordinary number
+  reason: Authors expect it to compare like one
+  advice: Test the rule, because the comparison now takes effect
   directions: [admits-more, denies-more, other-object]
   level: attention
   policy: rule.reads.exists(r, r.path == 'elementIndex' && (r.operand || r.at.matches('conditions/(any/|all/)?key$')))
@@ -72,10 +82,15 @@
       when: {policies.**.key: ["*elementIndex ==*", "*(elementIndex*"]}
       answer: "fail (validation failure: first)"
 - id: not-in-its-only-member
-  about: '`["a"] NotIn "a"`, or `AnyNotIn` with a negative range'
-  what: the operators are the negations of `In` and `AnyIn`; in Kyverno both can hold
+  about: "`NotIn` with a single string as its value, or `AnyNotIn` with a negative range such as `1!-5`"
+  peer: In Kyverno, `["a"] In "a"` and `["a"] NotIn "a"` both hold
+  what: In Portcullis, `NotIn` and `AnyNotIn` are false for a member of the set
   reason: Kyverno's operators contradict each other
+  advice: Write the value as a list, and use `AnyNotIn` or `AllNotIn`
   directions: [admits-more, denies-more]
+  policy: >-
+    rule.family == 'classic' && rule.fields.exists(f, f.item && type(f.value) == map && type(f.value.?value.orValue(0)) == string &&
+    (f.value.?operator.orValue('') == 'NotIn' || f.value.?operator.orValue('') == 'AnyNotIn' && f.value.value.contains('!-')))
   recorded:
     - id: not-in-its-only-member
       kind: conditions
@@ -83,10 +98,13 @@
       when: {operator: "NotIn", key: '["*"]'}
       answer: "does not hold"
 - id: sets-of-one
-  about: A set operator with a value like `"5"` or `"true"`
-  what: the value is a set with one string; in Kyverno neither `AnyIn` nor `AnyNotIn` holds
+  about: A set operator such as `AnyIn` whose value is a string like `"5"` or `"true"`
+  peer: In Kyverno, neither `AnyIn` nor `AnyNotIn` holds for such a value
+  what: Portcullis takes a value like `"5"` or `"true"` for a set with that one string
   reason: Kyverno's operators contradict each other
+  advice: If the value can be such a string, write it as a list
   directions: [admits-more, denies-more, other-object, other-message]
+  common: 3
   policy: >-
     rule.family == 'classic' && rule.fields.exists(f, f.item && type(f.value) == map && type(f.value.?operator.orValue(0)) == string &&
     f.value.operator.endsWith('In') && type(f.value.?value.orValue(0)) == string && f.value.value.matches('^(-?[0-9.]+|true|false|[{][{].*)$'))
@@ -100,10 +118,12 @@
         policies.**.value: ["0*", "1*", "2*", "3*", "4*", "5*", "6*", "7*", "8*", "9*", "true", "false"]
       answer: ["fail (", "skip (preconditions not met"]
 - id: jmespath-panics
-  about: "`contains` with objects or lists, `merge` with non-objects, `[:::]`, `@(a)` or `'\\\\'`"
-  what: they follow standard JMESPath; Kyverno panics or misreads them
-  reason: An expression is evaluated as written
-  directions: [admits-more, denies-more]
+  about: "`contains` with objects or lists, `merge` with other values than objects, or one of `[:::]`, `@(a)` and `'\\\\'`"
+  peer: Kyverno crashes on these expressions, or misreads them
+  what: Portcullis follows standard JMESPath
+  reason: An expression should be evaluated as written
+  directions: [admits-more, denies-more, kyverno-fails]
+  undetected: It depends on the values that the expression meets
   recorded:
     - id: jmespath-panics
       kind: jmespath
@@ -111,10 +131,13 @@
       when: {expression: "*contains(*", error: panic}
       answer: "true"
 - id: sorted-keys
-  about: "`.*`, `keys` and `values`"
-  what: they give each field once, sorted by key; Kyverno's order is random, and its `.*` adds nulls
-  reason: Results are repeatable
+  about: "`.*`, `keys` and `values` in JMESPath"
+  peer: Kyverno's order is random, and its `.*` can add nulls
+  what: Portcullis gives each field of a map once, sorted by key
+  reason: The same request should get the same result
+  advice: Check the rule if it picks an item by position, or counts the items
   directions: [admits-more, denies-more, other-object, other-message]
+  policy: rule.family == 'classic' && (rule.calls.exists(c, c in ['keys', 'values']) || rule.fields.exists(f, 'values' in f.forms))
   recorded:
     - id: jmespath-values
       kind: jmespath
@@ -127,22 +150,18 @@
       when: {policies.**.message: "*{{*keys(*"}
       answer: 'keys=[\"clusterRoles\"'
 - id: empty-average
-  about: "`avg` of an empty list"
-  what: it is null; Kyverno has an error
-  reason: As in standard JMESPath
-  directions: [admits-more]
+  about: "`avg` or `sum` of an empty list"
+  peer: Kyverno reports an error for both
+  what: In Portcullis, `avg` of an empty list is null. Only `sum` is an error, where standard JMESPath gives 0
+  reason: Standard JMESPath gives null for that average
+  directions: [admits-more, kyverno-fails]
+  policy: rule.family == 'classic' && 'avg' in rule.calls
   recorded:
     - id: jmespath-average
       kind: jmespath
       data: jmespath-kyverno
       when: {expression: "avg(*", error: marshal}
       answer: "null"
-- id: empty-sum
-  about: "`sum` of an empty list"
-  what: it is an error; standard JMESPath returns 0
-  reason: As in Kyverno
-  directions: [denies-more]
-  recorded:
     - id: jmespath-sum-of-nothing
       kind: jmespath
       data: jmespath
@@ -150,8 +169,9 @@
       answer: "at least one element in the array is required"
 - id: negative-rounding
   about: "`round` to a negative precision"
-  what: the error is a sentence; Kyverno's is garbled
-  reason: It should be readable
+  peer: Kyverno's error message is garbled
+  what: Portcullis's error says that the argument is out of bounds
+  reason: An error should be readable
   directions: [other-message]
   recorded:
     - id: jmespath-round
@@ -161,8 +181,10 @@
       answer: "argument is out of bounds"
 - id: invalid-versions
   about: "`semver_compare` with an invalid version"
-  what: "`semver_compare` is an error for a version such as `latest` or `1.2`, and `failurePolicy` decides; Kyverno takes it for 0.0.0"
-  reason: It would lie in every range without a lower end
+  peer: Kyverno takes such a version for 0.0.0
+  what: "`semver_compare` is an error for a version such as `latest` or `1.2`, so `failurePolicy` decides"
+  reason: Version 0.0.0 lies in every range without a lower end, which hides the mistake
+  advice: Test the version with `regex_match` first, or give the variable a `default`
   directions: [admits-more, denies-more, other-object, other-message]
   level: attention
   policy: "'semver_compare' in rule.calls"
@@ -176,14 +198,17 @@
       answer: "is not a semantic version: "
 - id: external-urls
   about: "`is_external_url` with a host name"
-  what: "`is_external_url` resolves no host names, so it fails for them, and `failurePolicy` decides"
+  peer: Kyverno looks the name up in DNS
+  what: In Portcullis, `is_external_url` is an error for a host name, so `failurePolicy` decides
   reason: A request should not cause DNS queries
+  advice: Compare the host with a list of allowed names instead
   directions: [admits-more, denies-more]
   level: attention
   policy: "'is_external_url' in rule.calls"
   request: blamed
 - id: utc
-  about: "`time_now`"
-  what: it is in UTC; Kyverno uses the local zone
-  reason: Results do not depend on the machine
+  about: The time zone of `time_now`
+  peer: Kyverno uses the local time zone of its container
+  what: Portcullis uses UTC
+  reason: Results should not depend on the machine
   directions: [other-object, other-message]

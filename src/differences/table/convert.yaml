@@ -4,21 +4,25 @@
   what: A rule that cannot be evaluated is reported with another result, and may no longer block a deletion
   reason: "A missing variable makes the new policy fail with its message, or pass under `failurePolicy: Ignore`. For `validate.cel`, `convert` adds the `has()` guards that the search shows to be missing, and declines if errors remain"
   directions: [admits-more, other-message]
+  scope: conversion
 - id: convert-lookups
   about: Lookups
   what: A lookup that cannot change the result is not made, so its failure denies nothing
   reason: CEL evaluates variables on first use
   directions: [admits-more]
+  scope: conversion
 - id: convert-computed-texts
   about: Computed strings
   what: Two computed strings are not compared as durations or ranges, so `1h` differs from `60m`
   reason: They are compared as text or as quantities
   directions: [admits-more, denies-more]
+  scope: conversion
 - id: convert-letter-case
   about: "`to_upper`, `to_lower`"
   what: Only ASCII letters change their case
   reason: CEL has no other function
   directions: [admits-more, denies-more, other-object]
+  scope: conversion
 - id: convert-spelled-pattern
   about: Pattern operators
   what: A value that spells out its pattern, such as the text "a | b", no longer fits it
@@ -29,6 +33,7 @@
   what: A wildcard key stands for the first matching key in alphabetical order
   reason: Maps have no order
   directions: [admits-more, denies-more]
+  scope: conversion
 - id: convert-messages
   about: Messages
   what: A variable in a message is not filled in, or is empty for Pod controllers
@@ -46,7 +51,7 @@
   directions: [other-object]
 - id: convert-order
   about: Merges
-  what: A changed container or `env` entry keeps its place, where Kyverno moves it to the front
+  what: A changed container or `env` entry keeps its place unless the patch states an order, where Kyverno always moves it to the front
   reason: The reference is Portcullis' classic engine, with its [differences](differences.md)
   directions: [other-object]
 - id: convert-repeated-items
@@ -59,11 +64,13 @@
   what: A null in a custom resource without a CRD is not taken for an absent field
   reason: Only the CRD tells which fields are nullable. The API server drops other nulls, which Kyverno's CLI keeps
   directions: [admits-more, denies-more]
+  scope: conversion
 - id: convert-signature-formats
   about: Signature formats
   what: A cosign signature now counts under a tag and in a bundle, whatever the rule's `type`
   reason: An ImageValidatingPolicy has no `type`
   directions: [admits-more]
+  scope: conversion
 - id: convert-certificate-timestamps
   about: Keyless bundles
   what: A keyless signature in a bundle now needs a certificate timestamp
@@ -79,6 +86,7 @@
   what: The images of a ReplicationController are verified in its Pods, and not in its template
   reason: Image policies have no rule for that kind
   directions: [admits-more]
+  scope: conversion
 - id: convert-exceptions-in-scans
   about: Exceptions
   what: "An exception with `background: false` now also applies to scans"
@@ -99,3 +107,4 @@
   what: As you asked, a `*` or `?` in an object's own value is now a plain character, so a rule against the verb `delete` admits the verb `*`
   reason: Check the rules about Roles and added capabilities by hand. Policies with a `context` keep their wildcards
   directions: [admits-more, denies-more]
+  scope: conversion

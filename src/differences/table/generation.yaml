@@ -1,26 +1,32 @@
 - id: built-in-objects
-  about: Generating the ServiceAccount `default` or the ConfigMap `kube-root-ca.crt`
-  what: Kubernetes creates this object first in each new Namespace. Kyverno overwrites it, and Portcullis leaves it unchanged with an error
+  about: A rule that generates the ServiceAccount `default` or the ConfigMap `kube-root-ca.crt`
+  peer: Kyverno overwrites the object
+  what: Kubernetes creates this object first in each new Namespace, so Portcullis leaves it unchanged and reports an error
+  reason: Portcullis never overwrites an object that the rule did not make
   advice: Use a mutate rule instead
-  reason: An object that the rule did not make is never overwritten
   directions: [other-object]
   level: attention
   policy: >-
     rule.fields.exists(f, f.path in ['generate', 'generate/foreach'] && type(f.value) == map &&
     [f.value.?kind.orValue(''), f.value.?name.orValue('')] in [['ServiceAccount', 'default'], ['ConfigMap', 'kube-root-ca.crt']])
 - id: foreign-objects
-  about: A synchronized classic rule meets somebody's object with the name that it generates
-  what: the rule fails, and the error says how to hand the object over; Kyverno overwrites it
-  reason: An object that the rule did not make is never overwritten
+  about: A synchronized classic rule finds somebody else's object under the name that it generates
+  peer: Kyverno overwrites the object
+  what: If somebody else's object has the name that the rule generates, Portcullis leaves it unchanged and reports an error
+  reason: Portcullis never overwrites an object that the rule did not make
+  advice: Follow the error's instructions to hand the object over to the rule
   directions: [other-object]
+  common: 9
   policy: rule.family == 'classic' && rule.generation.synchronize
   request: >-
     m.?change.orValue('') == 'not updated' && m.request.role in ['trigger', 'policy', 'restart'] &&
     m.steps.exists(s, s.role == 'target' && s.operation == 'WRITE' && s.object.metadata.name == m.name)
 - id: missing-sources
-  about: "`generate` with a missing source or variable"
-  what: it is an error; Kyverno's CLI passes and prints an empty object
+  about: A generate rule whose source or variable is missing
+  peer: Kyverno's CLI reports a pass, and prints an empty object
+  what: Portcullis reports an error
   reason: Nothing was generated
+  advice: Add the source to the inputs of your test
   directions: [other-message]
   recorded:
     - id: golden-missing-sources
@@ -35,9 +41,10 @@
       answer: "error (source resource "
 - id: failing-preconditions
   about: A precondition of a generate or mutate-existing rule reads a label or annotation without a default
-  what: each object that lacks the label or annotation of its precondition is a failed trigger, with an alert; Kyverno drops such a trigger
+  peer: Kyverno drops such a trigger silently
+  what: Portcullis counts each object that lacks the label or annotation of the precondition as a failed trigger, which raises an alert
+  reason: You should see an error
   advice: Add `|| ''` to the variable, or use a selector
-  reason: An error should be seen
   directions: [other-message]
   level: attention
   policy: >-
@@ -45,23 +52,26 @@
     p.matches('^request/object/metadata/(labels|annotations)/') && !p.endsWith('/kubernetes.io~1metadata.name') &&
     !rule.reads.exists(r, r.at.startsWith('match') && 'request/' + r.path == p)))
 - id: kept-with-trigger
-  about: A synchronized rule that matches only some deletions or updates of its trigger
-  what: when a trigger is deleted or stops matching, it depends on the request whether Kyverno deletes the generated objects. Portcullis [keeps them](controllers.md#rules-that-keep-their-objects) in that case
-  reason: A watch does not show the request
+  about: A synchronized rule that matches only some deletions or updates of its trigger, for example those by certain users
+  peer: Kyverno deletes them or not, depending on the request
+  what: When a trigger is deleted or stops matching, Portcullis [keeps the generated objects](controllers.md#rules-that-keep-their-objects)
+  reason: Portcullis learns of the change from a watch, which does not show the request
+  advice: Delete those objects yourself, or make the rule independent of the request
   directions: [other-object]
   level: attention
   policy: rule.generation.synchronize && rule.generation.deletesSometimes && rule.kind != 'NamespacedGeneratingPolicy' && !('DELETE' in rule.operations)
   request: rule.family == 'classic' && m.?change.orValue('') == 'kept' && m.request.role == 'trigger'
 - id: stops-matching
-  about: A synchronized object is no longer generated, for a cause that Kyverno does not act on
-  what: it is deleted after the [grace period](controllers.md#when-generated-objects-are-deleted); Kyverno leaves it. With `--kyverno-compat` it is [held](holds.md)
-  reason: The state of the cluster decides
+  about: A synchronized object is no longer generated, for a reason that Kyverno does not act on
+  peer: Kyverno leaves the object as it is
+  what: Portcullis deletes the object after the [grace period](controllers.md#when-generated-objects-are-deleted)
+  reason: The present state of the cluster decides what should exist
+  advice: Run with `--kyverno-compat` to [hold such deletions back](holds.md)
   directions: [other-object]
 - id: objects-follow
-  about: A synchronized object whose rule, source or content changes in a way that Kyverno misses
-  what: >-
-    it is updated. Kyverno leaves it out of date if its classic rule names `operations` or has got another source,
-    or if its GeneratingPolicy has lost track of it
+  about: The rule, source or content of a synchronized object changes in a way that Kyverno misses
+  peer: Kyverno leaves the object out of date if its classic rule names `operations` or has got another source, or if its GeneratingPolicy has lost track of it
+  what: Portcullis updates a synchronized object whenever its rule, source or content changes
   reason: A synchronized object should follow its rule
   directions: [other-object]
   policy: >-
@@ -73,9 +83,11 @@
     : rule.fields.exists(f, f.path.matches('^(match|exclude)/.*operations$') && f.item) ? m.request.role in ['policy', 'source', 'other', 'trigger', 'restart']
     : m.steps.filter(s, s.role == 'policy').size() > 1)
 - id: holds-stay
-  about: With `--kyverno-compat`, an edited object of a classic rule that names `operations`
-  what: it stays [held](holds.md) when its trigger is updated; Kyverno overwrites it then
+  about: With `--kyverno-compat`, somebody has edited an object of a synchronized classic rule that names `operations`
+  peer: Kyverno overwrites the edit when the trigger is next updated
+  what: With `--kyverno-compat`, Portcullis [keeps an edit](holds.md) of a generated object even when its trigger is updated
   reason: An unrelated update should not undo an edit that has stood for a long time
+  advice: To undo the edit, run the command that `portcullis triggers list` prints for the object
   directions: [other-object]
   policy: >-
     rule.family == 'classic' && rule.generation.synchronize && rule.fields.exists(f, f.path.matches('^(match|exclude)/.*operations$') && f.item)
@@ -84,17 +96,18 @@
     m.steps.exists(s, s.role in ['downstream', 'target'] && s.operation == 'WRITE')
 - id: unseen-deletions
   about: Kyverno's configuration excludes users other than the kubelets
-  what: >-
-    their changes generate objects too. With `--kyverno-compat`, deletions and new random values are [held](holds.md), whoever has caused them
+  peer: Kyverno ignores the changes that excluded users make to triggers
+  what: In Portcullis, changes by excluded users generate objects too. With `--kyverno-compat` it [holds back](holds.md) deletions and new random values, whoever caused them
+  reason: Portcullis learns of changes from a watch, which does not show the user
   advice: Move the exclusions into your policies before the cut-over
-  reason: A watch does not show the requester
   directions: [other-object]
   level: attention
   code: setting
 - id: late-sources
-  about: A source that appears after its trigger
-  what: it is cloned; Kyverno has given the trigger up by then
-  reason: The order of a deployment should not matter
+  about: The source of a clone is created after the trigger
+  peer: Kyverno has given up on the trigger by then
+  what: Portcullis clones a source even if it appears after the trigger
+  reason: The order in which you deploy objects should not matter
   directions: [other-object]
   policy: >-
     rule.type == 'generate' && (rule.family == 'cel' ? rule.lookups.size() > 0 : rule.fields.exists(f, f.key in ['clone', 'cloneList'] && f.value != {}))
@@ -106,7 +119,8 @@
     .reverse()[?0].?operation.orValue('DELETE') == 'DELETE'))
 - id: created-without-request
   about: A classic generate rule with `operations`
-  what: missing objects are restored, and `generateExisting` works; in Kyverno only a request with such an operation triggers the rule
+  peer: Kyverno runs the rule only for a request with one of those operations
+  what: Portcullis also restores missing objects, and honours `generateExisting`
   reason: The rule asks for these objects
   directions: [other-object]
   policy: >-
@@ -115,8 +129,9 @@
   request: >-
     m.?change.orValue('') == 'created' && (m.request.role != 'trigger' || !('UPDATE' in rule.operations) && m.request.operation == 'WRITE')
 - id: created-after-edits
-  about: An edit of a synchronized rule, or the end of an exception, leaves a trigger without its objects
-  what: it gets them at once; in Kyverno it can wait for its next update
+  about: A trigger lacks its objects after you edit a synchronized rule, or after an exception ends
+  peer: Kyverno can wait for the next update of the trigger
+  what: Portcullis generates the missing objects at once
   reason: The rule asks for these objects
   directions: [other-object]
   policy: rule.generation.synchronize
@@ -126,11 +141,10 @@
     (rule.generation.existing || m.steps.exists(at, s, s.role == 'trigger' && s.operation == 'WRITE' && m.steps.slice(0, at).exists(p, p.role == 'policy')))
 - id: existing-triggers-at-once
   about: "A GeneratingPolicy with `objectSelector: {}`"
-  what: >-
-    `generateExisting` works, where Kyverno finds no triggers. Kyverno also forgets the generated objects when it restarts,
-    so with `--kyverno-compat` their deletions are held after a restart, until the trigger is updated
-  advice: Remove the selector
+  peer: With that selector Kyverno finds no existing triggers, and it forgets its generated objects when it restarts
+  what: Portcullis takes the empty selector to match everything, so `generateExisting` works. With `--kyverno-compat` it holds back the deletion of generated objects after a restart, until their trigger is updated
   reason: An empty selector matches everything in Kubernetes
+  advice: Remove the empty selector
   directions: [other-object]
   level: attention
   policy: >-
@@ -141,9 +155,11 @@
     rule.generation.synchronize && m.request.role in ['downstream', 'target'] && m.steps.exists(s, s.role == 'restart')) ||
     m.?change.orValue('') == 'not updated' && m.request.role == 'trigger' && rule.generation.existing && size(rule.lookups) != 0
 - id: runs-at-start
-  about: A restart, for a rule that runs on existing objects without `synchronize`
-  what: it does not run again, so a generated object that was deleted stays deleted, and targets wait for the hourly run; Kyverno runs it at each start and every hour
+  about: The controller restarts, and a rule without `synchronize` applies to existing objects
+  peer: Kyverno runs the rule at each start and every hour
+  what: Portcullis does not run the rule again at a restart. A generated object that was deleted stays deleted, and targets wait for the hourly run
   reason: A restart should change nothing
+  advice: "Set `synchronize: true` if deleted objects should come back"
   directions: [other-object]
   policy: >-
     rule.generation.existing && !rule.generation.synchronize || rule.type == 'mutateExisting' && (rule.family == 'cel' ||
@@ -151,8 +167,10 @@
   request: m.?change.orValue('') in ['not created', 'not updated'] && m.request.role == 'restart'
 - id: clones-outlive-rules
   about: A synchronized classic `clone` rule is deleted
-  what: its clones stay; Kyverno deletes them
+  peer: Kyverno deletes the clones
+  what: Portcullis keeps the clones when their rule is deleted
   reason: Kyverno's own conformance suites expect them to stay
+  advice: Delete the clones yourself if you no longer need them
   directions: [other-object]
   policy: >-
     rule.type == 'generate' && rule.fields.exists(f, f.key == 'clone' && f.value != {} && f.path.startsWith('generate/')) &&
@@ -160,17 +178,19 @@
   request: m.?change.orValue('') == 'kept' && m.request.role == 'policy' && m.request.operation == 'DELETE'
 - id: restored-again
   about: The object of a synchronized GeneratingPolicy is deleted a second time
-  what: it is restored again; Kyverno waits for a change of the trigger or the policy
+  peer: Kyverno waits until the trigger or the policy changes
+  what: Portcullis restores the object every time
   reason: Kyverno loses track of an object that it has restored
-  directions: [other-object]
+  directions: [other-object, kyverno-fails]
   policy: >-
     rule.family == 'cel' && rule.generation.synchronize
   request: >-
     m.?change.orValue('') == 'created' && m.request.operation == 'DELETE' && m.request.role in ['downstream', 'target'] &&
     m.steps.filter(s, s.operation == 'DELETE' && s.role in ['downstream', 'target']).size() > 1
 - id: updates-of-created-triggers
-  about: A synchronized GeneratingPolicy without the operation UPDATE
-  what: its objects follow the trigger when that is updated; Kyverno deletes them at any update
+  about: A trigger is updated, and its synchronized GeneratingPolicy matches only CREATE
+  peer: Kyverno deletes the generated objects at any update of the trigger
+  what: Portcullis keeps the generated objects in step with an updated trigger
   reason: An unrelated edit should delete nothing
   directions: [other-object]
   policy: >-
@@ -180,8 +200,10 @@
     m.steps.filter(s, s.role == 'trigger' && s.object.metadata.name == m.request.object.metadata.name).reverse()[?1].?operation.orValue('') == 'WRITE'
 - id: kept-with-selectors
   about: A synchronized GeneratingPolicy with a selector stops generating an object
-  what: the object [is kept](controllers.md#rules-that-keep-their-objects) while its trigger exists; Kyverno deletes it, unless the trigger has left the selector
-  reason: Nothing is deleted on a guess
+  peer: Kyverno deletes the object, unless the trigger has left the selector
+  what: Portcullis [keeps an object](controllers.md#rules-that-keep-their-objects) that the policy no longer generates, as long as its trigger exists
+  reason: Portcullis deletes nothing on a guess
+  advice: Delete the object yourself if you no longer need it
   directions: [other-object]
   policy: >-
     rule.family == 'cel' && rule.generation.synchronize &&
@@ -189,8 +211,10 @@
   request: m.?change.orValue('') == 'kept' && m.request.role in ['trigger', 'policy'] && m.request.operation == 'WRITE'
 - id: targets-need-triggers
   about: A MutatingPolicy with `targetMatchConstraints`
-  what: its targets are mutated once a trigger exists; Kyverno also mutates them without one, when the policy is written and every hour
+  peer: Kyverno also mutates them without a trigger, when the policy is written and every hour
+  what: Portcullis mutates the targets only once a trigger exists
   reason: The mutation may read its trigger
+  advice: Make sure that some object matches `matchConstraints`
   directions: [other-object]
   policy: >-
     rule.family == 'cel' && rule.type == 'mutateExisting' && rule.fields.exists(f, f.path == 'targetMatchConstraints/resourceRules') &&
@@ -198,9 +222,10 @@
   request: m.?change.orValue('') == 'not updated' && m.request.role == 'policy' && m.request.operation == 'WRITE'
 - id: empty-selectors
   about: "A MutatingPolicy for existing objects with `objectSelector: {}` or `namespaceSelector: {}`"
-  what: its empty selector matches all targets, where Kyverno finds none. With `--kyverno-compat` their updates are held
-  advice: Remove the selector if they should be mutated
+  peer: Kyverno finds no targets
+  what: In Portcullis the empty selector matches all targets. With `--kyverno-compat` it holds their updates back
   reason: An empty selector matches everything in Kubernetes
+  advice: Remove the selector if the targets should be mutated
   directions: [other-object]
   level: attention
   policy: >-
@@ -208,9 +233,10 @@
     f.path.startsWith(has(rule.spec.targetMatchConstraints) ? 'targetMatchConstraints/' : 'matchConstraints/'))
 - id: undone-updates
   about: The trigger of a synchronized GeneratingPolicy is updated
-  what: its objects are updated; Kyverno sometimes takes its own update for an edit, and undoes it
-  reason: It is a race in Kyverno
-  directions: [other-object]
+  peer: Kyverno sometimes takes its own update for an edit by a user, and undoes it
+  what: Portcullis updates the generated objects
+  reason: Kyverno's behaviour is a race
+  directions: [other-object, kyverno-fails]
   policy: >-
     rule.type == 'generate' && rule.family == 'cel' && 'UPDATE' in rule.operations && size(rule.lookups) == 0 && rule.generation.synchronize
   # Only for a trigger that matches, and for an object that no user has made.
@@ -222,8 +248,9 @@
     rule.spec.matchConstraints.resourceRules.exists(r, !has(r.resourceNames) || m.request.object.metadata.name in r.resourceNames) &&
     rule.spec.matchConstraints.?objectSelector.?matchLabels.orValue({}).all(key, value, m.request.object.metadata.labels[?key].orValue('') == value)
 - id: triggers-leaving-selectors
-  about: A trigger leaves a selector of a GeneratingPolicy
-  what: its objects stay as they are; Kyverno runs the policy once more for that update, and goes on synchronizing them
+  about: A trigger stops matching a selector of its GeneratingPolicy
+  peer: Kyverno runs the policy once more for that update, and goes on synchronizing the objects
+  what: When a trigger leaves the selector, Portcullis leaves its generated objects as they are
   reason: The trigger no longer matches
   directions: [other-object]
   policy: >-
@@ -235,9 +262,11 @@
     rule.spec.matchConstraints[?s.role == 'trigger' ? 'objectSelector' : 'namespaceSelector'].?matchLabels.orValue({})
     .exists(key, value, s.object.metadata.labels[?key].orValue(value) != value))
 - id: shared-objects
-  about: Several triggers generate one synchronized object
-  what: it stays with the trigger that changed last, and passes to another when that goes; Kyverno takes any trigger's content, and deletes it
-  reason: The rule still generates it
+  about: Several triggers generate the same synchronized object
+  peer: Kyverno takes the content from any of the triggers, and deletes the object when one of them is deleted
+  what: Portcullis takes a shared object's content from the trigger that changed last, and from another when that one is deleted
+  reason: The rule still generates the object
+  advice: Put the trigger's name into the object's name if each trigger should have its own
   directions: [other-object]
   policy: >-
     rule.generation.synchronize &&
@@ -247,8 +276,9 @@
     [m.?change.orValue(''), m.request.role] in [['kept', 'trigger'], ['other content', 'policy']] &&
     m.steps.exists(s, m.steps.exists(t, s.role == 'trigger' && t.role == 'trigger' && s.operation == 'WRITE' && s.object.metadata.name != t.object.metadata.name))
 - id: skipped-generation
-  about: "`generate` with unmet preconditions"
-  what: it is skipped, with the reason; Kyverno gives none, and its CLI still prints `foreach` objects
+  about: A generate rule whose preconditions do not hold
+  peer: Kyverno gives no reason, and its CLI still prints the objects of a `foreach`
+  what: Portcullis reports a skip, with the reason
   reason: Nothing was generated
   directions: [other-message]
   recorded:

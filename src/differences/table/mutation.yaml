@@ -1,16 +1,18 @@
-- id: init-container-order
-  about: A merge that changes some init containers
-  what: patched init containers keep their order; Kyverno moves them to the front
-  reason: They run in the order of their list
+- id: list-order
+  about: A `patchStrategicMerge` that changes some items of a list, such as `containers`, `initContainers` or `env`, without stating an order
+  peer: Kyverno moves the changed items to the front
+  what: Portcullis leaves the items that a patch changes in their place, and puts new ones first
+  reason: Init containers run in the order of their list, the first container is the default one, and `$(NAME)` in `env` needs an earlier entry
+  advice: To set an order, list two or more items by name, or one item with nothing but its name
   directions: [admits-more, other-object]
-  level: attention
+  common: 2
   policy: >-
-    rule.family == 'classic' && rule.fields.exists(f, f.item && f.path.matches('patchStrategicMerge/.*initContainers$') && type(f.value) == map &&
-    (!f.path.contains('foreach/') ? f.value.exists(k, k.startsWith('(') && !(f.value[k] in ['*', '?*'])) :
-    f.value.exists(k, k in ['name', '(name)'] || k.startsWith('(') && !(f.value[k] in ['*', '?*'])) && rule.fields.exists(g,
-    g.path.endsWith('foreach/preconditions') || g.path.endsWith('foreach/order') && g.value == 'Ascending' ||
-    rule.reads.exists(r, r.at.endsWith('foreach/list') && r.path.contains('/initContainers/')) ||
-    g.path.startsWith(f.path + '/') && (g.path == f.path + '/name' ? !g.variables : g.anchor != ''))))
+    rule.fields.filter(f, rule.family == 'classic' && f.item && f.path.contains('patchStrategicMerge/') && type(f.value) == map && f.key in ['containers',
+    'initContainers', 'env', 'volumes', 'volumeMounts', 'ports', 'imagePullSecrets', 'hostAliases', 'topologySpreadConstraints'] &&
+    !(f.value.?name.orValue(f.value[?'(name)'].orValue('')) in ['*', '?*'] && !f.value.exists(k, k.startsWith('(') && k != '(name)') &&
+    !rule.fields.exists(g, g.anchor in ['(', '<'] && g.path.startsWith(f.path + '/') && g.path != f.path + '/name')) && (rule.fields.exists(g, g.anchor !=
+    '' && g.path.startsWith(f.path + '/')) || size(f.value) > 1 && rule.fields.exists(g, g.path == f.path && type(g.value) == list && f.value in g.value
+    && size(g.value.filter(i, type(i) == map && i[?'$patch'].orValue('') != 'delete')) < 2))).map(f, f.key)
   request: >-
     matched && (reordered || m.request.operation == 'UPDATE' && m.request.object.kind in ['Pod', 'Job'] && m.kyverno.outcome == 'invalid' ||
     rules.exists(r, r.writes.exists(w, w.byPosition)))
@@ -20,23 +22,25 @@
       data: kyverno-golden
       when: {policies.**.patchStrategicMerge: "*[{*"}
       answer: "in another order: "
-- id: list-order
-  about: A merge that changes an item of another list, such as `containers` or `env`
-  what: patched items of these lists keep their position, and new ones come first; Kyverno moves patched items to the front
-  reason: The first container is the default one, and `$(NAME)` in `env` needs an earlier entry
-  directions: [admits-more, other-object]
+- id: null-merge-keys
+  about: A variable makes the key of a list item null, such as the `name` of a volume in `patchStrategicMerge`
+  peer: Kyverno skips that item, and also drops the items that the object already had in the list
+  what: Portcullis skips a list item whose key is null, and keeps the object's own items
+  reason: The patch does not mention them
+  directions: [other-object, kyverno-fails]
   policy: >-
-    rule.fields.filter(f, rule.family == 'classic' && f.item && f.path.contains('patchStrategicMerge/') && type(f.value) == map &&
-    f.key in ['containers', 'initContainers', 'env', 'volumes', 'volumeMounts', 'ports', 'imagePullSecrets', 'hostAliases', 'topologySpreadConstraints'] &&
-    !(f.value.?name.orValue(f.value[?'(name)'].orValue('')) in ['*', '?*'] && !f.value.exists(k, k.startsWith('(') && k != '(name)') &&
-    !rule.fields.exists(g, g.anchor in ['(', '<'] && g.path.startsWith(f.path + '/') && g.path != f.path + '/name'))).map(f, f.key)
+    rule.fields.exists(f, f.path.contains('patchStrategicMerge/') && (f.value == null || f.variables && f.value != '{{ element.name }}') && f.key in
+    ['name', 'mountPath', 'devicePath', 'containerPort', 'port', 'ip', 'topologyKey', 'uid', 'type'] && rule.fields.exists(g, g.item && f.path == g.path +
+    '/' + f.key))
   request: >-
-    matched && (reordered || m.request.operation == 'UPDATE' && m.request.object.kind in ['Pod', 'Job'] && m.kyverno.outcome == 'invalid' ||
-    rules.exists(r, r.writes.exists(w, w.byPosition)))
+    matched && (changed.exists(p, rule.fields.exists(f, f.item && p.contains('/' + f.key) && type(f.value) == map && f.value.exists(k, f.value[k] == null
+    || type(f.value[k]) == string && f.value[k].contains('null')))))
 - id: anchored-items
-  about: Several anchored items in one list
-  what: all anchored items of a list are patched; Kyverno loses all but the last
-  reason: Kyverno drops containers
+  about: Several items with anchors in one list of a patch
+  peer: Kyverno applies only the last one, and can drop containers
+  what: Portcullis applies all items with anchors in a list
+  reason: Each of them is part of the patch
+  advice: Check that the other items should take effect
   directions: [admits-more, denies-more, other-object, other-message]
   level: attention
   policy: >-
@@ -52,8 +56,9 @@
       when: {policies.**.patchStrategicMerge.spec.containers: '*{"(*{"(*'}
       answer: '"name":"a"},{"'
 - id: nested-anchored-items
-  about: An anchored item in a list within an anchored item, such as `env` in `containers`
-  what: it is resolved for each outer item; Kyverno resolves it for the first and reuses that
+  about: An item with anchors inside another one, such as an `env` entry in a container
+  peer: Kyverno resolves the anchors for the first outer item, and reuses the result for the others
+  what: Portcullis resolves the inner anchors for each outer item
   reason: Each container has its own entries
   directions: [admits-more, denies-more, other-object, other-message]
   policy: >-
@@ -63,9 +68,11 @@
     matched && (m.direction == 'other-object' ? changed.exists(p, rule.fields.exists(f, f.item && p.contains('/' + f.key))) :
     !('denied' in [m.kyverno.outcome, m.ours.outcome]) || size(rules) > 1 || said.contains('failed to patch'))
 - id: named-anchored-item
-  about: An item with a plain `name` and an anchor
-  what: the name limits the item to that name, or to the names that its wildcards match; Kyverno patches every item
-  reason: The author named one
+  about: A list item in a patch that has both a plain `name` and an anchor
+  peer: Kyverno ignores the name, and patches every item
+  what: Portcullis patches only the item with that name, or the items that its wildcards match
+  reason: The author named one item
+  advice: "Write `(name): \"*\"` if you mean every item"
   directions: [admits-more, denies-more, other-object, other-message]
   policy: >-
     rule.fields.exists(f, f.item && f.path.contains('patchStrategicMerge/') && type(f.value) == map && has(f.value.name) &&
@@ -76,10 +83,13 @@
     (m.direction == 'other-object' ? changed.exists(p, rule.fields.exists(f, f.item && p.contains('/' + f.key))) :
     !('denied' in [m.kyverno.outcome, m.ours.outcome]) || size(rules) > 1 || said.contains('failed to patch'))
 - id: defaults-of-each-item
-  about: "`+( )` in a list item that stands for many"
-  what: "`+( )` in a list is resolved for each item; Kyverno resolves it for the first and reuses that"
-  reason: Kyverno overwrites or leaves out fields of the others
+  about: "`+( )` in a list item that selects several items, such as all containers"
+  peer: Kyverno decides by the first item, and so overwrites or leaves out the field in the others
+  what: Portcullis decides for each list item whether `+( )` adds its field
+  reason: Each item has its own fields
+  advice: Check the result for a Pod in which only some containers have the field
   directions: [admits-more, denies-more, other-object, other-message]
+  common: 4
   level: attention
   policy: >-
     rule.fields.exists(f, f.item && f.path.contains('patchStrategicMerge/') && type(f.value) == map && !has(f.value.name) &&
@@ -95,9 +105,11 @@
       when: {policies.**.patchStrategicMerge: "*[{*+(*"}
       answer: ["pass (mutated ", " object "]
 - id: unmerged-lists
-  about: An anchored item in a list without a merge key
-  what: the items of a list without a merge key that no anchor selects are kept; Kyverno drops them
+  about: An item with anchors in a list that has no merge key, such as `tolerations`
+  peer: Kyverno drops the items that no anchor selects
+  what: In a list without a merge key, Portcullis patches the selected items and keeps the others
   reason: The patch does not mention them
+  advice: Check that the other items should stay
   directions: [admits-more, denies-more, other-object, other-message]
   level: attention
   policy: >-
@@ -108,11 +120,12 @@
     matched && (m.direction == 'other-object' ? changed.exists(p, rule.fields.exists(f, f.item && p.contains('/' + f.key))) :
     !('denied' in [m.kyverno.outcome, m.ours.outcome]) || size(rules) > 1 || said.contains('failed to patch'))
 - id: anchored-ports
-  about: An anchored item in `ports`
-  what: the ports that it selects are patched; Kyverno empties or corrupts the list
-  reason: Kyverno selects items by name, and merges ports by number
-  directions: [admits-more, denies-more, other-object, other-message]
-  level: attention
+  about: An item with anchors in `ports`
+  peer: Kyverno empties or corrupts the list
+  what: Portcullis patches the ports that the item selects
+  reason: Kyverno selects items by name, but merges ports by number
+  advice: Check that the patch should take effect
+  directions: [admits-more, denies-more, other-object, other-message, kyverno-fails]
   policy: >-
     rule.fields.exists(f, f.item && f.key == 'ports' && f.path.contains('patchStrategicMerge/') && type(f.value) == map &&
     f.value.exists(k, k.matches('^[+]?[(]')))
@@ -121,9 +134,10 @@
     !('denied' in [m.kyverno.outcome, m.ours.outcome]) || size(rules) > 1 || said.contains('failed to patch'))
 - id: ports-without-protocol
   about: A patch for a port without `protocol`
-  what: it changes the port of that number; in Kyverno it changes nothing
+  peer: Kyverno changes nothing
+  what: Portcullis changes the port with that number
+  reason: TCP is the default protocol
   advice: Check that the patch should take effect, because it can redirect traffic
-  reason: TCP is the default
   directions: [admits-more, denies-more, other-object]
   level: attention
   policy: >-
@@ -131,22 +145,25 @@
     (has(f.value.port) || has(f.value.containerPort)) && !has(f.value.protocol) && size(f.value) > 1)
   request: matched && (m.direction != 'other-object' || changed.all(p, p.contains('/ports')))
 - id: repeated-items
-  about: A merge meets an object that has an `env` name or a port twice
-  what: both items stay; Kyverno keeps only the last, whatever the patch is about
+  about: A `patchStrategicMerge` meets an object that lists an `env` name or a port twice
+  peer: Kyverno keeps only the last of the two, whatever the patch is about
+  what: Portcullis keeps both items
   reason: The patch does not mention them
-  directions: [denies-more, other-object]
+  directions: [denies-more, other-object, kyverno-fails]
   policy: rule.family == 'classic' && rule.writes.exists(w, w.op == 'merge') && rule.resources.exists(r, !(r in ['configmaps', 'secrets', 'namespaces']))
   request: >-
     matched && (m.ours.outcome == 'invalid' ? m.request.object.kind == 'Service' && m.ours.message.contains('Duplicate value') :
     (m.direction == 'denies-more' || changed.all(p, p.contains('/env'))) && m.request.object.?spec.?containers.orValue([]).exists(c,
     c.?env.orValue([]).exists(e, size(c.env.filter(other, other.name == e.name)) > 1)))
 - id: empty-maps
-  about: An empty map in a merge
-  what: "the empty maps of its patch, such as `emptyDir: {}`, are kept; Kyverno drops them"
-  reason: The API server rejects a volume without a type
+  about: "An empty map that changes nothing, such as `emptyDir: {}` or `resources: {}`, in a `patchStrategicMerge`"
+  peer: Kyverno drops the empty map
+  what: "Portcullis writes an empty map of a patch, such as `emptyDir: {}`, into the object"
+  reason: The patch says so. The API server makes a volume without a type an `emptyDir`, so the stored Pod is the same
   directions: [admits-more, other-object]
-  level: attention
-  policy: rule.family == 'classic' && rule.writes.exists(w, w.op == 'merge' && w.value == '{}' && w.path != 'object')
+  policy: >-
+    rule.family == 'classic' && rule.writes.exists(w, w.op == 'merge' && w.value == '{}' &&
+    w.path.matches('/(emptyDir|resources|limits|requests|securityContext|labels|annotations|nodeSelector|data)$'))
   request: matched
   recorded:
     - id: empty-maps-stay
@@ -159,12 +176,24 @@
       data: kyverno-golden
       when: {policies.**.patchStrategicMerge: "*:{}*"}
       answer: '"emptyDir":{}'
-- id: conditions-write-nothing
-  about: A conditional anchor on a map or list
-  what: a conditional anchor on a map or list is only tested; Kyverno writes it into the object
-  reason: It is a condition
-  directions: [admits-more, denies-more, other-object, other-message]
+- id: meaningful-empty-maps
+  about: "Any other empty map in a `patchStrategicMerge`, such as `podSelector: {}`"
+  peer: Kyverno drops the empty map
+  what: Portcullis writes the empty maps of the patch into the object
+  reason: "An empty map can mean something: an empty selector matches everything"
+  advice: Check that the empty map should take effect, or remove it
+  directions: [admits-more, denies-more, other-object]
   level: attention
+  policy: >-
+    rule.family == 'classic' && rule.writes.exists(w, w.op == 'merge' && w.value == '{}' && w.path != 'object' &&
+    !w.path.matches('/(emptyDir|resources|limits|requests|securityContext|labels|annotations|nodeSelector|data)$'))
+  request: matched
+- id: conditions-write-nothing
+  about: A conditional anchor whose value is a map or list, in a patch
+  peer: Kyverno writes the value into the object
+  what: Portcullis only tests a conditional anchor, and writes nothing for it
+  reason: It is a condition
+  directions: [admits-more, denies-more, other-object, other-message, kyverno-fails]
   policy: rule.fields.exists(f, f.anchor == '(' && f.path.contains('patchStrategicMerge/') && type(f.value) in [map, list])
   request: matched
   recorded:
@@ -174,9 +203,10 @@
       when: {policies.**.patchStrategicMerge: ['{"(*)":{*', '{"<(*)":{*']}
       answer: "object default/"
 - id: failed-mutations
-  about: A classic mutation that fails under `Ignore`, or in a report
-  what: only that rule is skipped; Kyverno drops the policy's changes, and later rules see an empty object
-  reason: Other rules are not at fault
+  about: "A classic mutation has an error under `failurePolicy: Ignore`, or in a report"
+  peer: Kyverno drops all changes of the policy, and later rules see an empty object
+  what: Portcullis skips only the rule that has the error
+  reason: The other rules are not at fault
   directions: [admits-more, denies-more, other-object, other-message]
   policy: rule.family == 'classic' && rule.type == 'mutate' && rule.failurePolicy == 'Ignore'
   request: >-
@@ -194,9 +224,10 @@
       answer: ["fail (", "pass ("]
 - id: reinvoked-patches
   about: "A MutatingPolicy with `reinvocationPolicy: IfNeeded` whose patch removes, moves or inserts"
-  what: it runs a second time, so it may remove or insert twice, or fail after another webhook; Kyverno ignores the field
-  advice: Remove `reinvocationPolicy`, or test whether the patch is needed
-  reason: As for a MutatingAdmissionPolicy, which Kyverno can generate from it
+  peer: Kyverno ignores the field, and runs the policy once
+  what: Portcullis runs the policy a second time, so it may remove or insert twice, or fail after another webhook
+  reason: A MutatingAdmissionPolicy that Kyverno generates from the policy does the same
+  advice: Remove `reinvocationPolicy`, or make the policy test whether the patch is needed
   directions: [admits-more, denies-more, other-object]
   level: attention
   policy: >-
@@ -205,40 +236,48 @@
   request: matched && !said.contains('Unable to remove')
 - id: reinvoked-mutations
   about: "A MutatingPolicy with `reinvocationPolicy: IfNeeded`"
-  what: it runs again once the object has changed; Kyverno ignores the field
-  reason: The field asks for that
+  peer: Kyverno ignores the field, and runs the policy once
+  what: Portcullis runs the policy again if the object has changed
+  reason: That is what the field asks for
+  advice: Remove `reinvocationPolicy` to run the policy once
   directions: [admits-more, denies-more, other-object]
   policy: rule.family == 'cel' && rule.type == 'mutate' && rule.spec.?reinvocationPolicy.orValue('') == 'IfNeeded'
   request: matched && rules.exists(r, r.writes.exists(w, rule.reads.exists(x, x.path == w.path || x.whole && w.path.startsWith(x.path + '/'))))
 - id: duplicate-items
   about: An ApplyConfiguration with two items of one name
-  what: it is an error of the policy; Kyverno writes an invalid object
-  reason: Both deny, but the error names the cause
+  peer: Kyverno writes an invalid object, which the API server rejects
+  what: Portcullis reports an error of the policy
+  reason: Both deny the request, but the error names the cause
+  advice: Remove one of the items
   directions: [other-message]
   policy: rule.family == 'cel' && rule.writes.exists(w, w.op == 'merge' && (size(w.items) != 0 || w.path.endsWith('/name')))
   request: matched && m.kyverno.outcome == 'invalid' && m.ours.?message.orValue('').contains('duplicate')
 - id: merges-into-subresources
   about: An ApplyConfiguration for a subresource with its own kind, such as `scale`
-  what: it is applied; Kyverno knows no schema for it, and fails
-  reason: As for a MutatingAdmissionPolicy
-  directions: [admits-more, other-object, other-message]
+  peer: Kyverno knows no schema for the subresource, and fails
+  what: Portcullis applies the configuration
+  reason: A MutatingAdmissionPolicy does the same
+  directions: [admits-more, other-object, other-message, kyverno-fails]
   policy: >-
     rule.family == 'cel' && rule.writes.exists(w, w.op == 'merge') && rule.resources.exists(r, r.matches('/(scale|eviction|binding|[*])$'))
   request: >-
     matched && m.request.?subresource.orValue('') in ['scale', 'eviction', 'binding'] && (rule.failurePolicy == 'Ignore' || said.contains('no corresponding type'))
 - id: scalars-in-merged-lists
   about: A variable gives strings or numbers as the items of a merged list, such as `env`
-  what: they are written, and the API server rejects the object; Kyverno drops them if the object has that list
-  reason: The patch would silently do nothing
+  peer: Kyverno drops such items if the object already has the list
+  what: Portcullis writes strings or numbers that a variable gives as list items, and the API server then rejects the object
+  reason: Otherwise the patch would silently do nothing
+  advice: "Make the variable give objects, such as `{name: A, value: b}`"
   directions: [denies-more]
   policy: >-
     rule.fields.exists(f, f.variables && !f.item && f.path.contains('patchStrategicMerge/') &&
     f.key in ['containers', 'initContainers', 'env', 'volumes', 'volumeMounts', 'ports', 'imagePullSecrets'])
   request: matched && said.contains('cannot unmarshal')
 - id: patches-that-are-none
-  about: "`patchesJson6902` that is not a string"
-  what: the error names the type; Kyverno's says "empty mutate rule"
-  reason: It should name the cause
+  about: A variable makes `patchesJson6902` something other than a string
+  peer: Kyverno's error says "empty mutate rule"
+  what: Portcullis's error names the type of the value
+  reason: An error should name its cause
   directions: [other-message]
   recorded:
     - id: golden-patches-that-are-none

@@ -1,8 +1,11 @@
 - id: data-is-never-code
-  about: "`{{ }}` or a trailing backslash in substituted data"
-  what: it stays text; Kyverno evaluates it as part of the policy
-  reason: Users could inject expressions into a policy
+  about: The value of a variable contains `{{ }}`, or ends with a backslash
+  peer: Kyverno evaluates it as a part of the policy
+  what: Portcullis keeps it as text
+  reason: Otherwise anybody who writes an object could inject expressions into a policy
+  advice: Write expressions only in the policy itself
   directions: [admits-more, denies-more, other-object, other-message]
+  undetected: It depends on the content of a request or of a looked-up object
   recorded:
     - id: data-is-never-code
       kind: substitution
@@ -20,17 +23,22 @@
       when: {data.*: "*\\"}
       answer: "end"
 - id: templates-in-config-maps
-  about: A ConfigMap with `{{ }}`
-  what: it reads a ConfigMap that has `{{ }}`, which Kyverno evaluates and Portcullis keeps as text
+  about: A policy reads a ConfigMap whose data contains `{{ }}`
+  peer: Kyverno evaluates the template
+  what: The policy reads a ConfigMap that has `{{ }}`, which Portcullis keeps as text
+  reason: Data is never evaluated as code
   advice: Move the template into the policy
-  reason: Data is never code. **Move such templates into the policy**
   directions: [admits-more, denies-more, other-object]
   level: attention
+  undetected: Only the ConfigMaps among the inputs are checked, while `migrate plan` reads those of the cluster
 - id: shallow-variables
-  about: "`{{- x }}`"
-  what: it is `{{ x }}`; in Kyverno it disables the string's other variables, and crashes on non-strings
-  reason: No value is scanned for variables
+  about: A variable of the form `{{- x }}`
+  peer: In Kyverno it switches off the other variables of its string, and crashes if the value is not a string
+  what: Portcullis treats `{{- x }}` like `{{ x }}`
+  reason: Portcullis never looks for variables inside a value anyway
+  advice: Remove the dash, and check the other variables of that string
   directions: [admits-more, other-object]
+  policy: rule.fields.exists(f, 'shallow' in f.forms)
   recorded:
     - id: shallow-variables
       kind: substitution
@@ -39,9 +47,12 @@
       answer: "A"
 - id: values-in-expressions
   about: "A variable inside an expression, as in `{{ f('{{ x }}') }}`"
-  what: it is one value, and unquoted request data can only be a name, number or literal; Kyverno pastes it into the expression
-  reason: A quote in a label would end the policy's string
+  peer: Kyverno pastes its text into the expression
+  what: Portcullis takes a variable inside an expression as one value. Outside of quotes, data from the request can only be a name, a number or a literal
+  reason: Otherwise a quote in a label could end the policy's string
+  advice: Do not let an object supply a part of an expression, such as a path with dots
   directions: [admits-more, denies-more]
+  policy: rule.fields.exists(f, 'nested' in f.forms)
   recorded:
     - id: values-in-expressions
       kind: substitution
@@ -50,16 +61,20 @@
       answer: '"'
 - id: values-in-patches
   about: A variable in `patchesJson6902` whose value is empty, or has quotes, line breaks or other YAML syntax
-  what: it is one value; Kyverno pastes it into the patch, which mostly fails
-  reason: Users could add operations to a patch
-  directions: [admits-more, denies-more, other-message]
+  peer: Kyverno pastes the text into the patch, which mostly fails
+  what: Portcullis takes a variable in a patch as one value
+  reason: Otherwise users could add operations to the patch
+  directions: [admits-more, denies-more, other-message, kyverno-fails]
   policy: rule.family == 'classic' && rule.fields.exists(f, f.variables && f.path.matches('patchesJson6902/value(/|$)'))
   request: matched && said.matches('failed to convert patchesJSON6902 to JSON|cannot unmarshal string')
 - id: variables-as-written
-  about: Nested or quoted braces in an expression, or a variable after a non-ASCII letter
-  what: they are evaluated; Kyverno leaves the first as text, and has a syntax error for the second
+  about: Nested or quoted braces in an expression, or a variable right after a non-ASCII letter
+  peer: Kyverno leaves the first as text, and has a syntax error for the second
+  what: Portcullis evaluates these variables
   reason: They are valid
+  advice: Test the rule, because the variable now has a value
   directions: [admits-more, denies-more]
+  policy: rule.fields.exists(f, 'braces' in f.forms || 'afterLetter' in f.forms)
   recorded:
     - id: braces-in-variables
       kind: substitution
@@ -73,9 +88,11 @@
       answer: "é"
 - id: place-of-anchors
   about: "`{{@}}` below an anchor"
-  what: it is the anchored field; Kyverno has an unknown key error
-  reason: The anchor is no part of the name
-  directions: [admits-more]
+  peer: Kyverno has an error about an unknown key
+  what: In Portcullis, `{{@}}` is the value of the anchored field
+  reason: The anchor is not a part of the field's name
+  directions: [admits-more, kyverno-fails]
+  policy: rule.fields.exists(f, f.variables && f.value.contains('@') && rule.fields.exists(g, g.anchor != '' && f.path.startsWith(g.path)))
   recorded:
     - id: place-of-anchors
       kind: substitution
@@ -83,10 +100,12 @@
       when: {expect.error: '*Unknown key "=(*'}
       answer: ')":"'
 - id: names-in-texts
-  about: A quoted `'request.object'` on DELETE
-  what: it stays text; Kyverno makes it `request.oldObject`
+  about: The quoted text `'request.object'` in an expression, when an object is deleted
+  peer: Kyverno changes the text to `request.oldObject`
+  what: Portcullis leaves quoted text as it is
   reason: Text is not an access to the object
   directions: [admits-more, denies-more]
+  policy: (size(rule.operations) == 0 || 'DELETE' in rule.operations) && rule.fields.exists(f, 'quotedObject' in f.forms)
   recorded:
     - id: names-in-texts
       kind: substitution
@@ -94,10 +113,12 @@
       when: {document: "*'request.object'*"}
       answer: "false"
 - id: variables-in-keys
-  about: Variables in keys
-  what: they are substituted once, and on a collision the key that sorts last wins; Kyverno sometimes substitutes twice
-  reason: Data is never code
+  about: A variable in the key of a map
+  peer: Kyverno sometimes substitutes the result a second time
+  what: Portcullis substitutes a variable in a key once. If two keys become equal, the one that sorts last as written wins
+  reason: Data is never evaluated as code
   directions: [admits-more, other-object]
+  policy: rule.fields.exists(f, 'inKey' in f.forms)
   recorded:
     - id: keys-renamed-twice
       kind: substitution
@@ -105,18 +126,20 @@
       when: {kyvernoVaries: "true"}
       answer: "{{"
 - id: patterns-on-delete
-  about: The deletion of an object for which a variable of a pattern is missing
-  what: it is admitted; Kyverno substitutes the pattern before it skips deletions, and denies
+  about: An object is deleted, and a variable in the rule's pattern has no value
+  peer: Kyverno substitutes the pattern before it skips deletions, so the error denies the request
+  what: Portcullis admits the deletion
   reason: A pattern says nothing about deletions
-  directions: [admits-more, other-message]
+  directions: [admits-more, other-message, kyverno-fails]
   policy: >-
     rule.family == 'classic' && (size(rule.operations) == 0 || 'DELETE' in rule.operations) &&
     rule.fields.exists(f, f.variables && f.path.matches('^validate/(foreach/)*(pattern|anyPattern)'))
   request: blamed && m.request.operation == 'DELETE' && said.contains('variable substitution failed')
 - id: context-of-old-objects
   about: An update under a classic rule whose `context` reads the object
-  what: the old object is judged with its own context; Kyverno reuses that of the new one, and takes a new violation for an existing one
-  reason: An update could bypass the rule
+  peer: Kyverno reuses the context of the new object, and so can take a new violation for an existing one
+  what: To tell whether a violation existed before an update, Portcullis evaluates the context for the old object
+  reason: Otherwise an update could bypass the rule
   directions: [admits-more, denies-more, other-message]
   policy: >-
     rule.family == 'classic' && rule.type == 'validate' && !has(rule.spec.preconditions) &&
@@ -124,34 +147,40 @@
     r.whole && r.path.startsWith('object/') && !(r.path in ['object/kind', 'object/metadata/name', 'object/metadata/namespace']))
   request: blamed && m.request.operation == 'UPDATE'
 - id: images-on-delete
-  about: "`images` on DELETE"
-  what: it has the images of the deleted object; in Kyverno it is missing, so the rule fails or takes a default
-  reason: "`request.object` is that object too"
-  directions: [admits-more, denies-more, other-message]
+  about: A validate rule that reads `images`, when an object is deleted
+  peer: Kyverno has no `images` in a DELETE request, so a rule that needs them can block every deletion
+  what: Portcullis has no `images` in a DELETE request either. But if the rule then objects, Portcullis tries it with the images of the deleted object, and admits the deletion if that passes
+  reason: An object that complies with the rule must stay deletable
+  advice: "Add `operations: [CREATE, UPDATE]` to the rule, or read `request.oldObject` if it is about deletions"
+  directions: [admits-more, other-message]
   policy: >-
     rule.family == 'classic' && rule.type == 'validate' && (size(rule.operations) == 0 || 'DELETE' in rule.operations) &&
     rule.reads.exists(r, r.path == 'object/spec/ephemeralContainers/image' && !r.at.contains('attern'))
-  request: blamed && m.request.operation == 'DELETE'
+  request: blamed && m.request.operation == 'DELETE' && (m.direction == 'admits-more' || m.kyverno.outcome == 'admitted' && m.ours.outcome == 'admitted')
 - id: unreached-preconditions
-  about: A mutate rule with a missing variable in a precondition that is not reached, or in an unused `context` entry
-  what: the rule applies; Kyverno substitutes the whole rule again, and denies
-  reason: Conditions stop at the first that decides, as in other rules
-  directions: [admits-more, other-object, other-message]
+  about: A mutate rule has a variable without a value in a precondition that is not reached, or in an unused `context` entry
+  peer: Kyverno substitutes the whole rule once more, so the error denies the request
+  what: Portcullis applies the rule
+  reason: As in other rules, conditions stop at the first one that decides
+  directions: [admits-more, other-object, other-message, kyverno-fails]
   policy: >-
     rule.type == 'mutate' && rule.family == 'classic' && !has(rule.spec.mutate.foreach) && rule.fields.exists(f,
     f.path == 'preconditions/any' && type(f.value) == list && size(f.value) > 1 || f.variables && f.path.startsWith('context/'))
   request: matched && (said.matches('at path /(preconditions/any|context)/') || rule.failurePolicy == 'Ignore')
 - id: kinds-of-items
-  about: "`kind` or `apiVersion` of the items of an `apiCall`"
-  what: a cached list has them; the API server leaves them out for built-in kinds
+  about: "`kind` or `apiVersion` of the items that an `apiCall` lists"
+  peer: In Kyverno these fields are missing for built-in kinds, because the API server leaves them out
+  what: In Portcullis, the items of a cached list have `kind` and `apiVersion`
   reason: Lists and single objects share one cache
+  advice: Test the rule, because a comparison with these fields now takes effect
   directions: [admits-more, denies-more, other-object, other-message]
   policy: rule.family == 'classic' && rule.reads.exists(r, r.path in ['lookup/kind', 'lookup/apiVersion'] && r.at.endsWith('context/apiCall'))
   request: blamed
 - id: unfilled-messages
-  about: An unresolved variable in a report's message
-  what: the message is shown as written; Kyverno's is empty
-  reason: It still tells something
+  about: A variable without a value in the message of a report
+  peer: Kyverno leaves the message empty
+  what: Portcullis shows the message as it is written
+  reason: That still tells the reader something
   directions: [other-message]
   recorded:
     - id: golden-unfilled-messages
