@@ -1,0 +1,301 @@
+// The situations of docs/holds.md, one by one, in the simulated cluster.
+
+#include <fcntl.h>
+
+#include <algorithm>
+#include <cstdio>
+#include <map>
+#include <optional>
+#include <set>
+#include <source_location>
+#include <string>
+
+#include "background/cluster/objects.h"
+#include "background/triggers/journal.h"
+#include "background/triggers/sync_state_store.h"
+#include "go/encoding.h"
+#include "history.h"
+#include "input/files.h"
+#include "json/json.h"
+
+namespace portcullis::simulation {
+namespace {
+
+using enum Action;
+using Names = std::set<std::string>;
+
+// Long enough for a new leader to start and for the backlog to be published.
+constexpr std::uint64_t kUntilListed = 8000;
+
+struct Tally {
+  int passed = 0;
+  int failed = 0;
+};
+
+Tally& Results() {
+  static Tally tally;
+  return tally;
+}
+
+void Expect(bool is_true, std::source_location at = std::source_location::current()) {
+  ++(is_true ? Results().passed : Results().failed);
+  if (!is_true) std::printf("FAIL %s:%u in %s\n", at.file_name(), at.line(), at.function_name());
+}
+
+telemetry::Log& QuietLog() {
+  static telemetry::Log log(open("/dev/null", O_WRONLY), telemetry::LogFormat::kText);
+  return log;
+}
+
+Names HeldNames(const Cluster& cluster) {
+  Names out;
+  for (const background::Backlog::Item& item : cluster.Listed()) {
+    if (item.state == background::BacklogState::kHeld)
+      out.insert(item.object.substr(item.object.find('/') + 1));
+  }
+  return out;
+}
+
+class Example {
+ public:
+  // Starts the replicas with the flag, and creates the triggers web-0 and web-1.
+  void Begin(simulation::Setup setup) {
+    setup.settings.kyverno_compat = true;
+    actor_.emplace(cluster_.emplace(1, setup.settings, QuietLog()), setup);
+    Start();
+    for (const int trigger : {0, 1}) Do(kCreate, trigger);
+  }
+  void Start() {
+    cluster_->StartReplicas();
+    cluster_->RunFor(kUntilListed);
+  }
+  void Restart() {
+    cluster_->StopReplicas();
+    Start();
+  }
+  void Do(Action action, int trigger = 0, std::string_view rule = "data") {
+    actor_->Play({action, trigger, rule, 4000});
+  }
+  // Its key `v`; "gone" if there is no such object.
+  std::string ValueOf(const std::string& key) {
+    const doc::Value object = cluster_->server().Find(key);
+    const std::string value(background::MapAt(object, "data").StringAt("v"));
+    if (object.is_null()) return "gone";
+    return object.StringAt("kind") == "Secret" ? *go::Base64Decode(value) : value;
+  }
+  std::string ValueOf(std::string_view rule, int trigger) {
+    return ValueOf(ObjectKey(rule, trigger));
+  }
+  bool IsEdited(std::string_view rule, int trigger) {
+    return ValueOf(rule, trigger).starts_with("edited");
+  }
+  Names Held() const { return HeldNames(*cluster_); }
+  Cluster& cluster() { return *cluster_; }
+
+ private:
+  std::optional<Cluster> cluster_;
+  std::optional<Actor> actor_;
+};
+
+void ARestartIsNoMomentOfComparison(Example& e) {
+  e.Begin({.data = Form::kCel, .clone = Form::kOperations});
+  e.cluster().StopReplicas();
+  e.Do(kEdit, 0, "data");
+  e.Do(kEdit, 1, "clone");
+  e.Do(kRotate);
+  e.Start();
+  Expect(!e.IsEdited("data", 0));
+  Expect(e.ValueOf("clone", 0) == e.ValueOf(kSourceKey));
+  Expect(e.IsEdited("clone", 1));
+  Expect(e.Held() == Names{"clone-web-1"});
+}
+
+void WhatDiffersAfterALostJournalIsHeld(Example& e) {
+  e.Begin({.data = Form::kClassic, .clone = Form::kClassic});
+  e.cluster().StopReplicas();
+  e.Do(kEdit, 0, "data");
+  e.Do(kEdit, 1, "clone");
+  e.Do(kRotate);
+  e.cluster().Delete("secrets/portcullis/portcullis-journal-0");
+  e.Start();
+  const Names all = {"data-web-0", "clone-web-0", "clone-web-1"};
+  Expect(e.Held() == all);
+  e.Do(kUpdate);
+  e.Restart();
+  Expect(e.Held() == all);  // neither an update of the trigger nor a restart ends a hold
+  Expect(e.ValueOf("clone", 0) == "first");
+  e.Do(kEdit, 1, "data");
+  Expect(!e.IsEdited("data", 1));  // an object that was in sync is not held
+  e.Do(kRotate);
+  Expect(e.ValueOf("clone", 0) == e.ValueOf(kSourceKey));  // only controllers have written it
+  e.Do(kRelease, 0, "data");
+  e.Do(kDeleteObject, 1, "clone");
+  Expect(e.Held().empty());
+  Expect(!e.IsEdited("data", 0));
+}
+
+void AnEditUnderOperationsIsHeldUntilTheObjectAgrees(Example& e) {
+  e.Begin({.data = Form::kOperations});
+  const std::string wanted = e.ValueOf("data", 0);
+  e.Do(kEdit, 0);
+  e.Do(kRemoveKey, 1);
+  e.Restart();
+  Expect(e.Held() == Names{"data-web-0", "data-web-1"});
+  e.cluster().Patch(ObjectKey("data", 0), R"({"data":{"v":")" + wanted + R"("}})");
+  e.cluster().RunFor(4000);
+  e.Do(kUpdate, 0);
+  Expect(e.ValueOf("data", 0) != wanted);
+  Expect(e.Held() == Names{"data-web-1"});
+}
+
+void AnEditedPasswordStaysThroughUpdatesRestartsAndRenamings(Example& e) {
+  e.Begin({.password = Form::kClassic});
+  const std::string healthy = e.ValueOf("password", 1);
+  e.Do(kEdit, 0, "password");
+  e.Do(kAnnotate, 1, "password");
+  e.Do(kUpdate, 0);
+  e.Do(kRenamePolicy);
+  e.Restart();
+  e.Do(kUpdate, 0);
+  Expect(e.IsEdited("password", 0));
+  Expect(e.ValueOf("password", 1) == healthy);
+  Expect(e.Held() == Names{"password-web-0"});
+  e.Do(kUpdate, 1);
+  Expect(e.ValueOf("password", 1) != healthy);
+  e.Do(kRelease, 0, "password");
+  Expect(!e.IsEdited("password", 0));
+  Expect(e.Held().empty());
+}
+
+void ACauseThatALeaderSeesDeletes(Example& e) {
+  e.Begin({.data = Form::kCel, .clone = Form::kClassic, .budget = true, .shared = true});
+  e.Do(kToggleSelection, 0);
+  e.Do(kToggleReplicas, 0);
+  Expect(e.ValueOf("data", 0) == "gone");
+  Expect(e.ValueOf("budget", 0) == "gone");
+  e.Do(kToggleSelection, 1);
+  Expect(e.ValueOf("shared", 0) == "gone");
+  e.Do(kDelete, 1);
+  Expect(e.ValueOf("clone", 1) == "gone");
+  e.Do(kDeleteSource);
+  Expect(e.ValueOf("clone", 0) == "first");
+  e.cluster().RunFor(kGracePeriod);
+  Expect(e.ValueOf("clone", 0) == "gone");
+  Expect(e.Held().empty());
+}
+
+void ACauseThatNoLeaderSeesDoesNot(Example& e) {
+  e.Begin({.data = Form::kClassic, .clone = Form::kClassic});
+  e.cluster().StopReplicas();
+  e.Do(kToggleSelection, 0);
+  e.Do(kDelete, 1);
+  e.Do(kDeleteSource);
+  e.Start();
+  e.cluster().RunFor(2 * kGracePeriod);
+  Expect(e.Held() == Names{"data-web-0", "data-web-1", "clone-web-0", "clone-web-1"});
+}
+
+void APolicyThatNoLeaderSeesGoKeepsItsObjects(Example& e) {
+  e.Begin({.budget = true});
+  e.cluster().StopReplicas();
+  e.Do(kDeletePolicy);
+  e.Start();
+  Expect(e.Held() == Names{"budget-web-0", "budget-web-1"});
+  e.cluster().RunFor(2 * kGracePeriod);
+  Expect(e.ValueOf("budget", 0) == "budget");
+}
+
+void ALaterUpdateDoesNotFinishWhatScalingBegan(Example& e) {
+  e.Begin({.budget = true});
+  e.Do(kScale);
+  e.Do(kUpdate);
+  Expect(e.Held() == Names{"budget-web-0"});
+  e.Do(kScale);
+  Expect(e.Held().empty());
+  Expect(e.ValueOf("budget", 0) == "budget");
+}
+
+void WhatALeaderSawInAPauseDeletesAfterIt(Example& e) {
+  e.Begin({.budget = true});
+  e.Do(kPause);
+  e.Do(kToggleReplicas, 0);
+  e.Do(kDelete, 1);
+  // A cut-over from Kyverno ends its pause with new Pods.
+  e.cluster().StopReplicas();
+  e.Do(kResume);
+  e.Start();
+  Expect(e.ValueOf("budget", 0) == "gone");
+  Expect(e.ValueOf("budget", 1) == "gone");
+}
+
+// Release 44ec7724 wrote these objects and this journal in a real cluster.
+doc::Value Recording(base::Arena& arena) {
+  return *json::Parse(
+      arena.CopyString(*input::ReadWhole({.path = "tests/data/compatibility/holds-44ec7724.json"})),
+      arena);
+}
+
+void ARollbackFindsTheMarksThatItWrote() {
+  base::Arena arena;
+  std::map<std::string, std::string> entries;
+  std::map<std::string_view, std::string> uids;
+  const doc::Value recording = Recording(arena);
+  for (const doc::Value& object : doc::Items(recording, "objects")) {
+    uids[background::MetadataField(object, "name")] = background::MetadataField(object, "uid");
+    if (object.StringAt("kind") != "Secret") continue;
+    const doc::Value data = background::MapAt(object, "data");
+    for (const auto& [key, value] : data.as_map())
+      entries.emplace(key.as_string(), *go::GzipDecompress(*go::Base64Decode(value.as_string()),
+                                                           background::kJournalShardBytes));
+  }
+  background::TriggerState state;
+  for (const auto part : {background::JournalPart::kBehind, background::JournalPart::kDoubtful}) {
+    const std::string& text =
+        entries.at(background::JournalKeyOf({"ClusterPolicy//moved/r", uids["a"]}, part));
+    background::DecodeJournalPart(text, part, state);
+    Expect(background::EncodeJournalPart(state, part) == text);
+  }
+  Expect(state.marks.needs_comparison);
+  Expect(state.marks.doubtful == Names{uids["moved-a"]});
+}
+
+void AnUpgradeChangesNoObjectAndEndsNoHold() {
+  base::Arena arena;
+  const doc::Value recording = Recording(arena);
+  Cluster cluster(
+      1, {.kyverno_compat = true, .start = background::IntegerAt(recording, {"time"}) + 10},
+      QuietLog());
+  for (const doc::Value& object : doc::Items(recording, "objects")) cluster.server().Load(object);
+  Names held;
+  for (const doc::Value& name : doc::Items(recording, "held")) held.emplace(name.as_string());
+  for (int start = 0; start < 2; ++start) {
+    cluster.StartReplicas();
+    cluster.RunFor(2 * kResyncPeriod);
+    Expect(HeldNames(cluster) == held);
+    cluster.StopReplicas();
+  }
+  Expect(std::ranges::none_of(cluster.server().log(), [](const Write& write) {
+    return write.resource->plural == "configmaps";
+  }));
+}
+
+int RunExamples() {
+  for (const auto run :
+       {ARestartIsNoMomentOfComparison, WhatDiffersAfterALostJournalIsHeld,
+        AnEditUnderOperationsIsHeldUntilTheObjectAgrees,
+        AnEditedPasswordStaysThroughUpdatesRestartsAndRenamings, ACauseThatALeaderSeesDeletes,
+        ACauseThatNoLeaderSeesDoesNot, APolicyThatNoLeaderSeesGoKeepsItsObjects,
+        ALaterUpdateDoesNotFinishWhatScalingBegan, WhatALeaderSawInAPauseDeletesAfterIt}) {
+    Example example;
+    run(example);
+  }
+  AnUpgradeChangesNoObjectAndEndsNoHold();
+  ARollbackFindsTheMarksThatItWrote();
+  std::printf("%d passed, %d failed\n", Results().passed, Results().failed);
+  return Results().failed == 0 ? 0 : 1;
+}
+
+}  // namespace
+}  // namespace portcullis::simulation
+
+int main() { return portcullis::simulation::RunExamples(); }
