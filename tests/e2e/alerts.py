@@ -60,7 +60,7 @@ def check_rules(replica):
     """`replica` is healthy and runs with --register and a controller."""
     promtool = prometheus.find("promtool")
     if not promtool:
-        print("---- alert rules: there is no promtool, and apt cannot download it")
+        stage.skip("alert rules: there is no promtool, and apt cannot download it")
         return
     check("the replica runs the controllers", stage.wait_for(lambda: replica.metric("portcullis_controller_leader")))
     page = replica.get("/metrics")[1]
