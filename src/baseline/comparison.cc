@@ -9,11 +9,15 @@ namespace {
 Identity PlaceOf(Identity id) {
   id.digest.clear();
   id.value.clear();
+  id.release.clear();
+  id.release_path.clear();
   return id;
 }
 
 Identity WithoutSource(Identity id) {
   id.source.clear();
+  id.release.clear();
+  id.release_path.clear();
   return id;
 }
 
@@ -54,44 +58,87 @@ const Comparison::Allowance& Comparison::AllowanceOf(const Entry& entry) const {
   return (entry.version == kVersion ? current_ : earlier_).at(entry.id);
 }
 
-Comparison::Allowance* Comparison::FindMoved(const Identity& id) {
+Comparison::Allowance* Comparison::FindMoved(const Identity& id, const Observation& observed) {
   // A source with entries of its own for the object was recorded as it is. Nothing has moved there.
-  if (id.source == kStdinSource || id.source == kClusterSource || HasEntriesIn(id)) return nullptr;
+  const bool is_new_source =
+      id.source != kStdinSource && id.source != kClusterSource && !HasEntriesIn(id);
   for (auto at = current_.lower_bound(WithoutSource(id));
        at != current_.end() && DiffersOnlyInSource(at->first, id); ++at) {
-    if (at->second.used >= at->second.count || !coverage_.IsGone(at->first)) continue;
+    const Identity& entry = at->first;
+    if (at->second.used >= at->second.count || entry.release.empty() != id.release.empty())
+      continue;
+    if (entry.source != id.source && !(is_new_source && coverage_.IsGone(entry))) continue;
+    const bool is_same_release = entry.release.empty() || (entry.release == id.release &&
+                                                           entry.release_path == id.release_path);
+    if (!is_same_release && !observed.is_release_gone(entry)) continue;
     ++moved_;
     return &at->second;
   }
   return nullptr;
 }
 
+Comparison::Allowance* Comparison::Unused(Allowances& allowances, const Identity& id) {
+  const auto found = allowances.find(id);
+  return found != allowances.end() && found->second.used < found->second.count ? &found->second
+                                                                               : nullptr;
+}
+
+Comparison::Allowance* Comparison::FindFormer(const Observation& observed) {
+  const Identity& id = *observed.former;
+  Allowance* entry = current_.contains(id) ? Unused(current_, id) : FindMoved(id, observed);
+  if (entry != nullptr) ++accepted_as_former_;
+  return entry;
+}
+
 Comparison::Allowance* Comparison::Find(const Observation& observed) {
-  const auto unused = [](Allowances& allowances, const Identity& id) -> Allowance* {
-    const auto found = allowances.find(id);
-    return found != allowances.end() && found->second.used < found->second.count ? &found->second
-                                                                                 : nullptr;
-  };
-  if (current_.contains(observed.id)) return unused(current_, observed.id);
+  if (current_.contains(observed.id)) return Unused(current_, observed.id);
+  if (observed.former && *observed.former != observed.id) {
+    if (Allowance* entry = FindFormer(observed)) return entry;
+  }
   for (const Identity& id : observed.earlier) {
     // What one command has converted, the looser entry of another must not accept again.
     if (converted_.contains(PlaceOf(observed.id))) break;
-    if (earlier_.contains(id)) return unused(earlier_, id);
+    if (earlier_.contains(id)) return Unused(earlier_, id);
   }
-  return FindMoved(observed.id);
+  return FindMoved(observed.id, observed);
+}
+
+bool Comparison::ObserveReleases(const Observation& observed) {
+  std::size_t accepted = 0;
+  for (const project::Deployer& release : observed.releases) {
+    Identity id = observed.id;
+    id.release = release.name;
+    id.release_path = release.directory;
+    if (observed.is_shared) ++observed_[id].count;
+    Allowance* entry = Unused(current_, id);
+    if (entry == nullptr) entry = FindMoved(id, observed);
+    if (entry == nullptr) continue;
+    ++entry->used;
+    ++accepted;
+  }
+  return accepted != 0 && accepted == observed.releases.size();
+}
+
+bool Comparison::HasInAnyRelease(const Identity& id) const {
+  const auto first = current_.lower_bound(id);
+  return first != current_.end() && DiffersOnlyInSource(first->first, id) &&
+         first->first.source == id.source;
 }
 
 Match Comparison::Observe(const Observation& observed) {
-  Allowance& seen = observed_[observed.id];
+  Allowance by_release;  // which ObserveReleases records
+  Allowance& seen = observed.is_shared ? by_release : observed_[observed.id];
   ++seen.count;
+  if (ObserveReleases(observed)) return Match::kAccepted;
   if (Allowance* entry = Find(observed)) {
+    if (observed.is_shared) ++accepted_as_former_;
     ++entry->used;
     // People may have edited the reason.
     if (seen.reason.empty()) seen.reason = entry->reason.empty() ? observed.reason : entry->reason;
     return Match::kAccepted;
   }
   if (seen.reason.empty()) seen.reason = observed.reason;
-  const bool is_changed = !current_.contains(observed.id) && !earlier_.contains(observed.id) &&
+  const bool is_changed = !HasInAnyRelease(observed.id) && !earlier_.contains(observed.id) &&
                           places_.contains(PlaceOf(observed.id));
   return is_changed ? Match::kChanged : Match::kNew;
 }
@@ -110,7 +157,7 @@ std::vector<std::string> Comparison::OtherSources(const Identity& id) const {
   std::vector<std::string> sources;
   for (auto at = current_.lower_bound(WithoutSource(id));
        at != current_.end() && DiffersOnlyInSource(at->first, id); ++at) {
-    if (at->first.source != id.source) sources.push_back(at->first.source);
+    if (at->first != id) sources.push_back(at->first.SourceText());
   }
   return sources;
 }

@@ -10,14 +10,18 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <map>
+#include <optional>
 #include <set>
+#include <span>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "baseline/coverage.h"
 #include "baseline/entry.h"
+#include "project/gitops/substitution.h"
 
 namespace portcullis::baseline {
 
@@ -26,6 +30,16 @@ struct Observation {
   std::string reason = {};
   // The identities under which version 2 recorded this unchecked input or warning.
   std::vector<Identity> earlier = {};
+  // The identity under which the first release of version 3 recorded it, if that is another one.
+  // Such an entry still accepts it, and an update replaces the entry.
+  std::optional<Identity> former = {};
+
+  // The releases that deploy this form of the object. It is accepted if each of them has an entry,
+  // or else by one entry that names no release.
+  std::span<const project::Deployer> releases = {};
+  bool is_shared = false;  // its source has several releases, so an update names them
+  // Whether the entry's release no longer deploys the source. Another one may then take the entry.
+  std::function<bool(const Identity&)> is_release_gone = {};
 };
 
 class Comparison {
@@ -42,6 +56,8 @@ class Comparison {
   std::vector<std::string> OtherSources(const Identity& id) const;
   // How many observations were accepted by the entry of a source that is gone.
   std::size_t moved() const { return moved_; }
+  // How many were accepted under their former identity, or without their release.
+  std::size_t accepted_as_former() const { return accepted_as_former_; }
 
   // After the last observation: the entries that the run covered and did not use up.
   std::vector<Identity> Outdated() const;
@@ -61,9 +77,15 @@ class Comparison {
   bool Applies(const Entry& entry) const;
   bool IsReplaced(const Entry& entry) const;
   const Allowance& AllowanceOf(const Entry& entry) const;
+  static Allowance* Unused(Allowances& allowances, const Identity& id);
   // The entry that accepts the observation; null if there is none.
   Allowance* Find(const Observation& observed);
-  Allowance* FindMoved(const Identity& id);
+  Allowance* FindFormer(const Observation& observed);
+  Allowance* FindMoved(const Identity& id, const Observation& observed);
+  // Charges an entry for each release, and returns whether all have one.
+  bool ObserveReleases(const Observation& observed);
+  // Whether an entry has this identity, for any release.
+  bool HasInAnyRelease(const Identity& id) const;
 
   std::vector<Entry> accepted_;
   Scope scope_;
@@ -75,6 +97,7 @@ class Comparison {
   std::set<Identity> converted_;  // those places for which this command has written version 3
   Allowances observed_;
   std::size_t moved_ = 0;
+  std::size_t accepted_as_former_ = 0;
 };
 
 // Only the section, check, object and source of the identity.

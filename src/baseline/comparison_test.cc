@@ -57,6 +57,20 @@ TEST(ComparisonTest, AnEntryFollowsOneMoveAndNoCopy) {
   }
 }
 
+TEST(ComparisonTest, AnEntryUnderTheFormerIdentityAcceptsOnceAndIsReplaced) {
+  for (const char* source : {"old", "moved"}) {
+    KnownCoverage coverage;
+    coverage.gone = {"old"};
+    Comparison comparison({{In("old")}}, {}, coverage);
+    const Observation observed{.id = WithDigest(In(source), "wider"), .former = In(source)};
+    EXPECT_EQ(comparison.Observe(observed), Match::kAccepted);
+    EXPECT_NE(comparison.Observe(observed), Match::kAccepted);
+    EXPECT_EQ(comparison.accepted_as_former(), 1U);
+    EXPECT_TRUE(comparison.Kept().empty());
+    EXPECT_EQ(comparison.Observed().front().id, observed.id);
+  }
+}
+
 TEST(ComparisonTest, NothingMovesToASourceThatWasRecorded) {
   KnownCoverage coverage;
   coverage.gone = {"dev"};

@@ -11,6 +11,7 @@
 #include "doc/path.h"
 #include "functions/crypto.h"
 #include "json/json.h"
+#include "project/coverage/chart_coverage.h"
 #include "project/files/file_kind.h"
 #include "yaml/yaml.h"
 
@@ -68,12 +69,16 @@ Value WithoutImagesAndReplicas(const Value& value, base::Arena& arena) {
   return members.Build(arena);
 }
 
+// Longer texts may inject YAML into a template.
+bool IsOneWord(std::string_view text) { return text.find_first_of(" \t\r\n") == text.npos; }
+
 // Whether the setting is the version of an image or a number of replicas, by the usual names.
-bool IsRoutineSetting(std::string_view name, const Value& value) {
+bool IsRoutineSetting(std::string_view name, const Value& value, bool is_former) {
   constexpr std::string_view kNames[] = {"tag",      "newTag",       "imageTag",    "digest",
                                          "replicas", "replicaCount", "minReplicas", "maxReplicas"};
   return std::ranges::count(kNames, name.substr(name.rfind('.') + 1)) != 0 &&
-         (value.is_number() || (value.is_string() && value.as_string() != "latest"));
+         (value.is_number() || (value.is_string() && value.as_string() != "latest" &&
+                                (is_former || IsOneWord(value.as_string()))));
 }
 
 // Helm values and patches are often YAML in a string.
@@ -86,47 +91,62 @@ Value ParsedIfYaml(const Value& value, base::Arena& arena) {
 }
 
 // `key` is the nearest one above the value.
-Value WithoutRoutineSettings(const Value& written, std::string_view key, base::Arena& arena) {
+Value WithoutRoutineSettings(const Value& written, std::string_view key, bool is_former,
+                             base::Arena& arena) {
   const Value value = WithoutSecretValues(ParsedIfYaml(written, arena), arena);
   if (value.is_string() && (key == "image" || key == "images") &&
       !value.as_string().ends_with(":latest"))
-    return Value::String(RepositoryOfImage(value.as_string()));
+    return is_former ? Value::String(RepositoryOfImage(value.as_string()))
+                     : doc::MakeString(arena, WithoutImageVersion(value.as_string()));
   if (value.is_list()) {
     doc::ListBuilder items;
     for (const Value& item : value.as_list()) {
       // The Helm parameters of an Application.
       const Value* setting = key == "parameters" ? item.Find("value") : nullptr;
-      if (setting == nullptr || !IsRoutineSetting(item.StringAt("name"), *setting))
-        items.Add(WithoutRoutineSettings(item, key, arena));
+      if (setting == nullptr || !IsRoutineSetting(item.StringAt("name"), *setting, is_former))
+        items.Add(WithoutRoutineSettings(item, key, is_former, arena));
     }
     return items.Build(arena);
   }
   if (!value.is_map()) return value;
   doc::MapBuilder members;
   for (const auto& [name, member] : value.as_map()) {
-    if (!IsRoutineSetting(name.as_string(), member))
-      members.Set(name, WithoutRoutineSettings(member, name.as_string(), arena));
+    if (!IsRoutineSetting(name.as_string(), member, is_former))
+      members.Set(name, WithoutRoutineSettings(member, name.as_string(), is_former, arena));
   }
   return members.Build(arena);
 }
 
 std::string SortedYaml(const Value& value) { return yaml::ToString(value, {.sort_keys = true}); }
 
+struct TextRules {
+  bool is_verbatim = false;
+  bool is_former = false;
+};
+
+std::string UnparsedText(std::string_view text, TextRules rules) {
+  if (!project::Mentions(text, "kind: Secret")) return std::string(text);
+  if (rules.is_former) return "Secret";
+  const std::multiset<std::string_view> kinds = project::KindsInTemplate(text);
+  return std::string(kinds.count("Secret") == kinds.size() ? "only a Secret" : text);
+}
+
 // What stands for one document of a text in a digest.
-std::string DocumentText(std::string_view text, bool is_verbatim) {
+std::string DocumentText(std::string_view text, TextRules rules) {
   base::Arena arena;
   const auto parsed = yaml::Parse(text, arena);
-  if (!parsed.ok()) return project::Mentions(text, "kind: Secret") ? "Secret" : std::string(text);
+  if (!parsed.ok()) return UnparsedText(text, rules);
   // The literals of a kustomization are the values of a Secret.
   const bool generates = parsed->Find("secretGenerator") != nullptr;
   const Value root = generates ? doc::WithoutEntry(arena, *parsed, "secretGenerator") : *parsed;
-  if (!is_verbatim) return SortedYaml(WithoutRoutineSettings(root, {}, arena));
+  if (!rules.is_verbatim)
+    return SortedYaml(WithoutRoutineSettings(root, {}, rules.is_former, arena));
   return generates || root.StringAt("kind") == "Secret"
              ? SortedYaml(WithoutSecretValues(root, arena))
              : std::string(text);
 }
 
-std::string DigestOfTexts(std::span<const std::string> texts, bool is_verbatim) {
+std::string DigestOfTexts(std::span<const std::string> texts, TextRules rules) {
   std::multiset<std::string> parts;
   for (const std::string& text : texts) {
     std::string part;
@@ -134,7 +154,7 @@ std::string DigestOfTexts(std::span<const std::string> texts, bool is_verbatim) 
     for (std::string_view rest = text; !rest.empty(); rest = splitter.rest()) {
       yaml::Chunk chunk;
       if (!splitter.Next(&chunk).ok()) chunk.text = rest;
-      part += DocumentText(chunk.text, is_verbatim) + "\n---\n";
+      part += DocumentText(chunk.text, rules) + "\n---\n";
     }
     parts.insert(std::move(part));
   }
@@ -189,6 +209,12 @@ std::string_view RepositoryOfImage(std::string_view image) {
   return image.substr(0, image.find_first_of(":@", image.rfind('/') + 1));
 }
 
+std::string WithoutImageVersion(std::string_view image) {
+  const std::string repository(RepositoryOfImage(image));
+  const bool has_version = repository != image && !image.ends_with(":latest") && IsOneWord(image);
+  return has_version ? repository + ":VERSION" : std::string(image);
+}
+
 Value WithoutSecretValues(const Value& object, base::Arena& arena) {
   if (object.StringAt("kind") != "Secret") return object;
   Value out = object;
@@ -241,13 +267,17 @@ std::string EarlierValuesDigest(const Value& object) {
       WithoutImagesAndReplicas(doc::WithoutEntry(arena, object, "metadata"), arena));
 }
 
-std::string UnreadDigest(const Value& values) {
+std::string UnreadDigest(const Value& values, bool is_former) {
   base::Arena arena;
-  return ShortDigest(SortedYaml(WithoutRoutineSettings(values, {}, arena)));
+  return ShortDigest(SortedYaml(WithoutRoutineSettings(values, {}, is_former, arena)));
 }
 
-std::string UnreadDigest(std::span<const std::string> texts) { return DigestOfTexts(texts, false); }
+std::string UnreadDigest(std::span<const std::string> texts, bool is_former) {
+  return DigestOfTexts(texts, {.is_former = is_former});
+}
 
-std::string TextsDigest(std::span<const std::string> texts) { return DigestOfTexts(texts, true); }
+std::string TextsDigest(std::span<const std::string> texts, bool is_former) {
+  return DigestOfTexts(texts, {.is_verbatim = true, .is_former = is_former});
+}
 
 }  // namespace portcullis::baseline

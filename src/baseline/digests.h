@@ -42,13 +42,21 @@ std::string ReleaseFieldsDigest(const doc::Value& release);
 // Version 2's digest of an object's values, apart from its metadata, images and replicas.
 std::string EarlierValuesDigest(const doc::Value& object);
 
+// `HOST/app:VERSION` for `HOST/app:1`. An image without a version, or with `latest`, stays as it
+// is.
+std::string WithoutImageVersion(std::string_view image);
+
+// In the next three, `is_former` gives the digest of the first release of version 3. That took more
+// values for versions, and left out a text that cannot be parsed even if it only referred to a
+// Secret.
+
 // A digest of values that nothing has checked. It leaves out what routine commits change: the
 // versions of images, unless that is `latest`, and the numbers of replicas.
-std::string UnreadDigest(const doc::Value& values);
+std::string UnreadDigest(const doc::Value& values, bool is_former = false);
 // The same for YAML texts, in any order. A text that cannot be parsed counts as it is written.
-std::string UnreadDigest(std::span<const std::string> texts);
+std::string UnreadDigest(std::span<const std::string> texts, bool is_former = false);
 // A digest of texts as they are written, in any order, apart from the Secrets in them.
-std::string TextsDigest(std::span<const std::string> texts);
+std::string TextsDigest(std::span<const std::string> texts, bool is_former = false);
 
 }  // namespace portcullis::baseline
 

@@ -28,11 +28,17 @@ struct Identity {
   std::string field = {};   // see StablePath
   std::string digest = {};  // of all else that the entry depends on
   std::string value = {};   // a digest of the field's value; empty if the field is absent
-  // The file or rendered directory. It comes last, so that entries that differ only in it are
-  // neighbours.
+  // The file or rendered directory. It and the release come last, so that entries that differ only
+  // in them are neighbours.
   std::string source = {};
+  // For a finding in a source that several releases deploy: the one in which it is accepted, and
+  // the directory that defines that release.
+  std::string release = {};
+  std::string release_path = {};
 
   auto operator<=>(const Identity&) const = default;
+  // "web.yaml as deployed by apps in clusters/dev"
+  std::string SourceText() const;
   // "policy/rule on Pod/shop/web at spec.hostPID in web.yaml"
   std::string ToString() const;
 };

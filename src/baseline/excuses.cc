@@ -70,9 +70,18 @@ bool Excuses::IsDefinedOutsideInputs(const Identity& entry) {
   return resources_.IsDefinedOutsideInputs(entry.object);
 }
 
+bool Excuses::IsReleaseGone(const Identity& entry) const {
+  const project::Deployer release{entry.release, entry.release_path};
+  return std::ranges::count(deployers_.of_source, release) == 0 &&
+         resources_.IsCovered(entry.release_path);
+}
+
 bool Excuses::Covers(const Identity& entry) {
   if (entry.section != Section::kFindings)
     return is_whole_ && options_.looks_for(entry.check) && inputs_.IsCovered(entry.source);
+  if (!entry.release.empty() && !met_releases_.contains({entry.release, entry.release_path}) &&
+      !resources_.IsCovered(entry.release_path))
+    return false;
   return met_resources_.contains(entry.object) && policies_.contains(entry.check) &&
          (entry.source.empty() || met_sources_.contains(entry.source) || IsGone(entry));
 }
@@ -82,7 +91,8 @@ void Excuses::Have(const std::string& policy) {
   ignores_.Have(policy);
 }
 
-void Excuses::Start(const input::Document& document, std::string name, std::string stable_name) {
+void Excuses::Start(const input::Document& document, std::string name, std::string stable_name,
+                    project::Deployers deployers) {
   if (options_.allow_ignores) ignores_.Start(document);
   if (options_.baseline.empty()) return;
   document_ = document;
@@ -92,6 +102,15 @@ void Excuses::Start(const input::Document& document, std::string name, std::stri
   has_unnamed_source_ = has_unnamed_source_ || source_ == kStdinSource || options_.is_cluster;
   met_resources_.insert({name_, stable_name_});
   met_sources_.insert(source_);
+  deployers_ = std::move(deployers);
+  for (std::vector<project::Deployer>* releases : {&deployers_.of_form, &deployers_.of_source}) {
+    for (project::Deployer& release : *releases) {
+      const auto [known, is_new] = directories_.try_emplace(release.directory);
+      if (is_new) known->second = resources_.Of(release.directory);
+      release.directory = known->second;
+      met_releases_.insert(release);
+    }
+  }
 }
 
 // Entries for this very source decide. Otherwise the object may have moved here, or be new.
@@ -130,8 +149,7 @@ std::string Excuses::Conclude(Match match, const Identity& id,
                                                                : std::string();
 }
 
-std::string Excuses::ReasonFor(const Finding& finding, const doc::Value& object) {
-  if (const std::string* reason = IgnoreFor(finding)) return *reason;
+Identity Excuses::IdentityOf(const Finding& finding, const doc::Value& object) const {
   Identity id{.check = std::string(finding.policy),
               .part = std::string(finding.rule),
               .object = stable_name_,
@@ -141,8 +159,20 @@ std::string Excuses::ReasonFor(const Finding& finding, const doc::Value& object)
               .source = source_};
   // Items without a name may change places. Their value tells them apart.
   if (!id.value.empty()) id.field = WithoutIndexes(std::move(id.field));
+  return id;
+}
+
+std::string Excuses::ReasonFor(const Finding& finding, const doc::Value& object,
+                               std::optional<Identity> former) {
+  if (const std::string* reason = IgnoreFor(finding)) return *reason;
+  const Identity id = IdentityOf(finding, object);
   if (!finding.is_detail) ++findings_;
-  const Match match = comparison_->Observe({id});
+  const Match match = comparison_->Observe(
+      {.id = id,
+       .former = std::move(former),
+       .releases = deployers_.of_form,
+       .is_shared = deployers_.of_source.size() > 1,
+       .is_release_gone = [this](const Identity& entry) { return IsReleaseGone(entry); }});
   return Conclude(
       match, id, match == Match::kNew ? comparison_->OtherSources(id) : std::vector<std::string>());
 }
@@ -187,6 +217,7 @@ Match Excuses::Observe(Observation observed) {
   if (options_.baseline.empty() || observed.id.source.empty()) return Match::kNew;
   observed.id.source = inputs_.Of(observed.id.source);
   for (Identity& id : observed.earlier) id.source = observed.id.source;
+  if (observed.former) observed.former->source = observed.id.source;
   const Match match = comparison_->Observe(observed);
   return options_.update_baseline ? Match::kAccepted : match;
 }
@@ -228,6 +259,8 @@ void Excuses::NoteLooseEntries(base::ErrorList& notes) const {
   if (leniency.without_digest != 0) loose(some + "any validation error of their field");
   if (notes.size() == before && (needs_earlier_reading_ || leniency.accepted != 0))
     loose("an earlier release wrote entries of this baseline, and they can hide new violations");
+  if (comparison_->accepted_as_former() != 0)
+    loose("some baseline entries accept more than an updated entry would, or depend on a Secret");
 }
 
 void Excuses::NoteSources(base::ErrorList& notes) const {
@@ -296,6 +329,7 @@ void Excuses::WriteBaseline(input::Diagnostics& problems) {
   std::vector<Entry> kept = earlier_->Kept();
   std::ranges::move(comparison_->Kept(), std::back_inserter(kept));
   entries.insert(entries.end(), kept.begin(), kept.end());
+  for (Entry& entry : entries) entry.reason = secrets_.Hide(entry.reason);
   if (auto written = project::WriteWhole(options_.baseline, Write(std::move(entries)));
       !written.ok()) {
     problems.push_back({input::Severity::kError, written.TakeError()});

@@ -15,6 +15,7 @@
 
 #include <cstddef>
 #include <functional>
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -24,6 +25,7 @@
 #include "baseline/comparison.h"
 #include "baseline/coverage.h"
 #include "baseline/earlier_findings.h"
+#include "baseline/secret_values.h"
 #include "baseline/sources.h"
 #include "input/document.h"
 #include "project/findings/ignores.h"
@@ -65,6 +67,9 @@ class Excuses : private Coverage {
   // See project::SearchOptions::reads_as_version_2. An update reads everything.
   bool needs_earlier_reading() const { return needs_earlier_reading_; }
 
+  // The run adds its Secrets before the first resource.
+  SecretValues& secrets() { return secrets_; }
+
   // A policy of this run: the baseline may hold findings of others.
   void Have(const std::string& policy);
   // Whether anything could suppress a finding of the current resource.
@@ -73,7 +78,8 @@ class Excuses : private Coverage {
 
   // The next resource as it is written, and how results name it. `stable_name` is the same without
   // the hash of a Kustomize generator.
-  void Start(const input::Document& document, std::string name, std::string stable_name);
+  void Start(const input::Document& document, std::string name, std::string stable_name,
+             project::Deployers deployers = {});
 
   // Whether findings of the policy on the current resource are to be passed to ReasonFor, and
   // whether to EarlierReasonFor. An update does both where it converts entries.
@@ -81,8 +87,10 @@ class Excuses : private Coverage {
   bool UsesEarlierVersion(const std::string& policy) const;
 
   // Why the finding does not count; empty if it does. Each finding is asked about once. `object` is
-  // the resource as entries may record it.
-  std::string ReasonFor(const Finding& finding, const doc::Value& object);
+  // the resource as entries may record it. For `former`, see Observation.
+  std::string ReasonFor(const Finding& finding, const doc::Value& object,
+                        std::optional<Identity> former = {});
+  Identity IdentityOf(const Finding& finding, const doc::Value& object) const;
   // The same for a finding as version 2 lists them, whose value is not needed. `is_error`: the
   // digest names a validation error, which older entries do not record.
   std::string EarlierReasonFor(const Finding& finding, bool is_error = false);
@@ -113,6 +121,7 @@ class Excuses : private Coverage {
   bool Covers(const Identity& entry) override;
   bool IsDefinedOutsideInputs(const Identity& entry) override;
 
+  bool IsReleaseGone(const Identity& entry) const;
   void Load(input::Diagnostics& problems);
   Identity EarlierIdentityOf(const Finding& finding) const;
   std::string Conclude(Match match, const Identity& id, std::vector<std::string> other_sources);
@@ -129,15 +138,19 @@ class Excuses : private Coverage {
   bool is_readable_ = true;  // nobody's policies are replaced by a baseline
   bool needs_earlier_reading_ = false;
   project::Ignores ignores_;
+  SecretValues secrets_;
 
   input::Document document_;  // the current resource
   std::string name_;
   std::string stable_name_;
   std::string source_;
+  project::Deployers deployers_;                    // with directories as entries name them
+  std::map<std::string, std::string> directories_;  // those names, by absolute path
 
   std::set<std::string> policies_;  // that took part, as did the next two
   std::set<std::string> met_resources_;
   std::set<std::string> met_sources_;
+  std::set<project::Deployer> met_releases_;
   bool is_whole_ = true;
   bool has_unnamed_source_ = false;  // a resource came from a stream or a cluster
 

@@ -30,6 +30,7 @@ constexpr doc::Field kFindingFields[] = {
     {"path", FieldType::kString},        {"count", FieldType::kInteger},
     {"digest", FieldType::kString},      {"source", FieldType::kString},
     {"value", FieldType::kString},       {"version", FieldType::kInteger},
+    {"release", FieldType::kString},     {"releasePath", FieldType::kString},
 };
 constexpr doc::Field kFileFields[] = {{"findings", FieldType::kObjects, kFindingFields},
                                       {"unchecked", FieldType::kObjects, kHoleFields},
@@ -38,10 +39,15 @@ constexpr doc::Field kFileFields[] = {{"findings", FieldType::kObjects, kFinding
 
 // The keys of an identity, in the order of a line.
 using IdentityKey = std::pair<std::string_view, std::string Identity::*>;
-constexpr IdentityKey kFindingKeys[] = {
-    {"policy", &Identity::check}, {"rule", &Identity::part},     {"resource", &Identity::object},
-    {"path", &Identity::field},   {"digest", &Identity::digest}, {"value", &Identity::value},
-    {"source", &Identity::source}};
+constexpr IdentityKey kFindingKeys[] = {{"policy", &Identity::check},
+                                        {"rule", &Identity::part},
+                                        {"resource", &Identity::object},
+                                        {"path", &Identity::field},
+                                        {"digest", &Identity::digest},
+                                        {"value", &Identity::value},
+                                        {"source", &Identity::source},
+                                        {"release", &Identity::release},
+                                        {"releasePath", &Identity::release_path}};
 constexpr IdentityKey kHoleKeys[] = {{"path", &Identity::source}, {"object", &Identity::object},
                                      {"class", &Identity::check}, {"code", &Identity::part},
                                      {"field", &Identity::field}, {"digest", &Identity::digest}};

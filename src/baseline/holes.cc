@@ -84,6 +84,22 @@ std::vector<std::string> TextsOf(const std::set<std::string>& files) {
   return texts;
 }
 
+std::string DigestOfUnread(project::Gap gap, const std::vector<std::string>& texts,
+                           bool is_former) {
+  if (texts.empty()) return {};
+  // The actions of a template may stand in comments, or parse as something else.
+  return gap == project::Gap::kTemplate ? TextsDigest(texts, is_former)
+                                        : UnreadDigest(texts, is_former);
+}
+
+// Gives the observation its digests. The current one never equals a former one, so an entry that
+// this release writes accepts nothing by the former rules.
+Observation WithDigests(Observation observed, const std::string& current, std::string former) {
+  observed.former.emplace(observed.id).digest = std::move(former);
+  if (!current.empty()) observed.id.digest = ShortDigest("current " + current);
+  return observed;
+}
+
 }  // namespace
 
 std::string CodeName(base::ErrorCode code) {
@@ -109,11 +125,12 @@ Observation ObserveHole(const project::Hole& hole) {
               .source = std::string(hole.file)};
   const doc::Value& object = hole.unread;
   if (!object.is_map()) {
-    // The actions of a template may stand in comments, or parse as something else.
-    const std::vector<std::string>& texts = hole.reason.unread;
-    if (!texts.empty())
-      id.digest = gap == project::Gap::kTemplate ? TextsDigest(texts) : UnreadDigest(texts);
-    return WithEarlier(std::move(id), {});
+    const project::HoleReason& reason = hole.reason;
+    return WithDigests(
+        WithEarlier(std::move(id), {}),
+        DigestOfUnread(gap, reason.unread, /*is_former=*/false) +
+            (reason.verbatim.empty() ? "" : TextsDigest(reason.verbatim)),
+        DigestOfUnread(gap, reason.former ? *reason.former : reason.unread, /*is_former=*/true));
   }
   if (gap == project::Gap::kSchema) {
     // Policies see every value of such an object, so only misspelt fields could hide in it.
@@ -124,8 +141,10 @@ Observation ObserveHole(const project::Hole& hole) {
     return WithEarlier(std::move(id), {fields});
   }
   base::Arena arena;
-  id.digest = UnreadDigest(doc::WithoutEntry(arena, object, "metadata"));
-  return WithEarlier(std::move(id), {EarlierValuesDigest(object), FieldsDigest(object)});
+  const doc::Value values = doc::WithoutEntry(arena, object, "metadata");
+  return WithDigests(
+      WithEarlier(std::move(id), {EarlierValuesDigest(object), FieldsDigest(object)}),
+      UnreadDigest(values), UnreadDigest(values, /*is_former=*/true));
 }
 
 Observation ObserveError(const base::Error& error, const input::Document* object,
@@ -148,8 +167,9 @@ Observation ObserveError(const base::Error& error, const input::Document* object
     for (const std::string& file : project::SecretFilesOf(*graph.KustomizationIn(directory)))
       files.erase(file);
   }
-  id.digest = TextsDigest(TextsOf(files));
-  return WithEarlier(std::move(id), {ObjectDigest(doc::Value::String(all))});
+  const std::vector<std::string> texts = TextsOf(files);
+  return WithDigests(WithEarlier(std::move(id), {ObjectDigest(doc::Value::String(all))}),
+                     TextsDigest(texts), TextsDigest(texts, /*is_former=*/true));
 }
 
 const input::Document* WarningObserver::ObjectAt(const base::SourceSpan& place) {

@@ -73,6 +73,22 @@ bool IsImage(const Value& object, doc::PathView path) {
   return path.back().key == "image" && value != nullptr && value->is_string();
 }
 
+std::vector<doc::Path> ImagesIn(const Value& object, const ReadFields& reads) {
+  std::vector<doc::Path> images = reads.PlacesIn(object).leaves;
+  std::erase_if(images, [&object](const doc::Path& leaf) { return !IsImage(object, leaf); });
+  return images;
+}
+
+template <typename Change>
+Value WithImages(Value object, std::span<const doc::Path> images, base::Arena& arena,
+                 const Change& change) {
+  for (const doc::Path& path : images) {
+    const Value image = doc::MakeString(arena, change(doc::Lookup(object, path)->as_string()));
+    object = doc::SetAt(arena, object, path, image).value_or(object);
+  }
+  return object;
+}
+
 class RepairSearch {
  public:
   RepairSearch(const FailedCheck& check, base::Arena& arena)
@@ -353,6 +369,27 @@ std::string DigestOfValue(const Violation& violation, const Value& object,
     }
   }
   return ShortDigest(text + base::Join(settings, ""));
+}
+
+bool BlamesOnlyRepositories(const FailedCheck& check, base::Arena& arena) {
+  const std::vector<doc::Path> images = ImagesIn(check.object, check.reads);
+  if (images.empty()) return false;
+  const auto passes_in = [&](const std::string& repository) {
+    const auto moved = [&repository](std::string_view image) {
+      return repository + std::string(image.substr(RepositoryOfImage(image).size()));
+    };
+    return check.evaluate(WithImages(check.object, images, arena, moved)).state == State::kPass;
+  };
+  return std::ranges::any_of(check.candidates, [&](const Value& candidate) {
+    const std::string start(candidate.is_string() ? RepositoryOfImage(candidate.as_string()) : "");
+    // The constant may be a whole repository, or only a registry.
+    return !start.empty() &&
+           (passes_in(start) || passes_in(start + (start.ends_with('/') ? "app" : "/app")));
+  });
+}
+
+Value WithoutImageVersions(const Value& object, const ReadFields& reads, base::Arena& arena) {
+  return WithImages(object, ImagesIn(object, reads), arena, WithoutImageVersion);
 }
 
 std::vector<Value> CandidatesFor(std::span<const std::string> constants, base::Arena& arena) {

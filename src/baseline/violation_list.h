@@ -46,6 +46,12 @@ std::vector<Violation> ListViolations(const FailedCheck& check, base::Arena& are
 std::string DigestOfValue(const Violation& violation, const doc::Value& object,
                           const ReadFields& reads);
 
+// Whether the check would pass with the same versions of its images, from another repository.
+bool BlamesOnlyRepositories(const FailedCheck& check, base::Arena& arena);
+// The object without the versions of those images that are read; see WithoutImageVersion.
+doc::Value WithoutImageVersions(const doc::Value& object, const ReadFields& reads,
+                                base::Arena& arena);
+
 // Values that may satisfy or violate a check with these constants. They live in `arena`.
 std::vector<doc::Value> CandidatesFor(std::span<const std::string> constants, base::Arena& arena);
 

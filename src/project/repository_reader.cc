@@ -292,6 +292,14 @@ std::vector<Substituted> RepositoryReader::Variants(const input::Document& docum
   return variables_.Variants(document, arena);
 }
 
+Deployers RepositoryReader::DeployersOf(const input::Document& document,
+                                        const Substituted& variant) const {
+  const auto built = context_.deployers.find(document.input);
+  if (built == context_.deployers.end()) return variant.deployers;
+  if (variant.deployers.of_form.empty()) return built->second;
+  return {variant.deployers.of_form, built->second.of_source};
+}
+
 std::string RepositoryReader::RepairerOf(const input::Document& document,
                                          const InvalidField& field) {
   // Where an invalid object is only a warning, it is enough that the variable's release is counted.
@@ -409,11 +417,18 @@ std::vector<HoleReason> RepositoryReader::WhyUnchecked(const input::Document& re
   }
   std::ranges::move(WhyOtherRevision(release, index_), std::back_inserter(reasons));
   std::ranges::copy(plan.remote_charts, std::back_inserter(reasons));
-  // What was rendered in spite of a reason has been checked with its values.
   const bool is_rendered = options_.render && !(plan.charts.empty() && plan.paths.empty());
   for (HoleReason& reason : reasons) {
-    if (reason.gap == Gap::kRemoteChart || (reason.gap == Gap::kRelease && !is_rendered))
+    if (reason.gap != Gap::kRemoteChart && reason.gap != Gap::kRelease) continue;
+    if (reason.gap == Gap::kRemoteChart || !is_rendered) {
       reason.unread = ValuesOf(release, index_, variables_);
+      reason.former = FormerValuesOf(release, index_, variables_);
+    } else if (release.kind == "Application") {
+      // A rendered Flux release has been checked with its values. An Application may have a plugin,
+      // or another source that was not rendered.
+      reason.unread = ValuesOf(release, index_, variables_);
+      reason.former.emplace();
+    }
   }
   return reasons;
 }

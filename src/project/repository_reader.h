@@ -36,6 +36,12 @@ class RepositoryReader {
   bool IsDeployedByFlux(std::string_view input) {
     return options_.gitops && variables_.Deploys(input);
   }
+  // `variant` is one of those, or empty.
+  Deployers DeployersOf(const input::Document& document, const Substituted& variant) const;
+  // Whether Helm, Kustomize, Flux or the program before a pipe may have copied values into it.
+  bool IsMadeByTool(std::string_view input) {
+    return IsRendered(input) || IsDeployedByFlux(input) || !IsFile(std::string(input));
+  }
   // By Flux, or by an Application with that sync option.
   bool IsAppliedServerSide(const input::Document& document);
   // Whether Flux deploys the object, and nothing may give it a namespace on the way.

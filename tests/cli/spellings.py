@@ -159,6 +159,10 @@ TOPICS = {
         deny((of("spec.containers[].image"), "AnyNotIn", ["corp.example/*"]), (of("spec.containers[].image"), "AnyIn", ["*:latest"])),
         deny(("{{ images.containers.*.registry }}", "AnyNotIn", ["corp.example"]), ("{{ images.containers.*.tag }}", "AnyIn", ["latest"])),
     ], [f"{CONTAINERS}.all(c, params.data.registries.split(',').exists(r, c.image.startsWith(r)) && !c.image.endsWith(':latest'))"]),
+    "registries": Topic(["registry"], [
+        f"{CONTAINERS}.all(c, ['corp.example/', 'mirror.example/'].exists(r, c.image.startsWith(r)))",
+        f"{CONTAINERS}.all(c, c.image.split('/')[0] in ['corp.example'])",
+    ], [deny(("{{ images.containers.*.registry }}", "AnyNotIn", ["corp.example"]))]),
     "lists": Topic(["NET_ADMIN", "SYS_TIME", "port 80", "port 22"], for_containers(
         "c.securityContext.capabilities.add.all(name, name == 'CHOWN')", "c.ports.all(p, p.containerPort > 1024)")[:4], [
         deny((of("spec.containers[].securityContext.capabilities.add[]"), "AnyNotIn", ["CHOWN"]), (of("spec.containers[].ports[].containerPort"), "AnyIn", [22, 80])),

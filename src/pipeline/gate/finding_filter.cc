@@ -89,7 +89,8 @@ void FindingFilter::Start(const input::Document& document, const engine::Manifes
   report::ResourceId id = session_.IdOf(written);
   std::string name = id.ToString();
   id.name.resize(session_.reader().WithoutHash(document, id.name).size());
-  excuses_.Start(written, std::move(name), id.ToString());
+  excuses_.Start(written, std::move(name), id.ToString(),
+                 session_.reader().DeployersOf(document, session_.variables()));
 }
 
 std::string FindingFilter::ReasonFor(const policy::ResultRow& row, bool is_shown) {

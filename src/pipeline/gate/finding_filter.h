@@ -71,9 +71,15 @@ class FindingFilter {
 
   // These are in finding_filter_current.cc, and apply version 3.
   std::string CurrentReasonFor(const policy::ResultRow& row, bool is_shown);
+  // Asks the baseline about the finding that `describe` makes of the resource as entries record it,
+  // which is `object` after `normalize`, and without copies of the values of Secrets. The former
+  // identity is that of `object` itself.
+  using Normalize = std::function<doc::Value(const doc::Value&)>;
+  std::string Ask(const doc::Value& object, const Normalize& normalize,
+                  const std::function<baseline::Finding(const doc::Value&)>& describe);
   Judgement Judge(const policy::ResultRow& failed);
   Judgement JudgeAsWhole(const policy::ResultRow& failed, const baseline::CheckReads& reads,
-                         std::span<const doc::Value> lookups);
+                         std::span<const doc::Value> lookups, const Normalize& normalize);
   const KnownCheck& KnownCheckOf(const policy::ResultRow& failed);
   std::vector<doc::Value> LookupsOf(const policy::ResultRow& failed);
   // The resource, or a mutated form of it, as entries may record it.

@@ -1,6 +1,7 @@
 // The part of FindingFilter that compares findings with entries of version 3.
 
 #include <algorithm>
+#include <functional>
 #include <set>
 #include <string_view>
 
@@ -49,6 +50,17 @@ std::string TextOfReads(const baseline::ReadFields& reads, const Value& object,
   return reads.Text(WithoutServerFields(object, reads.members.contains("status"), arena));
 }
 
+// A rule sees the keys of `stringData` in `data`.
+Value WithAllKeysInData(const Value& secret, base::Arena& arena) {
+  doc::MapBuilder keys;
+  for (const char* field : {"data", "stringData"}) {
+    const Value* data = secret.Find(field);
+    for (std::size_t i = 0; data != nullptr && data->is_map() && i < data->size(); ++i)
+      keys.Set(data->as_map()[i].key, Value::String("present"));
+  }
+  return doc::WithEntry(arena, secret, "data", keys.Build(arena));
+}
+
 }  // namespace
 
 Value FindingFilter::Recordable(const Value& object) {
@@ -68,6 +80,17 @@ const Value& FindingFilter::Recordable() {
                      ? document_->root
                      : project::WithoutSecretVariables(session_.Unsubstituted(*document_).root,
                                                        *scope, arena_)));
+}
+
+std::string FindingFilter::Ask(const Value& object, const Normalize& normalize,
+                               const std::function<baseline::Finding(const Value&)>& describe) {
+  const bool hides =
+      !excuses_.secrets().empty() && session_.reader().IsMadeByTool(document_->input);
+  if (!hides && !normalize) return excuses_.ReasonFor(describe(object), object);
+  Value recorded = normalize ? normalize(object) : object;
+  if (hides) recorded = excuses_.secrets().Hide(recorded, arena_);
+  return excuses_.ReasonFor(describe(recorded), recorded,
+                            excuses_.IdentityOf(describe(object), object));
 }
 
 const FindingFilter::KnownCheck& FindingFilter::KnownCheckOf(const policy::ResultRow& failed) {
@@ -110,7 +133,8 @@ std::vector<Value> FindingFilter::LookupsOf(const policy::ResultRow& failed) {
 // Without a complete list of violations, one entry stands for all that the check reads.
 FindingFilter::Judgement FindingFilter::JudgeAsWhole(const policy::ResultRow& failed,
                                                      const baseline::CheckReads& reads,
-                                                     std::span<const Value> lookups) {
+                                                     std::span<const Value> lookups,
+                                                     const Normalize& normalize) {
   if (excuses_.has_ignores()) {
     const std::string* reason = nullptr;
     project::ViolationSearch search(document_->root, session_.TermsOf(*failed.policy, failed.rule),
@@ -123,28 +147,30 @@ FindingFilter::Judgement FindingFilter::JudgeAsWhole(const policy::ResultRow& fa
         reason != nullptr)
       return {*reason, {}, 1};
   }
-  std::string text = TextOfReads(reads.object, Recordable(), arena_);
+  Value seen = Recordable();
   const project::VariableScope* scope = session_.variables().scope;
   if (result_->changed && session_.cluster() == nullptr &&
       (scope == nullptr || scope->secrets.empty())) {
     // The check sees the mutated object. A time or a random text in it would never match again.
-    const auto text_in_round = [&](int round) {
+    const auto mutated_in_round = [&](int round) {
       Session::Trial trial = session_.TrialOf(failed);
       trial.round = round;
-      return TextOfReads(reads.object, Recordable(session_.Try(*document_, trial, arena_).object),
-                         arena_);
+      return Recordable(session_.Try(*document_, trial, arena_).object);
     };
-    if (std::string mutated = text_in_round(0); mutated == text_in_round(1))
-      text = std::move(mutated);
+    const Value mutated = mutated_in_round(0);
+    if (TextOfReads(reads.object, mutated, arena_) ==
+        TextOfReads(reads.object, mutated_in_round(1), arena_))
+      seen = mutated;
   }
+  Judgement out;
   std::set<std::string> others;
   for (const Value& lookup : lookups) others.insert(TextOfReads(reads.lookups, lookup, arena_));
-  Judgement out;
-  out.reason =
-      excuses_.ReasonFor({.policy = failed.policy->name,
-                          .rule = failed.rule,
-                          .digest = baseline::ShortDigest(text + "\n" + base::Join(others, "\n"))},
-                         Recordable());
+  out.reason = Ask(seen, normalize, [&](const Value& object) -> baseline::Finding {
+    return {.policy = failed.policy->name,
+            .rule = failed.rule,
+            .digest = baseline::ShortDigest(TextOfReads(reads.object, object, arena_) + "\n" +
+                                            base::Join(others, "\n"))};
+  });
   out.suppressed = out.reason.empty() ? 0 : 1;
   return out;
 }
@@ -166,14 +192,24 @@ FindingFilter::Judgement FindingFilter::Judge(const policy::ResultRow& failed) {
     }
     own_candidates = baseline::CandidatesFor(constants, arena_);
   }
+  const baseline::FailedCheck experiment{
+      document_->root, CheckResultOf(&failed, ValidationOf(failed)), reads.object,
+      own_candidates.empty() ? check.candidates : own_candidates, CheckOf(failed)};
   std::vector<baseline::Violation> violations;
-  if (!reads.calls_outside) {
-    violations = baseline::ListViolations(
-        {document_->root, CheckResultOf(&failed, ValidationOf(failed)), reads.object,
-         own_candidates.empty() ? check.candidates : own_candidates, CheckOf(failed)},
-        arena_);
+  Normalize normalize;
+  if (!reads.calls_outside) violations = baseline::ListViolations(experiment, arena_);
+  const auto blames_version = [](const baseline::Violation& one) {
+    return one.blames_tag != one.blames_digest;
+  };
+  if (document_->kind == "Secret") {
+    normalize = [this](const Value& secret) { return WithAllKeysInData(secret, arena_); };
+  } else if (!reads.calls_outside && std::ranges::none_of(violations, blames_version) &&
+             baseline::BlamesOnlyRepositories(experiment, arena_)) {
+    normalize = [&](const Value& object) {
+      return baseline::WithoutImageVersions(object, reads.object, arena_);
+    };
   }
-  if (violations.empty()) return JudgeAsWhole(failed, reads, lookups);
+  if (violations.empty()) return JudgeAsWhole(failed, reads, lookups, normalize);
   Judgement out;
   std::set<std::string> items;  // summaries count one finding for each list item
   bool row_counts = false;
@@ -181,12 +217,13 @@ FindingFilter::Judgement FindingFilter::Judge(const policy::ResultRow& failed) {
     const std::string path = doc::RenderPath(violation.path);
     const bool is_detail = !items.insert(path.substr(0, path.rfind(']') + 1)).second;
     std::string reason =
-        excuses_.ReasonFor({.policy = failed.policy->name,
-                            .rule = failed.rule,
-                            .path = path,
-                            .value = baseline::DigestOfValue(violation, Recordable(), reads.object),
-                            .is_detail = is_detail},
-                           Recordable());
+        Ask(Recordable(), normalize, [&](const Value& object) -> baseline::Finding {
+          return {.policy = failed.policy->name,
+                  .rule = failed.rule,
+                  .path = path,
+                  .value = baseline::DigestOfValue(violation, object, reads.object),
+                  .is_detail = is_detail};
+        });
     if (!reason.empty()) {
       out.reason = std::move(reason);
       out.suppressed += is_detail ? 0 : 1;
@@ -203,11 +240,12 @@ FindingFilter::Judgement FindingFilter::Judge(const policy::ResultRow& failed) {
 std::string FindingFilter::CurrentReasonFor(const policy::ResultRow& row, bool is_shown) {
   // Validation reports all its errors, so none can hide behind another.
   if (row.policy == &ValidationPolicy()) {
-    return excuses_.ReasonFor({.policy = row.policy->name,
-                               .path = row.path,
-                               .digest = ValidationDigest(row, Recordable()),
-                               .value = baseline::ValueDigest(Recordable(), row.path)},
-                              Recordable());
+    return Ask(Recordable(), {}, [&](const Value& object) -> baseline::Finding {
+      return {.policy = row.policy->name,
+              .path = row.path,
+              .digest = ValidationDigest(row, object),
+              .value = baseline::ValueDigest(object, row.path)};
+    });
   }
   Judgement all = Judge(row);
   for (const policy::ResultRow* next = NextFailure(row); next != nullptr;

@@ -85,9 +85,15 @@ void Gate::AddHole(const project::Hole& hole) {
   std::string reason = secrets_.Masked(hole.reason.text);
   const bool can_record = !is_named && !hole.file.empty();
   if (can_record && !options_.apply.baseline.empty()) {
-    project::Hole masked = hole;
-    masked.reason.code = secrets_.Masked(hole.reason.code);
-    const baseline::Match match = Observe(baseline::ObserveHole(masked), reason);
+    const auto observe = [&](const baseline::SecretValues& secrets, base::Arena& arena) {
+      project::Hole masked = hole;
+      const std::string& code = hole.reason.code;
+      masked.reason.code = options_.show_secrets ? secrets.Hide(code) : secrets_.Masked(code);
+      masked.unread = secrets.Hide(hole.unread, arena);
+      for (std::string& text : masked.reason.verbatim) text = secrets.Hide(text);
+      return baseline::ObserveHole(masked);
+    };
+    const baseline::Match match = Observe(WithoutSecrets(hole.file, observe), reason);
     if (match == baseline::Match::kAccepted) return;
     if (match == baseline::Match::kChanged) {
       reason.insert(0, hole.unread.is_map() ? "its fields are not those that the baseline accepts: "
@@ -109,23 +115,42 @@ void Gate::AddHole(const project::Hole& hole) {
     cause.examples.push_back(ExampleLine(example, options_.verbose));
 }
 
+baseline::Observation Gate::WithoutSecrets(std::string_view input, const Observer& observe) {
+  base::Arena arena;
+  baseline::Observation observed = observe(baseline::SecretValues(), arena);
+  if (excuses_->secrets().empty() || !reader_->IsMadeByTool(input)) return observed;
+  if (!observed.former) observed.former = observed.id;
+  observed.id = observe(excuses_->secrets(), arena).id;
+  return observed;
+}
+
 baseline::Match Gate::Observe(baseline::Observation observed, const std::string& reason) {
   input::Document from;
   from.input = observed.id.source;
   std::string& object = observed.id.object;
   const std::size_t name = object.rfind('/') + 1;
   object.resize(name + reader_->WithoutHash(from, std::string_view(object).substr(name)).size());
-  observed.reason = JoinedLine(reason);
+  if (observed.former) observed.former->object = object;
+  // Nothing has masked the reason then.
+  if (!options_.show_secrets) observed.reason = JoinedLine(reason);
   return excuses_->Observe(std::move(observed));
 }
 
 bool Gate::IsRecorded(const input::Diagnostic& problem, const input::Document* object) {
   if (options_.apply.baseline.empty()) return false;
   const base::Error& error = problem.error;
+  const auto observe = [&](const input::Document* about) {
+    return problem.severity == input::Severity::kError
+               ? baseline::ObserveError(error, about, reader_->graph(), options_.apply.baseline)
+               : warnings_.Observe(error, about);
+  };
+  const auto observe_object = [&](const baseline::SecretValues& secrets, base::Arena& arena) {
+    input::Document hidden = *object;
+    hidden.root = secrets.Hide(object->root, arena);
+    return observe(&hidden);
+  };
   const baseline::Observation observed =
-      problem.severity == input::Severity::kError
-          ? baseline::ObserveError(error, object, reader_->graph(), options_.apply.baseline)
-          : warnings_.Observe(error, object);
+      object == nullptr ? observe(nullptr) : WithoutSecrets(object->input, observe_object);
   const bool has_path = error.message.find(error.path) != std::string::npos;
   const std::string reason = (has_path ? "" : error.path + ": ") + error.message;
   bool is_recorded = Observe(observed, reason) == baseline::Match::kAccepted;

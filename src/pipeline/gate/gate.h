@@ -6,6 +6,7 @@
 
 #include <array>
 #include <cstddef>
+#include <functional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -55,6 +56,10 @@ class Gate {
   int Finish(std::string_view manifests);
 
  private:
+  // What `observe` returns when it hides the values of Secrets that were copied into the input.
+  using Observer =
+      std::function<baseline::Observation(const baseline::SecretValues&, base::Arena&)>;
+  baseline::Observation WithoutSecrets(std::string_view input, const Observer& observe);
   baseline::Match Observe(baseline::Observation observed, const std::string& reason);
   void AddHole(const project::Hole& hole);
   bool IsRecorded(const input::Diagnostic& problem, const input::Document* object);

@@ -179,6 +179,12 @@ void Session::Load() {
   }
 }
 
+void Session::ForEachSecret(const std::function<void(const Value&)>& take) {
+  const auto is_secret = [](std::string_view, std::string_view kind) { return kind == "Secret"; };
+  for (input::Document secret; stream_->Next(&secret, is_secret);) take(secret.root);
+  stream_->Rewind();
+}
+
 // What was given beside the resources decides about all of them: when it has changed, all count.
 void Session::NarrowToChanges() {
   auto changed = project::ChangedFiles::Since(options_.changed_since, ".");

@@ -50,6 +50,8 @@ class Session {
 
   // Loads policies and everything that evaluation may look up.
   void Load();
+  // After Load: shows each Secret among the resources.
+  void ForEachSecret(const std::function<void(const doc::Value&)>& take);
   // Evaluates every resource and payload that can be; values given to `take` live until it returns.
   // `silences` learns why policies say nothing. With an observer one thread does it all.
   void EvaluateAll(const Take& take, policy::ExpressionObserver* observer = nullptr,
@@ -221,6 +223,8 @@ class Session {
   void ReportVariables(Visit& visit);
   // False only if no check can read the object, whatever the values of its variables are.
   bool MayBeRead(Visit& visit);
+  // What the rules that were skipped for an unknown variable read of the object, as text.
+  std::string ReadBySkippedRules(Visit& visit);
   void AccountForVariables(Visit& visit);
   doc::Value OldObject(const input::Document& document, input::Diagnostics& problems) const;
   engine::ManifestOptions OptionsFor(std::vector<std::string>* warnings) const;

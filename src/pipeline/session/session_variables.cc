@@ -4,9 +4,13 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <set>
 #include <string>
 
+#include "base/join.h"
+#include "baseline/check_reads.h"
 #include "baseline/digests.h"
+#include "baseline/violation_list.h"
 #include "pipeline/session/session.h"
 #include "pipeline/session/unknown_values.h"
 #include "project/gitops/releases.h"
@@ -53,10 +57,37 @@ bool Session::MayBeRead(Visit& visit) {
   return !candidates.empty() || !visit.result->answer.rows.empty();
 }
 
+std::string Session::ReadBySkippedRules(Visit& visit) {
+  if (options_.apply.baseline.empty()) return {};
+  const project::VariableScope* scope = visit.variables.scope;
+  const doc::Value object = baseline::WithoutSecretValues(
+      scope == nullptr || scope->secrets.empty()
+          ? visit.document.root
+          : project::WithoutSecretVariables(visit.unsubstituted, *scope, visit.arena),
+      visit.arena);
+  std::set<std::string> texts;
+  for (const policy::ResultRow& row : visit.result->answer.rows) {
+    if (row.outcome != policy::Outcome::kSkip || !row.message.starts_with(kNotChecked)) continue;
+    const world::PolicySource* source = policies().Find(row.policy->span);
+    const baseline::Check check{.rule = std::string(row.rule),
+                                .kind = std::string(visit.document.kind),
+                                .with_conditions = true};
+    const baseline::ReadFields reads =
+        baseline::ReadsOf(source == nullptr ? doc::Value::EmptyMap() : source->document.root, check)
+            .object;
+    texts.insert(reads.Text(baseline::WithoutImageVersions(object, reads, visit.arena)));
+  }
+  return base::Join(texts, "\n");
+}
+
 void Session::AccountForVariables(Visit& visit) {
   visit.is_unchecked = MayBeRead(visit);
   if (!visit.is_unchecked) return;
   const project::Substituted& variables = visit.variables;
+  const bool has_skips =
+      !variables.unknown.empty() && WithdrawUnknownResults(*this, visit.document, variables.unknown,
+                                                           *visit.result, visit.arena, sink_);
+  const std::string unread = ReadBySkippedRules(visit);
   for (const project::UnresolvedVariable& variable : variables.unresolved) {
     const std::string field =
         baseline::StablePath(visit.document.root, doc::RenderPath(variable.path));
@@ -64,11 +95,12 @@ void Session::AccountForVariables(Visit& visit) {
         std::ranges::find(variables.unknown, variable.path, &project::UnknownField::path);
     const std::string code =
         unknown == variables.unknown.end() ? "uncertain" : "unknown:" + unknown->variable;
-    AddGap(visit, {project::Gap::kVariable, code + " at " + field, field + ": " + variable.reason});
+    AddGap(visit, {.gap = project::Gap::kVariable,
+                   .code = code + " at " + field,
+                   .text = field + ": " + variable.reason,
+                   .verbatim = {unread}});
   }
-  if (!variables.unknown.empty() && WithdrawUnknownResults(*this, visit.document, variables.unknown,
-                                                           *visit.result, visit.arena, sink_))
-    return;
+  if (has_skips) return;
   for (const project::UnresolvedVariable& variable : variables.unresolved) {
     base::Error warning(base::ErrorCode::kNotFound, "not fully checked: " + variable.reason);
     warning.span = visit.document.Locate(variable.path);

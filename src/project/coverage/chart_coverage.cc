@@ -238,21 +238,21 @@ void RecordOtherValues(const ReleaseRenderer::Output& output, const InputPaths& 
     std::vector<std::string> phrases;
     const auto add = [&, &chart = chart](const char* code, const char* start,
                                          const std::vector<std::string>& names,
-                                         bool are_values = false) {
+                                         std::vector<std::string> HoleReason::* texts) {
       for (const std::string& name : names) {
         HoleReason reason{Gap::kChartValues, code + name, start + name};
-        if (are_values) reason.unread = {FileText(JoinPath(root, name))};
+        reason.*texts = {FileText(JoinPath(root, name))};
         found.record().AddGap({std::move(reason), chart});
       }
       if (!names.empty()) phrases.push_back(start + base::JoinSome(names, kMostNames));
     };
     IdleTemplates idle;
     if (!use.has_release) FindIdleTemplates(index.graph(), root, root, "", rendered, idle);
-    add("idle:", "no object from ", idle.whole);
-    add("partly-idle:", "no object from a part of ", idle.partly);
+    add("idle:", "no object from ", idle.whole, &HoleReason::verbatim);
+    add("partly-idle:", "no object from a part of ", idle.partly, &HoleReason::verbatim);
     const std::vector<std::string> unused = ValuesFilesOf(chart, loose, counts);
     add("values-file:", use.has_release ? "no release uses " : "not used: ", unused,
-        /*are_values=*/true);
+        &HoleReason::unread);
     std::vector<std::string> tools;
     for (const auto& [file, tool, configured, has_remote_chart] : installers) {
       if (!configured.contains(root) && !configured.contains(JoinPath(root, "../*"))) continue;

@@ -9,11 +9,11 @@
 #include "base/shell_word.h"
 #include "doc/edit.h"
 #include "input/template_names.h"
-#include "json/json.h"
 #include "project/discovery/other_tools.h"
 #include "project/files/file_kind.h"
 #include "project/files/search.h"
 #include "project/graph/build.h"
+#include "project/graph/changes.h"
 #include "project/system/output_file.h"
 
 namespace portcullis::project {
@@ -57,18 +57,13 @@ bool HasOtherTemplates(const std::string& chart) {
                              [](const std::string& entry) { return entry.ends_with(".tgz"); });
 }
 
-// How a kustomization changes its resources: its own fields, its patches and its data. The
-// resources themselves are checked as they are written.
-std::vector<std::string> ChangesIn(const Kustomization& kustomization) {
-  if (!kustomization.root.is_map()) return {FileText(kustomization.file)};
-  base::Arena arena;
-  std::vector<std::string> texts = {
-      json::ToString(doc::WithoutEntry(arena, kustomization.root, "resources"))};
-  const std::vector<std::string> secrets = SecretFilesOf(kustomization);
-  for (const Kustomization::File& file : kustomization.files) {
-    if (std::ranges::count(secrets, file.path) == 0) texts.push_back(FileText(file.path));
-  }
-  return texts;
+HoleReason UnbuiltReason(Graph& graph, const Kustomization& kustomization, std::string code,
+                         std::string text) {
+  return {.gap = Gap::kKustomization,
+          .code = std::move(code),
+          .text = std::move(text),
+          .unread = ChangesIn(graph, kustomization),
+          .former = FormerChangesIn(kustomization)};
 }
 
 }  // namespace
@@ -180,16 +175,15 @@ void FoundFiles::RecordUnbuilt(std::span<const input::InputFile> files,
     if (download == downloading_.end()) {
       kustomizations_.insert(shown);
       if (!is_complete || use == InputUse::kResources)
-        AddUnchecked(use, shown,
-                     {Gap::kKustomization, "unbuilt", reason, ChangesIn(*kustomization)});
+        AddUnchecked(use, shown, UnbuiltReason(graph_, *kustomization, "unbuilt", reason));
     } else if (use == InputUse::kPolicies) {
       // Policies that are not loaded would let everything pass.
       sorted.problems.push_back({input::Severity::kError,
                                  Note("these policies were not built", download->second, shown)});
       record_.Add(use, shown, InputState::kError);
     } else {
-      const HoleReason why{Gap::kKustomization, "download", reason + ": " + download->second,
-                           ChangesIn(*kustomization)};
+      const HoleReason why =
+          UnbuiltReason(graph_, *kustomization, "download", reason + ": " + download->second);
       AddUnchecked(use, shown, why);
       for (std::size_t i = 1; i < kustomization->urls.size(); ++i) record_.AddGap({why, shown});
     }
@@ -345,8 +339,11 @@ bool FoundFiles::Explains(const base::Error& problem, InputUse use) {
   // The other documents of a template are checked, so each that is not is a hole of its own.
   if (HasActions(path) ? problem.code != base::ErrorCode::kSyntax
                        : templates_.contains(path) && judged_.contains({use, path})) {
-    record_.AddGap(
-        {{Gap::kTemplate, "document", "a document of this template cannot be read"}, path});
+    record_.AddGap({{.gap = Gap::kTemplate,
+                     .code = "document",
+                     .text = "a document of this template cannot be read",
+                     .verbatim = {FileText(path)}},
+                    path});
     return true;
   }
   if (!found_[static_cast<std::size_t>(use)].contains(path)) return false;
@@ -398,9 +395,12 @@ void FoundFiles::AddUncheckedRelease(const std::string& file, InputUse use, Hole
 void FoundFiles::AddRemoteInstaller(const std::string& file) {
   AddUncheckedRelease(
       file, InputUse::kResources,
-      {Gap::kRemoteChart, "installer",
-       "it seems to install a chart that is not in this repository; use: helm template ... | " +
-           std::string(kPipeToApply)});
+      {.gap = Gap::kRemoteChart,
+       .code = "installer",
+       .text =
+           "it seems to install a chart that is not in this repository; use: helm template ... | " +
+           std::string(kPipeToApply),
+       .verbatim = {FileText(file)}});
 }
 
 void FoundFiles::AddChangedBase(const std::string& directory) {

@@ -9,6 +9,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <unordered_map>
@@ -73,6 +74,10 @@ struct HoleReason {
   // The values, patches or templates that nothing has checked, as texts. A baseline accepts the
   // hole only while they stay as they are.
   std::vector<std::string> unread = {};
+  std::vector<std::string> verbatim = {};  // more such texts, which count as they are written
+  // What the first release of baseline version 3 had in `unread`, if that was something else. It
+  // had nothing in `verbatim`.
+  std::optional<std::vector<std::string>> former = {};
 };
 
 // One thing that was not checked.

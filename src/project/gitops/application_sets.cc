@@ -167,6 +167,12 @@ class SetExpander {
     if (!revision.empty() && !index_.WorkingTreeOf(set_).StandsFor(revision))
       return NotExpanded("its git generator reads the revision " + revision);
     const bool reads_files = doc::Items(git, "directories").empty();
+    // What these match depends on a setting of Argo CD.
+    const auto has_braces = [](const Value& item) {
+      return item.StringAt("path").find('{') != std::string_view::npos;
+    };
+    if (reads_files && std::ranges::any_of(doc::Items(git, "files"), has_braces))
+      return NotExpanded("its git generator has a path with braces");
     const std::set<std::string> paths =
         MatchingPaths(root, doc::Items(git, reads_files ? "files" : "directories"), reads_files);
     // Without git, the root is only a guess.

@@ -49,6 +49,11 @@ std::string ReleaseId(const input::Document& release) {
       .append(release.name());
 }
 
+Deployer DeployerOf(const input::Document& release) {
+  const std::string path = SourcePath(release.input);
+  return {std::string(release.name()), IsDirectory(path) ? path : path.substr(0, path.rfind('/'))};
+}
+
 Value WithoutSecretVariables(const Value& written, VariableScope scope, base::Arena& arena) {
   for (const Value& secret : scope.secrets) {
     for (const auto& entry : DataOf(secret)) scope.values[entry.first] = std::nullopt;
@@ -168,6 +173,7 @@ const VariableScope* FluxVariables::MakeScope(const Release& kustomization) {
   if (!post_build.is_map()) return nullptr;
   VariableScope& scope = scopes_.emplace_back();
   scope.files.push_back(kustomization.object.path);
+  scope.release = DeployerOf(kustomization.object.document);
   const auto set = [&scope](std::string_view name, std::optional<std::string> value) {
     if (value) std::erase(*value, '\n');
     if (value && value->find("${") != std::string::npos) value.reset();
@@ -241,6 +247,7 @@ std::vector<const VariableScope*> FluxVariables::ScopesOf(std::string_view input
       if (is_new) {
         plain->second.mode = VariableScope::Mode::kTypedFields;
         plain->second.files = {one.object.path};
+        plain->second.release = DeployerOf(one.object.document);
       }
       scopes.push_back(&plain->second);
     }
@@ -282,18 +289,24 @@ std::vector<Substituted> FluxVariables::VariantsByScope(const input::Document& d
 std::vector<Substituted> FluxVariables::Variants(const input::Document& document,
                                                  base::Arena& arena) {
   std::vector<Substituted> variants;
+  std::vector<Deployer> all;
   for (Substituted& variant : VariantsByScope(document, arena)) {
+    const Deployer& release = variant.scope->release;
     const auto is_same = [&](const Substituted& other) {
       return other.unknown.size() == variant.unknown.size() &&
              doc::DataEqual(other.object, variant.object);
     };
-    const auto same = std::ranges::find_if(variants, is_same);
+    auto same = std::ranges::find_if(variants, is_same);
     if (same == variants.end()) {
-      variants.push_back(std::move(variant));
+      same = variants.insert(same, std::move(variant));
     } else if (same->unresolved.empty()) {
       same->unresolved = std::move(variant.unresolved);
     }
+    if (release.name.empty()) continue;
+    same->deployers.of_form.push_back(release);
+    all.push_back(release);
   }
+  for (Substituted& variant : variants) variant.deployers.of_source = all;
   return variants;
 }
 

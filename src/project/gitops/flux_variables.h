@@ -21,6 +21,8 @@ namespace portcullis::project {
 
 // Identifies a release among the inputs.
 std::string ReleaseId(const input::Document& release);
+// Its directory is absolute.
+Deployer DeployerOf(const input::Document& release);
 
 // The object with the variables of the scope, except those that come from Secrets.
 doc::Value WithoutSecretVariables(const doc::Value& written, VariableScope scope,

@@ -150,9 +150,11 @@ ReleaseRenderer::Output ReleaseRenderer::Run(std::vector<input::InputFile> files
       PostponeChildren(round);
     }
     const auto is_same = [](const auto& a, const auto& b) {
-      return a.first == b.first && a.second.owners == b.second.owners;
+      return a.first == b.first && a.second.owners == b.second.owners &&
+             a.second.deployers == b.second.deployers;
     };
     if (is_settled && std::ranges::equal(round.builds, last.builds, is_same) &&
+        (round.builds.empty() || round.deployers == last.deployers) &&
         (round.changed.empty() || round.unchanged == last.unchanged)) {
       return output;
     }
@@ -180,33 +182,59 @@ void ReleaseRenderer::AddRelease(input::Document release, const std::set<std::st
       ReleasePlan plan = PlanRelease(one, index_, {&variables_, variant.scope});
       for (ReleasePlan::Chart& chart : plan.charts)
         std::ranges::copy(variant.unknown, std::back_inserter(chart.unknown));
-      AddPlan(plan, one, id, bases, round);
+      AddPlan(plan, one, id, DeployersFor(one, variants.size() > 1 ? variant.scope : nullptr),
+              bases, round);
     }
   }
 }
 
+// A HelmRelease that several clusters share counts once for each, in the directory of that cluster.
+std::vector<Deployer> ReleaseRenderer::DeployersFor(const input::Document& release,
+                                                    const VariableScope* scope) const {
+  std::vector<Deployer> deployers = {DeployerOf(release)};
+  if (release.kind != "HelmRelease") return deployers;
+  const auto parents = context_.deployers.find(release.input);
+  if (scope != nullptr && !scope->release.name.empty()) {
+    deployers = {scope->release};
+  } else if (parents != context_.deployers.end() && parents->second.of_source.size() > 1) {
+    const std::set<Deployer> distinct(parents->second.of_form.begin(),
+                                      parents->second.of_form.end());
+    deployers.assign(distinct.begin(), distinct.end());
+  }
+  for (Deployer& deployer : deployers) deployer.name = release.name();
+  return deployers;
+}
+
 void ReleaseRenderer::AddPlan(const ReleasePlan& plan, const input::Document& release,
-                              const std::string& owner, const std::set<std::string>& bases,
-                              Round& round) {
+                              const std::string& owner, const std::vector<Deployer>& deployers,
+                              const std::set<std::string>& bases, Round& round) {
   const auto shown = [&](const std::filesystem::path& path) {
     return (release.input.starts_with('/') ? path : path.lexically_proximate(AbsolutePath(".")))
         .string();
+  };
+  const auto add_deployers = [&](std::vector<Deployer>& list) {
+    list.insert(list.end(), deployers.begin(), deployers.end());
   };
   for (const ReleasePlan::Chart& chart : plan.charts) {
     round.charts.insert(chart.directory);
     const std::string source = chart.directory.empty()
                                    ? std::string(input::RenderedSource(release.input))
                                    : shown(chart.directory);
-    AddChart(chart, source, release, round).unknown = chart.unknown;
+    Build& build = AddChart(chart, source, release, round);
+    build.unknown = chart.unknown;
+    add_deployers(build.deployers);
+    add_deployers(round.deployers[source]);
   }
   for (const ReleasePlan::Path& path : plan.paths) {
     (path.changes_objects() ? round.changed : round.unchanged)
         .insert(path.parts.begin(), path.parts.end());
+    add_deployers(round.deployers[shown(path.source)]);
     if (!path.changes_objects() && !bases.contains(path.source)) continue;
     Build& build = AddPath(path, shown(path.source), round);
     build.release = release.name();
     if (build.owners.empty()) build.editor = release;
     build.owners.insert(owner);
+    add_deployers(build.deployers);
     build.edits = path.edits;
     build.declared_in = SourcePath(release.input);
     if (path.changes_objects()) build.parts = path.parts;
@@ -260,9 +288,22 @@ ReleaseRenderer::Build& ReleaseRenderer::AddChart(ReleasePlan::Chart chart,
   build.values_files = chart.default_values.value_or(std::vector<std::string>());
   std::ranges::copy(helm.values_files, std::back_inserter(build.values_files));
   build.values = ValuesOf(release, index_, variables_);
-  if (release.kind.empty())
-    std::ranges::transform(build.values_files, std::back_inserter(build.values), FileText);
-  if (!build.is_remote) build.values.push_back(FileText(chart.directory + "/values.yaml"));
+  build.former_values = FormerValuesOf(release, index_, variables_);
+  for (std::vector<std::string>* values : {&build.values, &build.former_values}) {
+    if (release.kind.empty())
+      std::ranges::transform(build.values_files, std::back_inserter(*values), FileText);
+    if (!build.is_remote) values->push_back(FileText(chart.directory + "/values.yaml"));
+  }
+  if (const HelmChart* local =
+          build.is_remote ? nullptr : index_.graph().ChartIn(chart.directory)) {
+    for (const doc::Value& dependency : local->dependencies)
+      build.values.emplace_back(dependency.StringAt("repository"));
+    // Another tool may install the chart with one of these.
+    for (const std::string& file : VisibleEntriesOf(chart.directory)) {
+      if (FileNameOf(file).find("values") != std::string_view::npos && IsFile(file))
+        build.values.push_back(FileText(file));
+    }
+  }
   build.run = [this, shown, planned = std::move(chart)] {
     ReleasePlan::Chart complete = planned;
     // For a chart without a release, the templates that gave nothing are counted anyway.
@@ -319,6 +360,7 @@ void ReleaseRenderer::RunBuilds(const Round& round) {
 ReleaseRenderer::Output ReleaseRenderer::Assemble(const Round& round) {
   Output output;
   output.errors = errors_;
+  context_.deployers.clear();
   for (const input::InputFile& file : sources_) {
     const std::string path = round.changed.empty() ? "" : SourcePath(file.path);
     // A generated kustomization lists only YAML files, so others must stay inputs.
@@ -353,8 +395,9 @@ ReleaseRenderer::Output ReleaseRenderer::Assemble(const Round& round) {
     }
     if (rendering->texts.empty() && !rendering->lacks_dependency)
       output.empty_charts.push_back(build.source);
-    AddTexts(build, rendering->texts, label, output);
-    AddTexts(build, rendering->upgraded, label.empty() ? "upgrade" : label + " upgrade", output);
+    AddTexts(build, rendering->texts, label, round, output);
+    AddTexts(build, rendering->upgraded, label.empty() ? "upgrade" : label + " upgrade", round,
+             output);
   }
   return output;
 }
@@ -362,8 +405,16 @@ ReleaseRenderer::Output ReleaseRenderer::Assemble(const Round& round) {
 void ReleaseRenderer::AddUnchecked(const Build& build, HoleReason reason, Output& output) {
   if (!build.release.empty()) reason.code += " in " + build.release;
   reason.text = AsDeployedBy(build.release, reason.text);
-  if (build.is_chart && (reason.gap == Gap::kRemoteChart || reason.code.starts_with("unrendered")))
+  if (build.is_chart &&
+      (reason.gap == Gap::kRemoteChart || reason.code.starts_with("unrendered"))) {
     reason.unread = build.values;
+    reason.former = build.former_values;
+  }
+  if (build.is_chart && !build.is_remote && reason.code.starts_with("unrendered")) {
+    for (const char* part : {"/templates", "/charts"})
+      std::ranges::transform(VisibleFilesBelow(build.source + part),
+                             std::back_inserter(reason.verbatim), FileText);
+  }
   output.unchecked.emplace_back(build.source, std::move(reason));
 }
 
@@ -387,7 +438,7 @@ void ReleaseRenderer::AddFailure(const Build& build, base::Error error, Output& 
 }
 
 void ReleaseRenderer::AddTexts(const Build& build, const std::vector<RenderedText>& texts,
-                               const std::string& label, Output& output) {
+                               const std::string& label, const Round& round, Output& output) {
   if (build.is_chart) output.installations.emplace_back();
   for (const RenderedText& text : texts) {
     if (HoldsNothing(text.text)) continue;
@@ -399,6 +450,8 @@ void ReleaseRenderer::AddTexts(const Build& build, const std::vector<RenderedTex
             : input::RenderedName(file, label);
     output.files.push_back(input::TextInput(name, context_.arena.CopyString(text.text)));
     output.files.back().release_namespace = context_.arena.CopyString(build.ns);
+    if (!build.deployers.empty())
+      context_.deployers[name] = {build.deployers, round.deployers.at(build.source)};
     output.files.back().may_repeat_keys = build.is_chart;
     if (build.is_chart) {
       output.installations.back().push_back(output.files.back());

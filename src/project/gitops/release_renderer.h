@@ -32,6 +32,7 @@ struct RenderContext {
   BuildCache builds;
   ChartStore charts;
   Origins origins;
+  std::map<std::string, Deployers, std::less<>> deployers;  // by the name of the output
   // What the cluster serves, as `.Capabilities.APIVersions` lists it. Rendered CRDs add to it.
   std::set<std::string> api_versions;
   bool knows_all_apis = false;  // because the cluster was asked
@@ -84,10 +85,13 @@ class ReleaseRenderer {
     input::Document editor = {};
     // Of a chart: its values, for when it cannot be rendered whole. See HoleReason::unread.
     std::vector<std::string> values = {};
+    std::vector<std::string> former_values = {};
+    std::vector<Deployer> deployers = {};
   };
   // What the releases among the current files ask for.
   struct Round {
-    std::map<std::string, Build> builds;  // by all that the output depends on
+    std::map<std::string, Build> builds;                     // by all that the output depends on
+    std::map<std::string, std::vector<Deployer>> deployers;  // of each source, built or not
     std::set<std::string> charts;
     std::set<std::string> changed;  // paths that a release deploys with changes
     std::set<std::string> unchanged;
@@ -100,7 +104,11 @@ class ReleaseRenderer {
   Round Plan(const std::vector<input::InputFile>& files, const FoundFiles::Sorted& sorted);
   void AddRelease(input::Document release, const std::set<std::string>& bases, Round& round);
   void AddPlan(const ReleasePlan& plan, const input::Document& release, const std::string& owner,
-               const std::set<std::string>& bases, Round& round);
+               const std::vector<Deployer>& deployers, const std::set<std::string>& bases,
+               Round& round);
+  // `scope` is the one that the release was substituted with, if it has several.
+  std::vector<Deployer> DeployersFor(const input::Document& release,
+                                     const VariableScope* scope) const;
   void ScanCrds(std::span<const input::InputFile> files);
   // `release` is the one that installs it; empty if there is none.
   Build& AddChart(ReleasePlan::Chart chart, const std::string& shown,
@@ -112,7 +120,7 @@ class ReleaseRenderer {
   static void AddUnchecked(const Build& build, HoleReason reason, Output& output);
   void AddFailure(const Build& build, base::Error error, Output& output) const;
   void AddTexts(const Build& build, const std::vector<RenderedText>& texts,
-                const std::string& label, Output& output);
+                const std::string& label, const Round& round, Output& output);
 
   const SearchOptions& options_;
   GitOpsIndex& index_;

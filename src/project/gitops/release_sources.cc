@@ -184,7 +184,7 @@ class SourceFinder {
     if (is_open) return AddTree(directory, effects);
     // Flux has no such files, and only Argo CD renders both manifests and charts.
     effects.changes_objects |=
-        effects.renders_charts && HasArgoOverrides(directory, release_.name());
+        effects.renders_charts && !ArgoOverridesIn(directory, release_.name()).empty();
     for (const Value& component : doc::Items(options, "components")) {
       if (component.is_string())
         sources_.push_back(

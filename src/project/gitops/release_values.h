@@ -15,10 +15,14 @@
 namespace portcullis::project {
 
 // YAML texts: the fields of the release that decide what it deploys, apart from the version of its
-// chart, and the ConfigMaps and files that it takes values from. Nothing in them comes from a
-// Secret.
+// chart; the URL of that chart; and the ConfigMaps, files, components and variables that it takes
+// values from. Nothing in them comes from a Secret.
 std::vector<std::string> ValuesOf(const input::Document& release, GitOpsIndex& index,
                                   FluxVariables& variables);
+
+// See HoleReason::former.
+std::vector<std::string> FormerValuesOf(const input::Document& release, GitOpsIndex& index,
+                                        FluxVariables& variables);
 
 }  // namespace portcullis::project
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <deque>
 #include <filesystem>
+#include <functional>
 #include <iterator>
 #include <utility>
 
@@ -494,7 +495,7 @@ class ReleasePlanner {
     if (path.empty() && !source.StringAt("ref").empty()) return;  // it only provides values files
     const std::string directory = index_.LocalDirectory(release_, url, path);
     if (directory.empty() && !RequireInputs(directory)) return;
-    if (HasArgoOverrides(directory, release_.name()))
+    if (!ArgoOverridesIn(directory, release_.name()).empty())
       Unchecked("argo-overrides", "its overrides in .argocd-source files are not applied");
     AddArgoDirectory(source, directory);
   }
@@ -568,9 +569,13 @@ bool MovesWholeRepository(std::string_view path, const doc::Value& spec) {
          !spec.StringAt("targetNamespace").empty();
 }
 
-bool HasArgoOverrides(const std::string& directory, std::string_view application) {
+std::vector<std::string> ArgoOverridesIn(const std::string& directory,
+                                         std::string_view application) {
   const std::string stem = directory + "/.argocd-source";
-  return Exists(stem + ".yaml") || Exists(stem + "-" + std::string(application) + ".yaml");
+  std::vector<std::string> files = {stem + ".yaml",
+                                    stem + "-" + std::string(application) + ".yaml"};
+  std::erase_if(files, std::not_fn(Exists));
+  return files;
 }
 
 }  // namespace portcullis::project

@@ -72,8 +72,9 @@ bool LacksNamespace(const std::string& path);
 // Whether a Flux Kustomization with this path sets the namespace of a repository's root. The root
 // of any repository exists here too, and moving all of this one is hardly meant.
 bool MovesWholeRepository(std::string_view path, const doc::Value& spec);
-// Whether the directory has a file that overrides the parameters of an Argo CD Application.
-bool HasArgoOverrides(const std::string& directory, std::string_view application);
+// The files in the directory that override the parameters of an Argo CD Application.
+std::vector<std::string> ArgoOverridesIn(const std::string& directory,
+                                         std::string_view application);
 
 }  // namespace portcullis::project
 

@@ -4,6 +4,7 @@
 // Flux's post-build substitution of `${VAR}` in one object (docs/gitops.md). It works on parsed
 // values, so findings keep their line and column. Pure functions.
 
+#include <compare>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -17,6 +18,20 @@
 #include "doc/value.h"
 
 namespace portcullis::project {
+
+// A release, as a baseline names it. Clusters often use the same name, so its directory counts too.
+struct Deployer {
+  std::string name = {};
+  std::string directory = {};
+
+  auto operator<=>(const Deployer&) const = default;
+};
+
+// The releases that may give one manifest or chart different forms.
+struct Deployers {
+  std::vector<Deployer> of_form = {};    // those that deploy this form of it
+  std::vector<Deployer> of_source = {};  // all of them
+};
 
 // The variables that apply to a file.
 struct VariableScope {
@@ -35,6 +50,7 @@ struct VariableScope {
   std::set<std::string, std::less<>> certain;
   std::vector<std::string> files;   // that define the values
   std::vector<doc::Value> secrets;  // Secrets among the sources, for masking
+  Deployer release = {};            // that has these variables; without a name if none does
 };
 
 // A field whose value depends on a variable without a value. A string field keeps its `${VAR}`;
@@ -59,6 +75,7 @@ struct Substituted {
   std::vector<UnknownField> unknown;
   std::vector<UnresolvedVariable> unresolved;  // includes the unknown fields
   std::vector<std::string> inserted;           // the values that replaced variables
+  Deployers deployers = {};                    // set by FluxVariables::Variants
 };
 
 Substituted Substitute(const doc::Value& object, const VariableScope& scope, base::Arena& arena);

@@ -1,0 +1,59 @@
+#include "project/graph/changes.h"
+
+#include <algorithm>
+#include <iterator>
+#include <string_view>
+
+#include "doc/edit.h"
+#include "json/json.h"
+#include "project/system/paths.h"
+
+namespace portcullis::project {
+namespace {
+
+// `root` stands for that of the kustomization.
+std::vector<std::string> TextsOfChanges(const Kustomization& kustomization, const doc::Value& root,
+                                        const std::vector<std::string>& secret_files) {
+  if (!root.is_map()) return {FileText(kustomization.file)};
+  base::Arena arena;
+  std::vector<std::string> texts = {json::ToString(doc::WithoutEntry(arena, root, "resources"))};
+  for (const Kustomization::File& file : kustomization.files) {
+    if (std::ranges::count(secret_files, file.path) == 0) texts.push_back(FileText(file.path));
+  }
+  return texts;
+}
+
+std::vector<std::string> OwnChangesIn(const Kustomization& kustomization) {
+  base::Arena arena;
+  doc::Value root = kustomization.root;
+  std::vector<std::string> secret_files = SecretFilesOf(kustomization);
+  for (const std::string_view key : {"helmCharts", "patches", "patchesJson6902"}) {
+    doc::ListBuilder items;
+    for (doc::Value item : doc::Items(root, key)) {
+      if (key == "helmCharts" && item.is_map()) {
+        item = doc::WithoutEntry(arena, item, "version");
+      } else if (PatchesSecret(item)) {
+        secret_files.push_back(JoinPath(kustomization.directory, item.StringAt("path")));
+        item = doc::WithoutEntry(arena, item, "patch");
+      }
+      items.Add(item);
+    }
+    if (items.size() != 0) root = doc::WithEntry(arena, root, key, items.Build(arena));
+  }
+  return TextsOfChanges(kustomization, root, secret_files);
+}
+
+}  // namespace
+
+std::vector<std::string> ChangesIn(Graph& graph, const Kustomization& kustomization) {
+  std::vector<std::string> texts;
+  for (const Kustomization* one : graph.WithComponents(kustomization))
+    std::ranges::move(OwnChangesIn(*one), std::back_inserter(texts));
+  return texts;
+}
+
+std::vector<std::string> FormerChangesIn(const Kustomization& kustomization) {
+  return TextsOfChanges(kustomization, kustomization.root, SecretFilesOf(kustomization));
+}
+
+}  // namespace portcullis::project

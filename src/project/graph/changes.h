@@ -1,0 +1,31 @@
+#ifndef PORTCULLIS_PROJECT_GRAPH_CHANGES_H_
+#define PORTCULLIS_PROJECT_GRAPH_CHANGES_H_
+
+// How a kustomization changes its resources, as texts, for one that is not built. The resources
+// themselves are checked as they are written. A baseline keeps a digest of the texts. Thread-safe.
+
+#include <string>
+#include <vector>
+
+#include "doc/value.h"
+#include "project/graph/graph.h"
+#include "project/graph/kustomization.h"
+
+namespace portcullis::project {
+
+// The fields, patches and data of the kustomization and of its components. They lack the versions
+// of charts, the files of generated Secrets and the patches for Secrets.
+std::vector<std::string> ChangesIn(Graph& graph, const Kustomization& kustomization);
+
+// See HoleReason::former.
+std::vector<std::string> FormerChangesIn(const Kustomization& kustomization);
+
+// For an item of `patches`, in a kustomization or a release.
+inline bool PatchesSecret(const doc::Value& patch) {
+  const doc::Value* target = patch.Find("target");
+  return target != nullptr && target->StringAt("kind") == "Secret";
+}
+
+}  // namespace portcullis::project
+
+#endif  // PORTCULLIS_PROJECT_GRAPH_CHANGES_H_
