@@ -82,5 +82,5 @@ add_test(NAME pc_oracle_test COMMAND pc_oracle_test WORKING_DIRECTORY ${PROJECT_
 file(GLOB sources CONFIGURE_DEPENDS extremes/*.cc)
 pc_join(sources extremes ${PORTCULLIS_UNITY_BATCH} ${sources})
 add_executable(pc_extremes_test ${sources})
-target_link_libraries(pc_extremes_test PRIVATE pc_cel pc_jmespath pc_warnings pc_test_warnings GTest::gtest_main)
+target_link_libraries(pc_extremes_test PRIVATE pc_cel pc_jmespath pc_json pc_warnings pc_test_warnings GTest::gtest_main)
 add_test(NAME pc_extremes_test COMMAND pc_extremes_test)

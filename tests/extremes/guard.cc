@@ -119,11 +119,6 @@ testing::AssertionResult Survives(const std::vector<Samples>& parameters, const 
          << (current.is_literal ? "literal" : "computed") << " arguments";
 }
 
-std::string_view Interruption() {
-  base::WorkMeter* const meter = base::WorkMeter::current;
-  return meter == nullptr || meter->Allows(0) ? "" : "operation interrupted";
-}
-
 }  // namespace portcullis::extremes
 
 // Each block begins with its size, so that the heap in use is known.

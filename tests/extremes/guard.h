@@ -27,9 +27,6 @@ struct Calls {
 // base::WorkMeter that soon refuses more work.
 testing::AssertionResult Survives(const std::vector<Samples>& parameters, const Calls& calls);
 
-// Why the current call must end, as the server tells a loop; empty while it may go on.
-std::string_view Interruption();
-
 }  // namespace portcullis::extremes
 
 #endif  // PORTCULLIS_TESTS_EXTREMES_GUARD_H_

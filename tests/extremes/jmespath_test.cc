@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "absl/strings/str_join.h"
+#include "declarations.h"
 #include "guard.h"
 #include "jmespath/functions.h"
 #include "jmespath/jmespath.h"
@@ -12,15 +13,6 @@
 
 namespace portcullis::extremes {
 namespace {
-
-class PathHost final : public jmespath::Host {
- public:
-  const provider::Clock* clock() override { return &clock_; }
-  std::string_view Spend(std::uint32_t /*steps*/) override { return Interruption(); }
-
- private:
-  provider::FixedClock clock_{0};
-};
 
 Samples SamplesOfPathType(jmespath::Type type) {
   using jmespath::Type;
