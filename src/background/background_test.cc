@@ -221,6 +221,14 @@ TEST_F(Background, RecordsOnlyWhatNoWatchShows) {
                   .NeedsRecord(Operation::kCreate, ""));
 }
 
+TEST_F(Background, UpdatesThatWouldDrawValuesAreRecordedButNeverDenied) {
+  const TriggerRule random = Rule(R"x("generate":{"name":"{{random('[a-z]{4}')}}"})x");
+  EXPECT_TRUE(random.WantsRecord(Operation::kUpdate, ""));
+  EXPECT_FALSE(random.NeedsRecord(Operation::kUpdate, ""));
+  EXPECT_FALSE(random.WantsRecord(Operation::kCreate, ""));
+  EXPECT_FALSE(Rule(R"("generate":{"name":"n"})").WantsRecord(Operation::kUpdate, ""));
+}
+
 TEST_F(Background, AnUpdateIsRecognisedOnlyOnceItIsStored) {
   std::mt19937 random(1);
   for (int i = 0; i < 2000; ++i) {

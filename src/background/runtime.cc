@@ -327,8 +327,6 @@ std::shared_ptr<const Receipt> Runtime::Record(const Catalog& catalog,
         is_required || (needs_it && Concerns(request, rows, rule, /*for_deletion=*/false));
   }
   if (rules.empty() || HasNoEffect(request)) return nullptr;
-  // The webhook may fail closed for the sake of another rule.
-  if (!is_required && otherwise == Unrecorded::kRejected) otherwise = Unrecorded::kAdmitted;
   auto receipt = std::make_shared<Receipt>();
   JournalEntry made = EntryFor(request, rules, otherwise == Unrecorded::kExcluded);
   if (!FitsJournal(made.packed)) {
@@ -343,13 +341,15 @@ std::shared_ptr<const Receipt> Runtime::Record(const Catalog& catalog,
       receipt->too_large += "; the old content counts too, because the rule reads oldObject";
   }
   client_->Post([this, receipt, otherwise, is_required, entry = std::move(made)] {
-    parts_->recorder.Record(
-        entry, otherwise != Unrecorded::kRejected, [this, receipt, is_required](bool is_stored) {
-          receipt->store(is_stored || !is_required ? Recording::kStored : Recording::kFailed);
-          recorded_();
-        });
+    const auto done = [this, receipt, is_required](bool is_stored) {
+      receipt->store(is_stored || !is_required ? Recording::kStored : Recording::kFailed);
+      recorded_();
+    };
+    if (!is_required) return parts_->recorder.RecordOptional(entry, done);
+    parts_->recorder.Record(entry, otherwise != Unrecorded::kRejected, done);
   });
-  return receipt;
+  // A webhook that fails closed for the sake of another rule must not time out over this entry.
+  return !is_required && otherwise == Unrecorded::kRejected ? nullptr : receipt;
 }
 
 void Runtime::AddMetrics(telemetry::MetricsText& out) const {

@@ -5,18 +5,67 @@
 #include <string>
 #include <utility>
 
+#include "background/cluster/objects.h"
+
 namespace portcullis::background {
 namespace {
 
 constexpr std::size_t kMaxBacklogBytes = std::size_t{4} << 20;
 constexpr std::uint64_t kBacklogRetry = 500;
+constexpr std::size_t kOptionalBytes = kJournalShardBytes / 2;
 
 }  // namespace
 
 RequestRecorder::RequestRecorder(Environment& env)
-    : env_(env), journal_(env), retry_(env.loop(), [this] {
-        for (auto& [shard, backlog] : backlogs_) Retry(backlog);
-      }) {}
+    : env_(env),
+      journal_(env),
+      retry_(env.loop(),
+             [this] {
+               for (auto& [shard, backlog] : backlogs_) Retry(backlog);
+             }),
+      measure_(env.loop(), [this] { MeasureWhatIsDue(); }) {}
+
+RequestRecorder::~RequestRecorder() {
+  for (const auto& [shard, usage] : usage_) env_.client.api().Cancel(usage.call);
+}
+
+void RequestRecorder::RecordOptional(JournalEntry entry,
+                                     const std::function<void(bool is_kept)>& done) {
+  Usage& usage = usage_[entry.shard];
+  const std::size_t bytes = entry.packed.size() / 4 * 3;
+  if (usage.measured.value_or(0) + usage.added + bytes > kOptionalBytes) {
+    Lose(entry, "it would fill more than half of a Secret of the journal");
+    return done(false);
+  }
+  usage.added += bytes;
+  measure_.StartWithin(0);
+  Record(std::move(entry), /*may_hold=*/true, done);
+}
+
+void RequestRecorder::MeasureWhatIsDue() {
+  constexpr std::size_t kMostUnmeasured = std::size_t{32} << 10;
+  constexpr std::uint64_t kWhileFilled = 2000;
+  for (auto& [shard, usage] : usage_) {
+    const bool is_due =
+        !usage.measured || usage.added > kMostUnmeasured || *usage.measured > kOptionalBytes / 2;
+    if (!is_due || usage.call != 0) continue;
+    usage.call = env_.client.api().Send(
+        {.target =
+             kube::CollectionPath("", "v1", "secrets", env_.ns) + "/" + JournalName(env_, shard)},
+        [this, &known = usage, sent = usage.added](const kube::ApiAnswer& answer) {
+          known.call = 0;
+          measure_.StartWithin(kWhileFilled);
+          if (!answer.ok() && !answer.is_absent()) return;
+          std::size_t bytes = 0;
+          const doc::Value data = MapAt(answer.object, "data");
+          for (const auto& [key, value] : data.as_map()) {
+            if (value.is_string()) bytes += value.as_string().size() / 4 * 3;
+          }
+          known.measured = bytes;
+          known.added -= sent;
+        });
+  }
+}
 
 void RequestRecorder::Record(JournalEntry entry, bool may_hold,
                              const std::function<void(bool is_kept)>& done) {

@@ -9,6 +9,7 @@
 #include <deque>
 #include <functional>
 #include <map>
+#include <optional>
 #include <string>
 
 #include "background/triggers/journal.h"
@@ -19,9 +20,15 @@ namespace portcullis::background {
 class RequestRecorder {
  public:
   explicit RequestRecorder(Environment& env);
+  ~RequestRecorder();
+  RequestRecorder(const RequestRecorder&) = delete;
+  RequestRecorder& operator=(const RequestRecorder&) = delete;
 
   // Calls `done` once, now or later, with whether the entry is stored or held.
   void Record(JournalEntry entry, bool may_hold, const std::function<void(bool is_kept)>& done);
+  // For a request that no rule depends on. Such entries get only half of a Secret: while no leader
+  // removes them, they must not cause the rejection of a request that has to be recorded.
+  void RecordOptional(JournalEntry entry, const std::function<void(bool is_kept)>& done);
   std::size_t held() const;
   // Logs and counts the held entries as lost.
   void Abandon();
@@ -33,6 +40,14 @@ class RequestRecorder {
     std::size_t writing = 0;  // of the first entries
   };
 
+  // Of a Secret, in bytes.
+  struct Usage {
+    std::optional<std::size_t> measured = {};
+    std::size_t added = 0;  // by optional entries since
+    kube::ApiClient::CallId call = 0;
+  };
+
+  void MeasureWhatIsDue();
   bool Hold(JournalEntry entry);
   void Lose(const JournalEntry& entry, const std::string& why);
   void Retry(Backlog& backlog);
@@ -40,8 +55,10 @@ class RequestRecorder {
 
   Environment& env_;
   std::map<std::size_t, Backlog> backlogs_;  // by shard
+  std::map<std::size_t, Usage> usage_;       // by shard
   JournalWriter journal_;
   net::Timer retry_;
+  net::Timer measure_;
 };
 
 }  // namespace portcullis::background

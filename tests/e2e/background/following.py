@@ -4,9 +4,11 @@ Each test waits for an event that it names. To show that nothing happens, it wai
 which runs after the others in the same job.
 """
 
+import base64
 import itertools
+import os
 
-from background.common import LABEL, account, backlog, becomes, data_of, generates, pause, rule_policy, start, stored, uid_of, writes
+from background.common import ALL, LABEL, account, backlog, becomes, data_of, generates, pause, rule_policy, start, stored, uid_of, writes
 from background.operating import allow
 from background.reporting import items
 from safety.installation import eventually
@@ -143,3 +145,26 @@ def test_an_orphaned_report_goes_with_its_subject(site, ns):
         site.patch(report, {"metadata": {"ownerReferences": None}})
     site.remove(account("gone", ns))
     becomes("only the report of the living object stays", reported, ["living"])
+
+
+def test_optional_records_leave_room_for_required_ones(site, ns):
+    webhook = site.replica(ALL, "--controllers-role=webhook")
+    site.put(account("a", ns))
+    site.enact(generates("password", ns, RANDOM), generates("farewell", ns, V1, {"operations": ["DELETE"]}, synchronize=False))
+
+    def update_is_dropped():
+        noise = base64.b64encode(os.urandom(30_000)).decode()
+        assert site.patch(account("a", ns), {"metadata": {"annotations": {"noise": noise}}}).allowed
+        return webhook.metric("portcullis_controller_dropped_total") > 0
+
+    check("without a leader, updates are admitted until they are no longer recorded", eventually(update_is_dropped))
+    for _ in range(20):
+        update_is_dropped()
+    check("none waits for room", webhook.metric("portcullis_controller_queued") == 0)
+    check("a deletion that must be recorded is admitted", site.remove(account("a", ns)).allowed)
+    site.replica(ALL, "--controllers-role=worker", asked=False)
+    becomes("and runs", lambda: data_of(site, "farewell-a", ns), V1)
+    site.put(account("b", ns))
+    becomes("a new trigger runs", lambda: data_of(site, "password-b", ns) is not None, True)
+    drawn = data_of(site, "password-b", ns)
+    update_until(site, account("b", ns), "updates are recorded again", lambda: data_of(site, "password-b", ns) != drawn)
