@@ -97,6 +97,9 @@ class Decider : private Situation {
     if (owner == Owner::kForeign || (owner == Owner::kAbandoned && (!kyverno_compat || IsCel())))
       return {Action::kRefuse, Reason::kNotGenerated};
     if (values != Values::kKept || history == History::kReleased) return Overwrite();
+    // Its hold must outlast the creation of the trigger that would have taken it over.
+    if (owner == Owner::kAbandoned && history == History::kEdited)
+      return {Action::kHoldUpdate, Reason::kEditOfRandomValues};
     if (!IsOwn()) return {Action::kYield, Reason::kKeepsValues};
     if (IsAnyOf(history, History::kEdited, History::kUpdateHeld)) return Overwrite();
     if (history == History::kMetadataEdited && !kyverno_compat)
