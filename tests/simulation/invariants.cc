@@ -26,6 +26,7 @@ using Listing = std::vector<background::Backlog::Item>;
 
 // A job can act on what it has read this long ago, if its calls time out or are repeated.
 constexpr std::uint64_t kLongestJob = 60'000;
+// A new leader starts, and a leader stores a checkpoint, within this time.
 constexpr std::uint64_t kUntilCheckpoint = 20'000;
 constexpr std::array<std::string_view, 6> kSynchronizedRules = {"data",   "password", "clone",
                                                                 "budget", "owner",    "shared"};
@@ -52,8 +53,8 @@ std::string Described(const Value& object) {
 // Replays the log, and knows at each write what the policies ask for.
 class Judge {
  public:
-  Judge(const Setup& setup, const Observations& observations)
-      : setup_(setup), observations_(observations) {}
+  Judge(const Setup& setup, const Observations& observations, std::uint64_t start)
+      : setup_(setup), observations_(observations), start_(start) {}
 
   void See(const Write& write) {
     now_ = write.time;
@@ -203,12 +204,13 @@ class Judge {
   }
 
   // After a failure or a change of leader, the last cause may run again. So may an earlier one that
-  // the leader had not yet noted in its checkpoint.
+  // the leader had not yet noted in its checkpoint. An update without a leader may look like a
+  // creation as well, because the checkpoint's time has whole seconds.
   void UseCredit(const Write& write, int invariant) {
     Credit& credit = credits_[write.Key()];
     const auto is_interrupted = [&](std::uint64_t time) {
       return std::ranges::any_of(observations_.disruptions, [&](std::uint64_t at) {
-        return at >= time && at <= now_ &&
+        return at + kUntilCheckpoint >= time && at <= now_ &&
                (at <= time + kUntilCheckpoint || time == credit.times.back());
       });
     };
@@ -353,7 +355,12 @@ class Judge {
     }
     if (IsRight(rule, trigger, object)) return;
     if (is_held) {
-      const bool keeps_edits = rule == "password" || FormOf(rule) == Form::kOperations;
+      // A leader that fails before it has stored its first comparison leaves that to the next.
+      const bool is_compared_late =
+          std::ranges::any_of(observations_.disruptions,
+                              [&](std::uint64_t at) { return at <= start_ + kUntilCheckpoint; });
+      const bool keeps_edits =
+          rule == "password" || FormOf(rule) == Form::kOperations || is_compared_late;
       if (!(keeps_edits && life.is_edited) && TriggerUidOf(object) == UidOf(trigger))
         Break(5, key + " is held, although it has no edit that its rule keeps");
       return;
@@ -390,6 +397,7 @@ class Judge {
 
   const Setup& setup_;
   const Observations& observations_;
+  const std::uint64_t start_;
   std::uint64_t now_ = 0;
   bool was_paused_ = false;
   std::map<std::string, Value> objects_;       // by key
@@ -449,7 +457,7 @@ Verdict Simulate(const History& history, std::uint64_t seed, telemetry::Log& log
   cluster.Pause(false);
   cluster.RunFor(kUntilRest + (cluster.observations().disruptions.empty() ? 0 : kLongestCall));
 
-  Judge judge(history.setup, cluster.observations());
+  Judge judge(history.setup, cluster.observations(), start);
   std::size_t seen = 0;
   const auto expect_no_write = [&](int invariant, const std::string& when) {
     for (; seen < writes.size(); ++seen) {
