@@ -23,8 +23,8 @@ ROTATING = {
     # Load on the API server, and memory
     "test_large_crds", "test_entries_are_polled", "test_access_review_is_sent_once", "test_backoff", "test_dead_connection",
 }
-# Their outcome depends on the speed of the machine, so they run only in whole runs.
-UNSAMPLED = {"test_slow_request_blocks_nobody"}
+# Their outcome depends on the speed of the machine, so they run only in whole runs. ../simulation has the assertions of controller_chaos.
+UNSAMPLED = {"test_slow_request_blocks_nobody", "controller_chaos"}
 
 
 @functools.cache
