@@ -311,17 +311,22 @@ class Matcher {
   void AddExcluded(const Subject& subject) {
     Row row = NewRow(expectation_.rule, subject.Key());
     row.ok = true;
-    row.vacuous = true;
+    // Whoever expects `skip` does check something: the row fails once the policy matches.
+    row.vacuous = row.expected != "skip";
     row.actual = "skip";
     row.reason = "Excluded";
     row.message = "the policy does not apply to the resource";
+    if (row.vacuous) {
+      Note("policy " + expectation_.policy + " does not apply to " + subject.Key() +
+               ": the row passes whatever it expects",
+           "");
+    }
     out_.rows.push_back(std::move(row));
-    Note("policy " + expectation_.policy + " does not apply to " + subject.Key() +
-             ": the row passes whatever it expects",
-         "");
   }
 
   void AddNotFound(const Subject& subject) {
+    if (fact_ != nullptr && fact_->problem.empty() && expectation_.result == "skip")
+      return AddExcluded(subject);
     Row row = NewRow(expectation_.rule, subject.Key());
     row.reason = "Not found";
     row.message = "no policy of this name gave a result";

@@ -188,8 +188,8 @@ void TestInputs::CollectFacts() {
     testfile::PolicyFact fact;
     fact.kind = source.document.kind;
     fact.name = source.document.name();
-    fact.ns = source.document.namespace_name();
     const policy::PolicyKind* kind = policy::FindPolicyKind(fact.kind);
+    if (kind == nullptr || kind->namespaced) fact.ns = source.document.namespace_name();
     fact.has_rules = kind != nullptr && kind->has_rules;
     if (fact.has_rules) {
       for (const auto& computed : autogen::ClassicRules(source.document.root, arena_).rules) {

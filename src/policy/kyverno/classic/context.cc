@@ -201,13 +201,14 @@ Answer Context::Load(std::size_t number) {
     const provider::VariableValues* values = request_.providers.variables;
     const bool calls = values != nullptr && !values->ReplacesCalls() && entry.calls_api();
     std::optional<Value> given;
-    if (!calls || in_preconditions_) given = Given(members_[number].name, Value::Null(), calls);
+    if (!entry.is_computed() && (!calls || in_preconditions_))
+      given = Given(members_[number].name, Value::Null(), calls);
     is_unknown_ = false;
     Answer answer = !earlier.empty() ? Answer{Answer::State::kError, {}, earlier}
                     : given          ? FoundMember(*given)
                                      : entry.Load(*this, rule_);
-    if (!answer.ok() && calls && !given && is_unknown_) {
-      // What no object can say may be given.
+    if (!answer.ok() && !given && (entry.is_computed() || (calls && is_unknown_))) {
+      // What cannot be computed, and what no object can say, may be given.
       given = Given(members_[number].name, Value::Null());
       if (given) answer = FoundMember(*given);
     }

@@ -131,6 +131,7 @@ class VariableEntry final : public ContextEntry {
         {"failed to add context entry for variable ", name(), " since it evaluated to nil"}));
   }
 
+  bool is_computed() const override { return true; }
   bool IsAuthored(const variables::Scope& scope) const override {
     return query_.IsAuthored(scope) && value_.text.IsAuthored(scope) &&
            default_.text.IsAuthored(scope);

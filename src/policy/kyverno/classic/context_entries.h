@@ -47,6 +47,8 @@ class ContextEntry {
   virtual bool looks_up_objects() const { return false; }
   // Whether what an API answers is the value.
   virtual bool calls_api() const { return false; }
+  // Whether the policy computes the value itself, so that no Values file needs to give it.
+  virtual bool is_computed() const { return false; }
   // Whether whoever can write policies or configuration wrote the value, and not whoever sends
   // requests. `scope` says it of other variables.
   virtual bool IsAuthored(const variables::Scope& scope) const = 0;

@@ -218,19 +218,17 @@ void ValidatePolicy(const Value& document, const Surroundings& surroundings, bas
   const Value* spec = doc::Member(document, "spec");
   if (spec == nullptr) return errors.Required("spec");
   const Value* metadata = doc::Member(document, "metadata");
+  const bool namespaced = document.StringAt("kind") == "Policy";
+  // The API server drops the namespace of a ClusterPolicy, such as the one that Kustomize sets.
   const std::string_view ns =
-      metadata == nullptr ? std::string_view() : metadata->StringAt("namespace");
+      metadata == nullptr || !namespaced ? std::string_view() : metadata->StringAt("namespace");
   const CheckedPolicy policy{document,
                              *spec,
-                             document.StringAt("kind") == "Policy",
+                             namespaced,
                              ns.empty() ? "default" : ns,
                              KnownKinds(surroundings),
                              !IsOff(*spec, "background"),
                              model::DecodePolicy(*spec)};
-  if (!policy.namespaced && !ns.empty()) {
-    return errors.Refused("metadata.namespace",
-                          "A clusterpolicy should not have the namespace defined");
-  }
   WarnOfActions(policy.decoded, warnings);
   CheckVariables(policy, arena, errors);
   if (errors.empty()) CheckStructure(policy, errors);
