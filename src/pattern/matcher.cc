@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <string>
+#include <utility>
 
 #include "base/hash.h"
 #include "doc/path.h"
@@ -72,7 +73,8 @@ struct Skips {
 
 class MatchRun {
  public:
-  MatchRun(base::Arena& arena, std::uint32_t anchors) : arena_(arena), anchors_(anchors) {
+  MatchRun(base::Arena& arena, std::uint32_t anchors, std::span<const Value> exempt)
+      : arena_(arena), anchors_(anchors), exempt_(exempt) {
     if (anchors == 0) return;
     seen_ = arena.AllocateArray<Presence>(anchors);
     std::fill_n(seen_, anchors, Presence::kUnseen);
@@ -157,7 +159,7 @@ class MatchRun {
     for (const Value& item : found.as_list()) {
       const Way below = Below(way, {{}, index++});
       Fault* fault = Match(*node.items[0], item, &below);
-      if (fault == nullptr) {
+      if (fault == nullptr || (!fault->skips() && IsExempt(item))) {
         applied = true;
       } else if (fault->skips()) {
         skips.Add(fault);
@@ -167,6 +169,11 @@ class MatchRun {
     }
     if (applied || skips.empty()) return nullptr;
     return NewFault(Fault::Kind::kAllSkipped, way, found, node.pattern, skips.first);
+  }
+
+  bool IsExempt(const Value& item) const {
+    return std::ranges::any_of(exempt_,
+                               [&](const Value& one) { return one.bits() == item.bits(); });
   }
 
   Fault* MatchMap(const Node& node, const Value& found, const Way* way) {
@@ -222,11 +229,15 @@ class MatchRun {
       case Anchor::kEquality:
         return Match(*entry.node, *member, &below);
       default:
-        return Wrap(Fault::Kind::kCondition, Match(*entry.node, *member, &below), &below);
+        return MatchCondition(Fault::Kind::kCondition, *entry.node, *member, &below);
     }
   }
 
-  Fault* Wrap(Fault::Kind kind, Fault* fault, const Way* way) {
+  // A condition sees exempt items as they are.
+  Fault* MatchCondition(Fault::Kind kind, const Node& node, const Value& found, const Way* way) {
+    const std::span<const Value> exempt = std::exchange(exempt_, {});
+    const Fault* fault = Match(node, found, way);
+    exempt_ = exempt;
     return fault == nullptr ? nullptr : NewFault(kind, way, Value(), Value(), fault);
   }
 
@@ -235,7 +246,7 @@ class MatchRun {
     const Way below = Below(way, {entry.key, -1});
     if (entry.anchor == Anchor::kGlobal) {
       if (member == nullptr) return nullptr;
-      return Wrap(Fault::Kind::kGlobal, Match(*entry.node, *member, &below), &below);
+      return MatchCondition(Fault::Kind::kGlobal, *entry.node, *member, &below);
     }
     if (entry.must_exist) {
       if (member != nullptr && !member->is_null()) return nullptr;
@@ -291,6 +302,7 @@ class MatchRun {
 
   base::Arena& arena_;
   std::uint32_t anchors_;
+  std::span<const Value> exempt_;
   Presence* seen_ = nullptr;
   // While only the verdict counts, these stand for every fault.
   bool quiet_ = false;
@@ -396,8 +408,9 @@ const Matcher* Matcher::Compile(const Value& pattern, base::Arena& arena) {
   return arena.New<Matcher>(tree.root, tree.tracked);
 }
 
-Mismatch Matcher::Match(const Value& resource, base::Arena& arena) const {
-  MatchRun run(arena, anchors_);
+Mismatch Matcher::Match(const Value& resource, base::Arena& arena,
+                        std::span<const Value> exempt) const {
+  MatchRun run(arena, anchors_, exempt);
   Mismatch out;
   const Fault* fault = run.Match(*root_, resource, nullptr);
   if (fault == nullptr) return out;

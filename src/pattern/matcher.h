@@ -14,6 +14,7 @@
 // takes time in proportion to the resource, and memory of the arena for what does not fit.
 
 #include <cstdint>
+#include <span>
 #include <string_view>
 
 #include "base/arena.h"
@@ -49,7 +50,10 @@ class Matcher {
   static const Matcher* Compile(const doc::Value& pattern, base::Arena& arena);
 
   Matcher(const Node* root, std::uint32_t anchors) : root_(root), anchors_(anchors) {}
-  Mismatch Match(const doc::Value& resource, base::Arena& arena) const;
+  // `exempt` are items of lists in the resource. They count as fitting, except for the anchors that
+  // decide whether the pattern applies.
+  Mismatch Match(const doc::Value& resource, base::Arena& arena,
+                 std::span<const doc::Value> exempt = {}) const;
 
  private:
   const Node* root_;

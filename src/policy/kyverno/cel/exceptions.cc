@@ -377,12 +377,14 @@ enum class Attempt : std::uint8_t {
 Attempt Try(const Attached& attached, const GrantRules& rules, PolicyActivation& activation,
             base::Arena& arena, std::string_view& text, std::string_view& reason) {
   const PolicyException& exception = *attached.exception;
+  // A tenant cannot read the server's log, so the denial must say why the exception does not hold.
+  const Attempt lapsed = exception.scope.tenant.empty() ? Attempt::kNotMatched : Attempt::kError;
   if (exception.expires_at_ns && rules.now_ns >= *exception.expires_at_ns) {
     text = arena.Join({"expired at ", exception.expires_at});
-    return Attempt::kNotMatched;
+    return lapsed;
   }
   text = rules.terms.WhyNot(exception.scope, rules.now_ns, arena);
-  if (!text.empty()) return Attempt::kNotMatched;
+  if (!text.empty()) return lapsed;
   using State = ConditionsResult::State;
   const Form& form = attached.form();
   const ConditionsResult match = activation.EvaluateConditions(form.conditions);

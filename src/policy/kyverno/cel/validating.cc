@@ -204,7 +204,8 @@ class ValidatingEvaluateRun {
   ValidatingEvaluateRun(const ValidatingPolicy& policy, RequestContext& context, Evaluation& out)
       : policy_(policy), context_(context), activation_(policy, context), out_(out) {}
 
-  void Evaluate(bool with_exceptions) {
+  // `leave_out`, if not null, takes the exempt containers from what the validations see.
+  void Evaluate(bool with_exceptions, const LeaveOutContainers* leave_out) {
     const Grants grants = with_exceptions
                               ? GrantsOf(policy_, Effect::kAdmits, activation_, context_, out_)
                               : Grants(context_.arena);
@@ -220,12 +221,18 @@ class ValidatingEvaluateRun {
           ItemPath("spec.matchConditions", conditions.decided, "expression", context_.arena);
       return out_.Set(Outcome::kSkip, "", "skip");
     }
-    activation_.BindVariables();
-    Validate(grants.control_message);
+    if (leave_out == nullptr) return Validate(grants.control_message);
+    CheckedRequest rest = (*leave_out)(context_.request);
+    RequestContext inner(rest.request, context_);
+    inner.image_session = context_.image_session;
+    ValidatingEvaluateRun checks(policy_, inner, out_);
+    checks.activation_.BindExceptions(grants.images, grants.allowed_values);
+    checks.Validate(grants.control_message);
   }
 
  private:
   void Validate(std::string_view control_message) {
+    activation_.BindVariables();
     std::string_view error;
     const ValidationResult result = EvaluateValidations(
         policy_.validations, context_.first_validation, activation_, context_.arena);
@@ -277,25 +284,27 @@ class ValidatingEvaluateRun {
 };
 
 // Whether the request passes the rule without any exception.
-bool PassesUnaided(const ValidatingPolicy& rule, RequestContext& context) {
+bool PassesUnaided(const ValidatingPolicy& rule, RequestContext& context,
+                   const LeaveOutContainers* leave_out) {
   match::AdmissionRequest request = context.request;
   RequestContext inner(request, context);
   inner.observer = nullptr;
   Evaluation result(context.arena);
-  ValidatingEvaluateRun(rule, inner, result).Evaluate(/*with_exceptions=*/false);
+  ValidatingEvaluateRun(rule, inner, result).Evaluate(/*with_exceptions=*/false, leave_out);
   return result.outcome == Outcome::kPass || result.outcome == Outcome::kSkip;
 }
 
-Evaluation EvaluateWhole(const ValidatingPolicy& policy, RequestContext& context) {
+Evaluation EvaluateOnce(const ValidatingPolicy& policy, RequestContext& context,
+                        const LeaveOutContainers* leave_out) {
   Evaluation out(context.arena);
   const PolicyCommon* applicable = Applicable(policy, context, out);
   if (applicable == nullptr) return out;
   const auto& rule = static_cast<const ValidatingPolicy&>(*applicable);
   const auto run = [&](RequestContext& request) {
     Evaluation result(request.arena);
-    ValidatingEvaluateRun(rule, request, result).Evaluate(/*with_exceptions=*/true);
+    ValidatingEvaluateRun(rule, request, result).Evaluate(/*with_exceptions=*/true, leave_out);
     if (!result.used.empty() && rule.exceptions.front().exception->scope.is_weighed &&
-        PassesUnaided(rule, request))
+        PassesUnaided(rule, request, leave_out))
       result.used.clear();
     return result;
   };
@@ -311,9 +320,11 @@ Evaluation EvaluateWhole(const ValidatingPolicy& policy, RequestContext& context
 Evaluation EvaluateValidating(const ValidatingPolicy& policy, RequestContext& context) {
   const bool is_plain = policy.container_exceptions.empty() &&
                         RejudgedContainer(policy.self_service, context.request).empty();
-  if (is_plain || IsScopeCheck(context)) return EvaluateWhole(policy, context);
+  if (is_plain || IsScopeCheck(context)) return EvaluateOnce(policy, context, nullptr);
   return EvaluateWithoutContainers(
-      policy, context, [&](RequestContext& request) { return EvaluateWhole(policy, request); });
+      policy, context, [&](RequestContext& request, const LeaveOutContainers* leave_out) {
+        return EvaluateOnce(policy, request, leave_out);
+      });
 }
 
 void ValidatingSet::Evaluate(Phase /*phase*/, std::span<const std::uint32_t> candidates,

@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-#include "policy/kyverno/common/exempt_containers.h"
+#include "policy/kyverno/common/report.h"
 
 namespace portcullis::policy::kyverno {
 namespace {
@@ -27,8 +27,9 @@ const PolicyCommon& RuleForKind(const PolicyCommon& policy,
 
 }  // namespace
 
-Evaluation EvaluateWithoutContainers(const PolicyCommon& policy, RequestContext& context,
-                                     absl::FunctionRef<Evaluation(RequestContext&)> evaluate) {
+Evaluation EvaluateWithoutContainers(
+    const PolicyCommon& policy, RequestContext& context,
+    absl::FunctionRef<Evaluation(RequestContext&, const LeaveOutContainers*)> evaluate) {
   const PolicyCommon& rule = RuleForKind(policy, context.request);
   ExceptionScopes exceptions;
   for (const Attached& attached : rule.container_exceptions)
@@ -45,9 +46,10 @@ Evaluation EvaluateWithoutContainers(const PolicyCommon& policy, RequestContext&
   };
   std::vector<Evaluation> results;
   const ContainerDecision decision = DecideWithoutContainers(
-      context, policy.self_service, exceptions, grant, [&](RequestContext& request) {
-        const Evaluation& result = results.emplace_back(evaluate(request));
-        return result.matched ? result.outcome : Outcome::kSkip;
+      context, policy.self_service, exceptions, grant,
+      [&](RequestContext& request, const LeaveOutContainers* leave_out) {
+        const Evaluation& result = results.emplace_back(evaluate(request, leave_out));
+        return result.matched ? RuleOutcome{result.outcome, result.message} : RuleOutcome();
       });
   Evaluation out = std::move(results[decision.evaluation]);
   if (!grants) return out;
@@ -60,13 +62,15 @@ Evaluation EvaluateWithoutContainers(const PolicyCommon& policy, RequestContext&
   } else if (out.outcome == Outcome::kFail) {
     out.withheld.insert(out.withheld.end(), grants->withheld.begin(), grants->withheld.end());
     if (!decision.withheld.empty()) out.withheld.push_back(decision.withheld);
+    if (!grants->errors.empty())
+      out.properties = WithFailedExceptions(out.properties, grants->errors, arena);
     if (!grants->control_message.empty()) {
       out.message = grants->control_message;
       out.reason = grants->control_reason;
     }
   }
-  out.message = decision.Message(out.message, arena);
-  out.resource_path = decision.Path(out.resource_path, arena);
+  out.message = decision.Message(decision.RenumberedMessage(out.message, arena), arena);
+  out.resource_path = decision.RenumberedPath(out.resource_path, arena);
   out.used.insert(out.used.end(), keys.begin(), keys.end());
   if (!keys.empty()) out.properties.emplace_back(kExemptContainers, decision.Containers(arena));
   return out;

@@ -5,12 +5,14 @@
 
 #include "absl/functional/function_ref.h"
 #include "policy/kyverno/cel/evaluate.h"
+#include "policy/kyverno/common/exempt_containers.h"
 
 namespace portcullis::policy::kyverno {
 
-// `evaluate` runs the policy on a request.
-Evaluation EvaluateWithoutContainers(const PolicyCommon& policy, RequestContext& context,
-                                     absl::FunctionRef<Evaluation(RequestContext&)> evaluate);
+// `evaluate` runs the policy on a request, as RuleEvaluator describes.
+Evaluation EvaluateWithoutContainers(
+    const PolicyCommon& policy, RequestContext& context,
+    absl::FunctionRef<Evaluation(RequestContext&, const LeaveOutContainers*)> evaluate);
 
 }  // namespace portcullis::policy::kyverno
 

@@ -84,6 +84,8 @@ class CelCheck final : public Check {
     for (const base::Error& error : errors.list()) {
       if (compile_error_.empty()) compile_error_ = error.path + ": " + error.message;
     }
+    unconditional_ = policy_;
+    unconditional_.core.match_conditions.clear();
   }
 
   std::optional<RuleResult> Evaluate(RuleRun& run, const Value& /*subject*/) const override {
@@ -103,10 +105,20 @@ class CelCheck final : public Check {
     }
     if (found.fatal) return RuleResult::Error(found.fatal->message);
     const native::MatchedView view = ViewOf(found.match, run.request);
+    // celPreconditions see the exempt containers too.
+    const auto evaluate = [&](const native::Invocation& invocation) {
+      if (run.whole == nullptr) return native::Evaluate(policy_, invocation, view, run.request);
+      RequestContext& whole = run.whole->request;
+      const native::MatchedView all = ViewOf(found.match, whole);
+      const bool applies =
+          native::EvaluateMatchConditions(policy_.core, invocation, all, whole).state ==
+          ConditionsResult::State::kTrue;
+      return applies ? native::Evaluate(unconditional_, invocation, view, run.request)
+                     : native::Evaluate(policy_, invocation, all, whole);
+    };
     bool skipped = false;
     for (const native::Invocation& invocation : found.invocations) {
-      const native::Evaluation evaluation =
-          native::Evaluate(policy_, invocation, view, run.request);
+      const native::Evaluation evaluation = evaluate(invocation);
       if (evaluation.skipped) {
         skipped = true;
         continue;
@@ -141,6 +153,7 @@ class CelCheck final : public Check {
   }
 
   native::Policy policy_;
+  native::Policy unconditional_;  // the same without celPreconditions
   native::BindingCore binding_;
   std::string compile_error_;
 };

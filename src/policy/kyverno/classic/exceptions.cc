@@ -156,9 +156,12 @@ ExceptionAnswer Ask(const Exception& exception, const ExceptedRule& rule, const 
   using State = ExceptionAnswer::State;
   if (!exception.scope.Covers(context.request().request)) return {State::kNotMatched};
   std::string_view why = WhyNotAttached(exception.scope, rule.validates, rule.terms);
-  if (why.empty() && exception.scope.only_validates())
-    why = rule.terms.WhyNot(exception.scope, cel::NowOf(&context.request()), context.arena());
   if (!why.empty()) return {State::kNotMatched, why};
+  if (exception.scope.only_validates())
+    why = rule.terms.WhyNot(exception.scope, cel::NowOf(&context.request()), context.arena());
+  // A tenant cannot read the server's log, so the denial must say why the exception does not hold.
+  if (!why.empty())
+    return {exception.scope.tenant.empty() ? State::kNotMatched : State::kError, why};
   if (exception.scope.tenant.empty())
     return AskInScope(exception, rule, subject, context, explains);
   ExceptionAnswer answer;

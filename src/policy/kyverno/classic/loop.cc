@@ -1,5 +1,6 @@
 #include "policy/kyverno/classic/loop.h"
 
+#include <optional>
 #include <span>
 
 #include "patch/merge_parts.h"
@@ -83,13 +84,23 @@ LoopEnd Loop::Run(RuleRun& run, absl::FunctionRef<bool(const Element&)> visit) c
     const Context::Level level(run.context);
     run.context.SetElement(elements[index], index);
     run.context.Register(entries_);
+    // Preconditions may look for an exempt container, which only the whole object has.
+    std::optional<Context::Level> whole_level;
+    if (run.whole != nullptr) {
+      whole_level.emplace(run.whole->context);
+      run.whole->context.SetElement(elements[index], index);
+      run.whole->context.Register(entries_);
+    }
+    const auto holds_for_whole = [&] {
+      if (run.whole == nullptr) return false;
+      const ConditionsAnswer holds = preconditions_.Evaluate(run.whole->context, run.arena());
+      return holds.error.empty() && holds.holds;
+    };
     Element element{elements[index], index, {}};
-    if (has_preconditions_) {
+    if (has_preconditions_ && !holds_for_whole()) {
       const ConditionsAnswer holds = preconditions_.Evaluate(run.context, run.arena());
       if (holds.error.empty() && !holds.holds) continue;
-      if (!holds.error.empty()) {
-        element.error = holds.error;
-      }
+      element.error = holds.error;
     }
     if (!visit(element)) break;
   }

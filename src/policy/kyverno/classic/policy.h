@@ -79,6 +79,10 @@ struct RuleRun {
   // Exceptions that apply and excuse parts of a Pod only: their controls of Pod Security.
   std::span<const Exception* const> partial_exceptions;
   Pass pass = Pass::kValidating;
+  // With exceptions for containers, a pattern gets the whole object and takes these for compliant.
+  std::span<const doc::Value> exempt_containers = {};
+  // Other checks get an object that lacks them, and this run for the conditions inside the check.
+  RuleRun* whole = nullptr;
 
   base::Arena& arena() const { return request.arena; }
   std::string_view Join(std::initializer_list<std::string_view> pieces) const {

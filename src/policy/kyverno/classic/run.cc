@@ -10,6 +10,7 @@
 #include "policy/kyverno/classic/shown_checks.h"
 #include "policy/kyverno/classic/shown_variables.h"
 #include "policy/kyverno/classic/validate.h"
+#include "policy/kyverno/classic/validate_exceptions.h"
 #include "policy/kyverno/common/controller_requests.h"
 #include "policy/kyverno/common/produced.h"
 #include "policy/kyverno/common/report.h"
@@ -81,15 +82,6 @@ bool Triggers(const Rule& rule, const match::AdmissionRequest& request) {
     return std::find(filter.operations.begin(), filter.operations.end(),
                      match::Operation::kDelete) != filter.operations.end();
   });
-}
-
-void NameFailedExceptions(const TextList& errors, RuleResults& results, base::Arena& arena) {
-  for (RuleResult& result : results) {
-    TextPairs all{base::ArenaAllocator<TextPair>(arena)};
-    all.assign(result.properties.begin(), result.properties.end());
-    all.emplace_back(kExceptionErrors, arena.JoinAll(errors, "; "));
-    result.properties = all;
-  }
 }
 
 // Whether the rule was generated for Pod controllers, and skips this request.
@@ -317,8 +309,15 @@ void PolicyRun::EvaluateRule(const Rule& rule, const Subject& subject, RuleResul
   RuleRun run{policy_, rule, context_, request_, {}, pass_};
   TextList errors{base::ArenaAllocator<std::string_view>(request_.arena)};
   if (!Excuse(run, subject, out, errors)) {
-    rule.body->Run(run, out);
-    if (!errors.empty()) NameFailedExceptions(errors, out, request_.arena);
+    if (leave_out_ == nullptr) {
+      rule.body->Run(run, out);
+    } else {
+      CheckWithoutContainers(run, (*leave_out_)(request_.request), out);
+    }
+    for (RuleResult& result : out) {
+      if (!errors.empty())
+        result.properties = WithFailedExceptions(result.properties, errors, request_.arena);
+    }
     if (request_.explain_failures && !policy_.exceptions.empty()) {
       ExplainExceptions(rule, subject, out);
     }
@@ -447,7 +446,12 @@ bool OnOldObject(RuleRun& run, absl::FunctionRef<bool(RuleRun& before)> evaluate
   context.BeginRule(run.policy.info, run.rule.name);
   context.Register(run.rule.entries);
   RuleRun before{run.policy, run.rule, context, inner, {}};
-  return evaluate(before);
+  before.exempt_containers = run.exempt_containers;
+  if (run.whole == nullptr) return evaluate(before);
+  return OnOldObject(*run.whole, [&](RuleRun& whole) {
+    before.whole = &whole;
+    return evaluate(before);
+  });
 }
 
 }  // namespace portcullis::policy::kyverno::classic

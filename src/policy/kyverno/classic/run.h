@@ -13,6 +13,7 @@
 
 #include "absl/functional/function_ref.h"
 #include "policy/kyverno/classic/policy.h"
+#include "policy/kyverno/common/exempt_containers.h"
 
 namespace portcullis::policy::kyverno::classic {
 
@@ -36,6 +37,8 @@ class PolicyRun {
 
   // Evaluates as if the policy had no exceptions.
   void IgnoreExceptions() { ignores_exceptions_ = true; }
+  // Keeps exempt containers from the checks. Borrowed; null: none is exempt.
+  void LeaveOut(const LeaveOutContainers* leave_out) { leave_out_ = leave_out; }
 
  private:
   void EvaluateRules(RuleKind kind, RuleAnswers& out, absl::FunctionRef<bool(const Rule&)> only);
@@ -61,6 +64,7 @@ class PolicyRun {
   Pass pass_;
   std::string_view conditions_error_;
   bool ignores_exceptions_ = false;
+  const LeaveOutContainers* leave_out_ = nullptr;
 };
 
 // The object of the request as filters see it.

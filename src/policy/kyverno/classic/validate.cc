@@ -10,6 +10,7 @@
 #include "policy/kyverno/classic/loop.h"
 #include "policy/kyverno/classic/place.h"
 #include "policy/kyverno/classic/shown_checks.h"
+#include "policy/kyverno/common/exempt_containers.h"
 
 namespace portcullis::policy::kyverno::classic {
 namespace {
@@ -72,6 +73,8 @@ class PatternCheck final : public Check {
 
   std::optional<RuleResult> Evaluate(RuleRun& run, const Value& subject) const override {
     if (subject.is_null()) return std::nullopt;
+    if (run.whole != nullptr && HasAnchorOnContainers(pattern_.document()))
+      return RuleResult::Error("an anchor in the pattern of its foreach looks at all containers");
     if (pattern_.constant()) return Match(run, subject, matchers_, pattern_.document());
     const Rendered pattern = pattern_.Render(run.context, run.arena());
     if (!pattern.ok()) {
@@ -98,7 +101,8 @@ class PatternCheck final : public Check {
   RuleResult Match(RuleRun& run, const Value& subject, MatcherList matchers,
                    const Value& pattern) const {
     if (run.request.observer != nullptr) Show(run, subject, pattern);
-    if (!any_) return Single(run, matchers.front()->Match(subject, run.arena()));
+    if (!any_)
+      return Single(run, matchers.front()->Match(subject, run.arena(), run.exempt_containers));
     if (pattern.is_list()) return Any(run, subject, matchers);
     return RuleResult::Error(run.Join(
         {"failed to deserialize anyPattern, expected type array: ", Shown(pattern, run.arena())}));
@@ -145,7 +149,7 @@ class PatternCheck final : public Check {
     TextList skips{base::ArenaAllocator<std::string_view>(run.arena())};
     RuleResult out;
     for (std::size_t i = 0; i < matchers.size(); ++i) {
-      const Mismatch mismatch = matchers[i]->Match(subject, run.arena());
+      const Mismatch mismatch = matchers[i]->Match(subject, run.arena(), run.exempt_containers);
       const std::string_view number = Number(i, run.arena());
       if (mismatch.outcome == pattern::Outcome::kPass) {
         return RuleResult::Of(Outcome::kPass, run.Join({"validation rule '", rule, "' anyPattern[",

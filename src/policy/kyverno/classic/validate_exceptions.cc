@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "policy/kyverno/common/exempt_containers.h"
+#include "policy/kyverno/common/report.h"
 
 namespace portcullis::policy::kyverno::classic {
 namespace {
@@ -40,9 +40,10 @@ class RepeatedValidation {
     const ContainerDecision decision = DecideWithoutContainers(
         context_, policy_.self_service, scopes,
         [this](RequestContext& request) { return Granted(request); },
-        [&](RequestContext& request) {
-          const auto& result = results.emplace_back(Evaluate(request, /*with_exceptions=*/true));
-          return result ? result->outcome : Outcome::kSkip;
+        [&](RequestContext& request, const LeaveOutContainers* leave_out) {
+          const auto& result =
+              results.emplace_back(Evaluate(request, /*with_exceptions=*/true, leave_out));
+          return result ? RuleOutcome{result->outcome, result->message} : RuleOutcome();
         });
     std::optional<RuleResult> result = results[decision.evaluation];
     if (result && !result->exceptions.empty() && HasWeighedExceptions(policy_)) Weigh(*result);
@@ -54,13 +55,15 @@ class RepeatedValidation {
   }
 
  private:
-  std::optional<RuleResult> Evaluate(RequestContext& request, bool with_exceptions) {
+  std::optional<RuleResult> Evaluate(RequestContext& request, bool with_exceptions,
+                                     const LeaveOutContainers* leave_out = nullptr) {
     std::optional<Context> own;
     if (&request != &context_) own.emplace(request);
     if (request.request.operation != context_.request.operation) own->KeepOperation();
     RuleAnswers answers{base::ArenaAllocator<RuleAnswer>(request.arena)};
     PolicyRun run(policy_, own ? *own : variables_, request);
     if (!with_exceptions) run.IgnoreExceptions();
+    run.LeaveOut(leave_out);
     run.Evaluate(RuleKind::kValidate, answers, [this](const Rule& one) { return &one == &rule_; });
     if (answers.empty()) return std::nullopt;
     return answers.front().result;
@@ -70,15 +73,17 @@ class RepeatedValidation {
     Context variables(request);
     const Subject subject = SubjectOf(request, variables.requester());
     const ExceptedRule rule{.policy = key_, .name = rule_.name, .terms = policy_.self_service};
-    const bool explains = request.explain_failures && !std::exchange(has_asked_, true);
+    const bool explains = request.explain_failures;
     ExceptionScopes granted;
     TenantBudget budget;
     for (const Exception* exception : exceptions_) {
       const ExceptionAnswer answer = Ask(*exception, rule, subject, variables, budget, explains);
       if (answer.state == ExceptionAnswer::State::kApplies) {
         granted.push_back(&exception->scope);
-      } else if (explains && !answer.why.empty()) {
-        withheld_.push_back(request.arena.Join({exception->scope.key, ": ", answer.why}));
+      } else if (!answer.why.empty()) {
+        const std::string_view why = request.arena.Join({exception->scope.key, ": ", answer.why});
+        if (explains) withheld_.push_back(why);
+        if (answer.state == ExceptionAnswer::State::kError) errors_.push_back(why);
       }
     }
     return granted;
@@ -96,9 +101,14 @@ class RepeatedValidation {
 
   void Describe(const ContainerDecision& decision, RuleResult& result) {
     base::Arena& arena = context_.arena;
+    if (!rule_.body->is_pattern()) {
+      result.message = decision.RenumberedMessage(result.message, arena);
+      result.path = decision.RenumberedPath(result.path, arena);
+    }
     result.message = decision.Message(result.message, arena);
-    result.path = decision.Path(result.path, arena);
     if (result.outcome == Outcome::kFail) {
+      if (!errors_.empty())
+        result.properties = WithFailedExceptions(result.properties, errors_, arena);
       if (!decision.withheld.empty()) withheld_.push_back(decision.withheld);
       withheld_.insert(withheld_.end(), result.withheld.begin(), result.withheld.end());
       result.withheld = withheld_;
@@ -119,7 +129,7 @@ class RepeatedValidation {
   RequestContext& context_;
   const std::string key_ = policy_.Key();
   std::vector<const Exception*> exceptions_;
-  bool has_asked_ = false;
+  TextList errors_{base::ArenaAllocator<std::string_view>(context_.arena)};
   TextList withheld_{base::ArenaAllocator<std::string_view>(context_.arena)};
 };
 
@@ -136,6 +146,25 @@ void ValidateRepeatedly(const Policy& policy, Context& variables, RequestContext
     if (rule->kind != RuleKind::kValidate || !only(*rule)) continue;
     if (RepeatedValidation(policy, *rule, variables, context).Run(out) && policy.apply_one) return;
   }
+}
+
+void CheckWithoutContainers(RuleRun& whole, CheckedRequest rest, RuleResults& out) {
+  const Rule& rule = whole.rule;
+  // The anchors of a pattern decide whether it applies, so they must see every container.
+  if (rule.body->is_pattern()) {
+    RuleRun run = whole;
+    run.exempt_containers = rest.exempt;
+    return rule.body->Run(run, out);
+  }
+  RequestContext inner(rest.request, whole.request);
+  Context variables(inner);
+  variables.KeepOperation();
+  const Context::Level level(variables);
+  variables.BeginRule(whole.policy.info, rule.name);
+  variables.Register(rule.entries);
+  RuleRun run{whole.policy, rule, variables, inner, whole.partial_exceptions};
+  run.whole = &whole;
+  rule.body->Run(run, out);
 }
 
 }  // namespace portcullis::policy::kyverno::classic

@@ -15,6 +15,9 @@ bool NeedsRepeatedValidation(const Policy& policy, const match::AdmissionRequest
 void ValidateRepeatedly(const Policy& policy, Context& variables, RequestContext& context,
                         RuleAnswers& out, absl::FunctionRef<bool(const Rule&)> only);
 
+// Runs the body of a rule that applies to the request of `whole`, but not on the exempt containers.
+void CheckWithoutContainers(RuleRun& whole, CheckedRequest rest, RuleResults& out);
+
 }  // namespace portcullis::policy::kyverno::classic
 
 #endif  // PORTCULLIS_POLICY_KYVERNO_CLASSIC_VALIDATE_EXCEPTIONS_H_

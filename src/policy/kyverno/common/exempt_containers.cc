@@ -3,12 +3,14 @@
 #include <algorithm>
 #include <charconv>
 #include <cstdint>
+#include <type_traits>
 #include <utility>
 
 #include "base/join.h"
 #include "base/text.h"
 #include "doc/edit.h"
 #include "doc/path.h"
+#include "pattern/anchor.h"
 #include "policy/kyverno/common/objects.h"
 
 namespace portcullis::policy::kyverno {
@@ -66,15 +68,20 @@ bool HasContainer(const Value& object, absl::FunctionRef<bool(const Value&)> tes
   return found;
 }
 
-// An object without its exempt containers.
+// Gives the exception for which a container is left out, or null.
+using ExceptionOfContainer = absl::FunctionRef<const ExceptionScope*(const Value&)>;
+
+// An object without its exempt containers. A Pod spec that would have no regular container left
+// stays whole, unless `may_empty`.
 struct Remainder {
-  Remainder(const Value& whole, const ExceptionScopes& granted, base::Arena& arena)
+  Remainder(const Value& whole, ExceptionOfContainer exception_of, bool may_empty,
+            base::Arena& arena)
       : object(whole) {
     VisitPodSpecsOf(whole, [&](const Value& spec, const doc::Path& path) {
-      const auto exception_of = [&](const Value& one) { return FirstThatNames(granted, one); };
-      if (std::ranges::all_of(doc::Items(spec, "containers"), exception_of)) {
-        emptying = exception_of(doc::Items(spec, "containers").front());
-        return;
+      const std::span<const Value> regular = doc::Items(spec, "containers");
+      if (std::ranges::all_of(regular, [&](const Value& one) { return exception_of(one); })) {
+        emptying = exception_of(regular.front());
+        if (!may_empty) return;
       }
       Value rest = spec;
       for (const std::string_view list : kListsOfContainers) {
@@ -84,13 +91,15 @@ struct Remainder {
           if (const ExceptionScope* exception = exception_of(items[i])) {
             left_out.push_back(
                 {doc::RenderPath(path), list, i, items[i].StringAt("name"), exception});
+            containers.push_back(items[i]);
           } else {
             kept.Add(items[i]);
           }
         }
         if (kept.size() == items.size()) continue;
-        rest = kept.size() == 0 ? doc::WithoutEntry(arena, rest, list)
-                                : doc::WithEntry(arena, rest, list, kept.Build(arena));
+        rest = kept.size() == 0 && list != "containers"
+                   ? doc::WithoutEntry(arena, rest, list)
+                   : doc::WithEntry(arena, rest, list, kept.Build(arena));
       }
       object = doc::SetAt(arena, object, path, rest).value_or(object);
     });
@@ -98,134 +107,184 @@ struct Remainder {
 
   Value object;
   std::vector<ExemptContainer> left_out;
+  std::vector<Value> containers;             // those of `left_out`
   const ExceptionScope* emptying = nullptr;  // it would leave no regular container
 };
 
 bool Objects(Outcome outcome) { return outcome == Outcome::kFail || outcome == Outcome::kError; }
 
+match::AdmissionRequest CreationOf(const Value& object, match::AdmissionRequest request) {
+  request.operation = match::Operation::kCreate;
+  request.object = object;
+  request.old_object = {};
+  request.sub_resource = request.request_sub_resource = {};
+  return request;
+}
+
 class ContainerJudge {
  public:
-  ContainerJudge(RequestContext& context, const ExceptionScopes& exceptions,
-                 absl::FunctionRef<ExceptionScopes(RequestContext&)> grant,
-                 absl::FunctionRef<Outcome(RequestContext&)> evaluate)
-      : context_(context), grant_(grant), evaluate_(evaluate) {
+  ContainerJudge(RequestContext& context, const ExceptionScopes& exceptions, RuleEvaluator evaluate)
+      : context_(context), request_(context.request), evaluate_(evaluate) {
     for (const ExceptionScope* exception : exceptions) {
-      if (exception->Covers(context.request)) named_.push_back(exception);
+      if (exception->Covers(request_)) named_.push_back(exception);
     }
   }
 
   // `rejudged` makes an update count as a creation, whatever the exceptions are.
-  ContainerDecision Decide(std::string_view rejudged) {
-    const match::AdmissionRequest& request = context_.request;
-    ContainerDecision real = Evaluate(context_);
-    const bool is_update = request.object.is_map() && request.old_object.is_map();
+  ContainerDecision Decide(absl::FunctionRef<ExceptionScopes(RequestContext&)> grant,
+                           std::string_view rejudged) {
+    ContainerDecision real = Record(evaluate_(context_, nullptr));
+    const bool is_update = request_.object.is_map() && request_.old_object.is_map();
     const auto is_named = [&](const Value& one) { return FirstThatNames(named_, one) != nullptr; };
     const bool may_exempt =
         !named_.empty() && (is_update || Objects(real.outcome)) &&
-        (HasContainer(request.object, is_named) || HasContainer(request.old_object, is_named));
+        (HasContainer(request_.object, is_named) || HasContainer(request_.old_object, is_named));
     if (!may_exempt && rejudged.empty()) return real;
-    const ExceptionScopes granted = Granted(request);
-    const Remainder now(request.object, granted, context_.arena);
-    match::AdmissionRequest unchanged = request;
-    unchanged.object = request.old_object;
-    const Remainder before(request.old_object, is_update ? Granted(unchanged) : granted,
-                           context_.arena);
-    ContainerDecision out = is_update && !Objects(real.outcome)
-                                ? Tolerated(real, now, before)
-                                : Without(real, request, now, before);
-    if (!is_update || out.outcome == Outcome::kFail) return out;
-    const std::string_view leaving = rejudged.empty() ? Leaving(now, before) : rejudged;
+    granted_ = Inside(request_, grant);
+    if (!is_update) return Exempt(real, request_);
+    ContainerDecision out = Objects(real.outcome) ? ExemptUpdate(real) : Tolerated(real);
+    if (out.outcome == Outcome::kFail) return out;
+    const std::string_view leaving = rejudged.empty() ? Leaving() : rejudged;
     if (leaving.empty()) return out;
-    ContainerDecision created =
-        Without(Evaluate(Creation()), Creation(), now, Remainder({}, {}, context_.arena));
+    ContainerDecision created = ExemptCreation();
     created.leaving = leaving;
     return Objects(created.outcome) ? created : out;
   }
 
  private:
   template <typename Call>
-  auto Inside(match::AdmissionRequest request, Call call) {
+  std::invoke_result_t<Call, RequestContext&> Inside(match::AdmissionRequest request, Call call) {
     RequestContext inner(request, context_);
     inner.observer = nullptr;  // the real request alone is shown
     inner.silences = nullptr;
     inner.may_exempt_pod_creator = context_.may_exempt_pod_creator;
     return call(inner);
   }
-  ExceptionScopes Granted(const match::AdmissionRequest& request) {
-    return Inside(request, grant_);
-  }
-  ContainerDecision Evaluate(RequestContext& context) {
+  ContainerDecision Record(const RuleOutcome& result) {
     ContainerDecision out;
     out.evaluation = evaluations_++;
-    out.outcome = evaluate_(context);
+    out.outcome = result.outcome;
+    if (result.outcome == Outcome::kError) out.error = result.message;
     return out;
   }
-  ContainerDecision Evaluate(const match::AdmissionRequest& request) {
-    return Inside(request, [this](RequestContext& inner) { return Evaluate(inner); });
-  }
-  ContainerDecision EvaluateRest(match::AdmissionRequest request, const Remainder& now,
-                                 const Remainder& before) {
-    request.object = now.object;
-    request.old_object = before.object;
-    ContainerDecision out = Evaluate(request);
-    out.left_out = request.object.is_null() ? before.left_out : now.left_out;
-    return out;
+  ContainerDecision Evaluate(const match::AdmissionRequest& request,
+                             const LeaveOutContainers* leave_out = nullptr) {
+    return Record(
+        Inside(request, [&](RequestContext& inner) { return evaluate_(inner, leave_out); }));
   }
 
-  match::AdmissionRequest Creation() const {
-    match::AdmissionRequest out = context_.request;
-    out.operation = match::Operation::kCreate;
-    out.old_object = {};
-    out.sub_resource = out.request_sub_resource = {};
-    return out;
+  // `now` and `before` choose the containers that the new and the old object lose. `whole` is the
+  // result with all containers, which objects.
+  ContainerDecision EvaluateRest(ContainerDecision whole, const match::AdmissionRequest& request,
+                                 ExceptionOfContainer now, ExceptionOfContainer before,
+                                 bool may_empty) {
+    base::Arena& arena = context_.arena;
+    const auto rest_of = [&](const match::AdmissionRequest& given) {
+      Remainder object(given.object, now, may_empty, arena);
+      const Remainder old(given.old_object, before, may_empty, arena);
+      CheckedRequest out{given, std::move(object.containers)};
+      out.request.object = object.object;
+      out.request.old_object = old.object;
+      out.exempt.insert(out.exempt.end(), old.containers.begin(), old.containers.end());
+      return out;
+    };
+    const LeaveOutContainers leave_out = rest_of;
+    ContainerDecision rest = Evaluate(request, &leave_out);
+    const Value& subject = request.object.is_null() ? request.old_object : request.object;
+    rest.left_out = Remainder(subject, now, may_empty, arena).left_out;
+    // `failurePolicy: Ignore` would admit an error.
+    if (rest.outcome != Outcome::kError || whole.outcome != Outcome::kFail) return rest;
+    if (!rest.left_out.empty()) {
+      whole.withheld =
+          arena.Join({rest.left_out.front().exception->key,
+                      ": the rule cannot be evaluated without the container: ", rest.error});
+    }
+    return whole;
   }
 
   // `whole` is the result for the request with all its containers.
-  ContainerDecision Without(ContainerDecision whole, const match::AdmissionRequest& request,
-                            const Remainder& now, const Remainder& before) {
-    if (now.emptying != nullptr)
+  ContainerDecision Exempt(ContainerDecision whole, const match::AdmissionRequest& request) {
+    const auto is_granted = [&](const Value& one) { return FirstThatNames(granted_, one); };
+    const Remainder rest(request.object.is_null() ? request.old_object : request.object, is_granted,
+                         /*may_empty=*/false, context_.arena);
+    if (rest.emptying != nullptr)
       whole.withheld =
-          context_.arena.Join({now.emptying->key, ": no regular container would remain"});
-    if (!Objects(whole.outcome) || (request.object.is_null() ? before : now).left_out.empty())
-      return whole;
-    ContainerDecision rest = EvaluateRest(request, now, before);
-    // `failurePolicy: Ignore` would admit an error.
-    return rest.outcome == Outcome::kError && whole.outcome == Outcome::kFail ? whole : rest;
+          context_.arena.Join({rest.emptying->key, ": no regular container would remain"});
+    if (!Objects(whole.outcome) || rest.left_out.empty()) return whole;
+    return EvaluateRest(whole, request, is_granted, is_granted, /*may_empty=*/false);
   }
 
-  // An update may pass because the old object failed too. That must not be for an exempt container.
-  ContainerDecision Tolerated(const ContainerDecision& real, const Remainder& now,
-                              const Remainder& before) {
-    if (before.left_out.empty()) return real;
-    ContainerDecision rest = EvaluateRest(context_.request, now, before);
-    return Objects(rest.outcome) && Objects(Evaluate(Creation()).outcome) ? rest : real;
+  ContainerDecision ExemptCreation() {
+    const match::AdmissionRequest creation = CreationOf(request_.object, request_);
+    return Exempt(Evaluate(creation), creation);
   }
 
-  // A container that is still there, and no longer exempt. An exception that has expired, or whose
-  // conditions no longer hold, may still be why a container with that image is running.
-  std::string_view Leaving(const Remainder& now, const Remainder& before) const {
+  // The rule may tolerate the rest because the old object fails it without its containers, as when
+  // it requires them. But an old object that complies as it is has no violation to tolerate.
+  ContainerDecision ExemptUpdate(const ContainerDecision& real) {
+    ContainerDecision out = Exempt(real, request_);
+    if (!out.is_exempt() ||
+        Evaluate(CreationOf(request_.old_object, request_)).outcome != Outcome::kPass)
+      return out;
+    ContainerDecision created = ExemptCreation();
+    return Objects(created.outcome) ? created : out;
+  }
+
+  // An update may pass because the old object failed too. That must not be for a container that an
+  // exception names, whether or not the exception holds for this request. Where it does not hold,
+  // the container is tolerated only while it stays as it is.
+  ContainerDecision Tolerated(const ContainerDecision& real) {
+    const auto before = [&](const Value& one) { return FirstThatNames(named_, one); };
+    const auto now = [&](const Value& one) {
+      const ExceptionScope* granted = FirstThatNames(granted_, one);
+      const auto is_same = [&](const Value& old) { return doc::DataEqual(old, one); };
+      return granted == nullptr && HasContainer(request_.old_object, is_same) ? before(one)
+                                                                              : granted;
+    };
+    const Remainder old(request_.old_object, before, /*may_empty=*/true, context_.arena);
+    if (old.left_out.empty()) return real;
+    const ContainerDecision created = Evaluate(CreationOf(request_.object, request_));
+    if (!Objects(created.outcome)) return real;
+    ContainerDecision rest = EvaluateRest(created, request_, now, before, old.emptying != nullptr);
+    return Objects(rest.outcome) ? rest : real;
+  }
+
+  // A container that an exception has named, and that gets an image which is not exempt. One that
+  // has expired, or whose conditions no longer hold, may still be why the container is running.
+  std::string_view Leaving() const {
+    const auto is_granted = [&](const Value& one) { return FirstThatNames(granted_, one); };
+    const Remainder now(request_.object, is_granted, /*may_empty=*/false, context_.arena);
     std::string_view out;
-    HasContainer(context_.request.old_object, [&](const Value& old) {
-      if (FirstThatNames(named_, old) == nullptr) return false;
-      const std::string_view name = old.StringAt("name");
-      const bool was_exempt =
-          std::ranges::count(before.left_out, name, &ExemptContainer::name) != 0;
-      const bool leaves = HasContainer(now.object, [&](const Value& kept) {
-        return kept.StringAt("name") == name &&
-               (was_exempt || kept.StringAt("image") != old.StringAt("image"));
-      });
-      if (leaves) out = name;
-      return leaves;
+    HasContainer(request_.old_object, [&](const Value& old) {
+      const auto has_other_image = [&](const Value& kept) {
+        return kept.StringAt("name") == old.StringAt("name") &&
+               kept.StringAt("image") != old.StringAt("image");
+      };
+      if (FirstThatNames(named_, old) != nullptr && HasContainer(now.object, has_other_image))
+        out = old.StringAt("name");
+      return !out.empty();
     });
     return out;
   }
 
   RequestContext& context_;
-  absl::FunctionRef<ExceptionScopes(RequestContext&)> grant_;
-  absl::FunctionRef<Outcome(RequestContext&)> evaluate_;
-  ExceptionScopes named_;
+  const match::AdmissionRequest& request_;
+  RuleEvaluator evaluate_;
+  ExceptionScopes named_;    // that cover the namespace of the request
+  ExceptionScopes granted_;  // those of them that hold for it
   std::size_t evaluations_ = 0;
 };
+
+// Whether `test` holds for a key anywhere in a pattern. Readers bound the depth.
+bool HasPatternKey(const Value& part, bool (*test)(const pattern::AnchoredKey&)) {
+  if (part.is_list())
+    return std::ranges::any_of(part.as_list(),
+                               [&](const Value& item) { return HasPatternKey(item, test); });
+  return part.is_map() && std::ranges::any_of(part.as_map(), [&](const doc::MapEntry& entry) {
+           return (entry.key.is_string() && test(pattern::ReadAnchor(entry.key.as_string()))) ||
+                  HasPatternKey(entry.value, test);
+         });
+}
 
 // Adds one to each index behind `list`, as in `containers[1]` or `containers/1`, that is at least
 // `removed`.
@@ -267,18 +326,22 @@ std::string_view ContainerDecision::Message(std::string_view message, base::Aren
                        base::Join(left_out, ", ", &ExemptContainer::name),
                        " due to policy exception: ", arena.JoinAll(Exceptions(arena), ", ")});
   }
-  std::string text(message);
+  if (leaving.empty()) return message;
+  return arena.Join({message, " (judged as a creation: container ", leaving, " has changed)"});
+}
+
+std::string_view ContainerDecision::RenumberedMessage(std::string_view message,
+                                                      base::Arena& arena) const {
   // A message does not say in a fixed way which of several templates it is about.
-  if (!left_out.empty() && left_out.front().spec == left_out.back().spec) {
-    for (const ExemptContainer& container : left_out)
-      text = WithItemBack(text, std::string(container.list), container.index);
-  }
-  if (!leaving.empty())
-    text.append(" (judged as a creation: container ").append(leaving).append(" has changed)");
+  if (left_out.empty() || left_out.front().spec != left_out.back().spec) return message;
+  std::string text(message);
+  for (const ExemptContainer& container : left_out)
+    text = WithItemBack(text, std::string(container.list), container.index);
   return arena.CopyString(text);
 }
 
-std::string_view ContainerDecision::Path(std::string_view path, base::Arena& arena) const {
+std::string_view ContainerDecision::RenumberedPath(std::string_view path,
+                                                   base::Arena& arena) const {
   std::string text(path);
   for (const ExemptContainer& container : left_out)
     text = WithItemBack(text, container.spec + "." + std::string(container.list), container.index);
@@ -304,9 +367,19 @@ std::string_view RejudgedContainer(const SelfService& terms,
 ContainerDecision DecideWithoutContainers(RequestContext& context, const SelfService& terms,
                                           const ExceptionScopes& exceptions,
                                           absl::FunctionRef<ExceptionScopes(RequestContext&)> grant,
-                                          absl::FunctionRef<Outcome(RequestContext&)> evaluate) {
-  return ContainerJudge(context, exceptions, grant, evaluate)
-      .Decide(RejudgedContainer(terms, context.request));
+                                          RuleEvaluator evaluate) {
+  return ContainerJudge(context, exceptions, evaluate)
+      .Decide(grant, RejudgedContainer(terms, context.request));
+}
+
+bool HasAnchorOnContainers(const Value& pattern) {
+  const auto names_containers = [](const pattern::AnchoredKey& key) {
+    return std::ranges::count(kListsOfContainers, key.key) != 0;
+  };
+  const auto is_condition = [](const pattern::AnchoredKey& key) {
+    return key.anchor == pattern::Anchor::kCondition || key.anchor == pattern::Anchor::kGlobal;
+  };
+  return HasPatternKey(pattern, names_containers) && HasPatternKey(pattern, is_condition);
 }
 
 void AddUpdates(IndexEntry& entry) {

@@ -1,9 +1,10 @@
 #ifndef PORTCULLIS_POLICY_KYVERNO_COMMON_EXEMPT_CONTAINERS_H_
 #define PORTCULLIS_POLICY_KYVERNO_COMMON_EXEMPT_CONTAINERS_H_
 
-// Lets a validating rule of either family decide as if an object lacked its exempt containers
-// (docs/exceptions.md, "One container"). The rule is evaluated on several forms of the request, and
-// one of its results is chosen. One request, one thread; texts live in its arena.
+// Keeps the exempt containers of an object from the checks of a validating rule of either family
+// (docs/exceptions.md, "One container"). Whether the rule applies is always decided on the whole
+// object. The rule is evaluated on several forms of the request, and one of its results is chosen.
+// One request, one thread; texts live in its arena.
 
 #include <cstddef>
 #include <string>
@@ -31,12 +32,28 @@ struct ExemptContainer {
   const ExceptionScope* exception = nullptr;
 };
 
+// What the checks of a rule see of a request.
+struct CheckedRequest {
+  match::AdmissionRequest request;  // both objects lack their exempt containers
+  std::vector<doc::Value> exempt;   // those containers
+};
+using LeaveOutContainers = absl::FunctionRef<CheckedRequest(const match::AdmissionRequest&)>;
+
+struct RuleOutcome {
+  Outcome outcome = Outcome::kSkip;  // kSkip also if the rule says nothing
+  std::string_view message = {};
+};
+// Evaluates the rule. If it applies to the request, its checks get what the second argument makes
+// of the request, or the request itself if that is null.
+using RuleEvaluator = absl::FunctionRef<RuleOutcome(RequestContext&, const LeaveOutContainers*)>;
+
 struct ContainerDecision {
   std::size_t evaluation = 0;  // which call of `evaluate` gave the result, from 0
   Outcome outcome = Outcome::kSkip;
+  std::string_view error;                 // of the outcome kError
   std::vector<ExemptContainer> left_out;  // of that evaluation, in the order of the object
   std::string_view leaving;               // the container for which an update counts as a creation
-  std::string_view withheld;              // "namespace/name: reason", if no container would remain
+  std::string_view withheld;              // "namespace/name: reason", if one cannot be honoured
 
   // The object fails the rule, but not without the containers.
   bool is_exempt() const {
@@ -45,9 +62,12 @@ struct ContainerDecision {
   // The keys of the exceptions, and "proxy (namespace/name), ...".
   TextList Exceptions(base::Arena& arena) const;
   std::string_view Containers(base::Arena& arena) const;
-  // The message and the path of the chosen result, as they are for the real request.
+  // The message of the chosen result, with what the exceptions have to do with it.
   std::string_view Message(std::string_view message, base::Arena& arena) const;
-  std::string_view Path(std::string_view path, base::Arena& arena) const;
+  // A message or path of a check that did not see the containers, with the positions that the
+  // others have in the real object.
+  std::string_view RenumberedMessage(std::string_view message, base::Arena& arena) const;
+  std::string_view RenumberedPath(std::string_view path, base::Arena& arena) const;
 };
 
 // Tenants can edit and delete their exceptions, so a policy that allows those judges every change
@@ -56,11 +76,15 @@ std::string_view RejudgedContainer(const SelfService& terms,
                                    const match::AdmissionRequest& request);
 
 // `exceptions` are all that name the rule. `grant` gives those whose conditions hold for a request.
-// `evaluate` is called with `context` itself first, and gives kSkip if the rule says nothing.
+// `evaluate` is called with `context` itself first.
 ContainerDecision DecideWithoutContainers(RequestContext& context, const SelfService& terms,
                                           const ExceptionScopes& exceptions,
                                           absl::FunctionRef<ExceptionScopes(RequestContext&)> grant,
-                                          absl::FunctionRef<Outcome(RequestContext&)> evaluate);
+                                          RuleEvaluator evaluate);
+
+// Whether a classic pattern names a list of containers and has a conditional or global anchor. If
+// an object lacks a container, such an anchor may switch off the checks of everything else.
+bool HasAnchorOnContainers(const doc::Value& pattern);
 
 // Makes the entry match UPDATE wherever it matches CREATE.
 void AddUpdates(IndexEntry& entry);

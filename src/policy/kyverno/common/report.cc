@@ -1,5 +1,6 @@
 #include "policy/kyverno/common/report.h"
 
+#include <algorithm>
 #include <memory>
 
 namespace portcullis::policy::kyverno {
@@ -42,6 +43,19 @@ std::span<const TextPair> WithProcess(std::span<const TextPair> properties,
   std::uninitialized_copy(properties.begin(), properties.end(), out);
   new (out + properties.size()) TextPair("process", process);
   return {out, properties.size() + 1};
+}
+
+TextPairs WithFailedExceptions(std::span<const TextPair> properties, const TextList& errors,
+                               base::Arena& arena) {
+  TextPairs out(properties.begin(), properties.end(), base::ArenaAllocator<TextPair>(arena));
+  const std::string_view text = arena.JoinAll(errors, "; ");
+  const auto known = std::ranges::find(out, kExceptionErrors, &TextPair::first);
+  if (known == out.end()) {
+    out.emplace_back(kExceptionErrors, text);
+  } else {
+    known->second = arena.Join({known->second, "; ", text});
+  }
+  return out;
 }
 
 std::string_view WithExceptionErrors(std::string_view message, std::span<const TextPair> properties,

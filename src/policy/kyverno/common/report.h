@@ -30,6 +30,10 @@ inline constexpr std::string_view kExceptionErrors = "exceptionErrors";
 std::string_view WithExceptionErrors(std::string_view message, std::span<const TextPair> properties,
                                      base::Arena& arena);
 
+// The properties with these entries added to kExceptionErrors.
+TextPairs WithFailedExceptions(std::span<const TextPair> properties, const TextList& errors,
+                               base::Arena& arena);
+
 }  // namespace portcullis::policy::kyverno
 
 #endif  // PORTCULLIS_POLICY_KYVERNO_COMMON_REPORT_H_
