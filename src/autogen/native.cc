@@ -9,6 +9,7 @@
 
 #include "autogen/controllers.h"
 #include "autogen/mover.h"
+#include "autogen/native_fields.h"
 #include "autogen/skips.h"
 #include "base/join.h"
 #include "doc/edit.h"
@@ -52,15 +53,20 @@ bool NamesListPosition(std::string_view expression) {
 // One translation: of a policy, or of what it says about Pod controllers.
 class Translation {
  public:
-  Translation(const doc::Value& policy, std::span<const doc::Value> exceptions, base::Arena& arena)
+  Translation(const doc::Value& policy, std::span<const doc::Value> exceptions, Fidelity fidelity,
+              base::Arena& arena)
       : policy_(policy),
-        exceptions_(exceptions.begin(), exceptions.end()),
+        fidelity_(fidelity),
         arena_(arena),
         spec_(policy.Find("spec")),
-        mutating_(policy.StringAt("kind") == "MutatingPolicy") {}
+        mutating_(policy.StringAt("kind") == "MutatingPolicy") {
+    for (const doc::Value& exception : exceptions) {
+      if (IsExceptionOf(exception, policy)) exceptions_.push_back(exception);
+    }
+  }
   Translation(const doc::Value& policy, const Variant& variant,
-              std::span<const doc::Value> exceptions, base::Arena& arena)
-      : Translation(policy, exceptions, arena) {
+              std::span<const doc::Value> exceptions, Fidelity fidelity, base::Arena& arena)
+      : Translation(policy, exceptions, fidelity, arena) {
     spec_ = &variant.spec;
     suffix_ = "-" + variant.key;
     form_.controllers = base::Join(variant.targets, ", ", &Target::kind);
@@ -92,12 +98,20 @@ class Translation {
     CheckKind();
     if (form_.refusals.empty()) CheckSpec();
     if (!form_.refusals.empty() || only_pods_) return std::move(form_);
-    folded_ = FoldExceptions(policy_, exceptions_, /*controls=*/true);
+    folded_ = FoldExceptions(policy_, exceptions_, fidelity_);
     Append(form_.refusals, folded_.refusals);
     Append(form_.warnings, folded_.warnings);
     if (!form_.refusals.empty()) return std::move(form_);
     NameLists();
-    form_.objects.push_back(Object(Kind(), Name(), PolicySpec()));
+    const doc::Value spec = PolicySpec();
+    // The API server compiles such a condition, but gives it null for the Namespace.
+    if (const doc::Value* conditions = spec.Find("matchConditions");
+        conditions != nullptr &&
+        HasName(*conditions, std::array{std::string_view("namespaceObject")})) {
+      Refuse("a native match condition cannot read namespaceObject; use a namespaceSelector");
+      return std::move(form_);
+    }
+    form_.objects.push_back(Object(Kind(), Name(), spec));
     form_.objects.push_back(Object(Kind() + "Binding", Name() + "-binding", BindingSpec()));
     return std::move(form_);
   }
@@ -148,6 +162,11 @@ class Translation {
       Refuse("a native policy ignores the annotation " + std::string(kSparesControllers) +
              "; convert the classic policy with --to native");
     }
+    if (const doc::Value* annotations = doc::LookupKeys(policy_, {"metadata", "annotations"});
+        annotations != nullptr &&
+        annotations->StringAt(kSelfServiceAnnotation, "false") != "false") {
+      Refuse("it allows self-service exceptions, and a native policy has none");
+    }
     if (mutating_) {
       if (IsSet({"evaluation", "mutateExisting", "enabled"}, true) ||
           spec_->Find("targetMatchConstraints") != nullptr) {
@@ -159,6 +178,10 @@ class Translation {
       if (spec_->Find("auditAnnotations") != nullptr) {
         form_.warnings.emplace_back("auditAnnotations are omitted");
       }
+    }
+    if (const std::string field = UntranslatedPolicyField(policy_);
+        !field.empty() && form_.refusals.empty()) {
+      Refuse("a native policy cannot express " + field);
     }
     const std::string_view native =
         mutating_ ? "mutatingAdmissionPolicy" : "validatingAdmissionPolicy";
@@ -191,18 +214,11 @@ class Translation {
       }
       if (problem.empty()) {
         moved.push_back(doc::WithEntry(arena_, exception, "spec", own));
-      } else if (IsAboutPolicy(exception)) {
+      } else {
         form_.warnings.push_back("an exception does not apply: " + problem);
       }
     }
     exceptions_ = std::move(moved);
-  }
-
-  bool IsAboutPolicy(const doc::Value& exception) const {
-    const std::array one{exception};
-    const FoldedExceptions folded = FoldExceptions(policy_, one, false);
-    return !folded.exemptions.empty() || !folded.alternatives.empty() || !folded.refusals.empty() ||
-           folded.allowed_images != "[]" || folded.allowed_values != "[]";
   }
 
   GeneratedRule RuleOf(const Variant& variant) const {
@@ -212,7 +228,7 @@ class Translation {
                                  "ownerReferences"});
     }
     const auto may_exempt_pods = [&](const doc::Value& exception) {
-      return IsAboutPolicy(exception) && HasName(exception, names);
+      return HasName(exception, names);
     };
     return {.group = variant.group,
             .effect = mutating_ ? MutationEffectOf(variant) : GeneratedRule::Effect::kChecks,
@@ -398,7 +414,8 @@ class Translation {
   }
 
   const doc::Value& policy_;
-  std::vector<doc::Value> exceptions_;
+  Fidelity fidelity_;
+  std::vector<doc::Value> exceptions_;  // of this policy
   base::Arena& arena_;
   const doc::Value* spec_;
   std::string suffix_;  // of the names of rules for Pod controllers
@@ -417,14 +434,14 @@ class Translation {
 }  // namespace
 
 std::vector<NativeForm> ToNative(const doc::Value& policy, std::span<const doc::Value> exceptions,
-                                 base::Arena& arena) {
-  std::vector<NativeForm> out{Translation(policy, exceptions, arena).Run()};
+                                 base::Arena& arena, Fidelity fidelity) {
+  std::vector<NativeForm> out{Translation(policy, exceptions, fidelity, arena).Run()};
   if (!out.front().refusals.empty()) return out;
   const Generated generated = Generate(policy, arena);
   for (const Variant& variant : generated.variants) {
     // Without operations the rule for Pods matches nothing, and neither does this one.
     if (variant.spec.Find("matchConstraints") == nullptr) continue;
-    out.push_back(Translation(policy, variant, exceptions, arena).Run());
+    out.push_back(Translation(policy, variant, exceptions, fidelity, arena).Run());
   }
   for (const Refusal& refusal : generated.refusals) {
     NativeForm& form = out.emplace_back();

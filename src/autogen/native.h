@@ -3,9 +3,11 @@
 
 // Writes a native policy from one of Kyverno's: a ValidatingAdmissionPolicy or
 // MutatingAdmissionPolicy that means the same, with its binding
-// (docs/spec/kyverno-cel-policies.md 3.3, 4.6). Kyverno can do this too, and sometimes changes the
-// meaning; this does not. Whether the result compiles, its loader tells. Pure functions.
+// (docs/spec/kyverno-cel-policies.md 3.3, 4.6). `autogen`, `convert` and the controller all use it.
+// It refuses every field that it does not know to be translatable, so a field that is added to a
+// kind is never dropped. Whether the result compiles, its loader tells. Pure functions.
 
+#include <cstdint>
 #include <span>
 #include <string>
 #include <string_view>
@@ -19,6 +21,16 @@ namespace portcullis::autogen {
 // An exception for containers writes this before the names of its policies. No policy can have such
 // a name, so an engine that does not know these exceptions applies them to nothing.
 inline constexpr std::string_view kContainersPrefix = "containers:";
+// Of a policy: "true", or the longest duration of a tenant's exception.
+inline constexpr std::string_view kSelfServiceAnnotation = "portcullis/self-service-exceptions";
+
+// How much a native form may differ from its source in what is not a verdict.
+enum class Fidelity : std::uint8_t {
+  kVerdicts,  // a person reads the result and its warnings before it is applied
+  // It takes the place of a webhook unseen, so its exceptions must also keep their messages, and
+  // must not be able to fail.
+  kExact,
+};
 
 struct NativeForm {
   // The kinds that it is about, as `Deployment, Job`; empty for the rule that the author wrote.
@@ -28,11 +40,12 @@ struct NativeForm {
   std::vector<std::string> warnings;  // what the native form lacks without deciding otherwise
 };
 
-// `policy` is the whole object, `exceptions` all known PolicyExceptions of policies.kyverno.io.
-// Gives the form of the policy itself, and then one for each rule that it implies for Pod
-// controllers (generate.h), also for those that cannot be made.
+// `policy` is the whole object, `exceptions` are valid and trusted
+// (world::PolicySources::Attached), and may be for any policy. Gives the form of the policy itself,
+// and then one for each rule that it implies for Pod controllers (generate.h), also for those that
+// cannot be made.
 std::vector<NativeForm> ToNative(const doc::Value& policy, std::span<const doc::Value> exceptions,
-                                 base::Arena& arena);
+                                 base::Arena& arena, Fidelity fidelity = Fidelity::kVerdicts);
 
 // PolicyExceptions in a native policy: a match condition for each leaves out what is exempt, and
 // lists take the place of `exceptions.allowedImages` and `exceptions.allowedValues`.
@@ -51,9 +64,12 @@ struct FoldedExceptions {
   std::vector<std::string> warnings;
 };
 
+// Whether the exception names the policy, or containers under it.
+bool IsExceptionOf(const doc::Value& exception, const doc::Value& policy);
+
 // Folds those of the exceptions that refer to the policy.
 FoldedExceptions FoldExceptions(const doc::Value& policy, std::span<const doc::Value> exceptions,
-                                bool controls);
+                                Fidelity fidelity);
 
 // The expression with `images` in place of `exceptions.allowedImages`, and `values` in place of
 // `exceptions.allowedValues`.

@@ -5,6 +5,7 @@
 #include "autogen/failing_conditions.h"
 #include "autogen/mover.h"
 #include "autogen/native.h"
+#include "autogen/native_fields.h"
 #include "cel/check/schema_types.h"
 #include "doc/path.h"
 
@@ -13,12 +14,6 @@ namespace portcullis::autogen {
 using cel::TokenType;
 
 namespace {
-
-std::span<const doc::Value> ListAt(const doc::Value& map, std::string_view key) {
-  const doc::Value* list = map.Find(key);
-  if (list == nullptr || !list->is_list()) return {};
-  return list->as_list();
-}
 
 // A CEL string literal.
 std::string Quoted(std::string_view text) {
@@ -46,11 +41,19 @@ std::string ListLiteral(std::span<const doc::Value> items) {
   return list + "]";
 }
 
-bool RefersTo(const doc::Value& exception, std::string_view kind, std::string_view name) {
-  for (const doc::Value& ref : ListAt(*exception.Find("spec"), "policyRefs")) {
-    if (ref.StringAt("kind") == kind && ref.StringAt("name") == name) return true;
-  }
-  return false;
+// Whether the exception has the name of the policy behind `prefix`.
+bool RefersTo(const doc::Value& exception, const doc::Value& policy, std::string_view prefix) {
+  const doc::Value* spec = doc::Member(exception, "spec");
+  const doc::Value* metadata = doc::Member(policy, "metadata");
+  if (spec == nullptr || metadata == nullptr) return false;
+  const std::string name = std::string(prefix).append(metadata->StringAt("name"));
+  return std::ranges::any_of(doc::Items(*spec, "policyRefs"), [&](const doc::Value& ref) {
+    return ref.StringAt("kind") == policy.StringAt("kind") && ref.StringAt("name") == name;
+  });
+}
+
+bool IgnoresFailures(const doc::Value& policy) {
+  return policy.Find("spec")->StringAt("failurePolicy") == "Ignore";
 }
 
 // All conditions of an exception as one.
@@ -60,10 +63,10 @@ struct Conjunction {
   std::size_t count = 0;
 };
 
-Conjunction ConditionsOf(const doc::Value& spec, bool controls) {
+Conjunction ConditionsOf(const doc::Value& spec) {
   Conjunction all;
   const auto add = [&](std::string_view list) {
-    for (const doc::Value& item : ListAt(spec, list)) {
+    for (const doc::Value& item : doc::Items(spec, list)) {
       const std::string_view expression = item.StringAt("expression");
       if (expression.empty()) continue;
       if (!all.expression.empty()) all.expression += " && ";
@@ -73,18 +76,21 @@ Conjunction ConditionsOf(const doc::Value& spec, bool controls) {
     }
   };
   add("matchConditions");
-  if (controls) add("validations");
+  add("validations");
   return all;
 }
 
 // What a native policy cannot do for an exception; empty if there is nothing.
-std::string_view WhyNotNative(const doc::Value& exception, bool is_for_containers) {
+std::string WhyNotNative(const doc::Value& exception, const doc::Value& policy) {
   const doc::Value& spec = *exception.Find("spec");
-  if (is_for_containers) return " is for single containers, which a native policy cannot leave out";
+  if (RefersTo(exception, policy, kContainersPrefix))
+    return " is for single containers, which a native policy cannot leave out";
   if (spec.Find("expiresAt") != nullptr ||
       doc::LookupKeys(exception, {"metadata", "labels", "cleanup.kyverno.io/ttl"}) != nullptr)
-    return " expires, and a native policy cannot";
-  for (const doc::Value& control : ListAt(spec, "validations")) {
+    return " expires, by expiresAt or a time to live, and a native policy cannot";
+  if (const std::string field = UntranslatedExceptionField(exception); !field.empty())
+    return " has " + field + ", which a native policy cannot express";
+  for (const doc::Value& control : doc::Items(spec, "validations")) {
     const std::string_view source = control.StringAt("expression");
     for (const cel::Token& token : Tokenize(source)) {
       if (token.type != TokenType::kIdentifier) continue;
@@ -97,6 +103,20 @@ std::string_view WhyNotNative(const doc::Value& exception, bool is_for_container
   return {};
 }
 
+// The same for Fidelity::kExact.
+std::string WhyNotExact(const doc::Value& spec, const doc::Value& policy) {
+  if (!doc::Items(spec, "validations").empty())
+    return " has validations, whose messages a native policy cannot show";
+  if (!spec.StringAt("evaluationMode").empty())
+    return " has evaluationMode, which a native policy cannot express";
+  if (policy.StringAt("kind") == "MutatingPolicy" &&
+      doc::Items(spec, "images").size() + doc::Items(spec, "allowedValues").size() != 0)
+    return " has images or allowedValues, which are translated only for validations";
+  if (!doc::Items(spec, "matchConditions").empty() && IgnoresFailures(policy))
+    return " has matchConditions, whose failure would skip a policy with failurePolicy Ignore";
+  return {};
+}
+
 void AddList(std::string& sum, std::span<const doc::Value> items, const std::string& condition) {
   if (items.empty()) return;
   if (!sum.empty()) sum += " + ";
@@ -106,22 +126,23 @@ void AddList(std::string& sum, std::span<const doc::Value> items, const std::str
 
 }  // namespace
 
+bool IsExceptionOf(const doc::Value& exception, const doc::Value& policy) {
+  return RefersTo(exception, policy, "") || RefersTo(exception, policy, kContainersPrefix);
+}
+
 FoldedExceptions FoldExceptions(const doc::Value& policy, std::span<const doc::Value> exceptions,
-                                bool controls) {
+                                Fidelity fidelity) {
   FoldedExceptions folded;
-  const std::string_view kind = policy.StringAt("kind");
-  const doc::Value* metadata = policy.Find("metadata");
-  const std::string_view name = metadata == nullptr ? "" : metadata->StringAt("name");
   for (const doc::Value& exception : exceptions) {
+    if (!IsExceptionOf(exception, policy)) continue;
     const doc::Value* spec = exception.Find("spec");
-    if (spec == nullptr || !spec->is_map()) continue;
-    const bool is_partial = RefersTo(exception, kind, std::string(kContainersPrefix).append(name));
-    if (!is_partial && !RefersTo(exception, kind, name)) continue;
     const doc::Value* own = exception.Find("metadata");
     const std::string own_name(own == nullptr ? "" : own->StringAt("name"));
     const std::string title = "the exception \"" + own_name + "\"";
-    if (const std::string_view why = WhyNotNative(exception, is_partial); !why.empty()) {
-      folded.refusals.push_back(title + std::string(why));
+    std::string why = WhyNotNative(exception, policy);
+    if (why.empty() && fidelity == Fidelity::kExact) why = WhyNotExact(*spec, policy);
+    if (!why.empty()) {
+      folded.refusals.push_back(title + why);
       continue;
     }
     if (const std::string_view mode = spec->StringAt("evaluationMode");
@@ -129,10 +150,10 @@ FoldedExceptions FoldExceptions(const doc::Value& policy, std::span<const doc::V
       folded.warnings.push_back(title + " is for another evaluation mode, and is left out");
       continue;
     }
-    const Conjunction all = ConditionsOf(*spec, controls);
-    const std::span<const doc::Value> images = ListAt(*spec, "images");
-    const std::span<const doc::Value> values = ListAt(*spec, "allowedValues");
-    if (controls && !ListAt(*spec, "validations").empty()) {
+    const Conjunction all = ConditionsOf(*spec);
+    const std::span<const doc::Value> images = doc::Items(*spec, "images");
+    const std::span<const doc::Value> values = doc::Items(*spec, "allowedValues");
+    if (!doc::Items(*spec, "validations").empty()) {
       folded.warnings.push_back(title + " has validations whose messages are not shown");
     }
     if (spec->StringAt("reportResult") == "pass") {
@@ -140,9 +161,8 @@ FoldedExceptions FoldExceptions(const doc::Value& policy, std::span<const doc::V
                                 " sets reportResult, but native policies do not produce reports");
     }
     if (all.count != 0 && MayFail(all.expression, policy)) {
-      const doc::Value* failure = doc::LookupKeys(policy, {"spec", "failurePolicy"});
-      if (kind.ends_with("ValidatingPolicy") && images.empty() && values.empty() &&
-          (failure == nullptr || !failure->is_string() || failure->as_string() != "Ignore")) {
+      if (fidelity != Fidelity::kExact && policy.StringAt("kind") == "ValidatingPolicy" &&
+          images.empty() && values.empty() && !IgnoresFailures(policy)) {
         folded.alternatives.push_back(all.expression);
       } else {
         folded.refusals.push_back(title + " may fail to evaluate; guard its fields with has()");

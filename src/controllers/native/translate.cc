@@ -2,26 +2,20 @@
 
 #include <algorithm>
 #include <initializer_list>
-#include <map>
 #include <optional>
 #include <set>
 #include <string>
 #include <string_view>
 #include <vector>
 
-#include "account/account.h"
 #include "autogen/classic.h"
-#include "autogen/failing_conditions.h"
 #include "autogen/generate.h"
 #include "autogen/native.h"
-#include "autogen/skips.h"
-#include "base/join.h"
 #include "base/text.h"
 #include "controllers/classic_kinds.h"
 #include "doc/edit.h"
 #include "json/json.h"
 #include "policy/kyverno/cel/load.h"
-#include "policy/kyverno/common/exception_scope.h"
 #include "policy/kyverno/common/literals.h"
 #include "webhooks/housekeeping.h"
 #include "webhooks/needs.h"
@@ -49,99 +43,55 @@ void CopyFields(const Value& from, FieldNames fields, doc::MapBuilder& to) {
   }
 }
 
-std::string Parenthesized(std::string_view expression) {
-  const bool may_end_in_comment = expression.find("//") != std::string_view::npos;
-  return std::string("(").append(expression).append(may_end_in_comment ? "\n)" : ")");
-}
+// The objects that the controller stores for a policy.
+class OwnedObjects : policy::kyverno::DocumentLiterals {
+ public:
+  OwnedObjects(const Value& owner, base::Arena& arena) : DocumentLiterals(arena), owner_(owner) {}
 
-// Whether the spec of an exception, of either group, exempts containers from the policy.
-bool NamesContainersOf(const Value& exception, std::string_view policy) {
-  const std::string name = std::string(autogen::kContainersPrefix).append(policy);
-  const auto names = [&](std::string_view list, std::string_view field) {
-    return std::ranges::any_of(doc::Items(exception, list),
-                               [&](const Value& entry) { return entry.StringAt(field) == name; });
-  };
-  return names("policyRefs", "name") || names("exceptions", "policyName");
-}
-
-// What the translations of both families share.
-class NativeBuilder : protected policy::kyverno::DocumentLiterals {
- protected:
-  NativeBuilder(const Value& policy, base::Arena& arena)
-      : DocumentLiterals(arena),
-        policy_(policy),
-        source_(SpecOf(policy)),
-        name_(ObjectAt(policy, "metadata").StringAt("name")) {
-    spec_.Set("failurePolicy",
-              Text(ObjectAt(source_, "webhookConfiguration")
-                       .StringAt("failurePolicy", source_.StringAt("failurePolicy", "Fail"))));
-    std::vector<policy::LoadReport::Note> notes;
-    if (policy::kyverno::SelfService::Load(policy, notes).is_allowed)
-      Refuse("self-service exceptions");
-    if (autogen::SparesControllers(policy)) Refuse(autogen::kSparesControllers);
-  }
-
-  void Refuse(std::string_view what) {
-    if (problem_.empty()) problem_ = std::string("a native policy cannot express ").append(what);
-  }
-
-  void RefuseFields(const Value& object, FieldNames fields, std::string_view where) {
-    for (const std::string_view field : fields) {
-      if (HasContent(object, field)) Refuse(arena().Join({field, " in ", where}));
-    }
-  }
-
-  void AddCondition(std::string name, std::string_view expression) {
-    // The API server compiles it, but does not give match conditions the Namespace.
-    if (std::ranges::count(account::PathsOfCel(expression), "namespaceObject") != 0)
-      Refuse("namespaceObject in a match condition");
-    for (std::size_t i = conditions_.size(); !condition_names_.insert(name).second; ++i)
-      name = "condition-" + std::to_string(i);
-    conditions_.Add(Object({{"name", Text(name)}, {"expression", Text(expression)}}));
-  }
-
-  void AddConditions(std::span<const Value> conditions) {
-    for (const Value& one : conditions)
-      AddCondition(std::string(one.StringAt("name")), one.StringAt("expression"));
-  }
-
-  NativeForm Finish(std::string_view owner_version) {
+  // `source` is the owner, or the ValidatingPolicy that says the same. `cel` has its parameters.
+  NativeForm Translate(const Value& source, std::span<const Value> exceptions,
+                       const Value& cel = Value::EmptyMap()) const {
     NativeForm out;
-    out.problem = problem_;
-    if (!problem_.empty()) return out;
-    const std::string name = NativeName(policy_.StringAt("kind"), name_);
-    SpareHousekeeping();
-    spec_.Set("matchConditions", conditions_.Build(arena()));
-    binding_.Set("policyName", Text(name));
-    out.objects = {Document(name, owner_version, spec_),
-                   Document(name + "-binding", owner_version, binding_)};
+    const autogen::NativeForm form =
+        autogen::ToNative(source, exceptions, arena(), autogen::Fidelity::kExact).front();
+    if (!form.refusals.empty()) {
+      out.problem = form.refusals.front();
+      return out;
+    }
+    const std::string name =
+        NativeName(owner_.StringAt("kind"), ObjectAt(owner_, "metadata").StringAt("name"));
+    doc::MapBuilder spec(WithoutHousekeeping(SpecOf(form.objects[0])));
+    spec.Set("failurePolicy", Text(SpecOf(source).StringAt("failurePolicy", "Fail")));
+    CopyFields(cel, {"paramKind"}, spec);
+    doc::MapBuilder binding(SpecOf(form.objects[1]));
+    binding.Set("policyName", Text(name));
+    CopyFields(cel, {"paramRef"}, binding);
+    out.objects = {Document(name, spec), Document(name + "-binding", binding)};
     return out;
   }
 
-  const Value policy_;
-  const Value source_;  // its spec
-  const std::string_view name_;
-  doc::MapBuilder spec_;
-  doc::MapBuilder binding_;
-
  private:
   // The API server enforces the policy, so it must leave alone what our server never denies.
-  void SpareHousekeeping() {
+  Value WithoutHousekeeping(const Value& spec) const {
     std::vector<match::Rule> rules;
-    if (const Value* constraints = spec_.Find("matchConstraints")) {
-      for (const Value& rule : doc::Items(*constraints, "resourceRules"))
-        rules.push_back(match::Rule::FromValue(rule));
+    for (const Value& rule : doc::Items(ObjectAt(spec, "matchConstraints"), "resourceRules"))
+      rules.push_back(match::Rule::FromValue(rule));
+    doc::ListBuilder conditions(Value::List(doc::Items(spec, "matchConditions")));
+    if (const std::string spared = webhooks::NeverDeniedAmong(rules).condition; !spared.empty()) {
+      conditions.Add(Object({{"name", Text("portcullis/not-housekeeping")},
+                             {"expression", Text("!(" + spared + ")")}}));
     }
-    const std::string condition = webhooks::NeverDeniedAmong(rules).condition;
-    if (!condition.empty()) AddCondition("portcullis/not-housekeeping", "!(" + condition + ")");
+    return doc::WithEntry(arena(), spec, "matchConditions", conditions.Build(arena()));
   }
 
-  std::string Document(std::string_view name, std::string_view owner_version,
-                       const doc::MapBuilder& spec) const {
-    const Value owner = Object({{"apiVersion", Text(owner_version)},
-                                {"kind", Text(policy_.StringAt("kind"))},
-                                {"name", Text(name_)},
-                                {"uid", Text(ObjectAt(policy_, "metadata").StringAt("uid"))}});
+  std::string Document(std::string_view name, const doc::MapBuilder& spec) const {
+    const bool is_classic = owner_.StringAt("kind") == "ClusterPolicy";
+    const Value own = ObjectAt(owner_, "metadata");
+    const Value owner =
+        Object({{"apiVersion", Text(is_classic ? "kyverno.io/v1" : "policies.kyverno.io/v1beta1")},
+                {"kind", Text(owner_.StringAt("kind"))},
+                {"name", Text(own.StringAt("name"))},
+                {"uid", Text(own.StringAt("uid"))}});
     const Value metadata =
         Object({{"name", Text(name)},
                 {"labels", Object({{"app.kubernetes.io/managed-by", Text("kyverno")}})},
@@ -149,130 +99,54 @@ class NativeBuilder : protected policy::kyverno::DocumentLiterals {
     return json::ToString(Object({{"metadata", metadata}, {"spec", spec.Build(arena())}}));
   }
 
-  doc::ListBuilder conditions_;
-  std::set<std::string> condition_names_;
-  std::string problem_;
+  const Value owner_;
 };
 
-// For a ValidatingPolicy or a MutatingPolicy.
-class CelTranslator : NativeBuilder {
- public:
-  CelTranslator(const Value& policy, base::Arena& arena)
-      : NativeBuilder(policy, arena), mutates_(policy.StringAt("kind") == "MutatingPolicy") {}
-
-  NativeForm Run(std::span<const Value> attached) {
-    if (!autogen::Generate(policy_, arena()).variants.empty())
-      Refuse("rules for Pod controllers; set autogen.podControllers.controllers to []");
-    RefuseFields(source_, {"targetMatchConstraints"}, "spec");
-    RefuseFields(ObjectAt(source_, "evaluation"), {"useServerSideApply"}, "spec.evaluation");
-    AddConditions(doc::Items(source_, "matchConditions"));
-    for (const Value& document : attached) {
-      if (document.StringAt("kind") == "PolicyException") AddException(SpecOf(document));
-    }
-    CopyFields(source_, {"matchConstraints"}, spec_);
-    if (mutates_) {
-      CopyFields(source_, {"variables", "mutations"}, spec_);
-      spec_.Set("reinvocationPolicy", Text(source_.StringAt("reinvocationPolicy", "Never")));
-    } else {
-      AddValidations();
-    }
-    return Finish("policies.kyverno.io/v1beta1");
-  }
-
- private:
-  void AddException(const Value& exception) {
-    if (NamesContainersOf(exception, name_)) Refuse("a PolicyException for containers");
-    const auto is_ours = [this](const Value& reference) {
-      return reference.StringAt("kind") == policy_.StringAt("kind") &&
-             reference.StringAt("name") == name_;
-    };
-    if (std::ranges::none_of(doc::Items(exception, "policyRefs"), is_ours)) return;
-    RefuseFields(exception, {"expiresAt", "validations", "evaluationMode"}, "a PolicyException");
-    if (mutates_) RefuseFields(exception, {"images", "allowedValues"}, "a PolicyException");
-    const auto conditions = doc::Items(exception, "matchConditions");
-    // An error in the exception would skip the policy.
-    if (!conditions.empty() && spec_.Find("failurePolicy")->as_string() == "Ignore")
-      Refuse("a PolicyException under failurePolicy Ignore");
-    std::string holds = base::Join(conditions, " && ", [](const Value& condition) {
-      return Parenthesized(condition.StringAt("expression"));
-    });
-    if (conditions.size() != 1) holds = Parenthesized(conditions.empty() ? "true" : holds);
-    // Its error would deny a compliant object.
-    if (autogen::MayFail(holds, policy_))
-      Refuse("a PolicyException that may fail to evaluate; guard its fields with has()");
-    if (!HasContent(exception, "images") && !HasContent(exception, "allowedValues")) {
-      AddCondition(std::string(conditions.empty() ? "exception" : conditions[0].StringAt("name")),
-                   std::string("!").append(holds));
-      return;
-    }
-    for (auto& [variable, grants] : grants_) {
-      const std::string_view field = variable == "allowedImages" ? "images" : variable;
-      if (!HasContent(exception, field)) continue;
-      const std::string list = json::ToString(*exception.Find(field));
-      grants.push_back(conditions.empty() ? list : Parenthesized(holds + " ? " + list + " : []"));
-    }
-  }
-
-  // `exceptions.allowedImages` and `exceptions.allowedValues` become variables.
-  void AddValidations() {
-    doc::MapBuilder parts;
-    CopyFields(source_, {"variables", "validations", "auditAnnotations"}, parts);
-    std::string text = json::ToString(parts.Build(arena()));
-    doc::ListBuilder variables;
-    for (const auto& [variable, grants] : grants_) {
-      const std::string_view use = arena().Join({"exceptions.", variable});
-      if (text.find(use) == std::string::npos) continue;
-      if (text.find(arena().Join({"variables.", variable})) != std::string::npos)
-        Refuse(arena().Join({use, " beside a variable of that name"}));
-      for (std::size_t at = 0; (at = text.find(use, at)) != std::string::npos;)
-        text.replace(at, use.find('.'), "variables");
-      variables.Add(
-          Object({{"name", Text(variable)},
-                  {"expression", Text(grants.empty() ? "[]" : base::Join(grants, " + "))}}));
-    }
-    const Value rewritten = *json::Parse(text, arena());
-    for (const Value& variable : doc::Items(rewritten, "variables")) variables.Add(variable);
-    spec_.Set("variables", variables.Build(arena()));
-    CopyFields(rewritten, {"validations", "auditAnnotations"}, spec_);
-    binding_.Set("validationActions", List({Text("Deny")}));
-    CopyFields(source_, {"validationActions"}, binding_);
-  }
-
-  const bool mutates_;
-  std::map<std::string_view, std::vector<std::string>> grants_ = {{"allowedImages", {}},
-                                                                  {"allowedValues", {}}};
-};
-
-// For a ClusterPolicy.
-class ClassicTranslator : NativeBuilder {
+// Restates a ClusterPolicy with one `validate.cel` rule, and its exceptions, as a ValidatingPolicy.
+// It refuses every field that it does not know.
+class ClassicTranslator : policy::kyverno::DocumentLiterals {
  public:
   ClassicTranslator(const Value& policy, const schema::TypeTable& types, base::Arena& arena)
-      : NativeBuilder(policy, arena), types_(types), rule_(doc::Items(source_, "rules").front()) {}
+      : DocumentLiterals(arena),
+        policy_(policy),
+        source_(SpecOf(policy)),
+        name_(ObjectAt(policy, "metadata").StringAt("name")),
+        types_(types),
+        rule_(doc::Items(source_, "rules").front()) {}
 
   NativeForm Run(std::span<const Value> attached) {
-    const Value validate = ObjectAt(rule_, "validate");
-    const Value cel = ObjectAt(validate, "cel");
-    if (doc::Items(source_, "rules").size() != 1) Refuse("several rules");
-    RefuseFields(source_, {"validationFailureActionOverrides"}, "spec");
-    RefuseFields(validate, {"failureActionOverrides"}, "validate");
-    RefuseFields(rule_, {"preconditions", "context"}, "a rule");
+    const Value cel = ObjectAt(ObjectAt(rule_, "validate"), "cel");
+    const Value webhook = ObjectAt(source_, "webhookConfiguration");
+    CheckFields();
     AddConditions(doc::Items(rule_, "celPreconditions"));
-    AddConditions(doc::Items(ObjectAt(source_, "webhookConfiguration"), "matchConditions"));
+    AddConditions(doc::Items(webhook, "matchConditions"));
     AddMatch();
     AddExclusions(ObjectAt(rule_, "exclude"), "exclude");
     for (const Value& document : attached) {
       if (document.StringAt("kind") == "PolicyException") AddException(SpecOf(document));
     }
+    NativeForm out;
+    out.problem = problem_;
+    if (!problem_.empty()) return out;
     constraints_.Set("resourceRules", Written(matched_));
     constraints_.Set("excludeResourceRules", Written(excluded_));
-    spec_.Set("matchConstraints", constraints_.Build(arena()));
-    spec_.Set("validations", Value::List(doc::Items(cel, "expressions")));
-    CopyFields(cel, {"paramKind", "variables", "auditAnnotations"}, spec_);
-    CopyFields(cel, {"paramRef"}, binding_);
-    binding_.Set("validationActions", webhooks::NeverDenies(source_, rule_)
-                                          ? List({Text("Audit"), Text("Warn")})
-                                          : List({Text("Deny")}));
-    NativeForm out = Finish("kyverno.io/v1");
+    doc::MapBuilder spec(Object(
+        {{"failurePolicy",
+          Text(webhook.StringAt("failurePolicy", source_.StringAt("failurePolicy", "Fail")))},
+         {"evaluation",
+          Object({{"admission",
+                   Object({{"enabled", Value::Bool(BoolAt(source_, "admission", true))}})}})},
+         {"matchConstraints", constraints_.Build(arena())},
+         {"matchConditions", conditions_.Build(arena())},
+         {"validations", Value::List(doc::Items(cel, "expressions"))},
+         {"validationActions", webhooks::NeverDenies(source_, rule_)
+                                   ? List({Text("Audit"), Text("Warn")})
+                                   : List({Text("Deny")})}}));
+    CopyFields(cel, {"variables", "auditAnnotations"}, spec);
+    const Value restated = Object({{"kind", Text("ValidatingPolicy")},
+                                   {"metadata", ObjectAt(policy_, "metadata")},
+                                   {"spec", spec.Build(arena())}});
+    out = OwnedObjects(policy_, arena()).Translate(restated, {}, cel);
     out.is_partial = autogen::ClassicRules(policy_, arena()).rules.size() > 1;
     return out;
   }
@@ -284,14 +158,70 @@ class ClassicTranslator : NativeBuilder {
   };
   using ResourceRules = std::vector<ResourceRule>;
 
+  void Refuse(std::string_view what) {
+    if (problem_.empty()) problem_ = std::string("a native policy cannot express ").append(what);
+  }
+
+  void RefuseFields(const Value& object, FieldNames fields, std::string_view where) {
+    for (const std::string_view field : fields) {
+      if (HasContent(object, field)) Refuse(arena().Join({field, " in ", where}));
+    }
+  }
+
+  // `known` are translated, or decide no verdict.
+  void RefuseAllBut(const Value& object, FieldNames known, std::string_view where) {
+    if (!object.is_map()) return;
+    for (const doc::MapEntry& entry : object.as_map()) {
+      const std::string_view field = entry.key.as_string();
+      if (std::ranges::count(known, field) == 0) RefuseFields(object, {field}, where);
+    }
+  }
+
+  void CheckFields() {
+    const Value validate = ObjectAt(rule_, "validate");
+    if (doc::Items(source_, "rules").size() != 1) Refuse("several rules");
+    RefuseAllBut(source_,
+                 {"rules", "applyRules", "admission", "background", "failurePolicy",
+                  "validationFailureAction", "webhookConfiguration", "webhookTimeoutSeconds",
+                  "emitWarning", "schemaValidation", "useServerSideApply", "generateExisting",
+                  "generateExistingOnPolicyUpdate", "mutateExistingOnPolicyUpdate"},
+                 "spec");
+    RefuseAllBut(ObjectAt(source_, "webhookConfiguration"),
+                 {"failurePolicy", "matchConditions", "timeoutSeconds"}, "webhookConfiguration");
+    RefuseAllBut(rule_,
+                 {"name", "match", "exclude", "celPreconditions", "validate", "reportProperties",
+                  "skipBackgroundRequests"},
+                 "a rule");
+    RefuseAllBut(validate, {"cel", "message", "failureAction", "allowExistingViolations"},
+                 "validate");
+    RefuseAllBut(
+        ObjectAt(validate, "cel"),
+        {"generate", "expressions", "variables", "auditAnnotations", "paramKind", "paramRef"},
+        "validate.cel");
+  }
+
+  void AddCondition(std::string name, std::string_view expression) {
+    for (std::size_t i = conditions_.size(); !condition_names_.insert(name).second; ++i)
+      name = "condition-" + std::to_string(i);
+    conditions_.Add(Object({{"name", Text(name)}, {"expression", Text(expression)}}));
+  }
+
+  void AddConditions(std::span<const Value> conditions) {
+    for (const Value& one : conditions)
+      AddCondition(std::string(one.StringAt("name")), one.StringAt("expression"));
+  }
+
   // The `resources` of each alternative of a match or exclude block.
   std::vector<Value> Alternatives(const Value& block, std::string_view where) {
     if (doc::Items(block, "all").size() > 1) Refuse(arena().Join({"several `all` in ", where}));
     std::vector<Value> out;
     for (const Value& filter : FiltersOf(block)) {
-      RefuseFields(filter, {"subjects", "roles", "clusterRoles"}, where);
+      RefuseAllBut(filter, {"any", "all", "resources"}, where);
       const Value resources = ObjectAt(filter, "resources");
-      RefuseFields(resources, {"annotations"}, where);
+      RefuseAllBut(
+          resources,
+          {"kinds", "name", "names", "namespaces", "operations", "selector", "namespaceSelector"},
+          where);
       if (HasContent(resources, "name")) RefuseFields(resources, {"names"}, "addition to name");
       if (json::ToString(doc::WithoutEntry(arena(), resources, "kinds")).find_first_of("*?") !=
           std::string::npos)
@@ -348,7 +278,11 @@ class ClassicTranslator : NativeBuilder {
   }
 
   void AddException(const Value& exception) {
-    if (NamesContainersOf(exception, name_)) Refuse("a PolicyException for containers");
+    const std::string for_containers = std::string(autogen::kContainersPrefix).append(name_);
+    for (const Value& entry : doc::Items(exception, "exceptions")) {
+      if (entry.StringAt("policyName") == for_containers)
+        Refuse("a PolicyException for containers");
+    }
     const auto is_our_rule = [this](const Value& pattern) {
       return pattern.is_string() &&
              base::WildcardMatch(pattern.as_string(), rule_.StringAt("name"));
@@ -358,7 +292,9 @@ class ClassicTranslator : NativeBuilder {
              std::ranges::any_of(doc::Items(entry, "ruleNames"), is_our_rule);
     };
     if (std::ranges::none_of(doc::Items(exception, "exceptions"), is_ours)) return;
-    RefuseFields(exception, {"conditions", "podSecurity"}, "a PolicyException");
+    RefuseAllBut(exception, {"exceptions", "match", "background"}, "a PolicyException");
+    for (const Value& entry : doc::Items(exception, "exceptions"))
+      RefuseAllBut(entry, {"policyName", "ruleNames"}, "a PolicyException");
     AddExclusions(ObjectAt(exception, "match"), "a PolicyException");
   }
 
@@ -406,8 +342,14 @@ class ClassicTranslator : NativeBuilder {
     return out.Build(arena());
   }
 
+  const Value policy_;
+  const Value source_;  // its spec
+  const std::string_view name_;
   const schema::TypeTable& types_;
   const Value rule_;
+  std::string problem_;
+  doc::ListBuilder conditions_;
+  std::set<std::string> condition_names_;
   doc::MapBuilder constraints_;
   ResourceRules matched_;
   ResourceRules excluded_;
@@ -442,9 +384,15 @@ bool AsksForNativePolicy(const Value& policy) {
 NativeForm TranslateToNative(const Value& policy, std::span<const Value> attached,
                              const schema::TypeTable& types) {
   base::Arena arena;
-  return policy.StringAt("kind") == "ClusterPolicy"
-             ? ClassicTranslator(policy, types, arena).Run(attached)
-             : CelTranslator(policy, arena).Run(attached);
+  if (policy.StringAt("kind") == "ClusterPolicy")
+    return ClassicTranslator(policy, types, arena).Run(attached);
+  if (autogen::Generate(policy, arena).variants.empty())
+    return OwnedObjects(policy, arena).Translate(policy, attached);
+  NativeForm out;
+  out.problem =
+      "a native policy cannot express rules for Pod controllers; set "
+      "autogen.podControllers.controllers to []";
+  return out;
 }
 
 }  // namespace portcullis::controllers

@@ -1,9 +1,9 @@
 #ifndef PORTCULLIS_CONTROLLERS_NATIVE_TRANSLATE_H_
 #define PORTCULLIS_CONTROLLERS_NATIVE_TRANSLATE_H_
 
-// Translates a Kyverno policy and its exceptions into a ValidatingAdmissionPolicy or a
-// MutatingAdmissionPolicy with a binding. What the native kinds cannot express is never dropped:
-// the policy is not translated then. Pure functions.
+// The ValidatingAdmissionPolicy or MutatingAdmissionPolicy, with its binding, that the controller
+// stores for a Kyverno policy and its exceptions. autogen::ToNative writes them. What the native
+// kinds cannot express is never dropped: the policy is not translated then. Pure functions.
 
 #include <span>
 #include <string>

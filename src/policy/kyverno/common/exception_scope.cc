@@ -175,15 +175,15 @@ std::string ReferredName(const ExceptionScope& scope, std::string_view written, 
 }
 
 SelfService SelfService::Load(const doc::Value& policy, std::vector<LoadReport::Note>& notes) {
-  const std::string_view text =
-      MapAt(MapAt(policy, "metadata"), "annotations").StringAt(kSelfServiceAnnotation, "false");
+  const std::string_view text = MapAt(MapAt(policy, "metadata"), "annotations")
+                                    .StringAt(autogen::kSelfServiceAnnotation, "false");
   if (text == "true" || text == "false") return {text == "true", std::nullopt};
   if (const std::int64_t longest = go::ParseGoDuration(text).value_or(0); longest > 0)
     return {true, longest / go::kUnixSecond};
   base::Error& error = notes.emplace_back().error;
   error = base::Error(base::ErrorCode::kInvalid,
                       "\"" + std::string(text) + "\" allows no self-service exception",
-                      AnnotationPath(kSelfServiceAnnotation));
+                      AnnotationPath(autogen::kSelfServiceAnnotation));
   error.hint = "write \"true\", or the longest duration, such as 168h";
   return {};
 }

@@ -22,8 +22,6 @@ namespace portcullis::policy::kyverno {
 // Of an exception: "[NAME=]IMAGE, ..." and "NAMESPACE, ...".
 inline constexpr std::string_view kContainersAnnotation = "portcullis/containers";
 inline constexpr std::string_view kNamespacesAnnotation = "portcullis/namespaces";
-// Of a policy: "true", or the longest duration of an exception.
-inline constexpr std::string_view kSelfServiceAnnotation = "portcullis/self-service-exceptions";
 
 struct ContainerSelector {
   std::string name;        // empty: any
