@@ -144,6 +144,15 @@ base::Error Describe(const search::Counterexample& example) {
   return out;
 }
 
+bool TakesRequests(const engine::Snapshot& snapshot) {
+  for (const engine::PolicySet::Member& family : snapshot.policies->families()) {
+    for (std::size_t i = 0; i < family.set->size(); ++i) {
+      if (!family.set->info(i).background_only) return true;
+    }
+  }
+  return false;
+}
+
 std::string WhatIsUnchecked(const Drafts& drafts, const search::Result& result) {
   std::vector<std::string> parts;
   const auto note = [&](bool holds, const char* part) {
@@ -200,10 +209,13 @@ CheckResult CheckConversion(const LoadedPolicies& original, const LoadedPolicies
   wanted.max_objects = options.max_objects;
   wanted.max_counterexamples = 1;
   wanted.operations = {match::Operation::kCreate};
-  if (tries_updates) wanted.operations.push_back(match::Operation::kUpdate);
-  if (std::ranges::any_of(
-          drafts, [](const Draft& draft) { return draft.rules[0].selection.Has("DELETE"); }))
-    wanted.operations.push_back(match::Operation::kDelete);
+  // A policy that is off for admission sees only stored objects, which count as creations.
+  if (TakesRequests(original.snapshot())) {
+    if (tries_updates) wanted.operations.push_back(match::Operation::kUpdate);
+    if (std::ranges::any_of(
+            drafts, [](const Draft& draft) { return draft.rules[0].selection.Has("DELETE"); }))
+      wanted.operations.push_back(match::Operation::kDelete);
+  }
   wanted.is_expected = KnownDifferences(drafts, original.snapshot(), options.is_native);
   base::Arena arena;
   const search::Result result =

@@ -18,7 +18,6 @@
 #include "differences/facts.h"
 #include "differences/table.h"
 #include "json/json.h"
-#include "policy/kyverno/common/exception_scope.h"
 #include "schema/kubernetes_version.h"
 #include "world/policy_sources.h"
 
@@ -117,11 +116,6 @@ Drafts DraftsOf(const Source& source, Job& job) {
       MapAt(source.document, "metadata").StringAt("namespace").empty()) {
     const Job::Place place(job, "metadata", false);
     job.Decline("a native policy must name the namespace of this Policy; set metadata.namespace");
-  }
-  if (std::vector<policy::LoadReport::Note> notes;
-      source.is_native && policy::kyverno::SelfService::Load(source.document, notes).is_allowed) {
-    const Job::Place place(job, "metadata.annotations", false);
-    job.Decline("it allows self-service exceptions, and a native policy has none");
   }
   const std::vector<Rule> rules = RulesOf(source, job);
   if (rules.empty()) job.Decline("it has no rules");
@@ -305,6 +299,7 @@ class PolicyConverter {
     out_.exceptions.clear();
     out_.policies.clear();
     out_.notes.clear();
+    out_.hand_over = HandOverSteps(drafts_, source);
     std::vector<Value> exemptions;
     for (const input::Document& exception : exceptions_) {
       std::string& text = out_.exceptions.emplace_back();
@@ -376,9 +371,8 @@ class PolicyConverter {
       out_.text += "# " + OneLine(note) + "\n";
       if (std::ranges::count(out_.notes, note) == 0) out_.notes.push_back(note);
     }
-    for (const std::string& step : HandOverNotes(draft, source)) {
-      out_.text += "# " + OneLine(step) + "\n";
-      out_.notes.push_back(step);
+    if (&draft == drafts_.data()) {
+      for (const std::string& line : out_.hand_over) out_.text += "# " + line + "\n";
     }
     for (const Value& object : objects)
       out_.text += (&object == objects.data() ? "" : "---\n") + PolicyYaml(object);

@@ -59,7 +59,8 @@ struct Conversion {
   std::vector<std::string> exceptions;  // the YAML for each exception that was given; may be empty
   std::vector<NewPolicy> policies;
   std::vector<std::string> notes;
-  std::set<std::string> differences;          // from the original, in words that policies share
+  std::vector<std::string> hand_over;  // the lines that say how to keep the generated objects
+  std::set<std::string> differences;   // from the original, in words that policies share
   std::set<std::string> kinds_without_group;  // which no longer mean unknown kinds of these names
   std::size_t objects = 0;  // on which the search compared both; 0 if neither applied to any
   std::string unchecked;    // what the search could not exercise; empty if nothing

@@ -1,11 +1,13 @@
 #include "convert/test_files.h"
 
 #include <algorithm>
+#include <array>
 #include <set>
 
 #include "account/account.h"
 #include "convert/check.h"
 #include "convert/rules/documents.h"
+#include "convert/test_values.h"
 #include "convert/yaml_text.h"
 #include "engine/manifest.h"
 
@@ -14,7 +16,6 @@ namespace {
 
 using doc::Value;
 
-constexpr std::string_view kOperationValue = "request.operation";
 constexpr std::string_view kNoResult = "none";  // the policy does not match the resource
 
 base::Error Unconvertible(std::string reason, std::string path) {
@@ -35,12 +36,13 @@ class TestConverter {
   TestConverter(const TestToConvert& test, const Options& options, base::Arena& arena)
       : test_(test),
         arena_(arena),
-        loaded_(TextOf(test) + NamespacesText(test, arena), options.crds) {}
+        loaded_(TextOf(test) + ObjectsText(test, arena), options.crds) {}
+
+  std::size_t failing() const { return failing_; }
 
   base::Result<Value> Run() {
     if (!doc::Items(test_.test, "checks").empty())
       return Unconvertible("checks read the results of classic rules", "checks");
-    PC_TRY(CheckValues());
     const auto results = doc::Items(test_.test, "results");
     for (std::size_t i = 0; i < results.size(); ++i) PC_TRY(Add(results[i], Indexed("results", i)));
     doc::MapBuilder out(test_.test);
@@ -82,19 +84,24 @@ class TestConverter {
     });
   }
 
-  // The Namespaces of the test's resources, with the labels that its values give them.
-  static std::string NamespacesText(const TestToConvert& test, base::Arena& arena) {
-    std::map<std::string_view, Value> labels;
-    for (const Value& resource : test.resources)
-      labels.try_emplace(MapAt(resource, "metadata").StringAt("namespace", "default"));
+  // The Namespaces of the test's resources as its values describe them, and its context.
+  static std::string ObjectsText(const TestToConvert& test, base::Arena& arena) {
+    std::map<std::string_view, Value> namespaces;
+    for (const Value& resource : test.resources) {
+      const std::string_view name = MapAt(resource, "metadata").StringAt("namespace", "default");
+      namespaces[name] = NamespaceNamed(name, {}, arena);
+    }
     for (const Value& entry : doc::Items(test.values, "namespaceSelector"))
-      labels[entry.StringAt("name")] = ValueIn(entry, "labels");
-    for (const Value& entry : doc::Items(test.values, "namespaces"))
-      labels[MapAt(entry, "metadata").StringAt("name")] =
-          ValueIn(MapAt(entry, "metadata"), "labels");
+      namespaces[entry.StringAt("name")] =
+          NamespaceNamed(entry.StringAt("name"), ValueIn(entry, "labels"), arena);
+    for (const Value& entry : doc::Items(test.values, "namespaces")) {
+      const Value metadata = MapAt(entry, "metadata");
+      namespaces[metadata.StringAt("name")] =
+          doc::WithEntry(arena, NamespaceNamed({}, {}, arena), "metadata", metadata);
+    }
     std::string text;
-    for (const auto& [name, own] : labels)
-      text += "---\n" + PolicyYaml(NamespaceNamed(name, own, arena));
+    for (const auto& [name, one] : namespaces) text += "---\n" + PolicyYaml(one);
+    for (const Value& one : test.context) text += "---\n" + PolicyYaml(one);
     return text;
   }
 
@@ -115,27 +122,6 @@ class TestConverter {
     return out.Build(arena_);
   }
 
-  // A CEL policy has no variables that a test could set.
-  base::Result<void> CheckValues() const {
-    std::vector<Value> maps{MapAt(test_.values, "globalValues")};
-    for (const Value& policy : doc::Items(test_.values, "policies")) {
-      for (const std::string_view list : {"rules", "resources"}) {
-        for (const Value& entry : doc::Items(policy, list))
-          maps.insert(maps.end(), {MapAt(entry, "values"), MapAt(entry, "foreachValues")});
-      }
-    }
-    for (const Value& map : maps) {
-      for (const doc::MapEntry& entry : map.as_map()) {
-        if (entry.key.as_string() == kOperationValue) continue;
-        return Unconvertible(
-            "it sets the variable " + std::string(entry.key.as_string()) +
-                ", which a CEL policy reads from objects; give it those in a Context",
-            test_.test.Find("values") != nullptr ? "values" : "variables");
-      }
-    }
-    return {};
-  }
-
   // Of one resource, if the values give it an operation of its own.
   std::string_view OwnOperation(const Value& result, std::string_view resource) const {
     for (const Value& policy : doc::Items(test_.values, "policies")) {
@@ -154,26 +140,16 @@ class TestConverter {
     std::string_view operation = OwnOperation(result, name);
     if (operation.empty())
       operation = MapAt(test_.values, "globalValues").StringAt(kOperationValue);
-    for (const Value& resource : test_.resources) {
-      const Value metadata = MapAt(resource, "metadata");
-      const std::string qualified = std::string(metadata.StringAt("namespace", "default")) + "/" +
-                                    std::string(metadata.StringAt("name"));
-      const std::string_view kind = LastSegment(result.StringAt("kind"));
-      if ((name != metadata.StringAt("name") && name != qualified) ||
-          (!kind.empty() && resource.StringAt("kind") != kind))
-        continue;
-      engine::ManifestOptions options;
-      options.facts.operation =
-          match::ParseOperation(operation).value_or(match::Operation::kCreate);
-      options.only = [&](const policy::PolicyInfo& info) { return info.name == policy.name; };
-      const auto evaluated =
-          engine::EvaluateManifest(loaded_.snapshot(), resource, {}, arena_, options);
-      if (!evaluated.ok()) return {};
-      return evaluated->answer.rows.empty()
-                 ? kNoResult
-                 : policy::OutcomeName(evaluated->answer.rows[0].outcome);
-    }
-    return {};
+    const Value* resource = ResourceOfResult(test_, result, name);
+    if (resource == nullptr) return {};
+    engine::ManifestOptions options;
+    options.facts.operation = match::ParseOperation(operation).value_or(match::Operation::kCreate);
+    options.only = [&](const policy::PolicyInfo& info) { return info.name == policy.name; };
+    const auto evaluated =
+        engine::EvaluateManifest(loaded_.snapshot(), *resource, {}, arena_, options);
+    if (!evaluated.ok()) return {};
+    return evaluated->answer.rows.empty() ? kNoResult
+                                          : policy::OutcomeName(evaluated->answer.rows[0].outcome);
   }
 
   // CEL policies pass some objects that classic rules skip, and fail those on which they err.
@@ -181,19 +157,17 @@ class TestConverter {
   static std::string_view Expected(std::string_view classic, std::string_view actual) {
     const auto admits = [](std::string_view word) { return word == "pass" || word == "skip"; };
     if (classic == "warn") return "fail";
+    if (actual == kNoResult) actual = "skip";
     return (admits(classic) && admits(actual)) || (classic == "error" && actual == "fail")
                ? actual
                : classic;
   }
 
   void Append(const Value& result, const NewPolicy& policy, const std::string& name) {
-    // A CEL policy has no result for a resource that it does not match, not even `skip`.
     const std::string_view actual = Actual(result, policy, name);
-    const bool has_kind =
-        std::ranges::count(policy.kinds, LastSegment(result.StringAt("kind"))) != 0;
-    if (actual == kNoResult &&
-        (result.StringAt("result") == "skip" || (result.StringAt("result") == "pass" && !has_kind)))
-      return;
+    const std::string_view expected = Expected(result.StringAt("result"), actual);
+    if (knows_inputs_ && !actual.empty() && expected != (actual == kNoResult ? "skip" : actual))
+      ++failing_;
     doc::MapBuilder entry(result);
     entry.Remove("rule");
     entry.Remove("resource");
@@ -205,7 +179,7 @@ class TestConverter {
     entry.Set(Value::String(arena_.Join(
                   {"is", std::string_view(policy.kind).substr(is_namespaced ? 10 : 0)})),
               Value::Bool(true));
-    entry.Set("result", Value::String(Expected(result.StringAt("result"), actual)));
+    entry.Set("result", Value::String(expected));
     if (const std::string_view operation = OwnOperation(result, name); !operation.empty())
       entry.Set("operation", Value::String(operation));
     const Value common = entry.Build(arena_);
@@ -222,11 +196,8 @@ class TestConverter {
   }
 
   base::Result<void> Add(const Value& result, const std::string& path) {
-    const auto conversion = std::ranges::find_if(test_.policies, [&](const auto& entry) {
-      return entry.first == result.StringAt("policy") ||
-             LastSegment(entry.first) == result.StringAt("policy");
-    });
-    if (conversion == test_.policies.end()) {
+    const auto* conversion = PolicyOfResult(test_, result);
+    if (conversion == nullptr) {
       results_.push_back(result);
       return {};
     }
@@ -258,14 +229,42 @@ class TestConverter {
   base::Arena& arena_;
   LoadedPolicies loaded_;
   std::vector<Value> results_;
+  // Whether `Actual` evaluates with all that the test gives.
+  const bool knows_inputs_ = std::ranges::none_of(
+      std::array{"context", "clusterResources", "userinfo", "paramResources", "targetResources",
+                 "apiCallResponses", "globalContextEntries", "now"},
+      [this](std::string_view field) { return test_.test.Find(field) != nullptr; });
+  std::size_t failing_ = 0;
 };
 
 }  // namespace
 
-base::Result<Value> ConvertTest(const TestToConvert& test, const Options& options,
-                                base::Arena& arena) {
-  PC_ASSIGN(const Value converted, TestConverter(test, options, arena).Run());
-  return doc::DeepCopy(arena, converted);
+base::Result<std::vector<ConvertedTest>> ConvertTest(const TestToConvert& test,
+                                                     const Options& options, base::Arena& arena) {
+  const LoadedPolicies kinds(std::string(), options.crds);
+  PC_ASSIGN(const std::vector<TestToConvert> parts,
+            WithValuesAsObjects(test, kinds.snapshot(), arena));
+  std::vector<ConvertedTest> out;
+  for (const TestToConvert& part : parts) {
+    TestConverter converter(part, options, arena);
+    PC_ASSIGN(Value converted, converter.Run());
+    std::string name(MapAt(converted, "metadata").StringAt("name", "test"));
+    if (!out.empty()) {
+      name += "-" + std::to_string(out.size() + 1);
+      converted = doc::SetAt(arena, converted, doc::Path{"metadata", "name"},
+                             doc::MakeString(arena, name), {.create_parents = true})
+                      .value_or(converted);
+    }
+    const Value context = Object(
+        arena, {{"apiVersion", Value::String("cli.kyverno.io/v1alpha1")},
+                {"kind", Value::String("Context")},
+                {"metadata", Object(arena, {{"name", doc::MakeString(arena, name)}})},
+                {"spec", Object(arena, {{"resources", doc::MakeList(arena, part.context)}})}});
+    out.push_back({doc::DeepCopy(arena, converted),
+                   part.context.empty() ? Value() : doc::DeepCopy(arena, context),
+                   converter.failing()});
+  }
+  return out;
 }
 
 }  // namespace portcullis::convert

@@ -19,13 +19,20 @@ struct TestToConvert {
   std::vector<doc::Value> resources;  // under test
   // The conversions of its classic policies, by `name` or `namespace/name`.
   std::map<std::string, const Conversion*> policies;
-  std::string exceptions;  // the YAML of its converted exceptions
+  std::map<std::string, doc::Value> classic;  // those policies themselves, by the same names
+  std::string exceptions;                     // the YAML of its converted exceptions
+  std::vector<doc::Value> context;            // what lookups find; see WithValuesAsObjects
 };
 
-// The test with its values inline, and with the paths of files as they were. The path of an error
-// is in the test.
-base::Result<doc::Value> ConvertTest(const TestToConvert& test, const Options& options,
-                                     base::Arena& arena);
+struct ConvertedTest {
+  doc::Value test;          // with its values inline, and with the paths of files as they were
+  doc::Value context;       // the Context that it must name; null if it needs none
+  std::size_t failing = 0;  // cases in which the new policy does not give the expected result
+};
+
+// Several, if its cases need different objects of one name. The path of an error is in the test.
+base::Result<std::vector<ConvertedTest>> ConvertTest(const TestToConvert& test,
+                                                     const Options& options, base::Arena& arena);
 
 }  // namespace portcullis::convert
 

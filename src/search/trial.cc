@@ -75,7 +75,8 @@ bool HasToken(const Value& pod) {
 Decision DecisionOfAdmitted(engine::Answer report, const Value& object) {
   std::vector<policy::ResultRow> rows(report.rows.begin(), report.rows.end());
   std::erase_if(rows, [](const policy::ResultRow& row) {
-    return row.outcome == policy::Outcome::kFail && row.action == "Enforce";
+    return row.outcome == policy::Outcome::kFail && row.action == "Enforce" &&
+           !row.policy->background_only;
   });
   report.rows = rows;
   report.allowed = true;

@@ -12,6 +12,7 @@
 #include "base/join.h"
 #include "cli/commands/commands.h"
 #include "cli/commands/convert_files.h"
+#include "cli/commands/convert_remaining.h"
 #include "convert/convert.h"
 #include "convert/test_files.h"
 #include "doc/edit.h"
@@ -62,19 +63,15 @@ class ConvertRun {
       CopyKustomizations();
       output_.Write(args_.convert.directory, inputs_, args_.convert.replaces, sink_);
     }
+    const std::string remaining = Remaining();
     sink_.Finish();
-    if (!conversions_.empty()) std::fputs(report::PrintableText(Summary()).c_str(), stderr);
+    std::fputs(report::PrintableText((conversions_.empty() ? "" : Summary()) + remaining).c_str(),
+               stderr);
     return sink_.errors() != 0 ? 2 : declined_ != 0 ? 1 : 0;
   }
 
  private:
   using Path = std::filesystem::path;
-
-  static std::string KeyOf(const input::Document& document) {
-    const std::string_view ns =
-        document.kind.starts_with("Cluster") ? "" : document.namespace_name();
-    return std::string(ns) + (ns.empty() ? "" : "/") + std::string(document.name());
-  }
 
   void Emit(const input::Document& source, const std::string& text) {
     if (args_.convert.directory.empty()) {
@@ -92,17 +89,16 @@ class ConvertRun {
 
   // An exception that stays an object is still subject to the engine's setting.
   bool IsHonoured(const input::Document& exception) const {
-    const std::vector<std::string>& given = args_.exception_namespaces;
-    if (!options_.is_native || (given.empty() && !args_.scan.enabled)) return true;
-    const auto& granted = given.empty() ? inputs_.installation().exception_namespaces : given;
-    return std::ranges::count(granted, "*") +
-               std::ranges::count(granted, exception.namespace_name()) !=
-           0;
+    world::ExceptionSettings settings{args_.exception_namespaces, args_.self_service_exceptions};
+    if (settings.namespaces.empty() && args_.scan.enabled)
+      settings = world::ExceptionSettings::OfServer(inputs_.installation().exception_namespaces,
+                                                    settings.self_service);
+    return !options_.is_native || settings.Trusts(exception.namespace_name());
   }
 
   // What stands in the place of a policy that is not converted. Nothing of it can be applied.
   std::string Placeholder(const input::Document& policy, const Conversion& result) const {
-    std::string text = std::string(policy.kind) + " " + KeyOf(policy) +
+    std::string text = std::string(policy.kind) + " " + KeyOfClassic(policy) +
                        " is not converted: " + result.problems[0].message + "\n";
     if (args_.convert.shows_drafts && !result.draft.empty())
       text += result.problems[0].hint + "\nThis draft is UNCHECKED:\n" + result.draft;
@@ -139,7 +135,7 @@ class ConvertRun {
       if (result.state == Conversion::State::kInvalid) {
         sink_.Error(problem);
       } else {
-        Decline(std::string(policy.kind) + " " + KeyOf(policy), problem);
+        Decline(std::string(policy.kind) + " " + KeyOfClassic(policy), problem);
       }
     }
     if (result.state != Conversion::State::kConverted) return;
@@ -153,8 +149,8 @@ class ConvertRun {
       const std::string_view ns =
           made.kind.starts_with("Namespaced") ? policy.namespace_name() : "";
       const std::string key = made.kind + " " + std::string(ns) + "/" + made.name;
-      const std::string& owner = owners_.try_emplace(key, KeyOf(policy)).first->second;
-      if (owner == KeyOf(policy)) continue;
+      const std::string& owner = owners_.try_emplace(key, KeyOfClassic(policy)).first->second;
+      if (owner == KeyOfClassic(policy)) continue;
       result.state = Conversion::State::kDeclined;
       result.problems.emplace_back(
           base::ErrorCode::kDuplicate,
@@ -171,7 +167,7 @@ class ConvertRun {
     if (std::ranges::any_of(inputs_.policies(), is_named) || !IsHonoured(exception)) return;
     base::Error reason(base::ErrorCode::kNotFound, "none of its policies is among the inputs");
     reason.span = exception.Locate({});
-    Decline("PolicyException " + KeyOf(exception), reason);
+    Decline("PolicyException " + KeyOfClassic(exception), reason);
   }
 
   // A file of the output has all documents of its input, such as the roles beside a policy.
@@ -210,6 +206,7 @@ class ConvertRun {
                     file.string() +
                         " is not copied, because it does more than list converted files. If it "
                         "patches a policy, convert the output of `kustomize build`"});
+      remaining_.push_back("Write a kustomization in the place of " + file.string() + ".");
     }
   }
 
@@ -283,7 +280,7 @@ class ConvertRun {
     doc::ListBuilder results;
     for (const doc::Value& result : doc::Items(root, "results")) {
       const std::string_view name = result.StringAt("policy");
-      if (name != policy.name() && name != KeyOf(policy)) results.Add(result);
+      if (name != policy.name() && name != KeyOfClassic(policy)) results.Add(result);
     }
     return doc::WithEntry(arena_, doc::WithEntry(arena_, root, "policies", files.Build(arena_)),
                           "results", results.Build(arena_));
@@ -294,13 +291,18 @@ class ConvertRun {
       reason.span = world::LocateText(test, reason.path);
       Decline(subject, std::move(reason));
     };
+    const auto decline_test = [&](base::Error reason) {
+      remaining_.push_back("Rewrite the test " + std::string(test.file) + ": " + reason.message +
+                           ".");
+      decline("the test", std::move(reason));
+    };
     std::set<Path> policy_files;
     for (const doc::Value& name : doc::Items(test.root, "policies")) {
       const std::vector<Path> files = FilesOf(test, name);
       if (files.empty() && name.is_string())
-        return decline("the test",
-                       {base::ErrorCode::kNotFound,
-                        "there is no policy file at " + std::string(name.as_string()), "policies"});
+        return decline_test({base::ErrorCode::kNotFound,
+                             "there is no policy file at " + std::string(name.as_string()),
+                             "policies"});
       for (const Path& file : files) policy_files.insert(Resolved(file));
     }
     const auto is_loaded = [&](const input::Document& document) {
@@ -308,19 +310,21 @@ class ConvertRun {
     };
     const bool has_exceptions = !doc::Items(test.root, "exceptions").empty() ||
                                 std::ranges::any_of(inputs_.exceptions(), is_loaded);
-    convert::TestToConvert wanted{test.root, {}, {}, {}, {}};
+    convert::TestToConvert wanted;
+    wanted.test = test.root;
     for (std::size_t i = 0; i < conversions_.size(); ++i) {
       const input::Document& policy = inputs_.policies()[i];
       if (!is_loaded(policy)) continue;
       if (conversions_[i].state != Conversion::State::kConverted) {
-        decline("a part of the test",
-                {base::ErrorCode::kUnsupported,
-                 "its policy " + KeyOf(policy) + " was declined, so keep the classic test for that",
-                 "policies"});
+        decline("a part of the test", {base::ErrorCode::kUnsupported,
+                                       "its policy " + KeyOfClassic(policy) +
+                                           " was declined, so keep the classic test for that",
+                                       "policies"});
         wanted.test = WithoutPolicy(test, wanted.test, policy);
         continue;
       }
-      wanted.policies[KeyOf(policy)] = &conversions_[i];
+      wanted.policies[KeyOfClassic(policy)] = &conversions_[i];
+      wanted.classic[KeyOfClassic(policy)] = policy.root;
       if (has_exceptions) wanted.exceptions += base::Join(conversions_[i].exceptions, "");
     }
     if (wanted.policies.empty() ||
@@ -341,10 +345,42 @@ class ConvertRun {
       for (const input::Document& values : inputs_.Read(directory / name, input::Shape::kValues))
         wanted.values = values.root;
     }
-    base::Result<doc::Value> converted = convert::ConvertTest(wanted, options_, arena_);
-    if (!converted.ok()) return decline("the test", converted.TakeError());
+    auto converted = convert::ConvertTest(wanted, options_, arena_);
+    if (!converted.ok()) return decline_test(converted.TakeError());
+    WriteTests(test, *converted);
+  }
+
+  void WriteTests(const input::Document& source, const std::vector<convert::ConvertedTest>& tests) {
     ++tests_;
-    Emit(test, "---\n" + yaml::ToString(WithFilesCarried(test, *converted)));
+    const Path place = inputs_.PlaceOf(source);
+    std::size_t failing = 0;
+    for (const convert::ConvertedTest& one : tests) {
+      failing += one.failing;
+      doc::Value test = WithFilesCarried(source, one.test);
+      if (!one.context.is_null()) {
+        std::string name;
+        for (int number = 1; name.empty() || output_.Has(place.parent_path() / name); ++number)
+          name = "converted-context-" + std::to_string(number) + ".yaml";
+        output_.Set(place.parent_path() / name, yaml::ToString(one.context));
+        test = doc::WithEntry(arena_, test, "context", doc::MakeString(arena_, name));
+      }
+      Emit(source, "---\n" + yaml::ToString(test));
+    }
+    if (failing != 0)
+      remaining_.push_back("Look at " + base::CountText(failing, "case", "cases") + " of " +
+                           (args_.convert.directory / place).string() +
+                           " that the new policies do not meet. `portcullis test --strict` shows "
+                           "whether the classic test checked anything there.");
+  }
+
+  std::string Remaining() {
+    std::vector<std::string> items = RemainingInFiles(inputs_);
+    items.insert(items.end(), remaining_.begin(), remaining_.end());
+    for (std::string& item : RemainingInCluster(inputs_, conversions_))
+      items.push_back(std::move(item));
+    std::string out = items.empty() ? "" : "\nWhat remains to be done by hand:\n";
+    for (const std::string& item : items) out += "- " + report::PrintableLine(item) + "\n";
+    return out;
   }
 
   void ShowProgress() {
@@ -371,7 +407,7 @@ class ConvertRun {
     }
     for (const input::Document& exception : inputs_.exceptions()) {
       if (!IsHonoured(exception))
-        out += "note       The exception " + KeyOf(exception) +
+        out += "note       The exception " + KeyOfClassic(exception) +
                " is left out, because exceptions from its namespace do not apply; see "
                "--exception-namespace\n";
     }
@@ -388,7 +424,7 @@ class ConvertRun {
       if (result.state != Conversion::State::kConverted) continue;
       kinds.insert(result.kinds_without_group.begin(), result.kinds_without_group.end());
       for (const std::string& how : result.differences)
-        affected[how].push_back(KeyOf(inputs_.policies()[i]));
+        affected[how].push_back(KeyOfClassic(inputs_.policies()[i]));
     }
     std::string out = options_.is_native ? InstallationNotes() : "";
     if (!kinds.empty()) {
@@ -415,7 +451,7 @@ class ConvertRun {
     std::size_t converted = 0;
     for (std::size_t i = 0; i < conversions_.size(); ++i) {
       const Conversion& result = conversions_[i];
-      const std::string name = KeyOf(inputs_.policies()[i]);
+      const std::string name = KeyOfClassic(inputs_.policies()[i]);
       if (result.state != Conversion::State::kConverted) {
         out += (result.state == Conversion::State::kInvalid ? "invalid    " : "declined   ") +
                name + ": " + report::PrintableLine(result.problems[0].message) + "\n";
@@ -432,7 +468,9 @@ class ConvertRun {
       if (!result.unchecked.empty())
         out += "           The search did not try " + result.unchecked +
                ". Test that part yourself.\n";
-      for (const std::string& note : result.notes) out += "           " + note + "\n";
+      for (const auto* lines : {&result.notes, &result.hand_over}) {
+        for (const std::string& line : *lines) out += "           " + line + "\n";
+      }
     }
     out += Differences() + "converted " + std::to_string(converted) + " of " +
            base::CountText(conversions_.size(), "policy", "policies");
@@ -450,6 +488,7 @@ class ConvertRun {
   base::Arena arena_;
   std::vector<Conversion> conversions_;        // one for each policy
   std::map<std::string, std::string> owners_;  // the classic policy behind each new one
+  std::vector<std::string> remaining_;         // work by hand that was found on the way
   std::size_t declined_ = 0;
   std::size_t tests_ = 0;
   std::chrono::steady_clock::time_point last_progress_ = std::chrono::steady_clock::now();

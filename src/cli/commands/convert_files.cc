@@ -156,6 +156,7 @@ void ConvertInputs::AddFile(const input::InputFile& input) {
     while (!LiesIn(resolved, root_) && root_.has_relative_path()) root_ = root_.parent_path();
   }
   if (file.stem() == "kustomization") kustomizations_.push_back(file);
+  if (file.filename() == "Chart.yaml") charts_.push_back(file.parent_path());
   const std::vector<input::Document> values =
       Parse(file.string(), *text, input::Shape::kValues, false);
   const auto has = [&](bool (*test)(const doc::Value&)) {

@@ -37,6 +37,8 @@ class ConvertInputs {
   const std::vector<input::Document>& others() const { return others_; }
 
   const std::vector<std::filesystem::path>& kustomizations() const { return kustomizations_; }
+  // The directories of Helm charts.
+  const std::vector<std::filesystem::path>& charts() const { return charts_; }
 
   // The documents of a file that a test names. They live as long as this.
   std::vector<input::Document> Read(const std::filesystem::path& file, input::Shape shape);
@@ -60,7 +62,7 @@ class ConvertInputs {
   std::deque<input::DocumentStream> streams_;
   std::set<std::filesystem::path> added_;
   std::set<std::filesystem::path> read_;
-  std::vector<std::filesystem::path> kustomizations_;
+  std::vector<std::filesystem::path> kustomizations_, charts_;
   std::filesystem::path root_;  // the directory that holds all inputs
   std::vector<input::Document> policies_, exceptions_, crds_, tests_, others_;
 };

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "account/account.h"
 #include "autogen/native.h"
 #include "base/text.h"
 #include "convert/language/conditions.h"
@@ -11,6 +12,7 @@
 #include "convert/rules/spec_writer.h"
 #include "convert/tree/simplify.h"
 #include "policy/kyverno/common/exception_scope.h"
+#include "policy/kyverno/common/exempt_containers.h"
 
 namespace portcullis::convert {
 namespace {
@@ -46,6 +48,22 @@ Expr NamesRule(const std::vector<std::string>& names, bool for_containers, const
   if (named == rule.selection.resources.size()) return Bool(true);
   return MatchesAnyWildcard(
       Select(SubjectOf(rule.selection, View::kRequest), "kind", false, Type::kString), kinds);
+}
+
+// Anchors and preconditions may become a part of a validation, which does not see exempt
+// containers. If they look for one, its exception would switch the new policy off.
+bool HasGuardOnContainers(const Rule& rule, const Source& source) {
+  const auto is_guard = [](std::string_view place) {
+    return place.starts_with("preconditions") || place.starts_with("celPreconditions");
+  };
+  const auto guards_containers = [&](const auto& read) {
+    const std::string_view list = std::string_view(read.first).substr(read.first.rfind('/') + 1);
+    return (list == "containers" || list == "initContainers" || list == "ephemeralContainers") &&
+           std::ranges::any_of(read.second.places, is_guard);
+  };
+  return policy::kyverno::HasAnchorOnContainers(rule.body) ||
+         std::ranges::any_of(account::ClassicRule(source.document, rule.body).reads,
+                             guards_containers);
 }
 
 // The exception's match conditions for the requests of one rule; null if it exempts none.
@@ -119,6 +137,9 @@ std::vector<Value> ConvertException(const Value& exception, const Source& source
         }))
       job.Decline("it names only some of the mutations that become one policy");
     if (IsFalse(is_named)) continue;
+    if (for_containers && HasGuardOnContainers(draft.rules[0], source))
+      job.Decline("it exempts a container, and the anchors or preconditions of the rule " +
+                  draft.rules[0].name + " look at containers");
     Rule joint = draft.rules[0];
     for (const Rule& rule : draft.rules) joint.selection.Add(rule.selection);
     const Value conditions = ConditionsFor(spec, is_named, joint, source, job);

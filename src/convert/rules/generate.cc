@@ -5,6 +5,7 @@
 
 #include "account/account.h"
 #include "base/join.h"
+#include "base/shell_word.h"
 #include "convert/language/patterns.h"
 #include "convert/rules/documents.h"
 #include "convert/rules/loops.h"
@@ -254,34 +255,94 @@ void ConvertGenerate(const Rule& written, const Source& source, Job& job, Drafts
   out.push_back(writer.MakeDraft("GeneratingPolicy", "", {rule},
                                  writer.Finish(MapAt(rule.body, "match"), head,
                                                {{"generate", doc::MakeList(arena, generations)}})));
+  if (synchronizes && rule.selection.Has("CREATE") && !rule.selection.Has("UPDATE"))
+    out.back().notes.push_back(
+        "WARNING: Kyverno 1.19 deletes the objects of this policy at the next update of their "
+        "trigger, because it is synchronized and does not match UPDATE. Portcullis keeps them. In "
+        "Kyverno, keep the classic rule " +
+        rule.name + ".");
 }
 
-std::vector<std::string> HandOverNotes(const Draft& draft, const Source& source) {
+namespace {
+
+bool IsSynchronized(const Draft& draft) {
+  return BoolAt(MapAt(draft.rules[0].body, "generate"), "synchronize", false);
+}
+
+// The test makes it fail, and not change another rule, if the stored policy has another order.
+std::string OrphaningPatch(const Source& source, const std::vector<const Draft*>& drafts) {
+  const auto rules = doc::Items(source.spec, "rules");
+  std::vector<std::string> operations;
+  for (std::size_t i = 0; i < rules.size(); ++i) {
+    const std::string_view name = rules[i].StringAt("name");
+    if (std::ranges::none_of(drafts, [&](const Draft* one) { return one->rules[0].name == name; }))
+      continue;
+    const std::string path = R"("path":"/spec/rules/)" + std::to_string(i);
+    if (const std::string word = WordOr(std::string(name), ""); !word.empty())
+      operations.push_back(R"({"op":"test",)" + path + R"(/name","value":")" + word + R"("})");
+    operations.push_back(R"({"op":"add",)" + path +
+                         R"(/generate/orphanDownstreamOnPolicyDelete","value":true})");
+  }
+  return "[" + base::Join(operations, ",") + "]";
+}
+
+std::string RelabelCommand(const Draft& draft, const Source& source) {
   const Rule& rule = draft.rules[0];
-  const Value generate = MapAt(rule.body, "generate");
-  if (!BoolAt(generate, "synchronize", false)) return {};
-  std::vector<std::string> steps;
-  if (!std::ranges::all_of(rule.decoded.generate.parts(), IsClone) &&
-      !BoolAt(generate, "orphanDownstreamOnPolicyDelete", false))
-    steps.push_back("Set generate.orphanDownstreamOnPolicyDelete: true in the classic rule " +
-                    rule.name + ", or the next step deletes them.");
-  steps.emplace_back("Delete the classic policy.");
   const std::string label = "generate.kyverno.io/";
-  steps.push_back("kubectl label " + GeneratedResources(rule.decoded.generate) +
-                  " -A --overwrite -l " + label + "policy-name=" + WordOr(source.name, "POLICY") +
-                  "," + label + "rule-name=" + WordOr(rule.name, "RULE") + "," + label +
-                  "policy-namespace=" + WordOr(source.ns, "NAMESPACE") + " " + label +
-                  "policy-name=" + WordOr(draft.name, "NEW") + " " + label + "rule-name-");
-  steps.emplace_back("Apply this policy.");
-  if (!BoolAt(MapAt(MapAt(draft.spec, "evaluation"), "generateExisting"), "enabled", false))
-    steps.back() +=
-        " It follows an object from the next write of its trigger, or at once with "
+  return "kubectl label " + GeneratedResources(rule.decoded.generate) + " -A --overwrite -l " +
+         label + "policy-name=" + WordOr(source.name, "POLICY") + "," + label +
+         "rule-name=" + WordOr(rule.name, "RULE") + "," + label +
+         "policy-namespace=" + WordOr(source.ns, "NAMESPACE") + " " + label +
+         "policy-name=" + WordOr(draft.name, "NEW") + " " + label + "rule-name-";
+}
+
+}  // namespace
+
+std::vector<std::string> HandOverSteps(const Drafts& drafts, const Source& source) {
+  std::vector<const Draft*> synchronized;
+  std::vector<std::string> others;
+  for (const Draft& draft : drafts) {
+    if (IsSynchronized(draft)) {
+      synchronized.push_back(&draft);
+    } else {
+      others.push_back(draft.name);
+    }
+  }
+  if (synchronized.empty()) return {};
+  const std::string names =
+      base::Join(synchronized, ", ", [](const Draft* one) { return one->name; });
+  std::vector<std::string> out = {"To hand the generated objects over to " + names + ":"};
+  int number = 0;
+  const auto step = [&](const std::string& text) {
+    out.push_back(std::to_string(++number) + ". " + text);
+  };
+  const std::string classic = (source.ns.empty() ? "clusterpolicies.kyverno.io "
+                                                 : "policies.kyverno.io --namespace " +
+                                                       WordOr(source.ns, "NAMESPACE") + " ") +
+                              WordOr(source.name, "POLICY");
+  if (!others.empty())
+    step("Install only " + base::Join(others) + " first, so that the other rules stay in force.");
+  step(
+      "Set generate.orphanDownstreamOnPolicyDelete: true in every synchronized rule, or the next "
+      "step deletes their objects. Wait until the engine has loaded the change.");
+  out.push_back("   kubectl patch " + classic + " --type=json -p " +
+                base::ShellWord(OrphaningPatch(source, synchronized)));
+  step("Delete the classic policy.");
+  out.push_back("   kubectl delete " + classic);
+  step("Label the objects as those of the new policies.");
+  for (const Draft* draft : synchronized) out.push_back("   " + RelabelCommand(*draft, source));
+  step("Apply " + names + ".");
+  if (std::ranges::any_of(synchronized, [](const Draft* one) {
+        return !BoolAt(MapAt(MapAt(one->spec, "evaluation"), "generateExisting"), "enabled", false);
+      }))
+    out.back() +=
+        " A new policy follows an object from the next write of its trigger, or at once with "
         "evaluation.generateExisting.enabled: true.";
-  if (account::ClassicRule(source.document, rule.body).IsRandom())
-    steps.back() += " It may then draw new random values.";
-  for (std::size_t i = 0; i < steps.size(); ++i) steps[i].insert(0, std::to_string(i + 1) + ". ");
-  steps.insert(steps.begin(), "To hand the generated objects over to " + draft.name + ":");
-  return steps;
+  if (std::ranges::any_of(synchronized, [&](const Draft* one) {
+        return account::ClassicRule(source.document, one->rules[0].body).IsRandom();
+      }))
+    out.back() += " It may then draw new random values.";
+  return out;
 }
 
 }  // namespace portcullis::convert

@@ -105,8 +105,9 @@ void ConvertGenerate(const Rule& rule, const Source& source, Job& job, Drafts& o
 void ConvertVerifyImages(const Rule& rule, const Source& source, Job& job, Drafts& out);
 void ConvertCleanup(const Source& source, Job& job, Drafts& out);
 
-// How the objects of a classic generate rule become those of its named GeneratingPolicy.
-std::vector<std::string> HandOverNotes(const Draft& draft, const Source& source);
+// How the objects of a policy's synchronized rules become those of its named drafts: lines with
+// numbered steps and their commands. Empty if it has no such rule.
+std::vector<std::string> HandOverSteps(const Drafts& drafts, const Source& source);
 
 // What stands before the names of an exception's policies: nothing, unless it is for containers.
 std::string PrefixOfNames(const doc::Value& exception);
