@@ -147,7 +147,7 @@ base::Error ProblemOf(const world::PolicySource& source, const schema::TypeTable
 }
 
 world::ExceptionSettings ExceptionsOf(const FolderOptions& options) {
-  return {options.exceptions, options.self_service};
+  return world::ExceptionSettings::OfServer(options.exceptions, options.self_service);
 }
 
 }  // namespace
@@ -197,11 +197,6 @@ std::vector<std::string> PolicyFolder::Stamps() const {
 
 bool PolicyFolder::HasChanged() const { return Stamps() != stamps_; }
 
-bool PolicyFolder::IsGranted(const Document& document) const {
-  return document.role != input::DocumentRole::kException ||
-         ExceptionsOf(options_).Reads(document.namespace_name());
-}
-
 // Whether the problem hides what is written in a file or a folder. That a folder is empty is no
 // secret: who deletes its last policy wants to be rid of it.
 bool Hides(const input::Diagnostic& problem) {
@@ -242,8 +237,9 @@ void PolicyFolder::KeepUnreadable(const std::vector<const Document*>& readable,
 // A cluster holds one policy of a name, but there may be others in files.
 void PolicyFolder::LeaveOutNamesakes(std::vector<Document>& documents, Attempt& attempt) const {
   std::map<std::string, std::vector<std::size_t>> named;
+  const world::ExceptionSettings exceptions = ExceptionsOf(options_);
   for (std::size_t i = 0; i < documents.size(); ++i) {
-    if (!input::IsPolicyRole(documents[i].role) || !IsGranted(documents[i])) continue;
+    if (!input::IsPolicyRole(documents[i].role) || exceptions.WhyIgnored(documents[i])) continue;
     named[world::KeyOfPolicy(documents[i])].push_back(i);
   }
   std::vector<bool> left_out(documents.size());
@@ -328,7 +324,6 @@ bool PolicyFolder::Build(const std::vector<Document>& documents, const ClusterOb
   // An invalid exception stays in the set, where it stops the policies that write or delete.
   std::set<std::string> invalid_exceptions;
   for (const Document& document : documents) {
-    if (!IsGranted(document)) continue;
     if (std::string key = world::KeyOfPolicy(document); attempt.replaced.contains(key)) {
       if (document.role != input::DocumentRole::kException) continue;
       invalid_exceptions.insert(std::move(key));
@@ -519,14 +514,6 @@ LoadedPolicies PolicyFolder::Read(const ClusterPolicies& cluster) {
   }
   out.settings =
       std::make_shared<Settings>(options_.filter, cluster.kyverno_config, out.diagnostics);
-  for (const Document& document : documents) {
-    if (IsGranted(document)) continue;
-    base::Error note(base::ErrorCode::kForbidden,
-                     "PolicyException " + std::string(document.name()) + " is ignored");
-    note.hint = "add its namespace to --exception-namespace";
-    note.span = document.Locate({});
-    out.diagnostics.push_back({input::Severity::kWarning, std::move(note)});
-  }
   base::Arena changed;
   for (Document& document : documents) {
     if (!options_.ignores_failures || !MayIgnoreFailures(document)) continue;

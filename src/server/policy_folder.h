@@ -137,7 +137,6 @@ class PolicyFolder {
   void KeepUnreadable(const std::vector<const input::Document*>& readable,
                       const input::Diagnostics& problems, Attempt& attempt) const;
   void LeaveOutNamesakes(std::vector<input::Document>& documents, Attempt& attempt) const;
-  bool IsGranted(const input::Document& document) const;
 
   FolderOptions options_;
   ClusterSource* cluster_;

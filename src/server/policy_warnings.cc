@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstddef>
 
+#include "policy/kyverno/common/objects.h"
 #include "webhooks/reach.h"
 #include "world/policy_notes.h"
 
@@ -16,26 +17,76 @@ bool OnlyControllersRun(std::string_view kind_name, const policy::PolicyFacts& f
          facts.follow_ups.size() == std::max<std::size_t>(facts.rules.size(), 1);
 }
 
+// Whether an exception of either API group names the policy.
+bool NamesPolicy(const doc::Value& exception, const policy::kyverno::ExceptionScope& scope,
+                 const policy::PolicyInfo& policy) {
+  const doc::Value spec = policy::kyverno::MapAt(exception, "spec");
+  const auto name_in = [&](const doc::Value& entry, std::string_view field) {
+    policy::FieldErrors told_by_loader;
+    return ReferredName(scope, entry.StringAt(field), {}, told_by_loader);
+  };
+  if (policy.type->family == policy::Family::kKyvernoClassic) {
+    const std::string key = policy.ns.empty() ? policy.name : policy.ns + "/" + policy.name;
+    return std::ranges::any_of(doc::Items(spec, "exceptions"), [&](const doc::Value& entry) {
+      return name_in(entry, "policyName") == key;
+    });
+  }
+  return std::ranges::any_of(doc::Items(spec, "policyRefs"), [&](const doc::Value& entry) {
+    return name_in(entry, "name") == policy.name && entry.StringAt("kind") == policy.kind;
+  });
+}
+
+// For each policy whose terms a tenant's exception breaks, why it has no effect there.
+std::vector<std::string> BrokenTerms(const doc::Value& exception, policy::ExceptionUse use,
+                                     const Generation& generation) {
+  policy::FieldErrors told_by_loader;
+  const auto scope = policy::kyverno::LoadScope(exception, use, told_by_loader);
+  const std::int64_t now = generation.snapshot->providers.clock->NowNanoseconds();
+  base::Arena arena;
+  std::vector<std::string> out;
+  for (const engine::PolicySet::Member& member : generation.snapshot->policies->families()) {
+    for (std::size_t i = 0; i < member.set->size(); ++i) {
+      const policy::PolicyInfo& policy = member.set->info(i);
+      const PolicyTraits* traits = generation.routing->Find(policy);
+      if (traits == nullptr || (!policy.ns.empty() && policy.ns != scope.tenant) ||
+          !NamesPolicy(exception, scope, policy))
+        continue;
+      std::string_view why = WhyNotAttached(scope, /*validates=*/true, traits->self_service);
+      if (why.empty()) why = traits->self_service.WhyNot(scope, now, arena);
+      if (!why.empty())
+        out.push_back("this exception does not apply to " + policy.name + ": " + std::string(why));
+    }
+  }
+  return out;
+}
+
 std::vector<std::string> ExceptionWarnings(const input::Document& exception,
-                                           const world::ExceptionSettings& settings) {
-  if (settings.Trusts(exception.namespace_name())) return {};
-  if (!settings.self_service) {
+                                           const world::ExceptionSettings& settings,
+                                           const Generation& generation) {
+  if (settings.WhyIgnored(exception)) {
     return {
         "this PolicyException is ignored: its namespace is not in --exception-namespace (chart "
         "value exceptionNamespaces)"};
   }
+  std::vector<std::string> out;
+  for (const base::Error& note : world::PolicyNotes(exception))
+    out.push_back(note.path + ": " + note.message);
+  const policy::ExceptionUse use = settings.UseOf(exception);
+  if (!use.is_tenants) return out;
   engine::PolicySetBuilder builder;
-  const policy::LoadReport report =
-      builder.Add({.value = exception.root, .span = {}, .exception_use = settings.UseOf(exception)},
-                  policy::LoadMode::kWebhook);
-  if (report.errors.empty()) {
-    return {
-        "this is a self-service exception: it applies only in its own namespace, and only to "
-        "validating policies that allow it"};
+  const policy::LoadReport report = builder.Add(
+      {.value = exception.root, .span = {}, .exception_use = use}, policy::LoadMode::kWebhook);
+  if (!report.errors.empty()) {
+    const base::Error& error = report.errors.front();
+    return {"this self-service exception is ignored: " + error.path + ": " +
+            error.message.substr(0, error.message.find('\n'))};
   }
-  const base::Error& error = report.errors.front();
-  return {"this self-service exception is ignored: " + error.path + ": " +
-          error.message.substr(0, error.message.find('\n'))};
+  out.emplace_back(
+      "this is a self-service exception: it applies only in its own namespace, and only to "
+      "validating policies that allow it");
+  for (std::string& why : BrokenTerms(exception.root, use, generation))
+    out.push_back(std::move(why));
+  return out;
 }
 
 }  // namespace
@@ -47,7 +98,8 @@ std::vector<std::string> PolicyWarnings(const doc::Value& policy, const Generati
   document.root = policy;
   document.api_version = policy.StringAt("apiVersion");
   document.kind = policy.StringAt("kind");
-  if (document.kind == "PolicyException") return ExceptionWarnings(document, exceptions);
+  if (document.kind == "PolicyException")
+    return ExceptionWarnings(document, exceptions, generation);
   const schema::TypeTable& types = *generation.snapshot->types;
   engine::PolicySetBuilder builder;
   const policy::LoadReport report = builder.Add(

@@ -13,8 +13,8 @@
 
 namespace portcullis::server {
 
-// Resources that do not exist, lookups that `allowed` lacks, and an exception outside
-// the trusted namespaces.
+// Resources that do not exist, lookups that `allowed` lacks, and an exception that is outside
+// the trusted namespaces or breaks the terms of self-service.
 std::vector<std::string> PolicyWarnings(const doc::Value& policy, const Generation& generation,
                                         const std::vector<lookup::AllowedLookUp>& allowed,
                                         const world::ExceptionSettings& exceptions);

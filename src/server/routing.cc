@@ -31,6 +31,8 @@ Routing::Routing(world::Builder& builder, const engine::Snapshot& snapshot,
     traits.uses_roles = need.policy->type->family == policy::Family::kKyvernoClassic &&
                         (need.policy->reads.roles || need.policy->exception_reads.roles);
     traits.named = webhooks::ProtectedUseOf(need.rules).named;
+    std::vector<policy::LoadReport::Note> told_by_loader;
+    traits.self_service = policy::kyverno::SelfService::Load(need.document, told_by_loader);
   }
   if (!target) return;
   for (const webhooks::PolicyNeed& need : needs) {

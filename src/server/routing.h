@@ -25,6 +25,7 @@
 #include "absl/container/flat_hash_map.h"
 #include "absl/container/flat_hash_set.h"
 #include "controllers/loaded_state.h"
+#include "policy/kyverno/common/exception_scope.h"
 #include "webhooks/endpoint.h"
 #include "webhooks/generate.h"
 #include "webhooks/request_filter.h"
@@ -45,6 +46,7 @@ struct PolicyTraits {
   bool uses_roles = false;  // of the requester
   bool skips_nodes = false;
   unsigned named = 0;  // webhooks::ProtectedUse
+  policy::kyverno::SelfService self_service;
 };
 
 class Routing {

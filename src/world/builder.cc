@@ -365,6 +365,8 @@ void Builder::CompilePolicies() {
 }
 
 void Builder::CompilePolicy(const Document& document) {
+  if (auto ignored = options_.exceptions.WhyIgnored(document))
+    return ReportAt(document, Severity::kWarning, *std::move(ignored));
   const base::SourceSpan span = document.Locate({});
   PolicySource& source = sources_.Add(document, span);
   if (const auto unknown = input::CheckType(document, state_->types)) {

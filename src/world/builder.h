@@ -145,6 +145,8 @@ class Builder {
   // The kinds known so far.
   const schema::TypeTable& types() const;
   const CrdDefinitions& crds() const { return crds_; }
+  // Which exceptions count. It may be changed until Build().
+  ExceptionSettings& exceptions() { return options_.exceptions; }
   // The policies, bindings and exceptions; complete after Build().
   PolicySources& policies() { return sources_; }
   // What the compiled policies read; complete after Build().

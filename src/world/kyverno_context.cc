@@ -3,6 +3,7 @@
 #include "doc/edit.h"
 #include "doc/path.h"
 #include "engine/manifest.h"
+#include "schema/names.h"
 #include "schema/schema.h"
 #include "world/lookups.h"
 
@@ -141,6 +142,15 @@ Lookup DocumentKyvernoContext::GetResource(const ResourceName& resource, std::st
                               .append(ApiVersion(resource.group, other))
                               .append(", not as ")
                               .append(ApiVersion(resource.group, resource.version)));
+  }
+  // Without its CRD a resource may still exist, but not under a name that no server can have.
+  const bool may_exist = !resource.group.empty() && schema::IsDns1123Label(resource.resource);
+  if (target.kind == nullptr && target.objects == nullptr && !may_exist) {
+    const schema::Kind* meant = types_.FindByName(resource.resource);
+    return Lookup::Failed(std::string(resource.resource) + " resource not found" +
+                          (meant == nullptr || meant->plural == resource.resource
+                               ? ""
+                               : "; did you mean " + std::string(meant->plural) + "?"));
   }
   return Lookup::NotFound();
 }

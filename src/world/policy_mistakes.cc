@@ -6,6 +6,7 @@
 #include <string>
 #include <utility>
 
+#include "account/account.h"
 #include "autogen/classic.h"
 #include "base/join.h"
 #include "base/text.h"
@@ -20,8 +21,11 @@
 #include "pattern/anchor.h"
 #include "policy/common/kinds.h"
 #include "policy/kyverno/classic/match.h"
+#include "schema/names.h"
 #include "variables/template.h"
 #include "world/matched_objects.h"
+#include "world/policy_notes.h"
+#include "world/policy_reads.h"
 #include "world/policy_sources.h"
 #include "yaml/yaml.h"
 
@@ -118,6 +122,29 @@ class MistakeFinder {
         CurrentValue(text);
         if (text.name() == model::field::kJsonPatch)
           ClassicPatch(text, has_targets ? Members() : ObjectOfRule(rule.rule, types_));
+      }
+    }
+  }
+
+  // Lookups of a resource that no server has, such as `ConfigMap` for `configmaps`.
+  void UnknownLookUps() {
+    RuleChecker checker(types_);
+    std::int64_t number = 0;
+    for (const account::Rule& rule : account::RulesOf(document_.root)) {
+      const doc::Path path =
+          rule.name.empty() ? doc::Path{"spec"} : doc::Path{"spec", "rules", number++};
+      for (const ResourceRead& read : ResourcesOf(rule)) {
+        if (read.resource.empty() || !account::IsKnown(read.group + read.resource)) continue;
+        policy::IndexEntry entry;
+        match::Rule& wanted = entry.rules.emplace_back();
+        wanted.groups = {read.group};
+        wanted.resources.emplace_back().resource = read.resource;
+        std::vector<RuleChecker::Finding> found = checker.Check(entry);
+        if (found.empty() && !schema::IsDns1123Label(read.resource))
+          found.push_back(
+              {"no resource \"" + read.resource + "\"", "write its plural in lower case"});
+        for (RuleChecker::Finding& one : found)
+          Add(path, "a lookup can never succeed: there is " + one.text, std::move(one.hint));
       }
     }
   }
@@ -486,8 +513,10 @@ std::vector<base::Error> FindMistakes(const input::Document& policy,
                                       const schema::TypeTable& types) {
   const Value* spec = doc::Member(policy.root, "spec");
   const policy::PolicyKind* kind = policy::FindPolicyKind(policy.kind);
-  if (spec == nullptr || !spec->is_map() || kind == nullptr) return {};
+  if (spec == nullptr || !spec->is_map()) return {};
   MistakeFinder finder(policy, types);
+  finder.UnknownLookUps();
+  if (kind == nullptr) return finder.Take();
   if (kind->family == policy::Family::kKyvernoClassic) {
     finder.ClassicPolicy();
   } else {

@@ -131,8 +131,62 @@ std::vector<FilledMember> FillMissing(Value& root, base::Arena& arena) {
   return filler.Take();
 }
 
+namespace {
+
+// Removing the last item of a list that narrows an exception widens it to everything.
+void NoteEmptyLimits(const Value& part, doc::Path& path, std::vector<base::Error>& out) {
+  constexpr std::string_view kLimits[] = {"images",
+                                          "allowedValues",
+                                          "validations",
+                                          "podSecurity",
+                                          "conditions",
+                                          "all",
+                                          "any",
+                                          "kinds",
+                                          "names",
+                                          "namespaces",
+                                          "operations",
+                                          "subjects",
+                                          "roles",
+                                          "clusterRoles",
+                                          "annotations",
+                                          "selector",
+                                          "namespaceSelector",
+                                          "matchLabels",
+                                          "matchExpressions"};
+  const auto visit = [&](doc::PathStep step, const Value& child) {
+    path.push_back(std::move(step));
+    const std::string key = path.back().key;
+    const bool is_empty =
+        child.is_null() || ((child.is_list() || child.is_map()) && child.size() == 0);
+    if (is_empty && std::ranges::count(kLimits, key) != 0) {
+      out.emplace_back(base::ErrorCode::kRequired,
+                       "it is empty, which counts as absent: it does not limit what the exception "
+                       "exempts",
+                       doc::RenderPath(path));
+      out.back().hint = "list what is exempt, or delete the exception if nothing is";
+    }
+    // These hold the user's own data.
+    if (key != "key" && key != "value" && key != "properties") NoteEmptyLimits(child, path, out);
+    path.pop_back();
+  };
+  for (std::size_t i = 0; part.is_list() && i < part.size(); ++i)
+    visit(static_cast<std::int64_t>(i), part.as_list()[i]);
+  if (!part.is_map()) return;
+  for (const doc::MapEntry& entry : part.as_map()) {
+    if (entry.key.is_string()) visit(std::string(entry.key.as_string()), entry.value);
+  }
+}
+
+}  // namespace
+
 std::vector<base::Error> PolicyNotes(const input::Document& policy) {
   std::vector<base::Error> out;
+  if (const Value* spec = doc::Member(policy.root, "spec");
+      spec != nullptr && policy.kind == "PolicyException") {
+    doc::Path path = {"spec"};
+    NoteEmptyLimits(*spec, path, out);
+  }
   const policy::PolicyKind* kind = policy::FindPolicyKind(policy.kind);
   if (kind == nullptr) return out;
   const std::string title = std::string(policy.kind) + " " + std::string(policy.name());

@@ -32,7 +32,8 @@ struct FilledMember {
 std::vector<FilledMember> FillMissing(doc::Value& root, base::Arena& arena);
 
 // Why a policy that loads does nothing: it has no validations, or no cluster would evaluate it.
-// Warnings with paths, without places. Empty for what is no policy.
+// Of an exception: the lists that are empty, and so do not narrow it. Warnings with paths, without
+// places.
 std::vector<base::Error> PolicyNotes(const input::Document& policy);
 
 // What to give so that a policy which met no input has something to evaluate; empty when its

@@ -23,9 +23,21 @@ std::string KeyOfObject(const input::Document& document, std::string_view ns) {
 }
 
 bool ExceptionSettings::Trusts(std::string_view ns) const {
+  if (is_default()) return trusts_by_default;
   return std::ranges::any_of(namespaces, [ns](const std::string& trusted) {
     return trusted == "*" || trusted == (ns.empty() ? "default" : ns);
   });
+}
+
+std::optional<base::Error> ExceptionSettings::WhyIgnored(const input::Document& document) const {
+  if (document.kind != "PolicyException" || Reads(document.namespace_name())) return std::nullopt;
+  base::Error out(base::ErrorCode::kForbidden,
+                  "PolicyException " + std::string(document.name()) +
+                      " is ignored: its namespace is not in --exception-namespace");
+  out.hint =
+      "move it to a namespace that is listed there, or use --self-service-exceptions. Do not list "
+      "a tenant's namespace: a listed namespace can exempt objects in the whole cluster";
+  return out;
 }
 
 policy::ExceptionUse ExceptionSettings::UseOf(const input::Document& document) const {

@@ -5,6 +5,7 @@
 // documents are views: whoever read them keeps their text. One thread.
 
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -16,19 +17,29 @@
 
 namespace portcullis::world {
 
-// A policy, binding or exception, also one that was refused.
-// Which PolicyExceptions count, and how.
+// Which PolicyExceptions count, and how. Each is trusted, a tenant's, or ignored, and nothing else
+// decides that (docs/exceptions.md, "Where exceptions are read").
 struct ExceptionSettings {
-  std::vector<std::string> namespaces = {};  // whose exceptions are trusted; `*` for all
+  std::vector<std::string> namespaces = {};  // --exception-namespace: trusted; `*` for all
   bool self_service = false;                 // the others are those of tenants
   bool weighs = false;                       // see policy::ExceptionUse
+  // Without either flag, a command trusts the exceptions that it is given. A server trusts none.
+  bool trusts_by_default = true;
 
+  static ExceptionSettings OfServer(std::vector<std::string> namespaces, bool self_service) {
+    return {std::move(namespaces), self_service, false, false};
+  }
+
+  bool is_default() const { return namespaces.empty() && !self_service; }
   bool Trusts(std::string_view ns) const;
   // Whether the exceptions of a namespace are loaded at all.
   bool Reads(std::string_view ns) const { return self_service || Trusts(ns); }
+  // The warning about a document that is an exception, and is not loaded.
+  std::optional<base::Error> WhyIgnored(const input::Document& document) const;
   policy::ExceptionUse UseOf(const input::Document& document) const;
 };
 
+// A policy, binding or exception, also one that was refused.
 struct PolicySource {
   input::Document document;
   bool loaded = false;

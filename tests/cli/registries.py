@@ -297,7 +297,8 @@ def forged_annotations(image: str, rule: str = "main") -> Object:
 
 def review_of(pod: Object, old: Object | None = None) -> bytes:
     group, _, version = pod["apiVersion"].rpartition("/")
-    request = {"uid": "1", "kind": {"group": group, "version": version, "kind": pod["kind"]}, "namespace": "default", "name": pod["metadata"]["name"],
+    request = {"uid": "1", "kind": {"group": group, "version": version, "kind": pod["kind"]}, "name": pod["metadata"]["name"],
+               "namespace": pod["metadata"].get("namespace", "default"),
                "resource": {"group": group, "version": version, "resource": pod["kind"].lower() + "s"},
                "operation": "CREATE", "userInfo": {"username": "ann"}, "object": pod}
     if old:

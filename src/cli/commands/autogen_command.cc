@@ -18,6 +18,7 @@
 #include "json/json.h"
 #include "pipeline/inputs/diagnostics.h"
 #include "report/output.h"
+#include "world/builder.h"
 #include "yaml/yaml.h"
 
 namespace portcullis::cli {
@@ -84,7 +85,7 @@ class AutogenRun {
     std::size_t seen = 0;
     sink_.Take(found, &seen);
     std::vector<input::Document> policies;
-    std::vector<Value> exceptions;
+    std::vector<input::Document> exceptions;
     bool has_classic = false;  // where `--target native` has no use for them
     input::Document document;
     while (stream.Next(&document)) {
@@ -94,7 +95,7 @@ class AutogenRun {
           (document.role == input::DocumentRole::kKyvernoPolicy && has_rules)) {
         policies.push_back(document);
       } else if (document.role == input::DocumentRole::kException) {
-        exceptions.push_back(document.root);
+        exceptions.push_back(document);
       } else {
         const bool is_classic = kind != nullptr && kind->has_rules;
         has_classic = has_classic || is_classic;
@@ -109,14 +110,11 @@ class AutogenRun {
     }
     seen = 0;
     sink_.Take(stream.diagnostics(), &seen);
-    for (const input::Document& policy : policies) {
-      if (args_.autogen.target == "native") {
-        TakeNative(policy, exceptions);
-      } else if (policy.role == input::DocumentRole::kKyvernoPolicy) {
-        TakeClassic(policy);
-      } else {
-        Take(policy);
-      }
+    if (args_.autogen.target == "native") {
+      TakeAllNative(policies, exceptions);
+    } else {
+      for (const input::Document& policy : policies)
+        policy.role == input::DocumentRole::kKyvernoPolicy ? TakeClassic(policy) : Take(policy);
     }
     if (policies.empty() && sink_.errors() == 0) {
       std::fputs(args_.autogen.target != "native" ? "error: the inputs contain no Kyverno policy\n"
@@ -302,27 +300,52 @@ class AutogenRun {
 
   // ---- native policies ----
 
+  // Translates what a server with the same flags would load.
+  void TakeAllNative(const std::vector<input::Document>& policies,
+                     const std::vector<input::Document>& exceptions) {
+    world::Builder builder;
+    builder.exceptions() = {args_.exception_namespaces, args_.self_service_exceptions};
+    std::vector<input::Document> valid;
+    for (const input::Document& policy : policies) {
+      if (Refuses(policy, TitleOf(policy), ErrorsOf(policy.root))) continue;
+      builder.Add(valid.emplace_back(policy), world::Given::kPolicy);
+    }
+    for (const input::Document& exception : exceptions)
+      builder.Add(exception, world::Given::kPolicy);
+    builder.Build();
+    std::size_t seen = 0;
+    sink_.Take(builder.diagnostics(), &seen);
+    // Of two different exceptions with one name, nobody knows which one is meant.
+    if (sink_.errors() != 0) return;
+    const std::vector<Value> trusted = builder.policies().Attached();
+    for (const input::Document& policy : valid) TakeNative(policy, trusted);
+  }
+
+  static std::vector<std::string> ErrorsOf(const Value& policy) {
+    engine::PolicySetBuilder builder;
+    std::vector<std::string> out;
+    for (const base::Error& error :
+         builder.Add({.value = policy, .span = {}}, policy::LoadMode::kStrict).errors)
+      out.push_back(error.path.empty() ? error.message : error.path + ": " + error.message);
+    return out;
+  }
+
+  // Whether there are any reasons.
+  bool Refuses(const input::Document& policy, const std::string& title,
+               const std::vector<std::string>& reasons) {
+    for (const std::string& reason : reasons)
+      Warn(policy, title + " has no native form: " + reason);
+    refused_ = refused_ || !reasons.empty();
+    return !reasons.empty();
+  }
+
   void TakeNative(const input::Document& policy, const std::vector<Value>& exceptions) {
     for (autogen::NativeForm& form : autogen::ToNative(policy.root, exceptions, arena_)) {
       // What the API server would not accept is no native form.
-      if (!form.objects.empty()) {
-        engine::PolicySetBuilder builder;
-        policy::SourceDocument source;
-        source.value = form.objects.front();
-        for (const base::Error& error : builder.Add(source, policy::LoadMode::kStrict).errors) {
-          form.refusals.push_back(error.path.empty() ? error.message
-                                                     : error.path + ": " + error.message);
-        }
-      }
+      if (!form.objects.empty()) form.refusals = ErrorsOf(form.objects.front());
       const std::string title =
           TitleOf(policy) + (form.controllers.empty() ? "" : " for " + form.controllers);
-      for (const std::string& reason : form.refusals) {
-        Warn(policy, title + " has no native form: " + reason);
-      }
-      if (!form.refusals.empty()) {
-        refused_ = true;
-        continue;
-      }
+      if (Refuses(policy, title, form.refusals)) continue;
       for (const std::string& warning : form.warnings) Warn(policy, title + ": " + warning);
       items_.insert(items_.end(), form.objects.begin(), form.objects.end());
     }

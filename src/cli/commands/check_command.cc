@@ -136,6 +136,7 @@ class CheckCheckRun {
     world::Options out;
     out.unread_hint = "leave it out with --exclude";
     out.unbound_deny = true;
+    out.exceptions = {args_.exception_namespaces, args_.self_service_exceptions};
     if (args_.static_manifests)
       out.more_policies = [this] { return webhooks::NewHookLoader(hooks_); };
     return out;

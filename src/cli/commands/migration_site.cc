@@ -36,9 +36,8 @@ const migrate::Survey* MigrationSite::Survey(const migrate::Installation& found)
   }
   args_.kyverno_config = found.kyverno.ns + "/" + found.kyverno.ConfigMapName();
   args_.excluded_namespaces = {found.portcullis.ns};
-  args_.exception_namespaces = survey.exception_namespaces;
-  // A scan takes an empty list for all namespaces.
-  if (survey.exception_namespaces.empty()) args_.exception_namespaces = {"-"};
+  inputs_.builder().exceptions() =
+      world::ExceptionSettings::OfServer(survey.exception_namespaces, /*self_service=*/false);
   cluster_->Load(inputs_);
   survey.SetPolicies(inputs_.builder(), cluster_->view());
   return sink_.errors() == 0 ? &survey : nullptr;

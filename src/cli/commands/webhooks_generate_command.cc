@@ -23,7 +23,7 @@ using doc::Value;
 class GenerateRun {
  public:
   explicit GenerateRun(const Args& args)
-      : args_(args), sink_(nullptr, ConsoleOf(args)), inputs_(OptionsOfGenerate(), sink_) {}
+      : args_(args), sink_(nullptr, ConsoleOf(args)), inputs_(OptionsOfGenerate(args), sink_) {}
 
   int Run() {
     webhooks::WebhookTarget target;
@@ -54,8 +54,9 @@ class GenerateRun {
   }
 
  private:
-  static world::Options OptionsOfGenerate() {
+  static world::Options OptionsOfGenerate(const Args& args) {
     world::Options out;
+    out.exceptions = {args.exception_namespaces, args.self_service_exceptions};
     out.unread_hint = "webhook configurations are written for policies only";
     return out;
   }

@@ -167,9 +167,9 @@ void DeclareConvert(Command& program, Parsed& parsed) {
             "print the unchecked translation of each declined policy, as a comment");
   flags.Add("--exclude-namespaces NAMESPACE...", &args.excluded_namespaces,
             "with --to native: namespaces to exempt, besides those of the installation");
-  flags.Add("--exception-namespace NAMESPACE...", &args.exception_namespaces,
-            "with --to native: namespaces whose exceptions are built in, or * (default: all in "
-            "files, and those that the installation honours in a cluster)");
+  AddExceptionTrust(flags, args,
+                    ". Only these are built into native policies (default: all in files, and "
+                    "those that the installation trusts in a cluster)");
   flags.Add("--crd PATH...", &args.crds, "CustomResourceDefinitions");
   flags.Add("--seed N", &args.diff.seed, "seed of the search that checks each result");
   flags

@@ -22,6 +22,7 @@ void DeclareExplain(Command& program, Parsed& parsed) {
                       "files, directories, globs or - (default: from portcullis.yaml)");
   AddPodSecurity(command, args, " (default without policies: baseline)");
   AddEvaluation(command, parsed);
+  AddExceptionTrust(command.Group(kInputsGroup), args);
   AddConfig(command, parsed, ConfigUse::kInputs);
   AddOutput(command, parsed);
   // It shows one evaluation, and warns of the others.
@@ -44,6 +45,7 @@ void DeclareCheck(Command& program, Parsed& parsed) {
   flags.Add("policies", &args.policies,
             "files, directories, globs or - (default: from portcullis.yaml)");
   AddExceptions(flags, args);
+  AddExceptionTrust(flags, args);
   AddCrds(flags, args);
   flags.Add("--strict", &args.strict, "treat warnings as errors");
   AddNow(flags, args, "time for the expiry of exceptions");
@@ -78,11 +80,7 @@ void DeclareTest(Command& program, Parsed& parsed) {
   flags.Add("-f,--file-name NAME", &args.test.file_name, "test file name");
   flags.Add("-t,--test-case-selector SELECTOR", &args.test.case_selector,
             "run only matching cases");
-  AddSelfService(flags, args);
-  flags
-      .Add("--exception-namespace NAMESPACE...", &args.exception_namespaces,
-           "namespaces whose PolicyExceptions are not self-service")
-      .Needs("--self-service-exceptions");
+  AddExceptionTrust(flags, args);
   flags.Add("--strict", &args.strict, "fail test cases that check nothing");
   flags.Add("--allow-empty", &args.allow_empty, "succeed when there is nothing to test");
   AddNow(flags, args);
@@ -172,6 +170,7 @@ void DeclareAutogen(Command& program, Parsed& parsed) {
   flags.Add("--target controllers|native", &args.autogen.target,
             "native prints policies.kyverno.io policies as native ones; for classic policies, use "
             "`convert --to native`");
+  AddExceptionTrust(flags, args);
   AddKubernetesVersion(command, args);
   AddOutput(command, parsed);
 }

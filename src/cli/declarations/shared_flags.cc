@@ -79,6 +79,13 @@ void AddSelfService(FlagGroup group, Args& args) {
             "policies that allow it");
 }
 
+void AddExceptionTrust(FlagGroup group, Args& args, std::string_view more) {
+  group.Add("--exception-namespace NAMESPACE...", &args.exception_namespaces,
+            "as for serve: the namespaces whose PolicyExceptions apply, * for all, or '' for none" +
+                std::string(more));
+  AddSelfService(group, args);
+}
+
 void AddDefaultNamespace(FlagGroup group, Args& args) {
   group
       .Add("--default-namespace NAMESPACE", &args.default_namespace,
@@ -244,10 +251,9 @@ void AddClusterSelection(Command& command, Args& args) {
             "read only cluster-scoped objects");
   flags.Add("--cluster-policies", &args.scan.cluster_policies,
             "evaluate the cluster's policies in addition to local ones or --pss");
-  flags.Add("--exception-namespace NAMESPACE...", &args.exception_namespaces,
-            "namespaces whose PolicyExceptions apply (default: all with the cluster's policies, "
-            "otherwise none); generated exceptions are put in the first one");
-  AddSelfService(command.Group(kInputsGroup), args);
+  AddExceptionTrust(command.Group(kInputsGroup), args,
+                    " (default: all in files, and all of a cluster with its policies); generated "
+                    "exceptions are put in the first one");
   flags.Add("--page-size,--batch-size N", &args.scan.page_size, "objects per list request")
       .Range(1, 1'000'000)
       .TakeLast();
@@ -275,8 +281,6 @@ void FinishClusterFlag(const Command& command, Parsed& parsed) {
     const std::string reason = " needs a cluster: add --cluster";
     if (!args.apply.from_cluster) command.Refuse({"--kubeconfig", "--context"}, reason, parsed);
     command.Refuse({"--namespace", "--cluster-policies"}, reason, parsed);
-    if (!args.results.generate_exceptions && !args.self_service_exceptions)
-      command.Refuse({"--exception-namespace"}, reason, parsed);
     if (args.scan.cluster_scoped_only) parsed.refused = "--cluster-wide-resources" + reason;
     return;
   }

@@ -43,6 +43,8 @@ void AddCrds(FlagGroup group, Args& args);
 void AddExceptions(FlagGroup group, Args& args);
 void AddUserInfo(FlagGroup group, Args& args);
 void AddSelfService(FlagGroup group, Args& args);
+// The two flags with which the server decides which exceptions count.
+void AddExceptionTrust(FlagGroup group, Args& args, std::string_view more = " (default: all)");
 void AddDefaultNamespace(FlagGroup group, Args& args);
 void AddNow(FlagGroup group, Args& args, const std::string& purpose = "time seen by policies");
 void AddShowSecrets(FlagGroup group, Args& args);

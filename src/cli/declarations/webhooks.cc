@@ -68,6 +68,7 @@ void DeclareWebhooksCheck(Command& webhooks, Parsed& parsed) {
             "manifests for the idempotence check of --policies");
   flags.Add("--policies PATH...", &args.policies, "mutating policies to check for idempotence")
       .Needs("--resource");
+  AddExceptionTrust(flags, args);
   flags.Add("--allow-empty", &args.allow_empty, "succeed when there are no configurations");
   AddKubernetesVersion(command, args);
   AddOutput(command, parsed, {"text", "json", "yaml", "sarif", "github", "gitlab"});
@@ -85,6 +86,7 @@ void DeclareWebhooksGenerate(Command& webhooks, Parsed& parsed) {
   const FlagGroup flags = command.Group();
   flags.Add("policies", &args.policies, kPathsHelp).Required();
   AddCrds(flags, args);
+  AddExceptionTrust(flags, args);
   flags.Add("--name NAME", &args.webhooks.configuration_name, "name of the configurations");
   flags.Add("--service NAMESPACE/NAME[:PORT]", &args.service, "webhook Service");
   flags.Add("--url URL", &args.webhooks.url, "webhook URL, instead of a Service");
@@ -134,6 +136,7 @@ void DeclareReview(Command& program, Parsed& parsed) {
   inputs.Add("--request,--requests PATH...", &args.requests,
              "AdmissionReview files, or - for standard input");
   AddEvaluation(command, parsed);
+  AddExceptionTrust(inputs, args);
   command.Group(kRequestsGroup)
       .Add("--endpoint PATH", &args.endpoint,
            "webhook path: /admit/validate, /admit/mutate or a Kyverno path (default: /admit, which "

@@ -187,9 +187,8 @@ void LiveCluster::ChooseNamespaces() {
 LiveCluster::StoredObjects LiveCluster::AddDefinitions(Inputs& inputs) {
   StoredObjects crds;
   if (!options_.scan.cluster_policies && options_.policies.empty()) return crds;
-  const world::ExceptionSettings settings{options_.exception_namespaces,
-                                          options_.self_service_exceptions};
-  const bool is_told = settings.self_service || !settings.namespaces.empty();
+  const world::ExceptionSettings& settings = inputs.builder().exceptions();
+  const bool is_told = !settings.is_default() || !settings.trusts_by_default;
   std::size_t exceptions = 0;
   for (const lookup::ClusterResource& kind : server::WantedResources(discovery_, /*native=*/true)) {
     const bool is_crd = kind.kind == "CustomResourceDefinition";
@@ -198,8 +197,8 @@ LiveCluster::StoredObjects LiveCluster::AddDefinitions(Inputs& inputs) {
         (kind.required && !options_.scan.cluster_policies && (!is_exception || !is_told)))
       continue;
     const auto add = [&](const Value& object) {
-      if (is_exception && is_told && !settings.Reads(MetadataField(object, "namespace")))
-        return true;
+      // The builder would warn of each, but what others have stored is no fault of this run.
+      if (is_exception && !settings.Reads(MetadataField(object, "namespace"))) return true;
       const auto stored = server::StoreDocument(kind, object, nullptr).object;
       if (stored == nullptr) return true;
       exceptions += is_exception ? 1 : 0;
