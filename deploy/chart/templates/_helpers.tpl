@@ -112,6 +112,28 @@ annotations: {{- toYaml . | nindent 2 }}
 {{- concat ($values.arguments | default list) ($values.extraArgs | default list) | join "\n" | regexFind (printf "(?m)^--%s(=|$)" (last .)) }}
 {{- end }}
 
+{{- /* The flags that say which PolicyExceptions count. The server and the scan Job must agree on them. */}}
+{{- define "portcullis.exceptionArguments" -}}
+{{- with .Values.exceptionNamespaces }}
+- {{ printf "--exception-namespace=%s" (join "," .) | quote }}
+{{- end }}
+{{- if .Values.selfServiceExceptions }}
+- --self-service-exceptions
+{{- end }}
+{{- end }}
+
+{{- /* The same for `scan`, which trusts all exceptions unless it is told otherwise, and does not get `arguments`. */}}
+{{- define "portcullis.scanExceptionArguments" }}
+- --exception-namespace
+- ""
+{{- include "portcullis.exceptionArguments" . }}
+{{- $arguments := concat (.Values.arguments | default list) (.Values.extraArgs | default list) | join "\n" }}
+{{- $arguments = regexReplaceAll "(?m)^--exception(-n|N)amespace[=\n]" $arguments "--exception-namespace=" }}
+{{- range regexFindAll "(?m)^--(exception-namespace=.+|self-service-exceptions(=.*)?)$" $arguments -1 }}
+- {{ . | quote }}
+{{- end }}
+{{- end }}
+
 {{- define "portcullis.arguments" -}}
 - serve
 - --policies=/policies
@@ -132,7 +154,6 @@ annotations: {{- toYaml . | nindent 2 }}
 {{- end }}
 {{- range $flag, $list := dict
   "look-up" .Values.lookUp
-  "exception-namespace" .Values.exceptionNamespaces
   "exclude-namespaces" (include "portcullis.excludedNamespaces" . | fromJsonArray)
   "exclude-groups" .Values.excludeGroups
   "exclude-usernames" .Values.excludeUsernames
@@ -161,9 +182,7 @@ annotations: {{- toYaml . | nindent 2 }}
 {{- if .Values.native }}
 - --native=evaluate
 {{- end }}
-{{- if .Values.selfServiceExceptions }}
-- --self-service-exceptions
-{{- end }}
+{{- include "portcullis.exceptionArguments" . }}
 {{- if .Values.kyvernoCompat }}
 - --kyverno-compat
 {{- with .Values.kyvernoSettings | empty | ternary .Values.kyvernoConfig (printf "%s/portcullis-settings" .Release.Namespace) }}

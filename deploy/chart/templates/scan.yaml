@@ -42,12 +42,7 @@ spec:
                 - /policies
                 - --cluster-policies
                 {{- end }}
-                {{- if .Values.selfServiceExceptions }}
-                - --self-service-exceptions
-                {{- with .Values.exceptionNamespaces }}
-                - {{ printf "--exception-namespace=%s" (join "," .) | quote }}
-                {{- end }}
-                {{- end }}
+                {{- include "portcullis.scanExceptionArguments" . | indent 16 }}
                 {{- if ne (toString (.Values.registry).enabled) "false" }}
                 - --registry
                 - --secret-namespace={{ (.Values.registry).secretNamespace | default .Release.Namespace }}
