@@ -87,7 +87,7 @@ std::string WhyNotNative(const doc::Value& exception, const doc::Value& policy) 
     return " is for single containers, which a native policy cannot leave out";
   if (spec.Find("expiresAt") != nullptr ||
       doc::LookupKeys(exception, {"metadata", "labels", "cleanup.kyverno.io/ttl"}) != nullptr)
-    return " expires, by expiresAt or a time to live, and a native policy cannot";
+    return " expires, and a native policy cannot; it has expiresAt or a time to live";
   if (const std::string field = UntranslatedExceptionField(exception); !field.empty())
     return " has " + field + ", which a native policy cannot express";
   for (const doc::Value& control : doc::Items(spec, "validations")) {

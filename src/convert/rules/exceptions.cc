@@ -51,10 +51,13 @@ Expr NamesRule(const std::vector<std::string>& names, bool for_containers, const
 }
 
 // Anchors and preconditions may become a part of a validation, which does not see exempt
-// containers. If they look for one, its exception would switch the new policy off.
+// containers. If they look for one, its exception would switch the new policy off. A
+// precondition may also look through an entry of the context.
 bool HasGuardOnContainers(const Rule& rule, const Source& source) {
   const auto is_guard = [](std::string_view place) {
-    return place.starts_with("preconditions") || place.starts_with("celPreconditions");
+    return place.starts_with("preconditions") || place.starts_with("celPreconditions") ||
+           place.starts_with("context") ||
+           place.find("foreach/preconditions") != std::string_view::npos;
   };
   const auto guards_containers = [&](const auto& read) {
     const std::string_view list = std::string_view(read.first).substr(read.first.rfind('/') + 1);
