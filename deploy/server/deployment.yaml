@@ -48,6 +48,7 @@ spec: # how many replicas there are says scaling.yaml
           readinessProbe:
             httpGet: {path: /readyz, port: webhook, scheme: HTTPS}
             periodSeconds: 2
+            timeoutSeconds: 5
             failureThreshold: 1
           livenessProbe:
             httpGet: {path: /livez, port: webhook, scheme: HTTPS}

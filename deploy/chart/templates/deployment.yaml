@@ -67,6 +67,7 @@ spec:
           readinessProbe:
             httpGet: {path: /readyz, port: webhook, scheme: HTTPS}
             periodSeconds: 2
+            timeoutSeconds: 5
             failureThreshold: 1
           livenessProbe:
             httpGet: {path: /livez, port: webhook, scheme: HTTPS}

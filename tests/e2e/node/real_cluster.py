@@ -112,7 +112,7 @@ class RealCluster(ControlPlane):
         self.write_seed(files)
         self.bind("system:kubelet-api-admin", "User", CERTIFICATES["apiserver"][0])
         built = built_guest()
-        # The chart's probes time out after a second. With -icount, the guest's clock counts 4 ns for each instruction, so it slows down with a busy host.
+        # The chart's probes time out after a few seconds. With -icount, the guest's clock counts 4 ns for each instruction, so it slows down with a busy host.
         # Its only network is the tap device. QEMU's user networking would forward DNS and connections.
         command = ["nice", "-n", "-5", "qemu-system-x86_64", "-nodefaults", "-display", "none", "-accel", "tcg", "-cpu", "Westmere", "-m", "3G",
                    "-icount", "shift=2", "-kernel", str(built / "kernel"), "-append", KERNEL_OPTIONS,
