@@ -58,8 +58,8 @@
 
 - sender: The kubelet of the Pod's node
   change: Changes only the status of a terminating Pod, to report that its containers have stopped
-  effect: admitted-in-outage
-  blocked: kubelets cannot report that a preempted Pod has stopped, so its room is never free
+  effect: never-denied
+  blocked: kubelets cannot report that an evicted or preempted Pod has stopped, so they never remove it
   condition: >-
     has(oldObject.metadata.deletionTimestamp) && has(oldObject.spec.nodeName) &&
     request.userInfo.username == 'system:node:' + oldObject.spec.nodeName && 'system:nodes' in request.userInfo.groups

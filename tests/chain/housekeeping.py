@@ -68,8 +68,11 @@ def effect_of(request):
         return NEVER_DENIED
     if target == ("DELETE", "pods") and user == "system:kube-scheduler":
         return ADMITTED_IN_OUTAGE
-    if target == ("UPDATE", "pods/status") and (user == "system:kube-scheduler" or (is_its_kubelet and is_terminating)):
-        return ADMITTED_IN_OUTAGE if changes_only(request, lambda pod: pod.pop("status", None)) else JUDGED
+    if target == ("UPDATE", "pods/status") and changes_only(request, lambda pod: pod.pop("status", None)):
+        if is_its_kubelet and is_terminating:
+            return NEVER_DENIED  # the kubelet removes a Pod only after it has stored that its containers have stopped
+        if user == "system:kube-scheduler":
+            return ADMITTED_IN_OUTAGE
     if request["resource"]["resource"] in ("nodes", "csinodes", "certificatesigningrequests"):
         is_account = user.startswith("system:serviceaccount:")
         sets_up_nodes = user.startswith(ACCOUNTS) or "taints" in old.get("spec", {}) if is_account else user.startswith("system:")

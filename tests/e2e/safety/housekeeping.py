@@ -25,9 +25,9 @@ NODE = thing("Node", "one", spec={"taints": [OWN_TAINT, UNREACHABLE]})
 LIFTED, FAILED, LABELLED = {"spec": {"taints": [OWN_TAINT]}}, {"status": {"phase": "Failed"}}, {"metadata": {"labels": {"a": "b"}}}
 
 # Each is the object, a subresource, a patch or None for a deletion, and the sender.
-NEVER_DENIED = [(TERMINATING, "", None, KUBELET), (TERMINATING, "", None, COLLECTOR), (NODE, "", LIFTED, NODE_CONTROLLER)]
+NEVER_DENIED = [(TERMINATING, "/status", FAILED, KUBELET), (TERMINATING, "", None, KUBELET), (TERMINATING, "", None, COLLECTOR), (NODE, "", LIFTED, NODE_CONTROLLER)]
 ADMITTED_IN_OUTAGE = [
-    (RUNNING, "", None, SCHEDULER), (RUNNING, "/status", FAILED, SCHEDULER), (TERMINATING, "/status", FAILED, KUBELET), (NODE, "", LIFTED, KUBELET),
+    (RUNNING, "", None, SCHEDULER), (RUNNING, "/status", FAILED, SCHEDULER), (NODE, "", LIFTED, KUBELET),
     (NODE, "", LABELLED, KUBELET), (NODE, "", LIFTED | LABELLED, NODE_CONTROLLER), (NODE, "", {"spec": {"taints": []}}, NODE_CONTROLLER),
     (NODE, "", {"spec": LIFTED["spec"] | {"unschedulable": True}}, NODE_CONTROLLER), (NODE, "", LIFTED, controller("node-controller", "default"))]
 JUDGED = [
