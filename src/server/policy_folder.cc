@@ -18,7 +18,6 @@
 #include "policy/common/kinds.h"
 #include "provider/providers.h"
 #include "schema/schema.h"
-#include "server/partial_plans.h"
 #include "server/policy_paths.h"
 #include "server/published_schemas.h"
 #include "server/stand_in.h"
@@ -117,7 +116,7 @@ std::shared_ptr<const controllers::LoadedState> StateOf(const LoadedPolicies& lo
                                                         const ClusterObjects& objects) {
   auto out = std::make_shared<controllers::LoadedState>();
   out->webhooks = loaded.routing->configurations();
-  out->planner = loaded.planner;
+  out->planner = loaded.routing->planner();
   std::map<std::string_view, std::string> errors;  // by ClusterObject::place
   for (const BrokenPolicy& broken : loaded.broken) {
     errors[broken.error.span.file] = broken.error.message + "; " + std::string(InsteadText(broken));
@@ -396,10 +395,9 @@ bool PolicyFolder::Build(const std::vector<Document>& documents, const ClusterOb
   std::vector<webhooks::PolicyNeed> recordings =
       loaded.catalog->RecordingNeeds(options_.controllers, builder);
   loaded.routing = std::make_shared<Routing>(
-      builder, *loaded.snapshot,
+      builder, loaded.snapshot,
       options_.target ? std::optional(loaded.settings->Completed(*options_.target)) : std::nullopt,
-      loaded.diagnostics, recordings, loaded.settings->filter());
-  loaded.planner = PlannerFor(*loaded.routing, builder, loaded.snapshot, std::move(recordings));
+      loaded.diagnostics, std::move(recordings), loaded.settings->filter());
   // What is replaced by its last version may be so again.
   for (const auto& [key, version] : attempt.replaced) {
     if (const auto old = good_.find(key); old != good_.end()) good.insert(*old);

@@ -75,7 +75,6 @@ struct ServedPolicies {
 };
 
 struct LoadedPolicies : ServedPolicies {
-  std::shared_ptr<const controllers::PartialPlanner> planner;  // null without webhooks
   std::vector<BrokenPolicy> broken;
   input::Diagnostics diagnostics;  // all that there is to say, also about those above
   std::vector<std::string> idle;   // Catalog::Idle

@@ -11,7 +11,7 @@
 
 namespace portcullis::server {
 
-Routing::Routing(world::Builder& builder, const engine::Snapshot& snapshot,
+Routing::Routing(world::Builder& builder, const std::shared_ptr<const engine::Snapshot>& snapshot,
                  const std::optional<webhooks::WebhookTarget>& target, input::Diagnostics& notes,
                  std::vector<webhooks::PolicyNeed> recordings,
                  const webhooks::RequestFilter& filter)
@@ -23,7 +23,7 @@ Routing::Routing(world::Builder& builder, const engine::Snapshot& snapshot,
   const std::vector<doc::Value> attached = builder.policies().Attached();
   input::Diagnostics ignored;
   std::vector<webhooks::PolicyNeed> needs = webhooks::NeedsOf(
-      snapshot, document_of, attached, target ? notes : ignored, /*notes_idle=*/false);
+      *snapshot, document_of, attached, target ? notes : ignored, /*notes_idle=*/false);
   for (const webhooks::PolicyNeed& need : needs) {
     PolicyTraits& traits = traits_[need.policy];
     traits.enforces = need.can_deny || need.changes;
@@ -37,20 +37,21 @@ Routing::Routing(world::Builder& builder, const engine::Snapshot& snapshot,
   if (!target) return;
   for (const webhooks::PolicyNeed& need : needs) {
     const webhooks::Reach reach =
-        webhooks::ReachOf(need.document, {*snapshot.types, *target, filter, true});
+        webhooks::ReachOf(need.document, {*snapshot->types, *target, filter, true});
     if (!reach.problem.empty()) unreachable_[need.policy->span.file] = reach.problem;
   }
-  Translate(needs, attached, *snapshot.types, target->generates_native);
+  Translate(needs, attached, *snapshot->types, target->generates_native);
   std::ranges::move(recordings, std::back_inserter(needs));
-  std::vector<webhooks::HookPlan> plans = webhooks::PlanHooks(
-      needs, {target->timeout_seconds, target->kyverno_names, target->filter.conditions.is_list()},
-      *snapshot.types);
+  std::vector<webhooks::HookPlan> plans =
+      webhooks::PlanHooks(needs, webhooks::PlanOptionsOf(*target), *snapshot->types);
   webhooks::PinHooks(plans, attached);
+  controllers::PartialPlanner::FullPlan full_plan;
   for (const webhooks::HookPlan& plan : plans) {
     if (plan.call == webhooks::Route::Call::kAgain) continue;  // its path has no revision
     RoutedHook& hook = hooks_[plan.revision];
     for (const webhooks::PolicyNeed* need : plan.policies) {
       hook.policies.insert(need->policy);
+      full_plan[plan.revision].insert(controllers::PartialPlanner::NameOf(*need->policy));
       hook.enforces = hook.enforces || need->can_deny || need->changes;
       if (need->records) recorded_.insert(need->policy);
       if (need->alone) native_[need->policy->span.file].revision = plan.revision;
@@ -58,8 +59,10 @@ Routing::Routing(world::Builder& builder, const engine::Snapshot& snapshot,
   }
   base::Arena arena;
   for (const doc::Value& configuration :
-       webhooks::GenerateConfigurations(plans, *target, *snapshot.types, arena))
+       webhooks::GenerateConfigurations(plans, *target, *snapshot->types, arena))
     configurations_.push_back(json::ToString(configuration));
+  planner_ = std::make_shared<controllers::PartialPlanner>(snapshot, *target, std::move(needs),
+                                                           std::move(full_plan));
 }
 
 void Routing::Translate(std::vector<webhooks::PolicyNeed>& needs,

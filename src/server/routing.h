@@ -15,6 +15,7 @@
 #include <cstddef>
 #include <functional>
 #include <map>
+#include <memory>
 #include <mutex>
 #include <optional>
 #include <set>
@@ -25,6 +26,7 @@
 #include "absl/container/flat_hash_map.h"
 #include "absl/container/flat_hash_set.h"
 #include "controllers/loaded_state.h"
+#include "controllers/registration/partial_planner.h"
 #include "policy/kyverno/common/exception_scope.h"
 #include "webhooks/endpoint.h"
 #include "webhooks/generate.h"
@@ -52,7 +54,7 @@ struct PolicyTraits {
 class Routing {
  public:
   // For the policies that `builder` has built. Without `target` there are no webhooks.
-  Routing(world::Builder& builder, const engine::Snapshot& snapshot,
+  Routing(world::Builder& builder, const std::shared_ptr<const engine::Snapshot>& snapshot,
           const std::optional<webhooks::WebhookTarget>& target, input::Diagnostics& notes,
           std::vector<webhooks::PolicyNeed> recordings = {},
           const webhooks::RequestFilter& filter = {});
@@ -72,6 +74,8 @@ class Routing {
   }
   // Null without webhooks.
   const webhooks::WebhookTarget* target() const { return target_ ? &*target_ : nullptr; }
+  // Plans the webhooks of only some of the policies. Null without webhooks.
+  const std::shared_ptr<const controllers::PartialPlanner>& planner() const { return planner_; }
   // Null: the policy does nothing at admission.
   const PolicyTraits* Find(const policy::PolicyInfo& policy) const {
     const auto found = traits_.find(&policy);
@@ -93,6 +97,7 @@ class Routing {
   std::map<std::string, controllers::NativeForm> native_;
   std::vector<std::string> configurations_;
   std::map<std::string, RoutedHook, std::less<>> hooks_;
+  std::shared_ptr<const controllers::PartialPlanner> planner_;
   absl::flat_hash_map<const policy::PolicyInfo*, PolicyTraits> traits_;
   absl::flat_hash_set<const policy::PolicyInfo*> recorded_;
 };

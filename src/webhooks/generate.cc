@@ -420,6 +420,10 @@ std::set<std::string> ExcludedNamespaces(const WebhookTarget& target) {
   return names;
 }
 
+PlanOptions PlanOptionsOf(const WebhookTarget& target) {
+  return {target.timeout_seconds, target.kyverno_names, target.filter.conditions.is_list()};
+}
+
 bool ReadService(std::string_view text, WebhookTarget& target) {
   const std::size_t slash = text.find('/');
   if (slash == std::string_view::npos) return false;

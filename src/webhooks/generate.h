@@ -44,6 +44,9 @@ struct WebhookTarget {
 // The namespaces that no webhook sees.
 std::set<std::string> ExcludedNamespaces(const WebhookTarget& target);
 
+// How the policies are grouped into webhooks for this target.
+PlanOptions PlanOptionsOf(const WebhookTarget& target);
+
 // Reads `NAMESPACE/NAME` or `NAMESPACE/NAME:PORT` into `target`; false for other texts.
 bool ReadService(std::string_view text, WebhookTarget& target);
 

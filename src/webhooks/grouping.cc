@@ -17,11 +17,12 @@ namespace {
 
 using doc::Value;
 
-// With these bounds a configuration stays below etcd's limit for one object.
+// With these bounds a configuration stays below etcd's limit for one object, although a recovery
+// webhook repeats the selectors of the webhook that it stands in for.
 constexpr std::size_t kMaxFilters = 128;
 constexpr std::size_t kMaxFilterBytes = 4096;
-constexpr std::size_t kMaxAllFilterBytes = std::size_t{192} << 10;  // recovery webhooks repeat them
-constexpr std::size_t kMaxTenantHooks = 24;                         // for each kind
+constexpr std::size_t kMaxAllFilterBytes = std::size_t{192} << 10;
+constexpr std::size_t kMaxTenantHooks = 24;  // for each kind
 constexpr std::size_t kMaxTenantRules = 32;
 constexpr std::size_t kMaxTenantCalls = 4;  // for the mutations of one kind in a namespace
 constexpr std::size_t kMaxSkippedRules = 2000;

@@ -85,8 +85,8 @@ SimulatedCluster::SimulatedCluster(const std::vector<doc::Value>& objects,
   options.exceptions = {.namespaces = {"policy-exceptions"}, .self_service = true};
   served_.emplace(documents, options);
   input::Diagnostics notes;
-  current_.emplace(served_->builder, *served_->snapshot, target, notes);
-  outdated_.emplace(served_->builder, *served_->snapshot, std::nullopt, notes);
+  current_.emplace(served_->builder, served_->snapshot, target, notes);
+  outdated_.emplace(served_->builder, served_->snapshot, std::nullopt, notes);
   documents = objects;
   std::erase_if(documents,
                 [](const doc::Value& one) { return one.StringAt("kind") == "PolicyException"; });

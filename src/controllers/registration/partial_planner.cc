@@ -214,9 +214,8 @@ Value PartialPlanner::Webhooks(bool mutating, const Names& left_out, const Names
     }
     needs.push_back(std::move(need));
   }
-  std::vector<webhooks::HookPlan> plans = webhooks::PlanHooks(
-      needs, {target_.timeout_seconds, target_.kyverno_names, target_.filter.conditions.is_list()},
-      types());
+  std::vector<webhooks::HookPlan> plans =
+      webhooks::PlanHooks(needs, webhooks::PlanOptionsOf(target_), types());
   Pin(plans);
   for (const Value& configuration :
        webhooks::GenerateConfigurations(plans, target_, types(), arena)) {
