@@ -1,5 +1,6 @@
 #include "lookup/remote_images.h"
 
+#include <optional>
 #include <utility>
 #include <vector>
 
@@ -23,6 +24,15 @@ std::vector<std::string> StringsIn(const Value& object, std::string_view field) 
   for (const Value& item : doc::Items(object, field))
     out.emplace_back(item.is_string() ? item.as_string() : item.StringAt("name"));
   return out;
+}
+
+// `found` is the result of registry::FindVerified.
+provider::AttestationPlace PlaceIn(const Value& found) {
+  const auto number = [&](std::string_view name) {
+    const Value* value = found.Find(name);
+    return value != nullptr && value->is_int() ? std::optional(value->as_int()) : std::nullopt;
+  };
+  return {number("storage").value_or(0), number("created"), number("position").value_or(0)};
 }
 
 }  // namespace
@@ -235,9 +245,12 @@ ImageCheck RemoteImages::VerifyAttestation(std::string_view image, const Value& 
   if (!answer.is_done()) return error(answer.text);
   if (is_blob || answer.text.empty())
     return {ImageCheck::State::kVerified, std::string(answer.text)};
-  const Lookup payloads = ParseResult(answer.text, runner_.arena());
-  if (!payloads.found()) return error(payloads.error);
-  return {ImageCheck::State::kVerified, {}, payloads.object.as_list()};
+  const Lookup found = ParseResult(answer.text, runner_.arena());
+  if (!found.found()) return error(found.error);
+  return {ImageCheck::State::kVerified,
+          {},
+          doc::Items(found.object, "documents"),
+          PlaceIn(found.object)};
 }
 
 Lookup RemoteImages::Digest(std::string_view image, const Value& credentials,

@@ -158,6 +158,13 @@ class Authorizer {
       absl::FunctionRef<void(std::string_view ns, std::string_view name)> /*visit*/) const {}
 };
 
+// Where an attestor's attestations were found, to compare them with those of other attestors.
+struct AttestationPlace {
+  std::int64_t storage = 0;  // how many newer storages have something that others may have signed
+  std::optional<std::int64_t> created;  // of the last payload, in seconds since 1970
+  std::int64_t position = 0;            // of the last payload, in the order of the registry's list
+};
+
 // Whether an image has a signature or an attestation that counts. kRefused is an answer; kError
 // says that nobody could find out, which never lets an image pass.
 struct ImageCheck {
@@ -167,6 +174,7 @@ struct ImageCheck {
   // Of a verified attestation: every document of its type that the attestor signed, valid until the
   // request ends. If empty, ImageVerifier::Payload has the only one.
   std::span<const doc::Value> payloads = {};
+  AttestationPlace place = {};
 };
 
 // Signatures and attestations of container images (docs/spec/kyverno-cel-policies.md 7.5). Whoever

@@ -77,12 +77,14 @@ class Searcher {
   net::TaskResult Run() {
     for (const Storage storage : Order()) {
       if (!Counts(storage)) continue;
+      const std::size_t rejected_before = rejected_;
       NoteUnread(storage == Storage::kCosignTag ? VisitTag() : VisitReferrers(storage));
       if (is_signed_) {
         client_.storage.Put(repository_.image().host, storage, std::chrono::hours(1));
         return std::string();
       }
       if (wants_documents() && (unread_ || !documents_.empty())) break;
+      if (rejected_ != rejected_before) ++storages_of_others_;
     }
     if (IsSignedByLargeBundle()) return std::string();
     if (unread_) return *unread_;
@@ -92,7 +94,7 @@ class Searcher {
       return base::Error(base::ErrorCode::kForbidden,
                          (documents_.empty() ? Refusal() + "; " : "") +
                              "the referrers API fails: " + listing_failure_);
-    if (!documents_.empty()) return "[" + documents_ + "]";
+    if (!documents_.empty()) return Attestations();
     return base::Error(base::ErrorCode::kRefused, Refusal());
   }
 
@@ -167,6 +169,7 @@ class Searcher {
   // Judges one candidate. Of all that it reads, only the attested documents stay in memory.
   void VisitCandidate(absl::FunctionRef<base::Result<void>()> visit) {
     const std::size_t before = documents_.size();
+    ++candidates_;
     {
       const Repository::Scope scope(repository_);
       NoteUnread(visit());
@@ -177,6 +180,7 @@ class Searcher {
 
   void NoteRejected(base::Error error) {
     if (error.code == base::ErrorCode::kIo) return NoteUnread(std::move(error));
+    ++rejected_;
     if (error.code == base::ErrorCode::kForbidden) mismatch_ = error.message;
     if (reasons_.size() < kMaxReasons) reasons_.insert(std::move(error.message));
   }
@@ -187,9 +191,17 @@ class Searcher {
       const std::optional<std::int64_t> created = CreationTime(manifest);
       if (created && newest_ && *created < *newest_) return;
       if (created) newest_ = created;
+      created_ = created;
       documents_.clear();
     }
+    position_ = candidates_;
     documents_.append(documents_.empty() ? "" : ",").append(json);
+  }
+
+  std::string Attestations() const {
+    return R"({"storage":)" + std::to_string(storages_of_others_) + R"(,"created":)" +
+           (created_ ? std::to_string(*created_) : "null") + R"(,"position":)" +
+           std::to_string(position_) + R"(,"documents":[)" + documents_ + "]}";
   }
 
   static Manifest EmptyManifest() { return {doc::Value::EmptyMap(), {}, 0}; }
@@ -409,8 +421,13 @@ class Searcher {
   bool must_read_all_;  // what is skipped could hide an attestation
   bool is_signed_ = false;
   bool has_other_types_ = false;
-  std::string documents_;               // separated by commas
-  std::optional<std::int64_t> newest_;  // the latest creation time among them
+  std::string documents_;                // separated by commas
+  std::optional<std::int64_t> newest_;   // the latest creation time among them
+  std::optional<std::int64_t> created_;  // of the last of them
+  std::size_t position_ = 0;             // of the last of them, among the candidates
+  std::size_t candidates_ = 0;
+  std::size_t rejected_ = 0;            // candidates that the attestor has not signed
+  std::size_t storages_of_others_ = 0;  // those that had only such candidates
   std::optional<base::Error> unread_;   // a storage or candidate that could not be judged
   std::vector<std::pair<std::string, std::size_t>> large_bundles_;  // digests and sizes
   std::string listing_failure_;

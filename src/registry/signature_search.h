@@ -32,7 +32,8 @@ struct Search {
   signature::Environment environment;
 };
 
-// Returns a JSON list of the attested documents, or an empty string for a signature.
+// Returns an empty string for a signature. For attestations, it returns a JSON object with the list
+// `documents`, and with the members of provider::AttestationPlace.
 net::TaskResult FindVerified(const Search& search, Repository& repository, Client& client);
 
 }  // namespace portcullis::registry

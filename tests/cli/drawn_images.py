@@ -25,7 +25,8 @@ THROTTLED = problem(429, "TOOMANYREQUESTS", Retry_After="60")
 REFUSED_LOGINS = {"wrong": problem(401, "UNAUTHORIZED"), "disabled": problem(403, "DENIED"), "garbled": problem(400, "UNKNOWN"), "locked": THROTTLED,
                   "choking": problem(500, "UNKNOWN", Retry_After="60")}
 # These accounts can log in, but the repository answers like this.
-USELESS_LOGINS = {"stranger": problem(404, "NAME_UNKNOWN"), "exhausted": THROTTLED}
+USELESS_LOGINS = {"stranger": problem(404, "NAME_UNKNOWN"), "exhausted": THROTTLED, "expired": (200, {"Content-Type": "text/html"}, b"<html>Sign in</html>"),
+                  "silenced": (204, {}, b"")}
 BAD_LOGINS = (*REFUSED_LOGINS, *USELESS_LOGINS, "malformed", "absent")
 USERS = {header: name for name in ("working", *BAD_LOGINS) for header in (f"Bearer {name}", "Basic " + b64(f"{name}:secret"))}
 
@@ -58,6 +59,7 @@ class Attachment:
     day: int = 1  # when it was made
     is_annotated: bool = True  # its descriptor or manifest names the predicate type
     size: int = 0  # of its padding
+    is_retired: bool = False  # signed with an earlier key, which only the policies of a key rotation still accept
 
 
 @dataclasses.dataclass(frozen=True)
@@ -85,7 +87,7 @@ def attestation_blob(key: Key, digest: str, kind: str, is_bundle: bool, critical
 class Repository:
     """The responses for one image, by the end of their path. All images have one digest, so that large blobs are made only once."""
 
-    def __init__(self, image: Image, keys: dict[bool, Key]) -> None:
+    def __init__(self, image: Image, keys: dict[bool | str, Key]) -> None:
         self.image, self.keys = image, keys
         self.responses: dict[str, Response] = {}
         self.listed: dict[str, list[Object]] = {"api": [], "fallback": [], ".sig": [], ".att": []}
@@ -118,7 +120,7 @@ class Repository:
         return {"mediaType": MANIFEST, "digest": digest_of(data), "size": len(data)}
 
     def attach(self, item: Attachment) -> None:
-        key, is_bundle = self.keys[item.is_trusted], item.storage != "tag"
+        key, is_bundle = self.keys["retired" if item.is_retired else item.is_trusted], item.storage != "tag"
         if item.kind == SIGNATURE and not is_bundle:
             payload = canonical({"critical": {"identity": {}, "image": {"docker-manifest-digest": self.digest}, "type": "cosign container image signature"}})
             layer = self.add_blob("application/vnd.dev.cosign.simplesigning.v1+json", payload)
@@ -144,7 +146,7 @@ class Host(Front):
 
     names = itertools.count()
 
-    def __init__(self, registry: Registry, keys: dict[bool, Key], referrers: int = 200, missing: int = 404, login: str = "none") -> None:
+    def __init__(self, registry: Registry, keys: dict[bool | str, Key], referrers: int = 200, missing: int = 404, login: str = "none") -> None:
         super().__init__(registry)
         self.keys, self.referrers, self.missing, self.login = keys, referrers, missing, login
         self.repositories: dict[str, Repository] = {}
@@ -213,42 +215,49 @@ class Question:
 
     form: str  # cel, or the `type` of a classic rule
     kind: str
+    rotation: str = ""  # `first` or `last`: the policy also accepts the retired key, and lists it there
 
     @property
     def storages(self) -> tuple[str, ...]:
         return {"cel": STORAGES, "SigstoreBundle": STORAGES[:2], "Cosign": STORAGES[2:]}[self.form]
 
-    def policy(self, key: Key, failure_policy: str = "Fail", secrets: tuple[str, ...] = ()) -> Object:
+    def policy(self, key: Key, failure_policy: str = "Fail", secrets: tuple[str, ...] = (), retired: Key | None = None) -> Object:
         """It matches the Pods that have its name, and leaves their tags alone."""
-        name = "-".join([self.form, "scan" if self.kind == SCAN else "signature", failure_policy, *secrets]).lower()
+        name = "-".join([self.form, "scan" if self.kind == SCAN else "signature", failure_policy, *secrets, *filter(None, [self.rotation])]).lower()
+        publics = [key.public] if not self.rotation else [retired.public, key.public] if self.rotation == "first" else [key.public, retired.public]
         secrets = tuple("default/" + secret for secret in secrets)
         unpinned: Object = {"mutateDigest": False, "verifyDigest": False}
         if self.form == "cel":
-            check = "images.containers.all(i, verifyAttestationSignatures(i, 'scan', [attestors.k0]) > 0 && extractPayload(i, 'scan').predicate.critical == 0)"
+            attestors = ", ".join(f"attestors.k{i}" for i in range(len(publics)))
+            check = f"images.containers.all(i, verifyAttestationSignatures(i, 'scan', [{attestors}]) > 0 && extractPayload(i, 'scan').predicate.critical == 0)"
             scan: Object = {"attestations": [{"name": "scan", "intoto": {"type": SCAN}}], "validations": [{"expression": check}]}
-            out = cel_images(key.public, secrets=secrets, validationConfigurations=unpinned, **(scan if self.kind == SCAN else {}),
+            out = cel_images(*publics, secrets=secrets, validationConfigurations=unpinned, **(scan if self.kind == SCAN else {}),
                              matchConditions=[{"name": "own", "expression": f"object.metadata.name == '{name}'"}])
         else:
-            clean = {"type": SCAN, "attestors": key_attestors(key.public), "conditions": [{"all": [{"key": "{{ critical }}", "operator": "Equals", "value": 0}]}]}
-            wanted: Object = {"attestations": [clean]} if self.kind == SCAN else {"attestors": key_attestors(key.public)}
+            clean = {"type": SCAN, "attestors": key_attestors(*publics), "conditions": [{"all": [{"key": "{{ critical }}", "operator": "Equals", "value": 0}]}]}
+            wanted: Object = {"attestations": [clean]} if self.kind == SCAN else {"attestors": key_attestors(*publics)}
             out = classic_images(secrets=secrets, type=self.form, **unpinned, **wanted)
             out["spec"]["rules"][0]["match"]["any"][0]["resources"]["names"] = [name]
         return out | {"metadata": {"name": name}, "spec": out["spec"] | {"failurePolicy": failure_policy}}
 
     def admits(self, image: Image) -> bool:
         """The verdict that docs/images.md promises under `Fail`."""
-        trusted = [item for item in image.attachments if item.is_trusted and item.storage in self.storages]
+        trusted = [item for item in image.attachments if (self.rotation if item.is_retired else item.is_trusted) and item.storage in self.storages]
         if self.kind == SIGNATURE:
             return any(item.kind == SIGNATURE or item.storage != "tag" for item in trusted)
         for storage in self.storages:
             if storage == image.broken and (image.fault[0] != 404 or any((item.storage, item.kind) == (storage, SCAN) for item in image.attachments)):
                 return False
             if scans := [item for item in trusted if (item.storage, item.kind) == (storage, SCAN)]:
-                return all(scan.critical == 0 for scan in ([max(scans, key=lambda scan: scan.day)] if self.form == "cel" else scans))
+                if self.form == "cel":
+                    return max(scans, key=lambda scan: scan.day).critical == 0
+                # As in Kyverno, one attestor is enough, if all of its own scans are clean.
+                return any(all(scan.critical == 0 for scan in scans if scan.is_retired == signer) for signer in {scan.is_retired for scan in scans})
         return False
 
 
 QUESTIONS = [Question(form, kind) for form in ("cel", "SigstoreBundle", "Cosign") for kind in (SIGNATURE, SCAN)]
+ROTATIONS = [dataclasses.replace(question, rotation=rotation) for question in QUESTIONS if question.kind == SCAN for rotation in ("first", "last")]
 
 
 def storages_of(host: Host) -> tuple[str, ...]:
@@ -262,6 +271,10 @@ def draw_image(draw: random.Random, host: Host) -> Image:
                         draw.random() < 0.8) for day in days]
     # Cosign appends to its tag, but registries list referrers in any order.
     return Image(tuple(sorted(items, key=lambda item: item.day if item.storage == "tag" else 0)))
+
+
+def with_retired_key(draw: random.Random, image: Image) -> Image:
+    return Image(tuple(dataclasses.replace(item, is_retired=draw.random() < 0.5) for item in image.attachments))
 
 
 def with_fault(draw: random.Random, host: Host, image: Image) -> Image:

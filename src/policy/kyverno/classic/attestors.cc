@@ -207,7 +207,24 @@ AttestorAnswer CheckSet(const Value& set, const std::string& path, const Attesto
   return out;
 }
 
+void VisitSet(const Value& set, const AttestorDefaults& defaults, std::size_t depth,
+              absl::FunctionRef<void(const Value&)> visit, base::Arena& arena) {
+  for (const Value& entry : ExpandKeys(doc::Items(set, "entries"), arena)) {
+    const Value* nested = doc::Member(entry, "attestor");
+    if (nested == nullptr) {
+      visit(ReadAttestor(entry, defaults, "", arena).document);
+    } else if (depth < kDeepestAttestor) {
+      VisitSet(*nested, defaults, depth + 1, visit, arena);
+    }
+  }
+}
+
 }  // namespace
+
+void VisitAttestors(std::span<const Value> sets, const AttestorDefaults& defaults,
+                    absl::FunctionRef<void(const Value&)> visit, base::Arena& arena) {
+  for (const Value& set : sets) VisitSet(set, defaults, 0, visit, arena);
+}
 
 AttestorAnswer CheckAttestors(std::span<const Value> sets, std::string_view path,
                               const AttestorDefaults& defaults, CheckAttestor check,

@@ -46,6 +46,10 @@ AttestorAnswer CheckAttestors(
     std::span<const doc::Value> sets, std::string_view path, const AttestorDefaults& defaults,
     absl::FunctionRef<provider::ImageCheck(const doc::Value& attestor)> check, base::Arena& arena);
 
+// Calls `visit` for each attestor of `sets`, in the form that `check` gets above.
+void VisitAttestors(std::span<const doc::Value> sets, const AttestorDefaults& defaults,
+                    absl::FunctionRef<void(const doc::Value& attestor)> visit, base::Arena& arena);
+
 }  // namespace portcullis::policy::kyverno::classic
 
 #endif  // PORTCULLIS_POLICY_KYVERNO_CLASSIC_ATTESTORS_H_

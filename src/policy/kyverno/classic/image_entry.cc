@@ -88,6 +88,27 @@ ImageCheck AskVerifier(RuleRun& run, std::string_view image, const Value& attest
   return check;
 }
 
+// An attestation does not count if another attestor of `sets` has signed one in a newer storage.
+// Otherwise a scan that a retired key signed would override the scans of its successor.
+ImageCheck UnlessSuperseded(ImageCheck check, RuleRun& run, std::string_view image,
+                            const Value& attestation, std::span<const Value> sets,
+                            const AttestorDefaults& defaults, const Value& credentials) {
+  const std::int64_t storage = check.place.storage;
+  if (storage == 0) return check;
+  const auto ask = [&](const Value& attestor) {
+    ImageCheck other = CheckAttestation(*run.request.providers.images, image, attestation, attestor,
+                                        credentials, run.arena());
+    if (other.state == ImageCheck::State::kVerified && other.place.storage < storage) {
+      check = {ImageCheck::State::kRefused, "another attestor has signed a newer attestation"};
+    } else if (other.state == ImageCheck::State::kError &&
+               check.state == ImageCheck::State::kVerified) {
+      check = std::move(other);
+    }
+  };
+  VisitAttestors(sets, defaults, ask, run.arena());
+  return check;
+}
+
 }  // namespace
 
 ImageEntry::ImageEntry(const Value& entry, const std::string& path, base::Arena& arena)
@@ -207,7 +228,9 @@ RuleResult ImageEntry::VerifyAttestations(RuleRun& run, const Value& who,
     const AttestorAnswer answer = CheckAttestors(
         sets.empty() ? anybody.as_list() : sets, Child(path, "attestors"), defaults,
         [&](const Value& attestor) {
-          ImageCheck check = AskVerifier(run, image, document, attestor, credentials);
+          ImageCheck check =
+              UnlessSuperseded(AskVerifier(run, image, document, attestor, credentials), run, image,
+                               document, sets, defaults, credentials);
           for (const Value& signed_document : check.payloads) {
             const Value predicate =
                 defaults.notary ? signed_document : MapAt(signed_document, "predicate");

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <string>
+#include <vector>
 
 #include "policy/kyverno/common/image_access.h"
 #include "policy/kyverno/common/objects.h"
@@ -83,6 +84,12 @@ bool MatchedBeforePinning(std::string_view image, const provider::Providers& pro
   const std::size_t slash = tagged.find('/');
   return with_any_tag(tagged) || (tagged.substr(0, slash) == providers.settings->image_registry() &&
                                   with_any_tag(tagged.substr(slash + 1)));
+}
+
+bool IsOlder(const provider::AttestationPlace& a, const provider::AttestationPlace& b) {
+  if (a.storage != b.storage) return a.storage > b.storage;
+  if (a.created && b.created && *a.created != *b.created) return *a.created < *b.created;
+  return a.position < b.position;
 }
 
 bool HasTag(std::string_view image) {
@@ -266,7 +273,9 @@ doc::Value ImageVerification::VerifyAttestations(std::string_view image,
   if (known == nullptr) {
     return Failure(arena, "attestation not found in policy: " + std::string(attestation));
   }
-  return Count(
+  std::vector<ImageCheck> verified;
+  std::string unanswered;
+  const doc::Value count = Count(
       image, attestation, attestors, arena,
       [&](const provider::ImageVerifier& verifier, const doc::Value& attestor) {
         if (attestor.is_map() && attestor.Find("notary") != nullptr &&
@@ -276,11 +285,23 @@ doc::Value ImageVerification::VerifyAttestations(std::string_view image,
         }
         ImageCheck check =
             CheckAttestation(verifier, image, known->document, attestor, Credentials(), arena);
-        // Of several, Kyverno keeps the last. A registry gives only the newest.
-        if (!check.payloads.empty())
-          attested_[{std::string(image), known->name}] = check.payloads.back();
+        if (check.state == ImageCheck::State::kError) unanswered = check.text;
+        if (!check.payloads.empty()) verified.push_back(check);
         return check;
       });
+  if (verified.empty()) return count;
+  const ImageCheck* newest = &verified.front();
+  for (const ImageCheck& check : verified) {
+    if (!IsOlder(check.place, newest->place)) newest = &check;
+  }
+  // Of several payloads, Kyverno keeps the last. A registry gives only the newest. An attestor
+  // without an answer may have signed a newer one.
+  attested_[{std::string(image), known->name}] =
+      unanswered.empty() ? newest->payloads.back()
+                         : Failure(context_.arena, "failed to get payload: " + unanswered);
+  return doc::Value::Int(std::ranges::count_if(verified, [&](const ImageCheck& check) {
+    return check.place.storage == newest->place.storage;
+  }));
 }
 
 doc::Value ImageVerification::Payload(std::string_view image, std::string_view attestation,
@@ -295,7 +316,10 @@ doc::Value ImageVerification::Payload(std::string_view image, std::string_view a
                               std::string(provider::kNoRegistry));
   }
   const auto found = attested_.find({std::string(image), known->name});
-  if (found != attested_.end()) return found->second;
+  if (found != attested_.end()) {
+    if (found->second.is_error()) unanswered_.emplace(image);
+    return found->second;
+  }
   return Failure(arena, std::string(kFailed) + "the attestation " + std::string(attestation) +
                             " of " + std::string(image) + " was not verified");
 }
