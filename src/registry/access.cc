@@ -141,10 +141,12 @@ base::Error Access::Conclude(std::vector<FailedAttempt> failures) {
 }
 
 // Registries answer 429 both for a locked account and for one that has used up its quota. Whoever
-// writes a Pod can bring either, or a login on which the registry chokes.
+// writes a Pod can bring either, a login on which the registry chokes, or one that a gateway sends
+// to a web page.
 bool Access::IsOutage(const Attempt& attempt) {
   const auto works = [&] { return attempt.has_read || IsAccepted(attempt.authorization); };
-  if (attempt.owner == Login::Owner::kPod) return !attempt.is_throttled && works();
+  if (attempt.owner == Login::Owner::kPod)
+    return !attempt.is_throttled && !attempt.is_damaged && works();
   if (attempt.owner == Login::Owner::kAdministrator) return !attempt.is_throttled || works();
   return true;
 }
@@ -163,8 +165,15 @@ std::string Access::PathOf(std::string_view kind, const std::string& reference) 
   return "/v2/" + image_.repository + "/" + std::string(kind) + "/" + reference;
 }
 
-base::Error Access::Failure(const std::string& path, const net::HttpResponse& response) const {
-  return StatusError("GET " + Origin() + path.substr(0, path.find('?')), response);
+base::Error Access::Failure(const std::string& path, const net::HttpResponse& response) {
+  base::Error error = StatusError("GET " + Origin() + path.substr(0, path.find('?')), response);
+  if (response.status < 400) attempt_.is_damaged = true;
+  return error;
+}
+
+base::Error Access::Broken(std::string why) {
+  attempt_.is_damaged = true;
+  return {base::ErrorCode::kIo, std::move(why)};
 }
 
 base::Result<void> Access::FindScheme() {

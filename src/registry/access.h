@@ -13,7 +13,6 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <utility>
 #include <vector>
 
 #include "absl/functional/function_ref.h"
@@ -32,8 +31,6 @@ struct Read {
   Kind kind = Kind::kContent;
 };
 
-// The error for a response that makes no sense, which counts as an outage.
-inline base::Error Broken(std::string why) { return {base::ErrorCode::kIo, std::move(why)}; }
 // Whether the response is a redirect.
 bool IsMoved(const net::HttpResponse& response);
 
@@ -54,7 +51,9 @@ class Access {
   void NoteRead();
 
   // The error for a response with an unexpected status.
-  base::Error Failure(const std::string& path, const net::HttpResponse& response) const;
+  base::Error Failure(const std::string& path, const net::HttpResponse& response);
+  // The error for a response that makes no sense. It is an outage, unless a Pod's login got it.
+  base::Error Broken(std::string why);
   std::string PathOf(std::string_view kind, const std::string& reference) const;
   std::string Origin() const { return scheme_ + "://" + host_; }
   std::string CacheKey() const { return logins_.Key(); }
@@ -68,6 +67,7 @@ class Access {
     std::optional<base::Error> token_error;  // later requests fail with it too
     bool has_read = false;                   // see NoteRead
     bool is_throttled = false;               // a response had the status 429
+    bool is_damaged = false;                 // a response made no sense, such as a web page
   };
   struct FailedAttempt {
     Attempt attempt;
