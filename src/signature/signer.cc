@@ -101,7 +101,7 @@ class SignerCheck {
            SignsMessage(signing_.key, hash, material_.message, signature);
   }
 
-  base::Result<std::vector<LogEntry>> FindEntries() const {
+  base::Result<std::vector<LogEntry>> FindEntries() {
     if (attestor_.options.ignore_tlog) return std::vector<LogEntry>();
     if (!material_.entries.empty()) return material_.entries;
     if (material_.is_bundle || attestor_.options.rekor_url.empty()) {
@@ -110,8 +110,14 @@ class SignerCheck {
     if (!environment_.fetch) {
       return Unavailable("the signature has no stored log entry, and network access is disabled");
     }
-    PC_ASSIGN(LogEntry entry,
-              SearchLog(attestor_.options.rekor_url, material_, signing_, environment_.fetch));
+    auto found = SearchLog(attestor_.options.rekor_url, material_, signing_, environment_.fetch);
+    // A mistake in the policy's trusted root is no outage, even while the log is down.
+    if (!found.ok() && found.error().code == base::ErrorCode::kIo) {
+      if (auto logs = Trusted(&TrustedRoot::rekor_logs);
+          !logs.ok() && logs.error().code != base::ErrorCode::kIo)
+        return logs.TakeError();
+    }
+    PC_ASSIGN(LogEntry entry, std::move(found));
     return std::vector{std::move(entry)};
   }
 
