@@ -98,11 +98,16 @@ const RoutedHook* Routing::HookOf(const webhooks::Endpoint& endpoint) const {
 }
 
 bool Routing::IsAboutGuard(const match::AdmissionRequest& request) const {
+  // The deletion of a whole collection, as when a namespace is deleted, has no name in its
+  // requests.
+  const doc::Value* old_name = doc::LookupKeys(request.old_object, {"metadata", "name"});
+  const std::string_view name = request.name.empty() && old_name != nullptr && old_name->is_string()
+                                    ? old_name->as_string()
+                                    : request.name;
   return std::ranges::any_of(traits_, [&](const auto& item) {
     const policy::PolicyInfo& policy = *item.first;
     return (item.second.named & webhooks::kPolicyChanges) != 0 &&
-           policy.kind == request.kind.kind && policy.ns == request.ns &&
-           policy.name == request.name;
+           policy.kind == request.kind.kind && policy.ns == request.ns && policy.name == name;
   });
 }
 

@@ -40,6 +40,16 @@ def test_policies_can_be_repaired(site):
             site.reset()
 
 
+def test_a_guard_goes_with_its_collection(site):
+    """The namespace controller deletes whole collections, and such requests have no name."""
+    guard = validating("guard", match=rules("validatingpolicies", "policies.kyverno.io", ["DELETE"]))
+    site.put(guard)
+    site.replica()
+    site.wait_ready(guard)
+    status, answer = site.api.req("DELETE", site.api.obj_path(guard).removesuffix("/guard"))[:2]
+    check("the guard is deleted", status == 200, answer)
+
+
 def test_wildcards(site):
     replica = site.replica()
     site.enact(classic("all", match={"kinds": ["*"]}))
