@@ -146,11 +146,13 @@ def finding_codes() -> str:
 def housekeeping() -> str:
     entries = yaml.safe_load((ROOT / "src/webhooks/housekeeping.yaml").read_text())
     out = head("Housekeeping requests", "src/webhooks/housekeeping.yaml",
-               "Kubernetes sends these requests to end Pods and to keep nodes in service. "
+               "These requests finish deletions, keep nodes in service, or let Portcullis start. "
                "[The webhook's guarantees](../server-guarantees.md#4-no-lock-out) explain why policies do not stand in their way.")
     for effect, title, text in (
             ("never-denied", "Never denied", "No policy validates or mutates these requests. They still trigger generate and mutate-existing rules. "
-             "A rule for DELETE runs once for a Pod: at its first DELETE, or when it is removed after an eviction."),
+             "A rule for DELETE runs once for a Pod: at its first DELETE, or when it is removed after an eviction.\n\n"
+             "They also pass during an outage, except for the requests about objects of any kind. Kubernetes repeats those once Portcullis is back. "
+             "A [generated native policy](../native-generation.md) judges them too, because the API server enforces it."),
             ("admitted-in-outage", "Admitted during an outage",
              "Policies judge these requests while a replica answers. If none answers within three seconds, they are admitted, even under `failurePolicy: Fail`.")):
         rows = ([markdown(entry["sender"]), markdown(entry["change"])] for entry in entries if entry["effect"] == effect)

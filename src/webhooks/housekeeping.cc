@@ -24,18 +24,31 @@ bool IsNeverDenied(const HousekeepingEntry& entry) {
   return entry.effect == HousekeepingEffect::kNeverDenied;
 }
 
-// CEL: the request has the resource and the operation of `example`.
-std::string SameTargetAs(const match::AdmissionRequest& example) {
-  return "request.operation == '" + std::string(match::OperationName(example.operation)) +
-         "' && request.resource.group == '" + std::string(example.resource.group) +
-         "' && request.resource.resource == '" + std::string(example.resource.resource) +
-         "' && (has(request.subResource) ? request.subResource : '') == '" +
-         std::string(example.sub_resource) +
-         "' && oldObject != null && has(request.userInfo.username)";
+// CEL: the entry's rule matches the request, which has the fields that its condition reads.
+std::string SameTargetAs(const HousekeepingEntry& entry) {
+  const match::AdmissionRequest& example = entry.example;
+  const std::string resource = "request.resource.group == '" + std::string(example.resource.group) +
+                               "' && request.resource.resource == '" +
+                               std::string(example.resource.resource) +
+                               "' && (has(request.subResource) ? request.subResource : '') == '" +
+                               std::string(example.sub_resource) + "'";
+  if (entry.rule.operations != match::BitOf(example.operation)) return resource;
+  return "request.operation == '" + std::string(match::OperationName(example.operation)) + "' && " +
+         resource + " && oldObject != null && has(request.userInfo.username)";
 }
 
-// CEL: an update changes nothing but `field`, which is `status` or a field of `spec`. The API
-// server itself writes `managedFields`, and rejects another `resourceVersion` after the mutations.
+// CEL: an update changes no field beside `metadata`, `spec` and `status`, such as `data`.
+constexpr std::string_view kKeepsOtherFields =
+    "[object, oldObject].all(o, o.all(k, k in ['metadata', 'spec', 'status'] || "
+    "object[?k] == oldObject[?k]))";
+
+bool HasSwitch(const Value& written, std::string_view name) {
+  return written.Find(name) != nullptr;
+}
+
+// CEL: an update changes nothing but `field`, which is `status` or a field of `metadata` or `spec`.
+// The API server itself writes `managedFields`, and rejects another `resourceVersion` after the
+// mutations.
 std::string ChangesOnly(std::string_view field) {
   const std::string name = "'" + std::string(field) + "'";
   return "['metadata', 'spec', 'status'].all(p, p == " + name +
@@ -60,6 +73,16 @@ HousekeepingEntry ReadEntry(const Value& written) {
   entry.condition = written.StringAt("condition");
   if (const std::string_view field = written.StringAt("changes"); !field.empty())
     entry.condition += " && " + ChangesOnly(field);
+  if (HasSwitch(written, "anyOperation")) {
+    using enum match::Operation;
+    entry.rule.operations = static_cast<std::uint8_t>(
+        match::BitOf(kCreate) | match::BitOf(kUpdate) | match::BitOf(kDelete));
+  }
+  if (HasSwitch(written, "anyResource")) {
+    entry.is_for_any_resource = true;
+    entry.rule = {{"*"}, {"*"}, {{"*", "*"}}, {}, entry.rule.operations, match::Scope::kAny};
+    entry.condition.append(" && ").append(kKeepsOtherFields);
+  }
   return entry;
 }
 
@@ -115,9 +138,10 @@ HousekeepingMatch EntriesAmong(std::span<const match::Rule> rules, const Predica
   std::map<std::string, std::vector<std::string_view>> conditions;  // by resource and operation
   for (const HousekeepingEntry& entry : HousekeepingTable()) {
     const auto overlaps = [&](const match::Rule& rule) { return Overlap(rule, entry.rule); };
-    if (entry.condition.empty() || !is_wanted(entry) || std::ranges::none_of(rules, overlaps))
+    if (entry.condition.empty() || entry.is_for_any_resource || !is_wanted(entry) ||
+        std::ranges::none_of(rules, overlaps))
       continue;
-    std::vector<std::string_view>& same_target = conditions[SameTargetAs(entry.example)];
+    std::vector<std::string_view>& same_target = conditions[SameTargetAs(entry)];
     if (same_target.empty()) out.rules.push_back(entry.rule);
     same_target.push_back(entry.condition);
   }

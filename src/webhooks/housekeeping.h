@@ -28,9 +28,15 @@ struct HousekeepingEntry {
   std::string_view sender;
   std::string_view change;
   HousekeepingEffect effect = HousekeepingEffect::kAdmittedInOutage;
-  std::string_view blocked;         // what happens to a cluster that does not admit the request
+  // What happens to a cluster that does not admit the request. It is empty if the request need not
+  // pass through other people's webhooks during their outages.
+  std::string_view blocked;
   match::AdmissionRequest example;  // `webhooks check` asks whether a webhook would get it
-  match::Rule rule;                 // the resource and the operation of the example
+  // The resource and the operation of the example, unless `anyResource` or `anyOperation` is set.
+  match::Rule rule;
+  // An entry for any resource is only checked by the server, so its requests wait during an outage.
+  // Otherwise every webhook would need a match condition, which makes each request more costly.
+  bool is_for_any_resource = false;
   // Tells the entry's requests from the others that `rule` matches. It is made of the written
   // `condition` and of the one field that the entry `changes`. It is empty for what new nodes need:
   // managed clusters send more of that than we know, so the wider conditions of recovery.h apply.

@@ -32,10 +32,49 @@
   example:
     <<: *of-pod
     operation: DELETE
-    userInfo:
+    userInfo: &pod-collector
       username: system:serviceaccount:kube-system:pod-garbage-collector
       groups: &system-accounts ["system:serviceaccounts", "system:serviceaccounts:kube-system", "system:authenticated"]
     oldObject: *terminating-pod
+
+- sender: The Pod garbage collector
+  change: Changes only the status of a terminating Pod, as it does before it deletes one
+  effect: never-denied
+  blocked: the terminating Pods of a lost node are never removed
+  condition: >-
+    request.userInfo.username == 'system:serviceaccount:kube-system:pod-garbage-collector' &&
+    has(oldObject.metadata.deletionTimestamp)
+  changes: status
+  example: {<<: *of-pod, operation: UPDATE, subResource: status, userInfo: *pod-collector, object: *terminating-pod, oldObject: *terminating-pod}
+
+- sender: A service account of `kube-system`, as Kubernetes' controllers are
+  change: Only removes finalizers from an object of any kind that is already terminating
+  effect: never-denied
+  anyResource: true
+  condition: >-
+    request.userInfo.username.startsWith('system:serviceaccount:kube-system:') &&
+    has(oldObject.metadata.deletionTimestamp) &&
+    ['metadata', 'spec'].all(p, object[?p].?finalizers.orValue([]).all(f, f in oldObject[?p].?finalizers.orValue([])))
+  changes: finalizers
+  example:
+    <<: *of-pod
+    operation: UPDATE
+    userInfo: {username: "system:serviceaccount:kube-system:job-controller", groups: *system-accounts}
+    object: *terminating-pod
+    oldObject: {<<: *terminating-pod, metadata: {name: web, namespace: default, deletionTimestamp: "2026-01-01T00:00:00Z", finalizers: [batch.kubernetes.io/job-tracking]}}
+
+- sender: The garbage collector
+  change: Changes only the owner references of an object of any kind, as it does when an owner is deleted and the object stays
+  effect: never-denied
+  anyResource: true
+  condition: request.userInfo.username == 'system:serviceaccount:kube-system:generic-garbage-collector'
+  changes: ownerReferences
+  example:
+    <<: *of-pod
+    operation: UPDATE
+    userInfo: {username: "system:serviceaccount:kube-system:generic-garbage-collector", groups: *system-accounts}
+    object: &running-pod {apiVersion: v1, kind: Pod, metadata: {name: web, namespace: default}, spec: {nodeName: node-1}}
+    oldObject: {<<: *running-pod, metadata: {name: web, namespace: default, ownerReferences: [{apiVersion: apps/v1, kind: ReplicaSet, name: web, uid: "1"}]}}
 
 - sender: The scheduler
   change: Deletes a Pod, to make room for one of higher priority
@@ -46,7 +85,7 @@
     <<: *of-pod
     operation: DELETE
     userInfo: &scheduler {username: "system:kube-scheduler", groups: ["system:authenticated"]}
-    oldObject: &running-pod {apiVersion: v1, kind: Pod, metadata: {name: web, namespace: default}, spec: {nodeName: node-1}}
+    oldObject: *running-pod
 
 - sender: The scheduler
   change: Changes only the status of a Pod, as it does before it preempts one
@@ -97,9 +136,25 @@
   example:
     <<: *of-node
     operation: UPDATE
-    userInfo: {username: "system:serviceaccount:kube-system:node-controller", groups: *system-accounts}
+    userInfo: &node-controller {username: "system:serviceaccount:kube-system:node-controller", groups: *system-accounts}
     object: *node
     oldObject: {<<: *node, spec: {taints: [{key: node.kubernetes.io/not-ready, effect: NoSchedule}]}}
+
+- sender: The node controller
+  change: Changes only the status of a Node, to record that it no longer answers
+  effect: never-denied
+  blocked: a lost node stays Ready, so its Pods are never replaced
+  condition: request.userInfo.username == 'system:serviceaccount:kube-system:node-controller'
+  changes: status
+  example: {<<: *of-node, operation: UPDATE, subResource: status, userInfo: *node-controller, object: *node, oldObject: *node}
+
+- sender: The node controller
+  change: Changes only the status of a Pod, to record that its node is lost
+  effect: never-denied
+  blocked: the Pods of a lost node stay ready, so Services keep sending them traffic
+  condition: request.userInfo.username == 'system:serviceaccount:kube-system:node-controller'
+  changes: status
+  example: {<<: *of-pod, operation: UPDATE, subResource: status, userInfo: *node-controller, object: *running-pod, oldObject: *running-pod}
 
 - sender: The control plane, or a service account of an excluded namespace
   change: Changes a Node or its status in any other way, as a cloud provider does when a node starts
@@ -161,3 +216,29 @@
     userInfo: {username: "system:serviceaccount:kube-system:certificate-controller", groups: *system-accounts}
     object: *certificate
     oldObject: *certificate
+
+- sender: Anybody whom RBAC allows to
+  change: Creates, changes or deletes the ClusterRole `portcullis`, to restore the permissions of Portcullis or to remove it
+  effect: admitted-in-outage
+  anyOperation: true
+  condition: &own-name has(request.name) && request.name == 'portcullis'
+  example:
+    kind: {group: rbac.authorization.k8s.io, version: v1, kind: ClusterRole}
+    resource: {group: rbac.authorization.k8s.io, version: v1, resource: clusterroles}
+    name: portcullis
+    operation: CREATE
+    userInfo: &administrator {username: admin, groups: ["system:authenticated"]}
+    object: {apiVersion: rbac.authorization.k8s.io/v1, kind: ClusterRole, metadata: {name: portcullis}}
+
+- sender: Anybody whom RBAC allows to
+  change: Creates, changes or deletes the ClusterRoleBinding `portcullis`, for the same reasons
+  effect: admitted-in-outage
+  anyOperation: true
+  condition: *own-name
+  example:
+    kind: {group: rbac.authorization.k8s.io, version: v1, kind: ClusterRoleBinding}
+    resource: {group: rbac.authorization.k8s.io, version: v1, resource: clusterrolebindings}
+    name: portcullis
+    operation: CREATE
+    userInfo: *administrator
+    object: {apiVersion: rbac.authorization.k8s.io/v1, kind: ClusterRoleBinding, metadata: {name: portcullis}}

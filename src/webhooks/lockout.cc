@@ -180,7 +180,7 @@ std::vector<Lockout> FindLockouts(const Hook& hook, const schema::TypeTable& typ
     add({std::move(effect), ExcludeNamespace(request.ns)});
   }
   for (const HousekeepingEntry& entry : HousekeepingTable()) {
-    if (IsAsked(hook, entry.example, types, arena))
+    if (!entry.blocked.empty() && IsAsked(hook, entry.example, types, arena))
       add({std::string(entry.blocked), ExcludeHousekeeping(hook, entry), entry.example.ns.empty()});
   }
   return out;

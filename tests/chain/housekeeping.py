@@ -18,6 +18,7 @@ POD, NODE = (next(one for one in sets.RESOURCES if one.kind == kind) for kind in
 ACCOUNTS = "system:serviceaccount:kube-system:"
 EXCLUDED = (*sets.EXCLUDED, "kube-node-lease")
 NEVER_DENIED, ADMITTED_IN_OUTAGE, JUDGED = "never denied", "admitted in an outage", "judged"
+WAITS_IN_OUTAGE = "never denied by a policy, but it waits in an outage"
 Case = collections.namedtuple("Case", ["what", "request", "effect"])
 WORKLOADS = ("deployments", "replicasets", "daemonsets", "jobs", "controllerrevisions")
 
@@ -27,8 +28,8 @@ REASONS = {
     ("CREATE", "pods/binding"): "policies decide on which node a Pod may run",
     ("CREATE", "pods/eviction"): "a user asks for it, and policies may protect a Pod from it",
     ("CREATE", "serviceaccounts/token"): "it grants a credential",
-    ("UPDATE", "pods"): "only a policy for Pod updates sees it, and a Pod that has ended takes no room while its finalizer waits",
-    ("UPDATE", "pods/status"): "only a policy for subresources sees it, and no preemption waits for it",
+    ("UPDATE", "pods"): "nobody has deleted the Pod yet",
+    ("UPDATE", "pods/status"): "it neither finishes a deletion nor records a node's health",
     ("DELETE", "pods"): "it is a first deletion, or it comes from neither the Pod's kubelet nor the Pod garbage collector",
     ("UPDATE", "nodes"): "a user sends it",
     **{(operation, "events"): "only a policy that names Events sees it, and nothing waits for it" for operation in ("CREATE", "UPDATE")},
@@ -66,11 +67,19 @@ def effect_of(request):
         return NEVER_DENIED
     if target == ("UPDATE", "nodes") and user == ACCOUNTS + "node-controller" and changes_only(request, without_health_taints):
         return NEVER_DENIED
+    is_status = target in (("UPDATE", "nodes/status"), ("UPDATE", "pods/status"))
+    if is_status and user == ACCOUNTS + "node-controller" and changes_only(request, lambda o: o.pop("status", None)):
+        return NEVER_DENIED
+    if request["operation"] == "UPDATE" and user.startswith(ACCOUNTS):
+        removes_finalizers = is_terminating and set(request["object"]["metadata"].get("finalizers", [])) <= set(old["metadata"].get("finalizers", []))
+        fields = ["finalizers"] * removes_finalizers + ["ownerReferences"] * (user == ACCOUNTS + "generic-garbage-collector")
+        if any(changes_only(request, lambda o, field=field: o["metadata"].pop(field, None)) for field in fields):
+            return WAITS_IN_OUTAGE
     if target == ("DELETE", "pods") and user == "system:kube-scheduler":
         return ADMITTED_IN_OUTAGE
     if target == ("UPDATE", "pods/status") and changes_only(request, lambda pod: pod.pop("status", None)):
-        if is_its_kubelet and is_terminating:
-            return NEVER_DENIED  # the kubelet removes a Pod only after it has stored that its containers have stopped
+        if is_terminating and (is_its_kubelet or user == ACCOUNTS + "pod-garbage-collector"):
+            return NEVER_DENIED  # both delete a Pod only after they have stored that it has ended
         if user == "system:kube-scheduler":
             return ADMITTED_IN_OUTAGE
     if request["resource"]["resource"] in ("nodes", "csinodes", "certificatesigningrequests"):
@@ -115,6 +124,9 @@ def near_misses(request):
     if request.get("subResource"):
         yield "without the subresource", request | {"subResource": "", "requestSubResource": ""}
         return
+    if request["kind"]["kind"] == "Pod":
+        yield "with another image", edited(lambda pod: pod["spec"]["containers"][0].update(image="other"), "object")
+        return
     for key in ("dedicated", "node.kubernetes.io.example.com/ready", "example.com/node.kubernetes.io/"):
         for what, side in (("adding", "object"), ("removing", "oldObject")):
             yield f"{what} the taint {key}", edited(lambda node, key=key: node["spec"].setdefault("taints", []).append({"key": key, "effect": "NoSchedule"}), side)
@@ -140,7 +152,7 @@ def cases():
         if effect == JUDGED and request.get("namespace") not in EXCLUDED and (request["operation"], resource_of(request)) not in REASONS:
             sys.exit(f"{what} has neither an entry nor a reason to stay judged")
         yield what, request
-        if effect == NEVER_DENIED or (effect == ADMITTED_IN_OUTAGE and request["kind"]["kind"] == "Pod"):
+        if effect in (NEVER_DENIED, WAITS_IN_OUTAGE) or (effect == ADMITTED_IN_OUTAGE and request["kind"]["kind"] == "Pod"):
             yield from ((f"{what}, {how}", miss) for how, miss in near_misses(request))
 
 
@@ -161,8 +173,8 @@ def expecting(case, namespace, spares_nodes, recovers_nodes):
         for o in filter(None, (out.get("object"), out.get("oldObject"))):
             o["metadata"]["namespace"] = namespace
     is_event = out["resource"]["resource"] == "events"  # wildcards leave them alone
-    up = "admitted" if effect == NEVER_DENIED else "any" if is_event or (spares_nodes and is_by_node(out)) else "as apply"
-    down = "admitted" if effect != JUDGED else "any" if recovers_nodes and is_by_node(out) else "as for a user"
+    up = "admitted" if effect in (NEVER_DENIED, WAITS_IN_OUTAGE) else "any" if is_event or (spares_nodes and is_by_node(out)) else "as apply"
+    down = "admitted" if effect in (NEVER_DENIED, ADMITTED_IN_OUTAGE) else "any" if recovers_nodes and is_by_node(out) else "as for a user"
     return out | {"up": up, "down": down}
 
 
@@ -176,6 +188,7 @@ class Draw(sets.Draw):
         chosen = self.random.sample(CASES, 4)
         for effect, count in ((NEVER_DENIED, 4), (ADMITTED_IN_OUTAGE, 8), (JUDGED, 8)):
             chosen += self.random.choices([case for case in relevant if case.effect == effect], k=count)
+        chosen.append(self.random.choice([case for case in CASES if case.effect == WAITS_IN_OUTAGE]))
         self.housekeeping = [self.marked(expecting(case, self.pick(*self.namespaces), None in failing, None in failing or NODE in failing)) for case in chosen]
 
     def marked(self, request):

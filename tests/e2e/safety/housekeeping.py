@@ -23,20 +23,23 @@ RUNNING, TERMINATING = (thing("Pod", name, "default", spec={"nodeName": "one", "
 OWN_TAINT, UNREACHABLE = ({"key": key, "effect": "NoSchedule"} for key in ("dedicated", "node.kubernetes.io/unreachable"))
 NODE = thing("Node", "one", spec={"taints": [OWN_TAINT, UNREACHABLE]})
 LIFTED, FAILED, LABELLED = {"spec": {"taints": [OWN_TAINT]}}, {"status": {"phase": "Failed"}}, {"metadata": {"labels": {"a": "b"}}}
+LOST = {"status": {"conditions": [{"type": "Ready", "status": "Unknown"}]}}
 
 # Each is the object, a subresource, a patch or None for a deletion, and the sender.
-NEVER_DENIED = [(TERMINATING, "/status", FAILED, KUBELET), (TERMINATING, "", None, KUBELET), (TERMINATING, "", None, COLLECTOR), (NODE, "", LIFTED, NODE_CONTROLLER)]
+NEVER_DENIED = [(TERMINATING, "/status", FAILED, KUBELET), (TERMINATING, "", None, KUBELET), (TERMINATING, "", None, COLLECTOR), (NODE, "", LIFTED, NODE_CONTROLLER),
+                (TERMINATING, "/status", FAILED, COLLECTOR), (RUNNING, "/status", FAILED, NODE_CONTROLLER), (NODE, "/status", LOST, NODE_CONTROLLER)]
 ADMITTED_IN_OUTAGE = [
+    (NODE, "/status", LOST | LABELLED, NODE_CONTROLLER), (NODE, "/status", LOST, KUBELET),
     (RUNNING, "", None, SCHEDULER), (RUNNING, "/status", FAILED, SCHEDULER), (NODE, "", LIFTED, KUBELET),
     (NODE, "", LABELLED, KUBELET), (NODE, "", LIFTED | LABELLED, NODE_CONTROLLER), (NODE, "", {"spec": {"taints": []}}, NODE_CONTROLLER),
     (NODE, "", {"spec": LIFTED["spec"] | {"unschedulable": True}}, NODE_CONTROLLER), (NODE, "", LIFTED, controller("node-controller", "default"))]
 JUDGED = [
-    (RUNNING, "", None, KUBELET), (RUNNING, "", None, COLLECTOR), (TERMINATING, "", None, OTHER_KUBELET), (TERMINATING, "", None, user("system:node:one")),
+    (RUNNING, "", None, KUBELET), (RUNNING, "/status", FAILED, COLLECTOR), (RUNNING, "", None, COLLECTOR), (TERMINATING, "", None, OTHER_KUBELET), (TERMINATING, "", None, user("system:node:one")),
     (TERMINATING, "", None, controller("pod-garbage-collector", "default")), (TERMINATING, "", None, controller("generic-garbage-collector")),
     (TERMINATING, "", None, user("admin")), (RUNNING, "/status", FAILED, KUBELET), (TERMINATING, "/status", FAILED, OTHER_KUBELET),
     (TERMINATING, "/status", FAILED | LABELLED, KUBELET), (RUNNING, "/status", FAILED | LABELLED, SCHEDULER), (NODE, "", LIFTED, user("admin"))]
 POD_REQUESTS = {"resourceRules": rules("pods", operations=["DELETE"])["resourceRules"] + rules("pods/status", operations=["UPDATE"])["resourceRules"]}
-NODE_UPDATES = rules("nodes", operations=["UPDATE"])
+NODE_UPDATES = {"resourceRules": [rule for name in ("nodes", "nodes/status") for rule in rules(name, operations=["UPDATE"])["resourceRules"]]}
 NO_CONTROLLERS = {"podControllers": {"controllers": []}}
 
 
@@ -78,6 +81,44 @@ def test_each_entry_has_its_effect(site):
     expect(site, NEVER_DENIED + ADMITTED_IN_OUTAGE, None, "during an outage")
     check("the API server has dropped the deleted policy's webhook", eventually(lambda: "failed calling" in send(site, *JUDGED[0]).message))
     expect(site, JUDGED, "failed calling webhook", "during an outage")
+
+
+def test_controllers_finish_the_deletion_of_any_kind(site):
+    owner = {"apiVersion": "v1", "kind": "ConfigMap", "name": "gone", "uid": "1"}
+    ending, owned = (thing("ConfigMap", name, "default", data={"a": "1"}) for name in ("ending", "owned"))
+    ending["metadata"]["finalizers"], owned["metadata"]["ownerReferences"] = ["example.com/a"], [owner]
+    owned["metadata"]["finalizers"] = ["example.com/a"]
+    site.put(ending, owned)
+    site.remove(ending)
+    site.replica()
+    site.enact(validating("frozen", match=rules("configmaps", operations=["UPDATE"])))
+    released, orphaned, edited = {"metadata": {"finalizers": None}}, {"metadata": {"ownerReferences": None}}, {"data": {"a": "2"}}
+    collector = controller("generic-garbage-collector")
+    expect(site, [(ending, "", released, collector), (ending, "", released, controller("pvc-protection-controller")), (owned, "", orphaned, collector)], None, "tidying up")
+    expect(site, [(ending, "", released | edited, collector), (owned, "", orphaned | edited, collector), (owned, "", released, collector),
+                  (ending, "", released, controller("pvc-protection-controller", "default")), (ending, "", released, user("admin")),
+                  (owned, "", orphaned, controller("job-controller"))], "frozen says no", "a near miss")
+    for o in (owned, ending):
+        site.remove(o)
+        check("the object goes with its finalizer", site.patch(o, released, user=collector).allowed and site.api.req("GET", site.api.obj_path(o))[0] == 404)
+
+
+def test_the_permissions_of_portcullis_can_be_restored_in_an_outage(site):
+    def role(name):
+        return thing("ClusterRole", name, None, "rbac.authorization.k8s.io/v1")
+
+    def binding(name):
+        return thing("ClusterRoleBinding", name, None, "rbac.authorization.k8s.io/v1", roleRef={"apiGroup": "rbac.authorization.k8s.io", "kind": "ClusterRole", "name": "portcullis"})
+
+    replica = site.replica()
+    site.enact(validating("rbac", match=rules("*", "rbac.authorization.k8s.io", ["CREATE", "UPDATE", "DELETE"])))
+    own = [(make("portcullis"), "", patch, user("admin")) for make in (role, binding) for patch in (LABELLED, None)]
+    expect(site, own, "rbac says no", "while a replica answers")
+    replica.kill()
+    expect(site, own, None, "during an outage")
+    for make in (role, binding):
+        site.expect("the creation passes the webhook", make("portcullis"), "already exists")
+        site.expect("another name does not", make("portcullis-2"), "failed calling webhook")
 
 
 def test_generated_native_policies_spare_housekeeping(site):
