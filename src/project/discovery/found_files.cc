@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <filesystem>
+#include <iterator>
 
 #include "base/count_text.h"
 #include "base/join.h"
@@ -64,6 +65,13 @@ HoleReason UnbuiltReason(Graph& graph, const Kustomization& kustomization, std::
           .text = std::move(text),
           .unread = ChangesIn(graph, kustomization),
           .former = FormerChangesIn(kustomization)};
+}
+
+// Adds the values files that the file of a deploying tool names.
+HoleReason WithNamedValues(HoleReason reason, const std::string& file, std::string_view text) {
+  reason.former = reason.unread;
+  std::ranges::move(ValuesNamedIn(file, text), std::back_inserter(reason.unread));
+  return reason;
 }
 
 }  // namespace
@@ -241,16 +249,20 @@ bool FoundFiles::TakeToolFile(const input::InputFile& file, const std::string& p
   if ((read.tool == kUpdatecli && file.from_folder) || (is_deployer && use == InputUse::kLookups)) {
     Skip(file.path, std::string(read.tool) + " configuration", use);
   } else if (read.tool == kHelmfile) {
-    AddUncheckedRelease(file.path, use,
-                        {Gap::kTemplate,
+    AddUncheckedRelease(
+        file.path, use,
+        WithNamedValues({Gap::kTemplate,
                          "helmfile",
                          "a Helmfile is not rendered; use: helmfile template -f " +
                              base::ShellWord(file.path) + " | " + std::string(kPipeToApply),
-                         {text}});
+                         {text}},
+                        file.path, text));
   } else if (read.tool == kFleet) {
     fleet_bundles_.push_back(FolderOf(file.path) + "/");
-    AddUncheckedRelease(file.path, use,
-                        {Gap::kRelease, "fleet", "a Fleet bundle is not rendered", {text}});
+    AddUncheckedRelease(
+        file.path, use,
+        WithNamedValues({Gap::kRelease, "fleet", "a Fleet bundle is not rendered", {text}},
+                        file.path, text));
   } else if (is_template) {
     if (use != InputUse::kLookups && MayGiveManifests(text)) AddTemplate(file.path, use);
   } else if (!HasActionsInComments(text)) {
@@ -393,14 +405,15 @@ void FoundFiles::AddUncheckedRelease(const std::string& file, InputUse use, Hole
 }
 
 void FoundFiles::AddRemoteInstaller(const std::string& file) {
-  AddUncheckedRelease(
-      file, InputUse::kResources,
-      {.gap = Gap::kRemoteChart,
-       .code = "installer",
-       .text =
-           "it seems to install a chart that is not in this repository; use: helm template ... | " +
-           std::string(kPipeToApply),
-       .verbatim = {FileText(file)}});
+  const std::string text = FileText(file);
+  const HoleReason reason = {
+      .gap = Gap::kRemoteChart,
+      .code = "installer",
+      .text =
+          "it seems to install a chart that is not in this repository; use: helm template ... | " +
+          std::string(kPipeToApply),
+      .verbatim = {text}};
+  AddUncheckedRelease(file, InputUse::kResources, WithNamedValues(reason, file, text));
 }
 
 void FoundFiles::AddChangedBase(const std::string& directory) {

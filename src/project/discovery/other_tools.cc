@@ -148,15 +148,16 @@ struct NamedCharts {
   bool gives_values = false;
 };
 
-// A tool is run from the directory of its file, or from one above it.
-std::string ChartNamedIn(const std::string& file, std::string_view name,
-                         const char* mark = "Chart.yaml") {
+// A tool is run from the directory of its file, or from one above it. Unless `mark` is empty, the
+// path is that of a directory with this file.
+std::string PathNamedIn(const std::string& file, std::string_view name, std::string_view mark) {
   name.remove_prefix(name.rfind('}') + 1);  // a variable may stand before it
   if (name.starts_with('/')) name.remove_prefix(1);
   for (std::filesystem::path at = file;
        !name.empty() && at.has_relative_path() && !Exists(at / ".git");) {
     at = at.parent_path();
-    if (Exists(at / name / mark)) return AbsolutePath(JoinPath(at, name));
+    if (Exists(mark.empty() ? at / name : at / name / mark))
+      return AbsolutePath(JoinPath(at, name));
   }
   return {};
 }
@@ -187,7 +188,7 @@ std::set<std::string> ChartsOfScript(const std::string& file, std::string text) 
     const auto word =
         words[i].substr(words[i - 1] == "$" ? std::min(words[i].find('/'), words[i].size()) : 0);
     const bool is_open = word.ends_with('/') && IsOneOf(words[i + 1], "$ *");
-    const std::string found = ChartNamedIn(file, word, is_open ? "" : "Chart.yaml");
+    const std::string found = PathNamedIn(file, word, is_open ? "" : "Chart.yaml");
     if (!found.empty()) charts.insert(is_open ? JoinPath(found, "*") : found);
   }
   return charts;
@@ -235,7 +236,7 @@ ToolFile ReadToolFile(const std::string& file, std::string_view text) {
   for (const std::vector<std::string_view>& names : named.charts) {
     std::string chart;
     for (std::size_t i = 0; i < names.size() && chart.empty(); ++i)
-      chart = ChartNamedIn(file, names[i]);
+      chart = PathNamedIn(file, names[i], "Chart.yaml");
     out.has_remote_chart |= chart.empty();
     if (!chart.empty() && named.gives_values) out.configured.insert(std::move(chart));
   }
@@ -272,6 +273,20 @@ std::vector<ToolFile> ChartInstallersIn(const std::string& path, bool with_yaml,
   }
   std::ranges::sort(found, {}, &ToolFile::file);
   return found;
+}
+
+std::vector<std::string> ValuesNamedIn(const std::string& file, std::string_view text) {
+  std::set<std::string> files;
+  for (const SourceToken& token : SourceTokensOf(text)) {
+    const std::string name(token.text);
+    if (input::HasManifestExtension(name) || input::HasTemplateName(name))
+      files.insert(PathNamedIn(AbsolutePath(file), name, ""));
+  }
+  std::vector<std::string> texts;
+  for (const std::string& named : files) {
+    if (IsFile(named)) texts.push_back(FileText(named));
+  }
+  return texts;
 }
 
 bool MayGiveManifests(std::string_view text) {

@@ -31,6 +31,10 @@ ToolFile ReadToolFile(const std::string& file, std::string_view text);
 std::vector<ToolFile> ChartInstallersIn(const std::string& path, bool with_yaml,
                                         SearchFilter& filter);
 
+// The texts of the YAML and JSON files and templates that the file of such a tool names, which
+// are usually Helm values. A name that the tool computes is not found.
+std::vector<std::string> ValuesNamedIn(const std::string& file, std::string_view text);
+
 // Whether a template or a Jsonnet or CUE program has the fields of an object. Such files also
 // configure much else, such as dashboards and hosts.
 bool MayGiveManifests(std::string_view text);

@@ -23,6 +23,15 @@ std::vector<std::string> TextsOfChanges(const Kustomization& kustomization, cons
   return texts;
 }
 
+// The host of a URL, and its path without the digits of a version. A query names a revision.
+std::string WithoutVersion(std::string_view url) {
+  const std::size_t scheme = url.find("://");
+  const std::size_t path = std::min(url.find('/', scheme == url.npos ? 0 : scheme + 3), url.size());
+  std::string rest(url.substr(path, url.find('?', path) - path));
+  std::erase_if(rest, [](char c) { return c >= '0' && c <= '9'; });
+  return std::string(url.substr(0, path)) + rest;
+}
+
 std::vector<std::string> OwnChangesIn(const Kustomization& kustomization) {
   base::Arena arena;
   doc::Value root = kustomization.root;
@@ -40,7 +49,9 @@ std::vector<std::string> OwnChangesIn(const Kustomization& kustomization) {
     }
     if (items.size() != 0) root = doc::WithEntry(arena, root, key, items.Build(arena));
   }
-  return TextsOfChanges(kustomization, root, secret_files);
+  std::vector<std::string> texts = TextsOfChanges(kustomization, root, secret_files);
+  std::ranges::transform(kustomization.urls, std::back_inserter(texts), WithoutVersion);
+  return texts;
 }
 
 }  // namespace

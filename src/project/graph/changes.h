@@ -13,8 +13,8 @@
 
 namespace portcullis::project {
 
-// The fields, patches and data of the kustomization and of its components. They lack the versions
-// of charts, the files of generated Secrets and the patches for Secrets.
+// The fields, patches, data and URLs of the kustomization and of its components. They lack the
+// versions of charts and in URLs, the files of generated Secrets and the patches for Secrets.
 std::vector<std::string> ChangesIn(Graph& graph, const Kustomization& kustomization);
 
 // See HoleReason::former.
