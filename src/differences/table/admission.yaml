@@ -216,11 +216,18 @@
   policy: >-
     rule.type in ['validate', 'mutate'] && rule.family != 'native' && rule.resources.exists(r, r in ['nodes', '*', 'nodes/*', '*/*']) &&
     (size(rule.operations) == 0 || rule.operations.exists(o, o in ['UPDATE', '*']))
+- id: updates-that-tidy-up
+  about: A policy for UPDATE meets one of Kubernetes' controllers that removes a finalizer or an owner, or reports a lost node or a stopped Pod
+  peer: Kyverno judges that update, so a policy can keep a deleted object from going away
+  what: Portcullis neither denies nor mutates [such an update](reference/housekeeping.md#never-denied), if it changes nothing else
+  reason: Otherwise an admitted deletion would never end, and a lost node would stay ready
+  directions: [admits-more, other-object]
+  undetected: It concerns every policy for UPDATE, and only requests that Kubernetes itself sends
 - id: housekeeping-in-outages
-  about: A Pod is preempted or a node starts while no replica answers, and a `Fail` policy matches
+  about: A Pod is preempted, a node starts or the permissions of Portcullis are changed while no replica answers, and a `Fail` policy matches
   peer: Kyverno's webhook blocks those requests
   what: Portcullis's webhooks let [the necessary requests](reference/housekeeping.md#admitted-during-an-outage) through
-  reason: Otherwise Portcullis could not start again on full or new nodes
+  reason: Otherwise Portcullis could not start again on full or new nodes, or after it has lost its permissions
   directions: [admits-more]
   undetected: It happens only during an outage, whatever the policy says
 - id: deletions-in-outages

@@ -54,6 +54,13 @@
   reason: Registries list referrers in any order, so an old clean scan could override a newer failed one
   directions: [admits-more, denies-more]
   policy: "'extractPayload' in rule.calls"
+- id: attestations-of-several-attestors
+  about: A policy lists several attestors, and more than one of them has signed an attestation of the requested type
+  peer: Kyverno's `extractPayload` returns the attestation of the attestor that is listed last
+  what: Portcullis returns the newest attestation of any of them. An attestor that has signed only in an older storage than another does not count
+  reason: After a key rotation, an old clean scan would override a newer failed one
+  directions: [admits-more, denies-more]
+  undetected: It depends on what is attached to each image
 - id: unreadable-referrers
   about: The referrers API answers 401, 403 or 405, or the fallback tag cannot be read, and an attestation is under cosign's tag
   peer: Cosign reads the tag and accepts the attestation
