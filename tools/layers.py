@@ -46,7 +46,7 @@ AREAS = [
         Directory(9, "validation", "Reproduces the API server's [validation of objects](../docs/validate.md)."),
         Directory(9, "policy", "Compiles and runs each policy family: `native`, `kyverno/cel` and [`kyverno/classic`](../docs/classic.md)."),
         Directory(10, "engine", "Indexes the compiled policies, and evaluates a request with them."),
-        Directory(10, "account", "Works out what a policy reads, writes and calls, from the syntax trees of its expressions."),
+        Directory(10, "analysis", "Works out what a policy reads, writes and calls, from the syntax trees of its expressions."),
         Directory(10, "telemetry", "Writes logs and keeps metrics."),
         Directory(11, "world", "Builds a snapshot from documents, and answers lookups from those documents when there is no cluster."),
         Directory(11, "webhooks", "Implements both sides of the admission webhook protocol, and plans webhook configurations."),

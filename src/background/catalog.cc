@@ -4,7 +4,7 @@
 #include <array>
 #include <span>
 
-#include "account/account.h"
+#include "analysis/analysis.h"
 #include "background/cluster/objects.h"
 #include "model/field_names.h"
 #include "model/policy.h"
@@ -63,7 +63,7 @@ bool HasUnsteadyConditions(const Value& rule) {
     lookups.Add(
         MapOf(arena, {{"name", name.substr(0, name.find('.'))}, {"apiCall", Value::EmptyMap()}}));
   }
-  const account::Rule conditions = account::ClassicRule(
+  const analysis::Rule conditions = analysis::ClassicRule(
       Value::EmptyMap(), MapOf(arena, {{"context", lookups.Build(arena)},
                                        {"preconditions", FieldAt(rule, {"preconditions"})}}));
   const auto is_steady = [](const auto& entry) {
@@ -142,8 +142,8 @@ TriggerRule TriggerRuleOf(const policy::FollowUp& follow_up, const Value& docume
     out.with_trigger = out.after_update = Deletes::kNever;
     return out;
   }
-  out.with_trigger = account::DeletesOn(Operation::kDelete, document, follow_up.written);
-  out.after_update = account::DeletesOn(Operation::kUpdate, document, follow_up.written);
+  out.with_trigger = analysis::DeletesOn(Operation::kDelete, document, follow_up.written);
+  out.after_update = analysis::DeletesOn(Operation::kUpdate, document, follow_up.written);
   if (kind.has_rules) {
     out.target_digest = TargetDigest(MapAt(follow_up.written, "generate"));
     out.has_unsteady_conditions = out.synchronizes && HasUnsteadyConditions(follow_up.written);

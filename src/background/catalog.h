@@ -16,7 +16,7 @@
 #include <utility>
 #include <vector>
 
-#include "account/deletions.h"
+#include "analysis/deletions.h"
 #include "background/cluster/named_versions.h"
 #include "background/triggers/object_decision.h"
 #include "controllers/selection.h"
@@ -26,7 +26,7 @@
 
 namespace portcullis::background {
 
-using account::Deletes;
+using analysis::Deletes;
 using policy::RuleType;
 
 struct PolicyEntry {

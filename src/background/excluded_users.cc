@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "account/account.h"
+#include "analysis/analysis.h"
 #include "background/cluster/objects.h"
 #include "cel/check/environments.h"
 #include "cel/eval/program.h"
@@ -28,14 +28,14 @@ Users UsersNamed(std::string_view name) {
 Users UsersOfConditions(const Value& conditions) {
   if (!conditions.is_list()) return Users::kNobody;
   base::Arena arena;
-  const std::vector<account::Rule> rules =
-      account::RulesOf(MapOf(arena, {{"kind", "ValidatingAdmissionPolicy"},
-                                     {"spec", MapOf(arena, {{"matchConditions", conditions}})}}));
+  const std::vector<analysis::Rule> rules =
+      analysis::RulesOf(MapOf(arena, {{"kind", "ValidatingAdmissionPolicy"},
+                                      {"spec", MapOf(arena, {{"matchConditions", conditions}})}}));
   Users out = Users::kNobody;
   for (const auto& [path, read] : rules.front().reads) {
-    if (account::IsWithin(path, "authorizer")) return Users::kAnybody;
+    if (analysis::IsWithin(path, "authorizer")) return Users::kAnybody;
     if (!rules.front().ReadsWhole(path) ||
-        (path != "request" && !account::IsWithin(path, "request/userInfo")))
+        (path != "request" && !analysis::IsWithin(path, "request/userInfo")))
       continue;
     if (read.constants.empty()) return Users::kAnybody;
     for (const std::string& name : read.constants) out = std::max(out, UsersNamed(name));

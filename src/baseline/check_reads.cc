@@ -7,7 +7,7 @@
 #include <string_view>
 #include <utility>
 
-#include "account/account.h"
+#include "analysis/analysis.h"
 #include "autogen/controllers.h"
 #include "base/arena.h"
 #include "doc/edit.h"
@@ -17,7 +17,7 @@
 namespace portcullis::baseline {
 namespace {
 
-using account::FieldOf;
+using analysis::FieldOf;
 using doc::Value;
 using Keys = std::vector<std::string>;
 
@@ -85,13 +85,13 @@ Value WithOneValidation(const Value& block, std::string_view key, std::size_t nu
   if (number == 0 || number > validations.size()) return block;
   const Value out =
       doc::WithEntry(arena, block, key, doc::MakeList(arena, validations.subspan(number - 1, 1)));
-  account::Texts needed = account::VariablesOfCel(validations[number - 1].StringAt("expression"));
+  analysis::Texts needed = analysis::VariablesOfCel(validations[number - 1].StringAt("expression"));
   const std::span<const Value> variables = doc::Items(block, "variables");
   doc::ListBuilder kept;
   // A variable may use only those before it.
   for (std::size_t i = variables.size(); i-- != 0;) {
     if (!needed.contains(variables[i].StringAt("name"))) continue;
-    needed.merge(account::VariablesOfCel(variables[i].StringAt("expression")));
+    needed.merge(analysis::VariablesOfCel(variables[i].StringAt("expression")));
     kept.Insert(0, variables[i]);
   }
   return doc::WithEntry(arena, out, "variables", kept.Build(arena));
@@ -103,9 +103,9 @@ class ReadsFinder {
       : policy_(policy), check_(check), template_(TemplateKeysOf(check.kind)) {}
 
   CheckReads Find() {
-    const account::Rule rule = Account();
+    const analysis::Rule rule = Analyze();
     for (const auto& [path, read] : rule.reads) {
-      if (!std::ranges::all_of(read.places, account::IsMessage)) Add(KeysOfPath(path), read);
+      if (!std::ranges::all_of(read.places, analysis::IsMessage)) Add(KeysOfPath(path), read);
     }
     out_.constants.assign(rule.constants.begin(), rule.constants.end());
     out_.calls_outside = rule.outside.images || rule.outside.http;
@@ -130,13 +130,13 @@ class ReadsFinder {
     return spec;
   }
 
-  static account::Rule Unknown() {
-    account::Rule rule;
+  static analysis::Rule Unknown() {
+    analysis::Rule rule;
     rule.has_unknown_reads = true;
     return rule;
   }
 
-  account::Rule Account() {
+  analysis::Rule Analyze() {
     const Value spec = FieldOf(policy_, "spec");
     if (!spec.is_map()) return Unknown();
     if (spec.Find("rules") == nullptr) {
@@ -145,7 +145,7 @@ class ReadsFinder {
                   autogen::WhyNotEligible(spec).empty();
       const Value one =
           WithOneValidation(WithoutSelection(spec), "validations", check_.validation, arena_);
-      return std::move(account::RulesOf(doc::WithEntry(arena_, policy_, "spec", one)).front());
+      return std::move(analysis::RulesOf(doc::WithEntry(arena_, policy_, "spec", one)).front());
     }
     for (const char* prefix : {"", "autogen-", "autogen-cronjob-"}) {
       for (const Value& written : doc::Items(spec, "rules")) {
@@ -156,7 +156,7 @@ class ReadsFinder {
           const Value one = WithOneValidation(*cel, "expressions", check_.validation, arena_);
           rule = doc::SetAt(arena_, rule, doc::Path{"validate", "cel"}, one).value();
         }
-        return account::ClassicRule(policy_, rule);
+        return analysis::ClassicRule(policy_, rule);
       }
     }
     return Unknown();
@@ -169,21 +169,21 @@ class ReadsFinder {
     return out_.object;
   }
 
-  static void Mark(ReadFields& node, const account::Read& read) {
+  static void Mark(ReadFields& node, const analysis::Read& read) {
     node.is_whole = node.is_whole || read.is_whole;
     node.is_enumerated = node.is_enumerated || read.is_enumerated;
     node.is_ordered = node.is_ordered || read.is_ordered;
     for (const std::string& key : read.tested_keys) node.members[key];
   }
 
-  void Add(const Keys& keys, const account::Read& read) {
+  void Add(const Keys& keys, const analysis::Read& read) {
     const std::string& root = keys.front();
     const std::span<const std::string> below = std::span(keys).subspan(1);
     if (root == "params" || root == "lookup" || root == "namespaceObject") {
       Mark(out_.lookups.At(below), read);
     } else if (root == "request") {
       const bool may_be_object =
-          below.empty() ? read.is_whole || read.is_enumerated : below.front() == account::kAnyStep;
+          below.empty() ? read.is_whole || read.is_enumerated : below.front() == analysis::kAnyStep;
       out_.object.is_whole = out_.object.is_whole || may_be_object;
     } else if (root == "object") {
       // Autogen moves the Pod's spec, labels and annotations to the template, and leaves the rest.

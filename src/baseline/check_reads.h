@@ -1,8 +1,8 @@
 #ifndef PORTCULLIS_BASELINE_CHECK_READS_H_
 #define PORTCULLIS_BASELINE_CHECK_READS_H_
 
-// What one check of a policy reads, from the account of its expressions. A check is what fails on
-// its own: one validation of a CEL policy, or else one rule. Where the account cannot tell, the
+// What one check of a policy reads, from the analysis of its expressions. A check is what fails on
+// its own: one validation of a CEL policy, or else one rule. Where the analysis cannot tell, the
 // check reads the whole object. Pure functions.
 
 #include <compare>

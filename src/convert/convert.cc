@@ -4,7 +4,7 @@
 #include <set>
 #include <utility>
 
-#include "account/account.h"
+#include "analysis/analysis.h"
 #include "autogen/native.h"
 #include "autogen/skips.h"
 #include "base/shorten.h"
@@ -168,8 +168,8 @@ Drafts DraftsOf(const Source& source, Job& job) {
 // The CRDs of the kinds that the policy names. Compiling all of a cluster's would take seconds.
 std::vector<input::Document> CrdsFor(const input::Document& policy,
                                      std::span<const input::Document> crds) {
-  account::Texts words;  // the parts of "apps/v1/Deployment" and of "/apis/apps/v1/deployments?a"
-  for (const account::Rule& rule : account::RulesOf(policy.root)) {
+  analysis::Texts words;  // the parts of "apps/v1/Deployment" and of "/apis/apps/v1/deployments?a"
+  for (const analysis::Rule& rule : analysis::RulesOf(policy.root)) {
     for (std::string_view rest : rule.constants) {
       for (std::size_t end = 0; end != rest.npos;
            rest.remove_prefix(end == rest.npos ? 0 : end + 1))

@@ -4,7 +4,7 @@
 #include <array>
 #include <set>
 
-#include "account/account.h"
+#include "analysis/analysis.h"
 #include "convert/check.h"
 #include "convert/rules/documents.h"
 #include "convert/test_values.h"
@@ -78,7 +78,7 @@ class TestConverter {
   bool ReadsNamespace() const {
     const LoadedPolicies loaded(TextOf(test_), {});
     return std::ranges::any_of(loaded.documents(), [](const Value& document) {
-      return std::ranges::any_of(account::RulesOf(document), [](const account::Rule& rule) {
+      return std::ranges::any_of(analysis::RulesOf(document), [](const analysis::Rule& rule) {
         return rule.reads.contains("namespaceObject");
       });
     });

@@ -1,4 +1,4 @@
-pc_library(differences DEPS pc_account pc_world pc_autogen)
+pc_library(differences DEPS pc_analysis pc_world pc_autogen)
 
 file(GLOB table_files CONFIGURE_DEPENDS table/*.yaml)
 set(table_entries "")

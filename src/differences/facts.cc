@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <vector>
 
-#include "account/deletions.h"
-#include "account/effects.h"
+#include "analysis/deletions.h"
+#include "analysis/effects.h"
 #include "autogen/classic.h"
 #include "autogen/skips.h"
 #include "base/text.h"
@@ -23,10 +23,10 @@
 namespace portcullis::differences {
 namespace {
 
-using account::FieldOf;
-using account::Rule;
-using account::Texts;
-using account::Type;
+using analysis::FieldOf;
+using analysis::Rule;
+using analysis::Texts;
+using analysis::Type;
 using doc::Value;
 using policy::Family;
 
@@ -79,7 +79,7 @@ void AddCelControllers(Scoped& out, base::Arena& arena) {
 
 void AddRules(const Value& document, std::vector<Scoped>& all, base::Arena& arena) {
   const std::size_t first = all.size();
-  for (Rule& rule : account::RulesOf(document)) {
+  for (Rule& rule : analysis::RulesOf(document)) {
     Scoped& out = all.emplace_back(Scoped{std::move(rule), SubjectOf(document)});
     AddMatch(FieldOf(out.rule.spec, "match"), out);
     for (const Value& one :
@@ -111,12 +111,12 @@ bool IsMissedByKyverno(const Rule& rule) {
       text.replace(at, moved.size(), "bject.moved");
   }
   base::Arena arena;
-  for (const Rule& rewritten : account::RulesOf(json::Parse(text, arena).value_or({}))) {
+  for (const Rule& rewritten : analysis::RulesOf(json::Parse(text, arena).value_or({}))) {
     for (const auto& [path, read] : rewritten.reads) {
       const bool is_of_pod = std::ranges::any_of(
-          kOfPod, [&own = path](std::string_view start) { return account::IsWithin(own, start); });
+          kOfPod, [&own = path](std::string_view start) { return analysis::IsWithin(own, start); });
       const auto is_expression = [](const std::string& place) {
-        return !place.starts_with("matchConstraints") && !account::IsMessage(place);
+        return !place.starts_with("matchConstraints") && !analysis::IsMessage(place);
       };
       if (is_of_pod && !read.is_image && rewritten.ReadsWhole(path) &&
           std::ranges::any_of(read.places, is_expression))
@@ -155,9 +155,9 @@ std::vector<Value> AlternativesOf(const Scoped& one) {
 
 // Whether they select different values of a label, and neither sets labels.
 bool SelectOtherLabels(const Scoped& a, const Scoped& b) {
-  const auto sets_labels = [](const account::Write& write) {
+  const auto sets_labels = [](const analysis::Write& write) {
     constexpr std::string_view kLabels = "object/metadata/labels";
-    return account::IsWithin(write.path, kLabels) || account::IsWithin(kLabels, write.path);
+    return analysis::IsWithin(write.path, kLabels) || analysis::IsWithin(kLabels, write.path);
   };
   if (std::ranges::any_of(a.rule.writes, sets_labels) ||
       std::ranges::any_of(b.rule.writes, sets_labels))
@@ -192,9 +192,9 @@ bool ExcludeEachOther(const Scoped& a, const Scoped& b) {
          (!a.operations.empty() && !b.operations.empty() && !Overlap(a.operations, b.operations));
 }
 
-std::vector<std::string> NamesOf(const std::vector<account::Item>& items) {
+std::vector<std::string> NamesOf(const std::vector<analysis::Item>& items) {
   std::vector<std::string> out;
-  for (const account::Item& item : items) out.push_back(item.name);
+  for (const analysis::Item& item : items) out.push_back(item.name);
   return out;
 }
 
@@ -292,7 +292,7 @@ class FactWriter {
     resources.insert(one.controllers.begin(), one.controllers.end());
     Texts products;
     for (const std::string& kind : rule.products) {
-      if (account::IsKnown(kind)) products.insert(ResourceOfKind(kind));
+      if (analysis::IsKnown(kind)) products.insert(ResourceOfKind(kind));
     }
     doc::ListBuilder fields;
     AddFields(rule.spec, "", rule.family == Family::kKyvernoClassic, fields);
@@ -392,8 +392,8 @@ class FactWriter {
     };
     const auto depends = [&](match::Operation operation) {
       return rule.type == Type::kGenerate &&
-             account::DeletesOn(operation, rule.document, rule.spec) ==
-                 account::Deletes::kSometimes;
+             analysis::DeletesOn(operation, rule.document, rule.spec) ==
+                 analysis::Deletes::kSometimes;
     };
     return Map({{"synchronize", is_on("synchronize")},
                 {"existing", is_on("generateExisting")},
@@ -418,7 +418,7 @@ class FactWriter {
 
   Value Writes(const Rule& rule) {
     doc::ListBuilder out;
-    for (const account::Write& write : rule.writes)
+    for (const analysis::Write& write : rule.writes)
       out.Add(Map({{"path", Text(write.path)},
                    {"op", Text(write.op)},
                    {"items", List(NamesOf(write.items))},
@@ -480,9 +480,9 @@ class FactWriter {
       };
       const auto compare = [&](std::string_view own_frame, std::string_view other_frame) {
         add("writes", other_frame.empty()
-                          ? account::ContestedPaths(one.rule, other.rule, own_frame)
-                          : account::ContestedPaths(other.rule, one.rule, other_frame));
-        add("reads", account::DependentPaths(one.rule, own_frame, other.rule, other_frame));
+                          ? analysis::ContestedPaths(one.rule, other.rule, own_frame)
+                          : analysis::ContestedPaths(other.rule, one.rule, other_frame));
+        add("reads", analysis::DependentPaths(one.rule, own_frame, other.rule, other_frame));
       };
       if (Overlap(one.own, other.own)) compare("", "");
       if (Overlap(one.controllers, other.own)) compare("spec/template", "");

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <set>
 
-#include "account/account.h"
+#include "analysis/analysis.h"
 #include "base/text.h"
 #include "cel/check/environments.h"
 #include "differences/facts.h"
@@ -13,7 +13,7 @@
 namespace portcullis::differences {
 namespace {
 
-using account::FieldOf;
+using analysis::FieldOf;
 using doc::Value;
 
 base::Error RowError(const Row& row, std::string_view field, std::string message) {

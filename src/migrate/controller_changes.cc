@@ -144,7 +144,7 @@ void FindControllerChanges(const Survey& survey, Findings& findings,
   const auto check = [&](const TriggerRule& rule, const Value& object, std::string description) {
     NoteRegeneration(rule, description, findings);
     // The table names the policy, and this adds its objects.
-    using account::Deletes;
+    using analysis::Deletes;
     if (rule.synchronizes && !rule.MatchesEvents() &&
         (rule.with_trigger == Deletes::kSometimes || rule.after_update == Deletes::kSometimes))
       AddDifference("kept-with-trigger", rule.policy->Describe(), description, findings);

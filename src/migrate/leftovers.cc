@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "account/account.h"
+#include "analysis/analysis.h"
 #include "model/field_names.h"
 
 namespace portcullis::migrate {
@@ -115,7 +115,7 @@ void TellWhatStays(const Survey& survey, Findings& findings) {
     const std::string_view own = MetadataField(document, "namespace");
     if (own == ns) keep(Describe(document));
     if (!own.empty()) continue;
-    for (const account::Rule& rule : account::RulesOf(document)) {
+    for (const analysis::Rule& rule : analysis::RulesOf(document)) {
       std::ranges::for_each(rule.outside.secrets, keep_secret);
       if ((rule.calls.contains("resource.get") || rule.calls.contains("resource.list")) &&
           rule.constants.contains(ns))

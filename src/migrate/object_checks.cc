@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "account/effects.h"
+#include "analysis/effects.h"
 #include "base/join.h"
 #include "migrate/policy_findings.h"
 
@@ -113,7 +113,7 @@ base::Result<void> ObjectChecks::CheckMutations(const ApiResource& resource, con
   for (const PolicyEntry* policy : applied) {
     base::Arena arena;
     base::Result<Value> last = object;
-    const account::Settled settled = account::Settle(object, 2, [&](const Value& given, int) {
+    const analysis::Settled settled = analysis::Settle(object, 2, [&](const Value& given, int) {
       last = Mutate(*policy, resource, given, arena);
       return last.value_or(given);
     });
@@ -200,7 +200,7 @@ bool ObjectChecks::IsComparable(const ReportComparison::Difference& difference) 
                    difference.subject.Describe());
     return false;
   }
-  const account::Outside uses = account::OutsideOf(survey_.DocumentOf(policy));
+  const analysis::Outside uses = analysis::OutsideOf(survey_.DocumentOf(policy));
   if ((uses.images && !has_registry_) || (uses.http && difference.ours.contains("error"))) {
     findings_.Note("not-compared", policy.Describe(),
                    "its results were not compared, because they need --registry or --allow-http");

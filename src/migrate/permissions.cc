@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "account/account.h"
+#include "analysis/analysis.h"
 #include "base/join.h"
 #include "controllers/permissions.h"
 #include "lookup/look_ups.h"
@@ -83,7 +83,7 @@ class RuleChooser {
       for (const controllers::Permission& permission : needs.permissions) Check(policy, permission);
       // Only a run tells which kinds a GeneratingPolicy creates.
       if (enabled.generate && policy.type == policy::RuleType::kGenerate &&
-          account::HasConstantWith(document, "kyverno.io/v"))
+          analysis::HasConstantWith(document, "kyverno.io/v"))
         AddPolicyKinds();
     }
     return std::move(rules_);

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "account/effects.h"
+#include "analysis/effects.h"
 #include "base/join.h"
 #include "base/text.h"
 #include "differences/facts.h"
@@ -65,7 +65,7 @@ class NameCheck {
     names_portcullis_ = names_portcullis_ || (is_ours && !is_theirs);
   }
 
-  void AddRule(const account::Rule& rule) {
+  void AddRule(const analysis::Rule& rule) {
     for (const auto& [path, read] : rule.reads) {
       for (const std::string& constant : read.constants) Add(path, constant);
     }
@@ -90,7 +90,7 @@ class NameCheck {
     const Value conditions = json::Parse(data.StringAt("matchConditions"), arena).value_or({});
     const Value document =
         MapOf(arena, {{"spec", MapOf(arena, {{"matchConditions", conditions}})}});
-    for (const account::Rule& rule : account::RulesOf(document)) AddRule(rule);
+    for (const analysis::Rule& rule : analysis::RulesOf(document)) AddRule(rule);
   }
 
   bool names_only_kyverno() const { return names_kyverno_ && !names_portcullis_; }
@@ -188,8 +188,8 @@ void FindTemplates(const Value& config_map, const std::vector<std::string>& read
 }
 
 void FindBlindPatches(const Value& policy, Findings& findings) {
-  for (const account::Rule& rule : account::RulesOf(policy)) {
-    if (account::RepetitionOf(rule) == account::Repetition::kAlways)
+  for (const analysis::Rule& rule : analysis::RulesOf(policy)) {
+    if (analysis::RepetitionOf(rule) == analysis::Repetition::kAlways)
       findings.Attention(
           "not-idempotent", SubjectOf(policy),
           "it changes a list, and no condition reads that list. " + std::string(kRepeatedChange));
@@ -197,7 +197,7 @@ void FindBlindPatches(const Value& policy, Findings& findings) {
 }
 
 void FindServiceCalls(const Value& policy, Findings& findings) {
-  const account::Outside uses = account::OutsideOf(policy);
+  const analysis::Outside uses = analysis::OutsideOf(policy);
   if (uses.has_unknown_host)
     findings.Attention("service-unknown", SubjectOf(policy),
                        "only a request tells which host it calls; copy allowHTTP to "
@@ -214,7 +214,7 @@ void FindNamedAccounts(const Value& document, const Identities& identities, Find
   if (document.StringAt("kind") == "ConfigMap") {
     checks.emplace_back(identities).AddConfig(MapAt(document, "data"));
   } else {
-    for (const account::Rule& rule : account::RulesOf(document))
+    for (const analysis::Rule& rule : analysis::RulesOf(document))
       checks.emplace_back(identities).AddRule(rule);
   }
   if (std::ranges::none_of(checks, &NameCheck::names_only_kyverno)) return;

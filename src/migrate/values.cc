@@ -4,7 +4,7 @@
 #include <charconv>
 #include <set>
 
-#include "account/account.h"
+#include "analysis/analysis.h"
 #include "base/join.h"
 #include "go/encoding.h"
 #include "go/text.h"
@@ -144,7 +144,7 @@ class ValueChooser {
 
   void CheckCloudRegistries(const Value& document) {
     for (const std::string_view host : {"amazonaws.com", "gcr.io", "pkg.dev", "azurecr."}) {
-      if (account::HasConstantWith(document, host))
+      if (analysis::HasConstantWith(document, host))
         findings_.Attention(
             "cloud-identity", "Cloud registries",
             "Portcullis does not log in as the node. If these policies read private images without "
@@ -154,7 +154,7 @@ class ValueChooser {
   }
 
   void AddUses(const Value& document) {
-    const account::Outside uses = account::OutsideOf(document);
+    const analysis::Outside uses = analysis::OutsideOf(document);
     if (uses.images) CheckCloudRegistries(document);
     uses_.images = uses_.images || uses.images;
     const bool is_tenants = !MetadataField(document, "namespace").empty();
@@ -263,7 +263,7 @@ class ValueChooser {
   const Program admission_;
   base::Arena& arena_;
   Findings& findings_;
-  account::Outside uses_;  // of all policies
+  analysis::Outside uses_;  // of all policies
 };
 
 }  // namespace

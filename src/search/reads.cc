@@ -4,7 +4,7 @@
 #include <utility>
 #include <vector>
 
-#include "account/account.h"
+#include "analysis/analysis.h"
 #include "doc/path.h"
 #include "go/time.h"
 #include "pattern/scalar.h"
@@ -58,16 +58,16 @@ Read* Reads::NodeOf(std::string_view path) {
     if (node == &root_ && step == "lookup") {
       node = &lookups_;
     } else {
-      node = &node->members[step == account::kAnyStep ? "a" : step];
+      node = &node->members[step == analysis::kAnyStep ? "a" : step];
     }
   }
   return node;
 }
 
-void Reads::AddRule(const account::Rule& rule, std::size_t side) {
+void Reads::AddRule(const analysis::Rule& rule, std::size_t side) {
   reads_clock_ = reads_clock_ || rule.ReadsClock();
   for (const auto& [path, read] : rule.reads) {
-    Read* node = std::ranges::all_of(read.places, account::IsMessage) ? nullptr : NodeOf(path);
+    Read* node = std::ranges::all_of(read.places, analysis::IsMessage) ? nullptr : NodeOf(path);
     if (node == nullptr) continue;
     node->constants.insert(read.constants.begin(), read.constants.end());
     node->is_list = node->is_list || read.is_list;
@@ -77,7 +77,7 @@ void Reads::AddRule(const account::Rule& rule, std::size_t side) {
     node->is_image = node->is_image || read.is_image;
     node->fingerprints[side] += read.fingerprint;
   }
-  for (const account::Write& write : rule.writes) {
+  for (const analysis::Write& write : rule.writes) {
     // What a patch sets matters where the object has it already, with that value or another.
     const std::size_t fingerprint = std::hash<std::string>()(write.op + write.value.value_or(""));
     for (std::size_t end = 0; end != write.path.npos;) {
@@ -87,19 +87,19 @@ void Reads::AddRule(const account::Rule& rule, std::size_t side) {
     Read& node = *NodeOf(write.path);
     node.constants.insert(write.constants.begin(), write.constants.end());
     node.is_list = node.is_list || write.is_by_position;
-    for (const account::Item& item : write.items) {
+    for (const analysis::Item& item : write.items) {
       Read& list = *NodeOf(item.list);
       list.is_list = true;
-      if (item.name != account::kAnyStep) list.members["name"].constants.insert(item.name);
+      if (item.name != analysis::kAnyStep) list.members["name"].constants.insert(item.name);
     }
   }
 }
 
 void Reads::Add(const doc::Value& document, std::size_t side) {
-  const std::string_view ns = account::FieldOf(document, "metadata").StringAt("namespace");
+  const std::string_view ns = analysis::FieldOf(document, "metadata").StringAt("namespace");
   if (!ns.empty()) NodeOf("object/metadata/namespace")->constants.emplace(ns);
   bool checks_pod_security = false;
-  for (const account::Rule& rule : account::RulesOf(document)) {
+  for (const analysis::Rule& rule : analysis::RulesOf(document)) {
     AddRule(rule, side);
     checks_pod_security = checks_pod_security || rule.checks_pod_security;
   }

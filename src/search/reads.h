@@ -13,7 +13,7 @@
 
 #include "doc/value.h"
 
-namespace portcullis::account {
+namespace portcullis::analysis {
 struct Rule;
 }
 
@@ -43,7 +43,7 @@ class Reads {
   const Read& lookups() const { return lookups_; }
 
  private:
-  void AddRule(const account::Rule& rule, std::size_t side);
+  void AddRule(const analysis::Rule& rule, std::size_t side);
   // Adds the fields on the way. Null: the search does not vary it.
   Read* NodeOf(std::string_view path);
 

@@ -5,7 +5,7 @@
 #include <string>
 #include <utility>
 
-#include "account/account.h"
+#include "analysis/analysis.h"
 #include "base/text.h"
 #include "doc/edit.h"
 #include "engine/manifest.h"
@@ -98,10 +98,10 @@ bool SuitUpdates(const Value& conditions) {
     constexpr std::string_view kCommon[] = {"request/userInfo", "request/namespace", "request/kind",
                                             "request/resource"};
     return path == "request" ||
-           std::ranges::any_of(kCommon, [&](auto one) { return account::IsWithin(path, one); });
+           std::ranges::any_of(kCommon, [&](auto one) { return analysis::IsWithin(path, one); });
   };
   return !conditions.is_list() || std::ranges::all_of(conditions.as_list(), [&](const Value& one) {
-    return std::ranges::all_of(account::PathsOfCel(one.StringAt("expression")), is_common);
+    return std::ranges::all_of(analysis::PathsOfCel(one.StringAt("expression")), is_common);
   });
 }
 

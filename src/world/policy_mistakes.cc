@@ -6,7 +6,7 @@
 #include <string>
 #include <utility>
 
-#include "account/account.h"
+#include "analysis/analysis.h"
 #include "autogen/classic.h"
 #include "base/join.h"
 #include "base/text.h"
@@ -130,11 +130,11 @@ class MistakeFinder {
   void UnknownLookUps() {
     RuleChecker checker(types_);
     std::int64_t number = 0;
-    for (const account::Rule& rule : account::RulesOf(document_.root)) {
+    for (const analysis::Rule& rule : analysis::RulesOf(document_.root)) {
       const doc::Path path =
           rule.name.empty() ? doc::Path{"spec"} : doc::Path{"spec", "rules", number++};
       for (const ResourceRead& read : ResourcesOf(rule)) {
-        if (read.resource.empty() || !account::IsKnown(read.group + read.resource)) continue;
+        if (read.resource.empty() || !analysis::IsKnown(read.group + read.resource)) continue;
         policy::IndexEntry entry;
         match::Rule& wanted = entry.rules.emplace_back();
         wanted.groups = {read.group};

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <array>
 
-#include "account/account.h"
+#include "analysis/analysis.h"
 #include "doc/path.h"
 #include "policy/common/kinds.h"
 #include "schema/schema.h"
@@ -26,16 +26,16 @@ void AddReader(std::vector<std::string>& readers, const std::string& reader) {
 ResourceRead KnownOrAny(std::string_view group, std::string_view version,
                         std::string_view resource) {
   if (resource.empty() ||
-      !std::ranges::all_of(std::array{group, version, resource}, account::IsKnown))
+      !std::ranges::all_of(std::array{group, version, resource}, analysis::IsKnown))
     return {};
   return {std::string(group), std::string(version), std::string(resource)};
 }
 
 }  // namespace
 
-std::set<ResourceRead> ResourcesOf(const account::Rule& rule) {
+std::set<ResourceRead> ResourcesOf(const analysis::Rule& rule) {
   std::set<ResourceRead> out;
-  for (const account::Resource& resource : rule.resources) {
+  for (const analysis::Resource& resource : rule.resources) {
     const schema::GroupVersion version = schema::ParseApiVersion(resource.api_version);
     const std::string_view name = resource.name;
     out.insert(KnownOrAny(version.group, version.version, name.substr(0, name.find('/'))));
@@ -43,7 +43,7 @@ std::set<ResourceRead> ResourcesOf(const account::Rule& rule) {
   for (const std::string_view path : rule.api_paths) {
     if (ApiName name; ReadApiPath(path.substr(0, path.find('?')), &name)) {
       out.insert(KnownOrAny(name.resource.group, name.resource.version, name.resource.resource));
-    } else if (!account::IsKnown(path)) {
+    } else if (!analysis::IsKnown(path)) {
       out.emplace();
     }
   }
@@ -51,11 +51,11 @@ std::set<ResourceRead> ResourcesOf(const account::Rule& rule) {
 }
 
 void PolicyReads::AddLookups(const Value& document, const std::string& reader) {
-  for (const account::Rule& rule : account::RulesOf(document)) {
+  for (const analysis::Rule& rule : analysis::RulesOf(document)) {
     for (const ResourceRead& read : ResourcesOf(rule)) AddReader(resources_[read], reader);
     for (const auto& place : rule.config_maps) {
       const auto is_named = [](const std::string& text) {
-        return account::IsKnown(text) && !text.starts_with("$(");
+        return analysis::IsKnown(text) && !text.starts_with("$(");
       };
       if (is_named(place.first) && is_named(place.second)) AddReader(config_maps_[place], reader);
     }
@@ -64,7 +64,7 @@ void PolicyReads::AddLookups(const Value& document, const std::string& reader) {
 
 bool PolicyReads::uses_secrets() const {
   uses_secrets_ = uses_secrets_ || std::ranges::any_of(unasked_, [](const Value& document) {
-                    return account::OutsideOf(document).images;
+                    return analysis::OutsideOf(document).images;
                   });
   unasked_.clear();
   return uses_secrets_;

@@ -20,7 +20,7 @@
 #include "input/document.h"
 #include "policy/common/family.h"
 
-namespace portcullis::account {
+namespace portcullis::analysis {
 struct Rule;
 }
 
@@ -34,7 +34,7 @@ struct ResourceRead {
   auto operator<=>(const ResourceRead&) const = default;
 };
 
-std::set<ResourceRead> ResourcesOf(const account::Rule& rule);
+std::set<ResourceRead> ResourcesOf(const analysis::Rule& rule);
 
 class PolicyReads {
  public:

@@ -3,7 +3,7 @@
 #include <set>
 #include <string>
 
-#include "account/effects.h"
+#include "analysis/effects.h"
 #include "engine/evaluate.h"
 #include "patch/json_patch.h"
 #include "pipeline/session/session.h"
@@ -34,7 +34,7 @@ class RepeatCheck {
         const policy::PolicyInfo& policy = member.set->info(i);
         if (told_.contains(&policy)) continue;
         arena_.Reset();
-        const account::Settled settled = account::Settle(
+        const analysis::Settled settled = analysis::Settle(
             request.object, 2,
             [&](const doc::Value& object, int) { return Mutate(policy, request, object); });
         if (!settled.is_at_rest) Tell(policy, document, settled.before, settled.object);

@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "account/account.h"
+#include "analysis/analysis.h"
 #include "autogen/native.h"
 #include "base/text.h"
 #include "convert/language/conditions.h"
@@ -65,7 +65,7 @@ bool HasGuardOnContainers(const Rule& rule, const Source& source) {
            std::ranges::any_of(read.second.places, is_guard);
   };
   return policy::kyverno::HasAnchorOnContainers(rule.body) ||
-         std::ranges::any_of(account::ClassicRule(source.document, rule.body).reads,
+         std::ranges::any_of(analysis::ClassicRule(source.document, rule.body).reads,
                              guards_containers);
 }
 

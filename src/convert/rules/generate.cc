@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cctype>
 
-#include "account/account.h"
+#include "analysis/analysis.h"
 #include "base/join.h"
 #include "base/shell_word.h"
 #include "convert/language/patterns.h"
@@ -339,7 +339,7 @@ std::vector<std::string> HandOverSteps(const Drafts& drafts, const Source& sourc
         " A new policy follows an object from the next write of its trigger, or at once with "
         "evaluation.generateExisting.enabled: true.";
   if (std::ranges::any_of(synchronized, [&](const Draft* one) {
-        return account::ClassicRule(source.document, one->rules[0].body).IsRandom();
+        return analysis::ClassicRule(source.document, one->rules[0].body).IsRandom();
       }))
     out.back() += " It may then draw new random values.";
   return out;

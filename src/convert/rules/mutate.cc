@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "account/effects.h"
+#include "analysis/effects.h"
 #include "base/text.h"
 #include "convert/language/conditions.h"
 #include "convert/language/text_tests.h"
@@ -313,8 +313,8 @@ void ConvertMutate(const std::vector<Rule>& written, const Source& source, Job& 
   // a policy after its own change, which would append an item twice.
   SpecWriter::Members head = writer.Settings(false);
   const auto is_idempotent = [&](const Rule& rule) {
-    return account::RepetitionOf(account::ClassicRule(source.document, rule.body)) ==
-           account::Repetition::kNever;
+    return analysis::RepetitionOf(analysis::ClassicRule(source.document, rule.body)) ==
+           analysis::Repetition::kNever;
   };
   const bool repeats = source.needs_reinvocation || std::ranges::all_of(rules, is_idempotent);
   if (repeats) head.emplace_back("reinvocationPolicy", Value::String("IfNeeded"));

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "account/account.h"
+#include "analysis/analysis.h"
 #include "autogen/classic.h"
 #include "convert/language/conditions.h"
 #include "convert/rules/documents.h"
@@ -28,19 +28,19 @@ bool NamesOnlyPods(const Value& part, Job& job) {
 // Whether a generated rule reads the Pod's fields from the template alone. Kyverno moves only the
 // text `request.object.spec` there, and not `request."object".spec`.
 bool ReadsOnlyTemplate(const autogen::ComputedRule& generated, const Source& source) {
-  const account::Rule rule = account::ClassicRule(source.document, generated.rule);
+  const analysis::Rule rule = analysis::ClassicRule(source.document, generated.rule);
   const std::string inner =
       generated.group == autogen::Group::kCronJobs ? "/spec/jobTemplate" : "/spec/template";
   const auto selects = [](const std::string& place) {
-    return account::IsWithin(place, "match") || account::IsWithin(place, "exclude") ||
-           account::IsWithin(place, "validate/failureActionOverrides");
+    return analysis::IsWithin(place, "match") || analysis::IsWithin(place, "exclude") ||
+           analysis::IsWithin(place, "validate/failureActionOverrides");
   };
   for (const auto& [path, read] : rule.reads) {
     if (read.is_image || !rule.ReadsWhole(path) || std::ranges::all_of(read.places, selects))
       continue;
     for (const std::string root : {"object", "oldObject"}) {
       const bool is_of_pod =
-          account::IsWithin(path, root + "/spec") || account::IsWithin(path, root + "/metadata");
+          analysis::IsWithin(path, root + "/spec") || analysis::IsWithin(path, root + "/metadata");
       if (is_of_pod && !path.starts_with(root + inner)) return false;
     }
   }

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "account/account.h"
+#include "analysis/analysis.h"
 #include "cel/check/environments.h"
 #include "cel/eval/program.h"
 #include "convert/rules/documents.h"
@@ -111,7 +111,7 @@ bool NeedsListLibrary(const Expr& e) {
 
 bool ReadsVersion(const Expr& e) {
   if (e->op == Op::kVerbatim) {
-    return std::ranges::any_of(account::PathsOfCel(e->text), [](const std::string& path) {
+    return std::ranges::any_of(analysis::PathsOfCel(e->text), [](const std::string& path) {
       return path == "object/apiVersion" || path == "oldObject/apiVersion" ||
              (path.starts_with("request/") && path.ends_with("/version"));
     });

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "account/account.h"
+#include "analysis/analysis.h"
 #include "convert/language/conditions.h"
 #include "convert/rules/authored_cel.h"
 #include "convert/rules/checks.h"
@@ -28,10 +28,10 @@ std::vector<Check> ChecksFor(const model::Check& validate, const Scope& scope, V
 // deletions are judged by the images of the deleted object (PolicyRun::ValidateDeletion).
 Expr IsSparedDeletion(const Rule& rule, const Source& source, Job& job) {
   const auto decides_by_images = [](const auto& entry) {
-    return entry.second.is_image && !std::ranges::all_of(entry.second.places, account::IsMessage);
+    return entry.second.is_image && !std::ranges::all_of(entry.second.places, analysis::IsMessage);
   };
   if (!rule.selection.Has("DELETE") ||
-      std::ranges::none_of(account::ClassicRule(source.document, rule.body).reads,
+      std::ranges::none_of(analysis::ClassicRule(source.document, rule.body).reads,
                            decides_by_images))
     return Bool(false);
   const Scope scope = ScopeOf(rule, source, job, View::kWithoutImages);
@@ -94,7 +94,7 @@ class ValidateConverter {
  private:
   bool NamesDelete() const {
     return NamesOperation(MapAt(rule_.body, "match"), "DELETE") ||
-           account::ClassicRule(source_.document, rule_.body).reads.contains("request/operation");
+           analysis::ClassicRule(source_.document, rule_.body).reads.contains("request/operation");
   }
 
   bool Tolerates() const {

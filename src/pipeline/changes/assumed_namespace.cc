@@ -4,7 +4,7 @@
 #include <set>
 #include <tuple>
 
-#include "account/account.h"
+#include "analysis/analysis.h"
 #include "json/json.h"
 #include "report/findings.h"
 
@@ -51,7 +51,7 @@ void AssumedNamespaceCheck::FindCandidates() {
   std::set<std::string> names = session_.given_namespaces();
   for (const world::PolicySource& source : session_.policies().all()) {
     names.emplace(source.document.namespace_name());
-    for (const account::Rule& rule : account::RulesOf(source.document.root)) {
+    for (const analysis::Rule& rule : analysis::RulesOf(source.document.root)) {
       for (const std::string_view path : kPathsOfNamespace) {
         const auto read = rule.reads.find(path);
         if (read == rule.reads.end()) continue;
@@ -60,7 +60,7 @@ void AssumedNamespaceCheck::FindCandidates() {
           can_try = can_try && AddNames(constant, names);
         if (can_try) continue;
         untried_.insert(&source);
-        has_untried_exception_ = has_untried_exception_ || rule.type == account::Type::kException;
+        has_untried_exception_ = has_untried_exception_ || rule.type == analysis::Type::kException;
       }
     }
   }

@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "account/effects.h"
+#include "analysis/effects.h"
 #include "json/json.h"
 #include "pipeline/changes/assumed_namespace.h"
 #include "pipeline/changes/fix_images.h"
@@ -61,7 +61,7 @@ class FixPlanner {
       if (!doc::DataEqual(next.object, object)) result = next;
       return next.object;
     };
-    return account::Settle(result.object, kMaxRounds, apply).is_at_rest;
+    return analysis::Settle(result.object, kMaxRounds, apply).is_at_rest;
   }
 
   // The policies that keep changing the object alone; failing that, those that do so together.

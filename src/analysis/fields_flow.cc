@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "account/flow.h"
+#include "analysis/flow.h"
 #include "go/text.h"
 #include "json/json.h"
 #include "model/field_names.h"
@@ -13,7 +13,7 @@
 #include "schema/names.h"
 #include "yaml/yaml.h"
 
-namespace portcullis::account {
+namespace portcullis::analysis {
 namespace {
 
 using doc::Value;
@@ -463,4 +463,4 @@ class RuleReader {
 
 void ReadFields(Rule& rule) { RuleReader(rule).Read(); }
 
-}  // namespace portcullis::account
+}  // namespace portcullis::analysis

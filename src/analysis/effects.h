@@ -1,5 +1,5 @@
-#ifndef PORTCULLIS_ACCOUNT_EFFECTS_H_
-#define PORTCULLIS_ACCOUNT_EFFECTS_H_
+#ifndef PORTCULLIS_ANALYSIS_EFFECTS_H_
+#define PORTCULLIS_ANALYSIS_EFFECTS_H_
 
 // What follows from the accounts of mutations: whether a second run changes the object again, and
 // whether the order of two runs matters. Pure functions.
@@ -9,9 +9,9 @@
 #include <string>
 #include <vector>
 
-#include "account/account.h"
+#include "analysis/analysis.h"
 
-namespace portcullis::account {
+namespace portcullis::analysis {
 
 enum class Repetition : std::uint8_t {
   kNever,    // it only merges, and reads nothing that it writes
@@ -38,6 +38,6 @@ std::vector<std::string> ContestedPaths(const Rule& rule, const Rule& other,
 std::vector<std::string> DependentPaths(const Rule& reader, std::string_view reader_frame,
                                         const Rule& writer, std::string_view writer_frame);
 
-}  // namespace portcullis::account
+}  // namespace portcullis::analysis
 
-#endif  // PORTCULLIS_ACCOUNT_EFFECTS_H_
+#endif  // PORTCULLIS_ANALYSIS_EFFECTS_H_

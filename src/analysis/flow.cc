@@ -1,4 +1,4 @@
-#include "account/flow.h"
+#include "analysis/flow.h"
 
 #include <algorithm>
 
@@ -7,7 +7,7 @@
 #include "json/json.h"
 #include "schema/names.h"
 
-namespace portcullis::account {
+namespace portcullis::analysis {
 namespace {
 
 // Variables can double what flows at each step.
@@ -241,4 +241,4 @@ void Tracker::AddPatchOperation(const Flow& op, const Flow& pointer,
   }
 }
 
-}  // namespace portcullis::account
+}  // namespace portcullis::analysis

@@ -1,16 +1,16 @@
-#include "account/account.h"
+#include "analysis/analysis.h"
 
 #include <gtest/gtest.h>
 
-#include "account/effects.h"
+#include "analysis/effects.h"
 #include "yaml/yaml.h"
 
-namespace portcullis::account {
+namespace portcullis::analysis {
 namespace {
 
 using Strings = std::vector<std::string>;
 
-class Accounts : public testing::Test {
+class Analysis : public testing::Test {
  protected:
   doc::Value Parsed(const std::string& text) {
     return yaml::Parse(arena_.CopyString(text), arena_).value();
@@ -41,7 +41,7 @@ class Accounts : public testing::Test {
   base::Arena arena_;
 };
 
-TEST_F(Accounts, EveryLanguageGivesTheSamePath) {
+TEST_F(Analysis, EveryLanguageGivesTheSamePath) {
   for (const Rule& rule : {Validating("object.spec.containers.all(c, c.image == 'a')"),
                            Validating("variables.v.exists(c, c[?'image'].orValue('') in ['a'])",
                                       "object.?spec['containers']"),
@@ -57,7 +57,7 @@ TEST_F(Accounts, EveryLanguageGivesTheSamePath) {
   }
 }
 
-TEST_F(Accounts, TextReadsNothing) {
+TEST_F(Analysis, TextReadsNothing) {
   for (const Rule& rule :
        {Validating("'http.Get(object.a) image.GetMetadata(b) random(c)' != ''"),
         Validating("['a'].all(http, ['b'].all(resource, http.get(1) == resource.get(1)))"),
@@ -69,7 +69,7 @@ TEST_F(Accounts, TextReadsNothing) {
   }
 }
 
-TEST_F(Accounts, HostsAreFollowedThroughVariables) {
+TEST_F(Analysis, HostsAreFollowedThroughVariables) {
   const Outside known =
       Validating("http.Client('').Get(variables.v + '/a/' + object.kind)", "'https://A.svc:8443'")
           .outside;
@@ -80,7 +80,7 @@ TEST_F(Accounts, HostsAreFollowedThroughVariables) {
     EXPECT_TRUE(Validating("http.Get(" + std::string(url) + ")").outside.has_unknown_host) << url;
 }
 
-TEST_F(Accounts, LookupsAndProducts) {
+TEST_F(Analysis, LookupsAndProducts) {
   const Rule rule = CelPolicy("GeneratingPolicy", R"yaml({
       variables: [{name: source, expression: "resource.Get('v1', 'secrets', 'a', 'b')"},
                   {name: other, expression: "resource.List('v1', 'pods', 'a')"}],
@@ -91,7 +91,7 @@ TEST_F(Accounts, LookupsAndProducts) {
   EXPECT_TRUE(rule.reads.contains("object/a"));
 }
 
-TEST_F(Accounts, WrittenPaths) {
+TEST_F(Analysis, WrittenPaths) {
   EXPECT_EQ(
       Written(Merging(
           "{metadata: {labels: {+(a/b): c, (d): e}}, spec: {containers: [{name: a, tty: true}]}}")),
@@ -105,7 +105,7 @@ TEST_F(Accounts, WrittenPaths) {
             (Strings{"add object/metadata/labels/a~1b", "merge object/spec/nodeSelector/d"}));
 }
 
-TEST_F(Accounts, Repetition) {
+TEST_F(Analysis, Repetition) {
   const std::string append =
       "mutate: {patchesJson6902: '[{op: add, path: /spec/tolerations/-, value: {}}]'}";
   EXPECT_EQ(RepetitionOf(Classic("{" + append + "}")), Repetition::kAlways);
@@ -122,7 +122,7 @@ TEST_F(Accounts, Repetition) {
         << value;
 }
 
-TEST_F(Accounts, SettleStopsAtRest) {
+TEST_F(Analysis, SettleStopsAtRest) {
   const auto up_to_two = [](const doc::Value& n, int) {
     return doc::Value::Int(std::min<std::int64_t>(n.as_int() + 1, 2));
   };
@@ -133,7 +133,7 @@ TEST_F(Accounts, SettleStopsAtRest) {
   EXPECT_EQ(moving.before.as_int(), 1);
 }
 
-TEST_F(Accounts, OnlySomeWritesDependOnTheirOrder) {
+TEST_F(Analysis, OnlySomeWritesDependOnTheirOrder) {
   const auto contested = [&](const std::string& a, const std::string& b) {
     return ContestedPaths(Merging("{spec: " + a + "}"), Merging("{spec: " + b + "}"));
   };
@@ -144,7 +144,7 @@ TEST_F(Accounts, OnlySomeWritesDependOnTheirOrder) {
   EXPECT_EQ(contested("{env: [{name: a, value: b}]}", "{env: [{name: c, value: d}]}"), Strings{});
 }
 
-TEST_F(Accounts, OnlySomeWritesChangeWhatIsRead) {
+TEST_F(Analysis, OnlySomeWritesChangeWhatIsRead) {
   const auto depends = [&](const std::string& query, const Rule& writer) {
     const Rule reader = Classic("{preconditions: [{operator: Equals, key: '{{" + query + "}}'}]}");
     return !DependentPaths(reader, "", writer, "").empty();
@@ -164,7 +164,7 @@ TEST_F(Accounts, OnlySomeWritesChangeWhatIsRead) {
   EXPECT_FALSE(depends("request.object.metadata.labels.team", computed));
 }
 
-TEST_F(Accounts, VariablesThatDoubleStaySmall) {
+TEST_F(Analysis, VariablesThatDoubleStaySmall) {
   std::string variables = "{name: v0, expression: \"object.a + 'b'\"}";
   for (int i = 1; i < 30; ++i) {
     const std::string before = "variables.v" + std::to_string(i - 1);
@@ -175,4 +175,4 @@ TEST_F(Accounts, VariablesThatDoubleStaySmall) {
 }
 
 }  // namespace
-}  // namespace portcullis::account
+}  // namespace portcullis::analysis

@@ -2,13 +2,13 @@
 
 #include <algorithm>
 
-#include "account/flow.h"
+#include "analysis/flow.h"
 #include "cel/syntax/parser.h"
 #include "doc/path.h"
 #include "go/text.h"
 #include "json/json.h"
 
-namespace portcullis::account {
+namespace portcullis::analysis {
 namespace {
 
 // "a%sb" becomes "a", kUnknown, "b".
@@ -330,4 +330,4 @@ Flow Tracker::Cel(std::string_view text) {
   return CelReader(*this, ast).Visit(ast.root);
 }
 
-}  // namespace portcullis::account
+}  // namespace portcullis::analysis

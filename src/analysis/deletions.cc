@@ -1,11 +1,11 @@
-#include "account/deletions.h"
+#include "analysis/deletions.h"
 
 #include <algorithm>
 
-#include "account/account.h"
+#include "analysis/analysis.h"
 #include "policy/kyverno/classic/match.h"
 
-namespace portcullis::account {
+namespace portcullis::analysis {
 namespace {
 
 using doc::Value;
@@ -49,4 +49,4 @@ Deletes DeletesOn(Operation operation, const Value& document, const Value& rule)
              : Deletes::kAlways;
 }
 
-}  // namespace portcullis::account
+}  // namespace portcullis::analysis

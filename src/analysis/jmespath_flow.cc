@@ -2,11 +2,11 @@
 
 #include <algorithm>
 
-#include "account/flow.h"
+#include "analysis/flow.h"
 #include "jmespath/syntax.h"
 #include "variables/scan.h"
 
-namespace portcullis::account {
+namespace portcullis::analysis {
 namespace {
 
 static_assert(kUnknown == jmespath::kHole);
@@ -159,4 +159,4 @@ Flow Tracker::Template(std::string_view text) {
   return out;
 }
 
-}  // namespace portcullis::account
+}  // namespace portcullis::analysis

@@ -1,4 +1,4 @@
-#include "account/effects.h"
+#include "analysis/effects.h"
 
 #include <algorithm>
 #include <utility>
@@ -6,7 +6,7 @@
 #include "doc/path.h"
 #include "json/json.h"
 
-namespace portcullis::account {
+namespace portcullis::analysis {
 namespace {
 
 std::string Framed(const std::string& path, std::string_view frame) {
@@ -145,4 +145,4 @@ std::vector<std::string> DependentPaths(const Rule& reader, std::string_view rea
   return out;
 }
 
-}  // namespace portcullis::account
+}  // namespace portcullis::analysis

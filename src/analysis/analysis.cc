@@ -1,13 +1,13 @@
-#include "account/account.h"
+#include "analysis/analysis.h"
 
 #include <algorithm>
 #include <utility>
 
-#include "account/flow.h"
+#include "analysis/flow.h"
 #include "base/text.h"
 #include "model/policy.h"
 
-namespace portcullis::account {
+namespace portcullis::analysis {
 namespace {
 
 using doc::Value;
@@ -156,4 +156,4 @@ bool IsMessage(std::string_view place) {
   return place.substr(place.rfind('/') + 1).starts_with("message");
 }
 
-}  // namespace portcullis::account
+}  // namespace portcullis::analysis

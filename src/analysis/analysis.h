@@ -1,10 +1,10 @@
-#ifndef PORTCULLIS_ACCOUNT_ACCOUNT_H_
-#define PORTCULLIS_ACCOUNT_ACCOUNT_H_
+#ifndef PORTCULLIS_ANALYSIS_ANALYSIS_H_
+#define PORTCULLIS_ANALYSIS_ANALYSIS_H_
 
-// What a policy reads, writes and calls. The account follows values through the syntax trees that
+// What a policy reads, writes and calls. The analysis follows values through the syntax trees that
 // the policy's family compiles, so it does not depend on how the policy is spelled.
 //
-//   for (const account::Rule& rule : account::RulesOf(policy))
+//   for (const analysis::Rule& rule : analysis::RulesOf(policy))
 //     if (rule.reads.contains("object/spec/hostPID")) ...
 //
 // A path is a JSON pointer without its first slash and without list indexes. It starts at `object`,
@@ -25,7 +25,7 @@
 #include "doc/value.h"
 #include "policy/common/kinds.h"
 
-namespace portcullis::account {
+namespace portcullis::analysis {
 
 // Stands in a text for a part that only a request tells.
 inline constexpr std::string_view kUnknown = "\U0010FFFF";
@@ -159,6 +159,6 @@ bool IsWithin(std::string_view path, std::string_view parent);
 // Whether a place is a message, which decides nothing.
 bool IsMessage(std::string_view place);
 
-}  // namespace portcullis::account
+}  // namespace portcullis::analysis
 
-#endif  // PORTCULLIS_ACCOUNT_ACCOUNT_H_
+#endif  // PORTCULLIS_ANALYSIS_ANALYSIS_H_

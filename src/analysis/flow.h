@@ -1,8 +1,8 @@
-#ifndef PORTCULLIS_ACCOUNT_FLOW_H_
-#define PORTCULLIS_ACCOUNT_FLOW_H_
+#ifndef PORTCULLIS_ANALYSIS_FLOW_H_
+#define PORTCULLIS_ANALYSIS_FLOW_H_
 
 // Follows values through the expressions of one rule, and enters what it meets in the rule's
-// account. Internal to this folder. One thread.
+// analysis. Internal to this folder. One thread.
 
 #include <cstddef>
 #include <functional>
@@ -12,9 +12,9 @@
 #include <utility>
 #include <vector>
 
-#include "account/account.h"
+#include "analysis/analysis.h"
 
-namespace portcullis::account {
+namespace portcullis::analysis {
 
 // What an expression may evaluate to.
 struct Flow {
@@ -86,12 +86,12 @@ class Tracker {
   void Touch(Flow::Entry& entry) const;
 };
 
-// Fills in the account of a rule that has its document, spec and family.
+// Fills in the analysis of a rule that has its document, spec and family.
 void ReadFields(Rule& rule);
 
 // `path` and one more step, which is kAnyStep if `name` is not known.
 std::string Below(std::string_view path, std::string_view name);
 
-}  // namespace portcullis::account
+}  // namespace portcullis::analysis
 
-#endif  // PORTCULLIS_ACCOUNT_FLOW_H_
+#endif  // PORTCULLIS_ANALYSIS_FLOW_H_

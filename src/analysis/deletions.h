@@ -1,5 +1,5 @@
-#ifndef PORTCULLIS_ACCOUNT_DELETIONS_H_
-#define PORTCULLIS_ACCOUNT_DELETIONS_H_
+#ifndef PORTCULLIS_ANALYSIS_DELETIONS_H_
+#define PORTCULLIS_ANALYSIS_DELETIONS_H_
 
 // Which requests about a trigger make Kyverno delete the objects of a synchronized generate rule.
 // A pure function.
@@ -9,7 +9,7 @@
 #include "doc/value.h"
 #include "match/request.h"
 
-namespace portcullis::account {
+namespace portcullis::analysis {
 
 // A watch shows neither the requester nor which filter has matched, so only kAlways deletes here.
 enum class Deletes : std::uint8_t { kNever, kSometimes, kAlways };
@@ -18,6 +18,6 @@ enum class Deletes : std::uint8_t { kNever, kSometimes, kAlways };
 // read for a classic policy.
 Deletes DeletesOn(match::Operation operation, const doc::Value& document, const doc::Value& rule);
 
-}  // namespace portcullis::account
+}  // namespace portcullis::analysis
 
-#endif  // PORTCULLIS_ACCOUNT_DELETIONS_H_
+#endif  // PORTCULLIS_ANALYSIS_DELETIONS_H_

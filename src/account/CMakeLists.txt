@@ -1,1 +1,0 @@
-pc_library(account DEPS pc_policy pc_jmespath pc_yaml)
