@@ -50,6 +50,7 @@ AREAS = [
         Directory(10, "telemetry", "Writes logs and keeps metrics."),
         Directory(11, "world", "Builds a snapshot from documents, and answers lookups from those documents when there is no cluster."),
         Directory(11, "webhooks", "Implements both sides of the admission webhook protocol, and plans webhook configurations."),
+        Directory(12, "mistakes", "Finds the mistakes that `check` reports in a policy that a server would accept, such as a misspelt field."),
     ]),
     Area("Network", "These libraries are the clients and the protocols.", [
         Directory(6, "transport", "Implements the server's side of TLS and HTTP on buffers, without sockets."),

@@ -11,14 +11,14 @@
 #include "cli/commands/static_manifests.h"
 #include "guide/cel_trees.h"
 #include "guide/error_help.h"
+#include "mistakes/policy_mistakes.h"
+#include "mistakes/unknown_members.h"
 #include "pipeline/inputs/exception_expiry.h"
 #include "pipeline/inputs/inputs.h"
 #include "policy/native/validating/type_check.h"
 #include "webhooks/dispatch.h"
 #include "webhooks/reach.h"
 #include "webhooks/simulated.h"
-#include "world/policy_mistakes.h"
-#include "world/unknown_members.h"
 
 namespace portcullis::cli {
 namespace {
@@ -101,7 +101,7 @@ class CheckCheckRun {
       if (const auto warning = pipeline::ExpiryWarning(document, RunTime(args_)))
         sink_.Warning(*warning);
       CheckMembers(document);
-      for (const base::Error& mistake : world::FindMistakes(document, *snapshot_->types))
+      for (const base::Error& mistake : mistakes::FindMistakes(document, *snapshot_->types))
         sink_.Warning(mistake);
       CheckVariables(document);
       CheckParamKind(document);
@@ -153,7 +153,7 @@ class CheckCheckRun {
 
   // What the server says of a member that does not exist is said once, with our help.
   void CheckMembers(const input::Document& document) {
-    std::vector<base::Error> unknown = world::FindUnknownMembers(document, *snapshot_->types);
+    std::vector<base::Error> unknown = mistakes::FindUnknownMembers(document, *snapshot_->types);
     CheckTypes(document, unknown);
     for (const base::Error& error : unknown) sink_.Warning(error);
   }

@@ -1,5 +1,5 @@
-#ifndef PORTCULLIS_WORLD_POLICY_MISTAKES_H_
-#define PORTCULLIS_WORLD_POLICY_MISTAKES_H_
+#ifndef PORTCULLIS_MISTAKES_POLICY_MISTAKES_H_
+#define PORTCULLIS_MISTAKES_POLICY_MISTAKES_H_
 
 // Common mistakes in a policy that every server accepts (docs/debugging.md, "check"). The hint of
 // each is the corrected line.
@@ -10,12 +10,12 @@
 #include "input/document.h"
 #include "schema/schema.h"
 
-namespace portcullis::world {
+namespace portcullis::mistakes {
 
 // Errors with path, place and help. The policy was accepted. Pure.
 std::vector<base::Error> FindMistakes(const input::Document& policy,
                                       const schema::TypeTable& types);
 
-}  // namespace portcullis::world
+}  // namespace portcullis::mistakes
 
-#endif  // PORTCULLIS_WORLD_POLICY_MISTAKES_H_
+#endif  // PORTCULLIS_MISTAKES_POLICY_MISTAKES_H_

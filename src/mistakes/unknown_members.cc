@@ -1,4 +1,4 @@
-#include "world/unknown_members.h"
+#include "mistakes/unknown_members.h"
 
 #include <algorithm>
 #include <string>
@@ -8,15 +8,15 @@
 #include "cel/syntax/parser.h"
 #include "doc/path.h"
 #include "guide/members.h"
+#include "mistakes/matched_objects.h"
 #include "model/field_names.h"
 #include "model/policy.h"
 #include "pattern/anchor.h"
 #include "policy/common/field_errors.h"
 #include "variables/template.h"
-#include "world/matched_objects.h"
 #include "world/policy_sources.h"
 
-namespace portcullis::world {
+namespace portcullis::mistakes {
 namespace {
 
 using doc::Value;
@@ -60,7 +60,7 @@ class Finder {
   }
 
   std::vector<base::Error> Take() {
-    for (base::Error& error : found_) error.span = LocateError(document_, error);
+    for (base::Error& error : found_) error.span = world::LocateError(document_, error);
     return std::move(found_);
   }
 
@@ -244,4 +244,4 @@ std::vector<base::Error> FindUnknownMembers(const input::Document& policy,
   return finder.Take();
 }
 
-}  // namespace portcullis::world
+}  // namespace portcullis::mistakes

@@ -1,4 +1,4 @@
-#include "world/matched_objects.h"
+#include "mistakes/matched_objects.h"
 
 #include <string_view>
 #include <vector>
@@ -6,7 +6,7 @@
 #include "base/text.h"
 #include "policy/kyverno/classic/match.h"
 
-namespace portcullis::world {
+namespace portcullis::mistakes {
 namespace {
 
 using doc::Value;
@@ -95,4 +95,4 @@ Members ObjectNamed(const Value& object, const schema::TypeTable& types) {
   return Members::OfObject(kinds);
 }
 
-}  // namespace portcullis::world
+}  // namespace portcullis::mistakes

@@ -1,4 +1,4 @@
-#include "world/policy_mistakes.h"
+#include "mistakes/policy_mistakes.h"
 
 #include <algorithm>
 #include <functional>
@@ -17,19 +17,19 @@
 #include "guide/null_objects.h"
 #include "json/json.h"
 #include "match/match_resources.h"
+#include "mistakes/matched_objects.h"
 #include "model/field_names.h"
 #include "pattern/anchor.h"
 #include "policy/common/kinds.h"
 #include "policy/kyverno/classic/match.h"
 #include "schema/names.h"
 #include "variables/template.h"
-#include "world/matched_objects.h"
 #include "world/policy_notes.h"
 #include "world/policy_reads.h"
 #include "world/policy_sources.h"
 #include "yaml/yaml.h"
 
-namespace portcullis::world {
+namespace portcullis::mistakes {
 namespace {
 
 using doc::Value;
@@ -128,22 +128,22 @@ class MistakeFinder {
 
   // Lookups of a resource that no server has, such as `ConfigMap` for `configmaps`.
   void UnknownLookUps() {
-    RuleChecker checker(types_);
+    world::RuleChecker checker(types_);
     std::int64_t number = 0;
     for (const analysis::Rule& rule : analysis::RulesOf(document_.root)) {
       const doc::Path path =
           rule.name.empty() ? doc::Path{"spec"} : doc::Path{"spec", "rules", number++};
-      for (const ResourceRead& read : ResourcesOf(rule)) {
+      for (const world::ResourceRead& read : world::ResourcesOf(rule)) {
         if (read.resource.empty() || !analysis::IsKnown(read.group + read.resource)) continue;
         policy::IndexEntry entry;
         match::Rule& wanted = entry.rules.emplace_back();
         wanted.groups = {read.group};
         wanted.resources.emplace_back().resource = read.resource;
-        std::vector<RuleChecker::Finding> found = checker.Check(entry);
+        std::vector<world::RuleChecker::Finding> found = checker.Check(entry);
         if (found.empty() && !schema::IsDns1123Label(read.resource))
           found.push_back(
               {"no resource \"" + read.resource + "\"", "write its plural in lower case"});
-        for (RuleChecker::Finding& one : found)
+        for (world::RuleChecker::Finding& one : found)
           Add(path, "a lookup can never succeed: there is " + one.text, std::move(one.hint));
       }
     }
@@ -161,7 +161,7 @@ class MistakeFinder {
   void Add(const doc::Path& path, std::string text, std::string hint) {
     base::Error error(base::ErrorCode::kInvalid, std::move(text), doc::RenderPath(path));
     error.hint = std::move(hint);
-    error.span = LocateError(document_, error);
+    error.span = world::LocateError(document_, error);
     found_.push_back(std::move(error));
   }
 
@@ -525,4 +525,4 @@ std::vector<base::Error> FindMistakes(const input::Document& policy,
   return finder.Take();
 }
 
-}  // namespace portcullis::world
+}  // namespace portcullis::mistakes

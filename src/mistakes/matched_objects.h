@@ -1,5 +1,5 @@
-#ifndef PORTCULLIS_WORLD_MATCHED_OBJECTS_H_
-#define PORTCULLIS_WORLD_MATCHED_OBJECTS_H_
+#ifndef PORTCULLIS_MISTAKES_MATCHED_OBJECTS_H_
+#define PORTCULLIS_MISTAKES_MATCHED_OBJECTS_H_
 
 // The schemas of the objects that a policy matches. If `types` lacks one of the kinds, nothing is
 // known. Pure functions.
@@ -8,7 +8,7 @@
 #include "guide/members.h"
 #include "schema/schema.h"
 
-namespace portcullis::world {
+namespace portcullis::mistakes {
 
 // By the `matchConstraints` of a spec.
 guide::Members ObjectOfConstraints(const doc::Value& spec, const schema::TypeTable& types);
@@ -17,6 +17,6 @@ guide::Members ObjectOfRule(const doc::Value& rule, const schema::TypeTable& typ
 // By the `apiVersion` and `kind` of a reference.
 guide::Members ObjectNamed(const doc::Value& object, const schema::TypeTable& types);
 
-}  // namespace portcullis::world
+}  // namespace portcullis::mistakes
 
-#endif  // PORTCULLIS_WORLD_MATCHED_OBJECTS_H_
+#endif  // PORTCULLIS_MISTAKES_MATCHED_OBJECTS_H_

@@ -1,5 +1,5 @@
-#ifndef PORTCULLIS_WORLD_UNKNOWN_MEMBERS_H_
-#define PORTCULLIS_WORLD_UNKNOWN_MEMBERS_H_
+#ifndef PORTCULLIS_MISTAKES_UNKNOWN_MEMBERS_H_
+#define PORTCULLIS_MISTAKES_UNKNOWN_MEMBERS_H_
 
 // Members that a policy names and that no object which it matches can have: in expressions of CEL,
 // in `{{ }}`, in patterns and in patches. Servers accept such a policy; it then fails, or passes,
@@ -11,13 +11,13 @@
 #include "input/document.h"
 #include "schema/schema.h"
 
-namespace portcullis::world {
+namespace portcullis::mistakes {
 
 // Errors with path, place and help, in the order of the document. Nothing is said of policies that
 // match kinds which `types` does not know. Pure.
 std::vector<base::Error> FindUnknownMembers(const input::Document& policy,
                                             const schema::TypeTable& types);
 
-}  // namespace portcullis::world
+}  // namespace portcullis::mistakes
 
-#endif  // PORTCULLIS_WORLD_UNKNOWN_MEMBERS_H_
+#endif  // PORTCULLIS_MISTAKES_UNKNOWN_MEMBERS_H_

@@ -1,0 +1,1 @@
+pc_library(mistakes DEPS pc_world)
