@@ -92,7 +92,7 @@ TEST(ExplainTreeTest, ShowsValuesAndWhatWasNotEvaluated) {
   cel::EvalOptions options;
   options.trace = &trace;
   cel::Evaluate(*program, activation, arena, options);
-  const pipeline::ExplainNode tree = BuildTree(program->checked().ast, trace);
+  const pipeline::ExplainNode tree = pipeline::BuildTree(program->checked().ast, trace);
   EXPECT_EQ(tree.value, "true");
   ASSERT_EQ(tree.children.size(), 2U);
   EXPECT_EQ(tree.children[0].text, "x.a == 1");
