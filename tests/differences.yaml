@@ -563,7 +563,7 @@
   answer: ['pass (mutated ', ' object ']
 - id: empty-maps-stay
   what: 'An empty map that changes nothing, such as `emptyDir: {}` or `resources: {}`, in a `patchStrategicMerge`'
-  why: The patch says so. The API server makes a volume without a type an `emptyDir`, so the stored Pod is the same
+  why: A patch should write what it says. For `emptyDir` the stored Pod is the same anyway, because the API server adds `emptyDir` to a volume that has no type
   permissive: true
   kind: kyverno-admission
   data: kyverno-admission
@@ -571,7 +571,7 @@
   answer: '"emptyDir":{}'
 - id: golden-empty-maps-stay
   what: 'An empty map that changes nothing, such as `emptyDir: {}` or `resources: {}`, in a `patchStrategicMerge`'
-  why: The patch says so. The API server makes a volume without a type an `emptyDir`, so the stored Pod is the same
+  why: A patch should write what it says. For `emptyDir` the stored Pod is the same anyway, because the API server adds `emptyDir` to a volume that has no type
   permissive: true
   kind: kyverno-golden
   data: kyverno-golden

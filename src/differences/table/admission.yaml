@@ -323,7 +323,7 @@
   about: A classic rule for `Pod/*`
   peer: Kyverno's webhook only receives requests for the subresources
   what: In Portcullis, a kind such as `Pod/*` also matches the object itself
-  reason: Kyverno's engine matches the object too, for example in its CLI
+  reason: Kyverno's CLI also matches the object itself, so the policy's tests already expect that
   advice: List the subresources that you mean
   directions: [admits-more, denies-more, other-object, other-message]
   level: attention
@@ -461,7 +461,7 @@
 - id: native-failure-policy
   about: "A policy with `failurePolicy: Ignore` asks for a generated ValidatingAdmissionPolicy"
   peer: "Kyverno generates it with `failurePolicy: Fail`"
-  what: "Portcullis generates the native policy with `failurePolicy: Ignore` too, so an error admits the request"
+  what: "Portcullis keeps `failurePolicy: Ignore` in the generated policy, so an error admits the request"
   reason: The generated policy should decide as its source does
   advice: "Set `failurePolicy: Fail` if errors should deny"
   directions: [admits-more]

@@ -159,7 +159,7 @@
   about: "An empty map that changes nothing, such as `emptyDir: {}` or `resources: {}`, in a `patchStrategicMerge`"
   peer: Kyverno drops the empty map
   what: "Portcullis writes an empty map of a patch, such as `emptyDir: {}`, into the object"
-  reason: The patch says so. The API server makes a volume without a type an `emptyDir`, so the stored Pod is the same
+  reason: A patch should write what it says. For `emptyDir` the stored Pod is the same anyway, because the API server adds `emptyDir` to a volume that has no type
   directions: [admits-more, other-object]
   policy: >-
     rule.family == 'classic' && rule.writes.exists(w, w.op == 'merge' && w.value == '{}' &&
