@@ -54,7 +54,7 @@ def entry(row: Row) -> str:
              f"- Effect: {effect(row)}",
              f"- What to do: {row.get('advice', 'You do not need to change anything')}."]
     if "undetected" in row:
-        lines.append(f"- `migrate check` does not look for this (`{row['id']}`). {row['undetected']}.")
+        lines.append(f"- `migrate check` does not look for this. {row['undetected']}.")
     return "\n".join(lines) + "\n\n"
 
 
