@@ -52,6 +52,8 @@ def run_tests(*modules):
             except (Exception, SystemExit):
                 stage.check(name, False, traceback.format_exc()[-1500:] + site.webhooks[-1].log()[-1500:])
             site.reset()
+            # No garbage collector runs, and each resync of a later test would look at these reports again.
+            site.api.req("DELETE", f"/apis/wgpolicyk8s.io/v1alpha2/namespaces/{namespace}/policyreports")
             site.api.req("DELETE", LEASE)
             for shard in range(10):
                 site.remove(journal(shard))
