@@ -27,11 +27,11 @@ bool IsNeverDenied(const HousekeepingEntry& entry) {
 // CEL: the entry's rule matches the request, which has the fields that its condition reads.
 std::string SameTargetAs(const HousekeepingEntry& entry) {
   const match::AdmissionRequest& example = entry.example;
-  const std::string resource = "request.resource.group == '" + std::string(example.resource.group) +
-                               "' && request.resource.resource == '" +
-                               std::string(example.resource.resource) +
-                               "' && (has(request.subResource) ? request.subResource : '') == '" +
-                               std::string(example.sub_resource) + "'";
+  std::string resource = "request.resource.group == '" + std::string(example.resource.group) +
+                         "' && request.resource.resource == '" +
+                         std::string(example.resource.resource) +
+                         "' && (has(request.subResource) ? request.subResource : '') == '" +
+                         std::string(example.sub_resource) + "'";
   if (entry.rule.operations != match::BitOf(example.operation)) return resource;
   return "request.operation == '" + std::string(match::OperationName(example.operation)) + "' && " +
          resource + " && oldObject != null && has(request.userInfo.username)";

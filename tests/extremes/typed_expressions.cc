@@ -303,7 +303,7 @@ class CelWriter {
     if (choices_.OneIn(24)) return "dyn(" + Any(AnyType(), std::min(depth, 0)) + ")";
     if (cel::IsDyn(*type) && choices_.OneIn(2)) return "dyn(" + Any(AnyType(), depth - 1) + ")";
     if (depth > 0 && choices_.OneIn(8)) return Macro(type, depth);
-    const std::string call = depth > 0 && choices_.OneIn(2) ? CallFor(type, depth) : "";
+    std::string call = depth > 0 && choices_.OneIn(2) ? CallFor(type, depth) : "";
     return call.empty() ? Leaf(type, depth) : call;
   }
 
@@ -377,7 +377,7 @@ class CelWriter {
       default:
         break;
     }
-    const std::string call = cel::IsDyn(*type) ? "" : CallFor(type, std::min(depth, 0));
+    std::string call = cel::IsDyn(*type) ? "" : CallFor(type, std::min(depth, 0));
     if (!call.empty()) return call;
     return catalog_.environment->HasStruct(type->name) ? std::string(type->name) + "{}"
                                                        : "dyn(null)";
