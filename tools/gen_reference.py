@@ -152,7 +152,7 @@ def housekeeping() -> str:
             ("never-denied", "Never denied", "No policy validates or mutates these requests. They still trigger generate and mutate-existing rules. "
              "A rule for DELETE runs once for a Pod: at its first DELETE, or when it is removed after an eviction.\n\n"
              "They also pass during an outage, except for the requests about objects of any kind. Kubernetes repeats those once Portcullis is back. "
-             "A [generated native policy](../native-generation.md) judges them too, because the API server enforces it."),
+             "The API server can still reject those by itself: under a [generated native policy](../native-generation.md), or if a match condition of a `Fail` policy ends in an error."),
             ("admitted-in-outage", "Admitted during an outage",
              "Policies judge these requests while a replica answers. If none answers within three seconds, they are admitted, even under `failurePolicy: Fail`.")):
         rows = ([markdown(entry["sender"]), markdown(entry["change"])] for entry in entries if entry["effect"] == effect)

@@ -192,7 +192,9 @@ class Draw(sets.Draw):
         self.housekeeping = [self.marked(expecting(case, self.pick(*self.namespaces), None in failing, None in failing or NODE in failing)) for case in chosen]
 
     def marked(self, request):
-        labels = {"tier": self.pick("web", "db")} | ({"rare": "yes"} if self.chance(0.7) else {})
+        # Without `rare`, some match conditions fail. The API server then rejects a request that only our server would have spared.
+        is_spared_by_server = request["up"] == "admitted" and request["down"] != "admitted"
+        labels = {"tier": self.pick("web", "db")} | ({"rare": "yes"} if self.chance(0.7) or is_spared_by_server else {})
         annotations = {"trail": "-", "deny": self.pick("none", *self.denying * 3)}
         for o in filter(None, (request.get("object"), request.get("oldObject"))):
             o["metadata"].setdefault("labels", {}).update(labels)
