@@ -61,14 +61,14 @@ def binaries():
 
 
 @contextlib.contextmanager
-def shared_server(flags=None):
-    """Starts the API server for all scenarios that this process runs, and stops it at the end. `flags` are added to its own."""
+def shared_server(*overrides):
+    """Starts the API server for all scenarios that this process runs, and stops it at the end. A dictionary of flags may be given, which are added to its own."""
     place = binaries() or sys.exit("no API server: run tests/record/build_server")
     work = tempfile.mkdtemp(prefix="portcullis-e2e-")
     ports = {"api": free_port(), "etcd": free_port(2), "hook": free_port()}
     use_ports(ports)
     try:
-        server.start(work, place, DISABLED, flags)
+        server.start(work, place, DISABLED, *overrides)
         yield {"work": work, "binaries": place, "ports": ports}
     finally:
         server.kill(work)
