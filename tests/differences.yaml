@@ -8,13 +8,13 @@
 # permissive: the row has the direction admits-more.
 - id: malformed-reviews
   what: An AdmissionReview with an unknown operation or a missing object
-  why: No policy has judged it
+  why: No policy can judge such a request
   kind: kyverno-admission
   data: kyverno-admission
   when: {review: '*'}
   answer: 'malformed request: '
 - id: unknown-kinds-are-evaluated
-  what: A request for a kind that API discovery does not list yet
+  what: A request for a kind whose CRD was just installed
   why: The API server only sends kinds that exist
   permissive: true
   kind: kyverno-admission
@@ -22,7 +22,7 @@
   when: {expect.status.message: resource * not found in group *}
   exactly: allowed
 - id: errors-count-as-their-policy-says
-  what: An error in an `Ignore` policy, when a request to the path `/validate` also meets a `Fail` policy
+  what: '`Ignore` and `Fail` policies behind one webhook'
   why: Each policy's own `failurePolicy` applies
   permissive: true
   kind: kyverno-admission
@@ -37,16 +37,16 @@
   when: {api.method: POST, policies.*.spec.failurePolicy: Ignore, policies.*.kind: ClusterPolicy}
   answer: 'says "validation error: '
 - id: overrides-need-both
-  what: An action override with a `namespaceSelector`
-  why: The override should apply as written
+  what: '`failureActionOverrides` with a `namespaceSelector`'
+  why: An override should not depend on what other rules contain
   permissive: true
   kind: kyverno-admission
   data: kyverno-admission
   when: {policies.**.validationFailureActionOverrides.*.namespaceSelector: '*', policies.**.validationFailureActionOverrides.*.namespaces: '*', expect.warnings.*: 'policy *: validation error: *', expect.allowed: 'true'}
   exactly: allowed
 - id: labels-of-namespaces-are-known
-  what: An action override with a `namespaceSelector`
-  why: The override should apply as written
+  what: '`failureActionOverrides` with a `namespaceSelector`'
+  why: An override should not depend on what other rules contain
   permissive: true
   kind: kyverno-admission
   data: kyverno-admission
@@ -60,7 +60,7 @@
   when: {expect.status.message: '*entered value of `operator` is invalid. valid values: *'}
   answer: 'valid values: ["Equal" "Equals" '
 - id: map-order
-  what: The order of a map's keys in CEL macros, and the order of policies, bindings and parameters
+  what: The order of map keys, policies, bindings and parameters
   why: The same request should get the same result
   permissive: true
   kind: apiserver
@@ -98,8 +98,8 @@
   when: {expect.status.message: '*serviceaccount "*" not found'}
   answer: 'not found; ours: allowed'
 - id: autogen-texts
-  what: A message or string literal that contains `object.spec`, in a CEL policy for Pods
-  why: Text is not an access to the object
+  what: The text `object.spec` inside a string
+  why: A quoted string is only text, and does not read the object
   permissive: true
   kind: autogen
   data: autogen
@@ -107,7 +107,7 @@
   answer: texts stay
 - id: autogen-workload-metadata
   what: '`metadata.name`, `uid` or `ownerReferences` in a CEL policy for Pods'
-  why: A template has none of them
+  why: A Pod template has no name, UID or owners
   permissive: true
   kind: autogen
   data: autogen
@@ -115,7 +115,7 @@
   answer: workload metadata stays
 - id: metadata-of-the-workload
   what: '`metadata.name`, `uid` or `ownerReferences` in a CEL policy for Pods'
-  why: A template has none of them
+  why: A Pod template has no name, UID or owners
   permissive: true
   kind: kyverno-admission
   data: kyverno-admission
@@ -124,8 +124,8 @@
     request.kind.kind: [Deployment, StatefulSet, DaemonSet, ReplicaSet, Job, CronJob]
   answer: ' failed: '
 - id: autogen-accesses
-  what: '`object.?spec`, `object[''spec'']` or a variable for the object in a CEL policy for Pods'
-  why: The spelling of an access should not change its meaning
+  what: Other ways to write `object.spec` in a CEL policy for Pods
+  why: A Deployment should get the same verdict as its Pods, however the expression is written
   permissive: true
   kind: autogen
   data: autogen
@@ -133,7 +133,7 @@
   answer: accesses are parsed
 - id: autogen-patches
   what: A MutatingPolicy for Pods with JSON Patch paths, metadata or variables
-  why: Kyverno's rewritten mutation fails, or changes the controller instead of its template
+  why: A policy for Pods should cover Pod templates, however its mutation is written
   permissive: true
   kind: autogen
   data: autogen
@@ -141,7 +141,7 @@
   answer: patches move
 - id: mutations-of-controllers
   what: A MutatingPolicy for Pods with JSON Patch paths, metadata or variables
-  why: Kyverno's rewritten mutation fails, or changes the controller instead of its template
+  why: A policy for Pods should cover Pod templates, however its mutation is written
   permissive: true
   kind: kyverno-admission
   data: kyverno-admission
@@ -151,7 +151,7 @@
   answer: 'patched: {'
 - id: exceptions-of-controllers
   what: '`object.spec` in an exception for a CEL policy'
-  why: Otherwise an exception for Pods would fail on each of their controllers
+  why: An exception that you write for Pods should also cover the Deployment that creates them
   permissive: true
   kind: kyverno-admission
   data: kyverno-admission
@@ -161,7 +161,7 @@
   exactly: allowed
 - id: golden-exceptions-of-controllers
   what: '`object.spec` in an exception for a CEL policy'
-  why: Otherwise an exception for Pods would fail on each of their controllers
+  why: An exception that you write for Pods should also cover the Deployment that creates them
   permissive: true
   kind: kyverno-golden
   data: kyverno-golden
@@ -185,20 +185,20 @@
   answer: attern/spec/jobTemplate/spec/template/spec/containers/
 - id: ipv4-mapped-addresses
   what: An IPv4-mapped address, as in `ip('::ffff:c0a8:1')`
-  why: Kubernetes does the same
+  why: Kubernetes reports an error too
   kind: cel
   data: cel-spec
   when: {expr: '*ip(''::ffff:*'}
   answer: IPv4-mapped IPv6 address "::ffff:c0a8:1" is not allowed
 - id: last-index-of-offset
   what: '`lastIndexOf` with an offset past the end'
-  why: Kubernetes uses cel-go, which does the same
+  why: Kubernetes' CEL library also searches from the end
   kind: cel
   data: cel-spec
   when: {expr: '*lastIndexOf(*'}
   answer: '{"boolValue":true}'
 - id: golden-misspelt-kinds
-  what: A kind in the wrong case, an unclosed `{{`, an unknown function, or a removed API version of a matched kind
+  what: Clear mistakes in a policy
   why: The rule would never apply
   kind: kyverno-golden
   data: kyverno-golden
@@ -206,7 +206,7 @@
     policies.**.kinds.*: [pod, deployment, service, configmap, namespace, secret, ingress]
   answer: 'apply exit 2 '
 - id: golden-versions-that-are-gone
-  what: A kind in the wrong case, an unclosed `{{`, an unknown function, or a removed API version of a matched kind
+  what: Clear mistakes in a policy
   why: The rule would never apply
   kind: kyverno-golden
   data: kyverno-golden/kyverno-cli
@@ -215,7 +215,7 @@
   answer: 'apply exit 2 '
 - id: golden-integers
   what: Integers in resources
-  why: Kyverno's webhook does the same
+  why: Kyverno keeps integers too when it runs in a cluster
   permissive: true
   kind: kyverno-golden
   data: kyverno-golden
@@ -223,7 +223,7 @@
   answer: pass (
 - id: golden-digits-of-integers
   what: Integers in resources
-  why: Kyverno's webhook does the same
+  why: Kyverno keeps integers too when it runs in a cluster
   permissive: true
   kind: kyverno-golden
   data: kyverno-golden
@@ -233,21 +233,21 @@
   answer: ['900719925474099', '922337203685477']
 - id: golden-cluster-scoped
   what: A namespace on a cluster-scoped object
-  why: The API server does the same
+  why: The API server drops it too
   kind: kyverno-golden
   data: kyverno-golden/kyverno-cli
   when: {documents.*.kind: Namespace, documents.*.metadata.namespace: '*'}
   answer: [': pass ()', ': nothing']
 - id: golden-targets
   what: A MutatingPolicy with targets
-  why: Kyverno's webhook does the same
+  why: In a cluster, Kyverno also changes only the targets
   kind: kyverno-golden
   data: kyverno-golden/kyverno-cli
   when: {documents.*.kind: MutatingPolicy, documents.*.spec.targetMatchConstraints: '*'}
   answer: ' object '
 - id: golden-subresources
   what: Subresources in a Values file
-  why: Kyverno's webhook does the same
+  why: In a cluster, Kyverno does apply a MutatingPolicy to subresources
   permissive: true
   kind: kyverno-golden
   data: kyverno-golden/kyverno-cli
@@ -255,7 +255,7 @@
   answer: [pass (success), test exit 0]
 - id: golden-image-policies-without-registry
   what: An image policy that does not match the object
-  why: Kyverno's webhook does the same
+  why: In a cluster, Kyverno skips such a policy too
   permissive: true
   kind: kyverno-golden
   data: kyverno-golden/kyverno-cli
@@ -263,7 +263,7 @@
   answer: test exit 0
 - id: new-objects-are-not-there-yet
   what: A lookup of the object that is being created
-  why: In a cluster, it does not exist yet either
+  why: In a cluster, an object does not exist yet while its creation is being checked
   permissive: true
   kind: kyverno-golden
   data: kyverno-golden/kyverno-policies
@@ -279,7 +279,7 @@
   answer: 'failed to create resource: resource.post is not available offline'
 - id: golden-native-matching
   what: A binding's `matchResources`
-  why: The API server does the same
+  why: The API server also requires both to match
   permissive: true
   kind: kyverno-golden
   data: kyverno-golden
@@ -287,7 +287,7 @@
   answer: nothing
 - id: golden-native-params
   what: Parameters of a native policy
-  why: The API server also evaluates them one by one
+  why: The API server also evaluates the policy once for each parameter object
   permissive: true
   kind: kyverno-golden
   data: kyverno-golden
@@ -295,7 +295,7 @@
   answer: ' |  | '
 - id: golden-native-failure-policy
   what: 'An error of a native policy under `failurePolicy: Ignore`'
-  why: The API server admits the object
+  why: The API server would admit the object
   permissive: true
   kind: kyverno-golden
   data: kyverno-golden
@@ -327,7 +327,7 @@
   answer: 'apply exit 2 '
 - id: condition-numbers
   what: A condition that compares numbers
-  why: In Kyverno the result depends on where a number comes from, and on the position of the rule
+  why: A comparison should not depend on where a number comes from, or on the rule's position in the policy
   permissive: true
   kind: conditions
   data: kyverno-conditions
@@ -337,7 +337,7 @@
   answer: [holds, does not hold]
 - id: condition-numbers-of-requests
   what: A condition that compares numbers
-  why: In Kyverno the result depends on where a number comes from, and on the position of the rule
+  why: A comparison should not depend on where a number comes from, or on the rule's position in the policy
   permissive: true
   kind: conditions
   data: kyverno-conditions
@@ -347,7 +347,7 @@
   answer: [holds, does not hold]
 - id: condition-numbers-in-maps
   what: A condition that compares numbers
-  why: In Kyverno the result depends on where a number comes from, and on the position of the rule
+  why: A comparison should not depend on where a number comes from, or on the rule's position in the policy
   permissive: true
   kind: conditions
   data: kyverno-conditions
@@ -355,7 +355,7 @@
   answer: does not hold
 - id: numbers-compare-by-value
   what: A condition that compares numbers
-  why: In Kyverno the result depends on where a number comes from, and on the position of the rule
+  why: A comparison should not depend on where a number comes from, or on the rule's position in the policy
   permissive: true
   kind: kyverno-admission
   data: kyverno-admission
@@ -365,7 +365,7 @@
   answer: ['says ', does not refuse]
 - id: mutations-compare-numbers-by-value
   what: A condition that compares numbers
-  why: In Kyverno the result depends on where a number comes from, and on the position of the rule
+  why: A comparison should not depend on where a number comes from, or on the rule's position in the policy
   permissive: true
   kind: kyverno-admission
   data: kyverno-admission
@@ -373,7 +373,7 @@
   answer: '"true-true"'
 - id: jmespath-integers
   what: A JMESPath function that parses a long number or turns it into text
-  why: A rounded user ID or port is a different one
+  why: Rounding would turn a user ID or a port into a different one
   permissive: true
   kind: jmespath
   data: jmespath-kyverno
@@ -381,7 +381,7 @@
   answer: '9007199254740993'
 - id: jmespath-digits
   what: A JMESPath function that parses a long number or turns it into text
-  why: A rounded user ID or port is a different one
+  why: Rounding would turn a user ID or a port into a different one
   permissive: true
   kind: jmespath
   data: jmespath-kyverno
@@ -390,7 +390,7 @@
   answer: '789'
 - id: jmespath-digits-in-patterns
   what: A JMESPath function that parses a long number or turns it into text
-  why: A rounded user ID or port is a different one
+  why: Rounding would turn a user ID or a port into a different one
   permissive: true
   kind: jmespath
   data: jmespath-kyverno
@@ -398,7 +398,7 @@
   answer: 'true'
 - id: golden-element-index
   what: '`elementIndex` in a comparison or function'
-  why: Authors expect it to compare like one
+  why: The author of the policy expects an index to be a number
   permissive: true
   kind: kyverno-golden
   data: kyverno-golden
@@ -406,8 +406,8 @@
     policies.**.key: ['*elementIndex ==*', '*(elementIndex*']
   answer: 'fail (validation failure: first)'
 - id: not-in-its-only-member
-  what: '`NotIn` with a single string as its value, or `AnyNotIn` with a negative range such as `1!-5`'
-  why: Kyverno's operators contradict each other
+  what: '`NotIn` with a single string, or `AnyNotIn` with a negated range'
+  why: An operator and its opposite should not both be true
   permissive: true
   kind: conditions
   data: kyverno-conditions
@@ -415,7 +415,7 @@
   answer: does not hold
 - id: golden-texts-are-sets-of-one
   what: A set operator such as `AnyIn` whose value is a string like `"5"` or `"true"`
-  why: Kyverno's operators contradict each other
+  why: An operator and its opposite should not both be false
   permissive: true
   kind: kyverno-golden
   data: kyverno-golden
@@ -424,7 +424,7 @@
     policies.**.value: [0*, 1*, 2*, 3*, 4*, 5*, 6*, 7*, 8*, 9*, 'true', 'false']
   answer: [fail (, skip (preconditions not met]
 - id: jmespath-panics
-  what: '`contains` with objects or lists, `merge` with other values than objects, or one of `[:::]`, `@(a)` and `''\\''`'
+  what: JMESPath expressions on which Kyverno crashes
   why: An expression should be evaluated as written
   permissive: true
   kind: jmespath
@@ -449,7 +449,7 @@
   answer: keys=[\"clusterRoles\"
 - id: jmespath-average
   what: '`avg` or `sum` of an empty list'
-  why: Standard JMESPath gives null for that average
+  why: Standard JMESPath gives null for the average of an empty list
   permissive: true
   kind: jmespath
   data: jmespath-kyverno
@@ -457,7 +457,7 @@
   answer: 'null'
 - id: jmespath-sum-of-nothing
   what: '`avg` or `sum` of an empty list'
-  why: Standard JMESPath gives null for that average
+  why: Standard JMESPath gives null for the average of an empty list
   permissive: true
   kind: jmespath
   data: jmespath
@@ -472,7 +472,7 @@
   answer: argument is out of bounds
 - id: jmespath-versions-that-are-none
   what: '`semver_compare` with an invalid version'
-  why: Version 0.0.0 lies in every range without a lower end, which hides the mistake
+  why: If `latest` counted as 0.0.0, it would satisfy a range such as `<2.0.0`, and you would not notice the mistake
   permissive: true
   kind: jmespath
   data: jmespath-kyverno
@@ -487,7 +487,7 @@
   when: {files.*: '*PolicyException*matchConditions*', expect.results.*.message: '*no such attribute*'}
   answer: [fail (, '| evaluation | ']
 - id: failed-exceptions-are-named
-  what: An exception whose conditions do not compile, or have an error for a request
+  what: An error in the conditions of an exception
   why: One faulty exception should not block everything that its policy matches
   permissive: true
   kind: kyverno-admission
@@ -503,7 +503,7 @@
   answer: [fail (, '| exception | ']
 - id: golden-controls
   what: An exception with `spec.validations`
-  why: Kyverno documents the field
+  why: Kyverno's documentation describes the field
   permissive: true
   kind: kyverno-golden
   data: kyverno-golden
@@ -538,8 +538,8 @@
   when: {policies.**.generate.foreach: '*', policies.**.preconditions: '*', expect.results.*.result: skip}
   answer: ': nothing'
 - id: golden-changed-items-keep-their-place
-  what: A `patchStrategicMerge` that changes some items of a list, such as `containers`, `initContainers` or `env`, without stating an order
-  why: Init containers run in the order of their list, the first container is the default one, and `$(NAME)` in `env` needs an earlier entry
+  what: The order of list items after a `patchStrategicMerge`
+  why: The order of these lists matters. For example, init containers run in that order, and an `env` entry can refer only to earlier entries
   permissive: true
   kind: [kyverno-golden, kyverno-admission]
   data: kyverno-golden
@@ -547,7 +547,7 @@
   answer: 'in another order: '
 - id: golden-anchored-elements
   what: Several items with anchors in one list of a patch
-  why: Each of them is part of the patch
+  why: The policy's author wrote each of those items to have an effect
   permissive: true
   kind: kyverno-golden
   data: kyverno-golden
@@ -555,23 +555,23 @@
   answer: '"name":"a"},{"'
 - id: golden-anchors-of-each-element
   what: '`+( )` in a list item that selects several items, such as all containers'
-  why: Each item has its own fields
+  why: A default should neither overwrite a value nor be left out because of another container
   permissive: true
   kind: kyverno-golden
   data: kyverno-golden
   when: {policies.**.patchStrategicMerge: '*[{*+(*'}
   answer: ['pass (mutated ', ' object ']
 - id: empty-maps-stay
-  what: 'An empty map that changes nothing, such as `emptyDir: {}` or `resources: {}`, in a `patchStrategicMerge`'
-  why: A patch should write what it says. For `emptyDir` the stored Pod is the same anyway, because the API server adds `emptyDir` to a volume that has no type
+  what: A harmless empty map in a `patchStrategicMerge`
+  why: 'A patch should write what it says. With `emptyDir: {}`, both engines store the same Pod anyway, because that is the API server''s default for a volume'
   permissive: true
   kind: kyverno-admission
   data: kyverno-admission
   when: {policies.**.patchStrategicMerge: '*:{}*'}
   answer: '"emptyDir":{}'
 - id: golden-empty-maps-stay
-  what: 'An empty map that changes nothing, such as `emptyDir: {}` or `resources: {}`, in a `patchStrategicMerge`'
-  why: A patch should write what it says. For `emptyDir` the stored Pod is the same anyway, because the API server adds `emptyDir` to a volume that has no type
+  what: A harmless empty map in a `patchStrategicMerge`
+  why: 'A patch should write what it says. With `emptyDir: {}`, both engines store the same Pod anyway, because that is the API server''s default for a volume'
   permissive: true
   kind: kyverno-golden
   data: kyverno-golden
@@ -579,7 +579,7 @@
   answer: '"emptyDir":{}'
 - id: golden-conditions-write-nothing
   what: A conditional anchor whose value is a map or list, in a patch
-  why: It is a condition
+  why: A condition should not change the object
   permissive: true
   kind: kyverno-golden
   data: kyverno-golden
@@ -587,16 +587,16 @@
     policies.**.patchStrategicMerge: ['{"(*)":{*', '{"<(*)":{*']
   answer: object default/
 - id: failures-that-a-policy-tolerates
-  what: 'A classic mutation has an error under `failurePolicy: Ignore`, or in a report'
-  why: The other rules are not at fault
+  what: An error in one rule of a classic mutating policy
+  why: An error in one rule should not switch the other rules off
   permissive: true
   kind: kyverno-admission
   data: kyverno-admission
   when: {policies.**.patchStrategicMerge: '*{{*', policies.*.spec.failurePolicy: Ignore, expect.warnings.*: policy *}
   answer: 'patched: {'
 - id: golden-rules-behind-a-failed-mutation
-  what: 'A classic mutation has an error under `failurePolicy: Ignore`, or in a report'
-  why: The other rules are not at fault
+  what: An error in one rule of a classic mutating policy
+  why: An error in one rule should not switch the other rules off
   permissive: true
   kind: kyverno-golden
   data: kyverno-golden
@@ -611,7 +611,7 @@
   answer: 'patchesJson6902 must resolve to a string, got '
 - id: data-is-never-code
   what: The value of a variable contains `{{ }}`, or ends with a backslash
-  why: Otherwise anybody who writes an object could inject expressions into a policy
+  why: If values were evaluated, anybody who can write an object could inject expressions into a policy
   permissive: true
   kind: substitution
   data: variable-substitution
@@ -619,7 +619,7 @@
   answer: '{{'
 - id: golden-data-is-never-code
   what: The value of a variable contains `{{ }}`, or ends with a backslash
-  why: Otherwise anybody who writes an object could inject expressions into a policy
+  why: If values were evaluated, anybody who can write an object could inject expressions into a policy
   permissive: true
   kind: kyverno-golden
   data: kyverno-golden
@@ -627,7 +627,7 @@
   answer: pass (validation rule 'r' passed.)
 - id: backslashes-in-data
   what: The value of a variable contains `{{ }}`, or ends with a backslash
-  why: Otherwise anybody who writes an object could inject expressions into a policy
+  why: If values were evaluated, anybody who can write an object could inject expressions into a policy
   permissive: true
   kind: substitution
   data: variable-substitution
@@ -635,7 +635,7 @@
   answer: end
 - id: shallow-variables
   what: A variable of the form `{{- x }}`
-  why: Portcullis never looks for variables inside a value anyway
+  why: Portcullis never evaluates `{{ }}` inside a value, so the dash is not needed
   permissive: true
   kind: substitution
   data: variable-substitution
@@ -643,23 +643,23 @@
   answer: A
 - id: values-in-expressions
   what: A variable inside an expression, as in `{{ f('{{ x }}') }}`
-  why: Otherwise a quote in a label could end the policy's string
+  why: If the text were pasted, a user could change the expression by putting a quote into an annotation
   permissive: true
   kind: substitution
   data: variable-substitution
   when: {document: '*{{*{{*}}*}}*'}
   answer: '"'
 - id: braces-in-variables
-  what: Nested or quoted braces in an expression, or a variable right after a non-ASCII letter
-  why: They are valid
+  what: Variables that Kyverno does not recognise
+  why: Both are valid expressions
   permissive: true
   kind: substitution
   data: variable-substitution
   when: {document: '{{*}}', expect.result: '{{*}}'}
   answer: '"'
 - id: variables-behind-letters
-  what: Nested or quoted braces in an expression, or a variable right after a non-ASCII letter
-  why: They are valid
+  what: Variables that Kyverno does not recognise
+  why: Both are valid expressions
   permissive: true
   kind: substitution
   data: variable-substitution
@@ -667,7 +667,7 @@
   answer: é
 - id: place-of-anchors
   what: '`{{@}}` below an anchor'
-  why: The anchor is not a part of the field's name
+  why: The parentheses of an anchor are not a part of the field's name
   permissive: true
   kind: substitution
   data: variable-substitution
@@ -675,7 +675,7 @@
   answer: )":"
 - id: names-in-texts
   what: The quoted text `'request.object'` in an expression, when an object is deleted
-  why: Text is not an access to the object
+  why: A quoted string is only text, and does not read the object
   permissive: true
   kind: substitution
   data: variable-substitution
@@ -683,7 +683,7 @@
   answer: 'false'
 - id: keys-renamed-twice
   what: A variable in the key of a map
-  why: Data is never evaluated as code
+  why: A value from an object must never be evaluated as an expression
   permissive: true
   kind: substitution
   data: variable-substitution

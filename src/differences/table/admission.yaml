@@ -1,8 +1,8 @@
 - id: malformed-reviews
   about: An AdmissionReview with an unknown operation or a missing object
   peer: Kyverno allows most such requests
-  what: Portcullis denies the request
-  reason: No policy has judged it
+  what: Portcullis denies an AdmissionReview that has an unknown operation or lacks its object
+  reason: No policy can judge such a request
   directions: [denies-more]
   recorded:
     - id: malformed-reviews
@@ -11,34 +11,34 @@
       when: {review: "*"}
       answer: "malformed request: "
 - id: invalid-policies
-  about: Writing a policy with unknown fields, or with selectors, rules or condition names that a webhook configuration cannot hold
-  peer: Kyverno stores the policy
-  what: Portcullis rejects the policy
-  reason: It would not be enforced as written
+  about: A policy with unknown fields or invalid selectors
+  peer: Kyverno stores such a policy
+  what: Portcullis rejects a policy that has unknown fields. It also rejects one whose selectors, resource rules or condition names would be invalid in a webhook configuration
+  reason: The policy would not be enforced as it is written
   advice: Run `portcullis check` on your policies, and correct the fields that it names
   directions: [denies-more]
 - id: policies-while-down
   about: Writing an invalid policy while the server is down
-  peer: Kyverno's webhook blocks the write
-  what: The API server stores the policy, and Portcullis [reports it](server.md#invalid-policies) when it is back
+  peer: While Kyverno is down, its webhook blocks the write
+  what: While Portcullis is down, you can store an invalid policy in the cluster. Portcullis [reports that policy](server.md#invalid-policies) when it is back
   reason: You must be able to repair policies during an outage
   advice: Run `portcullis check` before you apply a policy
   directions: [admits-more]
-  undetected: It depends on when a policy is written
+  undetected: Policy files do not show whether somebody will apply them during an outage
 - id: nested-foreach-context
   about: "`context` in a nested `foreach`"
-  peer: Kyverno rejects a policy that uses a variable from that context
-  what: Portcullis accepts the policy and runs it
-  reason: The variable is defined
-  advice: Avoid such variables if the policy must also run in Kyverno
+  peer: Kyverno rejects such a policy
+  what: Portcullis accepts a policy in which an inner `foreach` defines a variable in its `context` and uses it
+  reason: The policy defines the variable, so it can be evaluated
+  advice: If the policy must also run in Kyverno, do not use variables from the `context` of an inner `foreach`
   directions: [admits-more, kyverno-fails]
   policy: rule.family == 'classic' && rule.fields.exists(f, f.path.endsWith('foreach/foreach/context'))
   request: m.request.operation == 'INSTALL' && m.request.object == rule.document && said.contains('must match regex')
 - id: label-patterns
-  about: A pattern that has both `metadata` and `spec`, and a label or annotation that is not a string
-  peer: Kyverno accepts or rejects the policy at random
-  what: Portcullis accepts the policy
-  reason: Kyverno may have stored it, so it must keep working
+  about: A label or annotation in a pattern that is not a string
+  peer: If that pattern has both `metadata` and `spec`, Kyverno accepts or rejects the policy at random
+  what: Portcullis accepts a policy whose pattern gives a label or annotation a value that is not a string, such as an unquoted `true`
+  reason: Kyverno may have stored such a policy, and it must keep working after you migrate
   advice: Put the value in quotes
   directions: [admits-more, kyverno-fails]
   policy: >-
@@ -48,17 +48,17 @@
   request: m.request.operation == 'INSTALL' && said.contains('supports only string values')
 - id: versions-without-group
   about: A kind such as `v2/Widget`, with a version but no group
-  peer: Kyverno looks for the kind in the core group, and rejects the policy
-  what: Portcullis accepts the policy, and matches the kind in every group
-  reason: Kyverno documents this form
-  advice: Add the group if the policy must also run in Kyverno
+  peer: Kyverno looks for the kind only in the core group, and rejects the policy
+  what: Portcullis accepts a rule that names a kind with a version but no group, such as `v2/Widget`, and matches that kind in every API group
+  reason: Kyverno's documentation allows this form
+  advice: If the policy must also run in Kyverno, add the group, as in `example.com/v2/Widget`
   directions: [admits-more, kyverno-fails]
   policy: rule.family == 'classic' && rule.kinds.exists(k, k.matches('^v[0-9][a-z0-9]*/[A-Z]') && !k.matches('^v1/(Pod|Service|ConfigMap|Secret|Namespace)$'))
   request: m.request.operation == 'INSTALL' && m.request.object == rule.document && said.contains('failed to get GVR for kind')
 - id: unchecked-rules
   about: An invalid classic rule in a policy that also names an unknown kind, such as `*/*/Pod`
   peer: Kyverno stops checking the policy at the unknown kind, and stores it
-  what: Portcullis rejects the policy
+  what: Portcullis rejects a classic policy that has an invalid rule, even if the policy also names an unknown kind, such as `*/*/Pod`
   reason: Kyverno rejects the same rule once the kind exists
   advice: Run `portcullis check`, and correct the rule
   directions: [denies-more]
@@ -66,10 +66,10 @@
   request: m.request.operation == 'INSTALL' && m.request.object == rule.document
 - id: versions-in-one-webhook
   about: Classic policies that name different versions of one kind
-  peer: In Kyverno these policies share a webhook, so a request reaches only the policies that name its version
-  what: Portcullis applies each policy to requests for every version of its kind
+  peer: Kyverno then applies each policy only to requests in the version that it names
+  what: If one classic policy names `autoscaling/v1` of a kind and another names `autoscaling/v2`, for example, Portcullis applies both policies to requests in either version
   reason: What a policy checks should not depend on which other policies exist
-  advice: Check that each policy can judge all versions of the kind, and that your objects pass
+  advice: Run `portcullis scan` to check that your objects pass all of these policies
   directions: [admits-more, denies-more, other-object, other-message]
   level: attention
   subject: Classic policies for different versions of one kind
@@ -81,10 +81,10 @@
   request: blamed
 - id: cel-rule-kinds
   about: A classic `validate.cel` rule whose kind has wildcards or several versions
-  peer: Kyverno rejects the policy if it could otherwise turn it into a ValidatingAdmissionPolicy
-  what: Portcullis accepts the policy
-  reason: The rule can be evaluated
-  advice: Name the group and version if the policy must also run in Kyverno
+  peer: Kyverno can reject such a policy, because it tries to turn the rule into a ValidatingAdmissionPolicy
+  what: Portcullis accepts a classic `validate.cel` rule that names a kind with wildcards, or a kind that has several API versions
+  reason: The webhook can evaluate the rule as it is written
+  advice: If the policy must also run in Kyverno, name the kind with its group and version
   directions: [admits-more, kyverno-fails]
   policy: >-
     rule.family == 'classic' && rule.spec.?validate.?cel.hasValue() && size(rule.document.spec.rules) == 1 &&
@@ -94,16 +94,16 @@
 - id: deprecation-warning
   about: The warning that you get when you write a classic policy
   peer: Kyverno warns that the kind will be removed
-  what: Portcullis says that the policy keeps running, and mentions [`convert`](move-to-cel.md)
+  what: When you apply a classic policy, Portcullis's warning says that the policy keeps running, and mentions [`convert`](move-to-cel.md)
   reason: Portcullis keeps the classic kinds
   directions: [other-message]
 - id: unknown-kinds
-  about: A request for a kind that API discovery does not list yet
+  about: A request for a kind whose CRD was just installed
   peer: Kyverno denies the request
-  what: Portcullis evaluates the policies as usual
+  what: Just after a CRD is installed, a request for its kind can arrive before API discovery lists that kind. Portcullis evaluates the policies for that request as usual
   reason: The API server only sends kinds that exist
   directions: [admits-more, kyverno-fails]
-  undetected: It depends on when a CRD is installed
+  undetected: Policy files do not show when a CRD will be installed
   recorded:
     - id: unknown-kinds-are-evaluated
       kind: kyverno-admission
@@ -112,10 +112,10 @@
       exactly: "allowed"
 - id: absent-object-is-null
   about: A ValidatingPolicy that compares `oldObject` or `object` with `null`
-  peer: In Kyverno both are empty maps, so `oldObject == null` is never true
-  what: In Portcullis, `oldObject` is null on CREATE and `object` is null on DELETE
-  reason: Kubernetes and Kyverno both document null
-  advice: Test the policy with a creation and a deletion, because the comparison now takes effect
+  peer: Kyverno uses an empty map in both cases, so a test such as `oldObject == null` is never true there
+  what: In a ValidatingPolicy, Portcullis sets `oldObject` to null on CREATE, and `object` to null on DELETE
+  reason: The documentation of both Kubernetes and Kyverno says that these variables are null
+  advice: Test the policy with a creation and a deletion, because its comparison with null can now be true
   directions: [admits-more, denies-more, other-message]
   level: attention
   policy: >-
@@ -127,19 +127,19 @@
     r.path == 'object' && m.request.operation == 'DELETE'))
 - id: user-of-scans
   about: A ValidatingPolicy that reads `request.userInfo` in a background scan
-  peer: In Kyverno the user's fields are missing, so the result is an error
-  what: Portcullis evaluates the policy for a user with an empty name and no groups
-  reason: A manifest that is checked without a user gets the same values
-  advice: "Set `evaluation.background.enabled: false` if such results mean nothing"
+  peer: Kyverno leaves those fields out, so the policy ends in an error
+  what: A background scan has no requesting user. If a ValidatingPolicy reads `request.userInfo` during a scan, Portcullis gives it a user with an empty name and no groups
+  reason: "`portcullis apply` uses the same empty user when you check a manifest without naming one"
+  advice: "If the policy makes no sense without a user, turn its scans off with `evaluation.background.enabled: false`"
   directions: [admits-more, denies-more, other-message, kyverno-fails]
   policy: >-
     rule.family == 'cel' && rule.type == 'validate' && rule.spec.?evaluation.?background.?enabled.orValue(true) &&
     rule.reads.exists(r, r.path.startsWith('request/userInfo/'))
   request: blamed && m.request.operation == 'SCAN'
 - id: audit-never-denies
-  about: "An Audit policy with `failurePolicy: Fail`, when the server is down or a match condition has an error"
-  peer: With Kyverno, the API server denies the request
-  what: Portcullis admits the request
+  about: "An Audit policy with `failurePolicy: Fail`"
+  peer: With Kyverno, such a policy denies the request if Kyverno is down, or if one of the policy's match conditions ends in an error
+  what: "An Audit policy never denies a request in Portcullis, even with `failurePolicy: Fail`"
   reason: A policy that only audits should never block anything
   advice: Use the action Deny if the policy is meant to block requests
   directions: [admits-more, other-message]
@@ -148,12 +148,12 @@
     !('Deny' in rule.spec.?validationActions.orValue(['Deny']))
   request: matched && m.kyverno.message.contains('resulted in error')
 - id: own-failure-policy
-  about: An error in an `Ignore` policy, when a request to the path `/validate` also meets a `Fail` policy
-  peer: Kyverno denies the request, though its own webhook configurations do not use that path
-  what: Portcullis ignores the error
+  about: "`Ignore` and `Fail` policies behind one webhook"
+  peer: Kyverno denies the request in that case. The webhook configurations that Kyverno writes itself do not use this path
+  what: If your own webhook configuration calls the path `/validate`, one call runs both `Ignore` and `Fail` policies. Portcullis then still ignores an error in an `Ignore` policy
   reason: Each policy's own `failurePolicy` applies
   directions: [admits-more, kyverno-fails]
-  undetected: It depends on a webhook configuration that you write yourself
+  undetected: Policy files do not show whether you have written such a webhook configuration
   recorded:
     - id: errors-count-as-their-policy-says
       kind: kyverno-admission
@@ -161,92 +161,92 @@
       when: {path: /validate, policies.*.spec.failurePolicy: Ignore}
       answer: "warning: policy "
 - id: ignored-failures
-  about: An error of a ValidatingPolicy under `--ignore-failures`, or an `Ignore` policy that exceeds its [budget of work](server-guarantees.md#5-bounded)
-  peer: Kyverno denies a request for which a ValidatingPolicy has an error, and it has no such budget
-  what: Portcullis admits the request
-  reason: Both settings ask for that
-  advice: "Use `failurePolicy: Fail`, without `--ignore-failures`, for policies that nobody may bypass"
+  about: "`--ignore-failures`, and policies that exceed a limit"
+  peer: Kyverno denies a request after an error in a ValidatingPolicy, and has no such limits
+  what: If you start the server with `--ignore-failures`, Portcullis admits a request for which a ValidatingPolicy ends in an error. It also admits a request for which an `Ignore` policy exceeds its [limits on time and memory](server-guarantees.md#5-bounded)
+  reason: "Both `--ignore-failures` and `failurePolicy: Ignore` ask to admit a request that cannot be judged"
+  advice: "If nobody may bypass a policy, give it `failurePolicy: Fail`, and do not pass `--ignore-failures`"
   directions: [admits-more]
-  undetected: It depends on the server's flags and on the size of a request
+  undetected: Policy files show neither the server's flags nor the size of a request
 - id: throttled-lookups
-  about: The API server answers a lookup with status 429 until the request's deadline, or does not answer in time
-  peer: Kyverno uses the `default` of an `apiCall`, and a ValidatingPolicy denies on the error
-  what: When the API server is too busy to answer a lookup, Portcullis gives the policy no result, so its `failurePolicy` decides
-  reason: Anybody can [put load on the API server](server-lookups.md#under-load), so load must not choose the verdict
+  about: Lookups that are throttled or time out
+  peer: In Kyverno, a classic rule goes on with the `default` of its `apiCall`, and a ValidatingPolicy denies the request
+  what: If a policy reads another object and the API server is too busy to answer in time, Portcullis lets the policy's `failurePolicy` decide
+  reason: Anybody can [put load on the API server](server-lookups.md#under-load), and that must not let them make a policy use its `default`
   advice: "Use `failurePolicy: Fail` for policies that nobody may bypass"
   directions: [admits-more, denies-more]
   policy: >-
     rule.type in ['validate', 'verifyImages', 'mutate'] && size(rule.lookups) != 0 && (rule.failurePolicy == 'Ignore' || rule.fields.exists(f,
     f.path.endsWith('apiCall/default')))
 - id: long-computed-patterns
-  about: A regular expression of more than 64 KiB that is computed for a request, or passed to a JMESPath function
-  peer: Kyverno compiles the expression
-  what: Portcullis reports an evaluation error, so `failurePolicy` decides
-  reason: Compiling it could take more memory than the container has
-  advice: "Use `failurePolicy: Fail` if a policy takes a regular expression from the object"
+  about: A regular expression of more than 64 KiB
+  peer: Kyverno accepts a regular expression of that size
+  what: If a policy computes a regular expression of more than 64 KiB, or passes one to a JMESPath function, Portcullis reports an error. The policy's `failurePolicy` then decides
+  reason: Compiling such a large expression could take more memory than the container has
+  advice: "If a policy takes a regular expression from the object that it checks, give it `failurePolicy: Fail`"
   directions: [admits-more, denies-more]
-  undetected: It depends on the content of a request
+  undetected: Policy files do not show how long a computed expression will be
 - id: no-lock-out
   about: A rule for all kinds, or a rule that protects other policies
-  peer: Kyverno applies such a rule to policies too, and its chart filters out reviews and Events
-  what: Portcullis does not apply a wildcard rule to token reviews, access reviews, Events, or the UPDATE and DELETE of policies. While it is down, no policy protects another
-  reason: A wrong policy [must not lock you out](server-guarantees.md#4-no-lock-out)
-  advice: To protect policies, name their kinds in the rule, and limit who may write them with RBAC
+  peer: Kyverno applies a rule for all kinds to policies too, and its chart filters out reviews and Events
+  what: In Portcullis, a rule that matches all kinds with `*` does not see the UPDATE and DELETE of policies. Nor does it see token reviews, access reviews or Events. A rule that names the policy kinds does protect policies, except while Portcullis is down
+  reason: You must always be able to [repair or delete a faulty policy](server-guarantees.md#4-no-lock-out)
+  advice: To protect policies, name their kinds in the rule, and use RBAC to limit who may change them
   directions: [admits-more]
   common: 7
   policy: >-
     rule.type in ['validate', 'mutate'] && rule.family != 'native' && rule.ns == '' && rule.resources.exists(r, r in ['*', '*/*'] ||
     r.matches('^(cluster|(namespaced)?((image)?validating|mutating|generating|deleting)|(cluster)?cleanup|(validating|mutating)admission)?polic(ies|yexceptions|ybindings)$'))
 - id: finished-deletions
-  about: A policy that denies deletions meets a Pod that is already terminating
-  peer: Kyverno denies it to the garbage collector, and also to the kubelet unless `system:nodes` is excluded, as in its chart
-  what: Portcullis always admits the final DELETE of a terminating Pod by its kubelet or by the Pod garbage collector
-  reason: The containers have already stopped, and [a drain would never end](server-guarantees.md#kubernetes-can-always-tidy-up)
-  advice: To keep Pods on their nodes, match `pods/eviction` as well as DELETE
+  about: The final deletion of a terminating Pod
+  peer: Kyverno denies that deletion to the garbage collector. It denies it to the kubelet too, unless the group `system:nodes` is excluded, as it is in Kyverno's chart
+  what: Once a Pod is terminating, Portcullis always lets its kubelet or the Pod garbage collector delete it, even if a policy denies deletions
+  reason: The Pod's containers have already stopped, so a denial would only [keep a node drain from finishing](server-guarantees.md#kubernetes-can-always-tidy-up)
+  advice: If your policy is meant to keep Pods on their nodes, let it match `pods/eviction` as well as DELETE
   directions: [admits-more]
   policy: >-
     rule.type == 'validate' && rule.family != 'native' && rule.resources.exists(r, r in ['pods', '*', 'pods/*', '*/*']) && (rule.operations.exists(o, o in
     ['DELETE', '*']) || size(rule.operations) == 0 && rule.fields.exists(f, f.path in ['validate/deny', 'validate/cel']))
 - id: health-taints
-  about: A policy for Nodes meets an update by the node controller
-  peer: Kyverno judges that update, unless Nodes are filtered out, as in its chart
-  what: Portcullis neither denies nor mutates an update in which the node controller changes only taints under `node.kubernetes.io/`
-  reason: Otherwise a node that has recovered [could never take Pods again](server-guarantees.md#kubernetes-can-always-tidy-up)
+  about: The taints that record a node's health
+  peer: Kyverno applies policies to such an update, unless a resource filter exempts Nodes, as one does in Kyverno's chart
+  what: Kubernetes' node controller records a node's health in taints under `node.kubernetes.io/`. Portcullis never denies or mutates an update in which that controller changes only those taints
+  reason: If a policy denied the removal of such a taint, a node that has recovered [could never run Pods again](server-guarantees.md#kubernetes-can-always-tidy-up)
   directions: [admits-more, other-object]
   policy: >-
     rule.type in ['validate', 'mutate'] && rule.family != 'native' && rule.resources.exists(r, r in ['nodes', '*', 'nodes/*', '*/*']) &&
     (size(rule.operations) == 0 || rule.operations.exists(o, o in ['UPDATE', '*']))
 - id: updates-that-tidy-up
-  about: A policy for UPDATE meets one of Kubernetes' controllers that removes a finalizer or an owner, or reports a lost node or a stopped Pod
-  peer: Kyverno judges that update, so a policy can keep a deleted object from going away
-  what: Portcullis neither denies nor mutates [such an update](reference/housekeeping.md#never-denied), if it changes nothing else
-  reason: Otherwise an admitted deletion would never end, and a lost node would stay ready
+  about: Updates with which Kubernetes finishes a deletion or reports a lost node
+  peer: Kyverno applies policies to them, so a policy can keep a deleted object from going away
+  what: Portcullis never denies or mutates [certain updates by Kubernetes' own components](reference/housekeeping.md#never-denied). Those updates only remove a finalizer, change an owner, or report a lost node or a stopped Pod
+  reason: If a policy denied these updates, a deletion would never finish, and a lost node would still look ready
   directions: [admits-more, other-object]
-  undetected: It concerns every policy for UPDATE, and only requests that Kubernetes itself sends
+  undetected: These updates come from Kubernetes itself, and any policy that matches UPDATE can meet them
 - id: housekeeping-in-outages
-  about: A Pod is preempted, a node starts or the permissions of Portcullis are changed while no replica answers, and a `Fail` policy matches
-  peer: Kyverno's webhook blocks those requests
-  what: Portcullis's webhooks let [the necessary requests](reference/housekeeping.md#admitted-during-an-outage) through
-  reason: Otherwise Portcullis could not start again on full or new nodes, or after it has lost its permissions
+  about: Requests that Portcullis needs in order to start again
+  peer: While Kyverno is down, a `Fail` policy blocks these requests
+  what: While Portcullis is down, [the requests that it needs in order to start](reference/housekeeping.md#admitted-during-an-outage) are admitted, even if a `Fail` policy matches them. They preempt a Pod, register a new node, or repair the permissions of Portcullis
+  reason: Without these requests, Portcullis could not come back when all nodes are full or new, or after it has lost its permissions
   directions: [admits-more]
-  undetected: It happens only during an outage, whatever the policy says
+  undetected: The difference appears only while Portcullis is down, whatever the policy checks
 - id: deletions-in-outages
-  about: An object is deleted while no replica answers, and a `pattern` or `anyPattern` rule without `operations` matches it
-  peer: Kyverno's webhook blocks the deletion
-  what: Portcullis's webhooks let the deletion through
-  reason: Such a rule never denies a deletion
+  about: Deletions during an outage
+  peer: While Kyverno is down, its webhook blocks the deletion
+  what: While Portcullis is down, you can still delete an object that a classic `pattern` or `anyPattern` rule matches, if that rule names no `operations`
+  reason: Such a rule never denies a deletion, so the API server does not need to ask Portcullis about one
   directions: [admits-more]
-  undetected: It happens only during an outage, and no policy would deny that deletion
+  undetected: The difference appears only while Portcullis is down, and the rule would have admitted the deletion anyway
 - id: warnings-of-denials
   about: Warnings on a denied request
-  peer: Kyverno can leave out the warnings of Audit policies with `emitWarning`
-  what: Portcullis includes those warnings
+  peer: Kyverno can leave those warnings out
+  what: When Portcullis denies a request, it also returns the warnings of Audit policies that have `emitWarning`
   reason: The user learns of all violations at once
   directions: [other-message]
 - id: one-denial
   about: Several classic policies deny one request
-  peer: Kyverno names only the policies of the webhook that answers first
-  what: Portcullis names all of them in one message
+  peer: Kyverno names only the policies of whichever of its webhooks answers first
+  what: If several classic policies deny a request, Portcullis names all of them in one message
   reason: The user learns of all violations at once
   directions: [other-message]
   common: 13
@@ -257,11 +257,11 @@
       when: {api.method: POST, policies.*.spec.failurePolicy: Ignore, policies.*.kind: ClusterPolicy}
       answer: 'says "validation error: '
 - id: override-selectors
-  about: An action override with a `namespaceSelector`
-  peer: Kyverno loads the Namespace's labels only if a `match` or `exclude` needs them, and it warns if just one of the two matches
-  what: Portcullis always tests the override's `namespaceSelector` against the labels of the Namespace, and its `namespaces` must match too
-  reason: The override should apply as written
-  advice: Check that the rule should enforce, or only audit, in the Namespaces that the override selects
+  about: "`failureActionOverrides` with a `namespaceSelector`"
+  peer: Kyverno sees the Namespace's labels only if some `match` or `exclude` has a `namespaceSelector` too, so it often just warns where the entry says Enforce
+  what: An entry of `failureActionOverrides` switches a rule to Enforce or Audit in some namespaces. Portcullis applies the entry if the Namespace matches its `namespaceSelector`, and also its `namespaces` if it has both
+  reason: An override should not depend on what other rules contain
+  advice: Check that you want the override's action in all the Namespaces that it selects
   directions: [admits-more, denies-more, other-message]
   level: attention
   policy: >-
@@ -290,8 +290,8 @@
 - id: namespace-own-labels
   about: A cleanup policy or classic exception that matches Namespaces with a `namespaceSelector`
   peer: In Kyverno the selector matches every Namespace
-  what: Portcullis tests the `namespaceSelector` against each Namespace's own labels
-  reason: Otherwise every Namespace would be deleted or exempt
+  what: If a cleanup policy or a classic exception matches Namespaces and has a `namespaceSelector`, Portcullis tests that selector against each Namespace's own labels
+  reason: If the selector were ignored, every Namespace would be deleted or exempt
   advice: Check that the selector matches the Namespaces that you mean
   directions: [denies-more, other-object]
   level: attention
@@ -302,16 +302,16 @@
 - id: cleanup-request
   about: "`request.object` in a cleanup policy"
   peer: Kyverno accepts the policy, but never sets that variable
-  what: Portcullis rejects the policy
-  reason: A default in the expression would decide for every object
+  what: Portcullis rejects a cleanup policy that reads `request.object`
+  reason: The variable never has a value, so a default in the expression would decide about deleting every object
   advice: Write `target` instead of `request.object`
   directions: [denies-more]
 - id: pod-status
   about: A rule that matches or excludes `Pod/status`
-  peer: If the policy also has a rule for Pods, Kyverno takes any subresource of Pods to mean ephemeral containers too
-  what: In Portcullis, `Pod/status` does not mean requests for ephemeral containers
-  reason: Otherwise excluding `Pod/status` would exempt debug containers. A rule for `Pod` does match them
-  advice: Add `Pod/ephemeralcontainers` to the kinds if you mean it
+  peer: In Kyverno, it also stands for adding an ephemeral container with `kubectl debug`, if the policy has a rule for Pods too
+  what: In Portcullis, the kind `Pod/status` in a rule's `match` or `exclude` stands only for updates of a Pod's status
+  reason: A rule that excludes `Pod/status` should not exempt debug containers by accident
+  advice: If you mean ephemeral containers too, add `Pod/ephemeralcontainers` to the kinds
   directions: [admits-more, denies-more]
   level: attention
   policy: >-
@@ -321,10 +321,10 @@
   request: m.request.?subresource.orValue('') == 'ephemeralcontainers' && said.contains(rule.policy)
 - id: subresource-wildcards
   about: A classic rule for `Pod/*`
-  peer: Kyverno's webhook only receives requests for the subresources
-  what: In Portcullis, a kind such as `Pod/*` also matches the object itself
-  reason: Kyverno's CLI also matches the object itself, so the policy's tests already expect that
-  advice: List the subresources that you mean
+  peer: In a cluster, Kyverno applies the rule only to the subresources
+  what: In Portcullis, a classic rule for a kind such as `Pod/*` matches the Pod itself as well as its subresources
+  reason: Kyverno's CLI matches the Pod itself too, so the policy's tests already expect that
+  advice: If you mean only subresources, list them, as in `Pod/exec`
   directions: [admits-more, denies-more, other-object, other-message]
   level: attention
   policy: >-
@@ -334,10 +334,10 @@
     blamed && !has(m.request.subresource) && (m.direction != 'admits-more' || rule.type == 'mutate')
 - id: exact-mutations
   about: "A MutatingPolicy with `matchPolicy: Exact`"
-  peer: Kyverno's webhook lacks the setting, so it mutates all versions
-  what: Portcullis mutates only the versions that the policy names
+  peer: Kyverno ignores the setting, and mutates requests in all versions
+  what: "If a MutatingPolicy has `matchPolicy: Exact`, Portcullis mutates only requests in the API versions that the policy names"
   reason: "That is what `matchPolicy: Exact` asks for"
-  advice: Remove the field to mutate all versions
+  advice: "To mutate all versions, remove `matchPolicy: Exact`"
   directions: [admits-more, denies-more, other-object]
   policy: >-
     rule.family == 'cel' && rule.type == 'mutate' && rule.spec.?matchConstraints.?matchPolicy.orValue('') == 'Exact' &&
@@ -347,9 +347,9 @@
 - id: own-writes-are-mutated
   about: A MutatingPolicy matches an object that a generate or mutate-existing rule writes
   peer: Kyverno skips those writes because of `skipBackgroundRequests`
-  what: Portcullis also mutates the objects that these policies write
-  reason: In Portcullis that setting applies only to policies with targets
-  advice: To skip them, add a match condition that leaves out the ServiceAccount `portcullis-controllers`
+  what: In Portcullis, a MutatingPolicy also mutates the objects that generate and mutate-existing rules write
+  reason: In Portcullis, `skipBackgroundRequests` applies only to policies that mutate existing objects
+  advice: To skip those writes, add a match condition that leaves out the ServiceAccount `portcullis-controllers`
   directions: [other-object]
   level: attention
   policy: >-
@@ -359,10 +359,10 @@
     r.products.exists(p, p in rule.resources || '*' in rule.resources)).map(r, r.subject) : []
 - id: mutation-writes-order
   about: Two classic policies set the same field
-  peer: Kyverno runs them in no defined order
-  what: These classic policies may set the same field. Portcullis runs them in the order of their names
+  peer: Kyverno runs them in no defined order, so the field may get another value there
+  what: If two classic policies set the same field, Portcullis runs them in the order of their names
   reason: The result should be the same for every request
-  advice: Put both rules into one policy, in the order that you want
+  advice: To choose the order yourself, put both rules into one policy, where they run from top to bottom
   directions: [admits-more, denies-more, other-object]
   common: 5
   code: mutation-order
@@ -372,10 +372,10 @@
   request: matched
 - id: mutation-reads-order
   about: A classic mutation reads a field that another policy sets
-  peer: Kyverno runs them in no defined order, so other objects may be changed than today
-  what: The mutation reads a field that these classic policies set. Portcullis runs policies in the order of their names
+  peer: Kyverno runs them in no defined order, so it may mutate other objects than Portcullis does
+  what: If a classic mutation reads a field that another policy sets, its result depends on which runs first. Portcullis runs policies in the order of their names
   reason: The result should be the same for every request
-  advice: Put both rules into one policy, in the order that you want
+  advice: To choose the order yourself, put both rules into one policy, where they run from top to bottom
   directions: [admits-more, denies-more, other-object]
   level: attention
   code: mutation-order
@@ -385,9 +385,9 @@
 - id: mutation-loops-order
   about: A classic `foreach` loops over a list into which another policy inserts
   peer: Kyverno runs them in no defined order
-  what: These classic policies insert into a list that the mutation loops over. Portcullis runs policies in the order of their names
+  what: If a classic `foreach` loops over a list into which another policy inserts an item, it sees that item only if the other policy runs first. Portcullis runs policies in the order of their names
   reason: The result should be the same for every request
-  advice: Put both rules into one policy, in the order that you want
+  advice: To choose the order yourself, put both rules into one policy, where they run from top to bottom
   directions: [admits-more, denies-more, other-object]
   code: mutation-order
   policy: >-
@@ -398,33 +398,33 @@
 - id: mutating-policies-order
   about: One MutatingPolicy sets a field that another sets or reads
   peer: Kyverno runs them in no defined order
-  what: These MutatingPolicies may set a field that the policy sets or reads. Portcullis runs them in the order of their names
+  what: If one MutatingPolicy sets a field that another sets or reads, the result depends on which runs first. Portcullis runs them in the order of their names
   reason: The result should be the same for every request
-  advice: Put both mutations into one policy, in the order that you want
+  advice: To choose the order yourself, put both mutations into one policy, where they run from top to bottom
   directions: [admits-more, denies-more, other-object]
   code: mutation-order
   policy: >-
     rule.competitors.filter(c, rule.family == 'cel' && c.kind == rule.kind && (c.how == 'reads' || c.subject > rule.subject)).map(c, c.subject + ' (' + c.field + ')')
   request: matched
 - id: exempt-objects
-  about: A cleanup, mutate-existing or `generateExisting` rule matches an object that a resource filter or the webhooks' selectors exempt
-  peer: Kyverno ignores the selectors and some filters, such as those by name, so it acts on the object
-  what: Portcullis leaves the object alone
+  about: Rules that act on an object that is exempt from admission
+  peer: Kyverno ignores the selectors and some filters, such as those by name, so it does run these rules
+  what: If a resource filter or a selector of the webhooks exempts an object, Portcullis does not run cleanup, mutate-existing or `generateExisting` rules for it
   reason: Exempt objects should not be changed
   advice: Narrow the filter or selector if the rule should reach the object
   directions: [other-object]
 - id: webhooks-list
   about: A list under the key `webhooks` in Kyverno's ConfigMap
-  peer: Kyverno 1.19 ignores the list
-  what: Portcullis applies the selectors of its first item, as older versions of Kyverno did
-  reason: They may be what keeps system Namespaces out of the webhooks
-  advice: Remove the list if its selectors should not exempt anything
+  peer: Kyverno 1.19 ignores a list there, so the selectors exempt nothing
+  what: The key `webhooks` in Kyverno's ConfigMap holds selectors that exempt namespaces and objects from all policies. If its value is a list, Portcullis uses the selectors of the first item, as older versions of Kyverno did
+  reason: Your cluster may rely on those selectors to exempt its system namespaces
+  advice: If the selectors should not exempt anything, remove the list from the ConfigMap
   directions: [admits-more]
-  undetected: It depends on Kyverno's settings
+  undetected: The list is in Kyverno's ConfigMap, not in a policy
 - id: order-in-messages
   about: The order of policies, controls and operators in messages
   peer: Kyverno's order is random
-  what: Portcullis lists cluster-wide policies first, and sorts by name
+  what: When a message lists several policies, Pod Security controls or operators, Portcullis sorts them by name, with cluster-wide policies first
   reason: The same request should get the same message
   directions: [other-message]
   recorded:
@@ -436,34 +436,34 @@
 - id: api-posts
   about: A policy sends a POST to the API server
   peer: Kyverno sends any POST that its permissions allow
-  what: In Portcullis, a POST to the API server fails unless it is an access review
+  what: In Portcullis, a policy's POST to the API server fails, unless it is an access review
   reason: A lookup must not change the cluster
   advice: Create objects with a generate rule instead
   directions: [denies-more]
   level: attention
   policy: rule.posts.exists(p, !p.contains('accessreviews'))
 - id: native-not-in-kyverno
-  about: A policy asks for a generated ValidatingAdmissionPolicy or MutatingAdmissionPolicy, and Kyverno's flags switch that kind off
-  peer: Kyverno does not generate it
-  what: Portcullis will generate the native policy that this policy asks for. Resource filters and excluded namespaces do not apply to a native policy
-  reason: One controller generates both kinds
-  advice: Remove the request from the policy if those exemptions must hold
+  about: A generated native policy that Kyverno's flags switch off
+  peer: Kyverno has not generated it, because its flags switch that kind of native policy off
+  what: Portcullis will generate the native policy that your policy asks for. Resource filters and excluded namespaces do not apply to a native policy
+  reason: Portcullis has one controller for both kinds of native policies
+  advice: If you rely on those exemptions, turn off the generation in your policy
   directions: [denies-more, other-object]
   level: attention
 - id: native-not-generated
-  about: A policy asks for a generated ValidatingAdmissionPolicy or MutatingAdmissionPolicy that Kyverno cannot translate
-  peer: Kyverno has not generated it
-  what: Portcullis may generate the native policy that this policy asks for. Resource filters and excluded users do not apply to it, even after a rollback
+  about: A generated native policy that Kyverno cannot translate
+  peer: Kyverno has not generated it, because it cannot translate your policy
+  what: Portcullis may generate the native policy that your policy asks for. Resource filters and excluded users do not apply to a native policy, even after you roll back to Kyverno
   reason: Portcullis can translate more policies
-  advice: Remove the request from the policy if those exemptions must hold
+  advice: If you rely on those exemptions, turn off the generation in your policy
   directions: [denies-more, other-object]
   level: attention
 - id: native-failure-policy
   about: "A policy with `failurePolicy: Ignore` asks for a generated ValidatingAdmissionPolicy"
-  peer: "Kyverno generates it with `failurePolicy: Fail`"
-  what: "Portcullis keeps `failurePolicy: Ignore` in the generated policy, so an error admits the request"
-  reason: The generated policy should decide as its source does
-  advice: "Set `failurePolicy: Fail` if errors should deny"
+  peer: "Kyverno gives the generated policy `failurePolicy: Fail`"
+  what: "If a policy has `failurePolicy: Ignore` and asks for a generated ValidatingAdmissionPolicy, Portcullis gives the generated policy `Ignore` too. An evaluation error then admits the request"
+  reason: The generated policy should decide as the policy that you wrote does
+  advice: "If an error should deny the request, set `failurePolicy: Fail` in your policy"
   directions: [admits-more]
   level: attention
   policy: >-
@@ -471,9 +471,9 @@
     rule.spec.?autogen.?validatingAdmissionPolicy.?enabled.orValue(false)
 - id: own-namespace-object
   about: A namespaced CEL policy that matches its own Namespace object
-  peer: In Kyverno the policy can deny and mutate such a change
-  what: Portcullis never applies a namespaced policy to the Namespace object itself
-  reason: A Namespace is not inside itself, and its labels decide which policies apply
+  peer: In Kyverno, a namespaced CEL policy in `shop` can deny or mutate changes to the Namespace `shop`
+  what: Portcullis never applies a namespaced policy to the Namespace object that contains it
+  reason: A Namespace is a cluster-scoped object, and its labels decide which policies apply inside it
   advice: Move the rule for Namespaces into a cluster-wide policy
   directions: [admits-more, other-object]
   level: attention

@@ -1,7 +1,7 @@
 - id: map-order
-  about: The order of a map's keys in CEL macros, and the order of policies, bindings and parameters
-  peer: The API server's order is random
-  what: Portcullis keeps a map's keys in the order of the document, and sorts the others by name
+  about: The order of map keys, policies, bindings and parameters
+  peer: The API server uses a random order for all of these
+  what: When a CEL expression loops over a map, Portcullis visits the keys in the order in which the document has them. It evaluates policies, bindings and parameters in the order of their names
   reason: The same request should get the same result
   advice: Do not let a policy depend on such an order
   directions: [admits-more, denies-more, other-message]
@@ -15,7 +15,7 @@
 - id: keys-that-are-no-strings
   about: An index such as `object.data[dyn(1)]` on a built-in kind
   peer: The API server's error is about an unsupported key
-  what: Portcullis's error is "no such key"
+  what: If an expression indexes a map of a built-in kind with something other than a string, Portcullis's error is "no such key"
   reason: Every other map gives that error
   directions: [other-message]
   recorded:
@@ -27,7 +27,7 @@
 - id: unbound-policies
   about: A native policy without a binding
   peer: The API server does not evaluate the policy
-  what: "`portcullis apply` warns, and evaluates the policy with the action Deny"
+  what: If a native policy has no binding, `portcullis apply` warns, and evaluates the policy with the action Deny
   reason: Authors try a policy before they bind it
   advice: Pass the binding too
   directions: [denies-more]
@@ -40,9 +40,9 @@
 - id: assumed-namespaces
   about: An object whose Namespace is not among the inputs
   peer: The API server rejects an object whose Namespace does not exist
-  what: Offline, Portcullis assumes that the Namespace exists. A policy that needs a label other than `kubernetes.io/metadata.name` gets an error, except in the [built-in Namespaces](inputs.md#lookups)
+  what: If an object's Namespace is not among your files, Portcullis assumes that it exists. It does not guess the Namespace's labels, so a policy that [needs them](inputs.md#lookups) can end in an error
   reason: The Namespace may exist in the cluster
-  advice: Add the Namespace to the inputs
+  advice: Add the Namespace to the files that you pass
   directions: [admits-more]
   scope: offline
   recorded:
@@ -54,7 +54,7 @@
 - id: assumed-accounts
   about: A Pod whose ServiceAccount is not among the inputs
   peer: The API server rejects a Pod whose ServiceAccount does not exist
-  what: Offline, Portcullis assumes that the ServiceAccount exists, and mounts its token as `kube-api-access-abcde`
+  what: If a Pod's ServiceAccount is not among your files, Portcullis assumes that it exists. It adds the volume for the account's token to the Pod, under the fixed name `kube-api-access-abcde`
   reason: The ServiceAccount may exist in the cluster
   directions: [admits-more]
   scope: offline

@@ -1,8 +1,8 @@
 - id: autogen-texts
-  about: A message or string literal that contains `object.spec`, in a CEL policy for Pods
-  peer: For Pod controllers, Kyverno also rewrites `object.spec` inside strings
-  what: Portcullis leaves messages and string literals as they are
-  reason: Text is not an access to the object
+  about: The text `object.spec` inside a string
+  peer: Kyverno also replaces the text `object.spec` inside them with the path of the Pod template
+  what: When Portcullis adapts a CEL policy for Pods to Deployments and other Pod controllers, it leaves messages and quoted strings unchanged
+  reason: A quoted string is only text, and does not read the object
   directions: [admits-more, denies-more, other-message]
   policy: rule.family == 'cel' && rule.controllers && rule.constants.exists(c, c.matches('(^o|[^a-zA-Z]o|oldO)bject[.](spec|metadata)'))
   recorded:
@@ -13,9 +13,9 @@
       answer: "texts stay"
 - id: autogen-workload-metadata
   about: "`metadata.name`, `uid` or `ownerReferences` in a CEL policy for Pods"
-  peer: For a Pod controller, Kyverno looks for these fields in the Pod template, which is an error
-  what: Portcullis reads the name, UID and owners of the Pod controller itself
-  reason: A template has none of them
+  peer: Kyverno looks for these fields in the Pod template, so the policy ends in an error
+  what: If a CEL policy for Pods reads `metadata.name`, `uid` or `ownerReferences`, and the object is a Deployment or another Pod controller, Portcullis uses the controller's own values
+  reason: A Pod template has no name, UID or owners
   directions: [admits-more, denies-more, other-object, other-message, kyverno-fails]
   policy: >-
     rule.family == 'cel' && rule.controllers && rule.reads.exists(r, !r.at.startsWith('matchConstraints') &&
@@ -33,11 +33,11 @@
       when: {policies.**.messageExpression: "*object.metadata.name*", request.kind.kind: [Deployment, StatefulSet, DaemonSet, ReplicaSet, Job, CronJob]}
       answer: " failed: "
 - id: autogen-accesses
-  about: "`object.?spec`, `object['spec']` or a variable for the object in a CEL policy for Pods"
+  about: Other ways to write `object.spec` in a CEL policy for Pods
   peer: Kyverno does not recognise these spellings, and reads the controller's own spec
-  what: For Pod controllers, Portcullis reads `object.?spec` and `object['spec']` from the Pod template, so a controller gets the verdict of its Pods
-  reason: The spelling of an access should not change its meaning
-  advice: Run `portcullis scan` to see which controllers now fail the policy
+  what: A CEL policy for Pods may read the spec as `object.?spec`, as `object['spec']` or through a variable. For a Deployment or another Pod controller, Portcullis then reads the Pod template, as it does for `object.spec`
+  reason: A Deployment should get the same verdict as its Pods, however the expression is written
+  advice: Run `portcullis scan` to see which Pod controllers now fail the policy
   directions: [admits-more, denies-more, other-message]
   common: 10
   level: attention
@@ -51,29 +51,29 @@
       answer: "accesses are parsed"
 - id: autogen-mutation-conditions
   about: "`object.metadata.?labels` or `object.?spec` in a MutatingPolicy for Pods"
-  peer: Kyverno reads them from the controller itself
-  what: For Pod controllers, Portcullis reads these fields from the Pod template
-  reason: The spelling of an access should not change its meaning
-  advice: Check that the mutation is right for Pod templates
+  peer: Kyverno reads the controller's own labels and spec, so it may mutate other objects than Portcullis does
+  what: A MutatingPolicy for Pods may read `object.metadata.?labels` or `object.?spec`. For a Deployment or another Pod controller, Portcullis reads these fields from the Pod template
+  reason: An expression should mean the same with and without `?`
+  advice: Run `portcullis apply` on one of your Deployments, and check how its Pod template is mutated
   directions: [admits-more, denies-more, other-object]
   policy: rule.type == 'mutate' && rule.autogen.missed
   request: matched && m.request.object.kind != 'Pod'
 - id: autogen-refused
-  about: A CEL expression that refers to the Pod only in some cases
-  peer: Kyverno rewrites the text of the expression, and applies the result to Pod controllers
-  what: Portcullis cannot rewrite an expression of the policy for Pod controllers, so it checks only their Pods
-  reason: A rewrite would change its meaning
-  advice: Run `portcullis autogen` to see the expression, and make it read `object.spec` directly
+  about: A CEL expression that cannot be adapted to Pod controllers
+  peer: Kyverno replaces text in the expression, and applies the result to the controllers
+  what: If Portcullis cannot adapt an expression for Pods to the Pod template of a Deployment or another controller, it applies the policy only to Pods. A violating Deployment is then admitted, but its Pods are still checked
+  reason: The adapted expression would mean something other than what you wrote
+  advice: Run `portcullis autogen` to see which expression is the cause, and rewrite it to read `object.spec` directly
   directions: [admits-more, other-object]
   level: attention
   policy: rule.autogen.refused
   request: m.request.object.kind in ['Deployment', 'StatefulSet', 'DaemonSet', 'ReplicaSet', 'Job', 'CronJob']
 - id: autogen-patches
   about: A MutatingPolicy for Pods with JSON Patch paths, metadata or variables
-  peer: Kyverno leaves the controllers unchanged, or denies them with an error
-  what: Portcullis may also mutate the Pod templates of controllers when they are created or changed
-  reason: Kyverno's rewritten mutation fails, or changes the controller instead of its template
-  advice: Set `spec.autogen.podControllers.controllers` to `[]` to mutate only Pods
+  peer: Kyverno either leaves the controller unchanged, or denies it with an error
+  what: If a MutatingPolicy for Pods uses a JSON Patch, sets metadata or uses variables, Portcullis can [also mutate the Pod template](autogen.md#mutations) of a Deployment or another controller
+  reason: A policy for Pods should cover Pod templates, however its mutation is written
+  advice: To mutate only Pods, set `spec.autogen.podControllers.controllers` to `[]`
   directions: [admits-more, denies-more, other-object, other-message]
   common: 11
   level: attention
@@ -92,8 +92,8 @@
       answer: "patched: {"
 - id: autogen-namespaced
   about: A NamespacedValidatingPolicy for Pods without match conditions
-  peer: Kyverno registers no webhook for them, so it checks only Pods
-  what: Portcullis also checks Pod controllers, such as Deployments
+  peer: If the policy has no match conditions, Kyverno registers no webhook for Pod controllers, so it checks only Pods
+  what: Portcullis applies a NamespacedValidatingPolicy for Pods to Deployments and other Pod controllers too
   reason: Kyverno generates the same rules, and runs them once the policy has a match condition
   advice: Set `spec.autogen.podControllers.controllers` to `[]` to check only Pods
   directions: [denies-more, other-message]
@@ -102,10 +102,10 @@
   request: blamed && m.request.object.kind != 'Pod' && m.kyverno.outcome == 'admitted'
 - id: autogen-exceptions
   about: "`object.spec` in an exception for a CEL policy"
-  peer: In Kyverno it always means the controller's own spec
-  what: For a Pod controller, Portcullis takes `object.spec` in an exception to mean the Pod template, unless the condition reads `object.kind` or the template itself
-  reason: Otherwise an exception for Pods would fail on each of their controllers
-  advice: Test `object.kind` in the condition if you mean the controller's own spec
+  peer: In Kyverno, `object.spec` is always the controller's own spec
+  what: When an exception for a CEL policy is tested on a Deployment or another Pod controller, Portcullis takes `object.spec` to mean the spec of the Pod template. It does not do so if the exception's condition also reads `object.kind` or `object.spec.template`
+  reason: An exception that you write for Pods should also cover the Deployment that creates them
+  advice: If you mean the controller's own spec, test `object.kind` in the exception's condition
   directions: [admits-more, denies-more, other-object, other-message]
   level: attention
   policy: >-
@@ -126,8 +126,8 @@
       answer: ["skip (rule is skipped due to policy exception: ", "| evaluation | "]
 - id: autogen-targets
   about: A classic rule for Pods with `mutate.targets`
-  peer: Kyverno's rules for Pod controllers lose the targets, and patch the controller itself
-  what: In Portcullis, the rules for Pod controllers keep `mutate.targets`, so a controller also triggers a change of the targets
+  peer: Kyverno loses the targets for Pod controllers, and patches the controller itself
+  what: If a classic rule for Pods has `mutate.targets`, Portcullis also changes those targets when a Deployment or another Pod controller matches
   reason: The patch is meant for the targets
   advice: "Set the annotation `pod-policies.kyverno.io/autogen-controllers: none` if only Pods should trigger the rule"
   directions: [other-object]
@@ -141,11 +141,11 @@
       when: {policy.spec.rules.*.mutate.targets: "*"}
       answer: '"mutate":{"targets":['
 - id: autogen-by-action
-  about: A classic policy that gets no rules for Pod controllers, but has one rule for Pods and another for a controller
-  peer: Kyverno also applies the rule for Pods to that controller, if the rules that have its action would get autogen by themselves
-  what: Portcullis applies the rule for Pods only to Pods
-  reason: Kyverno's status and reports show no such generated rule either
-  advice: Move the rule for Pods into a policy of its own, so that it covers controllers
+  about: A classic policy with one rule for Pods and another for a Pod controller
+  peer: Kyverno can also apply it to Deployments if the two rules have different actions, one Enforce and one Audit
+  what: If a classic policy has one rule for Pods and another for Deployments, for example, Portcullis applies the rule for Pods only to Pods
+  reason: Kyverno's own status and reports show no rule for Pod controllers in such a policy
+  advice: To make the rule for Pods cover Deployments and other controllers, move it into a policy of its own
   directions: [admits-more, other-message]
   policy: >-
     rule.family == 'classic' && rule.type == 'validate' && rule.resources == ['pods'] &&
@@ -155,16 +155,16 @@
   request: "['autogen-', 'autogen-cronjob-'].exists(prefix, said.contains(prefix + rule.name))"
 - id: autogen-qualified-kinds
   about: A classic rule for `v1/Pod` beside a rule for `Pod`
-  peer: Kyverno's webhook checks them only if both rules validate with the same action
-  what: Portcullis also applies the rule for `v1/Pod` to Pod controllers
+  peer: Kyverno applies the rule for `v1/Pod` to them only if both rules validate with the same action
+  what: If a classic policy has one rule for `Pod` and another for `v1/Pod`, Portcullis applies both to Pod controllers
   reason: Kyverno's status and reports show these generated rules too
   directions: [denies-more, other-message]
   policy: rule.family == 'classic' && rule.type == 'validate' && rule.controllers && !('Pod' in rule.kinds)
   request: "['autogen-', 'autogen-cronjob-'].exists(prefix, said.contains(prefix + rule.name))"
 - id: autogen-references
   about: A `$( )` reference in the message of a classic rule, when the object is a CronJob
-  peer: Kyverno rewrites the reference twice, so it leads nowhere
-  what: Portcullis resolves the reference
+  peer: For a CronJob, Kyverno rewrites the reference twice, so it leads nowhere
+  what: Portcullis fills in a `$( )` reference in the message of a classic rule for Pods, also when the object is a CronJob
   reason: The message should be the same as for a Pod
   directions: [other-message]
   recorded:
@@ -174,9 +174,9 @@
       when: {policy.spec.rules.*.validate.message: "*$(*pattern/*"}
       answer: "attern/spec/jobTemplate/spec/template/spec/containers/"
 - id: workload-skips
-  about: A policy for Pods meets a ReplicaSet that has an owner, or an update that only scales down, suspends or releases a workload
-  peer: Kyverno applies its rules for Pod controllers to these requests too
-  what: Portcullis's [rules for Pod controllers skip](autogen.md#what-generated-rules-skip) owned ReplicaSets, and updates that only scale down, suspend or release a workload. Pods are still checked
+  about: Requests that a rule for Pods skips
+  peer: Kyverno skips neither kind
+  what: A rule for Pods also checks Deployments and other Pod controllers, but Portcullis [skips two kinds of requests](autogen.md#what-generated-rules-skip). It skips owned ReplicaSets, such as those of a Deployment. It also skips updates that only scale down, suspend, or change finalizers or owners. The Pods themselves are still checked
   reason: You must be able to repair and delete a workload that violates a policy
   directions: [admits-more, other-object, other-message]
   common: 1
@@ -190,10 +190,10 @@
     new.spec.?replicas.orValue(1) < old.spec.?replicas.orValue(1) || new.spec.?suspend.orValue(false) && !old.spec.?suspend.orValue(false) ||
     new.metadata.?finalizers != old.metadata.?finalizers || new.metadata.?ownerReferences != old.metadata.?ownerReferences)))
 - id: immutable-templates
-  about: A mutation for Pods meets an update of a Job or of an existing Pod
-  peer: Kyverno mutates those fields too, and the API server then rejects the update
-  what: Portcullis leaves a Job's template alone, and also a Pod's spec when only its finalizers or owners change. It never reorders the lists of an existing Pod or Job
-  reason: Otherwise the object could never be updated or deleted
+  about: Mutations of the immutable fields of Jobs and Pods
+  peer: Kyverno makes these changes, and the API server then rejects the update because the fields are immutable
+  what: When an existing Job is updated, Portcullis does not apply a mutation for Pods to the Job's template. When only the finalizers or owners of a Pod change, it does not mutate the Pod's spec. It also never reorders a list in an existing Pod or Job
+  reason: You must be able to update and delete a Job or Pod that is older than the policy
   directions: [admits-more, other-object, other-message, kyverno-fails]
   policy: >-
     rule.type == 'mutate' && rule.family != 'native' && ('jobs' in rule.resources && rule.controllers || 'pods' in rule.resources) &&
@@ -204,9 +204,9 @@
     m.request.object.kind in ['Pod', 'Job'] && m.kyverno.outcome == 'invalid' && rule.fields.exists(f, f.item && f.path.contains('patchStrategicMerge/')))
 - id: native-translation
   about: A [generated native policy](native-generation.md), or `autogen --target native`
-  peer: Kyverno drops those settings, and any one condition of an exception is enough
-  what: Portcullis keeps `failurePolicy`, selectors, names and operations in the generated policy, and all conditions of an exception must hold
-  reason: The generated policy should decide as its source does in the webhook
+  peer: Kyverno drops those settings, and exempts an object if any one condition holds
+  what: When Portcullis [generates a native policy](native-generation.md) from yours, it keeps your policy's `failurePolicy`, selectors, resource names and operations. An exception then exempts an object only if all its conditions hold
+  reason: The generated policy should decide as your policy does in the webhook
   advice: Compare the output of `portcullis autogen --target native` with the policy that Kyverno has generated
   directions: [admits-more, denies-more]
   policy: >-

@@ -1,7 +1,7 @@
 - id: evident-mistakes
-  about: A kind in the wrong case, an unclosed `{{`, an unknown function, or a removed API version of a matched kind
-  peer: Kyverno's CLI says nothing
-  what: Portcullis reports an input error, or a warning in `test`
+  about: Clear mistakes in a policy
+  peer: Kyverno's CLI does not mention these mistakes
+  what: Portcullis reports an input error for a kind in the wrong case, an unclosed `{{`, an unknown function, or an API version that has been removed. `portcullis test` only warns of them
   reason: The rule would never apply
   advice: Correct the field that the message names
   directions: [denies-more]
@@ -18,10 +18,10 @@
       answer: "apply exit 2 "
 - id: integers-offline
   about: Integers in resources
-  peer: Kyverno's CLI turns them into doubles
-  what: Portcullis keeps them as integers
-  reason: Kyverno's webhook does the same
-  advice: Update any test that expects the CLI's result
+  peer: Kyverno's CLI turns it into a floating-point number, so a CEL expression can give another result there
+  what: "Portcullis keeps a whole number in a manifest, such as `replicas: 3`, as an integer"
+  reason: Kyverno keeps integers too when it runs in a cluster
+  advice: Update any test that expects the result of Kyverno's CLI
   directions: [admits-more, other-message]
   scope: offline
   recorded:
@@ -38,8 +38,8 @@
 - id: cluster-scoped-namespace
   about: A namespace on a cluster-scoped object
   peer: Kyverno's CLI keeps the namespace
-  what: Portcullis drops the namespace
-  reason: The API server does the same
+  what: If the manifest of a cluster-scoped object has a namespace, Portcullis drops that namespace
+  reason: The API server drops it too
   advice: Remove the namespace from the manifest and from its tests
   directions: [other-object]
   recorded:
@@ -50,16 +50,16 @@
       answer: [": pass ()", ": nothing"]
 - id: namespaced-offline
   about: A namespaced policy and an object in another namespace
-  peer: Kyverno's CLI can apply the policy to that object
-  what: Portcullis applies the policy only to its own namespace, and its `paramRef` cannot name another
-  reason: Kyverno's webhook does the same
-  advice: Give the test's objects the namespace of the policy
+  peer: Kyverno's CLI can apply the policy to objects in other namespaces
+  what: Portcullis applies a namespaced policy only to objects in the policy's own namespace, and takes the policy's parameters only from there
+  reason: In a cluster, Kyverno also keeps such a policy to its namespace
+  advice: In your tests, put the objects into the same namespace as the policy
   directions: [admits-more]
   scope: offline
 - id: runs-go-on
-  about: A CEL evaluation error, an invalid test file, or a JSON payload with a list or several documents
+  about: One input that cannot be evaluated
   peer: Kyverno's CLI aborts or crashes
-  what: Portcullis gives that input a result of its own, and goes on
+  what: Portcullis gives a result for an input that it cannot evaluate, and goes on with the others. Examples are an error in a CEL expression, an invalid test file, and a JSON payload with several documents or a list
   reason: One input should not hide the others
   directions: [other-message]
 - id: mutation-order-offline
@@ -72,8 +72,8 @@
 - id: targets-offline
   about: A MutatingPolicy with targets
   peer: Kyverno's CLI also changes the object that triggers the policy
-  what: Portcullis changes only the targets
-  reason: Kyverno's webhook does the same
+  what: If a MutatingPolicy has targets, Portcullis changes only those
+  reason: In a cluster, Kyverno also changes only the targets
   advice: Update any test that expects a changed trigger
   directions: [other-object]
   recorded:
@@ -84,9 +84,9 @@
       answer: " object "
 - id: subresources-offline
   about: Subresources in a Values file
-  peer: Kyverno's CLI has no result for a MutatingPolicy
-  what: Portcullis applies them to policies of every kind
-  reason: Kyverno's webhook does the same
+  peer: Kyverno's CLI gives no result for a MutatingPolicy that matches such a subresource
+  what: A test's Values file can declare subresources, such as `pods/status`. Portcullis uses that declaration for every kind of policy
+  reason: In a cluster, Kyverno does apply a MutatingPolicy to subresources
   advice: Add the expected results to your tests
   directions: [admits-more]
   scope: offline
@@ -98,9 +98,9 @@
       answer: ["pass (success)", "test exit 0"]
 - id: unmatched-image-policies
   about: An image policy that does not match the object
-  peer: Kyverno's CLI contacts the registry before it finds that out
-  what: Portcullis skips the policy without contacting a registry
-  reason: Kyverno's webhook does the same
+  peer: Kyverno's CLI contacts the registry first, so it can fail although the policy does not apply
+  what: If an image policy does not match an object, Portcullis skips the policy without contacting a registry
+  reason: In a cluster, Kyverno skips such a policy too
   directions: [admits-more]
   scope: offline
   recorded:
@@ -111,14 +111,14 @@
       answer: "test exit 0"
 - id: empty-test-rows
   about: An expected result in a test that compares nothing
-  peer: In Kyverno's CLI it passes
-  what: Portcullis warns, and fails with `--strict`
+  peer: In Kyverno's CLI, such a case passes
+  what: If an expected result in a test is never compared with a real one, Portcullis warns, and fails with `--strict`
   reason: It tests nothing
   advice: Correct the names of the policy, rule and resource in that result
   directions: [other-message]
 - id: selector-wildcards
   about: A wildcard in `--test-case-selector resource=`
   peer: Kyverno's CLI selects all resources
-  what: Portcullis selects the resources that match
+  what: With a wildcard in `--test-case-selector resource=`, Portcullis selects the resources that match it
   reason: The value is a pattern
   directions: [other-message]

@@ -1,8 +1,8 @@
 - id: new-objects
   about: A lookup of the object that is being created
-  peer: Kyverno's CLI finds the object
-  what: Offline, Portcullis does not find the object
-  reason: In a cluster, it does not exist yet either
+  peer: Kyverno's CLI finds it, so a count of objects is one higher there
+  what: When Portcullis checks a manifest as a CREATE request, a policy that looks up other objects does not find that manifest itself
+  reason: In a cluster, an object does not exist yet while its creation is being checked
   advice: Update any test that counts the new object
   directions: [admits-more]
   scope: offline
@@ -14,16 +14,16 @@
       answer: "pass (validation rule '"
 - id: list-all-namespaces
   about: "`resource.List` with an empty namespace"
-  peer: Kyverno's CLI lists only cluster-scoped objects, ignores the labels, and fails if it finds none
-  what: Portcullis lists the objects with those labels in all namespaces, and the list may be empty
-  reason: A cluster answers in the same way
-  advice: Update any test that expects the CLI's result
+  peer: Kyverno's CLI lists only cluster-scoped objects, ignores the labels that the call asks for, and fails if it finds nothing
+  what: If a policy calls `resource.List` with an empty namespace, Portcullis lists the matching objects of all namespaces. That list may be empty
+  reason: Portcullis gives the answer that a cluster would give
+  advice: Update any test that expects the result of Kyverno's CLI
   directions: [admits-more, denies-more]
   scope: offline
 - id: post-offline
   about: "`resource.Post` in an offline run"
   peer: Kyverno's CLI crashes
-  what: Portcullis reports an error
+  what: Portcullis reports an error if a policy calls `resource.Post` in a run without a cluster
   reason: Nothing can be created offline
   directions: [other-message]
   recorded:
@@ -34,15 +34,15 @@
       answer: "failed to create resource: resource.post is not available offline"
 - id: http-offline
   about: "`http.*` without a mocked response"
-  peer: Kyverno's CLI uses the network
-  what: Portcullis reports an error
+  peer: Kyverno's CLI makes the call
+  what: Portcullis reports an error if a policy makes an HTTP call for which you have neither mocked a response nor allowed the host
   reason: A policy file should not reach other hosts unless you allow it
   advice: Mock the response, or list the host in `--allow-http`
   directions: [denies-more]
 - id: unknown-labels
-  about: A policy needs the labels of a Namespace that is neither built in nor among the inputs
-  peer: Kyverno's CLI assumes that the Namespace has only the label with its name
-  what: "`portcullis apply` reports an error, while `portcullis test` assumes the same as Kyverno's CLI"
+  about: The labels of a Namespace that is not among the inputs
+  peer: Kyverno's CLI assumes that the Namespace has only the label with its name, and so does `portcullis test`
+  what: If a policy needs the labels of a Namespace that is neither built in nor among your files, `portcullis apply` reports an error
   reason: The result would be a guess
   advice: Add the Namespace to the inputs
   directions: [denies-more]

@@ -1,9 +1,9 @@
 - id: binding-narrows
   about: A binding's `matchResources`
-  peer: In Kyverno's CLI they replace the policy's `matchConstraints`
-  what: In Portcullis they narrow the policy's `matchConstraints`
-  reason: The API server does the same
-  advice: Add the resources to the policy itself
+  peer: Kyverno's CLI uses the binding's `matchResources` instead of the policy's `matchConstraints`
+  what: In Portcullis, a native policy applies only to objects that match both its `matchConstraints` and the `matchResources` of its binding
+  reason: The API server also requires both to match
+  advice: If the binding names resources that the policy lacks, add them to the policy's `matchConstraints`
   directions: [admits-more]
   scope: offline
   recorded:
@@ -14,10 +14,10 @@
       answer: "nothing"
 - id: native-parameters
   about: Parameters of a native policy
-  peer: Kyverno's CLI evaluates the policy once, with null or with a list as `params`
-  what: Portcullis evaluates the policy for each parameter, and follows `parameterNotFoundAction`. Each parameter also has the whole list as `items`
-  reason: The API server also evaluates them one by one
-  advice: Write the policy for a single parameter
+  peer: Kyverno's CLI evaluates the policy only once, and sets `params` to the whole list or to null
+  what: If a binding selects several parameter objects, Portcullis evaluates the native policy once for each of them. If it selects none, `parameterNotFoundAction` decides
+  reason: The API server also evaluates the policy once for each parameter object
+  advice: Write the policy for a single parameter object. Portcullis also offers the whole list as `params.items`, but the API server does not
   directions: [admits-more, denies-more]
   scope: offline
   recorded:
@@ -28,9 +28,9 @@
       answer: " |  | "
 - id: native-ignored-errors
   about: "An error of a native policy under `failurePolicy: Ignore`"
-  peer: Kyverno's CLI reports an error
-  what: Portcullis reports a skip, with the error's message
-  reason: The API server admits the object
+  peer: Kyverno's CLI gives the result `error`
+  what: "If a native policy with `failurePolicy: Ignore` ends in an error, Portcullis gives the result `skip` and shows the error's message"
+  reason: The API server would admit the object
   advice: Expect `skip` in your tests
   directions: [admits-more]
   scope: offline
@@ -43,7 +43,7 @@
 - id: mutating-versions
   about: The API versions of MutatingAdmissionPolicy
   peer: Kyverno's CLI reads only v1alpha1
-  what: Portcullis reads v1, v1beta1 and v1alpha1
+  what: Portcullis reads a MutatingAdmissionPolicy in the versions v1, v1beta1 and v1alpha1
   reason: The API server serves all three
   directions: [other-object]
   recorded:
@@ -54,8 +54,8 @@
       answer: "mutation is successfully applied"
 - id: native-compile-errors
   about: A native policy that does not compile
-  peer: Kyverno's CLI reports an error for each resource
-  what: Portcullis reports one input error, and exits with 2
+  peer: Kyverno's CLI gives the result `error` for each resource instead
+  what: If an expression of a native policy does not compile, Portcullis reports that once as invalid input, and exits with status 2
   reason: The API server would not store the policy
   advice: Correct the expression
   directions: [admits-more]
@@ -68,8 +68,8 @@
       answer: ": nothing"
 - id: native-missing-fields
   about: A native policy or binding that lacks a required field, such as `validationActions`
-  peer: Kyverno's CLI accepts it
-  what: Portcullis reports an input error in `apply` and `check`. In `test` it warns, and fills in a default
+  peer: Kyverno's CLI accepts the policy or binding
+  what: If a native policy or binding lacks a required field, `portcullis apply` and `check` report an input error. `portcullis test` warns, and fills in a default
   reason: The API server would not store it
   advice: Add the field
   directions: [denies-more]

@@ -1,8 +1,8 @@
 - id: numbers-by-value
   about: A condition that compares numbers
-  peer: Kyverno sometimes finds that 1000680000 is not in `[1000680000]`, so a rule that allows this user ID can deny a Pod there
-  what: Portcullis compares numbers by value
-  reason: In Kyverno the result depends on where a number comes from, and on the position of the rule
+  peer: Kyverno sometimes does not. For example, it can find that the user ID 1000680000 is not in the list `[1000680000]`, and so deny a Pod that the rule allows
+  what: In the conditions of a classic rule, Portcullis treats two numbers as equal whenever they have the same value
+  reason: A comparison should not depend on where a number comes from, or on the rule's position in the policy
   directions: [admits-more, denies-more, other-object, other-message]
   common: 6
   policy: >-
@@ -40,10 +40,10 @@
       answer: '"true-true"'
 - id: long-numbers
   about: A JMESPath function that parses a long number or turns it into text
-  peer: Kyverno rounds it to a 32-bit or 64-bit float, so 123456789 can become 123456790
-  what: Portcullis keeps all digits of a number
-  reason: A rounded user ID or port is a different one
-  advice: Remove any workaround for the rounding
+  peer: Kyverno can round the number, so that 123456789 becomes 123456790
+  what: When a JMESPath function parses a long number or turns one into text, Portcullis keeps all its digits
+  reason: Rounding would turn a user ID or a port into a different one
+  advice: If your policy works around Kyverno's rounding, remove the workaround
   directions: [admits-more, denies-more, other-object]
   policy: >-
     rule.family == 'classic' && (rule.calls.exists(c, c in ['parse_json', 'parse_yaml', 'to_number']) || rule.calls.exists(c,
@@ -67,10 +67,10 @@
       answer: "true"
 - id: element-index
   about: "`elementIndex` in a comparison or function"
-  peer: In Kyverno it equals no literal, and functions reject it
-  what: In Portcullis, `elementIndex` is an ordinary number
-  reason: Authors expect it to compare like one
-  advice: Test the rule, because the comparison now takes effect
+  peer: In Kyverno, `elementIndex` never equals a number that is written in the policy, and functions reject it
+  what: In a `foreach`, Portcullis treats `elementIndex` as an ordinary number, so a comparison with 0 is true for the first item
+  reason: The author of the policy expects an index to be a number
+  advice: Test the rule, because a comparison that was always false can now be true
   directions: [admits-more, denies-more, other-object]
   level: attention
   policy: rule.reads.exists(r, r.path == 'elementIndex' && (r.operand || r.at.matches('conditions/(any/|all/)?key$')))
@@ -82,10 +82,10 @@
       when: {policies.**.key: ["*elementIndex ==*", "*(elementIndex*"]}
       answer: "fail (validation failure: first)"
 - id: not-in-its-only-member
-  about: "`NotIn` with a single string as its value, or `AnyNotIn` with a negative range such as `1!-5`"
-  peer: In Kyverno, `["a"] In "a"` and `["a"] NotIn "a"` both hold
-  what: In Portcullis, `NotIn` and `AnyNotIn` are false for a member of the set
-  reason: Kyverno's operators contradict each other
+  about: "`NotIn` with a single string, or `AnyNotIn` with a negated range"
+  peer: In Kyverno they can be true then. For example, it finds that `["a"]` is both `In` and `NotIn` the value `"a"`
+  what: In Portcullis, `NotIn` and `AnyNotIn` are false if the key is in the set, also when that set is written as a single string or as a range such as `1!-5`
+  reason: An operator and its opposite should not both be true
   advice: Write the value as a list, and use `AnyNotIn` or `AllNotIn`
   directions: [admits-more, denies-more]
   policy: >-
@@ -99,10 +99,10 @@
       answer: "does not hold"
 - id: sets-of-one
   about: A set operator such as `AnyIn` whose value is a string like `"5"` or `"true"`
-  peer: In Kyverno, neither `AnyIn` nor `AnyNotIn` holds for such a value
-  what: Portcullis takes a value like `"5"` or `"true"` for a set with that one string
-  reason: Kyverno's operators contradict each other
-  advice: If the value can be such a string, write it as a list
+  peer: In Kyverno, both `AnyIn` and `AnyNotIn` are false for such a value, whatever the key is
+  what: If the `value` of a condition with `AnyIn` or a similar operator is a string that looks like a number or a boolean, such as `"5"`, Portcullis treats it as the list `["5"]`
+  reason: An operator and its opposite should not both be false
+  advice: If the value can be such a string, write it as a list, which both engines read in the same way
   directions: [admits-more, denies-more, other-object, other-message]
   common: 3
   policy: >-
@@ -118,12 +118,12 @@
         policies.**.value: ["0*", "1*", "2*", "3*", "4*", "5*", "6*", "7*", "8*", "9*", "true", "false"]
       answer: ["fail (", "skip (preconditions not met"]
 - id: jmespath-panics
-  about: "`contains` with objects or lists, `merge` with other values than objects, or one of `[:::]`, `@(a)` and `'\\\\'`"
+  about: JMESPath expressions on which Kyverno crashes
   peer: Kyverno crashes on these expressions, or misreads them
-  what: Portcullis follows standard JMESPath
+  what: Portcullis follows the JMESPath standard when `contains` compares objects or lists, and when `merge` gets an argument that is not an object. It also does so for the unusual syntax `[:::]`, `@(a)` and `'\\'`
   reason: An expression should be evaluated as written
   directions: [admits-more, denies-more, kyverno-fails]
-  undetected: It depends on the values that the expression meets
+  undetected: Policy files do not show which values an expression will get
   recorded:
     - id: jmespath-panics
       kind: jmespath
@@ -132,8 +132,8 @@
       answer: "true"
 - id: sorted-keys
   about: "`.*`, `keys` and `values` in JMESPath"
-  peer: Kyverno's order is random, and its `.*` can add nulls
-  what: Portcullis gives each field of a map once, sorted by key
+  peer: Kyverno gives them in a random order, and its `.*` can add nulls to the list
+  what: When a JMESPath expression lists the fields of a map with `.*`, `keys` or `values`, Portcullis gives each field once, sorted by key
   reason: The same request should get the same result
   advice: Check the rule if it picks an item by position, or counts the items
   directions: [admits-more, denies-more, other-object, other-message]
@@ -151,9 +151,9 @@
       answer: 'keys=[\"clusterRoles\"'
 - id: empty-average
   about: "`avg` or `sum` of an empty list"
-  peer: Kyverno reports an error for both
-  what: In Portcullis, `avg` of an empty list is null. Only `sum` is an error, where standard JMESPath gives 0
-  reason: Standard JMESPath gives null for that average
+  peer: Kyverno reports an error. The `sum` of an empty list is an error in both engines, although standard JMESPath gives 0
+  what: In Portcullis, the JMESPath function `avg` gives null for an empty list
+  reason: Standard JMESPath gives null for the average of an empty list
   directions: [admits-more, kyverno-fails]
   policy: rule.family == 'classic' && 'avg' in rule.calls
   recorded:
@@ -170,7 +170,7 @@
 - id: negative-rounding
   about: "`round` to a negative precision"
   peer: Kyverno's error message is garbled
-  what: Portcullis's error says that the argument is out of bounds
+  what: If `round` gets a negative precision, Portcullis's error says that the argument is out of bounds
   reason: An error should be readable
   directions: [other-message]
   recorded:
@@ -181,9 +181,9 @@
       answer: "argument is out of bounds"
 - id: invalid-versions
   about: "`semver_compare` with an invalid version"
-  peer: Kyverno takes such a version for 0.0.0
-  what: "`semver_compare` is an error for a version such as `latest` or `1.2`, so `failurePolicy` decides"
-  reason: Version 0.0.0 lies in every range without a lower end, which hides the mistake
+  peer: Kyverno treats an invalid version as 0.0.0
+  what: "`semver_compare` is an error in Portcullis if it gets an invalid version, such as `latest` or `1.2`. The policy's `failurePolicy` then decides"
+  reason: If `latest` counted as 0.0.0, it would satisfy a range such as `<2.0.0`, and you would not notice the mistake
   advice: Test the version with `regex_match` first, or give the variable a `default`
   directions: [admits-more, denies-more, other-object, other-message]
   level: attention
@@ -199,8 +199,8 @@
 - id: external-urls
   about: "`is_external_url` with a host name"
   peer: Kyverno looks the name up in DNS
-  what: In Portcullis, `is_external_url` is an error for a host name, so `failurePolicy` decides
-  reason: A request should not cause DNS queries
+  what: In Portcullis, `is_external_url` ends in an error if it would have to resolve a host name. The policy's `failurePolicy` then decides
+  reason: The content of a request should not make Portcullis send DNS queries
   advice: Compare the host with a list of allowed names instead
   directions: [admits-more, denies-more]
   level: attention
@@ -209,6 +209,6 @@
 - id: utc
   about: The time zone of `time_now`
   peer: Kyverno uses the local time zone of its container
-  what: Portcullis uses UTC
+  what: In Portcullis, `time_now` gives the time in UTC
   reason: Results should not depend on the machine
   directions: [other-object, other-message]

@@ -1,110 +1,110 @@
 # `convert` prints the rows that have a constant in src/convert/language/differences.h.
 - id: convert-errors
   about: Evaluation errors
-  what: A rule that cannot be evaluated is reported with another result, and may no longer block a deletion
-  reason: "A missing variable makes the new policy fail with its message, or pass under `failurePolicy: Ignore`. For `validate.cel`, `convert` adds the `has()` guards that the search shows to be missing, and declines if errors remain"
+  what: A classic rule that cannot be evaluated, for example because a variable has no value, gives the result `error`. The new policy reports another result in that case, and may no longer block a deletion
+  reason: "Usually it fails with its own message, or passes if it has `failurePolicy: Ignore`"
   directions: [admits-more, other-message]
   scope: conversion
 - id: convert-lookups
   about: Lookups
-  what: A lookup that cannot change the result is not made, so its failure denies nothing
-  reason: CEL evaluates variables on first use
+  what: A lookup of another object is made only if the new policy needs its result
+  reason: So a failing lookup no longer denies a request that could be judged without it
   directions: [admits-more]
   scope: conversion
 - id: convert-computed-texts
   about: Computed strings
-  what: Two computed strings are not compared as durations or ranges, so `1h` differs from `60m`
-  reason: They are compared as text or as quantities
+  what: Two computed strings, such as the values of two annotations, are now compared as text or as quantities. The classic rule could also compare them as durations or ranges
+  reason: For example, `1h` no longer equals `60m`
   directions: [admits-more, denies-more]
   scope: conversion
 - id: convert-letter-case
-  about: "`to_upper`, `to_lower`"
-  what: Only ASCII letters change their case
-  reason: CEL has no other function
+  about: "`to_upper` and `to_lower`"
+  what: The new policy changes the case of ASCII letters only, so `É` stays `É`
+  reason: CEL has no function that changes the case of other letters
   directions: [admits-more, denies-more, other-object]
   scope: conversion
 - id: convert-spelled-pattern
   about: Pattern operators
-  what: A value that spells out its pattern, such as the text "a | b", no longer fits it
-  reason: The policy is declined if the search meets one
+  what: 'In a classic rule, a value that spells out the pattern itself also fits it: the pattern `a | b` accepts "a", "b" and the text "a | b". The new policy accepts only "a" and "b"'
+  reason: If one of the objects that `convert` tries has such a value, it declines the policy
   directions: [denies-more]
 - id: convert-wildcard-key
   about: Wildcard keys
-  what: A wildcard key stands for the first matching key in alphabetical order
-  reason: Maps have no order
+  what: If a wildcard key in a pattern, such as the label `team-*`, matches several keys of an object, the new policy checks the first of them in alphabetical order
+  reason: The keys of a map have no order of their own in CEL
   directions: [admits-more, denies-more]
   scope: conversion
 - id: convert-messages
   about: Messages
-  what: A variable in a message is not filled in, or is empty for Pod controllers
-  reason: A Pod template usually has no name
+  what: A variable in a message is not filled in if it has no translation to CEL. The Pod's name is empty in the message for a Deployment or another Pod controller
+  reason: That is because a Pod template usually has no name
   directions: [other-message]
 - id: convert-scale-down
   about: Audit policies
-  what: An audit also reports the scale-down of a violating workload
-  reason: Only enforcing policies get the condition
+  what: If the policy only audits, it now also reports the scale-down of a workload that violates it
+  reason: The classic rule skips such an update, but `convert` writes the match condition for that only into policies that deny
   directions: [other-message]
 - id: convert-pod-releases
   about: Native mutations
-  what: An update that only changes the finalizers or owners of a Pod is not mutated
-  reason: The API server would reject it
+  what: The native policy does not mutate a Pod in an update that changes only the Pod's finalizers or owners
+  reason: If it changed the Pod's spec in such an update, the API server would reject the request
   directions: [other-object]
 - id: convert-order
-  about: Merges
-  what: A changed container or `env` entry keeps its place unless the patch states an order, where Kyverno always moves it to the front
-  reason: The reference is Portcullis' classic engine, with its [differences](differences.md)
+  about: The order of lists
+  what: A container or `env` entry that the new policy changes keeps its place in the list, unless the classic patch stated an order. Kyverno's classic merge always moves it to the front
+  reason: The classic policy [behaves in the same way](differences.md) as the new one when it runs in Portcullis
   directions: [other-object]
 - id: convert-repeated-items
   about: Repeated items
-  what: Repeated `env` entries, ports and pull secrets all stay, where any merge in Kyverno keeps only the last
-  reason: A CEL mutation changes only what it names
+  what: Repeated `env` entries, ports and pull secrets in an object all stay. In Kyverno, any `patchStrategicMerge` removes all but the last of them
+  reason: A CEL mutation changes only the fields that it names
   directions: [other-object]
 - id: convert-nulls
   about: Explicit `null`
-  what: A null in a custom resource without a CRD is not taken for an absent field
-  reason: Only the CRD tells which fields are nullable. The API server drops other nulls, which Kyverno's CLI keeps
+  what: A null in a custom resource now counts as a value, not as an absent field, because `convert` did not have the resource's CRD
+  reason: Only the CRD says which fields can be null, so pass it with `--crd` and convert again
   directions: [admits-more, denies-more]
   scope: conversion
 - id: convert-signature-formats
   about: Signature formats
-  what: A cosign signature now counts under a tag and in a bundle, whatever the rule's `type`
-  reason: An ImageValidatingPolicy has no `type`
+  what: The new policy accepts a cosign signature both under a tag and in a bundle, which are the storage formats of cosign 2 and cosign 3
+  reason: The classic rule accepted only the format that its `type` named, but an ImageValidatingPolicy has no such field
   directions: [admits-more]
   scope: conversion
 - id: convert-certificate-timestamps
   about: Keyless bundles
-  what: A keyless signature in a bundle now needs a certificate timestamp
-  reason: One setting covers both formats
+  what: A keyless signature in a Sigstore bundle now needs a certificate timestamp, which is the receipt of a certificate transparency log
+  reason: An ImageValidatingPolicy has one setting for that check, which covers both of cosign's signature formats
   directions: [denies-more]
 - id: convert-image-annotation
   about: Image annotations
-  what: The annotation `kyverno.io/verify-images` is no longer written
-  reason: An ImageValidatingPolicy does not write it, and pins no skipped image
+  what: The new policy does not write the annotation `kyverno.io/verify-images` to the objects that it has verified
+  reason: It also adds no digest to an image that the classic rule skipped
   directions: [other-object]
 - id: convert-replication-controllers
   about: ReplicationControllers
-  what: The images of a ReplicationController are verified in its Pods, and not in its template
-  reason: Image policies have no rule for that kind
+  what: The new policy does not verify the images in the Pod template of a ReplicationController
+  reason: It still verifies them in each Pod that the ReplicationController creates
   directions: [admits-more]
   scope: conversion
 - id: convert-exceptions-in-scans
   about: Exceptions
-  what: "An exception with `background: false` now also applies to scans"
-  reason: CEL exceptions have no such field
+  what: "An exception with `background: false` now also applies to background scans"
+  reason: Exceptions for CEL policies have no such field, so reports no longer show the exempt objects as violations
   directions: [other-message]
 - id: convert-exemptions
   about: Exemptions of the installation
-  what: Requests that the installation exempts by role, or by a setting that cannot be read, are now checked
-  reason: A native policy does not know the requester's roles
+  what: The native policy also checks requests that your installation exempts by the user's role, or by a setting that `convert` could not read
+  reason: A native policy cannot find out which roles the requesting user has
   directions: [denies-more, other-object]
 - id: convert-wildcard-values
   about: A loophole of `AnyIn` and its relatives
-  what: As before, a `*` in an object's own value is a wildcard, so the capability `*` counts as `ALL`. `--literal-values` writes a plain comparison
-  reason: The classic operators take both sides for patterns, and the conversion copies that as a regular expression
+  what: Classic operators such as `AnyIn` treat a `*` in the checked object as a wildcard, so a Pod that drops the capability `*` counts as dropping `ALL`. The new policy does the same, and `--literal-values` writes a plain comparison instead
+  reason: Without that flag, the new policy uses a regular expression to copy the classic behaviour
   directions: [other-message]
 - id: convert-literal-values
   about: "`--literal-values`"
-  what: As you asked, a `*` or `?` in an object's own value is now a plain character, so a rule against the verb `delete` admits the verb `*`
-  reason: Check the rules about Roles and added capabilities by hand. Policies with a `context` keep their wildcards
+  what: With `--literal-values`, a `*` or `?` in the checked object is now a plain character. So a rule that forbids the verb `delete` in a Role now admits the verb `*`
+  reason: Review your rules about Roles and added capabilities for such gaps. The flag has no effect on policies with a `context`
   directions: [admits-more, denies-more]
   scope: conversion

@@ -1,11 +1,11 @@
 - id: invalid-exceptions
   about: An invalid exception
-  peer: Kyverno aborts, or the policy returns an error
-  what: Portcullis reports the exception, lets it exempt nothing, and evaluates the policy
+  peer: Kyverno stops the evaluation, or the policy ends in an error
+  what: If a PolicyException is invalid, Portcullis reports it, and evaluates the policy as if the exception did not exist
   reason: One faulty exception should not block everything that its policy matches
   advice: Correct the exception
   directions: [admits-more, kyverno-fails]
-  undetected: An invalid exception is reported as `exception-broken` instead
+  undetected: The command reports the invalid exception itself instead, with the code `exception-broken`
   recorded:
     - id: golden-bad-exceptions
       kind: kyverno-golden
@@ -13,11 +13,11 @@
       when: {files.*: "*PolicyException*matchConditions*", expect.results.*.message: "*no such attribute*"}
       answer: ["fail (", "| evaluation | "]
 - id: failing-exceptions
-  about: An exception whose conditions do not compile, or have an error for a request
-  peer: In Kyverno a CEL policy then returns an error, depending on the order of its exceptions
-  what: Portcullis rejects an exception that does not compile. One that has an error exempts nothing, and the result names it
+  about: An error in the conditions of an exception
+  peer: In Kyverno, the CEL policy itself can end in an error, depending on the order of its exceptions
+  what: Portcullis rejects an exception whose conditions do not compile. If a condition ends in an error for one request, the exception does not exempt that request, and the policy's result names the exception
   reason: One faulty exception should not block everything that its policy matches
-  advice: Correct the condition that the result names
+  advice: Correct the exception that the result names
   directions: [admits-more, denies-more, other-object, other-message, kyverno-fails]
   policy: rule.type == 'exception' && rule.family == 'cel' && size(rule.spec.?matchConditions.orValue([])) != 0
   request: >-
@@ -31,10 +31,10 @@
       when: {exceptions.**.key: "*request.object*"}
       answer: "its conditions cannot be evaluated"
 - id: exempt-before-conditions
-  about: A match condition has an error for an object that an exception covers, or that the policy leaves out by name
-  peer: With Kyverno, the API server denies the request
-  what: Portcullis admits the object
-  reason: The policy does not apply to it
+  about: An error in a match condition, for an exempt object
+  peer: With Kyverno, that error denies the request
+  what: If an exception covers an object, or the policy leaves the object out by name, Portcullis admits it even if one of the policy's match conditions ends in an error
+  reason: The policy does not apply to the object, so its errors should not matter
   directions: [admits-more, other-message, kyverno-fails]
   policy: >-
     rule.family == 'cel' && rule.failurePolicy == 'Fail' && rule.type != 'exception' && size(rule.spec.?matchConditions.orValue([])) != 0 &&
@@ -44,14 +44,14 @@
 - id: faulty-exceptions-stop
   about: A [faulty exception](exceptions.md#when-an-exception-is-faulty) for a policy that generates, mutates existing objects or deletes
   peer: Kyverno often ignores the exception, and acts on the object
-  what: Portcullis stops the policy for that object, and reports an error
+  what: If a policy generates, mutates existing objects or deletes, and one of its exceptions is faulty, Portcullis reports an error and leaves alone each object that the exception may match
   reason: The exception may be what protects the object
   advice: Correct or delete the exception
   directions: [other-object]
 - id: exceptions-keep-objects
   about: An exception for a policy that deletes or synchronizes
-  peer: Kyverno's cleanup ignores exceptions. It also still deletes a clone together with its source, and synchronizes the objects of a GeneratingPolicy
-  what: Portcullis leaves alone the objects that the exception matches, and those that were generated for exempt triggers
+  peer: Kyverno's cleanup ignores exceptions. For an exempt trigger, it still deletes a clone together with its source, and still synchronizes the objects of a GeneratingPolicy
+  what: Portcullis does not clean up an object that an exception covers. If an exception covers a trigger, Portcullis also leaves alone the objects that were generated for it
   reason: The exception may be what protects the object
   advice: Narrow the exception if these objects should still be updated or deleted
   directions: [other-object]
@@ -65,9 +65,9 @@
     m.request.role == 'source' && m.request.operation == 'DELETE')
 - id: deleting-exception-lists
   about: An exception with `images` or `allowedValues` for a DeletingPolicy
-  peer: In Kyverno they exempt the whole object from deletion
-  what: In Portcullis, the exception's `images` and `allowedValues` do not exempt the whole object. The policy must read them, or it stops with an error
-  reason: They mean the same for every kind of policy
+  peer: In Kyverno, such an exception exempts the whole object from deletion
+  what: In Portcullis, an exception with `images` or `allowedValues` only passes those lists to the DeletingPolicy. If the policy does not read them, it stops with an error
+  reason: The two fields have the same meaning for every kind of policy
   advice: Remove both fields to exempt the whole object
   directions: [other-object]
   level: attention
@@ -76,10 +76,10 @@
     rule.spec.?policyRefs.orValue([]).exists(p, p.?kind.orValue('').endsWith('DeletingPolicy'))
 - id: exception-operations
   about: A classic exception with `operations`
-  peer: Kyverno exempts requests with any operation
-  what: In Portcullis the exception exempts only its `operations`, which Kyverno ignores
+  peer: In Kyverno, it exempts every operation
+  what: "An exception for a classic policy exempts only its `operations`, which Kyverno ignores. So in Portcullis, an exception with `operations: [CREATE]` does not exempt an update"
   reason: An exception should not exempt more than it says
-  advice: List every operation that should be exempt, or remove the field
+  advice: List every operation that should be exempt, or remove `operations` from the exception
   directions: [denies-more, admits-more, other-object, other-message]
   common: 12
   level: attention
@@ -92,8 +92,8 @@
   request: rule.fields.exists(f, f.path.endsWith('resources/operations') && !f.item && !(m.request.operation in f.value))
 - id: exception-pod-security
   about: An exception with `podSecurity` that names a rule without `podSecurity`
-  peer: Kyverno exempts the object from that whole rule
-  what: In Portcullis, an exception with `podSecurity` does not exempt from rules of another kind
+  peer: In Kyverno, it also exempts them from any other rule that it names
+  what: In Portcullis, an exception with `podSecurity` exempts objects only from `podSecurity` rules
   reason: An exception should not exempt more than it says
   advice: Write a second exception, without `podSecurity`, for those rules
   directions: [denies-more, other-object, other-message]
@@ -105,7 +105,7 @@
 - id: expired-exceptions
   about: An expired exception
   peer: Kyverno's CLI still applies the exception
-  what: In Portcullis it exempts nothing, also offline
+  what: In Portcullis, an expired exception exempts nothing, also when you check files
   reason: It exempts nothing in a cluster either
   advice: Extend the exception, or delete it
   directions: [denies-more]
@@ -117,9 +117,9 @@
       answer: ["fail (", "| exception | "]
 - id: exception-validations
   about: An exception with `spec.validations`
-  peer: Kyverno rejects the field
-  what: Portcullis exempts the objects for which the validations hold
-  reason: Kyverno documents the field
+  peer: Kyverno rejects an exception with this field
+  what: Portcullis accepts a PolicyException with `spec.validations`, and exempts only the objects that pass those validations
+  reason: Kyverno's documentation describes the field
   advice: Use `matchConditions` if the exception must also work in Kyverno
   directions: [admits-more, kyverno-fails]
   policy: rule.type == 'exception' && has(rule.spec.validations)
@@ -130,17 +130,17 @@
       when: {files.*: '*PolicyException*"validations"*'}
       answer: "apply exit "
 - id: container-exceptions
-  about: An exception [for single containers](exceptions.md#one-container)
-  peer: Kyverno applies such an exception to nothing
-  what: Portcullis exempts the named containers, and checks the rest of the Pod
+  about: An exception for single containers
+  peer: Kyverno does not have this feature, so such an exception exempts nothing there
+  what: With an [exception for single containers](exceptions.md#one-container), Portcullis exempts the named containers and checks the rest of the Pod
   reason: Exempting a sidecar should not exempt the application
-  advice: Replace such exceptions before you go back to Kyverno
+  advice: Before you go back to Kyverno, replace these exceptions with ones for whole Pods
   directions: [admits-more, kyverno-fails]
-  undetected: Such an exception is written for Portcullis, and has no effect in Kyverno
+  undetected: Such an exception is written for Portcullis, so a Kyverno installation has none
 - id: exception-authorizer
   about: An exception that reads `authorizer`
-  peer: Kyverno cannot evaluate the exception
-  what: Portcullis evaluates it
-  reason: Kyverno's API reference promises the variable
+  peer: Kyverno cannot evaluate such an exception
+  what: In Portcullis, the conditions of a PolicyException can use `authorizer` to check the permissions of the requesting user
+  reason: Kyverno's API reference says that exceptions have this variable
   directions: [admits-more, kyverno-fails]
   policy: rule.type == 'exception' && rule.calls.exists(c, c in ['check', 'allowed'])

@@ -1,7 +1,7 @@
 - id: built-in-objects
   about: A rule that generates the ServiceAccount `default` or the ConfigMap `kube-root-ca.crt`
   peer: Kyverno overwrites the object
-  what: Kubernetes creates this object first in each new Namespace, so Portcullis leaves it unchanged and reports an error
+  what: Kubernetes creates the ServiceAccount `default` and the ConfigMap `kube-root-ca.crt` in each new Namespace. If a rule generates one of them, Portcullis leaves the existing object unchanged and reports an error
   reason: Portcullis never overwrites an object that the rule did not make
   advice: Use a mutate rule instead
   directions: [other-object]
@@ -24,7 +24,7 @@
 - id: missing-sources
   about: A generate rule whose source or variable is missing
   peer: Kyverno's CLI reports a pass, and prints an empty object
-  what: Portcullis reports an error
+  what: Portcullis reports an error if the source or a variable of a generate rule is missing
   reason: Nothing was generated
   advice: Add the source to the inputs of your test
   directions: [other-message]
@@ -41,9 +41,9 @@
       answer: "error (source resource "
 - id: failing-preconditions
   about: A precondition of a generate or mutate-existing rule reads a label or annotation without a default
-  peer: Kyverno drops such a trigger silently
-  what: Portcullis counts each object that lacks the label or annotation of the precondition as a failed trigger, which raises an alert
-  reason: You should see an error
+  peer: Kyverno skips the object silently
+  what: If a precondition of a generate or mutate-existing rule reads a label or annotation that an object lacks, Portcullis counts that object as a failed trigger, which raises an alert
+  reason: A rule that cannot be evaluated should not go unnoticed
   advice: Add `|| ''` to the variable, or use a selector
   directions: [other-message]
   level: attention
@@ -53,8 +53,8 @@
     !rule.reads.exists(r, r.at.startsWith('match') && 'request/' + r.path == p)))
 - id: kept-with-trigger
   about: A synchronized rule that matches only some deletions or updates of its trigger, for example those by certain users
-  peer: Kyverno deletes them or not, depending on the request
-  what: When a trigger is deleted or stops matching, Portcullis [keeps the generated objects](controllers.md#rules-that-keep-their-objects)
+  peer: Kyverno deletes them if the rule matches that particular request
+  what: If a synchronized rule matches only some requests, such as those of certain users, Portcullis [keeps its generated objects](controllers.md#rules-that-keep-their-objects) when their trigger is deleted or stops matching
   reason: Portcullis learns of the change from a watch, which does not show the request
   advice: Delete those objects yourself, or make the rule independent of the request
   directions: [other-object]
@@ -63,8 +63,8 @@
   request: rule.family == 'classic' && m.?change.orValue('') == 'kept' && m.request.role == 'trigger'
 - id: stops-matching
   about: A synchronized object is no longer generated, for a reason that Kyverno does not act on
-  peer: Kyverno leaves the object as it is
-  what: Portcullis deletes the object after the [grace period](controllers.md#when-generated-objects-are-deleted)
+  peer: Kyverno does not react to some of these causes, and leaves the object as it is
+  what: If a synchronized rule no longer generates an object, for example because the labels of the trigger's Namespace have changed, Portcullis deletes the object after a [grace period](controllers.md#when-generated-objects-are-deleted)
   reason: The present state of the cluster decides what should exist
   advice: Run with `--kyverno-compat` to [hold such deletions back](holds.md)
   directions: [other-object]
@@ -85,7 +85,7 @@
 - id: holds-stay
   about: With `--kyverno-compat`, somebody has edited an object of a synchronized classic rule that names `operations`
   peer: Kyverno overwrites the edit when the trigger is next updated
-  what: With `--kyverno-compat`, Portcullis [keeps an edit](holds.md) of a generated object even when its trigger is updated
+  what: With `--kyverno-compat`, Portcullis [keeps an edit](holds.md) of a generated object if its classic rule names `operations`, even when the trigger is updated
   reason: An unrelated update should not undo an edit that has stood for a long time
   advice: To undo the edit, run the command that `portcullis triggers list` prints for the object
   directions: [other-object]
@@ -97,7 +97,7 @@
 - id: unseen-deletions
   about: Kyverno's configuration excludes users other than the kubelets
   peer: Kyverno ignores the changes that excluded users make to triggers
-  what: In Portcullis, changes by excluded users generate objects too. With `--kyverno-compat` it [holds back](holds.md) deletions and new random values, whoever caused them
+  what: In Portcullis, a user whom Kyverno's configuration excludes still triggers generate rules. With `--kyverno-compat`, Portcullis then [holds back](holds.md) deletions and new random values, whichever user caused them
   reason: Portcullis learns of changes from a watch, which does not show the user
   advice: Move the exclusions into your policies before the cut-over
   directions: [other-object]
@@ -120,7 +120,7 @@
 - id: created-without-request
   about: A classic generate rule with `operations`
   peer: Kyverno runs the rule only for a request with one of those operations
-  what: Portcullis also restores missing objects, and honours `generateExisting`
+  what: Even if a classic generate rule names `operations`, Portcullis restores its missing objects and honours `generateExisting`
   reason: The rule asks for these objects
   directions: [other-object]
   policy: >-
@@ -131,7 +131,7 @@
 - id: created-after-edits
   about: A trigger lacks its objects after you edit a synchronized rule, or after an exception ends
   peer: Kyverno can wait for the next update of the trigger
-  what: Portcullis generates the missing objects at once
+  what: If a trigger lacks its objects after you edit a synchronized rule, or after an exception ends, Portcullis generates them at once
   reason: The rule asks for these objects
   directions: [other-object]
   policy: rule.generation.synchronize
@@ -142,7 +142,7 @@
 - id: existing-triggers-at-once
   about: "A GeneratingPolicy with `objectSelector: {}`"
   peer: With that selector Kyverno finds no existing triggers, and it forgets its generated objects when it restarts
-  what: Portcullis takes the empty selector to match everything, so `generateExisting` works. With `--kyverno-compat` it holds back the deletion of generated objects after a restart, until their trigger is updated
+  what: "Portcullis takes `objectSelector: {}` to match everything, so `generateExisting` works. After a restart with `--kyverno-compat`, it holds back the deletion of such a policy's generated objects until their trigger is updated"
   reason: An empty selector matches everything in Kubernetes
   advice: Remove the empty selector
   directions: [other-object]
@@ -156,8 +156,8 @@
     m.?change.orValue('') == 'not updated' && m.request.role == 'trigger' && rule.generation.existing && size(rule.lookups) != 0
 - id: runs-at-start
   about: The controller restarts, and a rule without `synchronize` applies to existing objects
-  peer: Kyverno runs the rule at each start and every hour
-  what: Portcullis does not run the rule again at a restart. A generated object that was deleted stays deleted, and targets wait for the hourly run
+  peer: Kyverno runs such rules at each start and every hour
+  what: When Portcullis restarts, it does not run rules without `synchronize` again for existing objects. A generated object that somebody has deleted stays deleted, and mutate-existing rules wait for their hourly run
   reason: A restart should change nothing
   advice: "Set `synchronize: true` if deleted objects should come back"
   directions: [other-object]
@@ -168,7 +168,7 @@
 - id: clones-outlive-rules
   about: A synchronized classic `clone` rule is deleted
   peer: Kyverno deletes the clones
-  what: Portcullis keeps the clones when their rule is deleted
+  what: When you delete a synchronized classic `clone` rule, Portcullis keeps its clones
   reason: Kyverno's own conformance suites expect them to stay
   advice: Delete the clones yourself if you no longer need them
   directions: [other-object]
@@ -178,8 +178,8 @@
   request: m.?change.orValue('') == 'kept' && m.request.role == 'policy' && m.request.operation == 'DELETE'
 - id: restored-again
   about: The object of a synchronized GeneratingPolicy is deleted a second time
-  peer: Kyverno waits until the trigger or the policy changes
-  what: Portcullis restores the object every time
+  peer: After the second deletion, Kyverno waits until the trigger or the policy changes
+  what: Portcullis restores the object of a synchronized GeneratingPolicy each time that somebody deletes it
   reason: Kyverno loses track of an object that it has restored
   directions: [other-object, kyverno-fails]
   policy: >-
@@ -190,7 +190,7 @@
 - id: updates-of-created-triggers
   about: A trigger is updated, and its synchronized GeneratingPolicy matches only CREATE
   peer: Kyverno deletes the generated objects at any update of the trigger
-  what: Portcullis keeps the generated objects in step with an updated trigger
+  what: If a synchronized GeneratingPolicy matches only CREATE, Portcullis keeps its objects in step when their trigger is updated
   reason: An unrelated edit should delete nothing
   directions: [other-object]
   policy: >-
@@ -200,8 +200,8 @@
     m.steps.filter(s, s.role == 'trigger' && s.object.metadata.name == m.request.object.metadata.name).reverse()[?1].?operation.orValue('') == 'WRITE'
 - id: kept-with-selectors
   about: A synchronized GeneratingPolicy with a selector stops generating an object
-  peer: Kyverno deletes the object, unless the trigger has left the selector
-  what: Portcullis [keeps an object](controllers.md#rules-that-keep-their-objects) that the policy no longer generates, as long as its trigger exists
+  peer: Kyverno deletes the object, unless the trigger has stopped matching the selector
+  what: If a synchronized GeneratingPolicy has a selector, Portcullis [keeps an object](controllers.md#rules-that-keep-their-objects) that the policy no longer generates, as long as its trigger exists
   reason: Portcullis deletes nothing on a guess
   advice: Delete the object yourself if you no longer need it
   directions: [other-object]
@@ -212,7 +212,7 @@
 - id: targets-need-triggers
   about: A MutatingPolicy with `targetMatchConstraints`
   peer: Kyverno also mutates them without a trigger, when the policy is written and every hour
-  what: Portcullis mutates the targets only once a trigger exists
+  what: Portcullis mutates the targets of a MutatingPolicy only if some object matches the policy's `matchConstraints`, and so triggers it
   reason: The mutation may read its trigger
   advice: Make sure that some object matches `matchConstraints`
   directions: [other-object]
@@ -222,8 +222,8 @@
   request: m.?change.orValue('') == 'not updated' && m.request.role == 'policy' && m.request.operation == 'WRITE'
 - id: empty-selectors
   about: "A MutatingPolicy for existing objects with `objectSelector: {}` or `namespaceSelector: {}`"
-  peer: Kyverno finds no targets
-  what: In Portcullis the empty selector matches all targets. With `--kyverno-compat` it holds their updates back
+  peer: With an empty selector, Kyverno finds no targets
+  what: In Portcullis, an empty selector in a MutatingPolicy for existing objects matches all targets. With `--kyverno-compat`, their updates are [held back](holds.md)
   reason: An empty selector matches everything in Kubernetes
   advice: Remove the selector if the targets should be mutated
   directions: [other-object]
@@ -234,7 +234,7 @@
 - id: undone-updates
   about: The trigger of a synchronized GeneratingPolicy is updated
   peer: Kyverno sometimes takes its own update for an edit by a user, and undoes it
-  what: Portcullis updates the generated objects
+  what: When the trigger of a synchronized GeneratingPolicy is updated, Portcullis updates the generated objects
   reason: Kyverno's behaviour is a race
   directions: [other-object, kyverno-fails]
   policy: >-
@@ -250,7 +250,7 @@
 - id: triggers-leaving-selectors
   about: A trigger stops matching a selector of its GeneratingPolicy
   peer: Kyverno runs the policy once more for that update, and goes on synchronizing the objects
-  what: When a trigger leaves the selector, Portcullis leaves its generated objects as they are
+  what: When a trigger stops matching a selector of its GeneratingPolicy, Portcullis leaves its generated objects as they are
   reason: The trigger no longer matches
   directions: [other-object]
   policy: >-
@@ -264,7 +264,7 @@
 - id: shared-objects
   about: Several triggers generate the same synchronized object
   peer: Kyverno takes the content from any of the triggers, and deletes the object when one of them is deleted
-  what: Portcullis takes a shared object's content from the trigger that changed last, and from another when that one is deleted
+  what: If several triggers generate the same synchronized object, Portcullis takes its content from the trigger that changed last. When that trigger is deleted, the object stays and gets the content of another
   reason: The rule still generates the object
   advice: Put the trigger's name into the object's name if each trigger should have its own
   directions: [other-object]
@@ -278,7 +278,7 @@
 - id: skipped-generation
   about: A generate rule whose preconditions do not hold
   peer: Kyverno gives no reason, and its CLI still prints the objects of a `foreach`
-  what: Portcullis reports a skip, with the reason
+  what: If the preconditions of a generate rule do not hold, Portcullis reports a skip, with the reason
   reason: Nothing was generated
   directions: [other-message]
   recorded:

@@ -10,10 +10,10 @@
   subject: Image policies
   policy: rule.type == 'verifyImages'
 - id: existing-workloads
-  about: A workload with an unverified image is deleted, is scaled down or loses a finalizer, or an update keeps a tag without a digest
-  peer: Kyverno verifies and pins the images on every update
-  what: Portcullis admits updates that start no new image in an [existing workload](images.md#existing-workloads)
-  reason: You must be able to repair such a workload, and its new Pods are still verified
+  about: Requests that start no container in a workload with an unverified image
+  peer: Kyverno verifies the images and adds their digests on every update
+  what: Portcullis lets you delete or scale down an [existing workload](images.md#existing-workloads), or remove its finalizers, even if its image fails verification. It also leaves a tag without a digest if adding one would start a rollout
+  reason: You must be able to stop a workload whose image is no longer trusted. Its new Pods are still verified
   directions: [admits-more, other-object]
   policy: rule.type == 'verifyImages' && (size(rule.operations) == 0 || rule.operations.exists(o, o in ['UPDATE', '*']))
 - id: pinned-tags
@@ -24,76 +24,76 @@
   directions: [denies-more]
 - id: outages
   about: "A registry or service is unavailable under `failurePolicy: Ignore`"
-  peer: Kyverno denies the request, for the missing digest or for the error of a CEL policy, unless its webhook times out first
-  what: If a registry or service is unavailable, Portcullis admits the request as long as its other images pass
-  reason: "`failurePolicy` [decides every outage](images.md#registry-outages)"
+  peer: Kyverno usually denies the request, because it cannot find the image's digest or because a CEL policy ends in an error
+  what: "If a policy has `failurePolicy: Ignore` and a registry or service that it needs is down, Portcullis admits the request. Images from other registries must still pass"
+  reason: The `failurePolicy` is how you say [what should happen during an outage](images.md#registry-outages)
   advice: "Use `failurePolicy: Fail` if an outage must block unverified images"
   directions: [admits-more]
   policy: rule.failurePolicy == 'Ignore' && (rule.images || rule.http)
 - id: follows-cosign
   about: A signature on which Kyverno and cosign disagree
-  peer: Kyverno's own checks differ from cosign's in some cases
-  what: Portcullis verifies signatures as cosign does. It can use the Pod's pull secrets, and looks under the fallback tag if the referrers API is empty or denies access
-  reason: The format is defined by cosign
+  peer: Kyverno's checks differ from cosign's in some cases, so it can reject an image that cosign accepts, or the reverse
+  what: Portcullis verifies signatures as the cosign CLI does, and it can log in with the Pod's pull secrets. If the registry's referrers API is empty or denies access, it also reads the [tag that stands in for that API](images.md#where-attestations-come-from)
+  reason: Cosign defines the signature format
   advice: Run `cosign verify` to see which result to expect
   directions: [admits-more, denies-more]
   policy: >-
     rule.type == 'verifyImages' && rule.fields.exists(f, f.key in ['cosign', 'keys', 'keyless', 'key', 'roots', 'certificates', 'subject'])
 - id: older-storages
-  about: An image has a Sigstore bundle, but the signature or attestation that a policy asks for is stored in an older way
-  peer: Kyverno and cosign 3 read only the first place that has any bundle
-  what: Portcullis [goes on](images.md#where-attestations-come-from) from the referrers API to the fallback tag and to cosign's tag, until it finds what the policy asks for
-  reason: An attachment that the policy does not ask for must not change the verdict
+  about: An image with signatures in both a new and an old format
+  peer: Kyverno and cosign 3 stop at the first place that has any Sigstore bundle, even an unrelated one
+  what: Signatures and attestations can be stored in [three places](images.md#where-attestations-come-from) in a registry. Portcullis goes through them, from the newest format to the oldest, until it finds what the policy asks for
+  reason: Attaching something unrelated to an image, such as an SBOM, must not hide its signature
   advice: Delete old signatures and attestations that should no longer count
   directions: [admits-more]
-  undetected: It depends on what the registry holds
+  undetected: Policy files do not show what is stored in the registry
 - id: newest-attestation
-  about: An ImageValidatingPolicy finds several verified attestations of one type among an image's referrers
-  peer: Kyverno takes the one that the registry lists last
-  what: In Portcullis, `extractPayload` returns the attestation that was created last
-  reason: Registries list referrers in any order, so an old clean scan could override a newer failed one
+  about: Several attestations of one type
+  peer: Kyverno returns the one that the registry lists last
+  what: If an image has several verified attestations of one type as OCI referrers, such as two vulnerability scans, Portcullis's `extractPayload` returns the one that was created last
+  reason: Registries list attestations in any order, so an old, clean scan could hide a newer one that failed
   directions: [admits-more, denies-more]
   policy: "'extractPayload' in rule.calls"
 - id: attestations-of-several-attestors
-  about: A policy lists several attestors, and more than one of them has signed an attestation of the requested type
-  peer: Kyverno's `extractPayload` returns the attestation of the attestor that is listed last
-  what: Portcullis returns the newest attestation of any of them. An attestor that has signed only in an older storage than another does not count
-  reason: After a key rotation, an old clean scan would override a newer failed one
+  about: Attestations from several attestors
+  peer: Kyverno returns the attestation of the attestor that the policy lists last
+  what: If several of a policy's attestors (its trusted keys or identities) have signed an attestation of one type, Portcullis's `extractPayload` returns the newest. If only some have used cosign 3's storage format, the others do not count
+  reason: After you rotate a key, an old, clean scan that the retired key signed must not hide a newer one that failed
   directions: [admits-more, denies-more]
-  undetected: It depends on what is attached to each image
+  undetected: Policy files do not show who has signed the attestations of an image
 - id: unreadable-referrers
-  about: The referrers API answers 401, 403 or 405, or the fallback tag cannot be read, and an attestation is under cosign's tag
-  peer: Cosign reads the tag and accepts the attestation
-  what: In Portcullis, an ImageValidatingPolicy denies the image
-  reason: The unreadable place could hold a newer attestation that fails the policy
+  about: A registry that does not let Portcullis list an image's attestations
+  peer: Cosign accepts the older attestation
+  what: If the registry refuses to list an image's attestations in cosign 3's format, an ImageValidatingPolicy denies the image, even if a valid attestation from cosign 2 exists. A refusal is status 401, 403 or 405 from the referrers API, or an unreadable [fallback tag](images.md#where-attestations-come-from)
+  reason: The list that could not be read may have a newer attestation that fails the policy
   advice: Let Portcullis's registry login read the referrers
   directions: [denies-more]
 - id: attestation-annotations
-  about: An attestation whose annotation names another predicate type than its content, or one that is too large to read
-  peer: Cosign downloads every attestation
-  what: Portcullis skips an attestation whose annotation names another predicate type. It denies an image that has an attestation of more than 32 MiB without such an annotation
-  reason: A large SBOM must not use up the time and memory of a request
+  about: An attestation with a wrong or missing type annotation
+  peer: Cosign downloads every attestation, and reads the type from its content
+  what: An annotation in the registry normally names the type of each attestation. Portcullis trusts it, and skips attestations that are annotated with a type that the policy does not ask for. If an attestation lacks the annotation and is larger than 32 MiB, Portcullis denies the image
+  reason: Downloading a large attestation that the policy does not need, such as an SBOM, could use up a request's time and memory
   advice: Attach attestations with a tool that annotates their type correctly
   directions: [admits-more, denies-more]
-  undetected: It depends on what the registry holds
+  undetected: Policy files do not show what is stored in the registry
 - id: pull-secret-paths
   about: A pull secret whose key ends within a path segment, such as `HOST/te`
-  peer: Kyverno also uses the secret for `HOST/team`
-  what: Portcullis does not use the secret for `HOST/team`
+  peer: Kyverno does use it there
+  what: Portcullis does not use a pull secret for `HOST/te` to log in for the repository `HOST/team`
   reason: A login must be sent only for the repositories that it names
   advice: Write whole path segments in the key
   directions: [denies-more]
 - id: subject-and-regexp
   about: A classic keyless attestor with both `subject` and `subjectRegExp`
   peer: Kyverno accepts a certificate that matches either field
-  what: Portcullis accepts only a certificate that matches both
+  what: If a classic keyless attestor has both `subject` and `subjectRegExp`, Portcullis accepts only a certificate that matches both
   reason: Adding a field must not widen who is trusted
   advice: Use two attestor entries if either should do
   directions: [denies-more]
 - id: plain-http-registries
   about: A registry without TLS at a private address, or with a name that ends in `.localhost`
-  peer: Kyverno falls back to HTTP by itself
-  what: Portcullis refuses plain HTTP, except on loopback
+  peer: Kyverno falls back to HTTP for private addresses, and for names that end in `.localhost`
+  what: Portcullis refuses to contact a registry over plain HTTP, except on loopback
   reason: Logins would be sent unencrypted
   advice: Pass `--allow-insecure-registry`, or set `allowInsecureRegistry` in the policy
   directions: [denies-more]

@@ -1,9 +1,9 @@
 - id: list-order
-  about: A `patchStrategicMerge` that changes some items of a list, such as `containers`, `initContainers` or `env`, without stating an order
-  peer: Kyverno moves the changed items to the front
-  what: Portcullis leaves the items that a patch changes in their place, and puts new ones first
-  reason: Init containers run in the order of their list, the first container is the default one, and `$(NAME)` in `env` needs an earlier entry
-  advice: To set an order, list two or more items by name, or one item with nothing but its name
+  about: The order of list items after a `patchStrategicMerge`
+  peer: Kyverno also moves the changed items to the front of the list
+  what: If a `patchStrategicMerge` changes an item of a list such as `containers`, `initContainers` or `env`, Portcullis leaves that item where it is, unless the patch states an order. New items go first
+  reason: The order of these lists matters. For example, init containers run in that order, and an `env` entry can refer only to earlier entries
+  advice: If you want a certain order, name two or more items in the patch, and they come first in that order. To move just one item to the front, list it with nothing but its name
   directions: [admits-more, other-object]
   common: 2
   policy: >-
@@ -24,9 +24,9 @@
       answer: "in another order: "
 - id: null-merge-keys
   about: A variable makes the key of a list item null, such as the `name` of a volume in `patchStrategicMerge`
-  peer: Kyverno skips that item, and also drops the items that the object already had in the list
-  what: Portcullis skips a list item whose key is null, and keeps the object's own items
-  reason: The patch does not mention them
+  peer: Kyverno also skips the item, but drops the object's own items too
+  what: If a variable makes the name of a list item in a patch null, Portcullis skips that item and keeps the items that the object already has
+  reason: A patch should not remove items that it does not mention
   directions: [other-object, kyverno-fails]
   policy: >-
     rule.fields.exists(f, f.path.contains('patchStrategicMerge/') && (f.value == null || f.variables && f.value != '{{ element.name }}') && f.key in
@@ -37,10 +37,10 @@
     || type(f.value[k]) == string && f.value[k].contains('null')))))
 - id: anchored-items
   about: Several items with anchors in one list of a patch
-  peer: Kyverno applies only the last one, and can drop containers
-  what: Portcullis applies all items with anchors in a list
-  reason: Each of them is part of the patch
-  advice: Check that the other items should take effect
+  peer: Kyverno applies only the last of them, and can even drop containers
+  what: If one list in a patch has several items with anchors, such as two `containers` items that each have a condition on `(image)`, Portcullis applies all of them
+  reason: The policy's author wrote each of those items to have an effect
+  advice: Check that you want the earlier items to take effect, because Kyverno never applied them
   directions: [admits-more, denies-more, other-object, other-message]
   level: attention
   policy: >-
@@ -57,9 +57,9 @@
       answer: '"name":"a"},{"'
 - id: nested-anchored-items
   about: An item with anchors inside another one, such as an `env` entry in a container
-  peer: Kyverno resolves the anchors for the first outer item, and reuses the result for the others
-  what: Portcullis resolves the inner anchors for each outer item
-  reason: Each container has its own entries
+  peer: Kyverno tests it for the first container, and reuses the result for the others
+  what: A patch can have anchors in a list inside another list, such as a condition on an `env` entry of each container. Portcullis tests that condition separately for each container
+  reason: Each container has its own `env` entries
   directions: [admits-more, denies-more, other-object, other-message]
   policy: >-
     rule.fields.exists(f, f.item && f.path.contains('patchStrategicMerge/') && rule.fields.exists(g, g.item && g.path.startsWith(f.path + '/') &&
@@ -69,9 +69,9 @@
     !('denied' in [m.kyverno.outcome, m.ours.outcome]) || size(rules) > 1 || said.contains('failed to patch'))
 - id: named-anchored-item
   about: A list item in a patch that has both a plain `name` and an anchor
-  peer: Kyverno ignores the name, and patches every item
-  what: Portcullis patches only the item with that name, or the items that its wildcards match
-  reason: The author named one item
+  peer: Kyverno ignores the name, and patches every item of the list
+  what: "If a list item in a patch has both a plain `name` and an anchor, as in `{name: app, +(tty): true}`, Portcullis patches only the item with that name. The name may have wildcards"
+  reason: The patch names one item, so the others should stay as they are
   advice: "Write `(name): \"*\"` if you mean every item"
   directions: [admits-more, denies-more, other-object, other-message]
   policy: >-
@@ -84,10 +84,10 @@
     !('denied' in [m.kyverno.outcome, m.ours.outcome]) || size(rules) > 1 || said.contains('failed to patch'))
 - id: defaults-of-each-item
   about: "`+( )` in a list item that selects several items, such as all containers"
-  peer: Kyverno decides by the first item, and so overwrites or leaves out the field in the others
-  what: Portcullis decides for each list item whether `+( )` adds its field
-  reason: Each item has its own fields
-  advice: Check the result for a Pod in which only some containers have the field
+  peer: Kyverno looks only at the first item, and then sets the field in all items or in none
+  what: The anchor `+( )` adds a field only if it is missing. If a patch uses it for several list items, such as all containers, Portcullis looks at each item and adds the field where it is missing
+  reason: A default should neither overwrite a value nor be left out because of another container
+  advice: Run `portcullis apply` on a Pod in which only some containers have the field, and check the result
   directions: [admits-more, denies-more, other-object, other-message]
   common: 4
   level: attention
@@ -105,11 +105,11 @@
       when: {policies.**.patchStrategicMerge: "*[{*+(*"}
       answer: ["pass (mutated ", " object "]
 - id: unmerged-lists
-  about: An item with anchors in a list that has no merge key, such as `tolerations`
-  peer: Kyverno drops the items that no anchor selects
-  what: In a list without a merge key, Portcullis patches the selected items and keeps the others
-  reason: The patch does not mention them
-  advice: Check that the other items should stay
+  about: An item with anchors in a list such as `tolerations`
+  peer: Kyverno removes the items that the anchor does not select
+  what: The items of some lists, such as `tolerations`, have no name or other key. If a patch selects items of such a list with an anchor, Portcullis changes those items and keeps the others
+  reason: A patch should not remove items that it does not mention
+  advice: Check that you did not rely on the patch to remove the other items
   directions: [admits-more, denies-more, other-object, other-message]
   level: attention
   policy: >-
@@ -121,10 +121,10 @@
     !('denied' in [m.kyverno.outcome, m.ours.outcome]) || size(rules) > 1 || said.contains('failed to patch'))
 - id: anchored-ports
   about: An item with anchors in `ports`
-  peer: Kyverno empties or corrupts the list
-  what: Portcullis patches the ports that the item selects
-  reason: Kyverno selects items by name, but merges ports by number
-  advice: Check that the patch should take effect
+  peer: Kyverno empties or corrupts the list, because it selects ports by name but merges them by number
+  what: If a patch selects items of a `ports` list with an anchor, Portcullis changes the selected ports
+  reason: The patch should change only the ports that it selects
+  advice: Check that you want the patch to take effect, because it never worked in Kyverno
   directions: [admits-more, denies-more, other-object, other-message, kyverno-fails]
   policy: >-
     rule.fields.exists(f, f.item && f.key == 'ports' && f.path.contains('patchStrategicMerge/') && type(f.value) == map &&
@@ -135,9 +135,9 @@
 - id: ports-without-protocol
   about: A patch for a port without `protocol`
   peer: Kyverno changes nothing
-  what: Portcullis changes the port with that number
-  reason: TCP is the default protocol
-  advice: Check that the patch should take effect, because it can redirect traffic
+  what: If a patch names a port by its number but gives no `protocol`, Portcullis changes the port with that number
+  reason: A port without a `protocol` is a TCP port
+  advice: Check that you want the patch to take effect, because changing a port can redirect traffic
   directions: [admits-more, denies-more, other-object]
   level: attention
   policy: >-
@@ -147,8 +147,8 @@
 - id: repeated-items
   about: A `patchStrategicMerge` meets an object that lists an `env` name or a port twice
   peer: Kyverno keeps only the last of the two, whatever the patch is about
-  what: Portcullis keeps both items
-  reason: The patch does not mention them
+  what: If an object lists an `env` name or a port twice, Portcullis keeps both items when it applies a `patchStrategicMerge`
+  reason: A patch should not remove items that it does not mention
   directions: [denies-more, other-object, kyverno-fails]
   policy: rule.family == 'classic' && rule.writes.exists(w, w.op == 'merge') && rule.resources.exists(r, !(r in ['configmaps', 'secrets', 'namespaces']))
   request: >-
@@ -156,10 +156,10 @@
     (m.direction == 'denies-more' || changed.all(p, p.contains('/env'))) && m.request.object.?spec.?containers.orValue([]).exists(c,
     c.?env.orValue([]).exists(e, size(c.env.filter(other, other.name == e.name)) > 1)))
 - id: empty-maps
-  about: "An empty map that changes nothing, such as `emptyDir: {}` or `resources: {}`, in a `patchStrategicMerge`"
-  peer: Kyverno drops the empty map
-  what: "Portcullis writes an empty map of a patch, such as `emptyDir: {}`, into the object"
-  reason: A patch should write what it says. For `emptyDir` the stored Pod is the same anyway, because the API server adds `emptyDir` to a volume that has no type
+  about: A harmless empty map in a `patchStrategicMerge`
+  peer: Kyverno leaves the empty map out
+  what: "If a `patchStrategicMerge` contains an empty map that changes no behaviour, such as `emptyDir: {}` or `resources: {}`, Portcullis writes it into the object"
+  reason: "A patch should write what it says. With `emptyDir: {}`, both engines store the same Pod anyway, because that is the API server's default for a volume"
   directions: [admits-more, other-object]
   policy: >-
     rule.family == 'classic' && rule.writes.exists(w, w.op == 'merge' && w.value == '{}' &&
@@ -178,10 +178,10 @@
       answer: '"emptyDir":{}'
 - id: meaningful-empty-maps
   about: "Any other empty map in a `patchStrategicMerge`, such as `podSelector: {}`"
-  peer: Kyverno drops the empty map
-  what: Portcullis writes the empty maps of the patch into the object
-  reason: "An empty map can mean something: an empty selector matches everything"
-  advice: Check that the empty map should take effect, or remove it
+  peer: Kyverno leaves the empty map out
+  what: "If a `patchStrategicMerge` contains an empty map such as `podSelector: {}`, Portcullis writes it into the object"
+  reason: An empty map can have a meaning. For example, an empty selector matches everything
+  advice: Check that you want the empty map in your objects. If not, remove it from the patch
   directions: [admits-more, denies-more, other-object]
   level: attention
   policy: >-
@@ -190,9 +190,9 @@
   request: matched
 - id: conditions-write-nothing
   about: A conditional anchor whose value is a map or list, in a patch
-  peer: Kyverno writes the value into the object
-  what: Portcullis only tests a conditional anchor, and writes nothing for it
-  reason: It is a condition
+  peer: Kyverno also writes such a map or list into the object
+  what: In a patch, a key in parentheses, such as `(labels)`, is a condition. Portcullis only tests it, even if its value is a map or a list
+  reason: A condition should not change the object
   directions: [admits-more, denies-more, other-object, other-message, kyverno-fails]
   policy: rule.fields.exists(f, f.anchor == '(' && f.path.contains('patchStrategicMerge/') && type(f.value) in [map, list])
   request: matched
@@ -203,10 +203,10 @@
       when: {policies.**.patchStrategicMerge: ['{"(*)":{*', '{"<(*)":{*']}
       answer: "object default/"
 - id: failed-mutations
-  about: "A classic mutation has an error under `failurePolicy: Ignore`, or in a report"
-  peer: Kyverno drops all changes of the policy, and later rules see an empty object
-  what: Portcullis skips only the rule that has the error
-  reason: The other rules are not at fault
+  about: An error in one rule of a classic mutating policy
+  peer: Kyverno drops all changes of the policy, and its later rules see an empty object
+  what: "If one mutate rule of a classic policy with `failurePolicy: Ignore` ends in an error, Portcullis skips that rule and applies the policy's other rules. It does the same when it evaluates a policy for a report"
+  reason: An error in one rule should not switch the other rules off
   directions: [admits-more, denies-more, other-object, other-message]
   policy: rule.family == 'classic' && rule.type == 'mutate' && rule.failurePolicy == 'Ignore'
   request: >-
@@ -224,10 +224,10 @@
       answer: ["fail (", "pass ("]
 - id: reinvoked-patches
   about: "A MutatingPolicy with `reinvocationPolicy: IfNeeded` whose patch removes, moves or inserts"
-  peer: Kyverno ignores the field, and runs the policy once
-  what: Portcullis runs the policy a second time, so it may remove or insert twice, or fail after another webhook
-  reason: A MutatingAdmissionPolicy that Kyverno generates from the policy does the same
-  advice: Remove `reinvocationPolicy`, or make the policy test whether the patch is needed
+  peer: Kyverno ignores `reinvocationPolicy`, and runs the policy once
+  what: "If a MutatingPolicy has `reinvocationPolicy: IfNeeded`, Portcullis runs it a second time after a later change to the object. A JSON Patch that inserts, moves or removes something may then do so twice, or fail"
+  reason: Kubernetes gives `reinvocationPolicy` the same meaning in a MutatingAdmissionPolicy
+  advice: Remove `reinvocationPolicy`, or make the policy check first whether the object still needs the patch
   directions: [admits-more, denies-more, other-object]
   level: attention
   policy: >-
@@ -236,8 +236,8 @@
   request: matched && !said.contains('Unable to remove')
 - id: reinvoked-mutations
   about: "A MutatingPolicy with `reinvocationPolicy: IfNeeded`"
-  peer: Kyverno ignores the field, and runs the policy once
-  what: Portcullis runs the policy again if the object has changed
+  peer: Kyverno ignores `reinvocationPolicy`, and runs the policy once
+  what: "If a MutatingPolicy has `reinvocationPolicy: IfNeeded`, Portcullis runs it a second time when another policy or webhook has changed the object after it"
   reason: That is what the field asks for
   advice: Remove `reinvocationPolicy` to run the policy once
   directions: [admits-more, denies-more, other-object]
@@ -246,7 +246,7 @@
 - id: duplicate-items
   about: An ApplyConfiguration with two items of one name
   peer: Kyverno writes an invalid object, which the API server rejects
-  what: Portcullis reports an error of the policy
+  what: If an ApplyConfiguration has two list items with the same name, Portcullis reports an error in the policy
   reason: Both deny the request, but the error names the cause
   advice: Remove one of the items
   directions: [other-message]
@@ -254,9 +254,9 @@
   request: matched && m.kyverno.outcome == 'invalid' && m.ours.?message.orValue('').contains('duplicate')
 - id: merges-into-subresources
   about: An ApplyConfiguration for a subresource with its own kind, such as `scale`
-  peer: Kyverno knows no schema for the subresource, and fails
-  what: Portcullis applies the configuration
-  reason: A MutatingAdmissionPolicy does the same
+  peer: In Kyverno the mutation fails, because Kyverno has no schema for that kind
+  what: Portcullis can apply an `ApplyConfiguration` to a subresource that has a kind of its own, such as the Scale object of `deployments/scale`
+  reason: Kubernetes' own MutatingAdmissionPolicy can mutate such a subresource too
   directions: [admits-more, other-object, other-message, kyverno-fails]
   policy: >-
     rule.family == 'cel' && rule.writes.exists(w, w.op == 'merge') && rule.resources.exists(r, r.matches('/(scale|eviction|binding|[*])$'))
@@ -265,8 +265,8 @@
 - id: scalars-in-merged-lists
   about: A variable gives strings or numbers as the items of a merged list, such as `env`
   peer: Kyverno drops such items if the object already has the list
-  what: Portcullis writes strings or numbers that a variable gives as list items, and the API server then rejects the object
-  reason: Otherwise the patch would silently do nothing
+  what: If a variable gives strings or numbers where a list such as `env` needs objects, Portcullis writes them into the list, and the API server then rejects the object
+  reason: If those items were dropped, the patch would silently do nothing
   advice: "Make the variable give objects, such as `{name: A, value: b}`"
   directions: [denies-more]
   policy: >-
@@ -276,7 +276,7 @@
 - id: patches-that-are-none
   about: A variable makes `patchesJson6902` something other than a string
   peer: Kyverno's error says "empty mutate rule"
-  what: Portcullis's error names the type of the value
+  what: If a variable makes `patchesJson6902` something other than a string, Portcullis's error names the type of that value
   reason: An error should name its cause
   directions: [other-message]
   recorded:

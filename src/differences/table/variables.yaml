@@ -1,11 +1,11 @@
 - id: data-is-never-code
   about: The value of a variable contains `{{ }}`, or ends with a backslash
-  peer: Kyverno evaluates it as a part of the policy
-  what: Portcullis keeps it as text
-  reason: Otherwise anybody who writes an object could inject expressions into a policy
+  peer: Kyverno evaluates the value as if it were a part of the policy
+  what: If the value of a variable, such as an annotation of the object, contains `{{ }}` or ends with a backslash, Portcullis treats that value as plain text
+  reason: If values were evaluated, anybody who can write an object could inject expressions into a policy
   advice: Write expressions only in the policy itself
   directions: [admits-more, denies-more, other-object, other-message]
-  undetected: It depends on the content of a request or of a looked-up object
+  undetected: Policy files do not show the values that a request or another object will contain
   recorded:
     - id: data-is-never-code
       kind: substitution
@@ -24,19 +24,19 @@
       answer: "end"
 - id: templates-in-config-maps
   about: A policy reads a ConfigMap whose data contains `{{ }}`
-  peer: Kyverno evaluates the template
-  what: The policy reads a ConfigMap that has `{{ }}`, which Portcullis keeps as text
-  reason: Data is never evaluated as code
-  advice: Move the template into the policy
+  peer: Kyverno evaluates the expression between the braces, and uses its result
+  what: If a policy reads a ConfigMap whose data contains `{{ }}`, Portcullis uses that data as plain text
+  reason: Whoever can edit a ConfigMap should not be able to run expressions in a policy
+  advice: Move the `{{ }}` expression from the ConfigMap into the policy
   directions: [admits-more, denies-more, other-object]
   level: attention
-  undetected: Only the ConfigMaps among the inputs are checked, while `migrate plan` reads those of the cluster
+  undetected: The command checks only the ConfigMaps that you pass along with the policies, while `migrate plan` reads those in the cluster
 - id: shallow-variables
   about: A variable of the form `{{- x }}`
-  peer: In Kyverno it switches off the other variables of its string, and crashes if the value is not a string
-  what: Portcullis treats `{{- x }}` like `{{ x }}`
-  reason: Portcullis never looks for variables inside a value anyway
-  advice: Remove the dash, and check the other variables of that string
+  peer: In Kyverno, it also keeps the other variables of the same string from being filled in, and causes a crash if the value is not a string
+  what: Kyverno's form `{{- x }}` inserts a value without evaluating the `{{ }}` inside it. Portcullis treats this form exactly like `{{ x }}`
+  reason: Portcullis never evaluates `{{ }}` inside a value, so the dash is not needed
+  advice: Remove the dash, and check that you want the other variables of that string to be filled in
   directions: [admits-more, other-object]
   policy: rule.fields.exists(f, 'shallow' in f.forms)
   recorded:
@@ -47,10 +47,10 @@
       answer: "A"
 - id: values-in-expressions
   about: "A variable inside an expression, as in `{{ f('{{ x }}') }}`"
-  peer: Kyverno pastes its text into the expression
-  what: Portcullis takes a variable inside an expression as one value. Outside of quotes, data from the request can only be a name, a number or a literal
-  reason: Otherwise a quote in a label could end the policy's string
-  advice: Do not let an object supply a part of an expression, such as a path with dots
+  peer: Kyverno pastes the variable's text into the outer expression, and evaluates the result
+  what: If one variable stands inside another, as in `{{ to_upper('{{ x }}') }}`, Portcullis passes the inner variable as a single value. If it is not in quotes and comes from the request, it may only be a name, a number or a literal
+  reason: If the text were pasted, a user could change the expression by putting a quote into an annotation
+  advice: Do not take a piece of an expression, such as the path `spec.replicas`, from the object that the policy checks
   directions: [admits-more, denies-more]
   policy: rule.fields.exists(f, 'nested' in f.forms)
   recorded:
@@ -61,17 +61,17 @@
       answer: '"'
 - id: values-in-patches
   about: A variable in `patchesJson6902` whose value is empty, or has quotes, line breaks or other YAML syntax
-  peer: Kyverno pastes the text into the patch, which mostly fails
-  what: Portcullis takes a variable in a patch as one value
-  reason: Otherwise users could add operations to the patch
+  peer: Kyverno pastes the variable's text into the patch before it parses the YAML, which usually fails for such values
+  what: Portcullis inserts a variable into `patchesJson6902` as a single value, even if it is empty or contains quotes, line breaks or other YAML syntax
+  reason: If the text were pasted, a user could add operations to the patch
   directions: [admits-more, denies-more, other-message, kyverno-fails]
   policy: rule.family == 'classic' && rule.fields.exists(f, f.variables && f.path.matches('patchesJson6902/value(/|$)'))
   request: matched && said.matches('failed to convert patchesJSON6902 to JSON|cannot unmarshal string')
 - id: variables-as-written
-  about: Nested or quoted braces in an expression, or a variable right after a non-ASCII letter
-  peer: Kyverno leaves the first as text, and has a syntax error for the second
-  what: Portcullis evaluates these variables
-  reason: They are valid
+  about: Variables that Kyverno does not recognise
+  peer: Kyverno leaves the first as text, and reports a syntax error for the second
+  what: "Portcullis evaluates a variable that has nested or quoted braces in its expression, such as `{{ {a: {b: c}} }}`. It also evaluates a variable that directly follows a non-ASCII letter, as in `é{{ x }}`"
+  reason: Both are valid expressions
   advice: Test the rule, because the variable now has a value
   directions: [admits-more, denies-more]
   policy: rule.fields.exists(f, 'braces' in f.forms || 'afterLetter' in f.forms)
@@ -88,9 +88,9 @@
       answer: "é"
 - id: place-of-anchors
   about: "`{{@}}` below an anchor"
-  peer: Kyverno has an error about an unknown key
-  what: In Portcullis, `{{@}}` is the value of the anchored field
-  reason: The anchor is not a part of the field's name
+  peer: Kyverno reports an error about an unknown key there
+  what: In a pattern or patch, `{{@}}` stands for the current value of the field in which it is written. In Portcullis, that also works below an anchor, such as `=(spec)`
+  reason: The parentheses of an anchor are not a part of the field's name
   directions: [admits-more, kyverno-fails]
   policy: rule.fields.exists(f, f.variables && f.value.contains('@') && rule.fields.exists(g, g.anchor != '' && f.path.startsWith(g.path)))
   recorded:
@@ -101,9 +101,9 @@
       answer: ')":"'
 - id: names-in-texts
   about: The quoted text `'request.object'` in an expression, when an object is deleted
-  peer: Kyverno changes the text to `request.oldObject`
-  what: Portcullis leaves quoted text as it is
-  reason: Text is not an access to the object
+  peer: Kyverno also changes the quoted string
+  what: When an object is deleted, `request.object` in a classic rule stands for `request.oldObject`. Portcullis does not apply that to the quoted string `'request.object'`, which stays as it is
+  reason: A quoted string is only text, and does not read the object
   directions: [admits-more, denies-more]
   policy: (size(rule.operations) == 0 || 'DELETE' in rule.operations) && rule.fields.exists(f, 'quotedObject' in f.forms)
   recorded:
@@ -114,9 +114,9 @@
       answer: "false"
 - id: variables-in-keys
   about: A variable in the key of a map
-  peer: Kyverno sometimes substitutes the result a second time
-  what: Portcullis substitutes a variable in a key once. If two keys become equal, the one that sorts last as written wins
-  reason: Data is never evaluated as code
+  peer: Kyverno sometimes fills in a key twice, and so evaluates any `{{ }}` in the variable's value
+  what: If the key of a map contains a variable, Portcullis fills it in once. If two keys are equal afterwards, it keeps the entry whose original key comes later in the alphabet
+  reason: A value from an object must never be evaluated as an expression
   directions: [admits-more, other-object]
   policy: rule.fields.exists(f, 'inKey' in f.forms)
   recorded:
@@ -126,10 +126,10 @@
       when: {kyvernoVaries: "true"}
       answer: "{{"
 - id: patterns-on-delete
-  about: An object is deleted, and a variable in the rule's pattern has no value
-  peer: Kyverno substitutes the pattern before it skips deletions, so the error denies the request
-  what: Portcullis admits the deletion
-  reason: A pattern says nothing about deletions
+  about: A variable without a value in a pattern, on deletion
+  peer: Kyverno tries to fill in the variable first, and the resulting error denies the deletion
+  what: Portcullis admits the deletion of an object even if a variable in the rule's `pattern` has no value for it
+  reason: A pattern never judges deletions, so its variables are not needed
   directions: [admits-more, other-message, kyverno-fails]
   policy: >-
     rule.family == 'classic' && (size(rule.operations) == 0 || 'DELETE' in rule.operations) &&
@@ -137,9 +137,9 @@
   request: blamed && m.request.operation == 'DELETE' && said.contains('variable substitution failed')
 - id: context-of-old-objects
   about: An update under a classic rule whose `context` reads the object
-  peer: Kyverno reuses the context of the new object, and so can take a new violation for an existing one
-  what: To tell whether a violation existed before an update, Portcullis evaluates the context for the old object
-  reason: Otherwise an update could bypass the rule
+  peer: Kyverno reuses the values that it computed from the new object, so it can take a new violation for an old one, or the reverse
+  what: A classic rule admits the update of an object that already violated it. To find out whether the old object did, Portcullis computes the rule's `context` variables again from that old object
+  reason: An update must not be able to bypass the rule
   directions: [admits-more, denies-more, other-message]
   policy: >-
     rule.family == 'classic' && rule.type == 'validate' && !has(rule.spec.preconditions) &&
@@ -148,20 +148,20 @@
   request: blamed && m.request.operation == 'UPDATE'
 - id: images-on-delete
   about: A validate rule that reads `images`, when an object is deleted
-  peer: Kyverno has no `images` in a DELETE request, so a rule that needs them can block every deletion
-  what: Portcullis has no `images` in a DELETE request either. But if the rule then objects, Portcullis tries it with the images of the deleted object, and admits the deletion if that passes
-  reason: An object that complies with the rule must stay deletable
-  advice: "Add `operations: [CREATE, UPDATE]` to the rule, or read `request.oldObject` if it is about deletions"
+  peer: Kyverno does not try again, so a rule that needs `images` can block every deletion
+  what: The variable `images` is not set in a DELETE request, in either engine. If a validate rule would deny a deletion, Portcullis evaluates it again with the images of the deleted object, and admits the deletion if the rule then passes
+  reason: You must be able to delete an object that complies with the rule
+  advice: "Add `operations: [CREATE, UPDATE]` to the rule. If the rule is meant for deletions, read the images from `request.oldObject` instead"
   directions: [admits-more, other-message]
   policy: >-
     rule.family == 'classic' && rule.type == 'validate' && (size(rule.operations) == 0 || 'DELETE' in rule.operations) &&
     rule.reads.exists(r, r.path == 'object/spec/ephemeralContainers/image' && !r.at.contains('attern'))
   request: blamed && m.request.operation == 'DELETE' && (m.direction == 'admits-more' || m.kyverno.outcome == 'admitted' && m.ours.outcome == 'admitted')
 - id: unreached-preconditions
-  about: A mutate rule has a variable without a value in a precondition that is not reached, or in an unused `context` entry
-  peer: Kyverno substitutes the whole rule once more, so the error denies the request
-  what: Portcullis applies the rule
-  reason: As in other rules, conditions stop at the first one that decides
+  about: An unused variable without a value in a mutate rule
+  peer: Kyverno fills in every variable of the rule, and the resulting error denies the request
+  what: Portcullis applies a mutate rule even if a variable that the rule does not need has no value. Such a variable can be in an unused `context` entry, or in a precondition after the one that decides
+  reason: In other types of rules, both engines stop at the first condition that decides
   directions: [admits-more, other-object, other-message, kyverno-fails]
   policy: >-
     rule.type == 'mutate' && rule.family == 'classic' && !has(rule.spec.mutate.foreach) && rule.fields.exists(f,
@@ -169,17 +169,17 @@
   request: matched && (said.matches('at path /(preconditions/any|context)/') || rule.failurePolicy == 'Ignore')
 - id: kinds-of-items
   about: "`kind` or `apiVersion` of the items that an `apiCall` lists"
-  peer: In Kyverno these fields are missing for built-in kinds, because the API server leaves them out
-  what: In Portcullis, the items of a cached list have `kind` and `apiVersion`
-  reason: Lists and single objects share one cache
-  advice: Test the rule, because a comparison with these fields now takes effect
+  peer: In Kyverno, the items of built-in kinds lack these two fields, because the API server leaves them out of lists
+  what: If an `apiCall` lists objects and Portcullis answers from its cache, each item of the list has `kind` and `apiVersion`
+  reason: Portcullis uses the same cached objects for lists and for reads of a single object
+  advice: If your rule compares the `kind` or `apiVersion` of listed items, test it, because that comparison can now be true
   directions: [admits-more, denies-more, other-object, other-message]
   policy: rule.family == 'classic' && rule.reads.exists(r, r.path in ['lookup/kind', 'lookup/apiVersion'] && r.at.endsWith('context/apiCall'))
   request: blamed
 - id: unfilled-messages
   about: A variable without a value in the message of a report
   peer: Kyverno leaves the message empty
-  what: Portcullis shows the message as it is written
+  what: If a variable in a rule's message has no value, Portcullis's report shows the message as it is written
   reason: That still tells the reader something
   directions: [other-message]
   recorded:
