@@ -67,8 +67,8 @@
       answer: "true"
 - id: element-index
   about: "`elementIndex` in a comparison or function"
-  peer: In Kyverno, `elementIndex` never equals a number that is written in the policy, and functions reject it
-  what: In a `foreach`, Portcullis treats `elementIndex` as an ordinary number, so a comparison with 0 is true for the first item
+  peer: In Kyverno, such a comparison with `==` is always false, and functions such as `add` reject `elementIndex`
+  what: In Portcullis, the `elementIndex` of a `foreach` is an ordinary number, so a JMESPath expression can compare it with 0 to find the first item
   reason: The author of the policy expects an index to be a number
   advice: Test the rule, because a comparison that was always false can now be true
   directions: [admits-more, denies-more, other-object]
