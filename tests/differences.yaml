@@ -643,7 +643,7 @@
   answer: A
 - id: values-in-expressions
   what: A variable inside an expression, as in `{{ f('{{ x }}') }}`
-  why: If the text were pasted, a user could change the expression by putting a quote into an annotation
+  why: If Portcullis pasted the text as Kyverno does, a user could change the expression by putting a quote into an annotation
   permissive: true
   kind: substitution
   data: variable-substitution

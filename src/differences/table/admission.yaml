@@ -24,7 +24,7 @@
   reason: You must be able to repair policies during an outage
   advice: Run `portcullis check` before you apply a policy
   directions: [admits-more]
-  undetected: Policy files do not show whether somebody will apply them during an outage
+  undetected: Policy files do not show whether somebody will apply a policy while Portcullis is down
 - id: nested-foreach-context
   about: "`context` in a nested `foreach`"
   peer: Kyverno rejects such a policy
@@ -153,7 +153,7 @@
   what: If your own webhook configuration calls the path `/validate`, one call runs both `Ignore` and `Fail` policies. Portcullis then still ignores an error in an `Ignore` policy
   reason: Each policy's own `failurePolicy` applies
   directions: [admits-more, kyverno-fails]
-  undetected: Policy files do not show whether you have written such a webhook configuration
+  undetected: Policy files do not show whether a webhook configuration of your own calls `/validate`
   recorded:
     - id: errors-count-as-their-policy-says
       kind: kyverno-admission
@@ -172,7 +172,7 @@
   about: Lookups that are throttled or time out
   peer: In Kyverno, a classic rule goes on with the `default` of its `apiCall`, and a ValidatingPolicy denies the request
   what: If a policy reads another object and the API server is too busy to answer in time, Portcullis lets the policy's `failurePolicy` decide
-  reason: Anybody can [put load on the API server](server-lookups.md#under-load), and that must not let them make a policy use its `default`
+  reason: Anybody can [put load on the API server](server-lookups.md#under-load). If a slow lookup gave its `default` value, a user could change a policy's verdict that way
   advice: "Use `failurePolicy: Fail` for policies that nobody may bypass"
   directions: [admits-more, denies-more]
   policy: >-
@@ -420,7 +420,7 @@
   reason: Your cluster may rely on those selectors to exempt its system namespaces
   advice: If the selectors should not exempt anything, remove the list from the ConfigMap
   directions: [admits-more]
-  undetected: The list is in Kyverno's ConfigMap, not in a policy
+  undetected: The `webhooks` list is in Kyverno's ConfigMap, and the command reads only policies
 - id: order-in-messages
   about: The order of policies, controls and operators in messages
   peer: Kyverno's order is random

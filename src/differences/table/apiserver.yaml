@@ -3,7 +3,7 @@
   peer: The API server uses a random order for all of these
   what: When a CEL expression loops over a map, Portcullis visits the keys in the order in which the document has them. It evaluates policies, bindings and parameters in the order of their names
   reason: The same request should get the same result
-  advice: Do not let a policy depend on such an order
+  advice: Write your policies so that their result does not depend on the order of map keys or of other policies
   directions: [admits-more, denies-more, other-message]
   scope: offline
   recorded:

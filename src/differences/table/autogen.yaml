@@ -62,7 +62,7 @@
   about: A CEL expression that cannot be adapted to Pod controllers
   peer: Kyverno replaces text in the expression, and applies the result to the controllers
   what: If Portcullis cannot adapt an expression for Pods to the Pod template of a Deployment or another controller, it applies the policy only to Pods. A violating Deployment is then admitted, but its Pods are still checked
-  reason: The adapted expression would mean something other than what you wrote
+  reason: Portcullis does not guess, because a wrongly adapted expression could deny valid Deployments
   advice: Run `portcullis autogen` to see which expression is the cause, and rewrite it to read `object.spec` directly
   directions: [admits-more, other-object]
   level: attention
@@ -144,7 +144,7 @@
   about: A classic policy with one rule for Pods and another for a Pod controller
   peer: Kyverno can also apply it to Deployments if the two rules have different actions, one Enforce and one Audit
   what: If a classic policy has one rule for Pods and another for Deployments, for example, Portcullis applies the rule for Pods only to Pods
-  reason: Kyverno's own status and reports show no rule for Pod controllers in such a policy
+  reason: Kyverno's own status and reports say that such a policy has no rules for Pod controllers, and Portcullis follows them
   advice: To make the rule for Pods cover Deployments and other controllers, move it into a policy of its own
   directions: [admits-more, other-message]
   policy: >-

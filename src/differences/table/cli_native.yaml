@@ -17,7 +17,7 @@
   peer: Kyverno's CLI evaluates the policy only once, and sets `params` to the whole list or to null
   what: If a binding selects several parameter objects, Portcullis evaluates the native policy once for each of them. If it selects none, `parameterNotFoundAction` decides
   reason: The API server also evaluates the policy once for each parameter object
-  advice: Write the policy for a single parameter object. Portcullis also offers the whole list as `params.items`, but the API server does not
+  advice: Write the policy for a single parameter object. Do not read the whole list from `params.items`, which works in Portcullis but not in a cluster
   directions: [admits-more, denies-more]
   scope: offline
   recorded:

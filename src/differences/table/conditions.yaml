@@ -86,7 +86,7 @@
   peer: In Kyverno they can be true then. For example, it finds that `["a"]` is both `In` and `NotIn` the value `"a"`
   what: In Portcullis, `NotIn` and `AnyNotIn` are false if the key is in the set, also when that set is written as a single string or as a range such as `1!-5`
   reason: An operator and its opposite should not both be true
-  advice: Write the value as a list, and use `AnyNotIn` or `AllNotIn`
+  advice: Write the value as a list of the members, and use the operator `AnyNotIn` or `AllNotIn`
   directions: [admits-more, denies-more]
   policy: >-
     rule.family == 'classic' && rule.fields.exists(f, f.item && type(f.value) == map && type(f.value.?value.orValue(0)) == string &&
@@ -135,7 +135,7 @@
   peer: Kyverno gives them in a random order, and its `.*` can add nulls to the list
   what: When a JMESPath expression lists the fields of a map with `.*`, `keys` or `values`, Portcullis gives each field once, sorted by key
   reason: The same request should get the same result
-  advice: Check the rule if it picks an item by position, or counts the items
+  advice: If your rule picks one of those fields by position, or counts them, test that it still gives the right result
   directions: [admits-more, denies-more, other-object, other-message]
   policy: rule.family == 'classic' && (rule.calls.exists(c, c in ['keys', 'values']) || rule.fields.exists(f, 'values' in f.forms))
   recorded:
@@ -184,7 +184,7 @@
   peer: Kyverno treats an invalid version as 0.0.0
   what: "`semver_compare` is an error in Portcullis if it gets an invalid version, such as `latest` or `1.2`. The policy's `failurePolicy` then decides"
   reason: If `latest` counted as 0.0.0, it would satisfy a range such as `<2.0.0`, and you would not notice the mistake
-  advice: Test the version with `regex_match` first, or give the variable a `default`
+  advice: Check with `regex_match` that the version is valid before you compare it, or give its `context` variable a `default`
   directions: [admits-more, denies-more, other-object, other-message]
   level: attention
   policy: "'semver_compare' in rule.calls"
@@ -201,7 +201,7 @@
   peer: Kyverno looks the name up in DNS
   what: In Portcullis, `is_external_url` ends in an error if it would have to resolve a host name. The policy's `failurePolicy` then decides
   reason: The content of a request should not make Portcullis send DNS queries
-  advice: Compare the host with a list of allowed names instead
+  advice: Instead of calling `is_external_url`, compare the URL's host with a list of allowed names
   directions: [admits-more, denies-more]
   level: attention
   policy: "'is_external_url' in rule.calls"

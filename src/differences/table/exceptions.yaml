@@ -136,7 +136,7 @@
   reason: Exempting a sidecar should not exempt the application
   advice: Before you go back to Kyverno, replace these exceptions with ones for whole Pods
   directions: [admits-more, kyverno-fails]
-  undetected: Such an exception is written for Portcullis, so a Kyverno installation has none
+  undetected: An exception for single containers works only in Portcullis, so you have none before you migrate
 - id: exception-authorizer
   about: An exception that reads `authorizer`
   peer: Kyverno cannot evaluate such an exception

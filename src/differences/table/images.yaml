@@ -35,7 +35,7 @@
   peer: Kyverno's checks differ from cosign's in some cases, so it can reject an image that cosign accepts, or the reverse
   what: Portcullis verifies signatures as the cosign CLI does, and it can log in with the Pod's pull secrets. If the registry's referrers API is empty or denies access, it also reads the [tag that stands in for that API](images.md#where-attestations-come-from)
   reason: Cosign defines the signature format
-  advice: Run `cosign verify` to see which result to expect
+  advice: To see whether Portcullis will accept an image, run `cosign verify` on it
   directions: [admits-more, denies-more]
   policy: >-
     rule.type == 'verifyImages' && rule.fields.exists(f, f.key in ['cosign', 'keys', 'keyless', 'key', 'roots', 'certificates', 'subject'])

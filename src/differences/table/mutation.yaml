@@ -3,7 +3,7 @@
   peer: Kyverno also moves the changed items to the front of the list
   what: If a `patchStrategicMerge` changes an item of a list such as `containers`, `initContainers` or `env`, Portcullis leaves that item where it is, unless the patch states an order. New items go first
   reason: The order of these lists matters. For example, init containers run in that order, and an `env` entry can refer only to earlier entries
-  advice: If you want a certain order, name two or more items in the patch, and they come first in that order. To move just one item to the front, list it with nothing but its name
+  advice: To put items at the front of the list in a certain order, name them in that order in the patch. This needs at least two items, or a single item that has nothing but its `name`
   directions: [admits-more, other-object]
   common: 2
   policy: >-
@@ -109,7 +109,7 @@
   peer: Kyverno removes the items that the anchor does not select
   what: The items of some lists, such as `tolerations`, have no name or other key. If a patch selects items of such a list with an anchor, Portcullis changes those items and keeps the others
   reason: A patch should not remove items that it does not mention
-  advice: Check that you did not rely on the patch to remove the other items
+  advice: If you relied on the patch to remove the other items, remove them explicitly with `patchesJson6902`
   directions: [admits-more, denies-more, other-object, other-message]
   level: attention
   policy: >-

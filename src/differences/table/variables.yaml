@@ -49,7 +49,7 @@
   about: "A variable inside an expression, as in `{{ f('{{ x }}') }}`"
   peer: Kyverno pastes the variable's text into the outer expression, and evaluates the result
   what: If one variable stands inside another, as in `{{ to_upper('{{ x }}') }}`, Portcullis passes the inner variable as a single value. If it is not in quotes and comes from the request, it may only be a name, a number or a literal
-  reason: If the text were pasted, a user could change the expression by putting a quote into an annotation
+  reason: If Portcullis pasted the text as Kyverno does, a user could change the expression by putting a quote into an annotation
   advice: Do not take a piece of an expression, such as the path `spec.replicas`, from the object that the policy checks
   directions: [admits-more, denies-more]
   policy: rule.fields.exists(f, 'nested' in f.forms)
@@ -63,7 +63,7 @@
   about: A variable in `patchesJson6902` whose value is empty, or has quotes, line breaks or other YAML syntax
   peer: Kyverno pastes the variable's text into the patch before it parses the YAML, which usually fails for such values
   what: Portcullis inserts a variable into `patchesJson6902` as a single value, even if it is empty or contains quotes, line breaks or other YAML syntax
-  reason: If the text were pasted, a user could add operations to the patch
+  reason: If Portcullis pasted the text as Kyverno does, a user could write a value that adds operations to the patch
   directions: [admits-more, denies-more, other-message, kyverno-fails]
   policy: rule.family == 'classic' && rule.fields.exists(f, f.variables && f.path.matches('patchesJson6902/value(/|$)'))
   request: matched && said.matches('failed to convert patchesJSON6902 to JSON|cannot unmarshal string')
@@ -72,7 +72,7 @@
   peer: Kyverno leaves the first as text, and reports a syntax error for the second
   what: "Portcullis evaluates a variable that has nested or quoted braces in its expression, such as `{{ {a: {b: c}} }}`. It also evaluates a variable that directly follows a non-ASCII letter, as in `é{{ x }}`"
   reason: Both are valid expressions
-  advice: Test the rule, because the variable now has a value
+  advice: Test the rule, because Portcullis fills in a variable that Kyverno did not
   directions: [admits-more, denies-more]
   policy: rule.fields.exists(f, 'braces' in f.forms || 'afterLetter' in f.forms)
   recorded:
@@ -161,7 +161,7 @@
   about: An unused variable without a value in a mutate rule
   peer: Kyverno fills in every variable of the rule, and the resulting error denies the request
   what: Portcullis applies a mutate rule even if a variable that the rule does not need has no value. Such a variable can be in an unused `context` entry, or in a precondition after the one that decides
-  reason: In other types of rules, both engines stop at the first condition that decides
+  reason: A variable that the rule never uses should not deny a request
   directions: [admits-more, other-object, other-message, kyverno-fails]
   policy: >-
     rule.type == 'mutate' && rule.family == 'classic' && !has(rule.spec.mutate.foreach) && rule.fields.exists(f,
