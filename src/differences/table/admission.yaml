@@ -462,7 +462,7 @@
   about: "A policy with `failurePolicy: Ignore` asks for a generated ValidatingAdmissionPolicy"
   peer: "Kyverno gives the generated policy `failurePolicy: Fail`"
   what: "If a policy has `failurePolicy: Ignore` and asks for a generated ValidatingAdmissionPolicy, Portcullis gives the generated policy `Ignore` too. An evaluation error then admits the request"
-  reason: The generated policy should decide as the policy that you wrote does
+  reason: The generated policy should have the `failurePolicy` that you wrote
   advice: "If an error should deny the request, set `failurePolicy: Fail` in your policy"
   directions: [admits-more]
   level: attention
