@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <tuple>
 
+#include "baseline/namesakes.h"
+
 namespace portcullis::baseline {
 namespace {
 
@@ -18,6 +20,12 @@ Identity WithoutSource(Identity id) {
   id.source.clear();
   id.release.clear();
   id.release_path.clear();
+  return id;
+}
+
+Identity InRelease(Identity id, const project::Deployer& release) {
+  id.release = release.name;
+  id.release_path = release.directory;
   return id;
 }
 
@@ -58,6 +66,31 @@ const Comparison::Allowance& Comparison::AllowanceOf(const Entry& entry) const {
   return (entry.version == kVersion ? current_ : earlier_).at(entry.id);
 }
 
+bool Comparison::MayHaveMoved(const Identity& old, const Identity& id,
+                              const Observation& observed) {
+  if (old.source != id.source && !coverage_.IsGone(old)) return false;
+  return old.release.empty() || id.release.empty() ||
+         (old.release == id.release && old.release_path == id.release_path) ||
+         observed.is_release_gone(old);
+}
+
+bool Comparison::MayBeNamesake(const Identity& entry, const Identity& id,
+                               const Observation& observed) {
+  if (id.object.empty()) return false;
+  if (namesakes_.empty()) {
+    for (const auto& known : current_)
+      namesakes_[known.first.object].insert(NamesakeOf(known.first));
+  }
+  std::set<Identity> others = namesakes_.at(id.object);
+  for (auto at = current_.lower_bound(WithoutSource(entry));
+       at != current_.end() && DiffersOnlyInSource(at->first, entry); ++at)
+    std::erase_if(others, [&at](const Identity& other) { return HaveSamePlace(other, at->first); });
+  return std::ranges::any_of(others, [&](const Identity& other) {
+    return HaveSamePlace(other, id) ||
+           (MayHaveMoved(other, id, observed) && !IsLikelierOrigin(entry, other, id));
+  });
+}
+
 Comparison::Allowance* Comparison::FindMoved(const Identity& id, const Observation& observed) {
   // A source with entries of its own for the object was recorded as it is. Nothing has moved there.
   const bool is_new_source =
@@ -65,13 +98,13 @@ Comparison::Allowance* Comparison::FindMoved(const Identity& id, const Observati
   for (auto at = current_.lower_bound(WithoutSource(id));
        at != current_.end() && DiffersOnlyInSource(at->first, id); ++at) {
     const Identity& entry = at->first;
-    if (at->second.used >= at->second.count || entry.release.empty() != id.release.empty())
+    // An object that no release is known to deploy may take the entry of any.
+    const bool fits = entry.release.empty() == id.release.empty() || observed.releases.empty();
+    if (!fits || at->second.used >= at->second.count ||
+        (entry.source != id.source && !is_new_source) || !MayHaveMoved(entry, id, observed) ||
+        MayBeNamesake(entry, id, observed))
       continue;
-    if (entry.source != id.source && !(is_new_source && coverage_.IsGone(entry))) continue;
-    const bool is_same_release = entry.release.empty() || (entry.release == id.release &&
-                                                           entry.release_path == id.release_path);
-    if (!is_same_release && !observed.is_release_gone(entry)) continue;
-    ++moved_;
+    if (entry.source != id.source || !id.release.empty()) ++moved_;
     return &at->second;
   }
   return nullptr;
@@ -83,18 +116,25 @@ Comparison::Allowance* Comparison::Unused(Allowances& allowances, const Identity
                                                                                : nullptr;
 }
 
-Comparison::Allowance* Comparison::FindFormer(const Observation& observed) {
-  const Identity& id = *observed.former;
-  Allowance* entry = current_.contains(id) ? Unused(current_, id) : FindMoved(id, observed);
-  if (entry != nullptr) ++accepted_as_former_;
-  return entry;
+Comparison::Allowance* Comparison::FindOwnOrMoved(const Identity& id, const Observation& observed) {
+  return current_.contains(id) ? Unused(current_, id) : FindMoved(id, observed);
+}
+
+Comparison::Allowance* Comparison::FindFormer(const Observation& observed,
+                                              const project::Deployer& release) {
+  for (const Identity& id : observed.former) {
+    if (id == observed.id) continue;
+    if (Allowance* entry = FindOwnOrMoved(InRelease(id, release), observed)) {
+      ++accepted_as_former_;
+      return entry;
+    }
+  }
+  return nullptr;
 }
 
 Comparison::Allowance* Comparison::Find(const Observation& observed) {
   if (current_.contains(observed.id)) return Unused(current_, observed.id);
-  if (observed.former && *observed.former != observed.id) {
-    if (Allowance* entry = FindFormer(observed)) return entry;
-  }
+  if (Allowance* entry = FindFormer(observed, {})) return entry;
   for (const Identity& id : observed.earlier) {
     // What one command has converted, the looser entry of another must not accept again.
     if (converted_.contains(PlaceOf(observed.id))) break;
@@ -106,12 +146,15 @@ Comparison::Allowance* Comparison::Find(const Observation& observed) {
 bool Comparison::ObserveReleases(const Observation& observed) {
   std::size_t accepted = 0;
   for (const project::Deployer& release : observed.releases) {
-    Identity id = observed.id;
-    id.release = release.name;
-    id.release_path = release.directory;
-    if (observed.is_shared) ++observed_[id].count;
-    Allowance* entry = Unused(current_, id);
-    if (entry == nullptr) entry = FindMoved(id, observed);
+    const Identity id = InRelease(observed.id, release);
+    ++observed_[id].count;
+    Allowance* entry = FindOwnOrMoved(id, observed);
+    if (entry == nullptr) entry = FindFormer(observed, release);
+    if (entry == nullptr && !release.former_directory.empty()) {
+      const project::Deployer former{release.name, release.former_directory};
+      entry = Unused(current_, InRelease(id, former));
+      if (entry == nullptr) entry = FindFormer(observed, former);
+    }
     if (entry == nullptr) continue;
     ++entry->used;
     ++accepted;
@@ -127,11 +170,11 @@ bool Comparison::HasInAnyRelease(const Identity& id) const {
 
 Match Comparison::Observe(const Observation& observed) {
   Allowance by_release;  // which ObserveReleases records
-  Allowance& seen = observed.is_shared ? by_release : observed_[observed.id];
+  Allowance& seen = observed.releases.empty() ? observed_[observed.id] : by_release;
   ++seen.count;
   if (ObserveReleases(observed)) return Match::kAccepted;
   if (Allowance* entry = Find(observed)) {
-    if (observed.is_shared) ++accepted_as_former_;
+    if (!observed.releases.empty()) ++accepted_as_former_;
     ++entry->used;
     // People may have edited the reason.
     if (seen.reason.empty()) seen.reason = entry->reason.empty() ? observed.reason : entry->reason;
@@ -170,7 +213,8 @@ bool Comparison::IsReplaced(const Entry& entry) const {
 std::vector<Identity> Comparison::Outdated() const {
   std::vector<Identity> outdated;
   for (const Entry& entry : accepted_) {
-    if (Applies(entry) && AllowanceOf(entry).used < entry.count && IsReplaced(entry))
+    if (entry.id.section != Section::kNamesakes && Applies(entry) &&
+        AllowanceOf(entry).used < entry.count && IsReplaced(entry))
       outdated.push_back(entry.id);
   }
   return outdated;

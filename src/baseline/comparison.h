@@ -3,7 +3,7 @@
 
 // Compares what a baseline accepts with what a run observes. An observation is accepted if an entry
 // has exactly its identity and has not been used up. An entry also follows its object to another
-// file, but only if its own source is gone, and only once.
+// file or release, but only if its own is gone, only once, and never to a namesake (namesakes.h).
 //
 // It reads no file, and the same calls give the same answers. Observations come one at a time,
 // because a run is a stream. One thread.
@@ -12,7 +12,6 @@
 #include <cstdint>
 #include <functional>
 #include <map>
-#include <optional>
 #include <set>
 #include <span>
 #include <string>
@@ -30,14 +29,13 @@ struct Observation {
   std::string reason = {};
   // The identities under which version 2 recorded this unchecked input or warning.
   std::vector<Identity> earlier = {};
-  // The identity under which the first release of version 3 recorded it, if that is another one.
-  // Such an entry still accepts it, and an update replaces the entry.
-  std::optional<Identity> former = {};
+  // The identities under which earlier releases of version 3 recorded it. Such an entry still
+  // accepts it, and an update replaces the entry.
+  std::vector<Identity> former = {};
 
   // The releases that deploy this form of the object. It is accepted if each of them has an entry,
   // or else by one entry that names no release.
   std::span<const project::Deployer> releases = {};
-  bool is_shared = false;  // its source has several releases, so an update names them
   // Whether the entry's release no longer deploys the source. Another one may then take the entry.
   std::function<bool(const Identity&)> is_release_gone = {};
 };
@@ -80,8 +78,14 @@ class Comparison {
   static Allowance* Unused(Allowances& allowances, const Identity& id);
   // The entry that accepts the observation; null if there is none.
   Allowance* Find(const Observation& observed);
-  Allowance* FindFormer(const Observation& observed);
+  // For `release`, or with an empty one among the entries that name none.
+  Allowance* FindFormer(const Observation& observed, const project::Deployer& release);
+  Allowance* FindOwnOrMoved(const Identity& id, const Observation& observed);
   Allowance* FindMoved(const Identity& id, const Observation& observed);
+  // Whether the object that was at the place of `old` may now be at that of `id`.
+  bool MayHaveMoved(const Identity& old, const Identity& id, const Observation& observed);
+  // Whether `id` may be about an object of the same name that had no entry like this one.
+  bool MayBeNamesake(const Identity& entry, const Identity& id, const Observation& observed);
   // Charges an entry for each release, and returns whether all have one.
   bool ObserveReleases(const Observation& observed);
   // Whether an entry has this identity, for any release.
@@ -95,6 +99,8 @@ class Comparison {
   std::set<Identity> subjects_;   // the check, object and source of each of `current_`
   std::set<Identity> places_;     // the identities of both, without digest and value
   std::set<Identity> converted_;  // those places for which this command has written version 3
+  // All places of each object that has entries, by its name. The first move fills it.
+  std::map<std::string, std::set<Identity>> namesakes_;
   Allowances observed_;
   std::size_t moved_ = 0;
   std::size_t accepted_as_former_ = 0;

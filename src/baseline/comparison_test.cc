@@ -7,6 +7,7 @@
 
 #include "baseline/earlier_findings.h"
 #include "baseline/file.h"
+#include "baseline/namesakes.h"
 
 namespace portcullis::baseline {
 namespace {
@@ -62,7 +63,7 @@ TEST(ComparisonTest, AnEntryUnderTheFormerIdentityAcceptsOnceAndIsReplaced) {
     KnownCoverage coverage;
     coverage.gone = {"old"};
     Comparison comparison({{In("old")}}, {}, coverage);
-    const Observation observed{.id = WithDigest(In(source), "wider"), .former = In(source)};
+    const Observation observed{.id = WithDigest(In(source), "wider"), .former = {In(source)}};
     EXPECT_EQ(comparison.Observe(observed), Match::kAccepted);
     EXPECT_NE(comparison.Observe(observed), Match::kAccepted);
     EXPECT_EQ(comparison.accepted_as_former(), 1U);
@@ -78,6 +79,28 @@ TEST(ComparisonTest, NothingMovesToASourceThatWasRecorded) {
   other.field = "spec.hostIPC";
   Comparison comparison({{In("dev")}, {other}}, {}, coverage);
   EXPECT_EQ(comparison.Observe({In("prod")}), Match::kNew);
+}
+
+TEST(ComparisonTest, NothingMovesToANamesake) {
+  const struct {
+    std::set<std::string> gone;
+    const char* target;
+    Match match;
+  } cases[] = {{{"dev/a"}, "test/b", Match::kAccepted},
+               {{"dev/a"}, "prod/a", Match::kNew},
+               {{"dev/a", "prod/a"}, "apps/development/a", Match::kAccepted},
+               {{"dev/a", "prod/a"}, "prod/b", Match::kNew},
+               {{"dev/a", "prod/a"}, "live/a", Match::kNew}};
+  for (const Section section : kAllSections) {
+    for (const auto& [gone, target, match] : cases) {
+      KnownCoverage coverage;
+      coverage.gone = gone;
+      std::vector<Entry> entries = {{In("dev/a", section)}};
+      UpdateNamesakes(entries, {NamesakeOf(In("dev/a")), NamesakeOf(In("prod/a"))}, "");
+      ASSERT_EQ(entries.size(), 2U);
+      EXPECT_EQ(Comparison(entries, {}, coverage).Observe({In(target, section)}), match) << target;
+    }
+  }
 }
 
 TEST(ComparisonTest, AnUpdateConvertsOnlyWhatItCovered) {

@@ -18,7 +18,8 @@ inline constexpr std::int64_t kVersion = 3;
 inline constexpr const char* kStdinSource = "(stdin)";  // or any other pipe
 inline constexpr const char* kClusterSource = "(cluster)";
 
-enum class Section : std::uint8_t { kFindings, kUnchecked, kWarnings };
+// A namesake accepts nothing; see namesakes.h.
+enum class Section : std::uint8_t { kFindings, kUnchecked, kWarnings, kNamesakes };
 
 struct Identity {
   Section section = Section::kFindings;
@@ -31,8 +32,8 @@ struct Identity {
   // The file or rendered directory. It and the release come last, so that entries that differ only
   // in them are neighbours.
   std::string source = {};
-  // For a finding in a source that several releases deploy: the one in which it is accepted, and
-  // the directory that defines that release.
+  // For a finding in an object that Flux or Argo CD deploys: the release in which it is accepted,
+  // and the directory that defines that release.
   std::string release = {};
   std::string release_path = {};
 

@@ -8,8 +8,10 @@
 #include "base/join.h"
 #include "baseline/digests.h"
 #include "baseline/file.h"
+#include "baseline/namesakes.h"
 #include "project/system/output_file.h"
 #include "project/system/paths.h"
+#include "report/findings.h"
 
 namespace portcullis::baseline {
 namespace {
@@ -71,17 +73,21 @@ bool Excuses::IsDefinedOutsideInputs(const Identity& entry) {
 }
 
 bool Excuses::IsReleaseGone(const Identity& entry) const {
-  const project::Deployer release{entry.release, entry.release_path};
-  return std::ranges::count(deployers_.of_source, release) == 0 &&
-         resources_.IsCovered(entry.release_path);
+  const auto is_same = [&entry](const project::Deployer& release) {
+    return release.name == entry.release && (release.directory == entry.release_path ||
+                                             release.former_directory == entry.release_path);
+  };
+  return std::ranges::none_of(deployers_.of_source, is_same) &&
+         (deployers_.are_all || resources_.IsCovered(entry.release_path));
 }
 
 bool Excuses::Covers(const Identity& entry) {
-  if (entry.section != Section::kFindings)
+  if (entry.section == Section::kUnchecked || entry.section == Section::kWarnings)
     return is_whole_ && options_.looks_for(entry.check) && inputs_.IsCovered(entry.source);
   if (!entry.release.empty() && !met_releases_.contains({entry.release, entry.release_path}) &&
       !resources_.IsCovered(entry.release_path))
     return false;
+  if (entry.section == Section::kNamesakes) return is_whole_ && resources_.IsCovered(entry.source);
   return met_resources_.contains(entry.object) && policies_.contains(entry.check) &&
          (entry.source.empty() || met_sources_.contains(entry.source) || IsGone(entry));
 }
@@ -105,10 +111,27 @@ void Excuses::Start(const input::Document& document, std::string name, std::stri
   deployers_ = std::move(deployers);
   for (std::vector<project::Deployer>* releases : {&deployers_.of_form, &deployers_.of_source}) {
     for (project::Deployer& release : *releases) {
-      const auto [known, is_new] = directories_.try_emplace(release.directory);
-      if (is_new) known->second = resources_.Of(release.directory);
-      release.directory = known->second;
-      met_releases_.insert(release);
+      for (std::string* directory : {&release.directory, &release.former_directory}) {
+        if (directory->empty()) continue;
+        const auto [known, is_new] = directories_.try_emplace(*directory);
+        if (is_new) known->second = resources_.Of(*directory);
+        *directory = known->second;
+      }
+      met_releases_.insert({release.name, release.directory});
+    }
+  }
+  if (options_.update_baseline && source_ != kStdinSource && !options_.is_cluster) MeetPlaces();
+}
+
+// Unchecked inputs and warnings name the object as it is written, without a default namespace.
+void Excuses::MeetPlaces() {
+  for (const std::string& name : {stable_name_, report::IdOf(document_.root).ToString()}) {
+    Identity place{.section = Section::kNamesakes, .object = name, .source = source_};
+    if (deployers_.of_form.empty()) met_places_.insert(place);
+    for (const project::Deployer& release : deployers_.of_form) {
+      place.release = release.name;
+      place.release_path = release.directory;
+      met_places_.insert(place);
     }
   }
 }
@@ -163,7 +186,7 @@ Identity Excuses::IdentityOf(const Finding& finding, const doc::Value& object) c
 }
 
 std::string Excuses::ReasonFor(const Finding& finding, const doc::Value& object,
-                               std::optional<Identity> former) {
+                               std::vector<Identity> former) {
   if (const std::string* reason = IgnoreFor(finding)) return *reason;
   const Identity id = IdentityOf(finding, object);
   if (!finding.is_detail) ++findings_;
@@ -171,7 +194,6 @@ std::string Excuses::ReasonFor(const Finding& finding, const doc::Value& object,
       {.id = id,
        .former = std::move(former),
        .releases = deployers_.of_form,
-       .is_shared = deployers_.of_source.size() > 1,
        .is_release_gone = [this](const Identity& entry) { return IsReleaseGone(entry); }});
   return Conclude(
       match, id, match == Match::kNew ? comparison_->OtherSources(id) : std::vector<std::string>());
@@ -217,7 +239,7 @@ Match Excuses::Observe(Observation observed) {
   if (options_.baseline.empty() || observed.id.source.empty()) return Match::kNew;
   observed.id.source = inputs_.Of(observed.id.source);
   for (Identity& id : observed.earlier) id.source = observed.id.source;
-  if (observed.former) observed.former->source = observed.id.source;
+  for (Identity& id : observed.former) id.source = observed.id.source;
   const Match match = comparison_->Observe(observed);
   return options_.update_baseline ? Match::kAccepted : match;
 }
@@ -329,7 +351,8 @@ void Excuses::WriteBaseline(input::Diagnostics& problems) {
   std::vector<Entry> kept = earlier_->Kept();
   std::ranges::move(comparison_->Kept(), std::back_inserter(kept));
   entries.insert(entries.end(), kept.begin(), kept.end());
-  for (Entry& entry : entries) entry.reason = secrets_.Hide(entry.reason);
+  UpdateNamesakes(entries, std::move(met_places_), options_.scope.environment);
+  for (Entry& entry : entries) entry.reason = secrets_.Hide(entry.reason, Hiding::kValues);
   if (auto written = project::WriteWhole(options_.baseline, Write(std::move(entries)));
       !written.ok()) {
     problems.push_back({input::Severity::kError, written.TakeError()});

@@ -89,7 +89,7 @@ class Excuses : private Coverage {
   // Why the finding does not count; empty if it does. Each finding is asked about once. `object` is
   // the resource as entries may record it. For `former`, see Observation.
   std::string ReasonFor(const Finding& finding, const doc::Value& object,
-                        std::optional<Identity> former = {});
+                        std::vector<Identity> former = {});
   Identity IdentityOf(const Finding& finding, const doc::Value& object) const;
   // The same for a finding as version 2 lists them, whose value is not needed. `is_error`: the
   // digest names a validation error, which older entries do not record.
@@ -123,6 +123,7 @@ class Excuses : private Coverage {
 
   bool IsReleaseGone(const Identity& entry) const;
   void Load(input::Diagnostics& problems);
+  void MeetPlaces();
   Identity EarlierIdentityOf(const Finding& finding) const;
   std::string Conclude(Match match, const Identity& id, std::vector<std::string> other_sources);
   void NoteLooseEntries(base::ErrorList& notes) const;
@@ -151,6 +152,7 @@ class Excuses : private Coverage {
   std::set<std::string> met_resources_;
   std::set<std::string> met_sources_;
   std::set<project::Deployer> met_releases_;
+  std::set<Identity> met_places_;  // of all objects, for an update; see NamesakeOf
   bool is_whole_ = true;
   bool has_unnamed_source_ = false;  // a resource came from a stream or a cluster
 

@@ -32,9 +32,15 @@ constexpr doc::Field kFindingFields[] = {
     {"value", FieldType::kString},       {"version", FieldType::kInteger},
     {"release", FieldType::kString},     {"releasePath", FieldType::kString},
 };
+constexpr doc::Field kNamesakeFields[] = {
+    {"environment", FieldType::kString},        {"source", FieldType::kString, {}, true},
+    {"resource", FieldType::kString, {}, true}, {"release", FieldType::kString},
+    {"releasePath", FieldType::kString},
+};
 constexpr doc::Field kFileFields[] = {{"findings", FieldType::kObjects, kFindingFields},
                                       {"unchecked", FieldType::kObjects, kHoleFields},
                                       {"warnings", FieldType::kObjects, kHoleFields},
+                                      {"namesakes", FieldType::kObjects, kNamesakeFields},
                                       {"version", FieldType::kInteger}};
 
 // The keys of an identity, in the order of a line.
@@ -51,13 +57,19 @@ constexpr IdentityKey kFindingKeys[] = {{"policy", &Identity::check},
 constexpr IdentityKey kHoleKeys[] = {{"path", &Identity::source}, {"object", &Identity::object},
                                      {"class", &Identity::check}, {"code", &Identity::part},
                                      {"field", &Identity::field}, {"digest", &Identity::digest}};
+constexpr IdentityKey kNamesakeKeys[] = {{"source", &Identity::source},
+                                         {"resource", &Identity::object},
+                                         {"release", &Identity::release},
+                                         {"releasePath", &Identity::release_path}};
 
 constexpr std::pair<Section, std::string_view> kSections[] = {{Section::kFindings, "findings"},
                                                               {Section::kUnchecked, "unchecked"},
-                                                              {Section::kWarnings, "warnings"}};
+                                                              {Section::kWarnings, "warnings"},
+                                                              {Section::kNamesakes, "namesakes"}};
 
 std::span<const IdentityKey> KeysOf(Section section) {
   if (section == Section::kFindings) return kFindingKeys;
+  if (section == Section::kNamesakes) return kNamesakeKeys;
   return kHoleKeys;
 }
 

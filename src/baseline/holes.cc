@@ -3,17 +3,20 @@
 #include <algorithm>
 #include <filesystem>
 #include <initializer_list>
+#include <iterator>
 #include <set>
 #include <utility>
 
 #include "base/join.h"
 #include "baseline/digests.h"
+#include "baseline/secret_values.h"
 #include "doc/edit.h"
 #include "doc/path.h"
 #include "input/document_stream.h"
 #include "input/source_names.h"
 #include "project/gitops/releases.h"
 #include "project/graph/build.h"
+#include "project/graph/changes.h"
 #include "project/system/paths.h"
 #include "report/findings.h"
 
@@ -84,19 +87,48 @@ std::vector<std::string> TextsOf(const std::set<std::string>& files) {
   return texts;
 }
 
+std::vector<std::string> AllWithoutPasswords(std::vector<std::string> texts) {
+  for (std::string& text : texts) text = WithoutPasswords(text);
+  return texts;
+}
+
+// The texts of the files, without the patches for Secrets in them.
+std::vector<std::string> TextsWithoutSecretPatches(project::Graph& graph,
+                                                   std::set<std::string> files) {
+  std::vector<std::string> texts;
+  for (const std::string& directory : graph.Kustomizations()) {
+    const project::Kustomization& kustomization = *graph.KustomizationIn(directory);
+    if (files.erase(kustomization.file) != 0)
+      texts.push_back(project::WithoutSecretPatches(kustomization, files));
+  }
+  std::ranges::move(TextsOf(files), std::back_inserter(texts));
+  return texts;
+}
+
 std::string DigestOfUnread(project::Gap gap, const std::vector<std::string>& texts,
-                           bool is_former) {
+                           bool is_former = false) {
   if (texts.empty()) return {};
   // The actions of a template may stand in comments, or parse as something else.
   return gap == project::Gap::kTemplate ? TextsDigest(texts, is_former)
                                         : UnreadDigest(texts, is_former);
 }
 
-// Gives the observation its digests. The current one never equals a former one, so an entry that
-// this release writes accepts nothing by the former rules.
-Observation WithDigests(Observation observed, const std::string& current, std::string former) {
-  observed.former.emplace(observed.id).digest = std::move(former);
-  if (!current.empty()) observed.id.digest = ShortDigest("current " + current);
+// An input's digest by the rules of this release, and of the first two that wrote version 3.
+struct HoleDigests {
+  std::string current;
+  std::string second;
+  std::string first;
+};
+
+// An entry that this release writes accepts nothing by the former rules: its digest never equals a
+// first one, and it equals the second only where both cover the same.
+Observation WithDigests(Observation observed, const HoleDigests& digests) {
+  const auto stored = [](const std::string& digest) {
+    return digest.empty() ? digest : ShortDigest("current " + digest);
+  };
+  observed.former.emplace_back(observed.id).digest = stored(digests.second);
+  observed.former.emplace_back(observed.id).digest = digests.first;
+  observed.id.digest = stored(digests.current);
   return observed;
 }
 
@@ -126,11 +158,14 @@ Observation ObserveHole(const project::Hole& hole) {
   const doc::Value& object = hole.unread;
   if (!object.is_map()) {
     const project::HoleReason& reason = hole.reason;
+    const std::string verbatim = reason.verbatim.empty() ? "" : TextsDigest(reason.verbatim);
+    const std::string possible =
+        reason.possible ? " and " + UnreadDigest(AllWithoutPasswords(*reason.possible)) : "";
     return WithDigests(
         WithEarlier(std::move(id), {}),
-        DigestOfUnread(gap, reason.unread, /*is_former=*/false) +
-            (reason.verbatim.empty() ? "" : TextsDigest(reason.verbatim)),
-        DigestOfUnread(gap, reason.former ? *reason.former : reason.unread, /*is_former=*/true));
+        {DigestOfUnread(gap, AllWithoutPasswords(reason.unread)) + verbatim + possible,
+         DigestOfUnread(gap, reason.unread) + verbatim,
+         DigestOfUnread(gap, reason.former ? *reason.former : reason.unread, /*is_former=*/true)});
   }
   if (gap == project::Gap::kSchema) {
     // Policies see every value of such an object, so only misspelt fields could hide in it.
@@ -142,9 +177,10 @@ Observation ObserveHole(const project::Hole& hole) {
   }
   base::Arena arena;
   const doc::Value values = doc::WithoutEntry(arena, object, "metadata");
+  const std::string digest = UnreadDigest(values);
   return WithDigests(
       WithEarlier(std::move(id), {EarlierValuesDigest(object), FieldsDigest(object)}),
-      UnreadDigest(values), UnreadDigest(values, /*is_former=*/true));
+      {digest, digest, UnreadDigest(values, /*is_former=*/true)});
 }
 
 Observation ObserveError(const base::Error& error, const input::Document* object,
@@ -169,7 +205,8 @@ Observation ObserveError(const base::Error& error, const input::Document* object
   }
   const std::vector<std::string> texts = TextsOf(files);
   return WithDigests(WithEarlier(std::move(id), {ObjectDigest(doc::Value::String(all))}),
-                     TextsDigest(texts), TextsDigest(texts, /*is_former=*/true));
+                     {TextsDigest(AllWithoutPasswords(TextsWithoutSecretPatches(graph, files))),
+                      TextsDigest(texts), TextsDigest(texts, /*is_former=*/true)});
 }
 
 const input::Document* WarningObserver::ObjectAt(const base::SourceSpan& place) {

@@ -3,11 +3,11 @@
 
 // The values of a run's Secrets, to keep copies of them out of a baseline. A chart or a Flux
 // variable can put a password into any field of any object, where an entry would record its digest.
-// Digests depend on what Hide returns, so that must not change. One thread.
+// Digests depend on what these functions return, so that must not change. One thread.
 
+#include <cstdint>
 #include <functional>
 #include <map>
-#include <set>
 #include <string>
 #include <string_view>
 
@@ -16,26 +16,41 @@
 
 namespace portcullis::baseline {
 
+enum class Hiding : std::uint8_t {
+  kNothing,
+  // The values of the Secrets among the resources. Former identities hide only these.
+  kValues,
+  // Also those of Secrets that were given for lookups, and whatever looks like a hash, because a
+  // chart may have computed it from a Secret.
+  kAll,
+};
+
 class SecretValues {
  public:
   // Each value counts as text and in base64. So does each string in a value that is YAML or JSON,
-  // such as Helm values.
-  void Learn(const doc::Value& secret);
-  bool empty() const { return by_start_.empty(); }
+  // such as Helm values. `from` is the least Hiding that hides them.
+  void Learn(const doc::Value& secret, Hiding from);
 
-  // The text with `***` for each value in it that is not just a part of a longer word.
-  std::string Hide(std::string_view text) const;
+  // The text with `***` for each value or hash in it that is not just a part of a longer word.
+  std::string Hide(std::string_view text, Hiding hiding) const;
   // The same for the strings of an object, apart from names and images.
-  doc::Value Hide(const doc::Value& value, base::Arena& arena) const;
+  doc::Value Hide(const doc::Value& value, Hiding hiding, base::Arena& arena) const;
 
  private:
-  void Add(std::string_view value);
-  void AddStringsIn(const doc::Value& value);
+  bool HidesNothing(Hiding hiding) const;
+  void Add(std::string_view value, Hiding from);
+  void AddStringsIn(const doc::Value& value, Hiding from);
   // The length of the longest value with which the text begins; 0 if there is none.
-  std::size_t LengthAtStart(std::string_view text) const;
+  std::size_t LengthAtStart(std::string_view text, Hiding hiding) const;
 
-  std::map<std::string, std::set<std::string>, std::less<>> by_start_;  // by their first bytes
+  // By their first bytes.
+  std::map<std::string, std::map<std::string, Hiding>, std::less<>> by_start_;
 };
+
+// YAML that was not rendered, such as Helm values or a patch, without what would become the value
+// of a Secret: settings with a name like `password`, and patches for Secrets. A text that has none
+// of these, or that is a template, is returned as it is.
+std::string WithoutPasswords(std::string_view text);
 
 }  // namespace portcullis::baseline
 

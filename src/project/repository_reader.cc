@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <iterator>
 #include <map>
 #include <system_error>
 #include <utility>
@@ -59,6 +60,38 @@ std::vector<std::string> EmptySubmodulesOf(const std::string& repository) {
   return empty;
 }
 
+// The form that counts is the one that is written, so a release that patches it deploys another.
+std::map<std::string, Deployers> DeployersByPath(GitOpsIndex& index, FluxVariables& variables) {
+  base::Arena arena;
+  std::vector<input::Document> releases;
+  for (const GitOpsIndex::Object& object : index.Releases()) {
+    input::Document release = object.document;
+    if (release.kind == "HelmRelease") continue;
+    std::vector<Substituted> variants = variables.VariantsByScope(release, arena);
+    if (variants.empty()) variants.emplace_back().object = release.root;
+    for (const Substituted& variant : variants) {
+      release.root = variant.object;
+      std::ranges::copy(ExpandRelease(release, index, arena), std::back_inserter(releases));
+    }
+  }
+  std::map<std::string, Deployers> by_path;
+  for (const input::Document& release : releases) {
+    const auto add_to = [deployer = DeployerOf(release)](std::vector<Deployer>& list) {
+      if (std::ranges::count(list, deployer) == 0) list.push_back(deployer);
+    };
+    const ReleasePlan plan = PlanRelease(release, index, {&variables});
+    for (const ReleasePlan::Path& path : plan.paths) {
+      for (const std::string& part : path.parts) {
+        Deployers& deployers = by_path[part];
+        deployers.are_all = true;
+        add_to(deployers.of_source);
+        if (!path.changes_objects()) add_to(deployers.of_form);
+      }
+    }
+  }
+  return by_path;
+}
+
 void AddAsWarnings(base::ErrorList errors, input::Diagnostics& problems) {
   for (base::Error& error : errors)
     problems.push_back({input::Severity::kWarning, std::move(error)});
@@ -94,6 +127,7 @@ std::vector<input::InputFile> RepositoryReader::Expand(std::span<const std::stri
     index_.AddInputs(files);
   }
   variables_.Invalidate();
+  deployers_as_written_.reset();
   if (options_.gitops && use == InputUse::kResources) {
     RecordOutsideReleases(inputs, index_, found_);
     repairs_.Invalidate();
@@ -292,10 +326,20 @@ std::vector<Substituted> RepositoryReader::Variants(const input::Document& docum
   return variables_.Variants(document, arena);
 }
 
+Deployers RepositoryReader::DeployersAsWritten(std::string_view input) {
+  if (!deployers_as_written_) deployers_as_written_ = DeployersByPath(index_, variables_);
+  if (deployers_as_written_->empty()) return {};
+  const auto found = deployers_as_written_->find(SourcePath(input));
+  return found == deployers_as_written_->end() ? Deployers() : found->second;
+}
+
 Deployers RepositoryReader::DeployersOf(const input::Document& document,
-                                        const Substituted& variant) const {
+                                        const Substituted& variant) {
   const auto built = context_.deployers.find(document.input);
-  if (built == context_.deployers.end()) return variant.deployers;
+  if (built == context_.deployers.end()) {
+    return variant.deployers.of_form.empty() && options_.gitops ? DeployersAsWritten(document.input)
+                                                                : variant.deployers;
+  }
   if (variant.deployers.of_form.empty()) return built->second;
   return {variant.deployers.of_form, built->second.of_source};
 }
@@ -418,15 +462,17 @@ std::vector<HoleReason> RepositoryReader::WhyUnchecked(const input::Document& re
   std::ranges::move(WhyOtherRevision(release, index_), std::back_inserter(reasons));
   std::ranges::copy(plan.remote_charts, std::back_inserter(reasons));
   const bool is_rendered = options_.render && !(plan.charts.empty() && plan.paths.empty());
+  if (reasons.empty() && release.kind == "Kustomization") return reasons;  // it has no values files
+  const ReleaseValues values = ValuesOf(release, index_, variables_);
+  found_.AddUsedValues(values.files);
   for (HoleReason& reason : reasons) {
     if (reason.gap != Gap::kRemoteChart && reason.gap != Gap::kRelease) continue;
     if (reason.gap == Gap::kRemoteChart || !is_rendered) {
-      reason.unread = ValuesOf(release, index_, variables_);
-      reason.former = FormerValuesOf(release, index_, variables_);
+      values.AddTo(reason);
     } else if (release.kind == "Application") {
       // A rendered Flux release has been checked with its values. An Application may have a plugin,
       // or another source that was not rendered.
-      reason.unread = ValuesOf(release, index_, variables_);
+      values.AddTo(reason);
       reason.former.emplace();
     }
   }
@@ -437,7 +483,7 @@ bool RepositoryReader::NoteUncheckedRelease(const input::Document& document, Inp
                                             const ChangedFiles* changed) {
   if (!options_.gitops || !IsRelease(document.api_version, document.kind)) return false;
   if (changed != nullptr && !MayRedirectChildren(document, index_.ChangesTo(document))) {
-    std::set<std::string> parts;
+    std::set<std::string> parts = ValuesOf(document, index_, variables_).files;
     for (const ReleaseSource& source : SourcesOf(document, index_.ChangesTo(document), {}, index_))
       graph_.CollectParts(source.path, parts);
     if (std::ranges::none_of(parts,

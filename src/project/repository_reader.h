@@ -5,6 +5,8 @@
 // renders kustomizations, releases and charts, and records what became of each file. Policies,
 // resources and lookup data all take this route. One thread.
 
+#include <map>
+#include <optional>
 #include <set>
 #include <span>
 #include <string>
@@ -37,7 +39,7 @@ class RepositoryReader {
     return options_.gitops && variables_.Deploys(input);
   }
   // `variant` is one of those, or empty.
-  Deployers DeployersOf(const input::Document& document, const Substituted& variant) const;
+  Deployers DeployersOf(const input::Document& document, const Substituted& variant);
   // Whether Helm, Kustomize, Flux or the program before a pipe may have copied values into it.
   bool IsMadeByTool(std::string_view input) {
     return IsRendered(input) || IsDeployedByFlux(input) || !IsFile(std::string(input));
@@ -48,7 +50,7 @@ class RepositoryReader {
   bool GetsNoNamespace(const input::Document& document);
 
   // If the document deploys objects that this run does not see, records that and returns true.
-  // With `changed`, only if it deploys one of those files.
+  // With `changed`, only if it deploys one of those files or takes values from one.
   bool NoteUncheckedRelease(const input::Document& document, InputUse use,
                             const ChangedFiles* changed = nullptr);
 
@@ -86,6 +88,7 @@ class RepositoryReader {
   Graph& graph() { return graph_; }
 
  private:
+  Deployers DeployersAsWritten(std::string_view input);
   void ReadOutsideKustomizations(const InputPaths& inputs);
   void Render(const FoundFiles::Sorted& sorted, std::span<const input::InputFile> written,
               InputUse use, const InputPaths& inputs, std::vector<input::InputFile>& files,
@@ -111,6 +114,8 @@ class RepositoryReader {
   GitOpsIndex index_;
   FluxVariables variables_;
   std::set<std::string> bases_;  // see FoundFiles::Sorted
+  // By the absolute path of each file and directory that a release deploys.
+  std::optional<std::map<std::string, Deployers>> deployers_as_written_;
   Repairs repairs_;
   MissingPaths missing_paths_;
   RenderContext context_;

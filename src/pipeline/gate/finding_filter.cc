@@ -82,6 +82,7 @@ void FindingFilter::Start(const input::Document& document, const engine::Manifes
   document_ = &document;
   result_ = &result;
   recordable_.reset();
+  is_made_by_tool_.reset();
   later_failures_.clear();
   arena_.Reset();
   if (!has_excuses) return;

@@ -72,11 +72,13 @@ class FindingFilter {
   // These are in finding_filter_current.cc, and apply version 3.
   std::string CurrentReasonFor(const policy::ResultRow& row, bool is_shown);
   // Asks the baseline about the finding that `describe` makes of the resource as entries record it,
-  // which is `object` after `normalize`, and without copies of the values of Secrets. The former
-  // identity is that of `object` itself.
+  // which is `object` after `normalize`, and of `lookups`. In both, it hides what may come from a
+  // Secret. The former identities hide less.
   using Normalize = std::function<doc::Value(const doc::Value&)>;
+  using Describe =
+      std::function<baseline::Finding(const doc::Value&, std::span<const doc::Value> lookups)>;
   std::string Ask(const doc::Value& object, const Normalize& normalize,
-                  const std::function<baseline::Finding(const doc::Value&)>& describe);
+                  std::span<const doc::Value> lookups, const Describe& describe);
   Judgement Judge(const policy::ResultRow& failed);
   Judgement JudgeAsWhole(const policy::ResultRow& failed, const baseline::CheckReads& reads,
                          std::span<const doc::Value> lookups, const Normalize& normalize);
@@ -101,6 +103,7 @@ class FindingFilter {
   const input::Document* document_ = nullptr;
   const engine::ManifestResult* result_ = nullptr;
   std::optional<doc::Value> recordable_;
+  std::optional<bool> is_made_by_tool_;
   std::vector<Searched> searched_;
   std::deque<policy::ResultRow> later_failures_;  // that NextFailure has returned
   std::vector<policy::ResultRow> hidden_;

@@ -83,14 +83,22 @@ const Value& FindingFilter::Recordable() {
 }
 
 std::string FindingFilter::Ask(const Value& object, const Normalize& normalize,
-                               const std::function<baseline::Finding(const Value&)>& describe) {
-  const bool hides =
-      !excuses_.secrets().empty() && session_.reader().IsMadeByTool(document_->input);
-  if (!hides && !normalize) return excuses_.ReasonFor(describe(object), object);
-  Value recorded = normalize ? normalize(object) : object;
-  if (hides) recorded = excuses_.secrets().Hide(recorded, arena_);
-  return excuses_.ReasonFor(describe(recorded), recorded,
-                            excuses_.IdentityOf(describe(object), object));
+                               std::span<const Value> lookups, const Describe& describe) {
+  using baseline::Hiding;
+  if (!is_made_by_tool_) is_made_by_tool_ = session_.reader().IsMadeByTool(document_->input);
+  // A mutation may copy from a Secret, too.
+  const bool hides = *is_made_by_tool_ || result_->changed;
+  if (!hides && !normalize && lookups.empty())
+    return excuses_.ReasonFor(describe(object, {}), object);
+  const baseline::SecretValues& secrets = excuses_.secrets();
+  const Value normal = normalize ? normalize(object) : object;
+  std::vector<baseline::Identity> former;
+  for (const Value& form : {object, secrets.Hide(normal, Hiding::kValues, arena_), normal})
+    former.push_back(excuses_.IdentityOf(describe(form, lookups), form));
+  std::vector<Value> hidden;
+  for (const Value& lookup : lookups) hidden.push_back(secrets.Hide(lookup, Hiding::kAll, arena_));
+  const Value recorded = hides ? secrets.Hide(normal, Hiding::kAll, arena_) : normal;
+  return excuses_.ReasonFor(describe(recorded, hidden), recorded, std::move(former));
 }
 
 const FindingFilter::KnownCheck& FindingFilter::KnownCheckOf(const policy::ResultRow& failed) {
@@ -163,14 +171,16 @@ FindingFilter::Judgement FindingFilter::JudgeAsWhole(const policy::ResultRow& fa
       seen = mutated;
   }
   Judgement out;
-  std::set<std::string> others;
-  for (const Value& lookup : lookups) others.insert(TextOfReads(reads.lookups, lookup, arena_));
-  out.reason = Ask(seen, normalize, [&](const Value& object) -> baseline::Finding {
+  const auto describe = [&](const Value& object,
+                            std::span<const Value> found) -> baseline::Finding {
+    std::set<std::string> others;
+    for (const Value& lookup : found) others.insert(TextOfReads(reads.lookups, lookup, arena_));
     return {.policy = failed.policy->name,
             .rule = failed.rule,
             .digest = baseline::ShortDigest(TextOfReads(reads.object, object, arena_) + "\n" +
                                             base::Join(others, "\n"))};
-  });
+  };
+  out.reason = Ask(seen, normalize, lookups, describe);
   out.suppressed = out.reason.empty() ? 0 : 1;
   return out;
 }
@@ -217,7 +227,7 @@ FindingFilter::Judgement FindingFilter::Judge(const policy::ResultRow& failed) {
     const std::string path = doc::RenderPath(violation.path);
     const bool is_detail = !items.insert(path.substr(0, path.rfind(']') + 1)).second;
     std::string reason =
-        Ask(Recordable(), normalize, [&](const Value& object) -> baseline::Finding {
+        Ask(Recordable(), normalize, {}, [&](const Value& object, auto) -> baseline::Finding {
           return {.policy = failed.policy->name,
                   .rule = failed.rule,
                   .path = path,
@@ -240,7 +250,7 @@ FindingFilter::Judgement FindingFilter::Judge(const policy::ResultRow& failed) {
 std::string FindingFilter::CurrentReasonFor(const policy::ResultRow& row, bool is_shown) {
   // Validation reports all its errors, so none can hide behind another.
   if (row.policy == &ValidationPolicy()) {
-    return Ask(Recordable(), {}, [&](const Value& object) -> baseline::Finding {
+    return Ask(Recordable(), {}, {}, [&](const Value& object, auto) -> baseline::Finding {
       return {.policy = row.policy->name,
               .path = row.path,
               .digest = ValidationDigest(row, object),

@@ -85,12 +85,17 @@ void Gate::AddHole(const project::Hole& hole) {
   std::string reason = secrets_.Masked(hole.reason.text);
   const bool can_record = !is_named && !hole.file.empty();
   if (can_record && !options_.apply.baseline.empty()) {
-    const auto observe = [&](const baseline::SecretValues& secrets, base::Arena& arena) {
+    const auto observe = [&](baseline::Hiding hiding, base::Arena& arena) {
+      const baseline::SecretValues& secrets = excuses_->secrets();
+      // Only a rendered object holds computed hashes.
+      const baseline::Hiding in_sources = std::min(hiding, baseline::Hiding::kValues);
       project::Hole masked = hole;
       const std::string& code = hole.reason.code;
-      masked.reason.code = options_.show_secrets ? secrets.Hide(code) : secrets_.Masked(code);
-      masked.unread = secrets.Hide(hole.unread, arena);
-      for (std::string& text : masked.reason.verbatim) text = secrets.Hide(text);
+      masked.reason.code =
+          options_.show_secrets ? secrets.Hide(code, in_sources) : secrets_.Masked(code);
+      masked.unread = secrets.Hide(hole.unread, hiding, arena);
+      for (std::string& text : masked.reason.verbatim)
+        text = secrets.Hide(text, hole.object.empty() ? in_sources : hiding);
       return baseline::ObserveHole(masked);
     };
     const baseline::Match match = Observe(WithoutSecrets(hole.file, observe), reason);
@@ -117,10 +122,13 @@ void Gate::AddHole(const project::Hole& hole) {
 
 baseline::Observation Gate::WithoutSecrets(std::string_view input, const Observer& observe) {
   base::Arena arena;
-  baseline::Observation observed = observe(baseline::SecretValues(), arena);
-  if (excuses_->secrets().empty() || !reader_->IsMadeByTool(input)) return observed;
-  if (!observed.former) observed.former = observed.id;
-  observed.id = observe(excuses_->secrets(), arena).id;
+  baseline::Observation observed = observe(baseline::Hiding::kNothing, arena);
+  if (!reader_->IsMadeByTool(input)) return observed;
+  for (const baseline::Hiding hiding : {baseline::Hiding::kValues, baseline::Hiding::kAll}) {
+    baseline::Observation hidden = observe(hiding, arena);
+    observed.former.push_back(std::exchange(observed.id, hidden.id));
+    std::ranges::move(hidden.former, std::back_inserter(observed.former));
+  }
   return observed;
 }
 
@@ -130,9 +138,13 @@ baseline::Match Gate::Observe(baseline::Observation observed, const std::string&
   std::string& object = observed.id.object;
   const std::size_t name = object.rfind('/') + 1;
   object.resize(name + reader_->WithoutHash(from, std::string_view(object).substr(name)).size());
-  if (observed.former) observed.former->object = object;
+  for (baseline::Identity& former : observed.former) former.object = object;
   // Nothing has masked the reason then.
-  if (!options_.show_secrets) observed.reason = JoinedLine(reason);
+  if (!options_.show_secrets) {
+    observed.reason = JoinedLine(reader_->IsMadeByTool(from.input)
+                                     ? excuses_->secrets().Hide(reason, baseline::Hiding::kAll)
+                                     : reason);
+  }
   return excuses_->Observe(std::move(observed));
 }
 
@@ -144,15 +156,19 @@ bool Gate::IsRecorded(const input::Diagnostic& problem, const input::Document* o
                ? baseline::ObserveError(error, about, reader_->graph(), options_.apply.baseline)
                : warnings_.Observe(error, about);
   };
-  const auto observe_object = [&](const baseline::SecretValues& secrets, base::Arena& arena) {
+  const auto observe_object = [&](baseline::Hiding hiding, base::Arena& arena) {
     input::Document hidden = *object;
-    hidden.root = secrets.Hide(object->root, arena);
+    hidden.root = excuses_->secrets().Hide(object->root, hiding, arena);
     return observe(&hidden);
   };
   const baseline::Observation observed =
       object == nullptr ? observe(nullptr) : WithoutSecrets(object->input, observe_object);
   const bool has_path = error.message.find(error.path) != std::string::npos;
-  const std::string reason = (has_path ? "" : error.path + ": ") + error.message;
+  // The message of Helm or Kustomize may quote a value or a patch.
+  const bool is_failed_build = object == nullptr && problem.severity == input::Severity::kError &&
+                               project::IsDirectory(error.span.file);
+  const std::string reason =
+      is_failed_build ? "it fails to build" : (has_path ? "" : error.path + ": ") + error.message;
   bool is_recorded = Observe(observed, reason) == baseline::Match::kAccepted;
   // The YAML reader tells all repeated keys of a document in one problem, a line for each.
   const auto lines =

@@ -56,9 +56,8 @@ class Gate {
   int Finish(std::string_view manifests);
 
  private:
-  // What `observe` returns when it hides the values of Secrets that were copied into the input.
-  using Observer =
-      std::function<baseline::Observation(const baseline::SecretValues&, base::Arena&)>;
+  // What `observe` returns when it hides what a tool may have put into the input from a Secret.
+  using Observer = std::function<baseline::Observation(baseline::Hiding, base::Arena&)>;
   baseline::Observation WithoutSecrets(std::string_view input, const Observer& observe);
   baseline::Match Observe(baseline::Observation observed, const std::string& reason);
   void AddHole(const project::Hole& hole);

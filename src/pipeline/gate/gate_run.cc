@@ -93,9 +93,12 @@ class ApplyRun {
     }
     std::size_t seen = 0;
     session_.Load();
-    if (!options_.apply.baseline.empty())
-      session_.ForEachSecret(
-          [this](const doc::Value& secret) { excuses_.secrets().Learn(secret); });
+    if (!options_.apply.baseline.empty()) {
+      session_.ForEachSecret([this](const doc::Value& secret, bool is_resource) {
+        excuses_.secrets().Learn(secret,
+                                 is_resource ? baseline::Hiding::kValues : baseline::Hiding::kAll);
+      });
+    }
     // What cannot be compiled takes no part.
     for (const engine::PolicySet::Member& family : session_.set().families()) {
       for (std::uint32_t i = 0; i < family.set->size(); ++i) {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <iterator>
 #include <system_error>
 #include <utility>
 
@@ -117,15 +118,19 @@ void Inputs::TakeProblems(const input::Diagnostics& problems, const project::Cha
   }
 }
 
-bool Inputs::HasChanged(const project::ChangedFiles& changed) const {
+std::vector<input::InputFile> Inputs::FilesBesideResources() const {
+  std::vector<input::InputFile> files;
   for (const auto& stream : streams_) {
-    if (stream.get() == resources_) continue;
-    for (const input::InputFile& file : stream->files()) {
-      // What is built in has no file.
-      if (file.path != "-" && !file.path.empty() && changed.Contains(file.path)) return true;
-    }
+    if (stream.get() != resources_) std::ranges::copy(stream->files(), std::back_inserter(files));
   }
-  return false;
+  return files;
+}
+
+bool Inputs::HasChanged(const project::ChangedFiles& changed) const {
+  return std::ranges::any_of(FilesBesideResources(), [&changed](const input::InputFile& file) {
+    // What is built in has no file.
+    return file.path != "-" && !file.path.empty() && changed.Contains(file.path);
+  });
 }
 
 void Inputs::RecordResource(const input::Document& document, InputState state,

@@ -114,7 +114,9 @@ class Inputs {
   void TakeProblems(const input::Diagnostics& problems,
                     const project::ChangedFiles* changed = nullptr,
                     project::InputUse use = project::InputUse::kResources);
-  // Whether one of the files that were read so far has changed, resources excepted.
+  // Those that were read so far.
+  std::vector<input::InputFile> FilesBesideResources() const;
+  // Whether one of those has changed.
   bool HasChanged(const project::ChangedFiles& changed) const;
   // Records what became of a document among the resources. The caller tells why it is unchecked.
   void RecordResource(const input::Document& document, project::InputState state,

@@ -179,10 +179,12 @@ void Session::Load() {
   }
 }
 
-void Session::ForEachSecret(const std::function<void(const Value&)>& take) {
+void Session::ForEachSecret(const std::function<void(const Value&, bool)>& take) {
   const auto is_secret = [](std::string_view, std::string_view kind) { return kind == "Secret"; };
-  for (input::Document secret; stream_->Next(&secret, is_secret);) take(secret.root);
+  for (input::Document secret; stream_->Next(&secret, is_secret);) take(secret.root, true);
   stream_->Rewind();
+  input::DocumentStream others(inputs_.FilesBesideResources());
+  for (input::Document secret; others.Next(&secret, is_secret);) take(secret.root, false);
 }
 
 // What was given beside the resources decides about all of them: when it has changed, all count.
@@ -421,7 +423,7 @@ void Session::ForEachResource(std::size_t threads, const Work& work,
   inputs_.TakeProblems(problems, changed);
   inputs_.TakeProblems(last, changed);
   // A hook that looks at three files has no word for the three hundred others.
-  if (changed == nullptr || options_.verbose ||
+  if (changed == nullptr || options_.verbose || inputs_.reader().found().HasUnknownFiles() ||
       ((options_.strict || !options_.apply.fail_on.empty()) &&
        record().Count(project::InputState::kUnchecked) != 0))
     inputs_.ReportFound(options_.verbose, options_.evaluation.has_policies);

@@ -50,8 +50,8 @@ class Session {
 
   // Loads policies and everything that evaluation may look up.
   void Load();
-  // After Load: shows each Secret among the resources.
-  void ForEachSecret(const std::function<void(const doc::Value&)>& take);
+  // After Load: shows each Secret among the resources, and each that was given for lookups.
+  void ForEachSecret(const std::function<void(const doc::Value&, bool is_resource)>& take);
   // Evaluates every resource and payload that can be; values given to `take` live until it returns.
   // `silences` learns why policies say nothing. With an observer one thread does it all.
   void EvaluateAll(const Take& take, policy::ExpressionObserver* observer = nullptr,

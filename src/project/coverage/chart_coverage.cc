@@ -7,6 +7,7 @@
 #include <map>
 
 #include "base/join.h"
+#include "project/discovery/computed_names.h"
 #include "project/discovery/other_tools.h"
 #include "project/files/file_kind.h"
 #include "project/gitops/application_sets.h"
@@ -86,13 +87,6 @@ void AddValuesFile(const std::string& path, ValuesFiles& files) {
   std::vector<std::string> keys = OuterKeys(FileText(path));
   if (!keys.empty() && std::ranges::count(keys, "apiVersion") == 0)
     files.emplace(AbsolutePath(path), std::move(keys));
-}
-
-bool LiesInChart(const std::string& file) {
-  for (fs::path at = fs::path(file).parent_path(); at.has_relative_path(); at = at.parent_path()) {
-    if (Exists(at / "Chart.yaml")) return true;
-  }
-  return false;
 }
 
 // The files that seem to hold values for `chart`, relative to it, and that `counts` accepts.
@@ -219,6 +213,7 @@ void RecordOtherValues(const ReleaseRenderer::Output& output, const InputPaths& 
   const std::vector<ToolFile> installers = InstallersAround(resources, index);
   for (const auto& [chart, use] : output.local_charts) {
     const std::string root = AbsolutePath(chart);
+    found.AddUsedValues(use.values_files);
     // Its values may configure the dependency, and the defaults of that may complete its objects.
     if (use.lacks_dependency) {
       repairs.AddValues(root, "a dependency that was not fetched");
@@ -242,6 +237,7 @@ void RecordOtherValues(const ReleaseRenderer::Output& output, const InputPaths& 
       for (const std::string& name : names) {
         HoleReason reason{Gap::kChartValues, code + name, start + name};
         reason.*texts = {FileText(JoinPath(root, name))};
+        found.AddUsedValues({JoinPath(root, name)});
         found.record().AddGap({std::move(reason), chart});
       }
       if (!names.empty()) phrases.push_back(start + base::JoinSome(names, kMostNames));
@@ -259,7 +255,13 @@ void RecordOtherValues(const ReleaseRenderer::Output& output, const InputPaths& 
       if (!is_wanted(file)) continue;
       phrases.push_back("it gets values from " + tools.emplace_back(ShownPath(file)));
       const std::string code = "tool:" + fs::path(file).lexically_relative(root).string();
-      found.record().AddGap({{Gap::kChartValues, code, phrases.back(), {FileText(file)}}, chart});
+      HoleReason reason{Gap::kChartValues, code, phrases.back(), {FileText(file)}};
+      if (tool != kShell) {
+        const NamedValues named = ValuesNamedIn(index.graph(), file, reason.unread.front());
+        reason.possible = TextsWithNames(named.all);
+        found.AddUsedValues(named.all);
+      }
+      found.record().AddGap({std::move(reason), chart});
     }
     if (!use.has_release && use.values_files.empty() && index.options().helm_set.empty() &&
         !(tools.empty() && unused.empty()))

@@ -10,6 +10,7 @@
 #include "base/shell_word.h"
 #include "doc/edit.h"
 #include "input/template_names.h"
+#include "project/discovery/computed_names.h"
 #include "project/discovery/other_tools.h"
 #include "project/files/file_kind.h"
 #include "project/files/search.h"
@@ -67,11 +68,13 @@ HoleReason UnbuiltReason(Graph& graph, const Kustomization& kustomization, std::
           .former = FormerChangesIn(kustomization)};
 }
 
-// Adds the values files that the file of a deploying tool names.
-HoleReason WithNamedValues(HoleReason reason, const std::string& file, std::string_view text) {
-  reason.former = reason.unread;
-  std::ranges::move(ValuesNamedIn(file, text), std::back_inserter(reason.unread));
-  return reason;
+// Its values files and helpers.
+std::set<std::string> FilesForAllTemplates(const std::string& chart) {
+  std::set<std::string> files = ValuesFilesInChart(chart);
+  for (const std::string& file : VisibleEntriesOf(chart + "/templates")) {
+    if (FileNameOf(file).starts_with('_')) files.insert(file);
+  }
+  return files;
 }
 
 }  // namespace
@@ -88,10 +91,21 @@ void FoundFiles::AddUnchecked(InputUse use, const std::string& file, const HoleR
   record_.AddGap({reason, file});
 }
 
-void FoundFiles::AddTemplate(const std::string& path, InputUse use) {
+void FoundFiles::AddTemplate(const std::string& path, InputUse use, const std::string& chart) {
   templates_.insert(path);
-  AddUnchecked(use, path,
-               {Gap::kTemplate, "template", "template that was not rendered", {FileText(path)}});
+  HoleReason reason{Gap::kTemplate, "template", "template that was not rendered", {FileText(path)}};
+  if (!chart.empty()) reason.possible = TextsWithNames(FilesForAllTemplates(chart));
+  AddUnchecked(use, path, reason);
+}
+
+HoleReason FoundFiles::WithNamedValues(HoleReason reason, const std::string& file,
+                                       std::string_view text) {
+  const NamedValues named = ValuesNamedIn(graph_, file, text);
+  reason.former = reason.unread;
+  std::ranges::transform(named.literal, std::back_inserter(reason.unread), FileText);
+  reason.possible = TextsWithNames(named.all);
+  AddUsedValues(named.all);
+  return reason;
 }
 
 // Returns the paths that the chosen kustomizations include. Only those may be removed.
@@ -231,7 +245,7 @@ bool FoundFiles::TakeChartFile(const input::InputFile& file, InputUse use, Sorte
          Note("this policy is a Helm template and was not loaded", "use --render", file.path)});
     record_.Add(use, file.path, InputState::kError);
   } else {
-    AddTemplate(file.path, use);
+    AddTemplate(file.path, use, chart);
   }
   return true;
 }
@@ -373,6 +387,9 @@ bool FoundFiles::Explains(const base::Error& problem, InputUse use) {
   const FileKind kind = KindOfFile(path, *text, problem.code == base::ErrorCode::kSyntax);
   if (kind.role == FileKind::Role::kTemplate) AddTemplate(path, use);
   if (kind.role == FileKind::Role::kOther) Skip(path, kind.description, use);
+  if (kind.description == kHelmValues && use == InputUse::kResources &&
+      !LiesInChart(AbsolutePath(path)))
+    loose_values_.insert(path);
   return known->second = kind.role != FileKind::Role::kManifest;
 }
 
@@ -435,6 +452,19 @@ void FoundFiles::AddUnselectedRelease(const input::Document& release) {
   unselected_.push_back(release.Locate({}).ToString() + ": " + name);
 }
 
+bool FoundFiles::HasVagueFiles() const {
+  return std::ranges::any_of(
+      skipped_, [](const auto& file) { return IsVagueDescription(file.first, file.second); });
+}
+
+std::vector<std::string> FoundFiles::UnusedValues() const {
+  std::vector<std::string> unused;
+  std::ranges::copy_if(loose_values_, std::back_inserter(unused), [this](const std::string& file) {
+    return !used_values_.contains(AbsolutePath(file));
+  });
+  return unused;
+}
+
 base::ErrorList FoundFiles::Notes(bool lists) const {
   base::ErrorList notes;
   // Without `lists`, the hint is `example`, or else the first item.
@@ -478,9 +508,11 @@ base::ErrorList FoundFiles::Notes(bool lists) const {
   add(partly_rendered_, base::CountText(partly_rendered_.size(), "chart", "charts") +
                             " may deploy more with other values; check a chart alone, once for "
                             "each environment, with --helm-values");
+  const std::vector<std::string> unused = UnusedValues();
+  add(unused, "nothing checked " + base::CountText(unused.size(), "file", "files") +
+                  " of Helm values, which no release among the inputs names");
   // A file that is known for what it is cannot be a manifest with a mistake.
-  if (lists || std::ranges::any_of(
-                   skipped_, [](const auto& file) { return IsVagueDescription(file.second); })) {
+  if (lists || HasVagueFiles()) {
     std::vector<std::string> lines;
     for (const auto& [file, description] : skipped_)
       lines.push_back(lists ? file + ": " + description : "");

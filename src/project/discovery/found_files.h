@@ -64,6 +64,10 @@ class FoundFiles {
   void AddUncheckedRelease(const std::string& file, InputUse use, HoleReason reason);
   // The file of another tool that installs a remote chart.
   void AddRemoteInstaller(const std::string& file);
+  // Values files that were rendered, or that belong to an unchecked input. Paths are absolute.
+  void AddUsedValues(const std::set<std::string>& files) {
+    used_values_.insert(files.begin(), files.end());
+  }
   // A release outside the inputs that gives way to one among them.
   void AddUnselectedRelease(const input::Document& release);
   // A kustomization that was built only as part of others that change it.
@@ -82,6 +86,8 @@ class FoundFiles {
   // The same for the directory of a fleet.yaml.
   bool IsInFleetBundle(const std::string& path) const;
 
+  // Whether a file was skipped that a script might pass to Helm.
+  bool HasUnknownFiles() const { return HasVagueFiles() || !UnusedValues().empty(); }
   // Summaries of what was skipped or left unchecked. With `lists` each file is named.
   base::ErrorList Notes(bool lists) const;
   InputRecord& record() { return record_; }
@@ -100,7 +106,12 @@ class FoundFiles {
   void SkipNamed(const input::InputFile& file, const std::string& description, InputUse use,
                  Sorted& sorted);
   void AddUnchecked(InputUse use, const std::string& file, const HoleReason& reason);
-  void AddTemplate(const std::string& path, InputUse use);
+  // `chart` is the directory of the chart that it belongs to, if there is one.
+  void AddTemplate(const std::string& path, InputUse use, const std::string& chart = {});
+  // Adds the values files that the file of another tool names to a reason about it.
+  HoleReason WithNamedValues(HoleReason reason, const std::string& file, std::string_view text);
+  bool HasVagueFiles() const;
+  std::vector<std::string> UnusedValues() const;
 
   Graph& graph_;
   SearchOptions options_;
@@ -109,6 +120,8 @@ class FoundFiles {
   std::map<std::string, std::string, std::less<>> absolute_;  // by directory as written
   std::map<std::pair<InputUse, std::string>, bool> judged_;   // answers of Explains
   std::map<std::string, std::string> skipped_;                // descriptions
+  std::set<std::string> loose_values_;  // skipped values files outside of charts
+  std::set<std::string> used_values_;
   std::set<std::string> accounted_;
   std::set<std::string> replaced_;
   std::set<std::string> templates_;

@@ -7,6 +7,7 @@
 #include "base/text.h"
 #include "input/files.h"
 #include "input/template_names.h"
+#include "project/discovery/computed_names.h"
 #include "project/files/file_kind.h"
 #include "project/graph/kustomization.h"
 
@@ -22,7 +23,6 @@ struct OtherTool {
 };
 
 constexpr std::string_view kAnyYaml = "*.yaml *.yml *.yaml.gotmpl";
-constexpr std::string_view kShell = "shell";
 constexpr OtherTool kOtherTools[] = {
     {kUpdatecli, "updatecli*.y*ml */updatecli.d/*", "", ""},
     {kHelmfile, "helmfile*.y*ml* */helmfile.d/*", "", "chart"},
@@ -45,6 +45,8 @@ constexpr OtherTool kOtherTools[] = {
 constexpr std::string_view kKeysOfValues =
     "values valuesFiles valueFiles values_files set set_list set_sensitive setValues "
     "setValueTemplates setFiles overrides patches flags";
+
+constexpr std::string_view kKeysOfValuesFiles = "values valuesFiles valueFiles values_files";
 
 template <typename Fits>
 bool AnyWord(std::string_view words, const Fits& fits, char separator = ' ') {
@@ -208,6 +210,90 @@ bool IsFileOf(const OtherTool& tool, const std::string& file, std::string_view t
   return HasNameOf(tool, file) && (tool.keys.empty() || AnyWord(tool.keys, has));
 }
 
+bool HasNameOfValues(std::string_view name) {
+  return input::HasManifestExtension(name) || input::HasTemplateName(name);
+}
+
+std::set<std::string> FilesNamedIn(const std::string& file, std::string_view text) {
+  std::set<std::string> files;
+  for (const SourceToken& token : SourceTokensOf(text)) {
+    std::string path = HasNameOfValues(token.text) ? PathNamedIn(file, token.text, "") : "";
+    if (IsFile(path)) files.insert(std::move(path));
+  }
+  return files;
+}
+
+// The items of all lists of values files.
+void AddListedNames(const doc::Value& value, bool is_listed, std::set<std::string>& patterns) {
+  if (value.is_list()) {
+    for (const doc::Value& item : value.as_list()) {
+      if (is_listed && item.is_string()) patterns.insert(PatternOfName(item.as_string()));
+      AddListedNames(item, false, patterns);
+    }
+  } else if (value.is_map()) {
+    for (const auto& [key, member] : value.as_map())
+      AddListedNames(member, IsOneOf(key.as_string(), kKeysOfValuesFiles), patterns);
+  }
+}
+
+// Words that end like a YAML file, and what Terraform's `values` or a template's `readFile` reads.
+void AddNamesInTokens(const std::vector<SourceToken>& tokens, std::set<std::string>& patterns) {
+  int depth = 0;  // of brackets after `values =`
+  bool follows_values = false;
+  for (std::size_t i = 1; i < tokens.size(); ++i) {
+    const SourceToken& token = tokens[i];
+    const SourceToken& before = tokens[i - 1];
+    const bool is_read = (depth != 0 && before.IsSign("(") &&
+                          IsOneOf(tokens[i - 2].text, "file templatefile format")) ||
+                         (before.text == "readFile" && !token.IsSign("("));
+    if ((is_read && token.text != "format") || HasNameOfValues(token.text)) {
+      const bool is_literal = token.is_string || !is_read;
+      patterns.insert((before.IsSign("+") || !is_literal ? "*" : "") +
+                      (is_literal ? PatternOfName(token.text) : ""));
+    }
+    follows_values |= token.IsSign("=") && IsOneOf(before.text, kKeysOfValuesFiles);
+    if (!follows_values) continue;
+    depth += static_cast<int>(token.IsSign("([")) - static_cast<int>(token.IsSign(")]"));
+    follows_values = depth > 0 || !token.IsSign(")]}");
+    depth = std::max(depth, 0);
+  }
+}
+
+std::set<std::string> ComputedNamesIn(const std::string& file, std::string_view text) {
+  std::set<std::string> patterns;
+  const std::string plain = WithPlaceholders(text);
+  AddNamesInTokens(SourceTokensOf(plain), patterns);
+  if (HasNameOfValues(file)) {
+    // An action may hold a name, as in `{{ readFile (printf "%s.yaml" .Release.Name) }}`.
+    for (std::size_t at = text.find("{{"); at != text.npos;) {
+      const std::size_t end = text.find("}}", at);
+      AddNamesInTokens(SourceTokensOf(text.substr(at, end - at)), patterns);
+      at = text.find("{{", end);
+    }
+    base::Arena arena;
+    for (const input::Document& document : ReadWithPlaceholders(text, arena))
+      AddListedNames(document.root, false, patterns);
+  }
+  std::erase_if(patterns, [](const std::string& pattern) { return !IsComputed(pattern); });
+  return patterns;
+}
+
+// A tool is run from the directory of its file, or from one above it. A name that is computed as a
+// whole may lead anywhere in the repository.
+std::set<std::string> FilesMeantBy(Graph& graph, const std::string& file,
+                                   const std::string& pattern) {
+  std::filesystem::path at = std::filesystem::path(file).parent_path();
+  std::string root = RepositoryOf(at);
+  if (root.empty())
+    root = file.starts_with(AbsolutePath(".") + "/") ? AbsolutePath(".") : at.string();
+  if (pattern == "*") at = root;
+  for (;; at = at.parent_path()) {
+    std::set<std::string> files = ValuesFilesMatching(graph, root, at, pattern);
+    files.erase(file);
+    if (!files.empty() || at == root || !at.has_relative_path()) return files;
+  }
+}
+
 }  // namespace
 
 ToolFile ReadToolFile(const std::string& file, std::string_view text) {
@@ -275,18 +361,22 @@ std::vector<ToolFile> ChartInstallersIn(const std::string& path, bool with_yaml,
   return found;
 }
 
-std::vector<std::string> ValuesNamedIn(const std::string& file, std::string_view text) {
-  std::set<std::string> files;
-  for (const SourceToken& token : SourceTokensOf(text)) {
-    const std::string name(token.text);
-    if (input::HasManifestExtension(name) || input::HasTemplateName(name))
-      files.insert(PathNamedIn(AbsolutePath(file), name, ""));
+NamedValues ValuesNamedIn(Graph& graph, const std::string& file, std::string_view text) {
+  NamedValues named{FilesNamedIn(AbsolutePath(file), text)};
+  named.all = named.literal;
+  const auto add_computed = [&](const std::string& path, std::string_view source) {
+    for (const std::string& pattern : ComputedNamesIn(path, source))
+      named.all.merge(FilesMeantBy(graph, path, pattern));
+  };
+  add_computed(AbsolutePath(file), text);
+  const std::set<std::string> direct = named.all;
+  for (const std::string& path : direct) {
+    if (!path.ends_with(".gotmpl")) continue;
+    const std::string source = FileText(path);
+    named.all.merge(FilesNamedIn(path, source));
+    add_computed(path, source);
   }
-  std::vector<std::string> texts;
-  for (const std::string& named : files) {
-    if (IsFile(named)) texts.push_back(FileText(named));
-  }
-  return texts;
+  return named;
 }
 
 bool MayGiveManifests(std::string_view text) {

@@ -4,12 +4,14 @@
 // Files with which other tools deploy what Portcullis does not render. One table recognises them by
 // their standard names or by their keys (docs/repository.md). Paths are absolute. One thread.
 
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "project/files/search.h"
+#include "project/graph/graph.h"
 
 namespace portcullis::project {
 
@@ -22,6 +24,7 @@ struct ToolFile {
 
 inline constexpr std::string_view kHelmfile = "Helmfile";
 inline constexpr std::string_view kFleet = "Fleet";
+inline constexpr std::string_view kShell = "shell";
 inline constexpr std::string_view kUpdatecli = "Updatecli";
 
 ToolFile ReadToolFile(const std::string& file, std::string_view text);
@@ -31,9 +34,14 @@ ToolFile ReadToolFile(const std::string& file, std::string_view text);
 std::vector<ToolFile> ChartInstallersIn(const std::string& path, bool with_yaml,
                                         SearchFilter& filter);
 
-// The texts of the YAML and JSON files and templates that the file of such a tool names, which
-// are usually Helm values. A name that the tool computes is not found.
-std::vector<std::string> ValuesNamedIn(const std::string& file, std::string_view text);
+// The YAML and JSON files and templates that the file of such a tool names, which are usually Helm
+// values.
+struct NamedValues {
+  std::set<std::string> literal;
+  // Also those that a computed name may mean, or that a template among them names.
+  std::set<std::string> all = {};
+};
+NamedValues ValuesNamedIn(Graph& graph, const std::string& file, std::string_view text);
 
 // Whether a template or a Jsonnet or CUE program has the fields of an object. Such files also
 // configure much else, such as dashboards and hosts.

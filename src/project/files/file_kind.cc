@@ -181,7 +181,7 @@ struct KnownFile {
 
 constexpr KnownFile kKnownFiles[] = {
     {"", "Chart.", "Helm chart metadata"},
-    {"", "values", "Helm values"},
+    {"", "values", kHelmValues},
     {"", "kustomization.", "kustomization"},
     {"", "portcullis", kOwnFile},
     {"findings", "", kOwnFile},
@@ -190,11 +190,12 @@ constexpr KnownFile kKnownFiles[] = {
     {"$schema", "", "JSON schema, or data that has one"},
     {"compilerOptions", "", "compiler configuration"},
     {"dependencies devDependencies", "", "package metadata"},
-    {"services", "", "compose file"},
+    {"", "compose.", "compose file"},
+    {"", "docker-compose", "compose file"},
     {"jobs stages steps", "", "workflow"},
     {"repos", "", "pre-commit configuration"},
-    {"", "artifacthub", "package metadata"},
-    {"", "artifact-hub", "package metadata"},
+    {"", "artifacthub", "Artifact Hub metadata"},
+    {"", "artifact-hub", "Artifact Hub metadata"},
     {"entries", "", "chart repository index"},
     {"op", "", "JSON patch"},
 };
@@ -211,9 +212,13 @@ std::string Describe(std::string_view path, std::span<const std::string> keys) {
 
 }  // namespace
 
-bool IsVagueDescription(std::string_view description) {
+bool IsVagueDescription(std::string_view path, std::string_view description) {
+  const auto is_guess = [description](const KnownFile& file) {
+    return file.description == description && !file.keys.empty();
+  };
   return description == kNotAMapping || description == kNotAnObject ||
-         description == kNotRendered || description == kNotText;
+         description == kNotRendered || description == kNotText ||
+         (!path.ends_with(".json") && std::ranges::any_of(kKnownFiles, is_guess));
 }
 
 std::vector<std::string> OuterKeys(std::string_view text) {
@@ -228,6 +233,10 @@ std::vector<std::string> OuterKeys(std::string_view text) {
     AddBlockKeys(text, keys);
   }
   return keys;
+}
+
+bool IsBaselineText(std::string_view text) {
+  return std::ranges::count(OuterKeys(text), "findings") != 0;
 }
 
 bool LooksLikePolicy(std::string_view text) {

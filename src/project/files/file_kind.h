@@ -28,13 +28,19 @@ struct FileKind {
 // be missing (`is_broken`): one that an object has is enough.
 FileKind KindOfFile(std::string_view path, std::string_view text, bool is_broken = false);
 
-inline constexpr std::string_view kOwnFile = "Portcullis file";  // a description
+// Two of the descriptions.
+inline constexpr std::string_view kOwnFile = "Portcullis file";
+inline constexpr std::string_view kHelmValues = "Helm values";
 
-// Whether a description says only what a file is not.
-bool IsVagueDescription(std::string_view description);
+// Whether a description says only what the file is not, or is a guess from a key that the values of
+// a chart may have as well.
+bool IsVagueDescription(std::string_view path, std::string_view description);
 
 // The keys of the outermost maps: of all documents, and of the items when the text is a list.
 std::vector<std::string> OuterKeys(std::string_view text);
+
+// Whether it has the list of findings that every baseline has.
+bool IsBaselineText(std::string_view text);
 
 // Whether the text, which need not parse, declares a policy, binding or exception.
 bool LooksLikePolicy(std::string_view text);

@@ -78,6 +78,10 @@ struct HoleReason {
   // What the first release of baseline version 3 had in `unread`, if that was something else. It
   // had nothing in `verbatim`.
   std::optional<std::vector<std::string>> former = {};
+  // The texts of further files that may give it values, such as those that a computed name may
+  // mean. It is set, even if it is empty, whenever such a file could be added. The first two
+  // releases of version 3 did not cover these.
+  std::optional<std::vector<std::string>> possible = {};
 };
 
 // One thing that was not checked.

@@ -9,6 +9,7 @@
 #include "base/processors.h"
 #include "input/document_stream.h"
 #include "input/source_names.h"
+#include "project/discovery/computed_names.h"
 #include "project/files/file_kind.h"
 #include "project/gitops/application_sets.h"
 #include "project/gitops/chart_render.h"
@@ -182,26 +183,29 @@ void ReleaseRenderer::AddRelease(input::Document release, const std::set<std::st
       ReleasePlan plan = PlanRelease(one, index_, {&variables_, variant.scope});
       for (ReleasePlan::Chart& chart : plan.charts)
         std::ranges::copy(variant.unknown, std::back_inserter(chart.unknown));
-      AddPlan(plan, one, id, DeployersFor(one, variants.size() > 1 ? variant.scope : nullptr),
-              bases, round);
+      AddPlan(plan, one, id, DeployersFor(one, variant.scope, variants.size() > 1), bases, round);
     }
   }
 }
 
-// A HelmRelease that several clusters share counts once for each, in the directory of that cluster.
+// A HelmRelease counts once for each cluster that gives it variables or patches, in the directory
+// of that cluster. Earlier baselines name that directory only if there are several.
 std::vector<Deployer> ReleaseRenderer::DeployersFor(const input::Document& release,
-                                                    const VariableScope* scope) const {
-  std::vector<Deployer> deployers = {DeployerOf(release)};
-  if (release.kind != "HelmRelease") return deployers;
-  const auto parents = context_.deployers.find(release.input);
-  if (scope != nullptr && !scope->release.name.empty()) {
-    deployers = {scope->release};
-  } else if (parents != context_.deployers.end() && parents->second.of_source.size() > 1) {
-    const std::set<Deployer> distinct(parents->second.of_form.begin(),
-                                      parents->second.of_form.end());
-    deployers.assign(distinct.begin(), distinct.end());
-  }
-  for (Deployer& deployer : deployers) deployer.name = release.name();
+                                                    const VariableScope* scope,
+                                                    bool has_other_scopes) const {
+  const Deployer own = DeployerOf(release);
+  if (release.kind != "HelmRelease") return {own};
+  const auto found = context_.deployers.find(release.input);
+  const Deployers parents = found == context_.deployers.end() ? Deployers() : found->second;
+  const bool has_scope = scope != nullptr && !scope->release.name.empty();
+  const bool has_other_parents = parents.of_source.size() > 1;
+  std::set<Deployer> clusters(parents.of_form.begin(), parents.of_form.end());
+  if (has_scope && (has_other_scopes || !has_other_parents)) clusters = {scope->release};
+  if (clusters.empty()) return {own};
+  const bool is_shared = (has_scope && has_other_scopes) || has_other_parents;
+  std::vector<Deployer> deployers;
+  for (const Deployer& cluster : clusters)
+    deployers.push_back({own.name, cluster.directory, is_shared ? "" : own.directory});
   return deployers;
 }
 
@@ -288,8 +292,7 @@ ReleaseRenderer::Build& ReleaseRenderer::AddChart(ReleasePlan::Chart chart,
   build.values_files = chart.default_values.value_or(std::vector<std::string>());
   std::ranges::copy(helm.values_files, std::back_inserter(build.values_files));
   build.values = ValuesOf(release, index_, variables_);
-  build.former_values = FormerValuesOf(release, index_, variables_);
-  for (std::vector<std::string>* values : {&build.values, &build.former_values}) {
+  for (std::vector<std::string>* values : {&build.values.texts, &build.values.former}) {
     if (release.kind.empty())
       std::ranges::transform(build.values_files, std::back_inserter(*values), FileText);
     if (!build.is_remote) values->push_back(FileText(chart.directory + "/values.yaml"));
@@ -297,12 +300,10 @@ ReleaseRenderer::Build& ReleaseRenderer::AddChart(ReleasePlan::Chart chart,
   if (const HelmChart* local =
           build.is_remote ? nullptr : index_.graph().ChartIn(chart.directory)) {
     for (const doc::Value& dependency : local->dependencies)
-      build.values.emplace_back(dependency.StringAt("repository"));
-    // Another tool may install the chart with one of these.
-    for (const std::string& file : VisibleEntriesOf(chart.directory)) {
-      if (FileNameOf(file).find("values") != std::string_view::npos && IsFile(file))
-        build.values.push_back(FileText(file));
-    }
+      build.values.texts.emplace_back(dependency.StringAt("repository"));
+    const std::set<std::string> files = ValuesFilesInChart(chart.directory);
+    std::ranges::transform(files, std::back_inserter(build.values.texts), FileText);
+    if (files.size() > 1) build.values.AddPossible(TextsWithNames(files));
   }
   build.run = [this, shown, planned = std::move(chart)] {
     ReleasePlan::Chart complete = planned;
@@ -405,11 +406,8 @@ ReleaseRenderer::Output ReleaseRenderer::Assemble(const Round& round) {
 void ReleaseRenderer::AddUnchecked(const Build& build, HoleReason reason, Output& output) {
   if (!build.release.empty()) reason.code += " in " + build.release;
   reason.text = AsDeployedBy(build.release, reason.text);
-  if (build.is_chart &&
-      (reason.gap == Gap::kRemoteChart || reason.code.starts_with("unrendered"))) {
-    reason.unread = build.values;
-    reason.former = build.former_values;
-  }
+  if (build.is_chart && (reason.gap == Gap::kRemoteChart || reason.code.starts_with("unrendered")))
+    build.values.AddTo(reason);
   if (build.is_chart && !build.is_remote && reason.code.starts_with("unrendered")) {
     for (const char* part : {"/templates", "/charts"})
       std::ranges::transform(VisibleFilesBelow(build.source + part),

@@ -17,6 +17,7 @@
 #include "project/discovery/found_files.h"
 #include "project/files/search.h"
 #include "project/gitops/flux_variables.h"
+#include "project/gitops/release_values.h"
 #include "project/gitops/releases.h"
 #include "project/graph/origins.h"
 #include "project/render/build_cache.h"
@@ -84,8 +85,7 @@ class ReleaseRenderer {
     std::string edits = {};  // of a path, and the release that has them
     input::Document editor = {};
     // Of a chart: its values, for when it cannot be rendered whole. See HoleReason::unread.
-    std::vector<std::string> values = {};
-    std::vector<std::string> former_values = {};
+    ReleaseValues values = {};
     std::vector<Deployer> deployers = {};
   };
   // What the releases among the current files ask for.
@@ -106,9 +106,9 @@ class ReleaseRenderer {
   void AddPlan(const ReleasePlan& plan, const input::Document& release, const std::string& owner,
                const std::vector<Deployer>& deployers, const std::set<std::string>& bases,
                Round& round);
-  // `scope` is the one that the release was substituted with, if it has several.
-  std::vector<Deployer> DeployersFor(const input::Document& release,
-                                     const VariableScope* scope) const;
+  // `scope` is the one that the release was substituted with; null if it has no variables.
+  std::vector<Deployer> DeployersFor(const input::Document& release, const VariableScope* scope,
+                                     bool has_other_scopes) const;
   void ScanCrds(std::span<const input::InputFile> files);
   // `release` is the one that installs it; empty if there is none.
   Build& AddChart(ReleasePlan::Chart chart, const std::string& shown,

@@ -10,6 +10,8 @@
 #include "base/text.h"
 #include "doc/edit.h"
 #include "json/json.h"
+#include "project/discovery/computed_names.h"
+#include "project/files/file_kind.h"
 #include "project/gitops/release_fields.h"
 #include "project/gitops/releases.h"
 #include "project/graph/build.h"
@@ -64,31 +66,99 @@ class ValuesFinder {
   ValuesFinder(const input::Document& release, GitOpsIndex& index, FluxVariables& variables)
       : release_(release), index_(index), variables_(variables) {}
 
-  std::vector<std::string> Find(bool is_former) {
+  ReleaseValues Find() {
     // A generated Application is not written anywhere.
     input::Document written = release_;
     if (release_.written.StringAt("kind") == release_.kind) written.root = release_.written;
-    for (const Value& form : FormsOf(written)) {
-      const Value spec = form.Find("spec") != nullptr ? FieldAt(form, {"spec"}) : form;
-      const Value fields = DeployingFields(spec, release_.kind, "/spec", arena_);
-      texts_.push_back(json::ToString(is_former ? fields : WithoutSecretSettings(fields, arena_)));
-    }
     const Value spec = FieldAt(release_.root, {"spec"});
     for (const Value& reference : doc::Items(spec, "valuesFrom")) AddValuesFrom(reference);
     for (const Value& file : doc::Items(FieldAt(spec, {"chart", "spec"}), "valuesFiles")) {
-      if (file.is_string()) AddFiles(std::string(file.as_string()));
+      if (!file.is_string()) continue;
+      AddFiles(std::string(file.as_string()));
+      AddPossibleFiles(PatternOfName(file.as_string()));
     }
     for (const Value& source : Sources()) AddArgoFiles(source);
-    if (is_former) return std::move(texts_);
+    std::vector<std::string> former = texts_;
+    for (const Value& form : FormsOf(written)) {
+      const Value own = form.Find("spec") != nullptr ? FieldAt(form, {"spec"}) : form;
+      const Value fields = DeployingFields(own, release_.kind, "/spec", arena_);
+      former.push_back(json::ToString(fields));
+      texts_.push_back(json::ToString(WithoutSecretSettings(fields, arena_)));
+    }
     AddChartUrl(FieldAt(spec, {"chart", "spec", "sourceRef"}));
     AddChartUrl(FieldAt(spec, {"chartRef"}));
     AddGeneratorFiles(spec);
     for (const Value& source : Sources()) AddArgoParameters(source);
     if (release_.kind == "Kustomization") AddFluxChanges(spec);
-    return std::move(texts_);
+    if (release_.kind.starts_with("Application")) AddComputedArgoFiles(spec);
+    ReleaseValues values{std::move(texts_), std::move(former), std::move(possible_data_),
+                         std::move(files_)};
+    if (possible_files_) {
+      values.AddPossible(TextsWithNames(*possible_files_));
+      values.files.merge(*possible_files_);
+    }
+    return values;
   }
 
  private:
+  // `pattern` is relative to the repository. In a set, even a plain name may have been missed.
+  void AddPossibleFiles(const std::string& pattern) {
+    if (!IsComputed(pattern) && release_.kind != "ApplicationSet") return;
+    if (!possible_files_) possible_files_.emplace();
+    const std::string root = index_.LocalDirectory(release_, {}, ".");
+    if (!root.empty())
+      possible_files_->merge(ValuesFilesMatching(index_.graph(), root, root, pattern));
+  }
+
+  void AddPossibleArgoFile(const Value& source, std::string_view name) {
+    const std::string pattern = PatternOfName(name);
+    if (pattern.starts_with('$')) return AddPossibleFiles(pattern.substr(pattern.find('/') + 1));
+    // The template of a generator and a templatePatch add to the sources of the set.
+    const bool is_whole = source.Find("path") != nullptr || source.Find("chart") != nullptr;
+    for (const Value& whole : is_whole ? std::vector{source} : Sources()) {
+      const bool is_remote = !whole.StringAt("chart").empty();
+      if (pattern == "*" || (is_remote && pattern.starts_with('*'))) {
+        AddPossibleFiles(pattern);  // it may name another source
+      } else if (!is_remote) {
+        AddPossibleFiles(std::filesystem::path(PatternOfName(whole.StringAt("path"))) / pattern);
+      }
+    }
+  }
+
+  // For each source and git generator anywhere in the value.
+  void AddComputedArgoFiles(const Value& value) {
+    if (value.is_list()) {
+      for (const Value& item : value.as_list()) AddComputedArgoFiles(item);
+    }
+    if (!value.is_map()) return;
+    const Value helm = FieldAt(value, {"helm"});
+    for (const Value& file : doc::Items(helm, "valueFiles")) {
+      if (file.is_string()) AddPossibleArgoFile(value, file.as_string());
+    }
+    for (const Value& file : doc::Items(helm, "fileParameters"))
+      AddPossibleArgoFile(value, file.StringAt("path"));
+    for (const Value& file : doc::Items(FieldAt(value, {"git"}), "files"))
+      AddPossibleFiles(PatternOfName(file.StringAt("path")));
+    for (const auto& [key, member] : value.as_map()) {
+      if (key.as_string() == "templatePatch" && member.is_string()) {
+        AddTemplatePatch(member.as_string());
+      } else if (key.as_string() != "helm") {
+        AddComputedArgoFiles(member);
+      }
+    }
+  }
+
+  // If the patch has no list of values files that can be read, it may name any.
+  void AddTemplatePatch(std::string_view text) {
+    bool lists_files = false;
+    for (const input::Document& patch : ReadWithPlaceholders(text, arena_)) {
+      AddComputedArgoFiles(patch.root);
+      for (const Value& source : ArgoSources(FieldAt(patch.root, {"spec"})))
+        lists_files |= !doc::Items(FieldAt(source, {"helm"}), "valueFiles").empty();
+    }
+    if (!lists_files && Mentions(text, "valueFiles")) AddPossibleFiles("*");
+  }
+
   void AddChartUrl(const Value& reference) {
     if (!reference.is_map()) return;
     if (const auto* source = index_.Find(reference.StringAt("kind"), reference.StringAt("name"),
@@ -173,12 +243,20 @@ class ValuesFinder {
 
   void AddValuesFrom(const Value& reference) {
     if (reference.StringAt("kind", "ConfigMap") != "ConfigMap") return;
-    const GitOpsIndex::Object* source =
-        index_.Find("ConfigMap", reference.StringAt("name"), release_);
-    if (source == nullptr) return;
     const std::string key(reference.StringAt("valuesKey", "values.yaml"));
-    for (const Value& form : FormsOf(source->document))
-      texts_.push_back(DataOf(form)[key].value_or(""));
+    const auto add = [&](const GitOpsIndex::Object& source, std::vector<std::string>& texts) {
+      files_.insert(source.path);
+      for (const Value& form : FormsOf(source.document))
+        texts.push_back(DataOf(form)[key].value_or(""));
+    };
+    if (const auto* source = index_.Find("ConfigMap", reference.StringAt("name"), release_))
+      return add(*source, texts_);
+    // The name has an unknown variable, or several ConfigMaps have it.
+    if (!possible_data_) possible_data_.emplace();
+    const std::string pattern = PatternOfName(reference.StringAt("name"));
+    for (const GitOpsIndex::Object& source : index_.OfKind("ConfigMap")) {
+      if (base::WildcardMatch(pattern, source.document.name())) add(source, *possible_data_);
+    }
   }
 
   void AddArgoFiles(const Value& source) {
@@ -202,8 +280,12 @@ class ValuesFinder {
     if (top.empty()) return;
     const bool is_open = pattern.find('*') != pattern.npos;
     for (const std::string& file : is_open ? VisibleFilesBelow(top) : VisibleEntriesOf(top)) {
-      if (base::WildcardMatch(pattern.substr(fixed), file.substr(top.size() + 1)))
-        texts_.push_back(FileText(file));
+      if (!base::WildcardMatch(pattern.substr(fixed), file.substr(top.size() + 1))) continue;
+      std::string text = FileText(file);
+      // A baseline cannot hold a digest of itself.
+      if (is_open && IsBaselineText(text)) continue;
+      files_.insert(file);
+      texts_.push_back(std::move(text));
     }
   }
 
@@ -212,20 +294,17 @@ class ValuesFinder {
   FluxVariables& variables_;
   base::Arena arena_;
   std::vector<std::string> texts_;
+  std::optional<std::vector<std::string>> possible_data_;  // of ConfigMaps
+  std::optional<std::set<std::string>> possible_files_;
+  std::set<std::string> files_;
 };
 
 }  // namespace
 
-std::vector<std::string> ValuesOf(const input::Document& release, GitOpsIndex& index,
-                                  FluxVariables& variables) {
+ReleaseValues ValuesOf(const input::Document& release, GitOpsIndex& index,
+                       FluxVariables& variables) {
   if (release.kind.empty()) return {};
-  return ValuesFinder(release, index, variables).Find(/*is_former=*/false);
-}
-
-std::vector<std::string> FormerValuesOf(const input::Document& release, GitOpsIndex& index,
-                                        FluxVariables& variables) {
-  if (release.kind.empty()) return {};
-  return ValuesFinder(release, index, variables).Find(/*is_former=*/true);
+  return ValuesFinder(release, index, variables).Find();
 }
 
 }  // namespace portcullis::project

@@ -23,14 +23,17 @@ namespace portcullis::project {
 struct Deployer {
   std::string name = {};
   std::string directory = {};
+  std::string former_directory =
+      {};  // that earlier baselines name instead; empty if it is the same
 
   auto operator<=>(const Deployer&) const = default;
 };
 
-// The releases that may give one manifest or chart different forms.
+// The releases that deploy one manifest or chart, and may give it different forms.
 struct Deployers {
   std::vector<Deployer> of_form = {};    // those that deploy this form of it
-  std::vector<Deployer> of_source = {};  // all of them
+  std::vector<Deployer> of_source = {};  // those that deploy any form
+  bool are_all = false;                  // none is missing because it lies outside the inputs
 };
 
 // The variables that apply to a file.

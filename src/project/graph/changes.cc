@@ -6,6 +6,7 @@
 
 #include "doc/edit.h"
 #include "json/json.h"
+#include "project/files/file_kind.h"
 #include "project/system/paths.h"
 
 namespace portcullis::project {
@@ -54,7 +55,42 @@ std::vector<std::string> OwnChangesIn(const Kustomization& kustomization) {
   return texts;
 }
 
+// The kind of a target may be missing or a pattern. A patch that cannot be read has no fields.
+bool MaySetSecretValues(const PatchFields& patch) {
+  const std::string_view kind = patch.target.StringAt("kind");
+  if (!kind.empty() && kind.find_first_of(".*|[(") == std::string_view::npos)
+    return kind == "Secret";
+  return patch.fields.empty() || std::ranges::any_of(patch.fields, [](const PatchedField& field) {
+           return field.pointer.starts_with("/data") || field.pointer.starts_with("/stringData");
+         });
+}
+
 }  // namespace
+
+std::string WithoutSecretPatches(const Kustomization& kustomization, std::set<std::string>& files) {
+  const std::string text = FileText(kustomization.file);
+  doc::Value root = kustomization.root;
+  if (!root.is_map())
+    return Mentions(text, "Secret") || Mentions(text, "secretGenerator") ? "" : text;
+  base::Arena arena;
+  for (const std::string_view key : {"patches", "patchesJson6902", "patchesStrategicMerge"}) {
+    doc::ListBuilder others;
+    for (const doc::Value& item : doc::Items(root, key)) {
+      const doc::Value alone =
+          doc::WithEntry(arena, doc::Value::EmptyMap(), key, doc::MakeList(arena, {&item, 1}));
+      if (std::ranges::none_of(PatchFieldsOf(alone, kustomization.directory, arena),
+                               MaySetSecretValues)) {
+        others.Add(item);
+        continue;
+      }
+      files.erase(JoinPath(kustomization.directory,
+                           item.is_string() ? item.as_string() : item.StringAt("path")));
+    }
+    if (others.size() != doc::Items(root, key).size())
+      root = doc::WithEntry(arena, root, key, others.Build(arena));
+  }
+  return doc::DataEqual(root, kustomization.root) ? text : json::ToString(root);
+}
 
 std::vector<std::string> ChangesIn(Graph& graph, const Kustomization& kustomization) {
   std::vector<std::string> texts;

@@ -4,6 +4,7 @@
 // How a kustomization changes its resources, as texts, for one that is not built. The resources
 // themselves are checked as they are written. A baseline keeps a digest of the texts. Thread-safe.
 
+#include <set>
 #include <string>
 #include <vector>
 
@@ -19,6 +20,10 @@ std::vector<std::string> ChangesIn(Graph& graph, const Kustomization& kustomizat
 
 // See HoleReason::former.
 std::vector<std::string> FormerChangesIn(const Kustomization& kustomization);
+
+// The text of the kustomization without the patches that may set the values of a Secret. Removes
+// the files of those patches from `files`.
+std::string WithoutSecretPatches(const Kustomization& kustomization, std::set<std::string>& files);
 
 // For an item of `patches`, in a kustomization or a release.
 inline bool PatchesSecret(const doc::Value& patch) {

@@ -77,6 +77,14 @@ bool HasAtOrBelow(const PathSet& paths, const std::string& path) {
   return paths.contains(path) || (first != paths.end() && first->starts_with(below));
 }
 
+bool LiesInChart(const std::string& file) {
+  for (auto at = std::filesystem::path(file).parent_path(); at.has_relative_path();
+       at = at.parent_path()) {
+    if (Exists(at / "Chart.yaml")) return true;
+  }
+  return false;
+}
+
 bool Exists(const std::string& path) { return TypeOf(path) != 0; }
 bool IsFile(const std::string& path) { return S_ISREG(TypeOf(path)); }
 bool IsDirectory(const std::string& path) { return S_ISDIR(TypeOf(path)); }

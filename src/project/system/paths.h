@@ -33,6 +33,9 @@ using PathSet = std::set<std::string, std::less<>>;
 // Whether it has the path, or one below it.
 bool HasAtOrBelow(const PathSet& paths, const std::string& path);
 
+// Whether a directory above the absolute path has a Chart.yaml.
+bool LiesInChart(const std::string& file);
+
 bool Exists(const std::string& path);
 bool IsFile(const std::string& path);
 bool IsDirectory(const std::string& path);
