@@ -151,8 +151,7 @@ def housekeeping() -> str:
     for effect, title, text in (
             ("never-denied", "Never denied", "No policy validates or mutates these requests. They still trigger generate and mutate-existing rules. "
              "A rule for DELETE runs once for a Pod: at its first DELETE, or when it is removed after an eviction.\n\n"
-             "They also pass during an outage, except for the requests about objects of any kind. Kubernetes repeats those once Portcullis is back. "
-             "The API server can still reject those by itself: under a [generated native policy](../native-generation.md), or if a match condition of a `Fail` policy ends in an error."),
+             "They also pass during an outage, except for the requests about objects of any kind. Those may have to wait, and Kubernetes repeats them once Portcullis is back."),
             ("admitted-in-outage", "Admitted during an outage",
              "Policies judge these requests while a replica answers. If none answers within three seconds, they are admitted, even under `failurePolicy: Fail`.")):
         rows = ([markdown(entry["sender"]), markdown(entry["change"])] for entry in entries if entry["effect"] == effect)

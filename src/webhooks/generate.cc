@@ -1,6 +1,7 @@
 #include "webhooks/generate.h"
 
 #include <algorithm>
+#include <array>
 #include <charconv>
 #include <cstdio>
 #include <map>
@@ -85,7 +86,11 @@ void AddRecoveryPart(const HookPlan& plan, const WebhookTarget& target,
                      std::vector<HookPart>& parts) {
   // A kubelet gives up after ten seconds, and its request may meet three webhooks.
   constexpr int kRecoveryTimeout = 3;
-  HousekeepingMatch housekeeping = HousekeepingAmong(plan.rules);
+  // An error in a user's match condition denies a request before the server can spare it.
+  const bool has_users_conditions = std::ranges::any_of(
+      std::array{plan.filter.conditions, target.filter.conditions},
+      [](const Value& conditions) { return conditions.is_list() && conditions.size() != 0; });
+  HousekeepingMatch housekeeping = HousekeepingAmong(plan.rules, has_users_conditions);
   std::vector<std::string> conditions;
   if (!plan.is_shared && std::ranges::any_of(plan.policies, [](const PolicyNeed* need) {
         return ReachesNodes(need->rules);

@@ -1,8 +1,8 @@
 #include "webhooks/housekeeping.h"
 
-#include <algorithm>
 #include <cstddef>
 #include <map>
+#include <utility>
 
 #include "base/join.h"
 #include "doc/edit.h"
@@ -27,23 +27,24 @@ bool IsNeverDenied(const HousekeepingEntry& entry) {
 // CEL: the entry's rule matches the request, which has the fields that its condition reads.
 std::string SameTargetAs(const HousekeepingEntry& entry) {
   const match::AdmissionRequest& example = entry.example;
-  std::string resource = "request.resource.group == '" + std::string(example.resource.group) +
-                         "' && request.resource.resource == '" +
-                         std::string(example.resource.resource) +
-                         "' && (has(request.subResource) ? request.subResource : '') == '" +
-                         std::string(example.sub_resource) + "'";
-  if (entry.rule.operations != match::BitOf(example.operation)) return resource;
-  return "request.operation == '" + std::string(match::OperationName(example.operation)) + "' && " +
-         resource + " && oldObject != null && has(request.userInfo.username)";
+  std::vector<std::string> parts;
+  if (!entry.is_for_any_resource) {
+    parts.push_back("request.resource.group == '" + std::string(example.resource.group) +
+                    "' && request.resource.resource == '" + std::string(example.resource.resource) +
+                    "' && (has(request.subResource) ? request.subResource : '') == '" +
+                    std::string(example.sub_resource) + "'");
+  }
+  if (!entry.is_for_any_operation) {
+    parts.push_back("request.operation == '" +
+                    std::string(match::OperationName(example.operation)) +
+                    "' && oldObject != null && has(request.userInfo.username)");
+  }
+  return base::Join(parts, " && ");
 }
 
-// CEL: an update changes no field beside `metadata`, `spec` and `status`, such as `data`.
-constexpr std::string_view kKeepsOtherFields =
-    "[object, oldObject].all(o, o.all(k, k in ['metadata', 'spec', 'status'] || "
-    "object[?k] == oldObject[?k]))";
-
-bool HasSwitch(const Value& written, std::string_view name) {
-  return written.Find(name) != nullptr;
+bool IsSwitchedOn(const Value& written, std::string_view name) {
+  const Value* value = written.Find(name);
+  return value != nullptr && value->as_bool();
 }
 
 // CEL: an update changes nothing but `field`, which is `status` or a field of `metadata` or `spec`.
@@ -51,9 +52,9 @@ bool HasSwitch(const Value& written, std::string_view name) {
 // mutations.
 std::string ChangesOnly(std::string_view field) {
   const std::string name = "'" + std::string(field) + "'";
-  return "['metadata', 'spec', 'status'].all(p, p == " + name +
-         " || [object, oldObject].all(o, o[?p].orValue({}).all(k, k in [" + name +
-         ", 'managedFields', 'resourceVersion'] || object[?p][?k] == oldObject[?p][?k])))";
+  return "[object, oldObject].all(o, o.all(p, p == " + name +
+         " || object[?p] == oldObject[?p] || p in ['metadata', 'spec'] && o[p].all(k, k in [" +
+         name + ", 'managedFields', 'resourceVersion'] || object[?p][?k] == oldObject[?p][?k])))";
 }
 
 HousekeepingEntry ReadEntry(const Value& written) {
@@ -73,16 +74,15 @@ HousekeepingEntry ReadEntry(const Value& written) {
   entry.condition = written.StringAt("condition");
   if (const std::string_view field = written.StringAt("changes"); !field.empty())
     entry.condition += " && " + ChangesOnly(field);
-  if (HasSwitch(written, "anyOperation")) {
+  entry.is_for_any_operation = IsSwitchedOn(written, "anyOperation");
+  if (entry.is_for_any_operation) {
     using enum match::Operation;
     entry.rule.operations = static_cast<std::uint8_t>(
         match::BitOf(kCreate) | match::BitOf(kUpdate) | match::BitOf(kDelete));
   }
-  if (HasSwitch(written, "anyResource")) {
-    entry.is_for_any_resource = true;
+  entry.is_for_any_resource = IsSwitchedOn(written, "anyResource");
+  if (entry.is_for_any_resource)
     entry.rule = {{"*"}, {"*"}, {{"*", "*"}}, {}, entry.rule.operations, match::Scope::kAny};
-    entry.condition.append(" && ").append(kKeepsOtherFields);
-  }
   return entry;
 }
 
@@ -132,17 +132,29 @@ bool FitsEntry(std::size_t number, match::AdmissionRequest request, base::Arena&
              .state == policy::ConditionsResult::State::kTrue;
 }
 
+// Rules for the entry's requests among those of `rules`, and for no resource that they lack.
+std::vector<match::Rule> RulesFor(const HousekeepingEntry& entry,
+                                  std::span<const match::Rule> rules) {
+  std::vector<match::Rule> out;
+  for (match::Rule rule : rules) {
+    if (!Overlap(rule, entry.rule)) continue;
+    if (!entry.is_for_any_resource) return {entry.rule};
+    rule.operations = entry.rule.operations;
+    out.push_back(std::move(rule));
+  }
+  return out;
+}
+
 template <typename Predicate>
 HousekeepingMatch EntriesAmong(std::span<const match::Rule> rules, const Predicate& is_wanted) {
   HousekeepingMatch out;
   std::map<std::string, std::vector<std::string_view>> conditions;  // by resource and operation
   for (const HousekeepingEntry& entry : HousekeepingTable()) {
-    const auto overlaps = [&](const match::Rule& rule) { return Overlap(rule, entry.rule); };
-    if (entry.condition.empty() || entry.is_for_any_resource || !is_wanted(entry) ||
-        std::ranges::none_of(rules, overlaps))
-      continue;
+    if (entry.condition.empty() || !is_wanted(entry)) continue;
+    const std::vector<match::Rule> own = RulesFor(entry, rules);
+    if (own.empty()) continue;
     std::vector<std::string_view>& same_target = conditions[SameTargetAs(entry)];
-    if (same_target.empty()) out.rules.push_back(entry.rule);
+    if (same_target.empty()) out.rules.insert(out.rules.end(), own.begin(), own.end());
     same_target.push_back(entry.condition);
   }
   out.condition = base::Join(conditions, " || ", [](const auto& item) {
@@ -169,8 +181,10 @@ const HousekeepingEntry* FindNeverDenied(const match::AdmissionRequest& request,
   return nullptr;
 }
 
-HousekeepingMatch HousekeepingAmong(std::span<const match::Rule> rules) {
-  return EntriesAmong(rules, [](const HousekeepingEntry& /*entry*/) { return true; });
+HousekeepingMatch HousekeepingAmong(std::span<const match::Rule> rules, bool for_any_resource) {
+  return EntriesAmong(rules, [&](const HousekeepingEntry& entry) {
+    return for_any_resource || !entry.is_for_any_resource;
+  });
 }
 
 HousekeepingMatch NeverDeniedAmong(std::span<const match::Rule> rules) {

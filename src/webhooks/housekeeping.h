@@ -34,9 +34,8 @@ struct HousekeepingEntry {
   match::AdmissionRequest example;  // `webhooks check` asks whether a webhook would get it
   // The resource and the operation of the example, unless `anyResource` or `anyOperation` is set.
   match::Rule rule;
-  // An entry for any resource is only checked by the server, so its requests wait during an outage.
-  // Otherwise every webhook would need a match condition, which makes each request more costly.
   bool is_for_any_resource = false;
+  bool is_for_any_operation = false;
   // Tells the entry's requests from the others that `rule` matches. It is made of the written
   // `condition` and of the one field that the entry `changes`. It is empty for what new nodes need:
   // managed clusters send more of that than we know, so the wider conditions of recovery.h apply.
@@ -54,7 +53,10 @@ struct HousekeepingMatch {
   std::vector<match::Rule> rules;  // empty if there are none
   std::string condition;
 };
-HousekeepingMatch HousekeepingAmong(std::span<const match::Rule> rules);
+// The entries for any resource count only with `for_any_resource`. As a match condition of every
+// webhook they would make each request more costly, and Portcullis can start without them.
+HousekeepingMatch HousekeepingAmong(std::span<const match::Rule> rules,
+                                    bool for_any_resource = false);
 HousekeepingMatch NeverDeniedAmong(std::span<const match::Rule> rules);
 
 // The text of housekeeping.yaml.

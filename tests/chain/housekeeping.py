@@ -18,7 +18,7 @@ POD, NODE = (next(one for one in sets.RESOURCES if one.kind == kind) for kind in
 ACCOUNTS = "system:serviceaccount:kube-system:"
 EXCLUDED = (*sets.EXCLUDED, "kube-node-lease")
 NEVER_DENIED, ADMITTED_IN_OUTAGE, JUDGED = "never denied", "admitted in an outage", "judged"
-WAITS_IN_OUTAGE = "never denied by a policy, but it waits in an outage"
+WAITS_IN_OUTAGE = "never denied by a policy, but it may wait in an outage"
 Case = collections.namedtuple("Case", ["what", "request", "effect"])
 WORKLOADS = ("deployments", "replicasets", "daemonsets", "jobs", "controllerrevisions")
 
@@ -174,7 +174,8 @@ def expecting(case, namespace, spares_nodes, recovers_nodes):
             o["metadata"]["namespace"] = namespace
     is_event = out["resource"]["resource"] == "events"  # wildcards leave them alone
     up = "admitted" if effect in (NEVER_DENIED, WAITS_IN_OUTAGE) else "any" if is_event or (spares_nodes and is_by_node(out)) else "as apply"
-    down = "admitted" if effect in (NEVER_DENIED, ADMITTED_IN_OUTAGE) else "any" if recovers_nodes and is_by_node(out) else "as for a user"
+    may_pass = effect == WAITS_IN_OUTAGE or (recovers_nodes and is_by_node(out))
+    down = "admitted" if effect in (NEVER_DENIED, ADMITTED_IN_OUTAGE) else "any" if may_pass else "as for a user"
     return out | {"up": up, "down": down}
 
 
@@ -188,13 +189,12 @@ class Draw(sets.Draw):
         chosen = self.random.sample(CASES, 4)
         for effect, count in ((NEVER_DENIED, 4), (ADMITTED_IN_OUTAGE, 8), (JUDGED, 8)):
             chosen += self.random.choices([case for case in relevant if case.effect == effect], k=count)
-        chosen.append(self.random.choice([case for case in CASES if case.effect == WAITS_IN_OUTAGE]))
+        chosen += self.random.choices([case for case in CASES if case.effect == WAITS_IN_OUTAGE], k=2)
         self.housekeeping = [self.marked(expecting(case, self.pick(*self.namespaces), None in failing, None in failing or NODE in failing)) for case in chosen]
 
     def marked(self, request):
-        # Without `rare`, some match conditions fail. The API server then rejects a request that only our server would have spared.
-        is_spared_by_server = request["up"] == "admitted" and request["down"] != "admitted"
-        labels = {"tier": self.pick("web", "db")} | ({"rare": "yes"} if self.chance(0.7) or is_spared_by_server else {})
+        # Without `rare`, some match conditions end in an error.
+        labels = {"tier": self.pick("web", "db")} | ({"rare": "yes"} if self.chance(0.7) else {})
         annotations = {"trail": "-", "deny": self.pick("none", *self.denying * 3)}
         for o in filter(None, (request.get("object"), request.get("oldObject"))):
             o["metadata"].setdefault("labels", {}).update(labels)

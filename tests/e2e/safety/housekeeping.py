@@ -90,14 +90,23 @@ def test_controllers_finish_the_deletion_of_any_kind(site):
     owned["metadata"]["finalizers"] = ["example.com/a"]
     site.put(ending, owned)
     site.remove(ending)
-    site.replica()
-    site.enact(validating("frozen", match=rules("configmaps", operations=["UPDATE"])))
+    native_policies.start(site)
     released, orphaned, edited = {"metadata": {"finalizers": None}}, {"metadata": {"ownerReferences": None}}, {"data": {"a": "2"}}
     collector = controller("generic-garbage-collector")
-    expect(site, [(ending, "", released, collector), (ending, "", released, controller("pvc-protection-controller")), (owned, "", orphaned, collector)], None, "tidying up")
-    expect(site, [(ending, "", released | edited, collector), (owned, "", orphaned | edited, collector), (owned, "", released, collector),
-                  (ending, "", released, controller("pvc-protection-controller", "default")), (ending, "", released, user("admin")),
-                  (owned, "", orphaned, controller("job-controller"))], "frozen says no", "a near miss")
+    tidying = [(ending, "", released, collector), (ending, "", released, controller("pvc-protection-controller")), (owned, "", orphaned, collector)]
+    misses = [(ending, "", released | edited, collector), (owned, "", orphaned | edited, collector), (owned, "", released, collector),
+              (ending, "", released, controller("pvc-protection-controller", "default")), (ending, "", released, user("admin")),
+              (owned, "", orphaned, controller("job-controller"))]
+    updates, failing = rules("configmaps", operations=["UPDATE"]), [{"name": "failing", "expression": "object.data.absent == ''"}]
+    # Each policy's denial comes before that of the one above it, and the last two come from the API server itself.
+    for policy, denial in ((validating("frozen", match=updates), "frozen says no"),
+                           (validating("conditional", match=updates, matchConditions=failing), "no such key: absent"),
+                           (validating("native", match=updates, **native_policies.autogen()), "vpol-native")):
+        site.enact(policy)
+        assert eventually(lambda denial=denial: denial in send(site, *misses[0]).message), send(site, *misses[0])
+        expect(site, tidying, None, f"tidying up under {policy['metadata']['name']}")
+        expect(site, misses, denial, "a near miss")
+    native_policies.remove_later(site, policy)
     for o in (owned, ending):
         site.remove(o)
         check("the object goes with its finalizer", site.patch(o, released, user=collector).allowed and site.api.req("GET", site.api.obj_path(o))[0] == 404)
