@@ -8,6 +8,7 @@
 
 #include "json/json.h"
 #include "webhooks/hook.h"
+#include "webhooks/housekeeping.h"
 #include "webhooks/merge_rules.h"
 #include "webhooks/recovery.h"
 #include "webhooks/shared_requests.h"
@@ -17,12 +18,12 @@ namespace {
 
 using doc::Value;
 
-// With these bounds a configuration stays below etcd's limit for one object, although a recovery
-// webhook repeats the selectors of the webhook that it stands in for.
+// With these bounds a configuration stays below etcd's limit for one object. A filter may be stored
+// twice, in a webhook and its recovery webhook, and so may the condition that tells the two apart.
 constexpr std::size_t kMaxFilters = 128;
 constexpr std::size_t kMaxFilterBytes = 4096;
-constexpr std::size_t kMaxAllFilterBytes = std::size_t{192} << 10;
-constexpr std::size_t kMaxTenantHooks = 24;  // for each kind
+constexpr std::size_t kMaxAllFilterBytes = std::size_t{320} << 10;  // with those conditions
+constexpr std::size_t kMaxTenantHooks = 24;                         // for each kind
 constexpr std::size_t kMaxTenantRules = 32;
 constexpr std::size_t kMaxTenantCalls = 4;  // for the mutations of one kind in a namespace
 constexpr std::size_t kMaxSkippedRules = 2000;
@@ -116,7 +117,7 @@ HookPlan Grouping::HookOf(const PolicyNeed& need, bool mutating) {
     hook.only_in = {need.policy->ns};
     return hook;
   }
-  hook.filter = Usable(need.filter);
+  hook.filter = Usable(need.filter, hook.rules);
   hook.key += FilterText(hook.filter);
   if (need.timeout_seconds != 0 && need.timeout_seconds != options_.timeout_seconds)
     hook.key += " " + std::to_string(need.timeout_seconds) + "s";
@@ -155,13 +156,15 @@ std::vector<HookPlan> Grouping::MutatingHooksOf(std::span<const PolicyNeed> need
 }
 
 // As much of the filter as a webhook can have.
-HookFilter Grouping::Usable(HookFilter filter) {
+HookFilter Grouping::Usable(HookFilter filter, std::span<const match::Rule> rules) {
   for (Value* part : {&filter.conditions, &filter.object_selector, &filter.namespace_selector}) {
     std::string text = FilterText(filter);
     if (text.empty() || filters_.contains(text)) break;
+    const std::size_t bytes =
+        text.size() + HousekeepingAmong(rules, /*for_any_resource=*/true).condition.size();
     if (filters_.size() < kMaxFilters && text.size() <= kMaxFilterBytes &&
-        filter_bytes_ + text.size() <= kMaxAllFilterBytes && IsValidFilter(filter)) {
-      filter_bytes_ += text.size();
+        filter_bytes_ + bytes <= kMaxAllFilterBytes && IsValidFilter(filter)) {
+      filter_bytes_ += bytes;
       filters_.insert(std::move(text));
       break;
     }

@@ -74,7 +74,7 @@ class Grouping {
   std::vector<HookPlan> Exclusive(std::vector<HookPlan> hooks) const;
 
  private:
-  HookFilter Usable(HookFilter filter);
+  HookFilter Usable(HookFilter filter, std::span<const match::Rule> rules);
   bool IsGuest(const HookPlan& hook, const HookPlan& host) const;
   void Share(std::vector<HookPlan>& hooks, bool fails_open, std::vector<HookPlan>& out) const;
   void AddInOrder(HookPlan hook, std::vector<HookPlan>& out) const;
