@@ -10,13 +10,17 @@ from whole_cluster.control_plane import USERS, Object, eventually, kubelet_of
 
 from node import pods
 from node.real_cluster import NAME, NODE, UNREACHABLE, RealCluster
-from node.release import DENIED, FORBIDDEN_POD, REPLICAS, UNANSWERED, Release
+from node.release import CLUSTER_POLICIES, DENIED, FORBIDDEN_POD, REPLICAS, UNANSWERED, Release
 
 NAMESPACE = "shop"
 PODS, JOBS = pods.collection(NAMESPACE), f"/apis/batch/v1/namespaces/{NAMESPACE}/jobs"
 KUBELET = kubelet_of(NAME)
 ADMINISTRATOR = {"username": USERS["suite"][0], "groups": [USERS["suite"][1]]}  # bound to cluster-admin, which protect-node-taints exempts
 NODE_CONTROLLER, SCHEDULER = "system:serviceaccount:kube-system:node-controller", "system:kube-scheduler"
+# It would deny the kubelet's last status update, and the removal of a Job's finalizer.
+FROZEN = {"apiVersion": "kyverno.io/v1", "kind": "ClusterPolicy", "metadata": {"name": "frozen"}, "spec": {"background": False, "rules": [{
+    "name": "no-updates", "match": {"any": [{"resources": {"kinds": ["Pod", "Pod/status"], "operations": ["UPDATE"]}}]},
+    "validate": {"failureAction": "Enforce", "allowExistingViolations": False, "deny": {}}}]}}
 
 
 class Refusals:
@@ -116,12 +120,15 @@ def drain(release: Release) -> None:
     pods.wait_until_ready(cluster, NAMESPACE, "old", "old-job")
     release.enforce()
     cluster.require("allowed-annotations", lambda: is_denied_by("allowed-annotations", release.try_pod(old)))
+    cluster.require("the creation of frozen", lambda: cluster.request("POST", CLUSTER_POLICIES, FROZEN).status in (201, 409))
+    cluster.require("frozen", lambda: is_denied_by("frozen", cluster.request("PATCH", f"{PODS}/old/status?dryRun=All", {"status": {"reason": "a"}})))
 
     refusals = Refusals(cluster)
     verdict(release, lambda: cluster.request("PATCH", NODE, {"spec": {"unschedulable": True}}, ADMINISTRATOR))
     with cluster.process(["kubectl", "drain", NAME, "--force", "--pod-selector=app in (old, old-job)"], cluster.work / "drain.log") as kubectl:
         refusals.expect("kubectl drain ends", lambda: kubectl.poll() is not None, unless=(KUBELET["username"], "pods", DENIED))
     check("the drain succeeds", kubectl.returncode == 0 and not cluster.items(PODS), (cluster.work / "drain.log").read_text())
+    release.lift("frozen")
     refusals.expect("the cordoned node gets its taint", cluster.taints, unless=(NODE_CONTROLLER, "nodes", DENIED))
     verdict(release, lambda: cluster.request("PATCH", NODE, {"spec": {"unschedulable": None}}, ADMINISTRATOR))
     refusals.expect("the uncordoned node loses its taint", cluster.is_schedulable, unless=(NODE_CONTROLLER, "nodes", DENIED))
