@@ -314,6 +314,11 @@ Reasons Status::Obstacles(Step step) const {
       if (std::ranges::count(out, reason) == 0) out.push_back(reason);
     }
   };
+  if (has_portcullis && !has_kyverno && (step == Step::kEnforce || step == Step::kStopKyverno)) {
+    return {
+        "Kyverno is no longer installed, so there is nothing to take over. Change the release of "
+        "Portcullis with helm upgrade or a commit instead"};
+  }
   switch (step) {
     case Step::kNone:
     case Step::kRollBack:
@@ -356,6 +361,8 @@ Reasons Status::Problems() const {
                                                    : "neither Kyverno nor Portcullis is installed");
   if (RunningControllers().size() > 1)
     out.emplace_back("both engines run controllers; run cut-over.sh or rollback.sh");
+  if (is_paused && Phase() == "done")
+    out.emplace_back("no engine runs controllers, because those of Portcullis are paused");
   if (kyverno_has_dead_webhooks)
     out.emplace_back("no Pod answers Kyverno's webhooks, so requests may be rejected");
   return out;
