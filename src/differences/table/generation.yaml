@@ -54,7 +54,7 @@
 - id: kept-with-trigger
   about: A synchronized rule that matches only some deletions or updates of its trigger, for example those by certain users
   peer: Kyverno deletes them if the rule matches that particular request
-  what: If a synchronized rule matches only some requests, such as those of certain users, Portcullis [keeps its generated objects](controllers.md#rules-that-keep-their-objects) when their trigger is deleted or stops matching
+  what: Whether a synchronized rule matches the deletion of a trigger, or an update that takes the trigger out of the rule, can depend on the request, for example on its user. After such a deletion or update, Portcullis [keeps the generated objects](controllers.md#rules-that-keep-their-objects)
   reason: Portcullis learns of the change from a watch, which does not show the request
   advice: Delete those objects yourself, or make the rule independent of the request
   directions: [other-object]
