@@ -24,11 +24,16 @@ for ((tries = 0; tries < 30; ++tries)); do
   grep --quiet '^pending ' <<< "$backlog" || break
   sleep 1
 done
-if grep -E '^(pending|failed|deleting) ' <<< "$backlog" >> "$dir/unfinished-triggers.txt"; then
-  echo "warning: Kyverno may never see the triggers in $dir/unfinished-triggers.txt" >&2
-elif [[ ! -s $dir/unfinished-triggers.txt ]]; then
-  rm "$dir/unfinished-triggers.txt"
-fi
+# save STATES FILE WARNING: the backlog goes with the journal, so its entries in these states are added to the file.
+save() {
+  if grep -E "^($1) " <<< "$backlog" >> "$dir/$2"; then
+    echo "warning: $3 $dir/$2" >&2
+  elif [[ ! -s $dir/$2 ]]; then
+    rm "$dir/$2"
+  fi
+}
+save 'pending|failed|deleting' unfinished-triggers.txt "Kyverno may never see the triggers in"
+save held held-objects.txt "Kyverno may overwrite, and will not delete, the held objects in"
 
 # Kyverno follows only the clone sources that have its label, which Portcullis does not need.
 status --unlabeled-sources | while read -r place source; do

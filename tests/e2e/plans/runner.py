@@ -59,8 +59,8 @@ class Runner:
         status, output, errors = run([self.plan / name], env=self.environment | variables, cwd=self.site.cluster.folder)
         return status, output + errors, self.state_after(f"{name} with {budget} commands", errors)
 
-    def succeeds(self, name, phase, engine):
-        status, text, state = self.script(name)
+    def succeeds(self, name, phase, engine, **variables):
+        status, text, state = self.script(name, **variables)
         check(f"{name} ends in the phase {phase}", (status, state["phase"], state["enforcing"], state["controllers"]) == (0, phase, [engine], [engine]), text[-2500:])
         check("and the next step is safe", state["next"]["safe"], state)
         return text
