@@ -61,6 +61,12 @@ Value WithoutSecretSettings(Value spec, base::Arena& arena) {
   return spec;
 }
 
+// Later values override earlier ones, so two files that swap their texts are a change.
+std::vector<std::string> TextsWithPositions(std::vector<std::string> texts) {
+  for (std::size_t i = 0; i < texts.size(); ++i) texts[i].insert(0, std::to_string(i) + "\n---\n");
+  return texts;
+}
+
 class ValuesFinder {
  public:
   ValuesFinder(const input::Document& release, GitOpsIndex& index, FluxVariables& variables)
@@ -78,6 +84,7 @@ class ValuesFinder {
       AddPossibleFiles(PatternOfName(file.as_string()));
     }
     for (const Value& source : Sources()) AddArgoFiles(source);
+    const std::vector<std::string> ordered = TextsWithPositions(texts_);
     std::vector<std::string> former = texts_;
     for (const Value& form : FormsOf(written)) {
       const Value own = form.Find("spec") != nullptr ? FieldAt(form, {"spec"}) : form;
@@ -93,6 +100,7 @@ class ValuesFinder {
     if (release_.kind.starts_with("Application")) AddComputedArgoFiles(spec);
     ReleaseValues values{std::move(texts_), std::move(former), std::move(possible_data_),
                          std::move(files_)};
+    if (ordered.size() > 1) values.AddPossible(ordered);
     if (possible_files_) {
       values.AddPossible(TextsWithNames(*possible_files_));
       values.files.merge(*possible_files_);
