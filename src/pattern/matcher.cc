@@ -99,11 +99,18 @@ class MatchRun {
     return std::find(seen_, seen_ + anchors_, Presence::kAbsent) != seen_ + anchors_;
   }
 
+  bool has_excused() const { return has_excused_; }
+
  private:
   enum class Presence : std::uint8_t { kUnseen, kAbsent, kPresent };
 
+  // Null inside an exempt item, unless it skips. So the item's remaining anchors are still asked.
   Fault* NewFault(Fault::Kind kind, const Way* way, const Value& found, const Value& expected,
                   const Fault* cause = nullptr) {
+    if (is_in_exempt_item_ && kind < Fault::Kind::kConditionMissing) {
+      has_excused_ = true;
+      return nullptr;
+    }
     if (quiet_ && kind == Fault::Kind::kAllSkipped) return &quiet_all_skipped_;
     if (quiet_) return kind >= Fault::Kind::kConditionMissing ? &quiet_skip_ : &quiet_failure_;
     std::size_t length = way == nullptr ? 0 : way->length;
@@ -158,8 +165,11 @@ class MatchRun {
     std::int64_t index = 0;
     for (const Value& item : found.as_list()) {
       const Way below = Below(way, {{}, index++});
+      const bool was_in_exempt_item = is_in_exempt_item_;
+      is_in_exempt_item_ = was_in_exempt_item || IsExempt(item);
       Fault* fault = Match(*node.items[0], item, &below);
-      if (fault == nullptr || (!fault->skips() && IsExempt(item))) {
+      is_in_exempt_item_ = was_in_exempt_item;
+      if (fault == nullptr) {
         applied = true;
       } else if (fault->skips()) {
         skips.Add(fault);
@@ -236,8 +246,10 @@ class MatchRun {
   // A condition sees exempt items as they are.
   Fault* MatchCondition(Fault::Kind kind, const Node& node, const Value& found, const Way* way) {
     const std::span<const Value> exempt = std::exchange(exempt_, {});
+    const bool was_in_exempt_item = std::exchange(is_in_exempt_item_, false);
     const Fault* fault = Match(node, found, way);
     exempt_ = exempt;
+    is_in_exempt_item_ = was_in_exempt_item;
     return fault == nullptr ? nullptr : NewFault(kind, way, Value(), Value(), fault);
   }
 
@@ -303,6 +315,8 @@ class MatchRun {
   base::Arena& arena_;
   std::uint32_t anchors_;
   std::span<const Value> exempt_;
+  bool is_in_exempt_item_ = false;
+  bool has_excused_ = false;
   Presence* seen_ = nullptr;
   // While only the verdict counts, these stand for every fault.
   bool quiet_ = false;
@@ -413,6 +427,7 @@ Mismatch Matcher::Match(const Value& resource, base::Arena& arena,
   MatchRun run(arena, anchors_, exempt);
   Mismatch out;
   const Fault* fault = run.Match(*root_, resource, nullptr);
+  out.excuses = run.has_excused();
   if (fault == nullptr) return out;
   out.outcome = fault->skips() ? Outcome::kSkip : Outcome::kFail;
   if (fault->kind == Fault::Kind::kTooDeep) out.outcome = Outcome::kError;

@@ -42,6 +42,7 @@ struct Mismatch {
   std::string_view member;
   doc::Value found;
   doc::Value expected;
+  bool excuses = false;  // an exempt item does not fit
 };
 
 class Matcher {

@@ -1,5 +1,6 @@
 #include "policy/kyverno/classic/validate.h"
 
+#include <algorithm>
 #include <charconv>
 #include <span>
 #include <utility>
@@ -101,6 +102,12 @@ class PatternCheck final : public Check {
   RuleResult Match(RuleRun& run, const Value& subject, MatcherList matchers,
                    const Value& pattern) const {
     if (run.request.observer != nullptr) Show(run, subject, pattern);
+    const auto excuses = [&](const Matcher* matcher) {
+      return matcher->Match(subject, run.arena(), run.exempt_containers).excuses;
+    };
+    if (!run.exempt_containers.empty() && HasGlobalAnchorOnContainers(pattern) &&
+        std::ranges::any_of(matchers, excuses))
+      return RuleResult::Error("a global anchor in its pattern looks at all containers");
     if (!any_)
       return Single(run, matchers.front()->Match(subject, run.arena(), run.exempt_containers));
     if (pattern.is_list()) return Any(run, subject, matchers);
@@ -348,23 +355,6 @@ class LoopCheck final : public Check {
 
   std::vector<Entry> entries_;
 };
-
-// Whether two states of an object are one but for what a server writes.
-bool IsUnchanged(const Value& now, const Value& before) {
-  const auto equal = [](const Value& a, const Value& b, std::string_view name) {
-    const Value* left = doc::Member(a, name);
-    const Value* right = doc::Member(b, name);
-    return left == nullptr || right == nullptr ? left == right : doc::DataEqual(*left, *right);
-  };
-  for (const doc::MapEntry& entry : now.as_map()) {
-    const std::string_view name = entry.key.as_string();
-    if (name != "metadata" && name != "status" && !equal(now, before, name)) return false;
-  }
-  const Value* metadata = doc::Member(now, "metadata");
-  const Value* old = doc::Member(before, "metadata");
-  return metadata == nullptr || old == nullptr ||
-         (equal(*metadata, *old, "labels") && equal(*metadata, *old, "annotations"));
-}
 
 // The whole rule: the check on the object of the request.
 class ValidateBody final : public RuleBody {

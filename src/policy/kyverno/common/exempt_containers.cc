@@ -246,6 +246,8 @@ class ContainerJudge {
     const ContainerDecision created = Evaluate(CreationOf(request_.object, request_));
     if (!Objects(created.outcome)) return real;
     ContainerDecision rest = EvaluateRest(created, request_, now, before, old.emptying != nullptr);
+    // Otherwise a Pod whose exception is withheld could not even lose a finalizer.
+    if (!rest.withheld.empty() && IsUnchanged(request_.object, request_.old_object)) return real;
     return Objects(rest.outcome) ? rest : real;
   }
 
@@ -283,6 +285,23 @@ bool HasPatternKey(const Value& part, bool (*test)(const pattern::AnchoredKey&))
   return part.is_map() && std::ranges::any_of(part.as_map(), [&](const doc::MapEntry& entry) {
            return (entry.key.is_string() && test(pattern::ReadAnchor(entry.key.as_string()))) ||
                   HasPatternKey(entry.value, test);
+         });
+}
+
+// Whether one path into a pattern leads through both. Readers bound the depth.
+bool JoinsGlobalAnchorAndContainers(const Value& part, bool has_anchor, bool has_containers) {
+  if (has_anchor && has_containers) return true;
+  if (part.is_list()) {
+    return std::ranges::any_of(part.as_list(), [&](const Value& item) {
+      return JoinsGlobalAnchorAndContainers(item, has_anchor, has_containers);
+    });
+  }
+  return part.is_map() && std::ranges::any_of(part.as_map(), [&](const doc::MapEntry& entry) {
+           if (!entry.key.is_string()) return false;
+           const pattern::AnchoredKey key = pattern::ReadAnchor(entry.key.as_string());
+           return JoinsGlobalAnchorAndContainers(
+               entry.value, has_anchor || key.anchor == pattern::Anchor::kGlobal,
+               has_containers || std::ranges::count(kListsOfContainers, key.key) != 0);
          });
 }
 
@@ -380,6 +399,26 @@ bool HasAnchorOnContainers(const Value& pattern) {
     return key.anchor == pattern::Anchor::kCondition || key.anchor == pattern::Anchor::kGlobal;
   };
   return HasPatternKey(pattern, names_containers) && HasPatternKey(pattern, is_condition);
+}
+
+bool HasGlobalAnchorOnContainers(const Value& pattern) {
+  return JoinsGlobalAnchorAndContainers(pattern, false, false);
+}
+
+bool IsUnchanged(const Value& now, const Value& before) {
+  const auto equal = [](const Value& a, const Value& b, std::string_view name) {
+    const Value* left = doc::Member(a, name);
+    const Value* right = doc::Member(b, name);
+    return left == nullptr || right == nullptr ? left == right : doc::DataEqual(*left, *right);
+  };
+  for (const doc::MapEntry& entry : now.as_map()) {
+    const std::string_view name = entry.key.as_string();
+    if (name != "metadata" && name != "status" && !equal(now, before, name)) return false;
+  }
+  const Value* metadata = doc::Member(now, "metadata");
+  const Value* old = doc::Member(before, "metadata");
+  return metadata == nullptr || old == nullptr ||
+         (equal(*metadata, *old, "labels") && equal(*metadata, *old, "annotations"));
 }
 
 void AddUpdates(IndexEntry& entry) {

@@ -85,6 +85,12 @@ ContainerDecision DecideWithoutContainers(RequestContext& context, const SelfSer
 // Whether a classic pattern names a list of containers and has a conditional or global anchor. If
 // an object lacks a container, such an anchor may switch off the checks of everything else.
 bool HasAnchorOnContainers(const doc::Value& pattern);
+// Whether a global anchor of the pattern looks at containers. It may look at the very field for
+// which one is exempt, so nobody can tell what the pattern would say if that container complied.
+bool HasGlobalAnchorOnContainers(const doc::Value& pattern);
+
+// Whether two states of an object are one but for what a server writes.
+bool IsUnchanged(const doc::Value& now, const doc::Value& before);
 
 // Makes the entry match UPDATE wherever it matches CREATE.
 void AddUpdates(IndexEntry& entry);
