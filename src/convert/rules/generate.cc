@@ -2,8 +2,10 @@
 
 #include <algorithm>
 #include <cctype>
+#include <functional>
 
 #include "analysis/analysis.h"
+#include "analysis/deletions.h"
 #include "base/join.h"
 #include "base/shell_word.h"
 #include "convert/language/patterns.h"
@@ -211,6 +213,56 @@ std::vector<Expr> GenerationsOf(const model::Generation& generate, const Source&
   return out;
 }
 
+// Whether a match condition can tell two writes of the same object apart.
+bool HasConditionOnRequest(const Value& spec) {
+  constexpr std::string_view kOfRequest[] = {"oldObject",         "request/oldObject",
+                                             "request/operation", "request/userInfo",
+                                             "request/options",   "request/dryRun"};
+  for (const Value& condition : doc::Items(spec, "matchConditions")) {
+    for (const std::string& path : analysis::PathsOfCel(condition.StringAt("expression"))) {
+      if (std::ranges::any_of(kOfRequest, std::bind_front(analysis::IsWithin, path))) return true;
+    }
+  }
+  return false;
+}
+
+// Kubernetes deletes such objects with their trigger, whatever the policy says.
+bool GeneratesInsideTrigger(const Rule& rule, const Scope& scope) {
+  const auto is_namespace = [](const Resource& one) { return one.kind == "Namespace"; };
+  const model::Generation& generate = rule.decoded.generate;
+  if (generate.has_loops || !std::ranges::all_of(rule.selection.resources, is_namespace))
+    return false;
+  constexpr std::string_view kNames[] = {"{{request.object.metadata.name}}", "{{request.name}}",
+                                         "{{request.namespace}}"};
+  const Expr target = ValueOf(scope.FillText(generate.value.StringAt("namespace")));
+  return std::ranges::any_of(
+      kNames, [&](std::string_view name) { return Same(target, ValueOf(scope.FillText(name))); });
+}
+
+// A synchronized GeneratingPolicy deletes its objects with their trigger. In Kyverno it also does
+// so at each update of the trigger that it does not match. A classic rule may keep them.
+void RequireSameDeletions(const Rule& rule, const Value& spec, const Source& source,
+                          const Scope& scope) {
+  const Selection& selection = rule.selection;
+  if (!selection.Has("CREATE") && !selection.Has("UPDATE")) return;
+  const auto deletes_on = [&](match::Operation operation) {
+    return analysis::DeletesOn(operation, source.document, rule.body) == analysis::Deletes::kAlways;
+  };
+  if (!selection.Has("UPDATE") || !deletes_on(match::Operation::kUpdate) ||
+      HasConditionOnRequest(spec)) {
+    scope.job().Decline(
+        "the rule is synchronized and matches only some writes of its trigger, and Kyverno deletes "
+        "the objects of a GeneratingPolicy at each update that it does not match; keep the classic "
+        "rule, or make it independent of the operation and the requester");
+  } else if (!selection.Has("DELETE") && !deletes_on(match::Operation::kDelete) &&
+             !GeneratesInsideTrigger(rule, scope)) {
+    scope.job().Decline(
+        "the rule keeps its objects when their trigger is deleted, and a synchronized "
+        "GeneratingPolicy would delete them; keep the classic rule, or make it independent of the "
+        "operation");
+  }
+}
+
 }  // namespace
 
 void ConvertGenerate(const Rule& written, const Source& source, Job& job, Drafts& out) {
@@ -255,12 +307,8 @@ void ConvertGenerate(const Rule& written, const Source& source, Job& job, Drafts
   out.push_back(writer.MakeDraft("GeneratingPolicy", "", {rule},
                                  writer.Finish(MapAt(rule.body, "match"), head,
                                                {{"generate", doc::MakeList(arena, generations)}})));
-  if (synchronizes && rule.selection.Has("CREATE") && !rule.selection.Has("UPDATE"))
-    out.back().notes.push_back(
-        "WARNING: Kyverno 1.19 deletes the objects of this policy at the next update of their "
-        "trigger, because it is synchronized and does not match UPDATE. Portcullis keeps them. In "
-        "Kyverno, keep the classic rule " +
-        rule.name + ".");
+  if (synchronizes && BoolAt(source.spec, "admission", true))
+    RequireSameDeletions(rule, out.back().spec, source, scope);
 }
 
 namespace {
