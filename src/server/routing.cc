@@ -3,11 +3,8 @@
 #include <algorithm>
 
 #include "controllers/native/translate.h"
-#include "doc/path.h"
 #include "json/json.h"
-#include "webhooks/protected_requests.h"
 #include "webhooks/reach.h"
-#include "webhooks/recovery.h"
 
 namespace portcullis::server {
 
@@ -27,13 +24,12 @@ Routing::Routing(world::Builder& builder, const std::shared_ptr<const engine::Sn
   for (const webhooks::PolicyNeed& need : needs) {
     PolicyTraits& traits = traits_[need.policy];
     traits.enforces = need.can_deny || need.changes;
-    traits.skips_nodes = need.SkipsNodes();
     traits.uses_roles = need.policy->type->family == policy::Family::kKyvernoClassic &&
                         (need.policy->reads.roles || need.policy->exception_reads.roles);
-    traits.named = webhooks::ProtectedUseOf(need.rules).named;
     std::vector<policy::LoadReport::Note> told_by_loader;
     traits.self_service = policy::kyverno::SelfService::Load(need.document, told_by_loader);
   }
+  protections_ = webhooks::Protections(needs);
   if (!target) return;
   for (const webhooks::PolicyNeed& need : needs) {
     const webhooks::Reach reach =
@@ -97,29 +93,12 @@ const RoutedHook* Routing::HookOf(const webhooks::Endpoint& endpoint) const {
   return found == hooks_.end() ? nullptr : &found->second;
 }
 
-bool Routing::IsAboutGuard(const match::AdmissionRequest& request) const {
-  // The deletion of a whole collection, as when a namespace is deleted, has no name in its
-  // requests.
-  const doc::Value* old_name = doc::LookupKeys(request.old_object, {"metadata", "name"});
-  const std::string_view name = request.name.empty() && old_name != nullptr && old_name->is_string()
-                                    ? old_name->as_string()
-                                    : request.name;
-  return std::ranges::any_of(traits_, [&](const auto& item) {
-    const policy::PolicyInfo& policy = *item.first;
-    return (item.second.named & webhooks::kPolicyChanges) != 0 &&
-           policy.kind == request.kind.kind && policy.ns == request.ns && policy.name == name;
-  });
-}
-
 RoutedPolicies::RoutedPolicies(const Routing& routing, const webhooks::Endpoint& endpoint,
                                const match::AdmissionRequest& request)
     : routing_(routing), endpoint_(endpoint), hook_(routing.HookOf(endpoint)) {
   if (!request.resource.group.empty() || request.resource.resource != "namespaces")
     namespace_ = request.ns;
-  if (!endpoint.route()) return;
-  protected_class_ = webhooks::ProtectedClassOf(request);
-  is_about_guard_ = protected_class_ == webhooks::kPolicyChanges && routing.IsAboutGuard(request);
-  is_by_node_ = webhooks::IsByNode(request);
+  if (endpoint.route()) protected_ = routing.protections().Classify(request);
 }
 
 bool RoutedPolicies::Includes(const policy::PolicyInfo& policy) const {
@@ -128,12 +107,7 @@ bool RoutedPolicies::Includes(const policy::PolicyInfo& policy) const {
     return false;
   if (!endpoint_.route()) return true;
   if (endpoint_.route()->records()) return routing_.Records(policy);
-  const PolicyTraits* traits = routing_.Find(policy);
-  if (traits == nullptr || (protected_class_ & ~traits->named) != 0 ||
-      (is_by_node_ && traits->skips_nodes))
-    return false;
-  // Guards cannot protect themselves or each other, or nobody could repair them.
-  return !is_about_guard_ || policy.ns != namespace_;
+  return routing_.Find(policy) != nullptr && !routing_.protections().KeepsFrom(policy, protected_);
 }
 
 bool RoutedPolicies::NeedsConversion() const {

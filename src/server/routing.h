@@ -30,6 +30,7 @@
 #include "policy/kyverno/common/exception_scope.h"
 #include "webhooks/endpoint.h"
 #include "webhooks/generate.h"
+#include "webhooks/protected_requests.h"
 #include "webhooks/request_filter.h"
 #include "world/builder.h"
 
@@ -46,8 +47,6 @@ struct RoutedHook {
 struct PolicyTraits {
   bool enforces = false;    // it can deny or change a request
   bool uses_roles = false;  // of the requester
-  bool skips_nodes = false;
-  unsigned named = 0;  // webhooks::ProtectedUse
   policy::kyverno::SelfService self_service;
 };
 
@@ -85,8 +84,7 @@ class Routing {
   const RoutedHook* HookOf(const webhooks::Endpoint& endpoint) const;
   // Whether a webhook records requests for the policy.
   bool Records(const policy::PolicyInfo& policy) const { return recorded_.contains(&policy); }
-  // Whether the request is about a policy that itself restricts changes of policies.
-  bool IsAboutGuard(const match::AdmissionRequest& request) const;
+  const webhooks::Protections& protections() const { return protections_; }
 
  private:
   void Translate(std::vector<webhooks::PolicyNeed>& needs, const std::vector<doc::Value>& attached,
@@ -100,6 +98,7 @@ class Routing {
   std::shared_ptr<const controllers::PartialPlanner> planner_;
   absl::flat_hash_map<const policy::PolicyInfo*, PolicyTraits> traits_;
   absl::flat_hash_set<const policy::PolicyInfo*> recorded_;
+  webhooks::Protections protections_;
 };
 
 // The policies that one call evaluates. It borrows its arguments.
@@ -117,9 +116,7 @@ class RoutedPolicies {
   const webhooks::Endpoint& endpoint_;
   const RoutedHook* hook_;
   std::string_view namespace_;  // of the object; empty for a Namespace
-  unsigned protected_class_ = 0;
-  bool is_about_guard_ = false;
-  bool is_by_node_ = false;
+  webhooks::Protections::Request protected_;
 };
 
 // The revisions that this replica is known to have reached. Thread-safe.

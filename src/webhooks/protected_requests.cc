@@ -4,8 +4,10 @@
 #include <array>
 #include <string_view>
 
+#include "doc/path.h"
 #include "engine/manifest.h"
 #include "policy/common/kinds.h"
+#include "webhooks/recovery.h"
 
 namespace portcullis::webhooks {
 namespace {
@@ -74,6 +76,42 @@ std::string ProtectedCondition(unsigned classes) {
     if (one.bit == kPolicyChanges) out += " && request.operation != 'CREATE'";
   }
   return out;
+}
+
+Protections::Protections(std::span<const PolicyNeed> needs) {
+  for (const PolicyNeed& need : needs)
+    traits_[need.policy] = {ProtectedUseOf(need.rules).named, need.SkipsNodes()};
+}
+
+const policy::PolicyInfo* Protections::FindGuard(const match::AdmissionRequest& request) const {
+  // The deletion of a whole collection, as when a namespace is deleted, has no name in its
+  // requests.
+  const doc::Value* old_name = doc::LookupKeys(request.old_object, {"metadata", "name"});
+  const std::string_view name = request.name.empty() && old_name != nullptr && old_name->is_string()
+                                    ? old_name->as_string()
+                                    : request.name;
+  for (const auto& [policy, traits] : traits_) {
+    if ((traits.named & kPolicyChanges) != 0 && policy->kind == request.kind.kind &&
+        policy->name == name && (policy->ns.empty() || policy->ns == request.ns))
+      return policy;
+  }
+  return nullptr;
+}
+
+Protections::Request Protections::Classify(const match::AdmissionRequest& request) const {
+  const unsigned protected_class = ProtectedClassOf(request);
+  return {protected_class, protected_class == kPolicyChanges ? FindGuard(request) : nullptr,
+          IsByNode(request)};
+}
+
+bool Protections::KeepsFrom(const policy::PolicyInfo& policy, const Request& request) const {
+  if (request.protected_class == 0 && !request.is_by_node) return false;
+  const auto found = traits_.find(&policy);
+  if (found == traits_.end()) return false;
+  // Guards cannot protect themselves or each other, or nobody could repair them.
+  return (request.protected_class & ~found->second.named) != 0 ||
+         (request.is_by_node && found->second.skips_nodes) ||
+         (request.guard != nullptr && policy.ns == request.guard->ns);
 }
 
 }  // namespace portcullis::webhooks
