@@ -4,7 +4,9 @@
 #include <unistd.h>
 #include <algorithm>
 #include <cstdio>
+#include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "apiserver/complete.h"
@@ -21,21 +23,37 @@
 #include "webhooks/exchange.h"
 #include "webhooks/needs.h"
 #include "webhooks/post.h"
+#include "webhooks/protected_requests.h"
 #include "yaml/yaml.h"
 
 namespace portcullis::cli {
 namespace {
 
-class UseProviders final : public webhooks::RequestSetup {
+// Keeps a request from the same policies as the webhooks of an installation do.
+class ReviewSetup final : public webhooks::RequestSetup {
  public:
-  explicit UseProviders(const provider::Providers& providers) : providers_(providers) {}
-  bool Prepare(const match::AdmissionRequest& /*request*/, engine::Options& options) override {
+  ReviewSetup(const provider::Providers& providers, const webhooks::Protections& protections)
+      : providers_(providers), protections_(protections) {}
+
+  bool Prepare(const match::AdmissionRequest& request, engine::Options& options) override {
     options.providers = &providers_;
+    options.only = [this, concerns = std::move(options.only),
+                    facts = protections_.Classify(request)](const policy::PolicyInfo& policy) {
+      if (!concerns(policy)) return false;
+      if (!protections_.KeepsFrom(policy, facts)) return true;
+      spared_.insert(policy.kind + " " + policy.name);
+      return false;
+    };
     return true;
   }
 
+  // The policies that were not asked.
+  const std::set<std::string>& spared() const { return spared_; }
+
  private:
   const provider::Providers& providers_;
+  const webhooks::Protections& protections_;
+  std::set<std::string> spared_;
 };
 
 using doc::Value;
@@ -51,6 +69,7 @@ class ReviewRun {
 
   int Run() {
     session_.Load();
+    if (endpoint_.kyverno() == nullptr) protections_ = webhooks::Protections(Needs());
     for (const std::string& path : args_.requests) AnswerFile(path);
     session_.MakeRequests(
         [this](const input::Document& document, const match::AdmissionRequest& request) {
@@ -133,7 +152,7 @@ class ReviewRun {
 
   void Answer(std::string_view body, const base::SourceSpan& place,
               webhooks::PostOptions options = {}) {
-    UseProviders setup(session_.providers());
+    ReviewSetup setup(session_.providers(), protections_);
     options.setup = &setup;
     lookup::OutageWatch outages(session_.runner());
     options.limits.timer = outages.timer();
@@ -165,6 +184,11 @@ class ReviewRun {
       std::fprintf(stderr, "%s\n", text.c_str());
       ++judged_;
     }
+    for (const std::string& policy : setup.spared()) {
+      std::fprintf(stderr, "%s is not asked about this request, so that it cannot lock you out\n",
+                   report::PrintableLine(policy).c_str());
+      ++judged_;
+    }
     if (!reply.answer.allowed) ++refused_;
     const webhooks::KyvernoEndpoint* kyverno = endpoint_.kyverno();
     const bool by_policies = kyverno == nullptr || kyverno->asks_policies();
@@ -177,17 +201,21 @@ class ReviewRun {
     return item.policy->kind + " " + item.policy->name + " could not be evaluated: " + item.why;
   }
 
-  // The outage for which the server would send an HTTP error in place of `answer`, or null.
-  const lookup::Unanswered* ReasonForHttpError(const lookup::OutageWatch& outages,
-                                               const engine::Answer& answer) {
-    if (outages.left_out().empty() && outages.unanswered().empty()) return nullptr;
+  std::vector<webhooks::PolicyNeed> Needs() {
     const auto document_of = [this](const policy::PolicyInfo& policy) -> const Value* {
       const world::PolicySource* source = session_.policies().Find(policy.span);
       return source == nullptr ? nullptr : &source->document.root;
     };
     input::Diagnostics unused;
-    const std::vector<webhooks::PolicyNeed> needs =
-        webhooks::NeedsOf(session_.snapshot(), document_of, session_.policies().Attached(), unused);
+    return webhooks::NeedsOf(session_.snapshot(), document_of, session_.policies().Attached(),
+                             unused);
+  }
+
+  // The outage for which the server would send an HTTP error in place of `answer`, or null.
+  const lookup::Unanswered* ReasonForHttpError(const lookup::OutageWatch& outages,
+                                               const engine::Answer& answer) {
+    if (outages.left_out().empty() && outages.unanswered().empty()) return nullptr;
+    const std::vector<webhooks::PolicyNeed> needs = Needs();
     const auto enforces = [&](const policy::PolicyInfo& policy) {
       const auto need = std::ranges::find(needs, &policy, &webhooks::PolicyNeed::policy);
       return need != needs.end() && (need->can_deny || need->changes);
@@ -221,6 +249,7 @@ class ReviewRun {
   input::SecretMask secrets_;
   DiagnosticSink sink_;
   Session session_;
+  webhooks::Protections protections_;  // none for Kyverno's paths
   base::Arena arena_;
   pipeline::PolicyUses uses_;  // for requests about manifests
   std::size_t refused_ = 0;
