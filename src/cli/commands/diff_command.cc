@@ -69,22 +69,40 @@ class Revisions {
   std::map<std::string, std::unique_ptr<project::Checkout>> checkouts_;
 };
 
-// Shows problems of both sides, each text once.
+// Shows problems of both sides, each text once. Those of loading wait until both are loaded.
 class ProblemWriter final : public report::Writer {
  public:
   ProblemWriter(const Revisions& revisions, bool color) : revisions_(revisions), color_(color) {}
 
   void Add(const report::ResourceResults&) override {}
   void Add(const report::Diagnostic& diagnostic) override {
+    if (is_loading_) return held_.push_back(diagnostic);
     const report::Diagnostic shown = report::Printable(diagnostic);
     const std::string text = revisions_.Shown(report::DiagnosticText(shown, color_));
     if (told_.insert(text).second) std::fputs(text.c_str(), stderr);
   }
   void Finish(const report::Summary&) override {}
 
+  // Each takes the place of the held problem that has its code and its place.
+  void Correct(const base::ErrorList& corrections) {
+    for (const base::Error& correction : corrections) {
+      for (report::Diagnostic& held : held_) {
+        if (held.error.code == correction.code &&
+            held.error.span.ToString() == correction.span.ToString())
+          held.error = correction;
+      }
+    }
+  }
+  void EndLoading() {
+    is_loading_ = false;
+    for (const report::Diagnostic& held : std::exchange(held_, {})) Add(held);
+  }
+
  private:
   const Revisions& revisions_;
   bool color_;
+  bool is_loading_ = true;
+  std::vector<report::Diagnostic> held_;
   std::set<std::string> told_;
 };
 
@@ -124,8 +142,9 @@ class DiffRun {
     const auto shown = [this](const std::string& path) { return revisions_.Shown(path); };
     DiffSide old_side(std::move(before), problems_, shown);
     DiffSide new_side(std::move(after), problems_, shown);
-    old_side.IgnorePoliciesBoundBy(new_side);
-    new_side.IgnorePoliciesBoundBy(old_side);
+    problems_.Correct(old_side.IgnorePoliciesBoundBy(new_side));
+    problems_.Correct(new_side.IgnorePoliciesBoundBy(old_side));
+    problems_.EndLoading();
     for (const std::string& name :
          search::ChangedControllerSettings(old_side.Documents(), new_side.Documents()))
       new_side.sink().Advice(

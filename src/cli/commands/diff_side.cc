@@ -5,17 +5,18 @@
 #include <tuple>
 
 #include "input/source_names.h"
+#include "policy/native/common/core.h"
 
 namespace portcullis::cli {
 namespace {
 
-std::set<std::pair<std::string, std::string>> PoliciesByBinding(const engine::PolicySet& set,
-                                                                bool is_bound) {
-  std::set<std::pair<std::string, std::string>> out;
+std::vector<const policy::PolicyInfo*> PoliciesByBinding(const engine::PolicySet& set,
+                                                         bool is_bound) {
+  std::vector<const policy::PolicyInfo*> out;
   for (const engine::PolicySet::Member& family : set.families()) {
     for (std::size_t i = 0; i < family.set->size(); ++i) {
       const policy::PolicyInfo& info = family.set->info(i);
-      if (info.bound == is_bound) out.emplace(info.kind, info.name);
+      if (info.bound == is_bound) out.push_back(&info);
     }
   }
   return out;
@@ -65,10 +66,18 @@ DiffSide::DiffSide(Args args, report::Writer& problems, ShownPath shown)
   session_.Load();
 }
 
-void DiffSide::IgnorePoliciesBoundBy(const DiffSide& other) {
+base::ErrorList DiffSide::IgnorePoliciesBoundBy(const DiffSide& other) {
   const auto bound = PoliciesByBinding(other.session_.set(), true);
-  ignored_ = PoliciesByBinding(session_.set(), false);
-  std::erase_if(ignored_, [&](const auto& name) { return !bound.contains(name); });
+  base::ErrorList warnings;
+  for (const policy::PolicyInfo* own : PoliciesByBinding(session_.set(), false)) {
+    const auto is_same = [own](const policy::PolicyInfo* one) {
+      return one->kind == own->kind && one->name == own->name;
+    };
+    if (std::ranges::none_of(bound, is_same)) continue;
+    ignored_.emplace(own->kind, own->name);
+    warnings.push_back(policy::native::UnboundPolicyNote(*own, /*evaluated=*/false));
+  }
+  return warnings;
 }
 
 std::function<bool(const policy::PolicyInfo&)> DiffSide::only() const {

@@ -26,8 +26,9 @@ class DiffSide {
   DiffSide(Args args, report::Writer& problems, ShownPath shown);
 
   // A native policy without a binding is normally evaluated as if it denied. If the other side
-  // binds it, the binding is the change, and the policy does nothing on this side.
-  void IgnorePoliciesBoundBy(const DiffSide& other);
+  // binds it, the binding is the change, and the policy does nothing on this side. Returns the
+  // warnings that replace those of loading, which said that these policies are evaluated.
+  base::ErrorList IgnorePoliciesBoundBy(const DiffSide& other);
   // The filter for engine::Options::only; empty if all policies take part.
   std::function<bool(const policy::PolicyInfo&)> only() const;
   // The policies, bindings and exceptions that loaded.
