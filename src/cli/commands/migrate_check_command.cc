@@ -98,6 +98,15 @@ void CheckGivenConfigMaps(const world::Builder& builder, migrate::Findings& find
   }
 }
 
+// Exceptions are the only whole documents that the builder may be forbidden to load.
+void NoteIgnoredExceptions(const world::Builder& builder, migrate::Findings& findings) {
+  for (const auto& [severity, error] : builder.diagnostics()) {
+    if (severity == input::Severity::kWarning && error.code == base::ErrorCode::kForbidden &&
+        error.path.empty())
+      findings.Note("exception-ignored", error.span.ToString(), error.message);
+  }
+}
+
 // The rows that admit more, and that policy files do not show.
 std::vector<const differences::Row*> UndetectedRows(const differences::Table& table,
                                                     bool is_verbose) {
@@ -129,6 +138,7 @@ base::Result<int> CheckPolicyFiles(const Args& args, const differences::Table& t
   world::Options options;
   options.unread_hint = "leave it out with --exclude";
   options.unbound_deny = true;
+  options.exceptions = {args.exception_namespaces, args.self_service_exceptions};
   sink.ShowErrorsOnly();  // `check` has the warnings
   Inputs inputs(options, sink, args.search);
   inputs.AddPolicies(args.policies);
@@ -147,6 +157,7 @@ base::Result<int> CheckPolicyFiles(const Args& args, const differences::Table& t
   migrate::Findings findings;
   PC_TRY(migrate::FindInPolicies(finder, sources, {}, findings, args.verbose));
   CheckGivenConfigMaps(inputs.builder(), findings);
+  NoteIgnoredExceptions(inputs.builder(), findings);
   const migrate::Identities identities = UsualIdentities(args.migrate);
   for (const doc::Value& document : documents) {
     migrate::FindNamedAccounts(document, identities, findings);

@@ -109,6 +109,7 @@ void DeclareCreate(Command& program, Parsed& parsed) {
   test.Add("--pass RESULT", "expected pass: POLICY,RULE,RESOURCE,NAMESPACE,KIND[,PATCHED_FILE]");
   test.Add("--fail RESULT", "expected failure, written as for --pass");
   test.Add("--skip RESULT", "expected skip, written as for --pass");
+  AddExceptionTrust(test.flags(), args);
   AddKubernetesVersion(test.command(), args);
 
   const Creation values(create, args,

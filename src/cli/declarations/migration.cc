@@ -44,6 +44,7 @@ void DeclareMigrateCheck(Command& migrate, Parsed& parsed) {
   flags.Add("policies", &args.policies, kPathsHelp);
   flags.Add("--crd PATH...", &args.crds, "CustomResourceDefinitions");
   AddEngineNamespaces(flags, args.migrate, "portcullis", "kyverno");
+  AddExceptionTrust(flags, args);
   AddKubernetesVersion(command, args);
   AddOutput(command, parsed);
   command.Group(kResultsGroup).Add("-q,--quiet", &args.quiet, "show no notes");
