@@ -44,12 +44,16 @@ def base(body, name):
     return copy.deepcopy(classic(name, "Namespace" if body == "generate" else "Pod", **bodies(name)[body]))
 
 
-def variants():
-    """Policies by their description, such as `merge rules.0.mutate.targets []`."""
+def spec_schema():
     crds = json.loads(subprocess.run([BINARY, "crds", "-o", "json"], capture_output=True, text=True, check=True).stdout)["items"]
     (crd,) = [one for one in crds if one["metadata"]["name"] == "clusterpolicies.kyverno.io"]
     (schema,) = [one["schema"]["openAPIV3Schema"]["properties"]["spec"] for one in crd["spec"]["versions"] if one["name"] == "v1"]
-    out = {}
+    return schema
+
+
+def variants():
+    """Policies by their description, such as `merge rules.0.mutate.targets []`."""
+    schema, out = spec_schema(), {}
     for body in bodies(""):
         out[body] = base(body, f"p{len(out)}")
         for path, empty in places(out[body]["spec"], schema):

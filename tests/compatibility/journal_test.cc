@@ -1,10 +1,11 @@
-// The journals that releases 36bc84c and 383f24eb wrote in a real cluster mean the same to
-// today's controllers.
+// The journals that earlier releases wrote in a real cluster mean the same to today's controllers.
 
 #include <gtest/gtest.h>
 
+#include <cstdint>
 #include <map>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "background/catalog.h"
@@ -78,6 +79,20 @@ TEST_F(ReleasedJournal, RulesKeepTheirNamesAndDigests) {
     }
   }
   EXPECT_EQ(compared, 4U);
+}
+
+// That release read the documents of rules itself, and had no decoder.
+TEST_F(ReleasedJournal, RulesWithEmptyFieldsKeepTheirDigests) {
+  recording_ = Recording("44ec7724");
+  std::map<std::string, std::pair<std::int64_t, std::int64_t>> stored, computed;
+  const Checkpoint checkpoint = StoredCheckpoint();
+  for (const auto& [id, rule] : checkpoint.rules) stored[id] = {rule.digest, rule.match_digest};
+  for (const doc::Value& policy : recording_.Find("policies")->as_list()) {
+    for (const TriggerRule& rule : ReadTriggerRules(policy))
+      computed[rule.id] = {rule.digest, rule.match_digest};
+  }
+  EXPECT_GT(stored.size(), 50U);
+  EXPECT_EQ(computed, stored);
 }
 
 TEST_F(ReleasedJournal, WaitingRequestsOfBothVersionsAreRead) {
