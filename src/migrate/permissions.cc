@@ -137,7 +137,8 @@ class RuleChooser {
                })) {
       findings_.Attention("permission-missing", policy.Describe(),
                           "it needs to " + base::Join(missing) + " " + name +
-                              ", which Kyverno may not do either; grant that, or it keeps failing");
+                              ", which Kyverno may not do either; grant that to Kyverno and plan "
+                              "again, or it keeps failing");
     }
   }
 
@@ -181,14 +182,15 @@ LookUps ChooseLookUps(const Survey& survey, Findings& findings) {
                                "Elsewhere that is now an error even if the lookup has a default");
       } else if (is_added) {
         findings.Note("lookup", name, "policies look it up, so values.yaml allows that", reader);
-      } else if (!survey.catalog().IsControllersOnly(reader)) {
+      } else if (!survey.catalog().IsControllersOnly(reader) &&
+                 (resource == nullptr || !survey.OwnValuesList("lookUp", name))) {
         findings.Attention(
             "lookup-refused", reader,
             "it looks up " + name +
                 (resource == nullptr ? ", which the cluster does not have"
                                      : ", which Kyverno may not read") +
                 ". Under Portcullis that is an error even if the lookup has a default; add it to "
-                "lookUp, or change the policy");
+                "lookUp in my-values.yaml, or change the policy");
       }
     }
   }

@@ -143,10 +143,10 @@ base::Result<void> CheckNamespaces(const Survey& survey, Findings& findings) {
                          "Kyverno enforces policies there, and Portcullis never does");
   }
   PC_ASSIGN(const bool is_exempt, KyvernoExempts(survey, survey.kyverno.ns));
-  if (!is_exempt)
+  if (!is_exempt && !survey.OwnValuesList("excludeNamespaces", survey.kyverno.ns))
     findings.Attention("namespace-enforced", "Namespace " + survey.kyverno.ns,
                        "policies apply there, so they could keep Kyverno from starting in a "
-                       "rollback; add it to excludeNamespaces");
+                       "rollback; add it to excludeNamespaces in my-values.yaml");
   if (survey.IsOpenShift())
     findings.Attention("namespace-excluded", "OpenShift",
                        "Portcullis enforces no policies in the namespaces of networking, DNS and "

@@ -101,6 +101,12 @@ Value Survey::DocumentOf(const background::PolicyEntry& policy) const {
   return builder->policies().Find(policy.info->span)->document.root;
 }
 
+bool Survey::OwnValuesList(std::string_view list, std::string_view item) const {
+  return std::ranges::any_of(StringsAt(own_values, list), [item](const std::string& entry) {
+    return entry.substr(0, entry.find('@')) == item;
+  });
+}
+
 bool Survey::IsOpenShift() const {
   return client.resources()->Find("security.openshift.io", {}, "securitycontextconstraints") !=
          nullptr;

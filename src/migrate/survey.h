@@ -35,6 +35,8 @@ struct Survey {
   const background::Catalog& catalog() const { return *view->catalog; }
   Value DocumentOf(const background::PolicyEntry& policy) const;
   bool IsOpenShift() const;
+  // Whether a list of my-values.yaml has the item. Of `lookUp`, the namespace after `@` is ignored.
+  bool OwnValuesList(std::string_view list, std::string_view item) const;
 
   background::ClusterClient& client;
   const Installation& found;
@@ -43,6 +45,7 @@ struct Survey {
   Grants grants;
   std::string cluster_id;  // the UID of kube-system
   Value config;            // Kyverno's ConfigMap; null if it is missing
+  Value own_values;        // my-values.yaml of the plan; null without one
   std::vector<Value> accounts;
   std::vector<Value> context_entries;
   std::vector<ExceptionPlace> exceptions;

@@ -120,6 +120,25 @@ GIVE_AWAY = {
     "conditions-write-nothing": [merging("p", {"metadata": {"(labels)": {"a": "b"}, "annotations": {"a": "b"}}})],
 }
 
+REMOVES = "[JSONPatch{op: 'remove', path: '/spec/tolerations/0'}]"
+AUTOSCALERS = {"resourceRules": [{"apiGroups": ["autoscaling"], "apiVersions": ["v2"], "operations": ["CREATE"], "resources": ["horizontalpodautoscalers"]}]}
+OLD_PODS = obj(CEL, "PolicyException", "e", metadata={"namespace": "a"}, spec={"policyRefs": [{"name": "p", "kind": "DeletingPolicy"}]})
+IN_SHOP = {"kinds": ["Pod"], "namespaces": ["shop"]}
+EXISTING = {"mutateExisting": {"enabled": True}}
+# Documents before and after the advice of a row was followed.
+FOLLOWED = {
+    "exact-mutations": [[mutating("p", LABEL, matchConstraints=AUTOSCALERS | more)] for more in ({"matchPolicy": "Exact"}, {})],
+    "deleting-exception-lists": [[with_spec(OLD_PODS, images=["a"])], [OLD_PODS]],
+    "exception-operations": [[PINNED, classic_exception(match={"any": [{"resources": IN_SHOP | more}]})] for more in ({"operations": ["CREATE"]}, {})],
+    "kept-with-trigger": [GIVE_AWAY["kept-with-trigger"], [classic("p", "Namespace", generate=SYNCHRONIZED)]],
+    "existing-triggers-at-once": [GIVE_AWAY["existing-triggers-at-once"], [generating()]],
+    "empty-selectors": [[mutating("p", LABEL, evaluation=EXISTING, targetMatchConstraints=POD_RULES | more)] for more in ({"objectSelector": {}}, {})],
+    "meaningful-empty-maps": [[merging("p", {"spec": {"policyTypes": ["Ingress"]} | more}, "NetworkPolicy")] for more in ({"podSelector": {}}, {})],
+    "reinvoked-patches": [[mutating("p", REMOVES, reinvocationPolicy="IfNeeded")], [mutating("p", REMOVES)]],
+    "reinvoked-mutations": [[mutating("p", LABEL, reinvocationPolicy="IfNeeded")], [mutating("p", LABEL)]],
+    "shallow-variables": [GIVE_AWAY["shallow-variables"], [denies_if("{{ request.name }}")]],
+}
+
 QUIET = {
     "a precondition with a default": [generates_if("{{ request.object.metadata.labels.team || '' }}")],
     "synchronized rules": [classic("p", "Namespace", generate=SYNCHRONIZED), generating()],

@@ -17,7 +17,7 @@ ROTATING = {
     "test_results_of_admission_go_with_their_scope", "test_reports_are_written_once", "test_scan_writes_current_results_from_pages",
     "test_admission_results_of_any_replica", "test_shutdown_writes_admission_results", "test_report_keeps_a_mutation",
     # Messages and status
-    "test_a_missing_permission_is_granted", "test_a_lookup_is_allowed",
+    "test_a_missing_permission_is_granted", "test_a_cleanup_is_allowed", "test_a_lookup_is_allowed",
     "test_messages_name_a_remedy_that_works", "test_discarded_triggers_are_logged", "test_plan_knows_mutating_policies", "test_status",
     "test_permissions_of_controllers", "test_policies_that_cannot_work_here", "test_controllers_that_are_off", "test_a_version_that_is_no_longer_served",
     # Which objects start a rule, and its retries

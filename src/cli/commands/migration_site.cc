@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "migrate/own_values.h"
+
 namespace portcullis::cli {
 namespace {
 
@@ -30,6 +32,9 @@ base::Result<migrate::Installation> MigrationSite::ReadInstallation(base::Arena&
 
 const migrate::Survey* MigrationSite::Survey(const migrate::Installation& found) {
   migrate::Survey& survey = survey_.emplace(cluster_->client(), found);
+  // Whoever compares the file with the plan's reports its errors.
+  survey.own_values =
+      migrate::ReadPlanFile(args_.migrate.directory, "my-values.yaml", survey.arena).value_or({});
   if (const base::Result<void> read = survey.Read(); !read.ok()) {
     sink_.Error(read.error());
     return nullptr;

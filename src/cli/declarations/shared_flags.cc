@@ -136,8 +136,8 @@ void AddRegistry(Command& command, registry::Options& options) {
   flags.Add("--tuf-root FILE", &options.tuf_root, "initial root.json of the TUF repository");
   flags.Add("--allow-http HOST...", &options.http_hosts,
             "hosts that apiCall.service and CEL http may call");
-  flags.Add("--allow-http-in-namespaced-policies", &options.http_in_namespaced_policies,
-            "let namespaced policies call those hosts too");
+  flags.Add("--allow-http-in-namespaced-policies,--allowHTTPInNamespacedPolicies",
+            &options.http_in_namespaced_policies, "let namespaced policies call those hosts too");
 }
 
 void AddGit(Command& command, Args& args) {
