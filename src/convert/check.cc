@@ -247,6 +247,7 @@ std::set<std::string> DifferencesFromKyverno(std::span<const doc::Value> origina
       differences::Finder::Compile(differences::Table::BuiltIn()).value();
   // The converter has a more exact note for these.
   std::set<std::string_view> left_out = {"list-order", "repeated-items"};
+  left_out.insert("deletions-in-outages");  // it is about webhooks, and changes no verdict
   if (std::ranges::any_of(converted, autogen::SparesControllers)) left_out.insert("workload-skips");
   // What is true of the conversion too is up to the engine that runs it.
   for (const differences::Match& match : kFinder.Find(converted, arena).value_or({}))
@@ -255,6 +256,7 @@ std::set<std::string> DifferencesFromKyverno(std::span<const doc::Value> origina
   for (const differences::Match& match : kFinder.Find(originals, arena).value_or({})) {
     const std::string_view type = match.rule.StringAt("type");
     if (type == "generate" || type == "verifyImages" || left_out.contains(match.row->id)) continue;
+    if (!match.row->undetected.empty()) continue;  // the policy alone does not show the case
     out.insert("A difference from Kyverno's classic engine (" + match.row->subject +
                "): " + match.row->message);
   }
