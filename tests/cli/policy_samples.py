@@ -67,7 +67,22 @@ def denies_if(key):
 
 
 SIGNED = classic("p", verifyImages=[{"imageReferences": ["*"], "attestors": [{"entries": [{"keyless": {"subject": "a", "issuer": "b", "rekor": {"url": "https://r.example"}}}]}]}])
+ATTESTED = obj(CEL, "ImageValidatingPolicy", "p", spec={
+    "matchConstraints": POD_RULES, "attestations": [{"name": "scan", "intoto": {"type": "scan"}}],
+    "attestors": [{"name": name, "cosign": {"keyless": {"identities": [{"subject": name, "issuer": "b"}]}}} for name in ("old", "new")],
+    "validations": [{"expression": "images.containers.all(i, extractPayload(i, attestations.scan).ok == true)"}]})
+FOR_CONTAINERS = {"name": "e", "namespace": "a", "annotations": {"portcullis/containers": "mesh.example/istio/proxy", "portcullis/namespaces": "a"}}
 GIVE_AWAY = {
+    "ignored-failures": [with_spec(HOST_PID, failurePolicy="Ignore")],
+    "long-computed-patterns": [with_spec(validating("p", "object.spec.hostname.matches(object.metadata.annotations.a)"), failurePolicy="Ignore")],
+    "updates-that-tidy-up": [denies_if("{{ request.object.metadata.finalizers[0] }}")],
+    "housekeeping-in-outages": [classic("p", "Node", validate=deny(TEAM, "Equals", "a"))],
+    "deletions-in-outages": [PINNED],
+    "jmespath-panics": [denies_if("{{ contains(request.object.spec.tolerations, {key: 'a'}) }}")],
+    "container-exceptions": [PINNED, classic_exception(exceptions=[{"policyName": "containers:pinned", "ruleNames": ["main"]}]) | {"metadata": FOR_CONTAINERS}],
+    "older-storages": [SIGNED],
+    "attestations-of-several-attestors": [ATTESTED],
+    "attestation-annotations": [ATTESTED],
     "failing-preconditions": [generates_if(TEAM)],
     "kept-with-trigger": [classic("p", "Namespace", exclude={"any": [{"clusterRoles": ["admin"]}]}, generate=SYNCHRONIZED)],
     "existing-triggers-at-once": [generating(objectSelector={})],

@@ -167,7 +167,9 @@
   reason: "Both `--ignore-failures` and `failurePolicy: Ignore` ask to admit a request that cannot be judged"
   advice: "If nobody may bypass a policy, give it `failurePolicy: Fail`, and do not pass `--ignore-failures`"
   directions: [admits-more]
-  undetected: Policy files show neither the server's flags nor the size of a request
+  policy: >-
+    rule.type in ['validate', 'verifyImages'] && rule.family != 'native' && rule.failurePolicy == 'Ignore'
+  undetected: It finds the `Ignore` policies, but policy files do not show whether the server has `--ignore-failures`
 - id: throttled-lookups
   about: Lookups that are throttled or time out
   peer: In Kyverno, a classic rule goes on with the `default` of its `apiCall`, and a ValidatingPolicy denies the request
@@ -185,7 +187,10 @@
   reason: Compiling such a large expression could take more memory than the container has
   advice: "If a policy takes a regular expression from the object that it checks, give it `failurePolicy: Fail`"
   directions: [admits-more, denies-more]
-  undetected: Policy files do not show how long a computed expression will be
+  policy: >-
+    rule.type in ['validate', 'verifyImages'] && rule.family != 'native' && rule.failurePolicy == 'Ignore' && rule.calls.exists(c,
+    c.matches('^(regex|matches$|find$|findAll$)'))
+  undetected: It finds the `Ignore` policies that use regular expressions, and so could admit more. Policy files do not show how long a computed expression will be
 - id: no-lock-out
   about: A rule for all kinds, or a rule that protects other policies
   peer: Kyverno applies a rule for all kinds to policies too, and its chart filters out reviews and Events
@@ -222,21 +227,30 @@
   what: Portcullis never denies or mutates [certain updates by Kubernetes' own components](reference/housekeeping.md#never-denied). Those updates only remove a finalizer, change an owner, or report a lost node or a stopped Pod
   reason: If a policy denied these updates, a deletion would never finish, and a lost node would still look ready
   directions: [admits-more, other-object]
-  undetected: These updates come from Kubernetes itself, and any policy that matches UPDATE can meet them
+  policy: >-
+    rule.type in ['validate', 'mutate'] && rule.family != 'native' && (size(rule.operations) == 0 || rule.operations.exists(o, o in ['UPDATE', '*'])) &&
+    rule.reads.exists(r, r.path.matches('^(object|oldObject)/metadata/(finalizers|ownerReferences)'))
+  undetected: It finds the policies that read finalizers or owners. Any other policy that matches UPDATE can also meet such an update, if the object already violates it
 - id: housekeeping-in-outages
   about: Requests that Portcullis needs in order to start again
   peer: While Kyverno is down, a `Fail` policy blocks these requests
   what: While Portcullis is down, [the requests that it needs in order to start](reference/housekeeping.md#admitted-during-an-outage) are admitted, even if a `Fail` policy matches them. They preempt a Pod, register a new node, or repair the permissions of Portcullis
   reason: Without these requests, Portcullis could not come back when all nodes are full or new, or after it has lost its permissions
   directions: [admits-more]
-  undetected: The difference appears only while Portcullis is down, whatever the policy checks
+  policy: >-
+    rule.type in ['validate', 'mutate'] && rule.family != 'native' && rule.failurePolicy == 'Fail' && rule.resources.exists(r, r == 'pods' &&
+    (rule.operations.exists(o, o in ['DELETE', '*']) || size(rule.operations) == 0 && rule.type == 'validate' && !rule.fields.exists(f, f.path in
+    ['validate/pattern', 'validate/anyPattern'])) ||
+    r.matches('^(pods/(status|[*])$|([*]|nodes|csinodes|certificatesigningrequests|clusterroles|clusterrolebindings)(/|$))'))
 - id: deletions-in-outages
   about: Deletions during an outage
   peer: While Kyverno is down, its webhook blocks the deletion
   what: While Portcullis is down, you can still delete an object that a classic `pattern` or `anyPattern` rule matches, if that rule names no `operations`
   reason: Such a rule never denies a deletion, so the API server does not need to ask Portcullis about one
-  directions: [admits-more]
-  undetected: The difference appears only while Portcullis is down, and the rule would have admitted the deletion anyway
+  directions: [admits-more, kyverno-fails]
+  policy: >-
+    rule.failurePolicy == 'Fail' && size(rule.operations) == 0 && rule.fields.exists(f, f.path in ['validate/pattern', 'validate/anyPattern']) &&
+    !has(rule.spec.preconditions) && size(rule.spec.?context.orValue([])) == 0
 - id: warnings-of-denials
   about: Warnings on a denied request
   peer: Kyverno can leave those warnings out
@@ -420,7 +434,7 @@
   reason: Your cluster may rely on those selectors to exempt its system namespaces
   advice: If the selectors should not exempt anything, remove the list from the ConfigMap
   directions: [admits-more]
-  undetected: The `webhooks` list is in Kyverno's ConfigMap, and the command reads only policies
+  undetected: The `webhooks` list is in Kyverno's ConfigMap, and the command reads only policies. `migrate plan` reports the list
 - id: order-in-messages
   about: The order of policies, controls and operators in messages
   peer: Kyverno's order is random

@@ -123,7 +123,9 @@
   what: Portcullis follows the JMESPath standard when `contains` compares objects or lists, and when `merge` gets an argument that is not an object. It also does so for the unusual syntax `[:::]`, `@(a)` and `'\\'`
   reason: An expression should be evaluated as written
   directions: [admits-more, denies-more, kyverno-fails]
-  undetected: Policy files do not show which values an expression will get
+  policy: >-
+    rule.family == 'classic' && rule.calls.exists(c, c in ['contains', 'merge'])
+  undetected: It finds the calls of both functions, but policy files do not show which values they will get. It does not find the unusual syntax
   recorded:
     - id: jmespath-panics
       kind: jmespath

@@ -136,7 +136,8 @@
   reason: Exempting a sidecar should not exempt the application
   advice: Before you go back to Kyverno, replace these exceptions with ones for whole Pods
   directions: [admits-more, kyverno-fails]
-  undetected: An exception for single containers works only in Portcullis, so you have none before you migrate
+  policy: >-
+    rule.type == 'exception' && 'portcullis/containers' in rule.document.metadata.?annotations.orValue({})
 - id: exception-authorizer
   about: An exception that reads `authorizer`
   peer: Kyverno cannot evaluate such an exception

@@ -46,7 +46,8 @@
   reason: Attaching something unrelated to an image, such as an SBOM, must not hide its signature
   advice: Delete old signatures and attestations that should no longer count
   directions: [admits-more]
-  undetected: Policy files do not show what is stored in the registry
+  policy: >-
+    rule.type == 'verifyImages' && rule.fields.exists(f, f.key in ['cosign', 'keys', 'keyless', 'key', 'roots', 'certificates', 'subject'])
 - id: newest-attestation
   about: Several attestations of one type
   peer: Kyverno returns the one that the registry lists last
@@ -60,7 +61,8 @@
   what: If several of a policy's attestors (its trusted keys or identities) have signed an attestation of one type, Portcullis's `extractPayload` returns the newest. If only some have used cosign 3's storage format, the others do not count
   reason: After you rotate a key, an old, clean scan that the retired key signed must not hide a newer one that failed
   directions: [admits-more, denies-more]
-  undetected: Policy files do not show who has signed the attestations of an image
+  policy: >-
+    'extractPayload' in rule.calls && size(rule.spec.?attestors.orValue([])) > 1
 - id: unreadable-referrers
   about: A registry that does not let Portcullis list an image's attestations
   peer: Cosign accepts the older attestation
@@ -75,7 +77,8 @@
   reason: Downloading a large attestation that the policy does not need, such as an SBOM, could use up a request's time and memory
   advice: Attach attestations with a tool that annotates their type correctly
   directions: [admits-more, denies-more]
-  undetected: Policy files do not show what is stored in the registry
+  policy: >-
+    rule.type == 'verifyImages' && rule.fields.exists(f, f.key == 'attestations' && f.item)
 - id: pull-secret-paths
   about: A pull secret whose key ends within a path segment, such as `HOST/te`
   peer: Kyverno does use it there
