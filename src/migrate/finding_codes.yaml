@@ -45,7 +45,7 @@ note:
   held: Objects that Kyverno has left out of date, and that the controllers will hold
   edits-undone: A rule under which Kyverno keeps some edits of generated objects, and Portcullis undoes them
   deletion-due: Objects that will be deleted when their time comes
-  exception-ignored: Exceptions in namespaces from which neither engine applies them
+  exception-ignored: Exceptions in namespaces from which neither engine applies them. For `migrate check`, those outside `--exception-namespace`
   controller-off: Kyverno does not run a policy's controller, so Portcullis will not either
   images: Image policies also verify image volumes, and unchanged images on most updates
   workloads: Policies whose generated rules skip some requests, such as scaling down
