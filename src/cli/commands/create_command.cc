@@ -200,6 +200,8 @@ class Scaffold {
     if (is_cel) return CelException();
     if (!One("condition").empty())
       error_ = "--condition needs --policy: a classic exception has no CEL";
+    if (!All("any").empty() && !All("all").empty())
+      error_ = "a classic exception takes either --any or --all";
     // Any other one would end only if a controller deletes it.
     if (!One("expires").empty() && !IsForContainers())
       error_ =
@@ -297,6 +299,9 @@ class Scaffold {
         if (is_prefix) text.remove_suffix(1);
         if (text.find_first_of("*?") != std::string_view::npos)
           error_ = "with --policy, the only wildcard is a * at the end: " + std::string(text);
+        if (key == "kinds" && text.find('/') != std::string_view::npos)
+          error_ =
+              "with --policy, write a kind without its group and version: " + std::string(text);
         return is_prefix ? field + ".startsWith(" + go::GoQuote(text) + ")"
                          : field + " == " + go::GoQuote(text);
       });
