@@ -12,6 +12,7 @@
 #include "policy/kyverno/classic/validate.h"
 #include "policy/kyverno/classic/validate_exceptions.h"
 #include "policy/kyverno/common/controller_requests.h"
+#include "policy/kyverno/common/exempt_containers.h"
 #include "policy/kyverno/common/produced.h"
 #include "policy/kyverno/common/report.h"
 #include "schema/schema.h"
@@ -421,6 +422,31 @@ void PolicyRun::ExplainExceptions(const Rule& rule, const Subject& subject, Rule
   for (RuleResult& result : out) result.withheld = withheld;
 }
 
+namespace {
+
+// Adds the exceptions that would hold for the creation of the old object to those of the update.
+// So a violation that an exception allows is none to tolerate. False if one exempts it wholly.
+bool AddExceptionsOfOldObject(RuleRun& before, const Subject& subject,
+                              base::ArenaVector<const Exception*>& exceptions) {
+  const std::string key = before.policy.Key();
+  const ExceptedRule rule{.policy = key,
+                          .name = before.rule.name,
+                          .takes_controls = true,
+                          .terms = before.policy.self_service};
+  TenantBudget budget;
+  for (const auto& exception : before.policy.exceptions) {
+    if (!exception->Names(rule.policy, rule.name) ||
+        Ask(*exception, rule, subject, before.context, budget).state !=
+            ExceptionAnswer::State::kApplies)
+      continue;
+    if (exception->controls.empty()) return false;
+    exceptions.push_back(exception.get());
+  }
+  return true;
+}
+
+}  // namespace
+
 bool OnOldObject(RuleRun& run, absl::FunctionRef<bool(RuleRun& before)> evaluate) {
   // As in Kyverno 1.19.1. Such rules often guard updates, where the old object fails them too.
   if (run.rule.computed.decoded.preconditions) return false;
@@ -447,6 +473,14 @@ bool OnOldObject(RuleRun& run, absl::FunctionRef<bool(RuleRun& before)> evaluate
   context.Register(run.rule.entries);
   RuleRun before{run.policy, run.rule, context, inner, {}};
   before.exempt_containers = run.exempt_containers;
+  base::ArenaVector<const Exception*> exceptions(
+      run.partial_exceptions.begin(), run.partial_exceptions.end(),
+      base::ArenaAllocator<const Exception*>(run.arena()));
+  if (run.rule.body->takes_partial_exceptions() &&
+      !IsUnchanged(run.request.request.object, request.object)) {
+    if (!AddExceptionsOfOldObject(before, subject, exceptions)) return false;
+    before.partial_exceptions = exceptions;
+  }
   if (run.whole == nullptr) return evaluate(before);
   return OnOldObject(*run.whole, [&](RuleRun& whole) {
     before.whole = &whole;
