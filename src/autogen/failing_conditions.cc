@@ -153,7 +153,74 @@ class FailureSearch {
   const cel::Ast& ast_;
 };
 
+class OrValueSearch {
+ public:
+  explicit OrValueSearch(const doc::Value& spec) {
+    for (const doc::Value& variable : doc::Items(spec, "variables")) {
+      cel::Ast ast;
+      cel::Issues issues;
+      if (cel::Parse(variable.StringAt("expression"), {}, ast, issues) && IsOptional(ast, ast.root))
+        optional_variables_.emplace(variable.StringAt("name"));
+    }
+  }
+
+  // The error of a messageExpression changes no verdict. Readers bound the depth.
+  std::string_view Find(const doc::Value& part, std::string_view field = {}) const {
+    if (part.is_string() && IsOneOf(field, {"expression", "valueExpression"}))
+      return IsLenient(part.as_string()) ? part.as_string() : "";
+    std::string_view found;
+    for (std::size_t i = 0; part.is_list() && found.empty() && i < part.size(); ++i)
+      found = Find(part.as_list()[i]);
+    if (!part.is_map()) return found;
+    for (const doc::MapEntry& entry : part.as_map()) {
+      if (found.empty() && entry.key.is_string()) found = Find(entry.value, entry.key.as_string());
+    }
+    return found;
+  }
+
+ private:
+  bool IsLenient(std::string_view expression) const {
+    cel::Ast ast;
+    cel::Issues issues;
+    if (!cel::Parse(expression, {}, ast, issues)) return false;  // the loader reports that
+    for (cel::ExprId id = 1; id < ast.size(); ++id) {
+      const cel::Expr& node = ast.node(id);
+      if (node.kind == cel::ExprKind::kCall && node.name == "orValue" &&
+          node.target != cel::kNoExpr && !IsOptional(ast, node.target))
+        return true;
+    }
+    return false;
+  }
+
+  // True only if its form shows it.
+  bool IsOptional(const cel::Ast& ast, cel::ExprId id) const {
+    const cel::Expr& node = ast.node(id);
+    if (node.kind == cel::ExprKind::kSelect) {
+      const cel::Expr& target = ast.node(node.target);
+      return target.kind == cel::ExprKind::kIdent && target.name == "variables"
+                 ? optional_variables_.contains(node.name)
+                 : IsOptional(ast, node.target);
+    }
+    // optMap and optFlatMap expand to a conditional around a loop.
+    if (node.kind == cel::ExprKind::kComprehension)
+      return IsOptional(ast, ast.comprehension(node).result);
+    if (node.kind != cel::ExprKind::kCall) return false;
+    const auto operands = ast.children(node);
+    if (node.name == "_[_]") return IsOptional(ast, operands[0].expr);
+    if (node.name == "_?_:_")
+      return IsOptional(ast, operands[1].expr) && IsOptional(ast, operands[2].expr);
+    return IsOneOf(node.name, {"_?._", "_[?_]", "or", "first", "last", "of", "ofNonZeroValue",
+                               "none", "optional.of", "optional.none", "extract", "validate"});
+  }
+
+  std::set<std::string, std::less<>> optional_variables_;
+};
+
 }  // namespace
+
+std::string FindLenientOrValue(const doc::Value& spec) {
+  return std::string(OrValueSearch(spec).Find(spec));
+}
 
 bool MayFail(std::string_view condition, const doc::Value& policy) {
   cel::Ast ast;

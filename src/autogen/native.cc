@@ -111,6 +111,11 @@ class Translation {
       Refuse("a native match condition cannot read namespaceObject; use a namespaceSelector");
       return std::move(form_);
     }
+    if (const std::string expression = FindLenientOrValue(spec); !expression.empty()) {
+      Refuse("the API server allows orValue only on an optional value, such as object.?spec: " +
+             expression);
+      return std::move(form_);
+    }
     form_.objects.push_back(Object(Kind(), Name(), spec));
     form_.objects.push_back(Object(Kind() + "Binding", Name() + "-binding", BindingSpec()));
     return std::move(form_);
