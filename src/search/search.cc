@@ -4,10 +4,15 @@
 #include <deque>
 #include <map>
 #include <optional>
+#include <set>
 #include <unordered_set>
 
+#include "analysis/analysis.h"
+#include "autogen/native.h"
 #include "doc/edit.h"
 #include "json/json.h"
+#include "policy/kyverno/common/exception_scope.h"
+#include "policy/kyverno/common/ttl.h"
 #include "search/generator.h"
 #include "search/targets.h"
 #include "search/trial.h"
@@ -17,6 +22,35 @@ namespace {
 
 using doc::Value;
 using match::Operation;
+
+// What a document exempts that the search does not aim at; empty if there is nothing.
+std::string_view UntriedExemption(const Value& document) {
+  const Value metadata = analysis::FieldOf(document, "metadata");
+  const Value spec = analysis::FieldOf(document, "spec");
+  if (document.StringAt("kind") != "PolicyException") {
+    const Value annotations = analysis::FieldOf(metadata, "annotations");
+    return annotations.StringAt(autogen::kSelfServiceAnnotation, "false") != "false"
+               ? "the exceptions that tenants may write for"
+               : "";
+  }
+  if (policy::kyverno::NamesContainers(document)) return "the containers of";
+  if (!doc::Items(spec, "podSecurity").empty()) return "the Pod Security controls of";
+  return !spec.StringAt("expiresAt").empty() || policy::kyverno::ReadTimeToLive(document, 0)
+             ? "the end of"
+             : "";
+}
+
+void AddUntriedExemptions(const Side& side, const Side& other, std::set<std::string>& gaps) {
+  for (const Value& document : side.documents) {
+    const std::string_view what = UntriedExemption(document);
+    const auto is_same = [&](const Value& one) { return doc::DataEqual(one, document); };
+    if (what.empty() || std::ranges::any_of(other.documents, is_same)) continue;
+    gaps.insert("the search does not aim at " + std::string(what) + " " +
+                std::string(document.StringAt("kind")) + " " +
+                std::string(analysis::FieldOf(document, "metadata").StringAt("name")) +
+                ", which has changed; compare manifests that need an exception with -r");
+  }
+}
 
 // Varies the cases that showed something new: a condition with another outcome, under another
 // decision. Cases with few objections are preferred, because one violation hides the next.
@@ -32,6 +66,8 @@ class Search {
     if (const provider::Clock* clock = after.snapshot->providers.clock)
       reads_.AddTimes(clock->NowNanoseconds() / 1'000'000'000);
     targets_ = TargetsOf(before, after, reads_.root(), options, arena);
+    AddUntriedExemptions(before, after, targets_.gaps);
+    AddUntriedExemptions(after, before, targets_.gaps);
     cluster_.emplace(reads_, random_, arena);
     for (const schema::Kind& kind : targets_.kinds)
       pools_.push_back({Generator(kind, reads_.root(), random_, arena), {}, 0});
