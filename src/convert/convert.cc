@@ -299,7 +299,6 @@ class PolicyConverter {
     out_.exceptions.clear();
     out_.policies.clear();
     out_.notes.clear();
-    out_.hand_over = HandOverSteps(drafts_, source);
     std::vector<Value> exemptions;
     for (const input::Document& exception : exceptions_) {
       std::string& text = out_.exceptions.emplace_back();
@@ -312,6 +311,7 @@ class PolicyConverter {
       job.refusal()->message.insert(0, "its exception " + std::string(exception.name()) + ": ");
       return Decline(*job.refusal(), exception);
     }
+    out_.hand_over = HandOverSteps(drafts_, exemptions, source);
     return std::ranges::all_of(drafts_,
                                [&](Draft& draft) { return Write(draft, source, exemptions, job); });
   }

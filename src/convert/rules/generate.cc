@@ -346,7 +346,8 @@ std::string RelabelCommand(const Draft& draft, const Source& source) {
 
 }  // namespace
 
-std::vector<std::string> HandOverSteps(const Drafts& drafts, const Source& source) {
+std::vector<std::string> HandOverSteps(const Drafts& drafts, std::span<const Value> exceptions,
+                                       const Source& source) {
   std::vector<const Draft*> synchronized;
   std::vector<std::string> others;
   for (const Draft& draft : drafts) {
@@ -368,8 +369,14 @@ std::vector<std::string> HandOverSteps(const Drafts& drafts, const Source& sourc
                                                  : "policies.kyverno.io --namespace " +
                                                        WordOr(source.ns, "NAMESPACE") + " ") +
                               WordOr(source.name, "POLICY");
+  const auto name_of = [](const Value& exception) {
+    return WordOr(std::string(MapAt(exception, "metadata").StringAt("name")), "NAME");
+  };
+  if (!exceptions.empty())
+    step("Install only the new exceptions " + base::Join(exceptions, ", ", name_of) +
+         ", so that no new policy ever runs without them.");
   if (!others.empty())
-    step("Install only " + base::Join(others) + " first, so that the other rules stay in force.");
+    step("Install only " + base::Join(others) + " now, so that the other rules stay in force.");
   step(
       "Set generate.orphanDownstreamOnPolicyDelete: true in every synchronized rule, or the next "
       "step deletes their objects. Wait until the engine has loaded the change.");

@@ -9,6 +9,7 @@
 // not rewrite optional selection or JSON patches.
 
 #include <set>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -106,8 +107,9 @@ void ConvertVerifyImages(const Rule& rule, const Source& source, Job& job, Draft
 void ConvertCleanup(const Source& source, Job& job, Drafts& out);
 
 // How the objects of a policy's synchronized rules become those of its named drafts: lines with
-// numbered steps and their commands. Empty if it has no such rule.
-std::vector<std::string> HandOverSteps(const Drafts& drafts, const Source& source);
+// numbered steps and their commands. Empty if it has no such rule. `exceptions` are the new ones.
+std::vector<std::string> HandOverSteps(const Drafts& drafts, std::span<const doc::Value> exceptions,
+                                       const Source& source);
 
 // What stands before the names of an exception's policies: nothing, unless it is for containers.
 std::string PrefixOfNames(const doc::Value& exception);
