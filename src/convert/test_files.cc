@@ -91,6 +91,10 @@ class TestConverter {
       const std::string_view name = MapAt(resource, "metadata").StringAt("namespace", "default");
       namespaces[name] = NamespaceNamed(name, {}, arena);
     }
+    for (const Value& resource : test.resources) {
+      if (resource.StringAt("kind") == "Namespace")
+        namespaces[MapAt(resource, "metadata").StringAt("name")] = resource;
+    }
     for (const Value& entry : doc::Items(test.values, "namespaceSelector"))
       namespaces[entry.StringAt("name")] =
           NamespaceNamed(entry.StringAt("name"), ValueIn(entry, "labels"), arena);

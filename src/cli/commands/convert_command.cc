@@ -130,6 +130,7 @@ class ConvertRun {
         exceptions.push_back(exception);
     }
     Conversion& result = conversions_.emplace_back(convert::Convert(policy, exceptions, options_));
+    if (result.state == Conversion::State::kConverted) CheckExisting(policy, result);
     if (result.state == Conversion::State::kConverted) CheckNames(policy, result);
     for (const base::Error& problem : result.problems) {
       if (result.state == Conversion::State::kInvalid) {
@@ -141,6 +142,28 @@ class ConvertRun {
     if (result.state != Conversion::State::kConverted) return;
     Emit(policy, result.text);
     for (std::size_t i = 0; i < exceptions.size(); ++i) Emit(exceptions[i], result.exceptions[i]);
+  }
+
+  // Applying a new policy replaces one of the same name, and inherits its exceptions.
+  void CheckExisting(const input::Document& policy, Conversion& result) {
+    for (const auto& [other, is_in_use] :
+         inputs_.ReplacedBy(result.text + base::Join(result.exceptions, ""))) {
+      const std::string subject = std::string(other.kind) + " " + std::string(other.name()) +
+                                  " in " + std::string(other.file);
+      if (!is_in_use) {
+        remaining_.push_back("Applying the conversion of " + KeyOfClassic(policy) +
+                             " replaces the " + subject + ". Rename one if you need both.");
+        continue;
+      }
+      result.state = Conversion::State::kDeclined;
+      result.problems.emplace_back(base::ErrorCode::kDuplicate,
+                                   "its conversion would replace the " + subject);
+      result.problems.back().span = policy.Locate({});
+      result.problems.back().hint =
+          "convert a file that has only the classic policy and its exceptions. Rename them first, "
+          "unless you want to replace an earlier conversion";
+      return;
+    }
   }
 
   // The rule `b` of the policy `a` must not replace the policy `a-b`.

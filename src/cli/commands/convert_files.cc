@@ -7,6 +7,8 @@
 #include "doc/edit.h"
 #include "pipeline/cluster/live_cluster.h"
 #include "pipeline/inputs/inputs.h"
+#include "policy/common/kinds.h"
+#include "world/policy_sources.h"
 
 namespace portcullis::cli {
 namespace {
@@ -31,6 +33,41 @@ bool IsOfClassicApi(const doc::Value& object) {
   const std::string_view kind = object.StringAt("kind");
   return object.StringAt("apiVersion").starts_with("kyverno.io/") &&
          (kind.ends_with("Policy") || kind == "PolicyException" || kind.ends_with("PolicyList"));
+}
+
+bool IsOfTargetApi(const doc::Value& object) {
+  const std::string_view version = object.StringAt("apiVersion");
+  return version.starts_with("policies.kyverno.io/") ||
+         version.starts_with("admissionregistration.k8s.io/");
+}
+
+std::string KeyOfTarget(const input::Document& document) {
+  const policy::PolicyKind* kind = policy::FindPolicyKind(document.kind);
+  if (kind != nullptr ? !kind->namespaced : document.kind != "PolicyException")
+    return world::KeyOfObject(document, "");
+  return world::KeyOfObject(
+      document, document.namespace_name().empty() ? "default" : document.namespace_name());
+}
+
+// The apiVersion and the kind of everything that a conversion reads or could replace.
+std::vector<std::pair<std::string, std::string>> KindsInCluster(bool is_native) {
+  std::vector<std::pair<std::string, std::string>> out = {
+      {"kyverno.io/v1", "ClusterPolicy"},
+      {"kyverno.io/v1", "Policy"},
+      {"kyverno.io/v2", "ClusterCleanupPolicy"},
+      {"kyverno.io/v2", "CleanupPolicy"},
+      {"kyverno.io/v2", "PolicyException"},
+      {"apiextensions.k8s.io/v1", "CustomResourceDefinition"}};
+  const std::string version =
+      is_native ? "admissionregistration.k8s.io/v1" : "policies.kyverno.io/v1";
+  for (const policy::PolicyKind& kind : policy::PolicyKinds()) {
+    if (kind.family != (is_native ? policy::Family::kNative : policy::Family::kKyvernoCel))
+      continue;
+    out.emplace_back(version, kind.name);
+    if (is_native) out.emplace_back(version, std::string(kind.name) + "Binding");
+  }
+  if (!is_native) out.emplace_back(version, "PolicyException");
+  return out;
 }
 
 bool IsDefinition(const doc::Value& object) {
@@ -166,7 +203,7 @@ void ConvertInputs::AddFile(const input::InputFile& input) {
   // Only the text tells whether a file that cannot be parsed was meant as a policy.
   const bool reports = is_named || has(IsOfClassicApi) ||
                        (!streams_.back().diagnostics().empty() && MentionsClassicApi(*text));
-  const bool has_objects = reports || has(IsDefinition);
+  const bool has_objects = reports || has(IsDefinition) || has(IsOfTargetApi);
   streams_.pop_back();
   texts_.pop_back();
   if (has_tests) {
@@ -195,27 +232,34 @@ void ConvertInputs::Take(const std::vector<input::Document>& documents, bool is_
       others.push_back(document);
     }
   }
-  if (policies_.size() + exceptions_.size() != before)
-    others_.insert(others_.end(), others.begin(), others.end());
+  const bool has_classic = policies_.size() + exceptions_.size() != before;
+  if (has_classic) others_.insert(others_.end(), others.begin(), others.end());
+  for (const input::Document& other : others) {
+    if (IsOfTargetApi(other.root))
+      existing_.emplace(KeyOfTarget(other), ExistingPolicy{other, is_named || has_classic});
+  }
+}
+
+std::vector<ExistingPolicy> ConvertInputs::ReplacedBy(std::string text) {
+  std::vector<ExistingPolicy> out;
+  if (existing_.empty()) return out;
+  for (const input::Document& made : Parse("", std::move(text), input::Shape::kObjects, false)) {
+    const auto [first, last] = existing_.equal_range(KeyOfTarget(made));
+    for (auto one = first; one != last; ++one) out.push_back(one->second);
+  }
+  return out;
 }
 
 void ConvertInputs::AddCluster(const Args& args) {
   const std::shared_ptr<pipeline::LiveCluster> cluster =
       pipeline::LiveCluster::Connect(args, sink_);
-  constexpr std::pair<const char*, const char*> kKinds[] = {
-      {"kyverno.io/v1", "ClusterPolicy"},
-      {"kyverno.io/v1", "Policy"},
-      {"kyverno.io/v2", "ClusterCleanupPolicy"},
-      {"kyverno.io/v2", "CleanupPolicy"},
-      {"kyverno.io/v2", "PolicyException"},
-      {"apiextensions.k8s.io/v1", "CustomResourceDefinition"}};
   if (cluster == nullptr) return;
   if (args.convert.target == "native") {
     const auto found = ReadConvertInstallation(cluster->client(), arena_);
     if (!found.ok()) return sink_.Error(found.error());
     installation_ = *found;
   }
-  for (const auto& [version, kind] : kKinds) {
+  for (const auto& [version, kind] : KindsInCluster(args.convert.target == "native")) {
     const auto resource = cluster->client().ResourceOf(version, kind);
     if (!resource.ok()) {
       if (resource.error().code != base::ErrorCode::kNotFound) sink_.Error(resource.error());

@@ -23,6 +23,13 @@ std::filesystem::path Resolved(const std::filesystem::path& path);
 // The files that a path in a test stands for: it may be a directory or a glob. Tests are left out.
 std::vector<std::filesystem::path> FilesOf(const input::Document& test, const doc::Value& name);
 
+// A CEL policy, a native policy, a binding or a CEL exception that exists already.
+struct ExistingPolicy {
+  input::Document document;
+  // False if it was only found below a directory, which may hold alternatives to classic policies.
+  bool is_in_use = false;
+};
+
 class ConvertInputs {
  public:
   // Reads everything, and tells `sink` what is wrong. A test brings its policies and exceptions.
@@ -35,6 +42,9 @@ class ConvertInputs {
   const ConvertInstallation& installation() const { return installation_; }
   // Other documents in the files of classic policies.
   const std::vector<input::Document>& others() const { return others_; }
+
+  // Those that the objects in this YAML text would replace.
+  std::vector<ExistingPolicy> ReplacedBy(std::string text);
 
   const std::vector<std::filesystem::path>& kustomizations() const { return kustomizations_; }
   // The directories of Helm charts.
@@ -65,6 +75,7 @@ class ConvertInputs {
   std::vector<std::filesystem::path> kustomizations_, charts_;
   std::filesystem::path root_;  // the directory that holds all inputs
   std::vector<input::Document> policies_, exceptions_, crds_, tests_, others_;
+  std::multimap<std::string, ExistingPolicy> existing_;  // by world::KeyOfObject
 };
 
 // Files that are written together at the end, or not at all.

@@ -2,6 +2,7 @@
 // mirrors src/policy/kyverno/classic/exceptions.cc.
 
 #include <algorithm>
+#include <cstdint>
 
 #include "analysis/analysis.h"
 #include "autogen/native.h"
@@ -13,6 +14,7 @@
 #include "convert/tree/simplify.h"
 #include "policy/kyverno/common/exception_scope.h"
 #include "policy/kyverno/common/exempt_containers.h"
+#include "policy/kyverno/common/ttl.h"
 
 namespace portcullis::convert {
 namespace {
@@ -110,6 +112,24 @@ Value ConditionsFor(const Value& spec, const Expr& is_named, Rule rule, const So
   return doc::MakeList(job.arena(), out);
 }
 
+// A time to live counts from the creation of its object, and so would start again.
+Value WithSameEnd(const Value& converted, const Value& exception, Job& job) {
+  const auto ttl = policy::kyverno::ReadTimeToLive(exception, 0);
+  if (!ttl || !ttl->error.empty()) return converted;
+  if (ttl->end != policy::kyverno::ReadTimeToLive(exception, 1)->end) {
+    job.Differs(
+        "The time to live of an exception starts again when you apply the new one. Convert with "
+        "--cluster to keep its end");
+    return converted;
+  }
+  if (MapAt(exception, "metadata").StringAt("creationTimestamp").empty()) return converted;
+  const doc::Path path{"metadata", "labels", std::string(policy::kyverno::kTtlLabel)};
+  const std::int64_t end = std::clamp<std::int64_t>(ttl->end, 0, INT64_MAX / go::kUnixSecond);
+  const std::string label = policy::kyverno::TtlLabelAfter(end * go::kUnixSecond, 0);
+  return doc::SetAt(job.arena(), converted, path, doc::MakeString(job.arena(), label))
+      .value_or(converted);
+}
+
 }  // namespace
 
 std::string PrefixOfNames(const Value& exception) {
@@ -173,6 +193,7 @@ std::vector<Value> ConvertException(const Value& exception, const Source& source
                 {"metadata", MetadataFor(exception, name, true, arena)},
                 {"spec", Object(arena, {{"policyRefs", doc::MakeList(arena, group.references)},
                                         {"matchConditions", group.conditions}})}}));
+    out.back() = WithSameEnd(out.back(), exception, job);
   }
   return out;
 }
