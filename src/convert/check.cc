@@ -247,7 +247,8 @@ std::set<std::string> DifferencesFromKyverno(std::span<const doc::Value> origina
       differences::Finder::Compile(differences::Table::BuiltIn()).value();
   // The converter has a more exact note for these.
   std::set<std::string_view> left_out = {"list-order", "repeated-items"};
-  left_out.insert("deletions-in-outages");  // it is about webhooks, and changes no verdict
+  // These are about webhooks, and change no verdict of a policy.
+  left_out.insert({"deletions-in-outages", "housekeeping-in-outages"});
   if (std::ranges::any_of(converted, autogen::SparesControllers)) left_out.insert("workload-skips");
   // What is true of the conversion too is up to the engine that runs it.
   for (const differences::Match& match : kFinder.Find(converted, arena).value_or({}))
