@@ -169,7 +169,7 @@
   directions: [admits-more]
   policy: >-
     rule.type in ['validate', 'verifyImages'] && rule.family != 'native' && rule.failurePolicy == 'Ignore'
-  undetected: It finds the `Ignore` policies, but policy files do not show whether the server has `--ignore-failures`
+  undetected: The command lists your `Ignore` policies, but cannot know whether you will start the server with `--ignore-failures`
 - id: throttled-lookups
   about: Lookups that are throttled or time out
   peer: In Kyverno, a classic rule goes on with the `default` of its `apiCall`, and a ValidatingPolicy denies the request
@@ -190,7 +190,7 @@
   policy: >-
     rule.type in ['validate', 'verifyImages'] && rule.family != 'native' && rule.failurePolicy == 'Ignore' && rule.calls.exists(c,
     c.matches('^(regex|matches$|find$|findAll$)'))
-  undetected: It finds the `Ignore` policies that use regular expressions, and so could admit more. Policy files do not show how long a computed expression will be
+  undetected: The command lists the `Ignore` policies that use regular expressions, but cannot know how long a computed expression will be
 - id: no-lock-out
   about: A rule for all kinds, or a rule that protects other policies
   peer: Kyverno applies a rule for all kinds to policies too, and its chart filters out reviews and Events
@@ -230,7 +230,7 @@
   policy: >-
     rule.type in ['validate', 'mutate'] && rule.family != 'native' && (size(rule.operations) == 0 || rule.operations.exists(o, o in ['UPDATE', '*'])) &&
     rule.reads.exists(r, r.path.matches('^(object|oldObject)/metadata/(finalizers|ownerReferences)'))
-  undetected: It finds the policies that read finalizers or owners. Any other policy that matches UPDATE can also meet such an update, if the object already violates it
+  undetected: The command lists the policies that read finalizers or owners. But under Kyverno, any policy that matches UPDATE can deny these updates, if the object already violates it
 - id: housekeeping-in-outages
   about: Requests that Portcullis needs in order to start again
   peer: While Kyverno is down, a `Fail` policy blocks these requests

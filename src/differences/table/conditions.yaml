@@ -125,7 +125,7 @@
   directions: [admits-more, denies-more, kyverno-fails]
   policy: >-
     rule.family == 'classic' && rule.calls.exists(c, c in ['contains', 'merge'])
-  undetected: It finds the calls of both functions, but policy files do not show which values they will get. It does not find the unusual syntax
+  undetected: The command lists the policies that call `contains` or `merge`, but cannot know which values those functions will get. It does not look for the unusual syntax
   recorded:
     - id: jmespath-panics
       kind: jmespath
