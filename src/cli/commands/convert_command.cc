@@ -164,6 +164,13 @@ class ConvertRun {
           "unless you want to replace an earlier conversion";
       return;
     }
+    for (const convert::NewPolicy& made : result.policies) {
+      for (const input::Document& exception : inputs_.ExceptionsFor(made.kind, made.name)) {
+        remaining_.push_back("Review the PolicyException " + std::string(exception.name()) +
+                             " in " + std::string(exception.file) + ". It already names the " +
+                             made.kind + " " + made.name + ", and would exempt objects from it.");
+      }
+    }
   }
 
   // The rule `b` of the policy `a` must not replace the policy `a-b`.

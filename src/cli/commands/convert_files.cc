@@ -250,6 +250,20 @@ std::vector<ExistingPolicy> ConvertInputs::ReplacedBy(std::string text) {
   return out;
 }
 
+std::vector<input::Document> ConvertInputs::ExceptionsFor(std::string_view kind,
+                                                          std::string_view name) const {
+  const auto is_it = [&](const doc::Value& reference) {
+    return reference.StringAt("kind") == kind && reference.StringAt("name") == name;
+  };
+  std::vector<input::Document> out;
+  for (const auto& [key, existing] : existing_) {
+    const doc::Value* spec = doc::Member(existing.document.root, "spec");
+    if (spec != nullptr && std::ranges::any_of(doc::Items(*spec, "policyRefs"), is_it))
+      out.push_back(existing.document);
+  }
+  return out;
+}
+
 void ConvertInputs::AddCluster(const Args& args) {
   const std::shared_ptr<pipeline::LiveCluster> cluster =
       pipeline::LiveCluster::Connect(args, sink_);

@@ -45,6 +45,8 @@ class ConvertInputs {
 
   // Those that the objects in this YAML text would replace.
   std::vector<ExistingPolicy> ReplacedBy(std::string text);
+  // The CEL exceptions that already name such a policy.
+  std::vector<input::Document> ExceptionsFor(std::string_view kind, std::string_view name) const;
 
   const std::vector<std::filesystem::path>& kustomizations() const { return kustomizations_; }
   // The directories of Helm charts.
